@@ -27,7 +27,7 @@ export interface Timing {
   /** The most that patience grows to. */
   readonly greatestViewTimeoutMs: number;
   /**
-   * How long a leader waits after a final block, at most, for the clients that were just answered to ask again: a block costs
+   * How long a leader waits after a final block, at most, for the next of the clients that were just answered: a block costs
    * every node its signatures, however little is in it. Where blocks take longer than that, it waits as long as they do. While a
    * block is not final, it waits at least as long since that was proposed. 0: as fast as votes come in.
    */

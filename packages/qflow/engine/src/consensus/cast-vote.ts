@@ -1,6 +1,7 @@
 import type { Digest } from '@qflow/ports';
 import type { VoteKind } from './certificate.ts';
 import { keyOf, noDigest, sameDigest } from './digest.ts';
+import { forwardToAll } from './forward.ts';
 import { addVote } from './on-vote.ts';
 import { signVote } from './signatures.ts';
 import { type Core, roundOf } from './state.ts';
@@ -14,6 +15,7 @@ export function castVote<State>(core: Core<State>, kind: VoteKind, view: number,
   const asVoter = core.newer.size >= core.configuration.validators - 1;
   const vote: Vote = { kind, view, digest, ...signVote(core.crypto, message, kind, asVoter) };
   core.changed = true;
+  forwardToAll(core);
   core.effects.push({ type: 'persist', record: { type: 'vote', vote } });
   trace(core, 'vote', { kind, view, digest: keyOf(digest) });
   countOwnVote(core, vote);

@@ -12,7 +12,9 @@ const codes = new Array<number>(64).fill(0);
 
 /** Lower-case hex: a digest as a key of a map, and as people read it. */
 export function hex(bytes: Uint8Array): string {
-  codes.length = 2 * bytes.length;
+  if (codes.length !== 2 * bytes.length) {
+    codes.length = 2 * bytes.length;
+  }
   for (let index = 0; index < bytes.length; index += 1) {
     const byte = bytes[index] as number;
     codes[2 * index] = firstCodes[byte] as number;

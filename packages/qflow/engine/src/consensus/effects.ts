@@ -7,8 +7,11 @@ import type { Message, Propose } from './messages.ts';
 import type { Vote } from './vote.ts';
 import type { BaseRecord, LogRecord } from './vote-log.ts';
 
-/** `view`: patience with the leader. `resend`: what is not final is said again. `block`: the next proposal is due. */
-export type TimerName = 'view' | 'resend' | 'block';
+/**
+ * `view`: patience with the leader. `resend`: what is not final is said again. `block`: the next proposal is due.
+ * `forward`: no vote has taken this node's requests to its peers.
+ */
+export type TimerName = 'view' | 'resend' | 'block' | 'forward';
 
 /** What happens to a node's consensus. */
 export type Input =
@@ -34,8 +37,14 @@ export type Effect<State> =
   | { readonly type: 'persist'; readonly record: LogRecord }
   | { readonly type: 'trace'; readonly event: string; readonly value: Json }
   | { readonly type: 'send'; readonly to: NodeIndex; readonly message: Message }
-  /** `awaitedBy`: the one who can do nothing before it hears it. */
-  | { readonly type: 'broadcast'; readonly message: Message; readonly awaitedBy?: NodeIndex | null }
+  /** `isAwaited`: the peers can do nothing before they have the requests. */
+  | {
+      readonly type: 'forward';
+      readonly to: readonly NodeIndex[];
+      readonly requests: readonly Uint8Array[];
+      readonly isAwaited: boolean;
+    }
+  | { readonly type: 'broadcast'; readonly message: Message }
   /** To half of the peers, then a trace, then to the others: experiments stop a leader in between. */
   | { readonly type: 'broadcast-proposal'; readonly message: Propose }
   /** Replaces the timer of that name. */

@@ -76,7 +76,7 @@ export function apply<State>(
   const quarantined = core.application.quarantined?.(executed.state);
   const schedule = afterFinalized(before.schedule, position, quarantined);
   const stateRoot = certifiedRoot(core.crypto.hash, schedule, executed.stateRoot);
-  const applied = { ...executed, stateRoot, schedule };
+  const applied = { schedule, ...executed, stateRoot };
   core.outcomes?.set(before, { position, requests, applied });
   return applied;
 }

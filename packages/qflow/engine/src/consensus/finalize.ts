@@ -59,6 +59,7 @@ function finalizePath<State>(core: Core<State>, blocks: readonly HeldBlock<State
   }
   let waitedTicks = 0;
   let isOver = false;
+  core.returningClients = 0;
   for (const block of blocks) {
     const { header, key } = block.sealed;
     const stateRoot = keyOf(header.stateRoot);
@@ -70,6 +71,7 @@ function finalizePath<State>(core: Core<State>, blocks: readonly HeldBlock<State
     isOver ||= endsEpoch(core, block);
     core.schedule = block.executed?.schedule ?? core.schedule;
     for (const request of requestKeys(core.crypto.hash, block)) {
+      core.returningClients += core.mempool.isOwn(request) ? 1 : 0;
       waitedTicks = Math.max(waitedTicks, core.mempool.remove(request));
     }
   }

@@ -49,6 +49,10 @@ export class Mempool {
     return this.#pending.has(key);
   }
 
+  isOwn(key: string): boolean {
+    return this.#pending.get(key)?.own ?? false;
+  }
+
   get(key: string): Uint8Array | null {
     return this.#pending.get(key)?.bytes ?? null;
   }

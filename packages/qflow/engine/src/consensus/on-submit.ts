@@ -1,5 +1,5 @@
 import type { NodeIndex } from '@qflow/ports';
-import { leaderOf } from './leader-schedule.ts';
+import { holdForPeers } from './forward.ts';
 import { requestKey } from './mempool.ts';
 import { fillIn } from './on-outline.ts';
 import type { Core } from './state.ts';
@@ -8,16 +8,8 @@ import { badMessage } from './trace.ts';
 /** A request of a client of this node: kept until it is final, and told to every node, since any may lead next. */
 export function onSubmit<State>(core: Core<State>, request: Uint8Array): void {
   if (accept(core, request, true)) {
-    const message = { type: 'submit', requests: [request] } as const;
-    core.effects.push({ type: 'broadcast', message, awaitedBy: idleLeader(core) });
+    holdForPeers(core, request);
   }
-}
-
-/** The leader, where it has no block under way. Else the votes for that one bring it the request in time. */
-function idleLeader<State>(core: Core<State>): NodeIndex | null {
-  const hasProposal = (core.rounds.get(core.view)?.proposals.size ?? 0) > 0;
-  const isUnderWay = hasProposal || core.view > core.head.sealed.header.view + 1;
-  return isUnderWay ? null : leaderOf(core.schedule, core.view);
 }
 
 export function onForwarded<State>(core: Core<State>, from: NodeIndex, requests: readonly Uint8Array[]): void {
@@ -42,6 +34,7 @@ function accept<State>(core: Core<State>, request: Uint8Array, own: boolean): bo
     return false;
   }
   core.mempool.add(key, request, own);
+  core.requestCameMs = core.nowMs;
   core.proposalDue = true;
   core.changed = true;
   return true;

@@ -48,6 +48,23 @@ describe('a leader', () => {
     expect(cluster.total(0) / blocks).toBeGreaterThan(0.6 * clients);
   });
 
+  test('goes on waiting while clients keep coming back, though that takes longer than a block', () => {
+    const timing = { viewTimeoutMs: 400, blockIntervalMs: 10 };
+    const cluster = new SmallCluster({ nodes: 4, requestsPerBlock: 100, timing, link: { delayMs: 10, jitterMs: 0 } });
+    cluster.start().wait(200);
+    // The first one has a block to itself. Node 3 leads after the second block.
+    for (let count = 0; count < 11; count += 1) cluster.submit(0);
+    expect(cluster.reaches(11)).toBe(true);
+    for (let count = 0; count < 10; count += 1) {
+      cluster.submit(3);
+      cluster.wait(cluster.driver(3).core.finalAfterMs / 4);
+    }
+    expect(cluster.reaches(21)).toBe(true);
+    expect(cluster.of('proposed').map(({ value }) => value)).toMatchObject(
+      [1, 10, 10].map((requests) => ({ requests })),
+    );
+  });
+
   test('waits for nobody longer than it is told to', () => {
     const cluster = new SmallCluster({ nodes: 4, timing: { blockIntervalMs: 30 } }).start();
     cluster.wait(100);

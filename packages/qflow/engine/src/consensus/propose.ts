@@ -6,6 +6,7 @@ import { justifyParent, parentFor } from './justify.ts';
 import { leaderOf } from './leader-schedule.ts';
 import { requestKeys } from './mempool.ts';
 import { storeBlock, want } from './on-blocks.ts';
+import { waitsForMore } from './pace.ts';
 import { isUnfinished } from './pending-work.ts';
 import { seal } from './sealed-block.ts';
 import { type Core, roundOf } from './state.ts';
@@ -39,55 +40,6 @@ export function propose<State>(core: Core<State>): void {
   if (requests.length > 0 || finishes) {
     proposeOn(core, parent, executed, requests);
   }
-}
-
-/** Of those whom a block answered or left waiting, so many are there again before the next one is worth what it costs. */
-const returningShare = 0.95;
-
-/**
- * Whether it is too soon for another block. The timer brings this node back when it no longer is.
- * @param isAgain whether there was one in this view, which no sound rule allows
- */
-function waitsForMore<State>(core: Core<State>, isAgain: boolean): boolean {
-  if (core.viewBegan !== 'notarized' && !isAgain) {
-    return false;
-  }
-  const leftMs = dueMs(core, isAgain) - core.nowMs;
-  if (leftMs <= 0 || core.mempool.size >= core.configuration.limits.requestsPerBlock) {
-    return false;
-  }
-  if (!core.blockTimer) {
-    core.blockTimer = true;
-    // Whole milliseconds: a fraction of one could be rounded away, and the timer come back at the same instant for ever.
-    core.effects.push({ type: 'set-timer', timer: 'block', delayMs: Math.ceil(leftMs) });
-  }
-  return true;
-}
-
-/** When the next block is due after one that was notarized. */
-function dueMs<State>(core: Core<State>, isAgain: boolean): number {
-  const { blockIntervalMs, restMs = 0, viewTimeoutMs } = core.configuration.timing;
-  if (blockIntervalMs === 0) {
-    return Number.NEGATIVE_INFINITY;
-  }
-  // Well within the others' patience.
-  const sinceProposal = (ms: number): number => core.proposalTakenMs + Math.min(ms, viewTimeoutMs / 4);
-  if (isAgain || core.view > core.head.sealed.header.view + 1) {
-    // Two blocks under way take longer than one after the other. Where one is late, the next may bring it on.
-    return sinceProposal(Math.max(blockIntervalMs, restMs, 2 * core.finalAfterMs));
-  }
-  // Clients that wait for each answer ask again right after it. Without a moment for them they would fall into two groups that take
-  // turns, with twice the blocks. Where blocks take long, so does their way back.
-  const atMostMs = Math.min(2 * core.finalAfterMs, Math.max(blockIntervalMs, core.finalAfterMs));
-  const areBack = core.mempool.size >= returningShare * core.expectedRequests;
-  const backMs = areBack ? 0 : core.finalizedMs + Math.min(atMostMs, viewTimeoutMs / 4);
-  return Math.max(backMs, sinceProposal(restMs));
-}
-
-export function onBlockDue<State>(core: Core<State>): void {
-  core.blockTimer = false;
-  core.proposalDue = true;
-  core.changed = true;
 }
 
 function chooseParent<State>(core: Core<State>): HeldBlock<State> | null {
@@ -131,7 +83,7 @@ function proposeOn<State>(
   };
   const executed = apply(core, after, position, requests);
   const { stateRoot, resultsRoot } = executed;
-  const block = seal(core.crypto.hash, { ...position, parent: parent.sealed.digest, stateRoot, resultsRoot }, requests);
+  const block = seal(core.crypto.hash, { parent: parent.sealed.digest, stateRoot, resultsRoot, ...position }, requests);
   const justify = justifyParent(core, parent, view);
 
   storeBlock(core, block);

@@ -55,7 +55,17 @@ export function seal(
   requests: readonly Uint8Array[],
 ): SealedBlock {
   const requestBytes = encode(requestsCodec, requests);
-  const header: BlockHeader = { ...draft, requestsRoot: hash(requestBytes) };
+  const { view, parent, parentView, height, proposer, stateRoot, resultsRoot } = draft;
+  const header: BlockHeader = {
+    view,
+    parent,
+    parentView,
+    height,
+    proposer,
+    requestsRoot: hash(requestBytes),
+    stateRoot,
+    resultsRoot,
+  };
   const headerBytes = encode(headerCodec, header);
   const whole = new Uint8Array(headerBytes.length + requestBytes.length);
   whole.set(headerBytes);

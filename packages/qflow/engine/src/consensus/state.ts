@@ -159,6 +159,12 @@ export interface Core<State> extends CoreParts<State> {
   waitedMs: number;
   /** Those that it answered and those that it left waiting: as many may wait again in a moment. */
   expectedRequests: number;
+  /** When the mempool took its latest request. */
+  requestCameMs: number;
+  /** Requests of this node's clients that some peer has not been sent. `sentTo`: how many of them each peer was sent. */
+  unsent: { readonly requests: Uint8Array[]; bytes: number; ticks: number; readonly sentTo: number[] } | null;
+  /** Clients of this node that the last final block answered, and that have not asked again yet. */
+  returningClients: number;
   /** What the last resend tick saw. */
   lastTick: { view: number; headView: number };
   /** Rounds of asking whether the peers know the last block, once all is done. */
@@ -239,6 +245,9 @@ export function createCore<State>(parts: CoreParts<State>): Core<State> {
     finalizedMs: Number.NEGATIVE_INFINITY,
     waitedMs: 0,
     expectedRequests: 0,
+    requestCameMs: Number.NEGATIVE_INFINITY,
+    unsent: null,
+    returningClients: 0,
     lastTick: { view: 0, headView: -1 },
     settling: 0,
     executedRequests: 0,

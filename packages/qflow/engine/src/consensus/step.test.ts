@@ -419,10 +419,10 @@ test('a request is urgent to a leader that has nothing to do, and rides with the
   const toldUrgently = (request: number) =>
     bench
       .take({ type: 'submit', request: Uint8Array.of(request) })
-      .flatMap((effect) => (effect.type === 'broadcast' ? [effect.awaitedBy] : []));
+      .flatMap((effect) => (effect.type === 'forward' && effect.isAwaited ? effect.to : []));
   expect(toldUrgently(1)).toEqual([1]);
   bench.propose(bench.block(1, 1, ['a']));
-  expect(toldUrgently(2)).toEqual([null]);
+  expect(toldUrgently(2)).toEqual([]);
 });
 
 test.each([

@@ -6,6 +6,7 @@ import { finalizeNewlyNotarized } from './cast-vote.ts';
 import type { Effect, Input } from './effects.ts';
 import { enterReachedView } from './enter-view.ts';
 import { finalizeDecided, releaseSpent } from './finalize.ts';
+import { forwardIfClientsAreBack, forwardToAll, onForwardDue } from './forward.ts';
 import type { Message } from './messages.ts';
 import { endObservation } from './observe.ts';
 import { onBlocks, onWant } from './on-blocks.ts';
@@ -17,7 +18,8 @@ import { onStatus, ownStatus } from './on-status.ts';
 import { onForwarded, onSubmit } from './on-submit.ts';
 import { onResend, onViewTimeout } from './on-timeout.ts';
 import { onVote } from './on-vote.ts';
-import { onBlockDue, propose } from './propose.ts';
+import { onBlockDue } from './pace.ts';
+import { propose } from './propose.ts';
 import { noteReach } from './quorum-reachability.ts';
 import { onStart } from './recover.ts';
 import type { Core } from './state.ts';
@@ -46,7 +48,7 @@ export function step<State>(core: Core<State>, nowMs: number, input: Input): rea
   return core.effects;
 }
 
-const onTimer = { view: onViewTimeout, resend: onResend, block: onBlockDue } as const;
+const onTimer = { view: onViewTimeout, resend: onResend, block: onBlockDue, forward: onForwardDue } as const;
 
 function takeIn<State>(core: Core<State>, input: Input): void {
   switch (input.type) {
@@ -88,6 +90,8 @@ function onMessage<State>(core: Core<State>, from: NodeIndex, message: Message):
       onProposal(core, from, message);
       break;
     case 'outline':
+      // It may name requests that only the leader was sent.
+      forwardToAll(core);
       onOutline(core, from, message);
       break;
     case 'vote':
@@ -181,5 +185,6 @@ export function advance<State>(core: Core<State>): void {
     suspect(core);
     propose(core);
   }
+  forwardIfClientsAreBack(core);
   setTimers(core);
 }

@@ -5,7 +5,7 @@ import type { Message } from './messages.ts';
 const fewBlocksBytes = 16 * 1024;
 
 /** More than most requests have. Larger ones could keep the next votes waiting. */
-const smallRequestBytes = 4 * 1024;
+export const smallRequestBytes = 4 * 1024;
 
 /**
  * How urgent a message is that has so many bytes.
