@@ -7,7 +7,7 @@ import type { EngineConfiguration } from './configuration.ts';
 import { isBehind } from './consensus/backlog.ts';
 import type { Certificate } from './consensus/certificate.ts';
 import type { HeldBlock } from './consensus/chain.ts';
-import { hex } from './consensus/digest.ts';
+import { keyOf } from './consensus/digest.ts';
 import { createDriver } from './consensus/driver.ts';
 import { leaderOf } from './consensus/leader-schedule.ts';
 import { requestDigest, requestKey } from './consensus/mempool.ts';
@@ -324,7 +324,7 @@ export function createNode(
         epoch: configuration.epoch,
         view: core.view,
         expiresAfterView: core.view + Math.min(viewsAhead(), limits.expiryViews),
-        finalized: { view, height, digest: key, stateRoot: hex(header.stateRoot) },
+        finalized: { view, height, digest: key, stateRoot: keyOf(header.stateRoot) },
         leader: leaderOf(core.schedule, core.view),
         connected: [...core.connected].sort((one, other) => one - other),
         reachesQuorum: reachesQuorum(core),

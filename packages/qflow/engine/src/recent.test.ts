@@ -25,3 +25,12 @@ test('an array is never told what another came to, however few places there are'
     }),
   );
 });
+
+test('requests that differ in one byte, wherever it is, seldom take each other’s places', () => {
+  for (let differing = 0; differing < 60; differing += 1) {
+    const recent = new Recent<number>(4_096, { knowsCopies: true });
+    const requests = Array.from({ length: 64 }, (_, number) => new Uint8Array(60).with(differing, number));
+    for (const [number, request] of requests.entries()) recent.set(request, number);
+    expect(requests.filter((request, number) => recent.get(request.slice()) === number).length).toBeGreaterThan(56);
+  }
+});

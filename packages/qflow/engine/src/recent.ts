@@ -29,6 +29,8 @@ export class Recent<Value> {
   readonly #values: (Value | undefined)[];
 
   readonly #knowsCopies: boolean;
+  /** One array is mostly asked for several times in a row. */
+  #lastPlace = 0;
 
   /**
    * @param places a power of two
@@ -42,7 +44,11 @@ export class Recent<Value> {
   }
 
   get(array: Uint8Array): Value | undefined {
+    if (this.#arrays[this.#lastPlace] === array) {
+      return this.#values[this.#lastPlace];
+    }
     const place = this.#placeOf(array);
+    this.#lastPlace = place;
     const found = this.#arrays[place] as Uint8Array | null;
     const isThere = found === array || (this.#knowsCopies && found !== null && isShortCopy(found, array));
     return isThere ? this.#values[place] : undefined;
@@ -54,10 +60,10 @@ export class Recent<Value> {
     this.#values[place] = value;
   }
 
-  /** From eight of its bytes, spread over it. */
+  /** From eight of its bytes, spread over it. Where copies count, from up to 128: requests of one client differ in very few. */
   #placeOf(array: Uint8Array): number {
     const { length } = array;
-    const step = (length >> 3) + 1;
+    const step = (length >> (this.#knowsCopies ? 7 : 3)) + 1;
     let mixed = length;
     for (let index = length - 1; index >= 0; index -= step) {
       mixed = Math.imul(mixed ^ (array[index] as number), 0x9e37_79b1);

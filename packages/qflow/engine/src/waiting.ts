@@ -20,7 +20,7 @@ export class Waiting {
   add(asked: Asked, answer: (answer: Answer) => void): () => void {
     const { request } = asked;
     const name = nameOf(request);
-    const waiter: Waiter = { ...asked, answer };
+    const waiter: Waiter = { request, digest: asked.digest, answer };
     const waiters = this.#waiters.get(name) ?? new Set();
     this.#waiters.set(name, waiters.add(waiter));
     this.#soonest = Math.min(this.#soonest, request.expiresAfterView);

@@ -74,7 +74,8 @@ export interface History {
 
 export const isOperation = (event: HistoryEvent): event is OperationEvent =>
   event.type !== 'event' && event.type !== 'phase' && (event as DeedEvent).process !== 'nemesis';
-export const isDeed = (event: HistoryEvent): event is DeedEvent => (event as DeedEvent).process === 'nemesis';
+export const isDeed = (event: HistoryEvent): event is DeedEvent =>
+  event.type !== 'event' && (event as DeedEvent).process === 'nemesis';
 
 /** The nodes that a deed `proved` or `healed` names. */
 export function nodesOf({ value }: DeedEvent): readonly string[] {

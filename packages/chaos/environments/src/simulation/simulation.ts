@@ -104,7 +104,7 @@ async function deploy(request: DeployRequest, options: SimulationOptions): Promi
     const said = { node: name, honest: refusals.isHonest(name, time), time };
     refusals.note({ node: name, event: traced.event, value: traced.value, time });
     runaways.note({ node: name, event: traced.event, value: traced.value });
-    history.nodeEvent({ ...said, event: traced.event, value: traced.value });
+    history.nodeEvent({ node: name, honest: said.honest, time, event: traced.event, value: traced.value });
     const stop = node.armed();
     if (stop !== null && node.stopsAt(traced)) {
       history.nodeEvent({ ...said, event: 'armed-stop', value: { event: stop.event, nth: stop.nth, flushed: null } });

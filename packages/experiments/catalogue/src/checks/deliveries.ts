@@ -4,6 +4,7 @@ import {
   type History,
   type HistoryEvent,
   inconclusive,
+  isDeed,
   isNodeEvent,
   type Json,
   type NodeEvent,
@@ -44,14 +45,15 @@ export interface DeliveryLog {
 
 export function deliveryLogsOf({ events }: History, all: readonly Operation[]): readonly DeliveryLog[] {
   const reads = readsOf(all);
+  const telling = events.filter((event) => isDeed(event) || (isNodeEvent(event) && event.event === 'events-missed'));
   return [...new Set(reads.map(nodeOf))].flatMap((node) => {
-    const emptied = events.flatMap((event) => (isEmptied(event, node) ? [event.index] : []));
+    const emptied = telling.flatMap((event) => (isEmptied(event, node) ? [event.index] : []));
     return [Number.NEGATIVE_INFINITY, ...emptied].map((from, place): DeliveryLog => {
       const to = emptied[place] ?? Number.POSITIVE_INFINITY;
       const covers = ({ invocation, completion = invocation }: Operation): boolean =>
         invocation.index > from && completion.index < to;
       const own = reads.filter((read) => nodeOf(read) === node && covers(read));
-      const missed = events.find((event) => event.index > from && event.index < to && isMissing(event, node));
+      const missed = telling.find((event) => event.index > from && event.index < to && isMissing(event, node));
       const lastPlace = missed === undefined ? Number.POSITIVE_INFINITY : Number(field(missed as NodeEvent, 'after'));
       const all = deliveriesIn(own);
       const delivered = fromTheStart(all).filter(({ place: at }) => at <= lastPlace);

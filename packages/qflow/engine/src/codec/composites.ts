@@ -105,7 +105,10 @@ export function union<const Key extends string, Of extends Variants>(key: Key, v
       if (variant === undefined) {
         throw new Malformed(key, `${tag} is no known tag`);
       }
-      return Object.assign({ [key]: variant.name }, variant.codec.read(reader)) as UnionOf<Key, Of>;
+      // A computed name in a literal takes V8's slowest way.
+      const named: Record<string, unknown> = {};
+      named[key] = variant.name;
+      return Object.assign(named, variant.codec.read(reader)) as UnionOf<Key, Of>;
     },
   };
 }

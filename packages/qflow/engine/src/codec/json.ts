@@ -10,19 +10,21 @@ export const greatestJsonDepth = 64;
 
 const tags = { null: 0, false: 1, true: 2, number: 3, string: 4, list: 5, object: 6 } as const;
 
+const floatBytes = new Uint8Array(8);
+const floatView = new DataView(floatBytes.buffer);
+
 /** A finite number as the eight bytes of IEEE 754 binary64, highest first. There is one zero. */
 export const float64: Codec<number> = {
   write(writer, value) {
     if (!Number.isFinite(value)) {
       throw new Malformed('', 'has to be a finite number');
     }
-    const bytes = new Uint8Array(8);
-    new DataView(bytes.buffer).setFloat64(0, value === 0 ? 0 : value);
-    writer.bytes(bytes);
+    floatView.setFloat64(0, value === 0 ? 0 : value);
+    writer.bytes(floatBytes);
   },
   read(reader) {
-    const bytes = reader.bytes(8);
-    const value = new DataView(bytes.buffer, bytes.byteOffset, 8).getFloat64(0);
+    floatBytes.set(reader.copy(8));
+    const value = floatView.getFloat64(0);
     if (!Number.isFinite(value) || Object.is(value, -0)) {
       throw new Malformed('', 'has to be a finite number, and no negative zero');
     }

@@ -7,9 +7,12 @@ import type { Hash } from '../merkle/domain.ts';
  * chooses who comes first.
  */
 export function committeeOf(hash: Hash, before: Digest, validators: number): readonly NodeIndex[] {
+  const named = new Uint8Array(before.length + 1);
+  named.set(before);
   const draws = Array.from({ length: validators }, (_, node) => {
-    const digest = hash(Uint8Array.of(...before, node));
-    return { node, draw: new DataView(digest.buffer, digest.byteOffset).getUint32(0) };
+    named[before.length] = node;
+    const digest = hash(named);
+    return { node, draw: ((digest[0]! << 24) | (digest[1]! << 16) | (digest[2]! << 8) | digest[3]!) >>> 0 };
   });
   return draws.sort((one, other) => one.draw - other.draw || one.node - other.node).map(({ node }) => node);
 }

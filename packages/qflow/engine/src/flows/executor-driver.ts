@@ -91,7 +91,7 @@ export function createExecutorDriver(parts: ExecutorDriverParts): ExecutorDriver
       case 'run': {
         const { execution, run, cursor } = effect;
         const isWanted = (): boolean => executor.works.get(execution)?.run?.number === run;
-        steps.submit({ ...effect.order, isWanted }, (outcome) =>
+        steps.submit({ isWanted, ...effect.order }, (outcome) =>
           take({ type: 'outcome', execution, run, cursor, outcome }),
         );
         break;

@@ -87,13 +87,13 @@ export class LegRun {
     for (const { cursor, step, outcome } of this.#round) {
       const attempt = { cursor: cursor.id, step: step.id, attempt: cursor.attempt };
       // Cancelled by another branch of the same round: it never happened.
-      if (outcome === null || !fits(this.#flow, this.#execution, { ...attempt, outcome: { kind: 'gave-up' } })) {
+      if (outcome === null || !fits(this.#flow, this.#execution, { outcome: { kind: 'gave-up' }, ...attempt })) {
         continue;
       }
       if (!isAttestable(outcome)) {
         return this.#stopAt(attempt, outcome);
       }
-      const result: StepResult = { ...attempt, outcome: settled(this.#execution, step, outcome) };
+      const result: StepResult = { outcome: settled(this.#execution, step, outcome), ...attempt };
       const { length } = encode(stepResultCodec, result);
       if (this.#results.length > 0 && this.#bytes + length > legBounds.resultBytes) {
         return { kind: 'results', results: this.#results };
@@ -122,7 +122,7 @@ export class LegRun {
   }
 }
 
-const placesOf = (steps: readonly ReadyStep[]): readonly Place[] => steps.map((ready) => ({ ...ready, outcome: null }));
+const placesOf = (steps: readonly ReadyStep[]): readonly Place[] => steps.map((ready) => ({ outcome: null, ...ready }));
 
 const isAttestable = (outcome: AttestableOutcome | Unfinished): outcome is AttestableOutcome =>
   outcome.outcome === 'completed' || outcome.outcome === 'limit' || outcome.outcome === 'error';

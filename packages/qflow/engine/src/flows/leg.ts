@@ -2,6 +2,7 @@ import type { Crypto, Digest, Verifier } from '@qflow/ports';
 import { encode } from '../codec/codec.ts';
 import { list, struct } from '../codec/composites.ts';
 import { fixedBytes, text, uint, word } from '../codec/scalars.ts';
+import { hex } from '../consensus/digest.ts';
 import type { Hash } from '../merkle/domain.ts';
 import { toleratedFaults } from '../rules.ts';
 import { executionIdCodec } from './execution-codec.ts';
@@ -64,8 +65,7 @@ export function legCertificates(
 ): LegCertificates {
   const executors = toleratedFaults(place.validators) + 1;
   const sound = new Set<string>();
-  const keyOf = (bytes: Uint8Array, proof: Uint8Array): string =>
-    String.fromCharCode(...verifier.hash(bytes), ...proof);
+  const keyOf = (bytes: Uint8Array, proof: Uint8Array): string => hex(verifier.hash(bytes)) + hex(verifier.hash(proof));
   const add = (key: string): void => {
     const [oldest] = sound;
     if (sound.size >= remembered && oldest !== undefined) {

@@ -1,4 +1,4 @@
-import { hex } from '../consensus/digest.ts';
+import { sameDigest } from '../consensus/digest.ts';
 import { committeeOf } from './committee.ts';
 import { dueOf, sinceOf } from './due.ts';
 import type { ExecutionEntry } from './entries.ts';
@@ -16,7 +16,7 @@ export function onCheckpoint(
   flow: Flow | null,
 ): Work | null {
   const before = executor.works.get(execution);
-  if (entry !== null && before !== undefined && hex(before.entry.checkpoint) === hex(entry.checkpoint)) {
+  if (entry !== null && before !== undefined && sameDigest(before.entry.checkpoint, entry.checkpoint)) {
     return before;
   }
   if (before !== undefined) {
@@ -56,7 +56,7 @@ export function onCheckpoint(
   sayRetry(executor, work);
   for (let node = 0; node < executor.configuration.validators; node += 1) {
     const share = executor.early.get(`${execution} ${node}`);
-    if (share !== undefined && hex(share.before) === hex(entry.checkpoint)) {
+    if (share !== undefined && sameDigest(share.before, entry.checkpoint)) {
       countShare(work, share);
     }
   }

@@ -1,5 +1,5 @@
 import type { NodeIndex } from '@qflow/ports';
-import { hex } from '../consensus/digest.ts';
+import { sameDigest } from '../consensus/digest.ts';
 import { type Executor, greatestEarly, trace, type Work } from './executor-state.ts';
 import type { LegShare } from './leg-message.ts';
 import { countShare } from './share-groups.ts';
@@ -10,7 +10,7 @@ export function onShare(executor: Executor, from: NodeIndex, share: LegShare): W
     return null;
   }
   const work = executor.works.get(share.execution);
-  if (work === undefined || hex(work.entry.checkpoint) !== hex(share.before)) {
+  if (work === undefined || !sameDigest(work.entry.checkpoint, share.before)) {
     keepEarly(executor, from, share);
     return null;
   }

@@ -13,7 +13,7 @@ export function countShare(work: Work, share: LegShare): void {
   const { index } = share.share;
   const key = keyOf(share);
   const saidBy = [...work.groups.values()].filter(({ shares }) => shares.has(index)).length;
-  const group: Group = work.groups.get(key) ?? { ...share, shares: new Map() };
+  const group: Group = work.groups.get(key) ?? { shares: new Map(), ...share };
   if (!work.accused.has(index) && (group.shares.has(index) || saidBy < greatestClaims)) {
     group.shares.set(index, share.share);
     work.groups.set(key, group);

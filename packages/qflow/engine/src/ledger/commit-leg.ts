@@ -2,9 +2,10 @@ import { hex, sameDigest } from '../consensus/digest.ts';
 import { executionPath } from '../flows/entries.ts';
 import type { Execution } from '../flows/execution.ts';
 import { advance, fits } from '../flows/interpreter.ts';
-import { legDigest } from '../flows/leg.ts';
+import { type LegStatement, legDigest } from '../flows/leg.ts';
 import type { StepResult } from '../flows/step-result.ts';
 import { get } from '../merkle/map.ts';
+import { perHash } from '../recent.ts';
 import type { Effect } from './effect.ts';
 import { flowOf, publish, replace } from './execution-change.ts';
 import type { FlowParts } from './flow-parts.ts';
@@ -12,14 +13,20 @@ import { applyOperation } from './operation.ts';
 import type { CommitLeg, Result } from './request.ts';
 import type { Transition } from './transition.ts';
 
+/** A leg is asked about when it comes, in each proposal, and as long as it waits. */
+const statementsBy = perHash(() => new WeakMap<CommitLeg, LegStatement>());
+
 /** Whether f + 1 executors attest the results of a leg. */
-export const isCertified = ({ hash, rules, certificates }: FlowParts, leg: CommitLeg): boolean => {
-  const { results, proof } = leg;
-  return (
-    !rules.verifiesLegs ||
-    certificates.verify({ ...leg, steps: results.length, digest: legDigest(hash, results) }, proof)
-  );
-};
+export function isCertified({ hash, rules, certificates }: FlowParts, leg: CommitLeg): boolean {
+  if (!rules.verifiesLegs) {
+    return true;
+  }
+  const { execution, before, claim, results, proof } = leg;
+  const known = statementsBy(hash);
+  const said = known.get(leg) ?? { execution, before, claim, steps: results.length, digest: legDigest(hash, results) };
+  known.set(leg, said);
+  return certificates.verify(said, proof);
+}
 
 /**
  * Leads an execution on by the results of a leg, and carries out their effects: in one entry, once. Whether they are

@@ -101,7 +101,7 @@ const requestCodec: Codec<Request> = {
   },
   read(reader) {
     const request = unsignedCodec.read(reader);
-    return publicKeyIn(request.client) === null ? request : { ...request, signature: signatureCodec.read(reader) };
+    return publicKeyIn(request.client) === null ? request : { signature: signatureCodec.read(reader), ...request };
   },
 };
 

@@ -35,14 +35,7 @@ export function hashOfAll(hash: Hash, first: number, parts: readonly Uint8Array[
   joined[0] = first;
   let offset = 1;
   for (const part of parts) {
-    // Most parts are digests: copying them one by one is faster than by the platform's own means.
-    if (part.length <= 64) {
-      for (let index = 0; index < part.length; index += 1) {
-        joined[offset + index] = part[index] as number;
-      }
-    } else {
-      joined.set(part, offset);
-    }
+    joined.set(part, offset);
     offset += part.length;
   }
   return hash(joined.subarray(0, length));

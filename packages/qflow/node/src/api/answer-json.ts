@@ -45,17 +45,21 @@ export function answerText({ request, result, proof }: OkAnswer): string {
   const { client, sequence, expiresAfterView } = request;
   const { path, position, headers, certificate } = proof;
   const { view, height } = headers[0]!;
-  const own = JSON.stringify({ ...resultToJson(result), client, sequence, expiresAfterView, view, height });
-  const place = JSON.stringify({ path: path.map(hex), position } satisfies Partial<ProofJson>);
+  const own = JSON.stringify(Object.assign(resultToJson(result), { client, sequence, expiresAfterView, view, height }));
+  const place = `"path":[${path.map((digest) => `"${hex(digest)}"`).join()}],"position":${position}`;
   const shared = `"headers":${textOnce(headers, headersToJson)},"certificate":${textOnce(certificate, certificateToJson)}`;
-  return `${own.slice(0, -1)},"proof":${place.slice(0, -1)},${shared}}}`;
+  return `${own.slice(0, -1)},"proof":{${place},${shared}}}`;
 }
 
 /** Digests in lower-case hex. */
-const resultToJson = (result: Result) =>
-  Object.fromEntries(
-    Object.entries(result).map(([name, value]) => [name, value instanceof Uint8Array ? hex(value) : value]),
-  );
+function resultToJson(result: Result): object {
+  const json: Record<string, unknown> = {};
+  for (const name of Object.keys(result)) {
+    const value: unknown = result[name as keyof Result];
+    json[name] = value instanceof Uint8Array ? hex(value) : value;
+  }
+  return json;
+}
 
 const texts = new WeakMap<object, string>();
 
@@ -88,5 +92,5 @@ export function proofFromJson(json: unknown): AnswerProof {
   return proof.parse(json);
 }
 
-const hex = (bytes: Uint8Array): string =>
-  Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('hex');
+/** From a copy: to ask a digest for its `buffer` makes V8 move it off the heap, which takes far longer. */
+const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');

@@ -1,4 +1,3 @@
-import { setMaxListeners } from 'node:events';
 import type { ServerResponse } from 'node:http';
 import type { HttpBindings } from '@hono/node-server';
 import {
@@ -57,8 +56,11 @@ export function orderedRequests(
   { refusing, givingUp }: { readonly refusing: AbortSignal; readonly givingUp: AbortSignal },
 ): OrderedRequests {
   const identify = requestIdentities(self, limits.expiryViews, () => node.status());
-  // Every request that waits listens to it: that is no leak. (The ports declare only what every platform has of it.)
-  setMaxListeners(0, givingUp as unknown as EventTarget);
+  // A signal walks through all of its listeners to add or remove one.
+  const toStop = new Set<() => void>();
+  givingUp.addEventListener('abort', () => {
+    for (const stop of toStop) stop();
+  });
 
   /** Hears the outcome `info` when no answer comes in time: the request may still take its place. */
   function submit(request: Request, outgoing: ServerResponse, hear: (answer: Answer | ApiError) => void): void {
@@ -71,7 +73,7 @@ export function orderedRequests(
       isOver = true;
       clearTimeout(timer);
       outgoing.off('close', onGone);
-      givingUp.removeEventListener('abort', onStopping);
+      toStop.delete(onStopping);
       waiting?.withdraw();
     };
     const giveUp = (code: string, message: string) => {
@@ -85,7 +87,7 @@ export function orderedRequests(
       api.requestTimeoutMs,
     );
     outgoing.once('close', onGone);
-    givingUp.addEventListener('abort', onStopping);
+    toStop.add(onStopping);
 
     waiting = node.submit(request, (answer) => {
       if (!isOver) {
@@ -147,7 +149,7 @@ export function orderedRequests(
   }
 
   const ask: OrderedRequests['ask'] = (outgoing, identity, operation, answer) => {
-    const request = { ...identify(identity), operation };
+    const request = { operation, ...identify(identity) };
     submit(request, outgoing, (given) => answer(given instanceof ApiError ? given : said(given, request)));
   };
 

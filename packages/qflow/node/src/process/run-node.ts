@@ -46,7 +46,15 @@ export interface RunningNode {
 }
 
 /** A system call for each of these takes longer than all else that telling them does. */
-const ofEveryBlock: ReadonlySet<string> = new Set(['view-entered', 'proposed', 'vote', 'certificate', 'finalized']);
+const frequent: ReadonlySet<string> = new Set([
+  'view-entered',
+  'proposed',
+  'vote',
+  'certificate',
+  'finalized',
+  'step-started',
+  'step-finished',
+]);
 
 const drainMs = 1_000;
 const closeMs = 300;
@@ -102,7 +110,7 @@ export async function runNode(configuration: NodeConfiguration, options: RunOpti
       steps,
       trace: {
         emit(event, value) {
-          if (ofEveryBlock.has(event)) {
+          if (frequent.has(event)) {
             events.gather(event, value);
           } else {
             events.write(event, value);

@@ -21,7 +21,7 @@ export function parseJson(text: string, depth = Number.POSITIVE_INFINITY): unkno
     throw new JsonUnfit(`is no JSON: ${(error as Error).message.replaceAll(/\s+/g, ' ')}`);
   }
   let open = 0;
-  for (const [token] of text.matchAll(tokens)) {
+  for (const token of text.match(tokens) ?? []) {
     if (token === '[' || token === '{') {
       open += 1;
       if (open > depth) {
