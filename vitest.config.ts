@@ -1,7 +1,7 @@
 import { configDefaults, defineConfig } from 'vitest/config';
 import { LongestFirst } from './scripts/tests/longest-first.ts';
 
-/** Tests that start nothing, and so need no process for each file: most of the time went into loading the same code again. */
+/** Tests that start no process, and wait for no real time. */
 const pure = [
   'packages/world/*/src/**/*.test.ts',
   'packages/qflow/engine/src/**/*.test.ts',
@@ -19,6 +19,8 @@ export default defineConfig({
   test: {
     server: { deps: { external: [/\/packages\/[^/]+\/[^/]+\/dist\//] } },
     pool: 'forks',
+    // With a process for each file, most files spent their time on loading the same code again.
+    isolate: false,
     maxWorkers: 2,
     // Clusters of real processes side by side, in files that say so.
     maxConcurrency: 2,
@@ -32,7 +34,6 @@ export default defineConfig({
         test: {
           name: 'pure',
           include: pure,
-          isolate: false,
           setupFiles: ['scripts/tests/give-way.ts'],
           // Simulated worlds leave much behind that lives briefly: with more room for it they take a fifth less time.
           execArgv: ['--max-semi-space-size=64'],
