@@ -1,7 +1,7 @@
 import { type NodeIndex, type Ports, StorageFailed, type Timer, type Trace } from '@qflow/ports';
 import type { EngineConfiguration } from '../configuration.ts';
 import { hex } from '../consensus/digest.ts';
-import type { First } from '../consensus/driver.ts';
+import type { First } from '../consensus/take-up.ts';
 import type { Node } from '../contract.ts';
 import type { LedgerState } from '../ledger/state.ts';
 import { messageName } from '../message-name.ts';

@@ -1,5 +1,5 @@
 import type { Storage } from '@qflow/ports';
-import type { First } from '../consensus/driver.ts';
+import type { First } from '../consensus/take-up.ts';
 import type { LedgerState } from '../ledger/state.ts';
 import type { SeatJudge } from '../seats/judge.ts';
 import type { Closing } from './closing.ts';
