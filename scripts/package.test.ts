@@ -105,6 +105,13 @@ test.for(commands)('%s starts', (command) => {
   expect(run('npx', [command, '--help'])).toContain(command);
 });
 
+test('it lists the experiments that the sources have', () => {
+  const listed = run('npx', ['qflow-chaos', 'list']);
+
+  expect(listed).toContain('nodes/leader-failure');
+  expect(listed).toBe(run(process.execPath, [join(root, 'packages/chaos/command/dist/main.js'), 'list']));
+});
+
 test.for(commands)('%s tells an older Node.js in one line which version it needs', (command) => {
   const older = 'data:text/javascript,Object.defineProperty(process, "versions", { value: { node: "18.20.8" } })';
   const file = join(project, 'node_modules/.bin', command);

@@ -38,9 +38,3 @@ export async function catalogues(): Promise<Catalogues> {
     systems: { etcd, redis },
   };
 }
-
-/** For whoever only names them: the rest takes as long again to load. */
-export async function listedExperiments(): Promise<Pick<Catalogues, 'experiments'>> {
-  const { experimentCatalogue } = await import('@qflow/suites');
-  return { experiments: experimentCatalogue };
-}

@@ -48,7 +48,7 @@ export async function main(
   given?: () => Promise<Catalogues>,
 ): Promise<number> {
   const load = given ?? (async () => (await import('./catalogues.ts')).catalogues());
-  const loadExperiments = given ?? (async () => (await import('./catalogues.ts')).listedExperiments());
+  const loadExperiments = given ?? (() => import('./listed.ts'));
   let exitCode: number = exitCodes.done;
   const program = programOf(io, {
     run: async (names, flags) => {
@@ -93,7 +93,7 @@ export async function main(
     trend: async (names, flags) => (await import('./commands/trend.ts')).trend(names, flags, io),
     list: async () => {
       const { list } = await import('./commands/list.ts');
-      list(await loadExperiments(), io);
+      list((await loadExperiments()).experiments, io);
     },
   });
 

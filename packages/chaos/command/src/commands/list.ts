@@ -1,8 +1,8 @@
-import type { Catalogues } from '../catalogues.ts';
+import type { Experiment } from '@qflow/chaos-core';
 import type { Io } from '../io.ts';
 
 /** Every experiment with its question. */
-export function list({ experiments }: Pick<Catalogues, 'experiments'>, io: Io): void {
+export function list(experiments: readonly Pick<Experiment, 'name' | 'question'>[], io: Io): void {
   const width = Math.max(...experiments.map(({ name }) => name.length));
   for (const { name, question } of experiments) io.out(`${name.padEnd(width)}  ${question}\n`);
 }
