@@ -99,6 +99,21 @@ test('a storm stays within the tolerance, unless all nodes die at once while not
   expect(atOneNode).toBeGreaterThan(5);
 });
 
+test('in some storms a node dies for good, but only where the cluster survives more than that', () => {
+  const storm = experiment({
+    ...one,
+    isStorm: true,
+    beyondTolerance: { nodes: 64, why: 'disks keep it', isAlone: true },
+  });
+  const sizes = Array.from({ length: 40 }, (_, seed) => drawn(seed, storm))
+    .filter(({ timeline, harmMs }) =>
+      timeline.some(({ fault, lastsMs }) => fault.kind === 'crash' && lastsMs! >= harmMs),
+    )
+    .map(({ nodes }) => nodes);
+
+  expect(new Set(sizes)).toEqual(new Set([7]));
+});
+
 test('an experiment that is meant for its size keeps it', () => {
   const fixed = experiment({ ...one, cluster: { nodes: 4, isFixed: true } });
 

@@ -19,6 +19,8 @@ const GREATEST_SHARE = 0.4;
 /** The share of faults that come at the very moment at which their victim reports something, and how long that is waited for. */
 const AT_A_REPORT = 0.45;
 const OR_WITHIN_MS = 800;
+/** The share of storms in which a node stays away, of those whose cluster survives more than that. */
+const LASTING_LOSSES = 0.6;
 
 const one: NodeSelection = { role: 'any', count: 1 };
 /** @param messages what messages between nodes begin with, where anybody knows */
@@ -88,7 +90,13 @@ export function drawStormyHarm(
     const stream = random.stream(String(attempt));
     const first = drawEntry(weather, stream);
     const all = withCompanions(first, labelFor(attempt, drawn), weather, stream.stream('beside'));
-    found += room.add(all, stream) ? 1 : 0;
+    const isFollowed =
+      found === 0 &&
+      first.fault.nodes !== 'all' &&
+      subject.tolerance > 1 &&
+      stream.stream('followed').unit() < LASTING_LOSSES;
+    const loss = isFollowed ? [drawLastingLoss(first, drawn.harmMs, stream.stream('loss'))] : [];
+    found += room.add([...all, ...loss], stream) ? 1 : 0;
   }
   return room.added;
 }
@@ -148,6 +156,18 @@ function withCompanions(first: EntryData, label: string, weather: Weather, rando
   });
   return [{ ...first, label }, ...more.flat()];
 }
+
+/**
+ * A node dies amid the fault of another, and stays away. Most deaths are short, and a node that comes back cures whatever its peers
+ * got wrong about it. Without it, each further fault also leaves a bare quorum.
+ */
+const drawLastingLoss = ({ lastsMs }: EntryData, harmMs: number, random: Random): EntryData => ({
+  label: null,
+  starts: { atMs: random.between(0, lastsMs ?? 0) },
+  fault: faultFrom({ kind: 'crash', nodes: one }).data,
+  lastsMs: harmMs,
+  repeats: null,
+});
 
 /** Processes, disks, links, or what a node says. */
 const partsOf = ({ fault }: EntryData): readonly string[] =>
