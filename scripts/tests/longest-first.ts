@@ -10,25 +10,20 @@ const long = [
   /\/command\/src\/main\.test\.ts$/,
   /\/testkit\/src\//,
 ];
-const placeOf = (file: string): number => long.findIndex((name) => name.test(file));
+function placeOf(file: string): number {
+  const place = long.findIndex((name) => name.test(file));
+  return place < 0 ? long.length : place;
+}
 
 /**
- * Long files first, so that no worker is left alone with one at the end: on real processes and on virtual time in turns,
- * since the latter use the cores that the former leave. Then the other files of a project in a row, which lets a process
- * that they may share live on.
+ * The longest file on real processes first, and beside it all that runs on virtual time, which uses the cores that it leaves. The
+ * files of a project come in a row: a worker lives on only within one project, and with it what V8 has compiled.
  */
 export class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const sorted = await super.sort(files);
-    const of = (name: string, isLong: boolean) =>
-      sorted
-        .filter(({ project, moduleId }) => project.name === name && placeOf(moduleId) >= 0 === isLong)
-        .sort((one, other) => placeOf(one.moduleId) - placeOf(other.moduleId));
-    const [machine, pure] = [of('machine', true), of('pure', true)];
-    const inTurns = Array.from({ length: Math.max(machine.length, pure.length) }, (_, place) => [
-      ...machine.slice(place, place + 1),
-      ...pure.slice(place, place + 1),
-    ]).flat();
-    return [...inTurns, ...of('machine', false), ...of('pure', false)];
+    const sorted = (await super.sort(files)).toSorted((one, other) => placeOf(one.moduleId) - placeOf(other.moduleId));
+    const of = (name: string) => sorted.filter(({ project }) => project.name === name);
+    const machine = of('machine');
+    return [...machine.slice(0, 1), ...of('pure'), ...machine.slice(1)];
   }
 }

@@ -1,14 +1,15 @@
 import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { ExperimentResult } from '@qflow/chaos-core';
 import { processes } from '@qflow/environments';
 import { describe, expect, test } from 'vitest';
 import { brokenQflow } from '../broken-node/target.ts';
-import { detections } from './catalogue.ts';
-import { caughtBy, type Detection, endedBy, measuredIn } from './detection.ts';
-import { experimentNamed } from './experiment-named.ts';
-import { runOnce } from './run.ts';
+import { detections } from '../detection/catalogue.ts';
+import { caughtBy, type Detection, endedBy, measuredIn } from '../detection/detection.ts';
+import { experimentNamed } from '../detection/experiment-named.ts';
+import { runOnce } from '../detection/run.ts';
+import { roomFor } from './room.ts';
 
 /** Real machines do not replay, and not every seed meets the moment: docs/inside/detection.md has the rates. */
 const attempts = 8;
@@ -44,28 +45,32 @@ async function attempt(detection: Detection, seed: number): Promise<Attempt> {
 /** Every row has a check that asks for no time; with `DETECTION_TIMED=1` those that take a minute run as well. */
 const rows = process.env.DETECTION_TIMED === '1' ? detections : measuredIn('processes', detections);
 
-/** Tests that the experiments of a suite catch their broken nodes. A suite is a file, so that several run at a time. */
-export function catchesOnProcesses(suite: string): void {
-  // Most of a run is waiting: several have their turn side by side.
-  describe.concurrent('on processes', () => {
-    test.each(rows.filter(({ experiment }) => experiment.startsWith(`${suite}/`)))(
-      `$experiment catches $brokenNode, for the right reason, in one of at most ${attempts} runs`,
-      async (detection) => {
-        const made: Attempt[] = [];
-        for (let seed = 1; seed <= attempts; seed += 1) {
-          const one = await attempt(detection, seed);
-          made.push(one);
-          if (one.checks.length > 0) {
-            console.info(
-              `${detection.experiment}, seed ${seed}: ${detection.brokenNode} caught by ${one.checks.join(', ')}: ${one.reason}`,
-            );
-            return;
-          }
+const nodesOf = ({ experiment }: Detection): number => experimentNamed(experiment).cluster.nodes;
+
+/** More nodes than this starve each other: their runs take long, show nothing, and have to be repeated. */
+const mostNodes = 4 * availableParallelism();
+const withRoom = roomFor(mostNodes);
+
+// One file for all suites, since files do not know of each other's clusters.
+describe.concurrent('on processes', () => {
+  test.each(rows.toSorted((one, other) => nodesOf(other) - nodesOf(one)))(
+    `$experiment catches $brokenNode, for the right reason, in one of at most ${attempts} runs`,
+    async (detection) => {
+      const made: Attempt[] = [];
+      for (let seed = 1; seed <= attempts; seed += 1) {
+        // A neighbour may have starved the first one.
+        const one = await withRoom(seed === 1 ? nodesOf(detection) : mostNodes, () => attempt(detection, seed));
+        made.push(one);
+        if (one.checks.length > 0) {
+          console.info(
+            `${detection.experiment}, seed ${seed}: ${detection.brokenNode} caught by ${one.checks.join(', ')}: ${one.reason}`,
+          );
+          return;
         }
-        const found = made.map(({ seed, verdict, reason }) => `seed ${seed} ${verdict}: ${reason}`).join('; ');
-        expect.fail(`not caught: ${found}`);
-      },
-      600_000,
-    );
-  });
-}
+      }
+      const found = made.map(({ seed, verdict, reason }) => `seed ${seed} ${verdict}: ${reason}`).join('; ');
+      expect.fail(`not caught: ${found}`);
+    },
+    600_000,
+  );
+});

@@ -1,3 +1,0 @@
-import { catchesOnProcesses } from '../detection/on-processes.ts';
-
-catchesOnProcesses('byzantine');
