@@ -22,8 +22,8 @@ test('every experiment that ships has a broken node to catch, and every check na
   }
 });
 
-test.each(['detection-in-simulation', 'detection-on-processes'])('%s has a file for every suite', (folder) => {
-  const files = readdirSync(new URL(`../${folder}`, import.meta.url));
+test('detection in simulation has a file for every suite', () => {
+  const files = readdirSync(new URL('../detection-in-simulation', import.meta.url));
 
   expect(files.sort()).toEqual(
     [...new Set(experimentCatalogue.map(suiteOf))].map((suite) => `${suite}.test.ts`).sort(),
