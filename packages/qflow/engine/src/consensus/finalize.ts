@@ -78,6 +78,7 @@ function finalizePath<State>(core: Core<State>, blocks: readonly HeldBlock<State
   const { view, proposer } = last.sealed.header;
   const takenMs = core.rounds.get(view)?.proposals.get(proposer)?.takenMs ?? null;
   if (takenMs !== null) {
+    core.earlierFinalAfterMs = core.finalAfterMs;
     core.finalAfterMs = core.nowMs - takenMs;
   }
   core.finalizedMs = core.nowMs;

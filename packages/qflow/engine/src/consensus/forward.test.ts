@@ -51,6 +51,14 @@ describe('a node', () => {
     expect(forwarded).toEqual([{ to: leader, requests: 1 }]);
   });
 
+  test('holds nothing back while a peer is away', () => {
+    const { cluster, forwarded } = afterThreeAnswers();
+    cluster.crash(1);
+    cluster.wait(1_000);
+    cluster.submit(0);
+    expect(forwarded.map(({ to }) => to).toSorted()).toEqual([1, 2, 3]);
+  });
+
   test('tells all peers within a quarter of their patience where the leader says nothing', () => {
     const { cluster, forwarded, leader } = afterThreeAnswers();
     cluster.world.pause(leader);

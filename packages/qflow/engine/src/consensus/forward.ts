@@ -1,5 +1,6 @@
 import type { NodeIndex } from '@qflow/ports';
 import { leaderOf } from './leader-schedule.ts';
+import { calmBlockMs } from './pace.ts';
 import type { Core } from './state.ts';
 import { smallRequestBytes } from './traffic.ts';
 
@@ -9,8 +10,8 @@ import { smallRequestBytes } from './traffic.ts';
 /** The leader gets what waits at each tick, and all peers after so many: only then do they begin to wait for the leader. */
 const mostTicks = 4;
 
-const tickMs = <State>({ finalAfterMs, configuration }: Core<State>): number =>
-  Math.floor(Math.min(finalAfterMs / 2, configuration.timing.viewTimeoutMs / 4 / mostTicks));
+const tickMs = <State>(core: Core<State>): number =>
+  Math.floor(Math.min(calmBlockMs(core) / 2, core.configuration.timing.viewTimeoutMs / 4 / mostTicks));
 
 export function holdForPeers<State>(core: Core<State>, request: Uint8Array): void {
   core.returningClients = Math.max(0, core.returningClients - 1);

@@ -49,7 +49,20 @@ function givesUpOnClientsMs<State>(core: Core<State>): number {
   const momentMs = Math.min(2 * finalAfterMs, Math.max(blockIntervalMs, finalAfterMs), viewTimeoutMs / 4);
   // The block has to be final well before the others give the view up.
   const inTimeMs = (waited.view === view ? waited.sinceMs : finalizedMs) + 0.75 * viewTimeoutMs - finalAfterMs;
-  return Math.max(finalizedMs + momentMs, Math.min(requestCameMs + momentMs, finalizedMs + 3 * finalAfterMs, inTimeMs));
+  return Math.max(
+    finalizedMs + momentMs,
+    Math.min(requestCameMs + momentMs, finalizedMs + 3 * calmBlockMs(core), inTimeMs),
+  );
+}
+
+/**
+ * What a block takes while all is well, as a measure for waits that only save work; else 0. Under faults a view needs its patience
+ * for messages that are sent again, and one late block says nothing of the next.
+ */
+export function calmBlockMs<State>(core: Core<State>): number {
+  const { validators, timing } = core.configuration;
+  const isCalm = core.connected.size === validators - 1 && core.patienceMs <= timing.viewTimeoutMs;
+  return isCalm ? Math.min(core.finalAfterMs, core.earlierFinalAfterMs) : 0;
 }
 
 export function onBlockDue<State>(core: Core<State>): void {

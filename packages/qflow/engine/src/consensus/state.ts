@@ -153,6 +153,8 @@ export interface Core<State> extends CoreParts<State> {
   proposalTakenMs: number;
   /** How long the last final block took from there. */
   finalAfterMs: number;
+  /** The same of the block before it. */
+  earlierFinalAfterMs: number;
   /** When it became final here. */
   finalizedMs: number;
   /** How long the request in it that waited longest had waited here. */
@@ -242,6 +244,7 @@ export function createCore<State>(parts: CoreParts<State>): Core<State> {
     blockTimer: false,
     proposalTakenMs: Number.NEGATIVE_INFINITY,
     finalAfterMs: 0,
+    earlierFinalAfterMs: 0,
     finalizedMs: Number.NEGATIVE_INFINITY,
     waitedMs: 0,
     expectedRequests: 0,
