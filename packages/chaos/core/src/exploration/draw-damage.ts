@@ -53,6 +53,8 @@ const SHORTEST_MS = 100;
 const spoilers = ['disks.wipe', lying.name] as const;
 /** Until a fault that was healed counts as over: its node starts and catches up. */
 const CATCHING_UP_MS = 300;
+/** A node that lost its disk takes no part until the others have decided some more: so long it is as good as dead. */
+const REJOINING_MS = 1_500;
 /** How long an armed node takes to reach its event, mostly. Where it takes longer, the gate lets the next fault wait. */
 const ARMED_MS = 500;
 
@@ -181,8 +183,10 @@ function momentsFor(
     const isFull = isAlone ? harmedAt(fromMs) > 0 : harmedAt(fromMs, [{ nodes: anyNode }]) > members.tolerance;
     return isFull ? [{ fromMs, toMs }] : [];
   });
+  // A storm has no bounds of time that a cluster without a quorum would miss.
+  const afterMs = !isStorm && entries.some(({ fault }) => fault.kind === 'wipe') ? REJOINING_MS : CATCHING_UP_MS;
   const isApart = (fromMs: number, span: Span): boolean =>
-    span.toMs <= fromMs || span.fromMs >= fromMs + lengthMs + CATCHING_UP_MS;
+    span.toMs <= fromMs || span.fromMs >= fromMs + lengthMs + afterMs;
   const all = Array.from(
     { length: Math.floor((harmMs * (isStorm ? 0.95 : 0.7)) / STEP_MS) + 1 },
     (_, step) => step * STEP_MS,

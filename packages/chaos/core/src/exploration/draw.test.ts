@@ -11,7 +11,7 @@ import { partition } from '../faults/partition.ts';
 import { skewClock } from '../faults/skew-clock.ts';
 import { settingsSchema } from '../settings/settings.ts';
 import { register } from '../workloads/register.ts';
-import { configured, plainConfiguration } from './configured.ts';
+import { configured, plainConfiguration, startMsOf } from './configured.ts';
 import { draw } from './draw.ts';
 import { disksLost, mostHarmed } from './draw-damage.ts';
 
@@ -97,6 +97,19 @@ test('a storm stays within the tolerance, unless all nodes die at once while not
   );
   expect(kinds.size).toBeGreaterThan(10);
   expect(atOneNode).toBeGreaterThan(5);
+});
+
+test('a node that lost its disk has time to take part again before as many die as are tolerated', () => {
+  const timeline = [at(seconds(3), crash({ nodes: { role: 'any', count: 'tolerance' } }))];
+  const late = experiment({ ...one, harmMs: seconds(5), timeline });
+  const restsMs = Array.from({ length: 100 }, (_, seed) => drawn(seed, late).timeline).flatMap(([own, ...further]) =>
+    further
+      .filter(({ fault }) => fault.kind === 'wipe')
+      .map(({ starts, lastsMs }) => startMsOf(own!.starts) - startMsOf(starts) - lastsMs!),
+  );
+
+  expect(restsMs.length).toBeGreaterThan(2);
+  expect(Math.min(...restsMs)).toBeGreaterThanOrEqual(1_500);
 });
 
 test('in some storms a node dies for good, but only where the cluster survives more than that', () => {
