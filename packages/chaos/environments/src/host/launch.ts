@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { ProcessIdentity, Undo } from '@qflow/chaos-core';
 import { isOfThisBoot, stateOf } from './identity.ts';
 import { processesWith } from './marked-processes.ts';
@@ -7,6 +8,7 @@ export type Launch = Extract<Undo, { readonly undo: 'processes.launch' }>;
 
 /** Carried by a process that was started again in place of one that a run killed. */
 const keyVariable = 'QFLOW_CHAOS_RESTORES';
+const showsWithinMs = 2_000;
 
 /** The process that stands for the node now: the one that was there, or the one that was started in its place; null when none lives. */
 export function standingFor({ process, key }: Pick<Launch, 'process' | 'key'>): ProcessIdentity | null {
@@ -24,7 +26,7 @@ export async function launchAgain(launch: Launch): Promise<boolean> {
   if (!isOfThisBoot(process) || standingFor(launch) !== null) {
     return false;
   }
-  const { child } = await spawnProcess({
+  const { child, identity } = await spawnProcess({
     executable: command.executable,
     arguments: command.arguments,
     environment: { ...command.environment, [keyVariable]: key },
@@ -32,5 +34,10 @@ export async function launchAgain(launch: Launch): Promise<boolean> {
     stdio: 'ignore',
   });
   child.unref();
+  // Amid its `exec` a process shows no variables: whoever looked now would take it for gone, or start another.
+  const deadline = performance.now() + showsWithinMs;
+  while (standingFor(launch) === null && stateOf(identity) !== 'gone' && performance.now() < deadline) {
+    await sleep(5);
+  }
   return true;
 }
