@@ -1,4 +1,4 @@
-import { setTimeout as sleep } from 'node:timers/promises';
+import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import type { Client, Cluster } from '@qflow/chaos-core';
 import { measuredCluster, usageOf } from './cluster.ts';
 import { type Figure, quantile } from './figure.ts';
@@ -144,7 +144,8 @@ async function openLoop(cluster: Cluster, ends: Ends) {
     const dueNs = beginNs + (sequence * 1e9) / ratePerSecond;
     if (dueNs - beginNs >= totalNs) break;
     const earlyMs = (dueNs - cluster.clock.nowNs()) / 1e6;
-    if (earlyMs > 1) await sleep(earlyMs);
+    // Also when it is behind: the watchdog ends the cluster of a process that says nothing.
+    await (earlyMs > 1 ? sleep(earlyMs) : nextTurn());
     const client = free.shift() ?? cluster.client(cluster.nodes[made++ % cluster.nodes.length]!);
     const ended = flowTime(client, ends, dueNs).then((tookMs) => {
       open.delete(ended);

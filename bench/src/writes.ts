@@ -1,4 +1,4 @@
-import { setTimeout as sleep } from 'node:timers/promises';
+import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import type { Client, Cluster } from '@qflow/chaos-core';
 import { measuredCluster, usageOf } from './cluster.ts';
 import { type Figure, quantile } from './figure.ts';
@@ -40,7 +40,8 @@ export async function writes(
     const dueMs = startMs + (sequence * 1_000) / ratePerSecond;
     if (dueMs - startMs >= totalMs) break;
     const earlyMs = dueMs - performance.now();
-    if (earlyMs > 1) await sleep(earlyMs);
+    // Also when it is behind: the watchdog ends the cluster of a process that says nothing.
+    await (earlyMs > 1 ? sleep(earlyMs) : nextTurn());
     let client = free.shift();
     if (client === undefined) {
       client = cluster.client(nodes[made % nodes.length]!);
