@@ -5,6 +5,7 @@ import { keyOf } from './digest.ts';
 import { stateAfter } from './execute.ts';
 import { requestKeys } from './mempool.ts';
 import { want } from './on-blocks.ts';
+import { expectClients } from './pace.ts';
 import { isCatchingUp } from './pending-work.ts';
 import { letRequestsGo } from './sealed-block.ts';
 import type { Core } from './state.ts';
@@ -83,7 +84,7 @@ function finalizePath<State>(core: Core<State>, blocks: readonly HeldBlock<State
   }
   core.finalizedMs = core.nowMs;
   core.waitedMs = waitedTicks * core.configuration.timing.resendMs;
-  core.expectedRequests = core.mempool.size + last.sealed.block.requests.length;
+  expectClients(core, last.sealed.block.requests.length);
   last.finalizedBy = certificate;
   core.effects.push({ type: 'finalized', blocks, certificate });
   moveHead(core, last, certificate, blocks);

@@ -65,6 +65,18 @@ describe('a leader', () => {
     );
   });
 
+  test('seldom prolongs its wait for clients that ask at their own pace', () => {
+    const timing = { viewTimeoutMs: 400, blockIntervalMs: 10 };
+    const cluster = new SmallCluster({ nodes: 4, requestsPerBlock: 100, timing, link: { delayMs: 10, jitterMs: 0 } });
+    cluster.start().wait(200);
+    for (let count = 0; count < 1_000; count += 1) {
+      cluster.submit(count % 4);
+      cluster.wait(3);
+    }
+    // A block takes 30 ms, a short wait 20, and a long one 60.
+    expect(3_000 / cluster.of('proposed').length).toBeLessThan(65);
+  });
+
   test('waits for nobody longer than it is told to', () => {
     const cluster = new SmallCluster({ nodes: 4, timing: { blockIntervalMs: 30 } }).start();
     cluster.wait(100);

@@ -4,6 +4,18 @@ import type { Core } from './state.ts';
 const returningShare = 0.95;
 
 /**
+ * Clients that ask at their own pace miss each block, however long it waited: to gather them only makes them late. So where block
+ * after block leaves this share of the requests waiting, nodes try it only with a few blocks of every so many.
+ */
+const missing = { share: 0.1, tries: 4, every: 32 } as const;
+
+/** A block with so many requests has become final. */
+export function expectClients<State>(core: Core<State>, answered: number): void {
+  core.expectedRequests = core.mempool.size + answered;
+  core.missedBlocks = core.mempool.size > missing.share * core.expectedRequests ? core.missedBlocks + 1 : 0;
+}
+
+/**
  * Whether it is too soon for another block. The timer brings this node back when it no longer is.
  * @param isAgain whether there was one in this view, which no sound rule allows
  */
@@ -62,7 +74,8 @@ function givesUpOnClientsMs<State>(core: Core<State>): number {
 export function calmBlockMs<State>(core: Core<State>): number {
   const { validators, timing } = core.configuration;
   const isCalm = core.connected.size === validators - 1 && core.patienceMs <= timing.viewTimeoutMs;
-  return isCalm ? Math.min(core.finalAfterMs, core.earlierFinalAfterMs) : 0;
+  const isWorthIt = core.missedBlocks % missing.every < missing.tries;
+  return isCalm && isWorthIt ? Math.min(core.finalAfterMs, core.earlierFinalAfterMs) : 0;
 }
 
 export function onBlockDue<State>(core: Core<State>): void {

@@ -161,6 +161,8 @@ export interface Core<State> extends CoreParts<State> {
   waitedMs: number;
   /** Those that it answered and those that it left waiting: as many may wait again in a moment. */
   expectedRequests: number;
+  /** Final blocks in a row that left more than a few requests waiting. */
+  missedBlocks: number;
   /** When the mempool took its latest request. */
   requestCameMs: number;
   /** Requests of this node's clients that some peer has not been sent. `sentTo`: how many of them each peer was sent. */
@@ -248,6 +250,7 @@ export function createCore<State>(parts: CoreParts<State>): Core<State> {
     finalizedMs: Number.NEGATIVE_INFINITY,
     waitedMs: 0,
     expectedRequests: 0,
+    missedBlocks: 0,
     requestCameMs: Number.NEGATIVE_INFINITY,
     unsent: null,
     returningClients: 0,
