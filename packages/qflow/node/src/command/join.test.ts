@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { type AddressInfo, createServer } from 'node:net';
+import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -20,13 +20,21 @@ const released = fileURLToPath(new URL('../../released', import.meta.url));
 const run = promisify(execFile);
 const qflow = async (...args: string[]): Promise<string> => (await run(process.execPath, [program, ...args])).stdout;
 
-/** Nobody else takes them in the moment until a node does. */
-async function freePorts(count: number): Promise<readonly number[]> {
-  const servers = Array.from({ length: count }, () => createServer().listen(0, '127.0.0.1'));
-  await Promise.all(servers.map((server) => once(server, 'listening')));
-  const ports = servers.map((server) => (server.address() as AddressInfo).port);
-  await Promise.all(servers.map((server) => once(server.close(), 'close')));
-  return ports;
+/** Below those that the system gives out by itself: any connection could take one of those before a node listens there. */
+let nextPort = 18_000 + (process.pid % 30) * 100;
+
+/** Where so many ports in a row are free. */
+async function freeRow(count: number): Promise<number> {
+  for (;;) {
+    const first = nextPort;
+    nextPort += count;
+    const servers = Array.from({ length: count }, (_, index) => createServer().listen(first + index, '127.0.0.1'));
+    const heard = await Promise.allSettled(servers.map((server) => once(server, 'listening')));
+    await Promise.all(servers.filter(({ listening }) => listening).map((server) => once(server.close(), 'close')));
+    if (heard.every(({ status }) => status === 'fulfilled')) {
+      return first;
+    }
+  }
 }
 
 let directory: string;
@@ -36,7 +44,8 @@ const started: StartedCommand[] = [];
 
 beforeEach(async () => {
   directory = mkdtempSync(join(tmpdir(), 'qflow-join-'));
-  ports = await freePorts(5);
+  const first = await freeRow(5);
+  ports = Array.from({ length: 5 }, (_, index) => first + index);
   const address = (index: number) => ({ host: '127.0.0.1', port: ports[index]! });
   made = genesis({
     validators: 4,
@@ -105,19 +114,6 @@ describe('a person', () => {
     await expect.poll(async () => (await get(again, 'registers/k')).value, { timeout: 30_000 }).toBe('after');
   });
 });
-
-/** Where so many ports in a row are free. */
-async function freeRow(count: number): Promise<number> {
-  for (;;) {
-    const [first] = (await freePorts(1)) as [number];
-    const servers = Array.from({ length: count }, (_, index) => createServer().listen(first + index, '127.0.0.1'));
-    const heard = await Promise.allSettled(servers.map((server) => once(server, 'listening')));
-    await Promise.all(servers.filter(({ listening }) => listening).map((server) => once(server.close(), 'close')));
-    if (heard.every(({ status }) => status === 'fulfilled')) {
-      return first;
-    }
-  }
-}
 
 test.each(readdirSync(released))(
   'a cluster of release %s, whose keys were dealt, takes a newcomer',
