@@ -80,3 +80,17 @@ test('a check that is about one subject does not see what was asked about the ot
   expect(about('registers', linearizable()).check(history).verdict).toBe('pass');
   expect(about('flags', linearizable()).check(history).verdict).toBe('fail');
 });
+
+test.each([
+  [500, 'fail'],
+  [4_900, 'inconclusive'],
+])('a node that was paused until %i ms, and counts a dead peer at 5,000: %s', (healedMs, verdict) => {
+  const history = historyAt(
+    [100, deed('pause', 'proved', { nodes: ['n1'] })],
+    [200, deed('processes.kill', 'invoked', { node: 'n2' })],
+    [healedMs, deed('pause', 'healed', { nodes: ['n1'] })],
+    [5_000, said('n1', 'links', { to: ['n2'], condition: 'voting' })],
+  );
+
+  expect(knowsWhoIsGone({ withinMs: 2_000 }).check(history).verdict).toBe(verdict);
+});

@@ -7,6 +7,7 @@ import {
   isDeed,
   isNodeEvent,
   type NodeEvent,
+  nodesOf,
   pass,
 } from '@qflow/checkers';
 import { field } from './stopped-executors.ts';
@@ -19,8 +20,8 @@ export interface KnowsWhoIsGoneOptions {
 /**
  * No node goes on counting a peer among those that it is linked to when that is gone.
  *
- * A node to which something was done meanwhile is not judged. Reads the deeds that end nodes, and node events `started`, and `links` `{to}`,
- * which the framework asks for twice a second.
+ * A node to which something was done meanwhile is not judged, nor one that is still paused or slowed. Reads the deeds, and node events
+ * `started`, and `links` `{to}`, which the framework asks for twice a second.
  */
 export function knowsWhoIsGone({ withinMs }: KnowsWhoIsGoneOptions): Checker {
   return {
@@ -29,10 +30,10 @@ export function knowsWhoIsGone({ withinMs }: KnowsWhoIsGoneOptions): Checker {
 
     check(history) {
       const lives = livesOf(history);
+      const deeds = history.events.filter(isDeed);
       const touched = (node: string, fromNs: number, toNs: number): boolean =>
-        history.events.some(
-          (event) => isDeed(event) && event.time >= fromNs && event.time <= toNs && nodeOf(event) === node,
-        );
+        isHeldUp(deeds, node, fromNs) ||
+        deeds.some((deed) => deed.time >= fromNs && deed.time <= toNs && nodeOf(deed) === node);
       let judged = 0;
       for (const told of history.events.filter(isNodeEvent)) {
         if (told.event !== 'links' || field(told, 'condition') === 'failing') continue;
@@ -55,6 +56,16 @@ export function knowsWhoIsGone({ withinMs }: KnowsWhoIsGoneOptions): Checker {
 
 const linkedTo = (told: NodeEvent): readonly unknown[] => (field(told, 'to') ?? []) as readonly unknown[];
 const nodeOf = ({ value }: DeedEvent): unknown => (value as { readonly node?: unknown } | null)?.node;
+
+/** Under these a node hears of everything late, however long ago they began. */
+const holdingUp = ['pause', 'slow', 'slow-disk'];
+
+const isHeldUp = (deeds: readonly DeedEvent[], node: string, atNs: number): boolean =>
+  holdingUp.some(
+    (fault) =>
+      deeds.findLast((deed) => deed.f === fault && deed.time <= atNs && nodesOf(deed).includes(node))?.phase ===
+      'proved',
+  );
 
 interface Gone {
   readonly node: unknown;
