@@ -8,7 +8,7 @@ export function nodeProgram(): string {
 /**
  * Variables of a node's process. By itself the C library keeps what held messages of some ten kilobytes, in pieces too small
  * for others: after 250 MB of writes a node held 70 MB for nothing. So such memory is the system's again once it is free.
- * A little stays at hand: Node.js asks for 64 KiB with each read of a socket, and to map those anew took a twentieth of the time.
+ * A little stays at hand: Node.js asks for 64 KiB with each read of a socket, and each would be mapped anew.
  */
 export const nodeEnvironment = {
   MALLOC_MMAP_THRESHOLD_: '16384',
