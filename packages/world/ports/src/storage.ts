@@ -29,7 +29,11 @@ export interface Folder {
   /** Null when there is no such file, or the disk can read it no more. @throws StorageFailed */
   read(name: string): Uint8Array | null;
 
-  /** Puts a file in the place of what had its name. It survives a crash after the next `sync`. @throws StorageFailed */
+  /**
+   * Puts a file in the place of what had its name. It survives a crash after the next `sync`. A durable file that has this very
+   * content stays durable, whatever becomes of the write.
+   * @throws StorageFailed
+   */
   write(name: string, content: Uint8Array): void;
 
   /** Returns once every written file is durable. @throws StorageFailed: then none of them may be relied on. */

@@ -276,6 +276,12 @@ eachCaught('a folder', folderChecks, {
   })),
   'removes a file, and takes it as harmless when there is none': brokenFolder(() => ({ remove: () => {} })),
   'keeps folders apart, and files from logs': brokenFolder((_, storage) => storage.openFolder('all')),
+  'keeps a file that is written again as it is, though the disk refuses or no sync follows': brokenFolder((folder) => ({
+    write(name, content) {
+      folder.remove(name);
+      folder.write(name, content);
+    },
+  })),
   'says that the disk refuses, and goes on when it does no more': brokenFolder((folder) => ({
     write(name, content) {
       try {

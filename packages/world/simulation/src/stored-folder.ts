@@ -28,6 +28,9 @@ export function openStoredFolder(prefix: string, logs: ReadonlyMap<string, Store
     },
 
     write(name, content) {
+      if (holdsDurably(logs.get(prefix + name), content)) {
+        return;
+      }
       under.drop(prefix + name);
       const log = under.create(prefix + name);
       written.push(log);
@@ -50,4 +53,9 @@ export function openStoredFolder(prefix: string, logs: ReadonlyMap<string, Store
 
     remove: (name) => under.drop(prefix + name),
   };
+}
+
+function holdsDurably(log: StoredLog | undefined, content: Uint8Array): boolean {
+  const held = log?.synced === 1 && log.records.conditionOf(0) === 'sound' ? log.records.at(0) : undefined;
+  return held?.length === content.length && held.every((byte, place) => byte === content[place]);
 }

@@ -27,31 +27,38 @@ export function openFolder(files: Files, name: string, directory: string): Folde
     written = [];
   }
 
+  const read = (file: string) =>
+    failing<Uint8Array | null>(() => {
+      const opened = files.openSync(join(directory, file), 'r');
+      try {
+        return readFrom(files, opened, 0, files.fstatSync(opened).size);
+      } finally {
+        files.closeSync(opened);
+      }
+    }, null);
+
   return {
     names: () => failing(() => files.readdirSync(directory), []),
 
-    read: (file) =>
-      failing<Uint8Array | null>(() => {
-        const opened = files.openSync(join(directory, file), 'r');
-        try {
-          return readFrom(files, opened, 0, files.fstatSync(opened).size);
-        } finally {
-          files.closeSync(opened);
-        }
-      }, null),
+    read,
 
     write(file, content) {
+      const held = read(file);
+      // Never cut short then, but written over in place: what the kernel shows of it may not have reached the disk.
+      const isThere = held !== null && Buffer.compare(held, content) === 0;
       failing(() => {
         if (files.mkdirSync(directory, { recursive: true, mode: 0o700 }) !== undefined) {
           syncDirectory(files, dirname(directory));
         }
         const path = join(directory, file);
-        const opened = files.openSync(path, 'w', 0o600);
+        const opened = files.openSync(path, isThere ? 'r+' : 'w', 0o600);
         try {
           writeWhole(files, opened, content, 0);
         } catch (error) {
           files.closeSync(opened);
-          files.rmSync(path, { force: true });
+          if (!isThere) {
+            files.rmSync(path, { force: true });
+          }
           throw error;
         }
         written.push(opened);

@@ -98,6 +98,23 @@ export const folderChecks: readonly Check<FolderSubject>[] = [
     },
   },
   {
+    name: 'keeps a file that is written again as it is, though the disk refuses or no sync follows',
+    run(subject) {
+      const folder = subject.storage.openFolder('blocks');
+      store(folder, { a: '1', b: '2' });
+      subject.refuseWrites('ENOSPC');
+      try {
+        store(folder, { a: '1' });
+      } catch (thrown) {
+        expect(thrown).toBeInstanceOf(StorageFailed);
+      }
+      subject.refuseWrites(null);
+      folder.write('b', bytesOf('2'));
+      const later = subject.crash().openFolder('blocks');
+      expect([textIn(later, 'a'), textIn(later, 'b')]).toEqual(['1', '2']);
+    },
+  },
+  {
     name: 'says that the disk refuses, and goes on when it does no more',
     run(subject) {
       const folder = subject.storage.openFolder('blocks');
