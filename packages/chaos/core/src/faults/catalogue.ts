@@ -2,6 +2,7 @@ import * as z from 'zod';
 import { bandwidth, bandwidthSchema } from './bandwidth.ts';
 import { busySteps, busyStepsSchema } from './busy-steps.ts';
 import { crash, crashSchema } from './crash.ts';
+import { crashLoop, crashLoopSchema } from './crash-loop.ts';
 import { damageBlocks, damageBlocksSchema } from './damage-blocks.ts';
 import { damageLog, damageLogSchema } from './damage-log.ts';
 import { falseResults, falseResultsSchema } from './false-results.ts';
@@ -38,6 +39,7 @@ export {
   bandwidth,
   busySteps,
   crash,
+  crashLoop,
   damageBlocks,
   damageLog,
   falseResults,
@@ -89,6 +91,7 @@ export const faultCatalogue = {
   wipe: { schema: wipeSchema, make: wipe },
   replace: { schema: replaceSchema, make: replace },
   relapse: { schema: relapseSchema, make: relapse, examples: [{ event: 'chunk', nth: 2, times: 3 }] },
+  'crash-loop': { schema: crashLoopSchema, make: crashLoop, examples: [{ event: 'said', nth: 1, forMs: 1 }] },
   'damage-log': { schema: damageLogSchema, make: damageLog, examples: [{ how: 'tear' }, { how: 'flip' }] },
   'damage-blocks': { schema: damageBlocksSchema, make: damageBlocks },
   bandwidth: { schema: bandwidthSchema, make: bandwidth, examples: [{ bytesPerSecond: 100_000 }] },

@@ -1,11 +1,19 @@
 import type { Json } from '@qflow/checkers';
+import * as z from 'zod';
 import type { Cluster, ClusterNode } from '../cluster/cluster.ts';
 import { diskFull } from '../cluster/harms/disk-full.ts';
 import { describeSelection } from '../cluster/selection.ts';
 import type { Fault } from './fault.ts';
 import { control, type FaultOptions, faultDataSchema, harmEach, leftOn } from './fault-options.ts';
 
-export const fullDiskSchema = faultDataSchema('full-disk', {});
+export const fullDiskSchema = faultDataSchema('full-disk', {
+  provedWithinMs: z.number().positive().max(9_000).optional(),
+});
+
+export interface FullDiskOptions extends FaultOptions {
+  /** How long the proof waits for other nodes to write on. Default 6,000. */
+  readonly provedWithinMs?: number | undefined;
+}
 
 /** So often the log of another node has to have changed while that of a victim stayed as it was. */
 const CHANGES = 8;
@@ -19,10 +27,10 @@ const SAYS_WITHIN_MS = 300;
  *
  * The heal gives the disk space again. The node's next life has space, too.
  */
-export function fullDisk({ nodes }: FaultOptions): Fault {
+export function fullDisk({ nodes, provedWithinMs }: FullDiskOptions): Fault {
   return {
     name: 'full-disk',
-    data: { kind: 'full-disk', nodes },
+    data: { kind: 'full-disk', nodes, ...(provedWithinMs === undefined ? {} : { provedWithinMs }) },
     needs: [diskFull.name],
     nodes,
     describe: () => `fill the disk of ${describeSelection(nodes)}`,
@@ -34,7 +42,7 @@ export function fullDisk({ nodes }: FaultOptions): Fault {
 
     /** What lies on the disks: the others write on, and the victims' logs stay as they are. What they say of it is for the checks. */
     async prove(cluster, victims) {
-      const growing = await growingVictim(cluster, victims);
+      const growing = await growingVictim(cluster, victims, provedWithinMs ?? SEEN_WITHIN_MS);
       if (growing !== null) return { proved: false, reason: growing };
       const observed = await cluster.observe(SAYS_WITHIN_MS);
       const says = victims.map(({ name }) => {
@@ -62,12 +70,16 @@ export function fullDisk({ nodes }: FaultOptions): Fault {
 }
 
 /** Why a victim's disk is not known to be full, or null. */
-async function growingVictim(cluster: Cluster, victims: readonly ClusterNode[]): Promise<string | null> {
+async function growingVictim(
+  cluster: Cluster,
+  victims: readonly ClusterNode[],
+  withinMs: number,
+): Promise<string | null> {
   const { clock } = cluster;
   const disks = control(cluster, 'disks');
   const isVictim = ({ name }: ClusterNode): boolean => victims.some((victim) => victim.name === name);
   const look = (): Promise<Json[]> => Promise.all(cluster.nodes.map((node) => disks.logDigest(node)));
-  const endNs = clock.nowNs() + SEEN_WITHIN_MS * 1e6;
+  const endNs = clock.nowNs() + withinMs * 1e6;
   let before = await look();
   let changes = 0;
   let reason = 'no other node had anything to write';

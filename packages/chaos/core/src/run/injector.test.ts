@@ -6,6 +6,7 @@ import type { JournalEntry } from '../cluster/journal.ts';
 import type { Schedule } from '../experiment/schedule.ts';
 import { at, type TimelineEntry, when } from '../experiment/timeline.ts';
 import { crash } from '../faults/crash.ts';
+import { crashLoop } from '../faults/crash-loop.ts';
 import { damageBlocks } from '../faults/damage-blocks.ts';
 import { damageLog } from '../faults/damage-log.ts';
 import type { Fault } from '../faults/fault.ts';
@@ -177,6 +178,42 @@ test('a relapse whose event does not come is not proved, and leaves the node run
   expect(injector.records()).toMatchObject([{ proof: { proved: false, reason } }]);
   expect(new Set(states())).toEqual(new Set(['running']));
   expect(deeds().at(-1)).toMatch(/^(relapse healed|processes.restart invoked)$/);
+});
+
+test.each([
+  ['again and again', {}, true],
+  ['once, where the event never comes', { neverReachesEvents: true }, false],
+])('a crash loop kills %s, and says how often at the event', async (_, flaws, isReached) => {
+  const { run, injector, states, deeds } = world(flaws, 7, 20_000);
+
+  await run(at(0, crashLoop({ nodes: anyNode, event: 'chunk', nth: 1, forMs: 2_000 }), { lastsMs: 10 }));
+
+  const kills = deeds().filter((deed) => deed === 'processes.kill invoked').length;
+  const deathsAtEvent = [isReached ? expect.toBeOneOf([kills - 1, kills]) : 0];
+  expect(kills > 3).toBe(isReached);
+  expect(injector.records()).toMatchObject([{ proof: { evidence: { deathsAtEvent } }, healed: { proved: true } }]);
+  expect(new Set(states())).toEqual(new Set(['running']));
+});
+
+test('a node is not harmed anew before it is seen healed', async () => {
+  const { run, injector } = world({}, 4, 20_000);
+  const paused = pause({ nodes: anyNode });
+  const slowlySeen: Fault = {
+    ...paused,
+    inject: (...given) => paused.inject(...given).then(() => 'paused'),
+    async proveHealed(cluster, [victim]) {
+      await cluster.clock.sleep(500);
+      const state = await cluster.processes!.state(victim!);
+      return state === 'running' ? { proved: true, evidence: { state } } : { proved: false, reason: state };
+    },
+  };
+
+  await run(
+    at(0, slowlySeen, { lastsMs: 100, label: 'first' }),
+    at(50, pause({ nodes: { sameAs: 'first' } }), { lastsMs: 2_000 }),
+  );
+
+  expect(injector.records()).toMatchObject(Array(2).fill({ proof: { proved: true }, healed: { proved: true } }));
 });
 
 test('a flipped bit that the disk does not show is not proved', async () => {

@@ -219,14 +219,11 @@ export class FailureInjector {
     const { fault } = injection.opportunity.entry;
     injection.state = 'healed';
     injection.healedAtMs = sinceStartMs();
-    this.#victims.release(injection);
 
     const [failure] = injection.scope.failures();
-    if (failure !== undefined) {
-      injection.healed = { proved: false, reason: failure };
-      return;
-    }
-    injection.healed = await this.#seenHealed(injection);
+    injection.healed = failure === undefined ? await this.#seenHealed(injection) : { proved: false, reason: failure };
+    // Not before: the next fault at the same node would look like a remainder of this one.
+    this.#victims.release(injection);
     if (injection.healed.proved) {
       history.deed({ f: fault.name, phase: 'healed', value: { nodes: injection.harmed } });
       onStage?.(describeFault(fault), 'healed');

@@ -2,9 +2,9 @@ import type { Random } from '@qflow/ports';
 import type { Cluster, ClusterNode } from '../cluster/cluster.ts';
 import type { DirectedLink } from '../cluster/controls.ts';
 import { select, TooFewLeft } from '../cluster/select.ts';
-import type { NodeSelection } from '../cluster/selection.ts';
 import { cutOff } from '../experiment/cut-off-nodes.ts';
 import type { TimelineEntry } from '../experiment/timeline.ts';
+import type { Fault } from '../faults/fault.ts';
 import { HarmForbidden, spare } from '../safety/admission.ts';
 import { admit, BlastRadiusExceeded, besideOthers, type Radius } from '../safety/gate.ts';
 import { isByName, NodeIsAwaited } from './armed-stop.ts';
@@ -115,7 +115,7 @@ export class Victims {
 
     const cuts = fault.cuts?.(cluster, victims);
     const own = cuts === undefined ? victims : [];
-    if (isByName(fault.nodes)) await this.#waitsForNobody(own, fault.nodes);
+    if (isByName(fault.nodes)) await this.#waitsForNobody(own, fault);
     const returning = await this.#returning.names(new Set([...stopped, ...this.#harmed.keys()]));
     const isAlone = stopped.length + this.#harmed.size + returning.length + this.#cuts.size === 0;
     // No await between the count and the reservation: two entries that start together see each other.
@@ -139,13 +139,13 @@ export class Victims {
   }
 
   /** @throws NodeIsAwaited where a victim is just being harmed by another fault, or is gone by one and will be back */
-  async #waitsForNobody(victims: readonly ClusterNode[], selection: NodeSelection): Promise<void> {
+  async #waitsForNobody(victims: readonly ClusterNode[], fault: Fault): Promise<void> {
     const { processes } = this.#options.cluster;
     for (const node of victims) {
       const others = this.#harmed.get(node.name) ?? [];
       const isGone = others.length > 0 && (await processes?.state(node)) === 'gone';
       // It comes late, and another fault has the node by now. Each would undo the other's harm.
-      const isAnothers = others.some((other) => !belongTogether(other.opportunity.entry, selection));
+      const isAnothers = others.some((other) => !belongTogether(other.opportunity.entry, fault));
       if (isGone || isAnothers || this.#awaited.has(node.name)) throw new NodeIsAwaited(node.name);
     }
   }
@@ -184,8 +184,10 @@ export class Victims {
 }
 
 /** Whether a fault at the nodes of another one may come beside this entry. Whoever names nodes knows what comes together. */
-function belongTogether({ label, fault }: TimelineEntry, selection: NodeSelection): boolean {
+function belongTogether({ label, fault }: TimelineEntry, { name, nodes: selection }: Fault): boolean {
   if (typeof selection !== 'object' || !('sameAs' in selection)) return true;
+  // A harm that lasts has one level at a node.
+  if (fault.name === name && fault.proveHealed !== undefined) return false;
   const { nodes } = fault;
   return (
     label === selection.sameAs || (typeof nodes === 'object' && 'sameAs' in nodes && nodes.sameAs === selection.sameAs)

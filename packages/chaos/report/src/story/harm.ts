@@ -19,6 +19,7 @@ const ofNodes: Readonly<Record<string, string>> = {
   downgrade: 'given the former build',
   wipe: 'killed and emptied',
   replace: 'replaced',
+  'crash-loop': 'killed again and again',
   relapse: 'killed again and again on their way back',
   'damage-log': 'killed and their logs damaged',
   'damage-blocks': 'killed and their blocks removed or swapped',
