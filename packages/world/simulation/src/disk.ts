@@ -146,12 +146,15 @@ export class Disk {
   /** Stands for the durable records of a log as a reading of the disk would find them, without a half that the next write cuts away. */
   digest(name: string): string {
     const { records, synced } = this.#logs.get(name) ?? nothingStored();
-    const each = records
-      .first(synced)
-      .map((bytes, position) => ({ condition: records.conditionOf(position), digest: fastHash(bytes).join(' ') }))
-      .filter(({ condition }) => condition !== 'half')
-      .map(({ condition, digest }) => `${condition} ${digest}`);
-    return fastHash(new TextEncoder().encode(each.join('\n'))).join(' ');
+    const each = records.first(synced).flatMap((bytes, position) => {
+      const condition = records.conditionOf(position);
+      return condition === 'half' ? [] : [fastHash(bytes, [Number(condition === 'sound'), 0, 0, 0], new Uint8Array(8))];
+    });
+    const all = new Uint8Array(8 * each.length);
+    for (const [place, digest] of each.entries()) {
+      all.set(digest, 8 * place);
+    }
+    return fastHash(all).join(' ');
   }
 
   /** How many bytes all records have together, synced or not. */

@@ -13,5 +13,13 @@ export function isEmptied(event: HistoryEvent, node: string): boolean {
  */
 export function mayBeGone({ events }: History, { invocation, completion }: Operation): boolean {
   const node = completion?.node ?? invocation.node ?? '';
-  return events.some((event) => event.index > invocation.index && isEmptied(event, node));
+  return deedsIn(events).some((event) => event.index > invocation.index && isEmptied(event, node));
+}
+
+/** Checks ask for every operation, and few events are deeds. A history that is still written grows. */
+const known = new WeakMap<History['events'], { readonly of: number; readonly deeds: History['events'] }>();
+
+function deedsIn(events: History['events']): History['events'] {
+  if (known.get(events)?.of !== events.length) known.set(events, { of: events.length, deeds: events.filter(isDeed) });
+  return known.get(events)!.deeds;
 }
