@@ -94,3 +94,16 @@ test.each([
 
   expect(knowsWhoIsGone({ withinMs: 2_000 }).check(history).verdict).toBe(verdict);
 });
+
+test.each([
+  ['disks.free', 'fail'],
+  ['processes.resume', 'inconclusive'],
+])('a node that counts a dead peer soon after %s: %s', (done, verdict) => {
+  const history = historyAt(
+    [1_000, deed('processes.kill', 'invoked', { node: 'n2' })],
+    [4_500, deed(done, 'invoked', { node: 'n1' })],
+    [5_000, said('n1', 'links', { to: ['n2'], condition: 'voting' })],
+  );
+
+  expect(knowsWhoIsGone({ withinMs: 2_000 }).check(history).verdict).toBe(verdict);
+});

@@ -20,7 +20,7 @@ export interface KnowsWhoIsGoneOptions {
 /**
  * No node goes on counting a peer among those that it is linked to when that is gone.
  *
- * A node to which something was done meanwhile is not judged, nor one that is still paused or slowed. Reads the deeds, and node events
+ * A node that may have been held up meanwhile is not judged, nor one that says that it fails. Reads the deeds, and node events
  * `started`, and `links` `{to}`, which the framework asks for twice a second.
  */
 export function knowsWhoIsGone({ withinMs }: KnowsWhoIsGoneOptions): Checker {
@@ -30,7 +30,7 @@ export function knowsWhoIsGone({ withinMs }: KnowsWhoIsGoneOptions): Checker {
 
     check(history) {
       const lives = livesOf(history);
-      const deeds = history.events.filter(isDeed);
+      const deeds = history.events.filter(isDeed).filter(({ f }) => !noExcuses.has(f));
       const touched = (node: string, fromNs: number, toNs: number): boolean =>
         isHeldUp(deeds, node, fromNs) ||
         deeds.some((deed) => deed.time >= fromNs && deed.time <= toNs && nodeOf(deed) === node);
@@ -56,6 +56,15 @@ export function knowsWhoIsGone({ withinMs }: KnowsWhoIsGoneOptions): Checker {
 
 const linkedTo = (told: NodeEvent): readonly unknown[] => (field(told, 'to') ?? []) as readonly unknown[];
 const nodeOf = ({ value }: DeedEvent): unknown => (value as { readonly node?: unknown } | null)?.node;
+
+/** After these a node that says that it is well has no reason to be late. */
+const noExcuses: ReadonlySet<string> = new Set([
+  'processes.kill',
+  'processes.terminate',
+  'processes.restart',
+  'disks.fill',
+  'disks.free',
+]);
 
 /** Under these a node hears of everything late, however long ago they began. */
 const holdingUp = ['pause', 'slow', 'slow-disk'];
