@@ -90,13 +90,14 @@ export { describeStop, stopConditionSchema } from './experiment/stop-condition.t
 export type { TimelineEntry } from './experiment/timeline.ts';
 export { at, every, inTurn, seconds, when } from './experiment/timeline.ts';
 export { configured, plainConfiguration } from './exploration/configured.ts';
-export type { DrawRequest } from './exploration/draw.ts';
 export { draw } from './exploration/draw.ts';
 export { explicitTimeline } from './exploration/explicit-timeline.ts';
 export type { FailureKind } from './exploration/failure.ts';
 export { failedChecks, failsAlike, failureOf } from './exploration/failure.ts';
+export type { DrawRequest } from './exploration/request.ts';
 export type { RunFile } from './exploration/run-file.ts';
 export { parseRunFile, printRunFile, runFileFormat, runFileVersion } from './exploration/run-file.ts';
+export type { Tally } from './exploration/search/behaviour.ts';
 export { Behaviour } from './exploration/search/behaviour.ts';
 export type { Candidate, SearchRequest } from './exploration/search/search.ts';
 export { Search } from './exploration/search/search.ts';

@@ -18,6 +18,7 @@ import {
   runFileFormat,
   runFileVersion,
   type SafetyRules,
+  type Tally,
   type Target,
 } from '@qflow/chaos-core';
 import { createRandom } from '@qflow/environments';
@@ -56,6 +57,7 @@ export interface RunReport {
   readonly marks: readonly string[];
   /** What it came through, of a run that is watched. */
   readonly features: readonly string[];
+  readonly tally?: Tally | undefined;
   readonly hasResidue: boolean;
   /** It came to no end, and has shown nothing. */
   readonly isLost?: true;
@@ -98,6 +100,7 @@ export async function oneRun(order: RunOrder, catalogues: Catalogues, signal?: A
     faults: result.faults,
     marks: result.marks ?? [],
     features: behaviour?.features() ?? [],
+    tally: behaviour?.tally(),
     hasResidue: result.residue.length > 0,
     virtualMs: result.durationMs,
   };

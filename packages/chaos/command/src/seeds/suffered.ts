@@ -7,7 +7,8 @@ export function sufferedIn({ file, faults }: Pick<RunReport, 'file' | 'faults'>)
   const began = faults.filter(({ injectedAtMs }) => injectedAtMs !== null).map(({ fault }) => fault);
   const conditions = file.configuration?.conditions ?? null;
   const ends = file.configuration?.endsQuietly === true ? ['no requests after the harm'] : [];
-  return new Set([...began, ...ends, ...(conditions === null ? [] : worldly(conditions))]);
+  const outage = file.configuration?.isOutage === true ? ['any number of nodes harmed at once'] : [];
+  return new Set([...began, ...ends, ...outage, ...(conditions === null ? [] : worldly(conditions))]);
 }
 
 function worldly({ link, limits, machines, disks, clocks }: Conditions): readonly string[] {

@@ -64,10 +64,10 @@ export function searchedWorlds(request: RunRequest, forMs: number, program: Prog
       candidates.set(ordered, candidate);
       return ordered;
     },
-    learn(order, { features }) {
+    learn(order, { features, tally }) {
       const candidate = candidates.get(order);
       candidates.delete(order);
-      if (candidate !== undefined) search.learn(candidate, features);
+      if (candidate !== undefined) search.learn(candidate, features, tally);
     },
     progress: (runs) => ({
       done: `${runs} worlds, of which ${search.kept} showed something new`,

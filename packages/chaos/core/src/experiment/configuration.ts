@@ -43,6 +43,8 @@ export const runConfigurationSchema = z.strictObject({
   order: z.literal('drawn').optional(),
   /** Clients ask nothing more once the harm is over: no later request wakes whoever forgot to go on. Absent: they go on asking. */
   endsQuietly: z.literal(true).optional(),
+  /** Any number of nodes may be harmed at once, where the experiment says `survivesOutages`. */
+  isOutage: z.literal(true).optional(),
   /**
    * Whether a missed bound of time is a failure. The bounds of an experiment are meant for its own world: in a drawn one
    * it is undecided, unless the system stands still for good.

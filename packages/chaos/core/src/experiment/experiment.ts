@@ -57,6 +57,11 @@ export interface Experiment {
   readonly order?: 'written' | 'drawn';
   /** Its timeline is an example of what may come: a seed that draws the world draws all of the harm, too, and much of it. */
   readonly isStorm?: true;
+  /**
+   * The system stays safe however many nodes are down, slow or cut off at once, and serves again afterwards. So some storms are
+   * outages: only lost disks and liars stay within the tolerance there.
+   */
+  readonly survivesOutages?: true;
   /** From the last heal until success is back within tolerance of the baseline and every node has caught up. */
   readonly recovery: { readonly withinMs: number };
   /** When to give up and heal at once. Default: `defaultStopConditions`. */

@@ -29,8 +29,10 @@ export function configured(experiment: Experiment, configuration: RunConfigurati
   if (clients > nodes) {
     throw new Misuse('clients', `${experiment.name}: ${clients} clients cannot each ask another of ${nodes} nodes`);
   }
+  const isOutage = configuration.isOutage === true && experiment.survivesOutages === true;
   return defined({
     ...experiment,
+    ...(isOutage ? { beyondTolerance: { nodes, why: 'the system survives outages' } } : {}),
     cluster: { nodes, clients, ...(conditions === null ? {} : { conditions }) },
     workload: workload === null ? experiment.workload : workloadFrom(workload.name, workload.options),
     baselineMs,

@@ -199,9 +199,11 @@ function momentsFor(
   return calm.length > 0 ? calm : moments;
 }
 
+export const spoilsDisk = ({ needs }: Fault): boolean => spoilers.some((need) => needs.includes(need));
+
 /** Disks that a timeline empties or spoils, at most: those of one node count once. What a liar says it has is lost, too. */
 export function disksLost(timeline: readonly TimelineEntry[], tolerance: number): number {
-  const spoiling = timeline.filter(({ fault }) => spoilers.some((need) => fault.needs.includes(need)));
+  const spoiling = timeline.filter(({ fault }) => spoilsDisk(fault));
   const hit = new Map(spoiling.map((entry) => [victimsOf(entry, timeline), entry.repeats?.times ?? 0]));
   return [...hit].reduce((sum, [victims, times]) => sum + countOf(victims.fault.nodes, tolerance) * (1 + times), 0);
 }

@@ -2,7 +2,6 @@ import type { Random } from '@qflow/ports';
 import { clockSkewed } from '../cluster/harms/clock-skewed.ts';
 import { lying } from '../cluster/harms/lying.ts';
 import type { Capability } from '../cluster/harms/table.ts';
-import type { Target } from '../cluster/target.ts';
 import type { EntryData, RunConfiguration } from '../experiment/configuration.ts';
 import type { Experiment } from '../experiment/experiment.ts';
 import { inOrder } from '../experiment/order.ts';
@@ -12,16 +11,14 @@ import type { ChaosTestConfig } from '../settings/settings.ts';
 import { configured, plainConfiguration, startMsOf } from './configured.ts';
 import { drawConditions } from './draw-conditions.ts';
 import { drawDamage } from './draw-damage.ts';
+import { drawOutage, mayHaveOutages } from './outage/draw-outage.ts';
+import { drawRecipe } from './outage/recipe.ts';
+import type { DrawRequest } from './request.ts';
 import { drawEnd, drawLength, drawStormyWorld } from './storm/draw-course.ts';
 import { drawStormyHarm } from './storm/draw-harm.ts';
 
-export interface DrawRequest {
-  readonly experiment: Experiment;
-  readonly target: Pick<Target, 'tolerance' | 'reports' | 'messages'>;
-  readonly settings: ChaosTestConfig;
-  /** The seed's. What is drawn here comes from streams of its own, and shifts no other draw of the run. */
-  readonly random: Random;
-}
+/** The share of storms that are outages, where a system survives those. */
+const OUTAGES = 0.4;
 
 /**
  * The configuration that a seed gives an experiment, so that seeds differ in kind and not only in chance ("swarm
@@ -30,8 +27,13 @@ export interface DrawRequest {
  *
  * Bounds of time are meant for the experiment's own world, so that missing one here decides nothing.
  */
-export function draw({ experiment, target, settings, random: seed }: DrawRequest): RunConfiguration {
+export function draw(request: DrawRequest): RunConfiguration {
+  const { experiment, target, settings, random: seed } = request;
   const random = seed.stream('configuration').stream(experiment.name);
+  if (mayHaveOutages(request) && random.stream('is outage').unit() < OUTAGES) {
+    const outage = { ...request, random: random.stream('outage') };
+    return drawOutage(outage, drawRecipe(outage));
+  }
   const isStorm = experiment.isStorm === true;
   const timeline = isStorm ? [] : inOrder(experiment, random.stream('order'));
   const written = plainConfiguration({ ...experiment, timeline, order: 'written' });

@@ -92,6 +92,8 @@ export async function deploy(request: ExperimentRequest, history: RecordedHistor
     history,
     healing,
     injector: new FailureInjector({
+      // Each fault of an outage comes again soon: one that waited would hold up all after it.
+      ...(experiment.configuration?.isOutage === true ? { bounds: { roomWithinMs: 0 } } : {}),
       cluster,
       hasLeaders: () => stage.hasLeaders,
       healing,

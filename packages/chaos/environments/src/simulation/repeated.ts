@@ -2,7 +2,7 @@ import { ConnectionLost } from '@qflow/chaos-core';
 import type { Random } from '@qflow/ports';
 import type { World } from '@qflow/simulation';
 
-/** How much later a request may come again, in milliseconds: mostly soon. */
+/** How much later a request may come again, in milliseconds: half of them within 0.6 s. */
 const latestMs = 8_000;
 
 type Ask = (index: number, question: unknown) => Promise<unknown>;
@@ -26,7 +26,7 @@ export function repeated(
 
     const other = random.between(0, world.size - 1);
     let isAgain = false;
-    const again = world.clock.after(latestMs ** random.unit(), () => {
+    const again = world.clock.after(latestMs ** Math.sqrt(random.unit()), () => {
       isAgain = true;
       void ask(other, question).catch(() => undefined);
     });

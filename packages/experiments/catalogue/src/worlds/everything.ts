@@ -63,6 +63,7 @@ export const anythingAtOnce = experiment({
   baselineMs: seconds(1),
   harmMs: seconds(9),
   isStorm: true,
+  survivesOutages: true,
   timeline: [
     at(seconds(0.3), crash(one), { lastsMs: seconds(0.7) }),
     at(seconds(2), partition({ ...one, shape: 'aside' }), { lastsMs: seconds(1.5) }),

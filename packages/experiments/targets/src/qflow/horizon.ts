@@ -14,7 +14,8 @@ interface Shortened {
 export function withHorizon(horizon: number): Shortened {
   const between = (least: number, usual: number): number => Math.round(least * (usual / least) ** horizon);
   return {
-    snapshots: { everyBlocks: between(4, 25), pieceBytes: between(128, 1024) },
+    // Each piece takes a round trip: with smaller ones a sound node needs longer to catch up than clients may wait.
+    snapshots: { everyBlocks: between(4, 25), pieceBytes: between(512, 1024) },
     documents: { compactAfterBytes: between(256, 4 * 1024), pieceBytes: between(128, 1024) },
     broadcast: { keptEvents: between(4, 4_096) },
     blocks: { checkEveryMs: between(500, 86_400_000) },

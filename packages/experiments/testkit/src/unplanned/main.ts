@@ -1,23 +1,18 @@
 import { readFileSync } from 'node:fs';
-import { availableParallelism } from 'node:os';
 import { anythingAtOnce } from '@qflow/suites';
+import { bugsNamed, countIn } from './arguments.ts';
 import { unplannedBugs } from './bugs.ts';
 import { lastDifference } from './places.ts';
 import { plant } from './plant.ts';
-import { Program } from './program.ts';
+import { onAllCores, Program } from './program.ts';
 import type { Outcome, World } from './trial.ts';
 
 // How many of the bugs that no experiment was made for are found: `node packages/experiments/testkit/dist/unplanned/main.js [RUNS] [NAME...]`.
 // Each bug is tried in the same storms. Outcomes are kept beside the programs.
 
 const [, , asked = '300', ...names] = process.argv;
-const runs = Number(asked);
-const unknown = names.filter((name) => !unplannedBugs.some((bug) => bug.name === name));
-if (!Number.isInteger(runs) || runs < 1 || unknown.length > 0) {
-  const problem = unknown.length > 0 ? `there is no bug "${unknown[0]}"` : `"${asked}" is no number of runs`;
-  process.stderr.write(`${problem}; give how many runs a bug may take, and names of bugs or none for all.\n`);
-  process.exit(2);
-}
+const runs = countIn(asked, 'runs');
+const chosen = bugsNamed(names);
 
 const [soundOne, ...broken] = await plant([null, ...unplannedBugs]);
 const soundEngine = readFileSync(soundOne!.engine, 'utf8');
@@ -35,8 +30,6 @@ const inWords = ({ experiment, seed }: World, { reason }: Outcome): string =>
 console.log(
   '| part | bug | runs with its code | tried | of them passed no more | found by |\n|---|---|---|---|---|---|',
 );
-/** On all cores: each takes from the same items, until none is left. */
-const onAllCores = (work: () => Promise<void>) => Promise.all(Array.from({ length: availableParallelism() }, work));
 
 const usual = new Map<World, Outcome>();
 const untried = worlds.values();
@@ -50,7 +43,6 @@ await onAllCores(async () => {
   sound.end();
 });
 
-const chosen = names.length === 0 ? unplannedBugs : unplannedBugs.filter(({ name }) => names.includes(name));
 let found = 0;
 const hidden = chosen.values();
 await onAllCores(async () => {

@@ -1,12 +1,17 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
 import { Kept } from './kept.ts';
 import type { Planted } from './plant.ts';
 import type { Outcome, World } from './trial.ts';
 
 /** Real time that a world may take: a broken engine may go round in circles. */
 const longestMs = 200_000;
+
+/** Each takes from the same items, until none is left. */
+export const onAllCores = (work: () => Promise<void>) =>
+  Promise.all(Array.from({ length: availableParallelism() }, work));
 
 /** A trial of one engine. Its process starts with the first world that nobody has tried yet. */
 export class Program {

@@ -1,5 +1,5 @@
 import { pathToFileURL } from 'node:url';
-import { Behaviour, configured, type RunConfiguration } from '@qflow/chaos-core';
+import { Behaviour, configured, type RunConfiguration, type Tally } from '@qflow/chaos-core';
 import type { HistoryEvent } from '@qflow/checkers';
 import { simulation } from '@qflow/environments';
 import { anythingAtOnce } from '@qflow/suites';
@@ -25,6 +25,7 @@ export interface Outcome {
   readonly ran: readonly number[];
   /** What it came through, where a configuration was given. */
   readonly features?: readonly string[];
+  readonly tally?: Tally;
   /** How many events nodes and clients wrote down. */
   readonly events: number;
 }
@@ -44,7 +45,7 @@ async function outcomeOf({ experiment: name, seed, configuration }: World): Prom
   };
   const run = { experiment, environment: simulation(), target: qflow(), seed, historyEvent };
   const { verdict, reason } = (await runOnce(run)).result;
-  const features = behaviour === null ? {} : { features: behaviour.features() };
+  const features = behaviour === null ? {} : { features: behaviour.features(), tally: behaviour.tally() };
   return { verdict, reason, ran: ranPlaces(), ...features, events };
 }
 

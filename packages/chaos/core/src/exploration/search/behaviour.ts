@@ -1,4 +1,16 @@
 import type { HistoryEvent } from '@qflow/checkers';
+import { momentOf } from './moment.ts';
+
+/** How much happened in a run. */
+export interface Tally {
+  /** Of its history: what it cost. */
+  readonly events: number;
+  /** How often nodes came to each moment. */
+  readonly moments: Readonly<Record<string, number>>;
+}
+
+/** The framework writes these by the clock, whatever a node does. */
+const watchers: ReadonlySet<string> = new Set(['links', 'resources', 'traffic']);
 
 /**
  * What a run came through, told coarsely enough that two runs can be alike: which event followed which on a node, and roughly
@@ -9,6 +21,7 @@ export class Behaviour {
   readonly #last = new Map<string, string>();
   readonly #counts = new Map<string, number>();
   readonly #orders = new Set<string>();
+  #events = 0;
 
   /** Takes a line of the history. */
   add(line: string): void {
@@ -17,12 +30,18 @@ export class Behaviour {
 
   /** Takes an event of the history. */
   note(happened: HistoryEvent): void {
-    if (happened.type !== 'event') return;
-    const { node, event } = happened;
+    this.#events += 1;
+    if (happened.type !== 'event' || watchers.has(happened.event)) return;
+    const { node } = happened;
+    const event = momentOf(happened);
     const before = this.#last.get(node) ?? '';
     if (before !== event) this.#orders.add(`${before}>${event}`);
     this.#last.set(node, event);
     this.#counts.set(event, (this.#counts.get(event) ?? 0) + 1);
+  }
+
+  tally(): Tally {
+    return { events: this.#events, moments: Object.fromEntries(this.#counts) };
   }
 
   /** Counts that differ by less than half are alike. */

@@ -1,6 +1,7 @@
 import type { Random } from '@qflow/ports';
 import type { RunConfiguration } from '../../experiment/configuration.ts';
-import { type DrawRequest, draw, drawFurther, drawWorld } from '../draw.ts';
+import { draw, drawFurther, drawWorld } from '../draw.ts';
+import type { DrawRequest } from '../request.ts';
 
 /**
  * A configuration near to one that showed something new. It stays within what a drawn one may be: the experiment's own harm stays

@@ -1,7 +1,11 @@
 import type { Random } from '@qflow/ports';
 import type { RunConfiguration } from '../../experiment/configuration.ts';
 import type { Experiment } from '../../experiment/experiment.ts';
-import { type DrawRequest, draw } from '../draw.ts';
+import { draw } from '../draw.ts';
+import { mayHaveOutages } from '../outage/draw-outage.ts';
+import type { DrawRequest } from '../request.ts';
+import type { Tally } from './behaviour.ts';
+import { Breeder } from './breeder.ts';
 import { change } from './change.ts';
 
 export interface SearchRequest extends Omit<DrawRequest, 'experiment'> {
@@ -34,10 +38,15 @@ export class Search {
   readonly #request: SearchRequest;
   readonly #seen = new Map<string, Set<string>>();
   readonly #kept: Kept[] = [];
+  readonly #breeders = new Map<Experiment, Breeder>();
   #asked = 0;
+  #novel = 0;
 
   constructor(request: SearchRequest) {
     this.#request = request;
+    for (const experiment of request.experiments) {
+      if (mayHaveOutages({ ...request, experiment })) this.#breeders.set(experiment, new Breeder());
+    }
   }
 
   next(): Candidate {
@@ -45,12 +54,15 @@ export class Search {
     this.#asked += 1;
     const random = this.#request.random.stream(`world ${this.#asked}`);
     const seed = random.between(0, greatestSeed);
-    const parent = random.unit() < drawnAnew ? undefined : this.#pick(random);
     const storms = experiments.filter(({ isStorm }) => isStorm === true);
     // Every other time, since most is to be found there.
     const fresh = storms.length > 0 && this.#asked % 2 === 1 ? storms : experiments;
     const turn = storms.length > 0 ? Math.floor(this.#asked / 2) : this.#asked;
-    const experiment = parent?.experiment ?? fresh[turn % fresh.length]!;
+    const due = fresh[turn % fresh.length]!;
+    const bred = this.#breeders.get(due)?.next({ ...this.#request, experiment: due, random });
+    if (bred !== undefined) return { experiment: due, seed, configuration: bred };
+    const parent = random.unit() < drawnAnew ? undefined : this.#pick(random);
+    const experiment = parent?.experiment ?? due;
     const request = { ...this.#request, experiment, random };
     if (parent === undefined) return { experiment, seed, configuration: draw(request) };
     parent.energy *= tired;
@@ -63,19 +75,23 @@ export class Search {
   }
 
   /** What came of a world, by its features. Gives back how many no run of its experiment had before. */
-  learn(candidate: Candidate, features: readonly string[]): number {
+  learn(candidate: Candidate, features: readonly string[], tally: Tally = { events: 1, moments: {} }): number {
     const { name } = candidate.experiment;
     const seen = this.#seen.get(name) ?? new Set<string>();
     this.#seen.set(name, seen);
     const before = seen.size;
     for (const feature of features) seen.add(feature);
     const energy = seen.size - before;
-    if (energy > 0) this.#kept.push({ ...candidate, energy });
+    if (energy > 0) this.#novel += 1;
+    const breeder = this.#breeders.get(candidate.experiment);
+    if (breeder !== undefined) breeder.learn(candidate.configuration, features, tally);
+    else if (energy > 0) this.#kept.push({ ...candidate, energy });
     return energy;
   }
 
+  /** How many worlds showed something new. */
   get kept(): number {
-    return this.#kept.length;
+    return this.#novel;
   }
 
   /** Each as likely as there is hope in it. */

@@ -47,7 +47,7 @@ export function drawEnd(configuration: RunConfiguration, random: Random): RunCon
  */
 export function drawStormyWorld({ link, limits, ...drawn }: Conditions, random: Random): Conditions {
   const delayMs = rounded(MOST_DISTANT_MS * random.unit());
-  const [isHasty, horizon, isRepeating] = [random.unit() < 0.5, random.unit(), random.unit() < 0.5];
+  const [isHasty, horizon, isRepeating] = [random.unit() < 0.5, random.unit() ** 2, random.unit() < 0.5];
   return {
     ...drawn,
     link: link === null ? null : { ...link, delayMs, jitterMs: rounded(delayMs * random.unit()) },

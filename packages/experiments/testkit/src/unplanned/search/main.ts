@@ -2,20 +2,24 @@ import { type Candidate, draw, Search, settingsSchema } from '@qflow/chaos-core'
 import { createRandom } from '@qflow/environments';
 import { anythingAtOnce } from '@qflow/suites';
 import { qflow } from '@qflow/targets';
-import { unplannedBugs } from '../bugs.ts';
+import { bugsNamed, countIn } from '../arguments.ts';
 import { plant } from '../plant.ts';
-import { Program } from '../program.ts';
+import { onAllCores, Program } from '../program.ts';
 
 // Whether search finds bugs with fewer events than chance: `node packages/experiments/testkit/dist/unplanned/search/main.js WORLDS TIMES [NAME...]`.
 // Both begin with other worlds each time, and give up after so many. Both are told of storms alone.
 
-const [, , worlds = '150', times = '3', ...names] = process.argv;
-const bugs = unplannedBugs.filter(({ name }) => names.length === 0 || names.includes(name));
+const [, , mostWorlds = '300', howOften = '3', ...names] = process.argv;
+const [worlds, times] = [countIn(mostWorlds, 'worlds'), countIn(howOften, 'times')];
+const bugs = bugsNamed(names);
 const asked = { target: qflow(), settings: settingsSchema.parse({}) };
+
+/** Search was tuned on lower ones. */
+const FIRST_SEED = 100;
 
 type Way = (seed: number) => {
   next(world: number): Candidate;
-  learn(candidate: Candidate, features: readonly string[]): void;
+  learn(...shown: Parameters<Search['learn']>): unknown;
 };
 
 const chance: Way = (seed) => ({
@@ -26,49 +30,56 @@ const chance: Way = (seed) => ({
   },
   learn: () => undefined,
 });
-const search: Way = (seed) => {
-  const way = new Search({ ...asked, experiments: [anythingAtOnce], random: createRandom(seed) });
-  return { next: () => way.next(), learn: (candidate, features) => void way.learn(candidate, features) };
-};
+const search: Way = (seed) => new Search({ ...asked, experiments: [anythingAtOnce], random: createRandom(seed) });
 
+/** Of all times together. */
 interface Effort {
-  readonly isFound: boolean;
-  readonly worlds: number;
-  readonly events: number;
+  found: number;
+  worlds: number;
+  events: number;
 }
 
-async function effortOf(way: Way, seed: number, program: Program): Promise<Effort> {
-  const { next, learn } = way(seed);
-  let events = 0;
-  for (let world = 1; world <= Number(worlds); world++) {
-    const candidate = next(world);
-    const { experiment, configuration } = candidate;
-    const outcome = await program.try({ experiment: experiment.name, seed: candidate.seed, configuration });
-    events += outcome.events;
-    if (outcome.verdict === 'fail') return { isFound: true, worlds: world, events };
-    learn(candidate, outcome.features ?? []);
+const [soundOne, ...planted] = await plant([null, ...bugs]);
+
+async function effortOf(way: Way, broken: Program, sound: Program): Promise<Effort> {
+  const effort = { found: 0, worlds: 0, events: 0 };
+  for (let time = 1; time <= times; time++) {
+    const chooser = way(FIRST_SEED + time);
+    for (let number = 1; number <= worlds; number++) {
+      const candidate = chooser.next(number);
+      const world = { ...candidate, experiment: candidate.experiment.name };
+      const { verdict, events, features = [], tally } = await broken.try(world);
+      effort.worlds += 1;
+      effort.events += events;
+      chooser.learn(candidate, features, tally);
+      if (verdict !== 'fail') continue;
+      const usual = await sound.try(world);
+      if (usual.verdict !== 'fail') {
+        effort.found += 1;
+        break;
+      }
+      console.error(`The engine as it ships fails, too: ${usual.reason}\n${JSON.stringify(world)}`);
+      process.exitCode = 1;
+    }
   }
-  return { isFound: false, worlds: Number(worlds), events };
+  return effort;
 }
 
-const planted = await plant(bugs);
 const events = { chance: 0, search: 0 };
+const tasks = bugs
+  .flatMap(({ name }, place) => (['chance', 'search'] as const).map((by) => ({ name, place, by })))
+  .values();
 console.log('| bug | by | found | worlds | events |\n|---|---|---|---|---|');
-for (const [place, { name }] of bugs.entries()) {
-  await Promise.all(
-    Object.entries({ chance, search }).map(async ([by, way]) => {
-      const program = new Program(planted[place]!);
-      const efforts: Effort[] = [];
-      for (let seed = 1; seed <= Number(times); seed++) efforts.push(await effortOf(way, seed, program));
-      program.end();
-      const found = efforts.filter(({ isFound }) => isFound).length;
-      const sum = (of: (effort: Effort) => number): number => efforts.reduce((all, effort) => all + of(effort), 0);
-      events[by as keyof typeof events] += sum((one) => one.events);
-      console.log(
-        `| ${name} | ${by} | ${found} of ${times} | ${sum((one) => one.worlds)} | ${sum((one) => one.events)} |`,
-      );
-    }),
-  );
-}
+await onAllCores(async () => {
+  const sound = new Program(soundOne!);
+  for (const { name, place, by } of tasks) {
+    const broken = new Program(planted[place]!);
+    const effort = await effortOf({ chance, search }[by], broken, sound);
+    broken.end();
+    events[by] += effort.events;
+    console.log(`| ${name} | ${by} | ${effort.found} of ${times} | ${effort.worlds} | ${effort.events} |`);
+  }
+  sound.end();
+});
 console.log(`\nEvents of all: ${events.chance} by chance, ${events.search} by search`);
-process.exitCode = events.search > events.chance ? 1 : 0;
+if (events.search > events.chance) process.exitCode = 1;

@@ -1,0 +1,69 @@
+import type { Random } from '@qflow/ports';
+import type { EntryData, RunConfiguration } from '../../experiment/configuration.ts';
+import { faultFrom } from '../../faults/catalogue.ts';
+import type { FaultData } from '../../faults/fault.ts';
+import { plainConfiguration, startMsOf } from '../configured.ts';
+import { spoilsDisk } from '../draw-damage.ts';
+import type { DrawRequest } from '../request.ts';
+import { drawEnd, drawLength } from '../storm/draw-course.ts';
+import type { Recipe, Strand } from './recipe.ts';
+
+const LOSER = 'loses its disk';
+
+/** A user's ceiling on the harmed nodes leaves no room for one. */
+export const mayHaveOutages = ({ experiment, settings }: Pick<DrawRequest, 'experiment' | 'settings'>): boolean =>
+  experiment.isStorm === true && experiment.survivesOutages === true && (settings.blastRadius ?? 1) === 1;
+
+/**
+ * A storm whose faults do not wait for each other. Within the tolerance a quorum always goes on, and soon overtakes whatever one
+ * node got wrong. Here the quorum is lost and found again many times, with decisions half made.
+ */
+export function drawOutage({ experiment, target, random }: DrawRequest, recipe: Recipe): RunConfiguration {
+  const plain = withLoad(plainConfiguration({ ...experiment, timeline: [], order: 'written' }), recipe.load);
+  const harmMs = drawLength(plain.harmMs, random.stream('length'));
+  const entries = leavingOneNode(recipe.strands, plain.nodes)
+    .flatMap((strand, place) => entriesOf(strand, harmMs, random.stream(`times ${place}`)))
+    .sort((one, other) => startMsOf(one.starts) - startMsOf(other.starts));
+  const timeline = withOneDiskLost(entries, target.tolerance(plain.nodes));
+  const conditions = plain.conditions ?? recipe.conditions;
+  return drawEnd({ ...plain, conditions, harmMs, timeline, isOutage: true, isTimed: false }, random.stream('end'));
+}
+
+/** Faults of links need a node to begin at that nothing else has taken. */
+function leavingOneNode(strands: readonly Strand[], nodes: number): readonly Strand[] {
+  const tooMany = strands.filter(({ fault }) => faultFrom(fault).cuts === undefined).slice(Math.max(1, nodes - 1));
+  return strands.filter((strand) => !tooMany.includes(strand));
+}
+
+/** The baseline keeps its number of operations, without which there is no steady state. */
+function withLoad(plain: RunConfiguration, load: number): RunConfiguration {
+  const { workload, baselineMs } = plain;
+  const rate = workload?.options.ratePerSecond;
+  if (workload === null || typeof rate !== 'number') return plain;
+  const options = { ...workload.options, ratePerSecond: Math.ceil(rate * load) };
+  return { ...plain, workload: { ...workload, options }, baselineMs: Math.ceil(baselineMs / load) };
+}
+
+function entriesOf(strand: Strand, harmMs: number, random: Random): readonly EntryData[] {
+  const entries: EntryData[] = [];
+  for (let atMs = random.between(0, Math.min(strand.restMs, harmMs - 1)); atMs < harmMs; ) {
+    const forMs = Math.ceil(Math.min(harmMs - atMs, strand.lastsMs * 2 ** (2 * random.unit() - 1)));
+    // A loop takes its time while it is injected.
+    const isLoop = strand.fault.kind === 'crash-loop';
+    const fault = faultFrom(isLoop ? { ...strand.fault, forMs } : strand.fault).data;
+    entries.push({ label: null, starts: { atMs }, fault, lastsMs: isLoop ? 1 : forMs, repeats: null });
+    atMs += forMs + random.between(1, strand.restMs);
+  }
+  return entries;
+}
+
+/** It is always the same node that loses its disk or lies: every acknowledged write then keeps a copy. */
+function withOneDiskLost(entries: readonly EntryData[], tolerance: number): EntryData[] {
+  const spoiling = entries.filter(({ fault }) => spoilsDisk(faultFrom(fault as FaultData)));
+  return entries.flatMap((entry) => {
+    if (!spoiling.includes(entry)) return entry;
+    if (tolerance === 0) return [];
+    if (entry === spoiling[0]) return { ...entry, label: LOSER };
+    return { ...entry, fault: { ...entry.fault, nodes: { sameAs: LOSER } } };
+  });
+}
