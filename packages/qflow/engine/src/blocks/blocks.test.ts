@@ -135,6 +135,26 @@ describe('blocks', () => {
     expect(read(cluster, holders[0] ?? 0, cid, large)).toBe('right');
   });
 
+  test('stay on full disks to which they are added again', () => {
+    const cluster = new BlockCluster();
+    const cid = cluster.keep(0, large);
+    for (const holder of cluster.holders(cid)) {
+      cluster.world.disk(holder).failWrites('ENOSPC');
+      cluster.put(holder, large);
+    }
+    expect(read(cluster, 0, cid)).toBe('right');
+  });
+
+  test.each([0, 1])('come from the other holder where holder %i hears nothing, also with little patience', (deaf) => {
+    const cluster = new BlockCluster({ settings: { patienceMs: 1_000 } });
+    const cid = cluster.keep(0, large);
+    const holders = cluster.holders(cid);
+    const reader = [0, 1, 2, 3].find((index) => !holders.includes(index)) ?? 0;
+    const { network } = cluster.world;
+    network.setQuality(reader, holders[deaf]!, { ...network.quality(reader, holders[deaf]!), loss: 1 });
+    expect(read(cluster, reader, cid)).toBe('right');
+  });
+
   test('are refused where too few nodes can keep them', () => {
     const cluster = new BlockCluster();
     for (const index of [1, 2, 3]) {

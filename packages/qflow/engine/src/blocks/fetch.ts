@@ -257,12 +257,14 @@ export function hurry(turn: BlockTurn): void {
 }
 
 /** A peer on a slow link gives other blocks first; but one of its answers may have been lost. */
-function isSilent({ nowMs, heardMs }: BlockCore, { asked }: Fetch): boolean {
+function isSilent({ nowMs, heardMs, settings }: BlockCore, { asked, readers }: Fetch): boolean {
   if (asked === null) {
     return false;
   }
   const lastMs = Math.max(asked.sinceMs, heardMs.get(asked.peer) ?? 0);
-  return nowMs - lastMs >= silentMs || nowMs - asked.sinceMs >= 15 * silentMs;
+  // However little patience there is with a client's read, it is enough to ask a second holder.
+  const forMs = readers.length === 0 ? silentMs : Math.min(silentMs, settings.patienceMs / 2);
+  return nowMs - lastMs >= forMs || nowMs - asked.sinceMs >= 15 * silentMs;
 }
 
 /** The link to a peer is gone, and with it all that it was asked for. */
