@@ -27,8 +27,11 @@ async function readAll(stage: Stage, reads: readonly PlannedOperation[]): Promis
 /** All at once: what a node then says of itself it can have from nowhere but its disk. */
 async function restartAll({ cluster: { nodes, processes } }: Stage): Promise<void> {
   if (processes === undefined) return;
-  await Promise.all(nodes.map((node) => processes.terminate(node)));
-  await Promise.all(nodes.map((node) => processes.start(node)));
+  // One that has died by itself is for the checks: it must not cut the run short before them.
+  const states = await Promise.all(nodes.map((node) => processes.state(node)));
+  const living = nodes.filter((_, place) => states[place] !== 'gone');
+  await Promise.all(living.map((node) => processes.terminate(node)));
+  await Promise.all(living.map((node) => processes.start(node)));
 }
 
 async function untilRead(

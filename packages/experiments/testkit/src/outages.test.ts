@@ -1,0 +1,48 @@
+import { experiment, type Target } from '@qflow/chaos-core';
+import { simulation } from '@qflow/environments';
+import { anythingAtOnce } from '@qflow/suites';
+import { qflow } from '@qflow/targets';
+import { expect, test } from 'vitest';
+import { runOnce } from './detection/run.ts';
+import { drawnBy } from './simulated-experiments.ts';
+
+test('the engine survives outages with crash loops, and each ends about when it is meant to', async () => {
+  const outages = Array.from({ length: 30 }, (_, seed) => ({ seed, experiment: drawnBy(seed, anythingAtOnce) }))
+    .filter(({ experiment }) => experiment.timeline.some(({ fault }) => fault.name === 'crash-loop'))
+    .slice(0, 3);
+  expect(outages).toHaveLength(3);
+
+  for (const outage of outages) {
+    const { result } = await runOnce({ ...outage, environment: simulation(), target: qflow() });
+    const { baselineMs, harmMs } = outage.experiment;
+
+    expect(result.verdict, result.reason).toBe('pass');
+    expect(result.faults.some(({ fault, proof }) => fault === 'crash-loop' && proof.proved)).toBe(true);
+    // In virtual time.
+    for (const { injectedAtMs } of result.faults) expect(injectedAtMs ?? 0).toBeLessThan(baselineMs + 2 * harmMs);
+  }
+});
+
+test('a node that dies by itself, and stays dead, fails a storm', async () => {
+  const sound = qflow();
+  const target: Target = {
+    ...sound,
+    async prepare(request) {
+      const prepared = await sound.prepare(request);
+      return {
+        ...prepared,
+        inProcess(index, ports) {
+          ports.clock.after(1_500, () => {
+            if (index === 0) throw new Error('a defect');
+          });
+          return prepared.inProcess!(index, ports);
+        },
+      };
+    },
+  };
+  const calm = experiment({ ...anythingAtOnce, timeline: [], harmMs: 1_000, recovery: { withinMs: 1_000 } });
+
+  const { result } = await runOnce({ experiment: calm, environment: simulation(), target, seed: 1 });
+
+  expect(result).toMatchObject({ verdict: 'fail', reason: expect.stringContaining('nodes-survive') });
+});
