@@ -5,10 +5,13 @@ import type { FaultData } from '../../faults/fault.ts';
 import { plainConfiguration, startMsOf } from '../configured.ts';
 import { spoilsDisk } from '../draw-damage.ts';
 import type { DrawRequest } from '../request.ts';
-import { drawEnd, drawLength } from '../storm/draw-course.ts';
+import { drawEnd, drawLength, drawQuiet } from '../storm/draw-course.ts';
+import { AFTERMATH_MS, drawAftermath } from './aftermath.ts';
 import type { Recipe, Strand } from './recipe.ts';
 
 const LOSER = 'loses its disk';
+/** The share of outages that have an aftermath. */
+const AFTERMATHS = 0.5;
 
 /** A user's ceiling on the harmed nodes leaves no room for one. */
 export const mayHaveOutages = ({ experiment, settings }: Pick<DrawRequest, 'experiment' | 'settings'>): boolean =>
@@ -21,12 +24,18 @@ export const mayHaveOutages = ({ experiment, settings }: Pick<DrawRequest, 'expe
 export function drawOutage({ experiment, target, random }: DrawRequest, recipe: Recipe): RunConfiguration {
   const plain = withLoad(plainConfiguration({ ...experiment, timeline: [], order: 'written' }), recipe.load);
   const harmMs = drawLength(plain.harmMs, random.stream('length'));
+  const tolerance = target.tolerance(plain.nodes);
+  const last = random.stream('aftermath');
+  const hasAftermath = tolerance > 0 && harmMs > 2 * AFTERMATH_MS && last.unit() < AFTERMATHS;
+  const untilMs = hasAftermath ? harmMs - AFTERMATH_MS : harmMs;
   const entries = leavingOneNode(recipe.strands, plain.nodes)
-    .flatMap((strand, place) => entriesOf(strand, harmMs, random.stream(`times ${place}`)))
+    .flatMap((strand, place) => entriesOf(strand, untilMs, random.stream(`times ${place}`)))
     .sort((one, other) => startMsOf(one.starts) - startMsOf(other.starts));
-  const timeline = withOneDiskLost(entries, target.tolerance(plain.nodes));
+  const aftermath = hasAftermath ? drawAftermath(untilMs, LOSER, last) : [];
+  const timeline = withOneDiskLost([...entries, ...aftermath], tolerance);
   const conditions = plain.conditions ?? recipe.conditions;
-  return drawEnd({ ...plain, conditions, harmMs, timeline, isOutage: true, isTimed: false }, random.stream('end'));
+  const whole = { ...plain, conditions, harmMs, timeline, isOutage: true, isTimed: false } as const;
+  return (hasAftermath ? drawQuiet : drawEnd)(whole, random.stream('end'));
 }
 
 /** Faults of links need a node to begin at that nothing else has taken. */

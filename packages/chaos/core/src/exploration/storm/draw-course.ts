@@ -33,13 +33,12 @@ export function drawEnd(configuration: RunConfiguration, random: Random): RunCon
   const amid = late[random.between(0, Math.max(0, late.length - 1))] ?? { fromMs: harmMs, forMs: 0 };
   const amidMs = Math.ceil(amid.fromMs + (0.2 + 0.8 * random.unit()) * amid.forMs);
   const endMs = Math.min(harmMs, Math.max(SHORTEST_MS, amidMs));
-  return {
-    ...configuration,
-    harmMs: endMs,
-    timeline: timeline.filter(({ starts }) => startMsOf(starts) < endMs),
-    ...(random.unit() < QUIET_ENDS ? { endsQuietly: true } : {}),
-  };
+  const begun = timeline.filter(({ starts }) => startMsOf(starts) < endMs);
+  return drawQuiet({ ...configuration, harmMs: endMs, timeline: begun }, random);
 }
+
+export const drawQuiet = (configuration: RunConfiguration, random: Random): RunConfiguration =>
+  random.unit() < QUIET_ENDS ? { ...configuration, endsQuietly: true } : configuration;
 
 /**
  * Nodes are far apart: the longer messages are under way, the more of them harm finds there. In half of the worlds nodes soon let go
