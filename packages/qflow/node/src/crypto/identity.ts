@@ -1,6 +1,7 @@
 import { createPrivateKey, createPublicKey, type KeyObject } from 'node:crypto';
 
-const ed25519 = { kty: 'OKP', crv: 'Ed25519' };
+/** PKCS #8 of an Ed25519 key (RFC 8410, section 7); the 32 bytes of the seed follow. */
+const privateKeyHead = Buffer.from('302e020100300506032b657004220420', 'hex');
 
 /** Identity multihash of the public key's protobuf (libp2p's peer id specification); the 32 bytes of the key follow. */
 const peerIdHead = Buffer.from('002408011220', 'hex');
@@ -20,12 +21,12 @@ export const publicKeyOfSeed = (seed: Uint8Array): Uint8Array => publicKeyOf(pri
 export const publicKeyOf = (privateKey: KeyObject): Uint8Array =>
   Buffer.from(createPublicKey(privateKey).export({ format: 'jwk' }).x ?? '', 'base64url');
 
-/** As a JWK, since OpenSSL takes several times as long to read a key as DER. It derives the public part itself. */
+/** As PKCS #8, which holds the seed alone: a JWK must hold the public key too, and newer versions of Node.js check that. */
 export const privateKeyOfSeed = (seed: Uint8Array): KeyObject =>
-  createPrivateKey({ key: { ...ed25519, x: '', d: Buffer.from(seed).toString('base64url') }, format: 'jwk' });
+  createPrivateKey({ key: Buffer.concat([privateKeyHead, seed]), format: 'der', type: 'pkcs8' });
 
 export const publicKeyOfBytes = (bytes: Uint8Array): KeyObject =>
-  createPublicKey({ key: { ...ed25519, x: Buffer.from(bytes).toString('base64url') }, format: 'jwk' });
+  createPublicKey({ key: { kty: 'OKP', crv: 'Ed25519', x: Buffer.from(bytes).toString('base64url') }, format: 'jwk' });
 
 const alphabet = '123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz';
 
