@@ -28,7 +28,7 @@ function viewOf(pid: number): KernelView | null {
 
 function variableOf(pid: number, variable: string): string | undefined {
   const start = `${variable}=`;
-  const all = contents(`${pid}/environ`);
+  const all = variablesOf(pid);
   // Most have none, and need not be taken apart.
   return all?.includes(start)
     ? all
@@ -36,6 +36,27 @@ function variableOf(pid: number, variable: string): string | undefined {
         .find((one) => one.startsWith(start))
         ?.slice(start.length)
     : undefined;
+}
+
+/** An `exec` that waits for a disk which hangs is not waited for any longer. */
+const loadsWithinMs = 1_000;
+const neverChanged = new Int32Array(new SharedArrayBuffer(4));
+
+/** Amid its `exec` a process shows no variables. Whoever believed that would miss a node that has just started. */
+function variablesOf(pid: number): string | undefined {
+  const deadline = performance.now() + loadsWithinMs;
+  let all = contents(`${pid}/environ`);
+  while (all === '' && hasVariables(pid) && performance.now() < deadline) {
+    Atomics.wait(neverChanged, 0, 0, 0.2);
+    all = contents(`${pid}/environ`);
+  }
+  return all;
+}
+
+/** Or may have some soon: it has memory (field 23), and no code in it yet (26). Fields 50 and 51 are where they begin and end. */
+function hasVariables(pid: number): boolean {
+  const [memory, code, start, end] = fieldsOf(contents(`${pid}/stat`) ?? '', [23, 26, 50, 51]);
+  return memory !== '0' && (code === '0' || start !== end);
 }
 
 function fileRunBy(pid: number): string | undefined {
@@ -54,16 +75,17 @@ function contents(name: string): string | undefined {
   }
 }
 
-/**
- * Reads /proc/PID/stat (proc(5)): field 2 is the program's name in parentheses and may hold anything, parentheses and
- * newlines too, so fields count from the last ')'. Field 3 is the state, 4 the parent, 5 the group, and 22 the start time
- * in clock ticks since boot.
- */
+/** Reads /proc/PID/stat (proc(5)). Field 3 is the state, 4 the parent, 5 the group, and 22 the start time in clock ticks since boot. */
 export function parseStat(text: string): KernelView | null {
-  const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');
-  const [letter, parent, group, startTime] = [3, 4, 5, 22].map((place) => fields[place - 3]);
+  const [letter, parent, group, startTime] = fieldsOf(text, [3, 4, 5, 22]);
   if (letter === undefined || startTime === undefined) {
     return null;
   }
   return { pid: Number.parseInt(text, 10), parent: Number(parent), group: Number(group), letter, startTime };
+}
+
+/** Field 2 is the program's name in parentheses. It may hold anything, also parentheses, so fields count from the last one. */
+function fieldsOf(stat: string, places: readonly number[]): readonly (string | undefined)[] {
+  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+  return places.map((place) => fields[place - 3]);
 }
