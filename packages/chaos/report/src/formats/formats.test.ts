@@ -16,10 +16,10 @@ test.each(rendered)('$format writes $name as its golden file says', async ({ nam
   await expect(content).toMatchFileSnapshot(new URL(`${stem}.golden.${ending}`, folder).pathname);
 });
 
-test('the published schema is the one that results are checked with', () => {
-  const published: unknown = JSON.parse(readFileSync(new URL('../../result.schema.json', import.meta.url), 'utf8'));
+test('the published schema is the one that results are checked with', async () => {
+  const published = new URL('../../result.schema.json', import.meta.url).pathname;
 
-  expect(published).toEqual(resultJsonSchema());
+  await expect(`${JSON.stringify(resultJsonSchema(), null, 2)}\n`).toMatchFileSnapshot(published);
 });
 
 test('JSON refuses a result that its schema does not allow', () => {
