@@ -257,6 +257,21 @@ describe('a node whose disk', () => {
     expect(cluster.driver(2).core.observing).toBeNull();
   });
 
+  test('was lost says that it only observes, so that nobody waits for it to lead', () => {
+    const timing = { viewTimeoutMs: 60_000, greatestViewTimeoutMs: 60_000 };
+    const cluster = new SmallCluster({ nodes: 4, timing }).start();
+    cluster.wait(100);
+    expect(cluster.finalizes(1, 0)).toBe(true);
+    const { leader } = valuesOf(cluster, 'view-entered', 0).at(-1) as { leader: number };
+    cluster.crash(leader);
+    cluster.world.disk(leader).wipe();
+    cluster.restart(leader);
+    cluster.wait(200);
+
+    expect(cluster.finalizes(1, 0)).toBe(true);
+    expect(valuesOf(cluster, 'view-change', 0)).toMatchObject([{ from: leader, why: 'suspicion' }]);
+  });
+
   test('is full falls silent at once, the others go on, and it goes on by itself when there is space again', () => {
     const cluster = new SmallCluster({ nodes: 4 }).start();
     cluster.wait(100);

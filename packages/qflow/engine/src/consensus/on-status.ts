@@ -5,7 +5,7 @@ import { greatestVotes, type Status } from './messages.ts';
 import { onCertificate } from './on-certificate.ts';
 import { onVote } from './on-vote.ts';
 import { hasWork } from './pending-work.ts';
-import type { Core, Observing } from './state.ts';
+import { type Core, type Observing, roundOf } from './state.ts';
 import { trace } from './trace.ts';
 import type { Vote } from './vote.ts';
 
@@ -13,7 +13,7 @@ import type { Vote } from './vote.ts';
 export function ownStatus<State>(core: Core<State>, question: number, answers: number): Status {
   return {
     type: 'status',
-    question,
+    question: question !== 0 && core.observing !== null ? question + ofObservers : question,
     answers,
     finalized: core.decided ?? core.headCertificate,
     notarized: core.notarized,
@@ -56,7 +56,13 @@ export function onStatus<State>(core: Core<State>, from: NodeIndex, status: Stat
   for (const vote of status.votes) {
     onVote(core, from, vote);
   }
-  if (core.observing !== null && status.answers === core.question) {
+  if (status.question >= ofObservers && viewOf(status) === core.view) {
+    const round = roundOf(core, core.view);
+    round.observers ??= new Set();
+    round.observers.add(from);
+    core.changed = true;
+  }
+  if (core.observing !== null && status.answers === core.question + ofObservers) {
     hearReport(core, core.observing, from, viewOf(status));
   }
   repair(core, from, status);
@@ -76,6 +82,8 @@ const unasked = 1;
  * what it understands.
  */
 export const lowestQuestion = { ofVoters: 2 ** 32, ofOutlines: 2 ** 33, ofLegSignatures: 2 ** 34 };
+/** Added to the questions of a node that observes: nobody need wait for it to propose. */
+const ofObservers = 2 ** 48;
 
 const setMember = (peers: Set<NodeIndex>, peer: NodeIndex, isMember: boolean): unknown =>
   isMember ? peers.add(peer) : peers.delete(peer);

@@ -50,7 +50,7 @@ export function onResend<State>(core: Core<State>): void {
 function resendWork<State>(core: Core<State>): void {
   const hasStalled = core.lastTick.headView === core.head.sealed.header.view;
   if (hasStalled || wantsReports(core)) {
-    const question = wantsReports(core) ? core.question : 0;
+    const question = core.observing === null ? 0 : core.question;
     core.effects.push({ type: 'broadcast', message: ownStatus(core, question, 0) });
   }
   const requests = core.mempool.tick();

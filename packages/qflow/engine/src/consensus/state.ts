@@ -49,6 +49,8 @@ export interface Round {
   readonly accused: Set<NodeIndex>;
   /** Who passed on a forged vote: nothing more that they pass on is looked at in this view. */
   slanderers: Set<NodeIndex> | null;
+  /** Peers that said in this view that they only observe. */
+  observers: Set<NodeIndex> | null;
   whyNullified: 'timeout' | 'suspicion' | null;
 }
 
@@ -286,6 +288,7 @@ export function roundOf<State>(core: Core<State>, view: number): Round {
     ignored: new Set(),
     accused: new Set(),
     slanderers: null,
+    observers: null,
     whyNullified: null,
   };
   core.rounds.set(view, round);
