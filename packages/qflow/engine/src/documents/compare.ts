@@ -79,6 +79,10 @@ export function isSettled(core: DocumentCore): boolean {
  */
 export function onCompare(turn: DocumentTurn): void {
   const { core } = turn;
+  if (core.untold.size > 0) {
+    // A node whose own clients change nothing would else keep the others' changes in memory alone.
+    turn.do({ type: 'sync' });
+  }
   for (const document of [...core.untold].sort()) {
     const replica = replicaOf(core, document);
     const delivered = hex(replica.delivered(core.hash));

@@ -92,6 +92,18 @@ describe('documents', () => {
     expect(cluster.entries(2, 'plan')).toEqual({ a: '1' });
   });
 
+  test('what a node has taken in from others survives a crash, once all have compared', () => {
+    const cluster = new DocumentCluster();
+    cluster.set(0, 'plan', { a: '1' });
+    cluster.converge();
+    cluster.part([1]);
+    cluster.world.crash(1, { unsynced: 'lost' });
+
+    expect(cluster.world.disk(1).contents().get('documents')).toBe(cluster.world.disk(0).contents().get('documents'));
+    cluster.restart(1);
+    expect(cluster.entries(1, 'plan')).toEqual({ a: '1' });
+  });
+
   test('a node that lost its disk and goes on writes under another number, and all come to the same', () => {
     const cluster = new DocumentCluster();
     cluster.set(0, 'plan', { a: '1', b: '1' });

@@ -32,8 +32,8 @@ export interface Merging {
 }
 
 /**
- * Takes in what a peer has. It is written down, and synced with what comes next: whatever a crash takes away of it,
- * peers give again.
+ * Takes in what a peer has. It is written down, and synced by the next comparison: whatever a crash takes away of it
+ * before, peers give again.
  * @returns why not, or null
  */
 export function mergeFrom(turn: DocumentTurn, { from, maker, document, update, takes }: Merging): string | null {
