@@ -8,7 +8,7 @@ import {
   operations,
   pass,
 } from '@qflow/checkers';
-import { mayBeGone } from './emptied-disks.ts';
+import { isKilledSince, mayBeGone } from './emptied-disks.ts';
 
 /**
  * In the end every node shows every acknowledged change of every document, and nothing else.
@@ -47,10 +47,11 @@ export function documentsMerged(): Checker {
         const what = `${JSON.stringify(back.value)} in ${read.key}, which ${nodeOf(back)} had taken away`;
         return fail(`${nodeOf(read)} has ${what}`, linesOf(back, read));
       }
-      // An entry that only nodes had shown whose disks were emptied since went with those disks.
+      // An entry goes with the disk of the node that acknowledged it, unless another node has kept it. That one syncs it a moment later.
       const shown = new Set(
         all
-          .filter((read) => read.f === 'entries' && read.outcome === 'ok' && !mayBeGone(history, read))
+          .filter((read) => read.f === 'entries' && read.outcome === 'ok')
+          .filter((read) => !mayBeGone(history, read) && !isKilledSince(history, read))
           .flatMap((read) => entriesOf(read).map((entry) => place(read.key, entry))),
       );
       const owed = acknowledged.filter((add) => {

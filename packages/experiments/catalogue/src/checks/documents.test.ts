@@ -56,6 +56,8 @@ describe('documents-merged', () => {
     expect(check.check(inTheEnd()).verdict).toBe('pass');
     expect(check.check(inTheEnd(...read(4, 3, 'n1', ['a', 'b']))).verdict).toBe('fail');
     expect(check.check(inTheEnd(...read(4, 3, 'n2', ['a', 'b']))).verdict).toBe('pass');
+    const killed: At = [5, deed('processes.kill', 'invoked', { node: 'n1' })];
+    expect(check.check(inTheEnd(...read(4, 3, 'n1', ['a', 'b']), killed)).verdict).toBe('pass');
     expect(check.check(historyAt(emptied, ...both, [8, phase(FINAL_READS)], ...read(10, 1, 'n1', ['a']))).verdict).toBe(
       'fail',
     );

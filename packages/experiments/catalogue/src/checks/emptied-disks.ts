@@ -1,4 +1,4 @@
-import { type History, type HistoryEvent, isDeed, type Operation } from '@qflow/checkers';
+import { type Checker, type History, type HistoryEvent, isDeed, isNodeEvent, type Operation } from '@qflow/checkers';
 
 /** The deed that takes everything from the disk of a node, or one of its logs, which may be the one that it answers from by itself. */
 export function isEmptied(event: HistoryEvent, node: string): boolean {
@@ -11,10 +11,33 @@ export function isEmptied(event: HistoryEvent, node: string): boolean {
  * Whether the node that acknowledged an operation by itself has lost its disk since. It answers for what it has: emptied
  * before anybody else had it, the disk took it along.
  */
-export function mayBeGone({ events }: History, { invocation, completion }: Operation): boolean {
+export const mayBeGone = (history: History, operation: Operation): boolean =>
+  isDoneSince(history, operation, isEmptied);
+
+/** Whether the node that answered has been killed since, and so has lost what it had not synced. */
+export const isKilledSince = (history: History, operation: Operation): boolean =>
+  isDoneSince(history, operation, isKilled);
+
+const isKilled = (event: HistoryEvent, node: string): boolean =>
+  isDeed(event) && event.f === 'processes.kill' && (event.value as { readonly node?: unknown } | null)?.node === node;
+
+function isDoneSince({ events }: History, { invocation, completion }: Operation, isDone: typeof isEmptied): boolean {
   const node = completion?.node ?? invocation.node ?? '';
-  return deedsIn(events).some((event) => event.index > invocation.index && isEmptied(event, node));
+  return deedsIn(events).some((event) => event.index > invocation.index && isDone(event, node));
 }
+
+/** Has a checker pass over what nodes reported before they lost their disks: that says nothing of how they end. */
+export const onPresentDisks = (checker: Checker): Checker => ({
+  ...checker,
+  check(history) {
+    const deeds = deedsIn(history.events);
+    const isVoid = (report: HistoryEvent): boolean =>
+      isNodeEvent(report) &&
+      checker.reads?.includes(report.event) === true &&
+      deeds.some((deed) => deed.index > report.index && isEmptied(deed, report.node));
+    return checker.check({ ...history, events: history.events.filter((event) => !isVoid(event)) });
+  },
+});
 
 /** Checks ask for every operation, and few events are deeds. A history that is still written grows. */
 const known = new WeakMap<History['events'], { readonly of: number; readonly deeds: History['events'] }>();

@@ -1,6 +1,7 @@
-import { linearizable } from '@qflow/checkers';
+import { convergence, linearizable } from '@qflow/checkers';
 import { expect, test } from 'vitest';
 import { about } from './about.ts';
+import { onPresentDisks } from './emptied-disks.ts';
 import { executionsAnswer } from './executions-answer.ts';
 import { knowsWhoIsGone } from './knows-who-is-gone.ts';
 import { nobodyWaits } from './nobody-waits.ts';
@@ -67,6 +68,21 @@ test('a peer that has been gone for long is linked to nobody', () => {
   expect(links(1_000, 'n3')).toBe('pass');
   expect(links(1_000, 'n2', 'n3')).toBe('fail');
   expect(links(4_000, 'n2', 'n3')).toBe('inconclusive');
+});
+
+test.each([
+  ['n3', 'pass'],
+  ['n4', 'fail'],
+])('a replica that differs counts until its disk is emptied; that of %s is: %s', (emptied, verdict) => {
+  const replica = (node: string, state: string) => said(node, 'replica', { delivered: state, digest: state });
+  const history = historyAt(
+    [1, replica('n1', 'a')],
+    [2, replica('n2', 'a')],
+    [3, replica('n3', 'b')],
+    [4, deed('disks.wipe', 'invoked', { node: emptied })],
+  );
+
+  expect(onPresentDisks(convergence()).check(history).verdict).toBe(verdict);
 });
 
 test('a check that is about one subject does not see what was asked about the others', () => {

@@ -26,6 +26,11 @@ describe('silent-while-full', () => {
     });
   });
 
+  test.each(['processes.kill', 'processes.terminate'])('asks nothing of the life that follows %s', (ending) => {
+    const ended: At = [12, deed(ending, 'invoked', { node: 'n1' })];
+    expect(check(failed, proved, ended, [15, said('n1', 'vote')], freed).verdict).toBe('pass');
+  });
+
   test('passes what it had begun to say before it was stopped, and says when it goes on', () => {
     const resumed: At = [12, deed('processes.resume', 'invoked', { node: 'n1' })];
     expect(check(failed, proved, resumed, [12, said('n1', 'vote')], freed).verdict).toBe('pass');

@@ -25,8 +25,8 @@ export interface SilentWhileFullOptions {
 /**
  * A node whose disk is full neither votes, proposes nor answers, and reports that it is full.
  *
- * Reads the deeds `full-disk` (proved, with `{evidence: {says}}`), `disks.free` and `processes.kill`, the node events `vote`, `proposed`
- * and `storage-failed`, and which node answered what was asked for meanwhile.
+ * Reads the deeds `full-disk` (proved, with `{evidence: {says}}`), `disks.free`, `processes.kill` and `processes.terminate`, the node
+ * events `vote`, `proposed` and `storage-failed`, and which node answered what was asked for meanwhile.
  */
 export function silentWhileFull({ isBusy = true }: SilentWhileFullOptions = {}): Checker {
   return {
@@ -34,8 +34,8 @@ export function silentWhileFull({ isBusy = true }: SilentWhileFullOptions = {}):
     reads: ['vote', 'proposed', 'storage-failed'],
 
     check(history) {
-      // What a killed node had not synced is gone, so that it finds room again.
-      const windows = deedWindows(history, 'full-disk', 'disks.free', 'processes.kill');
+      // A node refuses its own writes, so that the harm ends with its process.
+      const windows = deedWindows(history, 'full-disk', 'disks.free', 'processes.kill', 'processes.terminate');
       const broken = windows.flatMap((window) => brokenIn(history, window, isBusy) ?? []);
       if (broken[0] !== undefined) return broken[0];
       return windows.length > 0

@@ -22,6 +22,7 @@ import { decidesOnce } from '../checks/decides-once.ts';
 import { asRead } from '../checks/deliveries.ts';
 import { documentsMerged } from '../checks/documents-merged.ts';
 import { effectsOnce } from '../checks/effects-once.ts';
+import { onPresentDisks } from '../checks/emptied-disks.ts';
 import { executionsAnswer } from '../checks/executions-answer.ts';
 import { guardedRegister } from '../checks/guarded-register.ts';
 import { knowsWhoIsGone } from '../checks/knows-who-is-gone.ts';
@@ -91,7 +92,7 @@ export const anythingAtOnce = experiment({
     of('locks', locksAnswer()),
     of('documents', documentsMerged()),
     of('documents', replacedForGood()),
-    of('documents', convergence()),
+    of('documents', onPresentDisks(convergence())),
     of('broadcast', asRead(causalOrder(), { alsoLost: true })),
     of('broadcast', asRead(deliveredToAll())),
     of('broadcast', clocksMatchCauses()),
