@@ -238,6 +238,13 @@ describe('replaced-for-good', () => {
     expect(check.check(historyAt(...replaced, ...shown(101, 'n2', 'a'))).verdict).toBe('pass');
   });
 
+  test('a node whose disk was emptied before may not have known the title that it had given', () => {
+    const emptied: At = [28, deed('disks.wipe', 'invoked', { node: 'n1' })];
+    const replaced = [...apart, emptied, ...renamed(30, 'n1', 'c'), inTheEnd];
+
+    expect(check.check(historyAt(...replaced, ...shown(101, 'n2', 'a'))).verdict).toBe('pass');
+  });
+
   test('before the end a node answers for itself alone', () => {
     const replaced = [...apart, ...renamed(30, 'n1', 'c')];
     const last = [inTheEnd, ...shown(101, 'n2', 'c')];

@@ -45,9 +45,9 @@ export function replacedForGood(): Checker {
         if (shown === undefined && (read.result !== null || isNamed)) {
           return fail(`${where}, which nobody gave it`, linesOf(read));
         }
-        const later = known.find((rename) => {
-          return shown !== undefined && hasReplaced(rename, shown) && !mayBeGone(history, rename);
-        });
+        // A node that has lost its disk since may have lost the later title, or given it before it had the earlier one again.
+        const isKept = shown !== undefined && !mayBeGone(history, shown);
+        const later = isKept ? known.find((rename) => hasReplaced(rename, shown)) : undefined;
         if (later !== undefined) {
           return fail(
             `${where}, which ${later.completion!.node} had replaced by ${JSON.stringify(later.value)}`,
