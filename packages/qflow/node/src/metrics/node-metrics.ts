@@ -26,11 +26,17 @@ export function nodeMetrics(): NodeMetrics {
   let status: (() => NodeStatus) | undefined;
   let documents: Pick<DocumentsView, 'list'> | undefined;
 
-  const events = new Counter({
+  // Counted here, since a counter makes a text of its labels each time.
+  const events = new Map<string, number>();
+  new Counter({
     name: 'qflow_events_total',
     help: 'Events of the trace',
     labelNames: ['event'],
     registers,
+    collect() {
+      for (const [event, count] of events) this.inc({ event }, count);
+      events.clear();
+    },
   });
   const blocks = new Counter({
     name: 'qflow_blocks_finalized_total',
@@ -152,7 +158,7 @@ export function nodeMetrics(): NodeMetrics {
     close: () => void delay.disable(),
 
     observeEvent(event, value) {
-      events.inc({ event });
+      events.set(event, (events.get(event) ?? 0) + 1);
       if (event === 'finalized') {
         blocks.inc();
       } else if (event === 'vote') {

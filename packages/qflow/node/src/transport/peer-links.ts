@@ -8,6 +8,7 @@ import {
   type Waiting,
 } from '@qflow/ports';
 import { createLink, type Link, type LinkOptions } from './link.ts';
+import { shortCut } from './short-cut.ts';
 import { grantSparingly } from './sparing-windows.ts';
 
 /** At most one link to each peer, whoever opened it. */
@@ -60,7 +61,7 @@ export function peerLinks(options: Options, listener: NetworkListener): PeerLink
       }
     };
     const link = createLink(
-      { send: (bytes) => stream.send(bytes), abort: end },
+      { send: shortCut(connection, stream, (bytes) => link.received(bytes)), abort: end },
       // One question answers for both ends: an idle link costs half of it.
       {
         ...options,
@@ -74,7 +75,6 @@ export function peerLinks(options: Options, listener: NetworkListener): PeerLink
     stream.addEventListener('remoteCloseWrite', () => end(new Error('the peer has closed the stream')));
     stream.addEventListener('close', () => end(new Error('the stream is closed')));
     listener.onConnected(peer);
-    stream.addEventListener('message', ({ data }) => link.received(data.subarray()));
   }
 
   return {
