@@ -2,7 +2,8 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:
 import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { afterAll, expect, test } from 'vitest';
+import { build } from 'esbuild';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { fakeTarget } from '../compliance/fake-target.ts';
 import { entryFile } from '../host/entry-file.ts';
 import { processesMarked } from '../host/marked-processes.ts';
@@ -19,13 +20,12 @@ import { namespaces } from './namespaces.ts';
  * cluster; and kills itself at one step of that, its watchdog first where it is told to.
  */
 const framework = `
-  const at = (name) => import(new URL(name, ${JSON.stringify(new URL(`file://${entryFile('')}`).href)}));
-  const { liveAll } = await at('processes/kill-points/steps.js');
-  const { tinyTarget } = await at('processes/kill-points/tiny-target.js');
-  const { namespaces } = await at('namespaces/namespaces.js');
-  const { openUndoJournal } = await at('host/undo-journal.js');
-  const { faultFrom, RunHealing, recordHistory } = await import('@qflow/chaos-core');
-  const { killAt, directory, state, withoutWatchdog } = JSON.parse(process.argv[1]);
+  import { faultFrom, RunHealing, recordHistory } from '@qflow/chaos-core';
+  import { openUndoJournal } from './host/undo-journal.js';
+  import { namespaces } from './namespaces/namespaces.js';
+  import { liveAll } from './processes/kill-points/steps.js';
+  import { tinyTarget } from './processes/kill-points/tiny-target.js';
+  const { killAt, directory, state, withoutWatchdog } = JSON.parse(process.argv[2]);
   async function live(steps) {
     steps.begin();
     const journal = await openUndoJournal(directory + '/undo.jsonl');
@@ -53,6 +53,13 @@ const framework = `
   await liveAll(process.execPath, [{ killAt, withoutWatchdog, live }]);
 `;
 
+/** One file starts in a third of the time. It lies as deep as the package's own, so that it finds the programs that it starts. */
+const bundled = entryFile('kill-points/in-namespaces.js');
+beforeAll(async () => {
+  const stdin = { contents: framework, resolveDir: entryFile('') };
+  await build({ stdin, outfile: bundled, bundle: true, platform: 'node', format: 'esm', logLevel: 'error' });
+});
+
 const undoneWithinMs = 60_000;
 const place = mkdtempSync(join(tmpdir(), 'kill-points-'));
 afterAll(() => rmSync(place, { recursive: true, force: true }));
@@ -73,9 +80,8 @@ async function live(killAt: Pick<Step, 'name' | 'nth'> | null, withoutWatchdog: 
   mkdirSync(directory);
   const { child, exited } = await spawnProcess({
     executable: process.execPath,
-    arguments: ['--input-type=module', '-e', framework, JSON.stringify({ killAt, directory, state, withoutWatchdog })],
+    arguments: [bundled, JSON.stringify({ killAt, directory, state, withoutWatchdog })],
     environment: {},
-    directory: new URL('../..', import.meta.url).pathname,
     stdio: ['ignore', 'pipe', 'pipe'],
   });
   // Whoever it started may hold the other end of these, and is not waited for.
