@@ -11,6 +11,10 @@ export async function finalReads(stage: Stage): Promise<void> {
   stage.enter('final-reads', null);
   // Their connections would be among what the nodes hold.
   stage.processes.rest();
+  if (workload.idleMs !== undefined && stage.cluster.fingerprint !== undefined) {
+    await stage.cluster.clock.sleep(workload.idleMs, stage.cut.signal);
+    await tellBlocks(stage);
+  }
   await readAll(stage, workload.finalReads());
   await tellHoldings(stage);
   if (workload.ownReads !== undefined) {
@@ -18,6 +22,15 @@ export async function finalReads(stage: Stage): Promise<void> {
     await readAll(stage, workload.ownReads());
   }
   await stage.cluster.renew?.();
+}
+
+/** Writes down the names of the blocks on each disk, as node events `blocks-on-disk`. */
+async function tellBlocks({ cluster: { nodes, disks, clock }, history }: Stage): Promise<void> {
+  if (disks?.blocks === undefined) return;
+  for (const node of nodes) {
+    const value = Object.keys(await disks.blocks.digests(node)).map((file) => file.split('/').at(-1)!);
+    history.nodeEvent({ node: node.name, event: 'blocks-on-disk', value, honest: true, time: clock.nowNs() });
+  }
 }
 
 async function readAll(stage: Stage, reads: readonly PlannedOperation[]): Promise<void> {

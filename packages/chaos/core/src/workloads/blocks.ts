@@ -15,6 +15,8 @@ const optionsSchema = z.strictObject({
   ratePerSecond: z.number().positive().max(1_000).default(30),
   /** Of all operations on blocks once each was added, those that read. */
   readShare: z.number().min(0).max(1).default(0.9),
+  /** Of the same, those that make a pin for a while, or take one away. */
+  passing: z.number().min(0).max(0.9).default(0),
   /** Attempts on the ledger beside them. They check their options themselves. */
   register: z.looseObject({}).default({}),
 });
@@ -27,6 +29,9 @@ export interface BlocksOptions extends Omit<z.input<typeof optionsSchema>, 'regi
  * Has blocks of bytes kept (`keep`), and gets them by their identifiers (`fetch`) at the node of the client alone. A key
  * names a block and its size, and its content follows from it: so whoever reads one can tell whether it is the right one.
  * A read is answered by `right`, `wrong`, or null where there is no such block. Between them the operations of `register`.
+ *
+ * With `passing`, also `pin` of a new block together with the kept one that its value names, and `unpin` of such a new block.
+ * All but reads are answered by the identifier of the block.
  */
 export function blocks(options: BlocksOptions = {}): Workload {
   const given = optionsSchema.parse(options);
@@ -45,11 +50,17 @@ export function blocks(options: BlocksOptions = {}): Workload {
     begin(random) {
       const nextOfRegister = registers.begin(random);
       const toAdd = keys.values();
+      const pinned: string[] = [];
       return (sequence) => {
         if (random.unit() * ratePerSecond >= given.ratePerSecond) return nextOfRegister(sequence);
         const next = toAdd.next().value;
         if (next !== undefined) return keep(next);
         const key = keys[random.between(0, keys.length - 1)]!;
+        if (given.passing > 0 && random.unit() < given.passing) {
+          if (pinned.length > 0 && random.unit() < 0.7) return { f: 'unpin', key: pinned.shift()!, value: null };
+          pinned.push(`p${sequence}/${random.between(0, 4 * given.blockBytes)}`);
+          return { f: 'pin', key: pinned.at(-1)!, value: key };
+        }
         return random.unit() < given.readShare ? fetch(key) : keep(key);
       };
     },

@@ -1,9 +1,9 @@
-import type { Random } from '@qflow/ports';
 import * as z from 'zod';
 import type { PlannedOperation } from '../cluster/client.ts';
 import { blocks } from './blocks.ts';
 import { broadcast } from './broadcast.ts';
 import { documents } from './documents.ts';
+import { flags } from './flags.ts';
 import { flows } from './flows.ts';
 import { locks } from './locks.ts';
 import { register } from './register.ts';
@@ -23,36 +23,22 @@ export type EverythingOptions = z.input<typeof optionsSchema>;
 /** The workloads that it is made of ask for registers between their own operations: hardly ever, here. */
 const hardlyAny = { keys: 1, ratePerSecond: 0.01 };
 
-const flagNames = ['s1', 's2'] as const;
-const flagValues = ['on', 'off', null] as const;
-
-/** Registers of few values, which therefore come again, and are taken away. */
-function flag(random: Random): PlannedOperation {
-  const key = flagNames[random.between(0, flagNames.length - 1)]!;
-  const value = (): string | null => flagValues[random.between(0, flagValues.length - 1)]!;
-  const kind = random.unit();
-  if (kind < 0.4) return { f: 'read', key, value: null };
-  return kind < 0.7 ? { f: 'write', key, value: value() } : { f: 'cas', key, value: [value(), value()] };
-}
-
 type Part = Pick<Workload, 'begin' | 'finalReads'>;
 
 const parts = {
   registers: register({ keys: 2 }),
-  flags: {
-    begin: (random) => () => flag(random),
-    finalReads: () => flagNames.map((key) => ({ f: 'read', key, value: null })),
-  },
+  flags,
   transactions: transactions({ lists: 2, accounts: 3, refused: 0.2 }),
-  locks: locks({ locks: 2, leaseMs: 150, standsStillMs: 400, asks: 0.6 }),
+  locks: locks({ locks: 2, leaseMs: 150, standsStillMs: 400, asks: 0.6, inDetail: true }),
   documents: documents({
     documents: 2,
+    spreads: 0.005,
     mix: { add: 4, entries: 2, remove: 2, rename: 1, title: 1 },
     register: hardlyAny,
   }),
   broadcast: broadcast({ readShare: 0.4 }),
-  flows: flows({ logs: 2, talks: true, controls: 0.35 }),
-  blocks: blocks({ blocks: 6, blockBytes: 1_000, register: hardlyAny }),
+  flows: flows({ logs: 2, talks: true, branches: true, controls: 0.35 }),
+  blocks: blocks({ blocks: 4, blockBytes: 12_000, passing: 0.4, register: hardlyAny }),
 } as const satisfies Readonly<Record<string, Part>>;
 
 /** What clients of this workload may be about. */
@@ -66,11 +52,13 @@ const subjectOfName: Readonly<Record<string, Subject>> = {
   acquire: 'locks',
   renew: 'locks',
   release: 'locks',
+  'write-under': 'locks',
   add: 'documents',
   entries: 'documents',
   remove: 'documents',
   rename: 'documents',
   title: 'documents',
+  spread: 'documents',
   publish: 'broadcast',
   deliveries: 'broadcast',
   create: 'flows',
@@ -79,8 +67,11 @@ const subjectOfName: Readonly<Record<string, Subject>> = {
   resume: 'flows',
   abort: 'flows',
   inspect: 'flows',
+  signal: 'flows',
   keep: 'blocks',
   fetch: 'blocks',
+  pin: 'blocks',
+  unpin: 'blocks',
 };
 
 /** Which of them an operation is about. Those of registers are told by their keys. */
@@ -113,6 +104,7 @@ export function everything(options: EverythingOptions = {}): Workload {
     ratePerSecond,
     timeoutMs,
     asksNodesAlone: true,
+    idleMs: 135_000,
     begin(random) {
       const choice = random.stream('subjects');
       const next = all.map(([name, part]) => part.begin(random.stream(name)));

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import type { PlannedOperation } from '../cluster/client.ts';
+import { definition, flow, marked } from './marking-flow.ts';
 import type { Workload } from './workload.ts';
 
 const optionsSchema = z.strictObject({
@@ -13,6 +14,8 @@ const optionsSchema = z.strictObject({
     .default({ start: 0.7, read: 0.3 }),
   /** Whether executions also wait for events of each other, and have a step that fails for good. */
   talks: z.boolean().default(false),
+  /** Whether executions also have a condition, steps side by side and a wait that times out, and the flow gets new versions meanwhile. */
+  branches: z.boolean().default(false),
   /** The share of operations that pause, resume, abort or look at one of the latest executions, whatever has become of it. */
   controls: z.number().min(0).max(0.9).default(0),
   timeoutMs: z.number().positive().default(2_000),
@@ -24,99 +27,20 @@ export type FlowsOptions = z.input<typeof optionsSchema>;
 export const executionControls = ['pause', 'resume', 'abort', 'inspect'] as const;
 /** The latest ones are under way mostly, and some have just ended. */
 const LATEST = 4;
+/** Of the operations, those that make a new version, and how many do at most: a flow has room for few. */
+const NEW_VERSIONS = { share: 0.08, most: 8 } as const;
 
-/** The steps of the flow, each of which appends `MARK.STEP ` to the log of its execution. */
-export const flowSteps = ['a', 'b', 'c'] as const;
-const flow = 'marks';
-/** Fails at its first attempt, so that every execution has a step that is tried again. */
-const retried = 'b';
-
-const retryPolicy = { maxAttempts: 3, backoffMs: 50 };
-
-/** The effect is not idempotent: whoever carries it out twice is found out by who reads the log. */
-const source = (step: string, more = ''): string =>
-  `${step === retried ? "if (input.attempt < 2) throw new Error('not yet'); " : ''}let sum = 0; for (let i = 0; i < 2000; i += 1) sum += i;
-return { output: sum, effects: [{ kind: 'append', key: input.input.log, value: input.input.mark + '.${step} ' }${more}] };`;
-
-const definition = (version: string, talks: boolean) => ({
-  id: flow,
-  name: 'Marks a log at each step',
-  version,
-  owner: 'chaos',
-  steps: talks
-    ? talkingSteps
-    : flowSteps.map((id, place) => ({
-        id,
-        type: 'task',
-        source: source(id),
-        onSuccess: flowSteps[place + 1] ?? 'end',
-        retryPolicy,
-      })),
-});
-
-const heard = ['heard-1', 'heard-2', 'heard-3'] as const;
-const hears = (id: (typeof heard)[number], onSuccess: string) => ({
-  id,
-  type: 'event-trigger',
-  event: 'marked',
-  timeout: 60_000,
-  onSuccess,
-});
-const effects = (of: readonly string[]): string => of.map((effect) => `, ${effect}`).join('');
-
-/**
- * Each execution tells all others of itself as often as it listens, mostly before it does. The events that it has heard stand in the
- * log: whoever hears one twice is found out as above. So is a step that is tried once more than it may be: it leaves the mark of
- * the next one.
- */
-const talkingSteps = [
-  {
-    id: 'a',
-    type: 'task',
-    source: source(
-      'a',
-      effects(heard.map((id) => `{ kind: 'publish-event', event: 'marked', payload: input.input.mark + '/${id}' }`)),
-    ),
-    onSuccess: heard[0],
-    retryPolicy,
-  },
-  hears(heard[0], 'b'),
-  { id: 'b', type: 'task', source: source('b'), onSuccess: heard[1], retryPolicy },
-  hears(heard[1], 'fails'),
-  {
-    id: 'fails',
-    type: 'task',
-    source: `if (input.attempt < 3) throw new Error('never'); ${source('c')}`,
-    onSuccess: heard[2],
-    onFailure: heard[2],
-    retryPolicy: { maxAttempts: 2, backoffMs: 10 },
-  },
-  hears(heard[2], 'c'),
-  {
-    id: 'c',
-    type: 'task',
-    source: source(
-      'c',
-      effects(
-        heard.map(
-          (id) =>
-            `{ kind: 'append', key: input.input.log, value: input.input.mark + '<' + input.outputs['${id}'] + ' ' }`,
-        ),
-      ),
-    ),
-    onSuccess: 'end',
-    retryPolicy,
-  },
-];
+const signal = { f: 'signal', key: marked, value: 'the-end' };
 
 /**
  * Starts executions of a flow of three steps (`start`, value `{mark, log}`, answered by the execution's name) and reads
  * the logs that they write to. A probe creates (`create`) another version of the flow, all alike. With `controls`, also `pause`,
  * `resume`, `abort` and `inspect` with the mark of an execution as their key, answered by its status, or by `refused`.
+ * Of a flow that talks and branches, clients in the end `signal` an event, and hear how many executions still listen.
  */
 export function flows(options: FlowsOptions = {}): Workload {
   const complete = optionsSchema.parse(options);
-  const { logs, ratePerSecond, mix, talks, controls, timeoutMs } = complete;
+  const { logs, ratePerSecond, mix, talks, branches, controls, timeoutMs } = complete;
   const names = Array.from({ length: logs }, (_, place) => `log-${place + 1}`);
 
   return {
@@ -126,7 +50,12 @@ export function flows(options: FlowsOptions = {}): Workload {
     timeoutMs,
     begin(random) {
       const latest: string[] = [];
+      let versions = 0;
       return (sequence) => {
+        if (branches && versions < NEW_VERSIONS.most && random.unit() < NEW_VERSIONS.share) {
+          versions += 1;
+          return { f: 'create', key: flow, value: definition(`v${sequence}`, complete) };
+        }
         if (latest.length > 0 && random.unit() < controls) {
           const f = executionControls[random.between(0, executionControls.length - 1)]!;
           return { f, key: latest[random.between(0, latest.length - 1)]!, value: null };
@@ -138,7 +67,10 @@ export function flows(options: FlowsOptions = {}): Workload {
         return { f: 'start', key: flow, value: { mark, log } };
       };
     },
-    probe: (name) => ({ f: 'create', key: flow, value: definition(name, talks) }),
-    finalReads: (): readonly PlannedOperation[] => names.map((key) => ({ f: 'read', key, value: null })),
+    probe: (name) => ({ f: 'create', key: flow, value: definition(name, complete) }),
+    finalReads: (): readonly PlannedOperation[] => [
+      ...names.map((key) => ({ f: 'read', key, value: null })),
+      ...(branches && talks ? [signal] : []),
+    ],
   };
 }

@@ -1,3 +1,4 @@
+import type { Json } from '@qflow/checkers';
 import type { Random } from '@qflow/ports';
 import * as z from 'zod';
 import type { PlannedOperation } from '../cluster/client.ts';
@@ -17,6 +18,8 @@ const optionsSchema = z.strictObject({
   reads: z.number().min(0).max(0.9).default(0.3),
   /** The share of operations that ask for locks as such, also for those that others hold, and under tokens that may be wrong. */
   asks: z.number().min(0).max(0.9).default(0),
+  /** Whether these also write under such tokens, and whether a refusal tells how the lock stands. */
+  inDetail: z.boolean().default(false),
   timeoutMs: z.number().positive().default(4_000),
 });
 
@@ -33,10 +36,12 @@ const asksEach = 15;
  *
  * With `asks`, also `acquire` of `{holder, leaseMs, seen}`, and `renew` and `release` of `{token}`, of locks that guard nothing.
  * The first two are answered with `{token, renewals}`, a release with `released`, and what is refused with `taken` or `stale`.
+ * With `inDetail`, also `write-under` of `{token}`, answered with `written`. Refusals then are `{taken: {holder, leaseMs, token, renewals}}`
+ * and `{stale}`, the newest token.
  */
 export function locks(options: LocksOptions = {}): Workload {
   const complete = optionsSchema.parse(options);
-  const { leaseMs, late, standsStillMs, ratePerSecond, reads, asks, timeoutMs } = complete;
+  const { leaseMs, late, standsStillMs, ratePerSecond, reads, asks, inDetail, timeoutMs } = complete;
   const names = Array.from({ length: complete.locks }, (_, place) => `k${place + 1}`);
 
   return {
@@ -51,7 +56,7 @@ export function locks(options: LocksOptions = {}): Workload {
         if (asks > 0 && random.unit() < asks) {
           const key = `asked-${Math.floor(asked / asksEach) + 1}`;
           asked += 1;
-          return { key, ...ask(random, `h${sequence}`, leaseMs) };
+          return { key, ...(inDetail ? askInDetail : ask)(random, `h${sequence}`, leaseMs) };
         }
         if (random.unit() < reads) {
           return { f: 'read', key: names[random.between(0, names.length - 1)]!, value: null };
@@ -68,12 +73,22 @@ export function locks(options: LocksOptions = {}): Workload {
   };
 }
 
+type Ask = { readonly f: string; readonly value: Readonly<Record<string, Json>> };
+
 /** Tokens and renewals are few, so that what is asked for meets what there is, and what there was. */
-function ask(random: Random, holder: string, leaseMs: number): Pick<PlannedOperation, 'f' | 'value'> {
+function ask(random: Random, holder: string, leaseMs: number): Ask {
   const token = random.between(1, 4);
   const kind = random.unit();
   if (kind < 0.3) return { f: 'renew', value: { token } };
   if (kind < 0.6) return { f: 'release', value: { token } };
   const seen = random.unit() < 0.5 ? null : { token, renewals: random.between(0, 2) };
   return { f: 'acquire', value: { holder, leaseMs, seen } };
+}
+
+function askInDetail(random: Random, holder: string, leaseMs: number): Ask {
+  const { f, value } =
+    random.unit() < 0.2
+      ? { f: 'write-under', value: { token: random.between(1, 2) } }
+      : ask(random, holder, leaseMs * random.between(1, 3));
+  return { f, value: { ...value, inDetail: true } };
 }

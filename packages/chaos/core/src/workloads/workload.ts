@@ -21,6 +21,11 @@ export interface Workload {
   begin(random: Random): (sequence: number) => PlannedOperation;
   /** Something to change, whose success shows that the node `name` serves. Unique in a run. */
   probe(name: string): PlannedOperation;
+  /**
+   * Where time costs nothing, the system is left alone for so long before the final reads: what it collects or lets expire some day
+   * is gone then.
+   */
+  readonly idleMs?: number;
   /** Asked of every node in turn after recovery, to see what is still there. */
   finalReads(): readonly PlannedOperation[];
   /**

@@ -1,11 +1,15 @@
-import { convergence, linearizable } from '@qflow/checkers';
+import { convergence, type Json, linearizable } from '@qflow/checkers';
 import { expect, test } from 'vitest';
 import { about } from './about.ts';
+import { copiesAsPinned } from './copies-as-pinned.ts';
 import { onPresentDisks } from './emptied-disks.ts';
 import { executionsAnswer } from './executions-answer.ts';
 import { knowsWhoIsGone } from './knows-who-is-gone.ts';
 import { nobodyWaits } from './nobody-waits.ts';
+import { nothingLeftUndone } from './nothing-left-undone.ts';
+import { runsLatestVersion } from './runs-latest-version.ts';
 import { type At, deed, end, historyAt, invoke, phase, said } from './testing/events.ts';
+import { versionsAnswer } from './versions-answer.ts';
 
 const answered = (...answers: readonly (readonly [f: string, status: string])[]) =>
   executionsAnswer().check(
@@ -122,4 +126,93 @@ test.each([
   );
 
   expect(knowsWhoIsGone({ withinMs: 2_000 }).check(history).verdict).toBe(verdict);
+});
+
+/** One operation that is answered within 5 ms. */
+const done = (atMs: number, f: string, key: string, value: Json, answer: Json): At[] => [
+  [atMs, invoke(1, { f, key, value })],
+  [atMs + 5, end(1, 'ok', { f, key, value: answer })],
+];
+
+test.each<[string, Json, Json, string]>([
+  ['look', null, { value: null, version: 2 }, 'pass'],
+  ['look', null, { value: null, version: 0 }, 'fail'],
+  ['put-if-version', { version: 0, value: 'off' }, { conflict: 2 }, 'pass'],
+  ['put-if-version', { version: 0, value: 'off' }, { written: 3 }, 'fail'],
+  ['put-if-value', { expected: null, value: 'off' }, { written: 3 }, 'pass'],
+  ['put-if-value', { expected: 'on', value: 'off' }, { written: 3 }, 'fail'],
+])('a register was filled and emptied; %s of %j is answered with %j: %s', (f, value, answer, verdict) => {
+  const history = historyAt(
+    ...done(0, 'put', 's', { value: 'on' }, { written: 1 }),
+    ...done(10, 'put', 's', { value: null }, { written: 2 }),
+    ...done(20, f, 's', value, answer),
+  );
+
+  expect(versionsAnswer().check(history).verdict).toBe(verdict);
+});
+
+test.each([
+  ['second', 20, 'pass'],
+  ['first', 20, 'fail'],
+  ['first', 12, 'pass'],
+])(
+  'an execution runs the %s version, and was asked for at %i while the second was made from 10 to 15: %s',
+  (version, atMs, verdict) => {
+    const events: At[] = [
+      ...done(0, 'create', 'f', null, 'first'),
+      ...done(10, 'create', 'f', null, 'second'),
+      [atMs, invoke(2, { f: 'start' })],
+      [30, said('n1', 'execution-started', { execution: 'e', version })],
+      [31, end(2, 'ok', { f: 'start', value: 'e' })],
+    ];
+
+    expect(runsLatestVersion().check(historyAt(...events.sort(([one], [other]) => one - other))).verdict).toBe(verdict);
+  },
+);
+
+test.each([
+  ['m1.a m1.b m1.c ', 'inspect', 2_000, 'pass'],
+  ['m1.a ', 'inspect', 2_000, 'fail'],
+  ['m1.a ', 'pause', 2_000, 'inconclusive'],
+  ['m1.a ', 'inspect', 200, 'inconclusive'],
+])('a log holds "%s" after %s, when it is read at %i: %s', (log, control, readMs, verdict) => {
+  const history = historyAt(
+    ...done(0, 'start', 'f', { mark: 'm1', log: 'log-1' }, 'e'),
+    ...done(10, control, 'm1', null, 'running'),
+    [100, phase('final-reads')],
+    ...done(readMs, 'read', 'log-1', null, log),
+  );
+
+  expect(nothingLeftUndone({ afterMs: 1_000 }).check(history).verdict).toBe(verdict);
+});
+
+test.each([
+  [0, 'pass'],
+  [1, 'fail'],
+])('the only execution is over, and %i get an event: %s', (executions, verdict) => {
+  const history = historyAt(
+    ...done(0, 'start', 'f', { mark: 'm1', log: 'log-1' }, 'e'),
+    [100, phase('final-reads')],
+    ...done(2_000, 'read', 'log-1', null, 'm1.a m1.b m1.c '),
+    ...done(2_010, 'signal', 'marked', null, executions),
+  );
+
+  expect(nothingLeftUndone({ afterMs: 1_000 }).check(history).verdict).toBe(verdict);
+});
+
+test.each([
+  [[['kept'], ['kept'], [], []], 'pass'],
+  [[['kept'], [], [], []], 'fail'],
+  [[['kept'], ['kept'], ['passing'], []], 'fail'],
+  [[['kept'], ['kept'], [], [], [], [], []], 'fail'],
+  [[], 'inconclusive'],
+])('one block is kept, another was pinned for a while, and disks hold %j: %s', (disks, verdict) => {
+  const history = historyAt(
+    ...done(0, 'keep', 'b1', null, 'kept'),
+    ...done(10, 'pin', 'p1', 'b1', 'passing'),
+    ...done(20, 'unpin', 'p1', null, 'passing'),
+    ...disks.map((names, place): At => [100, said(`n${place + 1}`, 'blocks-on-disk', names)]),
+  );
+
+  expect(copiesAsPinned().check(history).verdict).toBe(verdict);
 });

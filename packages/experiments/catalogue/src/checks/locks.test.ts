@@ -76,4 +76,11 @@ test('locks answer as one lock would: tokens grow, renewals count, and only the 
   const released = asked('release', { token: 1 }, 'released', 30);
   expect(verdictOf(...released, ...asked('release', { token: 1 }, 'stale', 40), ...acquire(held(2), 50))).toBe('pass');
   expect(verdictOf(...released, ...acquire(held(1), 50))).toBe('fail');
+
+  const taken = (leaseMs: number) => acquire({ taken: { holder: 'h', leaseMs, ...held(1, 1) } }, 30);
+  expect([100, 200].map((leaseMs) => verdictOf(...taken(leaseMs)))).toEqual(['pass', 'fail']);
+  const writes = (answer: Json) => asked('write-under', { token: 1 }, answer, 40);
+  expect(verdictOf(...writes('written'))).toBe('pass');
+  expect(verdictOf(...released, ...writes({ stale: 1 }))).toBe('pass');
+  expect(verdictOf(...released, ...writes('written'))).toBe('fail');
 });

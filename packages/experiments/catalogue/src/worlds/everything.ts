@@ -18,6 +18,7 @@ import { accusesOnlyLiars } from '../checks/accuses-only-liars.ts';
 import { allOrNothing } from '../checks/all-or-nothing.ts';
 import { blocksTrue } from '../checks/blocks-true.ts';
 import { clocksMatchCauses } from '../checks/clocks-match-causes.ts';
+import { copiesAsPinned } from '../checks/copies-as-pinned.ts';
 import { decidesOnce } from '../checks/decides-once.ts';
 import { asRead } from '../checks/deliveries.ts';
 import { documentsMerged } from '../checks/documents-merged.ts';
@@ -31,11 +32,14 @@ import { neverUsesDamage } from '../checks/never-uses-damage.ts';
 import { noLeak } from '../checks/no-leak.ts';
 import { nobodyWaits } from '../checks/nobody-waits.ts';
 import { nodesSurvive } from '../checks/nodes-survive.ts';
+import { nothingLeftUndone } from '../checks/nothing-left-undone.ts';
 import { nothingPilesUp } from '../checks/nothing-piles-up.ts';
 import { replacedForGood } from '../checks/replaced-for-good.ts';
+import { runsLatestVersion } from '../checks/runs-latest-version.ts';
 import { silentWhileFull } from '../checks/silent-while-full.ts';
 import { suspectsLostLeaders } from '../checks/suspects-lost-leaders.ts';
 import { trueResults } from '../checks/true-results.ts';
+import { versionsAnswer } from '../checks/versions-answer.ts';
 
 const one = { nodes: { role: 'any', count: 1 } } as const;
 const budget = { steps: 2e6 };
@@ -84,6 +88,7 @@ export const anythingAtOnce = experiment({
     about('registers', linearizable({ budget })),
     of('registers', noLostWrites()),
     of('flags', named('flags-linearizable', linearizable({ budget }))),
+    of('flags', versionsAnswer()),
     of('transactions', listAppend({ level: 'strict-serializable', budget })),
     of('transactions', bank({ total: 300 })),
     of('transactions', allOrNothing()),
@@ -100,7 +105,10 @@ export const anythingAtOnce = experiment({
     of('flows', effectsOnce()),
     of('flows', trueResults()),
     of('flows', executionsAnswer()),
+    of('flows', runsLatestVersion()),
+    of('flows', nothingLeftUndone({ afterMs: seconds(60) })),
     of('blocks', blocksTrue()),
+    of('blocks', copiesAsPinned()),
     ifAny(accusesOnlyLiars({ isQuiet: true })),
     // What a node has of documents and blocks it may still show.
     of('registers', silentWhileFull({ isBusy: false })),

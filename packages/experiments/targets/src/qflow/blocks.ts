@@ -1,5 +1,5 @@
 import type { Outcome, PlannedOperation } from '@qflow/chaos-core';
-import { type BlocksView, cidOf, readCid } from '@qflow/engine';
+import { type BlocksView, cidOf, type Operation, readCid } from '@qflow/engine';
 import type { Verifier } from '@qflow/ports';
 import { askAlone } from './ask-alone.ts';
 import type { Ask } from './transactions.ts';
@@ -17,7 +17,7 @@ export function contentOf(key: string): Uint8Array {
   return bytes;
 }
 
-export const isAboutBlocks = ({ f }: PlannedOperation): boolean => f === 'keep' || f === 'fetch';
+export const isAboutBlocks = ({ f }: PlannedOperation): boolean => ['keep', 'fetch', 'pin', 'unpin'].includes(f);
 
 interface BlockClient {
   readonly wire: Wire;
@@ -27,32 +27,37 @@ interface BlockClient {
   readonly ask: Ask;
 }
 
-/** Carries out an operation of the workload `blocks`: a block is added at one node, and pinned through the ledger. */
+/** Carries out an operation of the workload `blocks`: blocks are added at one node, and pinned through the ledger. */
 export async function askBlock(
   { wire, first: node, hash, ask }: BlockClient,
-  { f, key = '' }: PlannedOperation,
+  { f, key = '', value }: PlannedOperation,
   withinMs: number,
 ): Promise<Outcome> {
-  const content = contentOf(key);
-  const cid = cidOf(hash(content));
   const untilMs = wire.nowMs() + withinMs;
-  const question: BlockQuestion = { block: cid, content: f === 'keep' ? content : null };
-  const asked = await askAlone(
-    wire,
-    { node, withinMs },
-    (signal) => wire.askBlock(node, question, signal),
-    (reply, name) => outcomeOf(reply, content, name),
-  );
-  if (f === 'fetch' || asked.type !== 'ok') {
-    return asked;
+  const leftMs = (): number => Math.max(1, untilMs - wire.nowMs());
+  const contents = (f === 'pin' ? [key, String(value)] : [key]).map(contentOf);
+  const blocks = contents.map((content) => ({ digest: hash(content), size: content.length }));
+  const { digest } = blocks[0]!;
+  const cid = cidOf(digest);
+  const decide = (operation: Operation): Promise<Outcome> =>
+    ask(operation, leftMs(), ({ kind }, name) =>
+      kind === 'pinned' || kind === 'unpinned'
+        ? { type: 'ok', value: cid, node: name }
+        : { type: 'fail', error: kind, node: name },
+    );
+
+  if (f === 'unpin') return decide({ kind: 'unpin', block: digest });
+  for (const [place, content] of contents.entries()) {
+    const question: BlockQuestion = { block: cidOf(blocks[place]!.digest), content: f === 'fetch' ? null : content };
+    const asked = await askAlone(
+      wire,
+      { node, withinMs: place === 0 ? withinMs : leftMs() },
+      (signal) => wire.askBlock(node, question, signal),
+      (reply, name) => outcomeOf(reply, content, name),
+    );
+    if (f === 'fetch' || asked.type !== 'ok') return asked;
   }
-  const { digest, codec } = readCid(cid)!;
-  const pin = { kind: 'pin', codec, blocks: [{ digest: digest!, size: content.length }] } as const;
-  return ask(pin, Math.max(1, untilMs - wire.nowMs()), (result, name) =>
-    result.kind === 'pinned'
-      ? { type: 'ok', value: null, node: name }
-      : { type: 'fail', error: result.kind, node: name },
-  );
+  return decide({ kind: 'pin', codec: readCid(cid)!.codec, blocks });
 }
 
 function outcomeOf(reply: BlockReply, content: Uint8Array, node: string): Outcome {

@@ -4,7 +4,7 @@ import type { ClientSigner, Verifier } from '@qflow/ports';
 import type { AnswerCheck, Place } from './answer-check.ts';
 import { askBlock, isAboutBlocks } from './blocks.ts';
 import { askBroadcast, isAboutBroadcast, type Reader } from './broadcast.ts';
-import { askDocument, documentQuestionOf } from './documents.ts';
+import { askDocument, documentQuestionOf, spreadEntry } from './documents.ts';
 import {
   executionOperationOf,
   executionOutcomeOf,
@@ -18,6 +18,7 @@ import { NoSuchOperation, operationOf, outcomeOf } from './operations.ts';
 import { releaseSeats } from './release-seats.ts';
 import { type Operators, replaceSeat } from './replace-seat.ts';
 import { type Ask, type Conclude, carryOut, planOf } from './transactions.ts';
+import { versionedOperationOf, versionedOutcomeOf } from './versions.ts';
 import type { Reply, Wire } from './wire.ts';
 
 /** What the clients of one cluster know together: how far its chain has come. */
@@ -101,6 +102,9 @@ export function qflowClient(options: ClientOptions): Client {
         if (operation.f === 'release-seats') {
           return await releaseSeats(options.operators, { wire: options.wire, ask }, options.first, withinMs);
         }
+        if (operation.f === 'spread') {
+          return await spreadEntry(options.wire, options.first, operation, withinMs);
+        }
         const question = documentQuestionOf(operation);
         if (question !== null) {
           return await askDocument(options.wire, options.first, question, operation, withinMs);
@@ -117,7 +121,11 @@ export function qflowClient(options: ClientOptions): Client {
         }
         const asked = lockOperationOf(operation);
         if (asked !== null) {
-          return await ask(asked, withinMs, lockOutcomeOf);
+          return await ask(asked, withinMs, (result, node) => lockOutcomeOf(operation, result, node));
+        }
+        const versioned = versionedOperationOf(operation);
+        if (versioned !== null) {
+          return await ask(versioned, withinMs, versionedOutcomeOf);
         }
         const { executions = new Map() } = options.latest;
         if (isAboutExecution(operation)) {

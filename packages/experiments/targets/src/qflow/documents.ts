@@ -59,6 +59,26 @@ export function askDocument(
   );
 }
 
+/** Adds an entry to many documents of one node at once. */
+export async function spreadEntry(
+  wire: Wire,
+  node: number,
+  operation: PlannedOperation,
+  withinMs: number,
+): Promise<Outcome> {
+  const changes = [{ field: String(operation.key), value: '' }];
+  const outcomes = await Promise.all(
+    Array.from({ length: Number(operation.value) }, (_, place) =>
+      askDocument(wire, node, { document: `spread-${place + 1}`, changes }, operation, withinMs),
+    ),
+  );
+  const missed = outcomes.find((outcome) => outcome.type !== 'ok');
+  // The others may have it all the same.
+  return missed === undefined
+    ? { type: 'ok', value: operation.value, node: `n${node + 1}` }
+    : { ...missed, type: 'info' };
+}
+
 /** What a node in process answers. */
 export function answerInProcess(
   documents: DocumentsView,

@@ -1,6 +1,7 @@
-import type { BlockSettings, BroadcastSettings, DocumentSettings, SnapshotSettings } from '@qflow/engine';
+import type { BlockSettings, BroadcastSettings, DocumentSettings, Limits, SnapshotSettings } from '@qflow/engine';
 
 interface Shortened {
+  readonly limits?: Partial<Limits>;
   readonly snapshots?: Partial<SnapshotSettings>;
   readonly documents?: Partial<DocumentSettings>;
   readonly broadcast?: Partial<BroadcastSettings>;
@@ -8,12 +9,13 @@ interface Shortened {
 }
 
 /**
- * Settings by which nodes compact, forget and check sooner, in proportion: 1 is what they do in an experiment anyway, and 0 the soonest
+ * Settings by which nodes compact, forget, check and are full sooner, in proportion: 1 is what they do in an experiment anyway, and 0 the soonest
  * that lets a node which was away for a few seconds catch up.
  */
 export function withHorizon(horizon: number): Shortened {
   const between = (least: number, usual: number): number => Math.round(least * (usual / least) ** horizon);
   return {
+    limits: { requestsPerBlock: between(8, 500), pendingBytes: between(64 * 1024, 32 * 1024 * 1024) },
     // Each piece takes a round trip: with smaller ones a sound node needs longer to catch up than clients may wait.
     snapshots: { everyBlocks: between(4, 25), pieceBytes: between(512, 1024) },
     documents: { compactAfterBytes: between(256, 4 * 1024), pieceBytes: between(128, 1024) },

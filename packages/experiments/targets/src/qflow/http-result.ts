@@ -40,6 +40,8 @@ export function resultFromJson(json: Json): Result {
     }
     case 'execution-started':
       return { kind, execution: textIn(json, 'execution'), checkpoint: digestIn(json, 'checkpoint') };
+    case 'event-published':
+      return { kind, executions: numberIn(json, 'executions') };
     case 'execution': {
       const [execution, checkpoint] = [textIn(json, 'execution'), digestIn(json, 'checkpoint')];
       const status = executionStatuses.find((one) => one === json.status);

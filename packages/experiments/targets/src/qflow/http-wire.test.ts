@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { flows } from '@qflow/chaos-core';
-import { type Operation, parseFlow } from '@qflow/engine';
+import { cidOf, type Operation, parseFlow } from '@qflow/engine';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { type Connections, createConnections } from './http-wire.ts';
 import { operationOf } from './operations.ts';
@@ -121,6 +121,19 @@ test('locks and what they guard go under their identity, and are answered in the
     { method: 'POST', url: '/api/v1/locks/acquire', body: { ...acquire, ...identity } },
     { method: 'POST', url: '/api/v1/locks/release', body: { ...guard, ...identity } },
     { method: 'PUT', url: '/api/v1/registers/k', body: { value: 'x', guard, ...identity } },
+  ]);
+});
+
+test('several blocks are pinned by their list, and unpinned by the first', async () => {
+  const blocks = [1, 2].map((byte) => ({ digest: new Uint8Array(32).fill(byte), size: byte }));
+  const listed = blocks.map(({ digest, size }) => ({ cid: cidOf(digest), size }));
+  respond(200, { kind: 'unpinned', cid: listed[0]!.cid, proof });
+  await ask({ kind: 'pin', codec: 0x55, blocks });
+  await ask({ kind: 'unpin', block: blocks[0]!.digest });
+
+  expect(seen).toEqual([
+    { method: 'POST', url: '/api/v1/pins', body: { blocks: listed, client: 'c', sequence: 3, expiresAfterView: 9 } },
+    { method: 'DELETE', url: `/api/v1/pins/${listed[0]!.cid}?client=c&sequence=3&expiresAfterView=9`, body: null },
   ]);
 });
 

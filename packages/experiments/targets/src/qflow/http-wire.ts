@@ -233,7 +233,7 @@ function reasonOf(error: unknown): string {
 const neverSent: ReadonlySet<string> = new Set(['ECONNREFUSED', 'UND_ERR_CONNECT_TIMEOUT', 'EADDRNOTAVAIL']);
 
 interface Message {
-  readonly method: 'GET' | 'PUT' | 'POST';
+  readonly method: 'GET' | 'PUT' | 'POST' | 'DELETE';
   readonly path: string;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: string | Uint8Array;
@@ -277,6 +277,10 @@ function messageOf({ operation, signature, ...named }: Request): Message {
         body: bodyOf(content),
       };
     }
+    case 'publish-event': {
+      const path = `/api/v1/events/${encodeURIComponent(operation.event)}`;
+      return { method: 'POST', path, headers, body: bodyOf({ payload: operation.payload }) };
+    }
     case 'read-together':
       return { method: 'POST', path: '/api/v1/transactions/read', headers, body: bodyOf({ keys: operation.keys }) };
     case 'transaction': {
@@ -304,8 +308,14 @@ function messageOf({ operation, signature, ...named }: Request): Message {
       const approval = { change: writeChange(change), seat, signature: Buffer.from(signature).toString('base64url') };
       return { method: 'POST', path: '/api/v1/seats/approvals', headers, body: bodyOf({ approval }) };
     }
-    case 'pin':
-      return { method: 'PUT', path: pinPath(operation.blocks[0]!.digest, operation.codec) + query };
+    case 'pin': {
+      const [root, ...others] = operation.blocks;
+      if (others.length === 0) return { method: 'PUT', path: pinPath(root!.digest, operation.codec) + query };
+      const blocks = operation.blocks.map(({ digest, size }) => ({ cid: cidOf(digest, operation.codec), size }));
+      return { method: 'POST', path: '/api/v1/pins', headers, body: bodyOf({ blocks }) };
+    }
+    case 'unpin':
+      return { method: 'DELETE', path: pinPath(operation.block) + query };
     default:
       throw new NoSuchOperation(`"${operation.kind}" is nothing that these clients ask for`);
   }
@@ -315,7 +325,7 @@ function messageOf({ operation, signature, ...named }: Request): Message {
   }
 }
 
-const pinPath = (digest: Uint8Array, codec: number): string => `/api/v1/pins/${cidOf(digest, codec)}`;
+const pinPath = (digest: Uint8Array, codec?: number): string => `/api/v1/pins/${cidOf(digest, codec)}`;
 const registerPath = (key: string): string => `/api/v1/registers/${encodeURIComponent(key)}`;
 
 function replyOf(status: number, text: string): Reply {

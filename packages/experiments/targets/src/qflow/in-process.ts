@@ -68,7 +68,7 @@ export function prepareInProcess(
     validators: size,
     self,
     timing: { ...defaultTiming, restMs: simulatedRestMs, ...timing },
-    limits: defaultLimits,
+    limits: { ...defaultLimits, ...shortened.limits },
     snapshots: { ...smallSnapshots, ...shortened.snapshots, ...snapshots },
     documents: { ...defaultDocuments, ...smallDocuments, ...shortened.documents },
     broadcast: { ...defaultBroadcast, ...shortened.broadcast },

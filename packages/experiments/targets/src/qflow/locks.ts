@@ -17,23 +17,33 @@ export function tenureOf({ f, key, value }: PlannedOperation): Tenure | null {
   return f === 'guarded-write' && key !== undefined ? { key, ...(value as unknown as Omit<Tenure, 'key'>) } : null;
 }
 
+type Asked = { readonly inDetail?: boolean; readonly token: number };
+
 /** What is asked of a lock as such, as the ledger has it; null for any other operation. */
-export function lockOperationOf({ f, key, value }: PlannedOperation): LockOperation | null {
-  if (key === undefined || (f !== 'acquire' && f !== 'renew' && f !== 'release')) return null;
-  return { kind: `${f}-lock`, lock: key, ...(value as object) } as LockOperation;
+export function lockOperationOf({ f, key, value }: PlannedOperation): Operation | null {
+  if (key === undefined || !['acquire', 'renew', 'release', 'write-under'].includes(f)) return null;
+  const { inDetail: _, ...asked } = value as Asked;
+  return f === 'write-under'
+    ? { kind: 'guarded-write', key, value: null, guard: { lock: key, ...asked } }
+    : ({ kind: `${f}-lock`, lock: key, ...asked } as LockOperation);
 }
 
 /** A refusal is an answer too: it tells who has the lock. */
-export function lockOutcomeOf(result: Result, node: string): Outcome {
+export function lockOutcomeOf({ value }: PlannedOperation, result: Result, node: string): Outcome {
+  const { inDetail = false } = value as Asked;
   switch (result.kind) {
     case 'lock-held':
       return { type: 'ok', value: { token: result.token, renewals: result.renewals }, node };
     case 'lock-released':
       return { type: 'ok', value: 'released', node };
-    case 'lock-taken':
-      return { type: 'ok', value: 'taken', node };
+    case 'written':
+      return { type: 'ok', value: 'written', node };
+    case 'lock-taken': {
+      const { holder, leaseMs, token, renewals } = result;
+      return { type: 'ok', value: inDetail ? { taken: { holder, leaseMs, token, renewals } } : 'taken', node };
+    }
     case 'stale-token':
-      return { type: 'ok', value: 'stale', node };
+      return { type: 'ok', value: inDetail ? { stale: result.newest } : 'stale', node };
     default:
       return { type: 'fail', error: result.kind, node };
   }

@@ -27,10 +27,14 @@ export function operationOf({ f, key, value }: PlannedOperation): Operation {
       return { kind: 'create-flow', flow: parseFlow(JSON.stringify(value)) };
     case 'start':
       return { kind: 'start-flow', flow: key, version: null, input: value, startedAtMs };
+    case 'signal':
+      return { kind: 'publish-event', event: key, payload: value };
     case 'abort':
       return { kind: 'control-execution', execution: key, control: 'abort' };
     default:
-      throw new NoSuchOperation(`"${f}" is no operation of Qflow: there are read, write, cas, create, start, abort`);
+      throw new NoSuchOperation(
+        `"${f}" is no operation of Qflow: there are read, write, cas, create, start, signal, abort`,
+      );
   }
 }
 
@@ -49,6 +53,8 @@ export function outcomeOf(operation: PlannedOperation, result: Result, node: str
       return { type: 'ok', value: result.execution, node };
     case 'execution':
       return { type: 'ok', value: result.status, node };
+    case 'event-published':
+      return { type: 'ok', value: result.executions, node };
     case 'expired':
       return { type: 'fail', error: 'expired', node };
     default:

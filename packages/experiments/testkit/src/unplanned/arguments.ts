@@ -12,6 +12,7 @@ export const countIn = (word: string, of: string): number =>
 /** None stands for all. */
 export function bugsNamed(names: readonly string[]): readonly UnplannedBug[] {
   const named = (name: string): UnplannedBug =>
-    unplannedBugs.find((bug) => bug.name === name) ?? refuse(`There is no bug "${name}"; bugs.ts has their names.`);
+    unplannedBugs.find((bug) => bug.name === name) ??
+    refuse(`There is no bug "${name}"; first-set.ts and second-set.ts have their names.`);
   return names.length === 0 ? unplannedBugs : names.map(named);
 }

@@ -5,7 +5,7 @@ export interface UnplannedBug {
   readonly part: string;
   /** What goes wrong for whom. */
   readonly what: string;
-  /** The published report that it was taken from. */
+  /** A published report of such a bug. */
   readonly like: string;
   /** Below the engine's sources. */
   readonly file: string;

@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { anythingAtOnce } from '@qflow/suites';
 import { bugsNamed, countIn } from './arguments.ts';
-import { unplannedBugs } from './bugs.ts';
+import type { UnplannedBug } from './bug.ts';
+import { sets, unplannedBugs } from './bugs.ts';
 import { lastDifference } from './places.ts';
 import { plant } from './plant.ts';
 import { onAllCores, Program } from './program.ts';
@@ -43,7 +44,7 @@ await onAllCores(async () => {
   sound.end();
 });
 
-let found = 0;
+const found = new Set<UnplannedBug>();
 const hidden = chosen.values();
 await onAllCores(async () => {
   for (const bug of hidden) {
@@ -60,7 +61,7 @@ await onAllCores(async () => {
         worse += usual.get(world)!.verdict === 'pass' && outcome.verdict !== 'pass' ? 1 : 0;
         continue;
       }
-      found += 1;
+      found.add(bug);
       by = inWords(world, outcome);
       break;
     }
@@ -68,7 +69,11 @@ await onAllCores(async () => {
     console.log(`| ${bug.part} | ${bug.name} | ${telling.length} | ${tried} | ${worse} | ${by} |`);
   }
 });
-console.log(`\n${found} of ${chosen.length} found within ${runs} runs each`);
+console.log(`\n${found.size} of ${chosen.length} found within ${runs} runs each`);
+for (const [name, bugs] of Object.entries(sets)) {
+  const tried = bugs.filter((bug) => chosen.includes(bug));
+  console.log(`${tried.filter((bug) => found.has(bug)).length} of ${tried.length} of the ${name} set`);
+}
 
 let falseAlarms = 0;
 for (const [world, outcome] of usual) {
