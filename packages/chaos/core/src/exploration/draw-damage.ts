@@ -1,4 +1,5 @@
 import type { Random } from '@qflow/ports';
+import { blocksDamaged } from '../cluster/harms/blocks-damaged.ts';
 import { lying } from '../cluster/harms/lying.ts';
 import { countOf, type NodeSelection } from '../cluster/selection.ts';
 import type { EntryData, RunConfiguration } from '../experiment/configuration.ts';
@@ -50,7 +51,7 @@ const STEP_MS = 50;
 const GREATEST_SHARE = 0.25;
 const LESS = 0.7;
 const SHORTEST_MS = 100;
-const spoilers = ['disks.wipe', lying.name] as const;
+const spoilers = ['disks.wipe', blocksDamaged.name, lying.name] as const;
 /** Until a fault that was healed counts as over: its node starts and catches up. */
 const CATCHING_UP_MS = 300;
 /** A node that lost its disk takes no part until the others have decided some more: so long it is as good as dead. */

@@ -1,4 +1,5 @@
 import type { Json } from '@qflow/checkers';
+import * as z from 'zod';
 import type { Cluster, ClusterNode } from '../cluster/cluster.ts';
 import type { BlockDisks } from '../cluster/controls.ts';
 import { blocksDamaged } from '../cluster/harms/blocks-damaged.ts';
@@ -6,7 +7,12 @@ import { describeSelection } from '../cluster/selection.ts';
 import type { Fault } from './fault.ts';
 import { control, type FaultOptions, faultDataSchema } from './fault-options.ts';
 
-export const damageBlocksSchema = faultDataSchema('damage-blocks', {});
+export const damageBlocksSchema = faultDataSchema('damage-blocks', { amidOthers: z.boolean().optional() });
+
+export interface DamageBlocksOptions extends FaultOptions {
+  /** Other harm may have left a node without blocks, or keep it from repairing them: then it is healed once it runs. */
+  readonly amidOthers?: boolean | undefined;
+}
 
 const POLL_MS = 50;
 
@@ -16,10 +22,10 @@ const POLL_MS = 50;
  * Every checksum of the disk still holds: only a digest of the content tells that a block is another one. The framework
  * hashes the files itself, before and after; healed is a disk that has all of them again.
  */
-export function damageBlocks({ nodes }: FaultOptions): Fault {
-  return {
+export function damageBlocks({ nodes, amidOthers = false }: DamageBlocksOptions): Fault {
+  const fault: Fault = {
     name: 'damage-blocks',
-    data: { kind: 'damage-blocks', nodes },
+    data: { kind: 'damage-blocks', nodes, ...(amidOthers ? { amidOthers } : {}) },
     needs: ['processes.kill', 'processes.restart', blocksDamaged.name],
     nodes,
     describe: () => `kill ${describeSelection(nodes)}, remove some of their blocks and swap others`,
@@ -29,7 +35,8 @@ export function damageBlocks({ nodes }: FaultOptions): Fault {
       await Promise.all(victims.map(({ name }) => healing.register({ undo: 'processes.start', node: name })));
       await Promise.all(victims.map((node) => processes.kill(node)));
       const before = await blocksOf(cluster, victims);
-      await Promise.all(victims.map((node) => disksOf(cluster).damage(node)));
+      const holders = victims.filter(({ name }) => !amidOthers || Object.keys(before[name] ?? {}).length > 0);
+      await Promise.all(holders.map((node) => disksOf(cluster).damage(node)));
       return before;
     },
 
@@ -39,13 +46,17 @@ export function damageBlocks({ nodes }: FaultOptions): Fault {
       for (const { name } of victims) {
         const had = Object.entries(before[name] ?? {});
         const left = had.filter(([block, digest]) => after[name]?.[block] === digest).length;
-        if (had.length === 0) return { proved: false, reason: `${name} had no block` };
+        if (had.length === 0 && !amidOthers) return { proved: false, reason: `${name} had no block` };
         if (left > 0) return { proved: false, reason: `${left} of ${had.length} blocks of ${name} are as before` };
       }
       const counted = victims.map(({ name }) => [name, Object.keys(before[name] ?? {}).length]);
       return { proved: true, evidence: { damaged: Object.fromEntries(counted) } };
     },
+  };
+  if (amidOthers) return fault;
 
+  return {
+    ...fault,
     async proveHealed(cluster, victims, captured) {
       const before = captured as Blocks;
       const missing = async (): Promise<number> => {

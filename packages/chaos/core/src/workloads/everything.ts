@@ -33,7 +33,7 @@ const parts = {
   documents: documents({
     documents: 2,
     spreads: 0.005,
-    mix: { add: 4, entries: 2, remove: 2, rename: 1, title: 1 },
+    mix: { add: 4, entries: 2, remove: 2, rename: 3, title: 3 },
     register: hardlyAny,
   }),
   broadcast: broadcast({ readShare: 0.4 }),

@@ -36,14 +36,17 @@ export async function renew({ world, nodes, clock, memory, history }: Parts, tim
   }
 
   const looks = [await round()];
-  const functions = countFunctions();
+  const first = countFunctions();
+  looks.push(await round());
+  const second = countFunctions();
   while (looks.length < ROUNDS) looks.push(await round());
-  const more = countFunctions() - functions;
+  // The functions of the whole process are counted, which may become more at one go for reasons of its own. A leak goes on.
+  const later = second - first < times ? 0 : countFunctions() - second;
 
   const piles: readonly Pile[] = [
     // A young cluster keeps the state after each of its first blocks: a map or two each time are no leak.
     ...memory.pilesIn(looks, times, times * world.size),
-    ...(more < times * (ROUNDS - 1) ? [] : [{ what: 'the number of functions', grew: [more] }]),
+    ...(later < times * (ROUNDS - 2) ? [] : [{ what: 'the number of functions', grew: [second - first, later] }]),
   ];
   const value = { times: times * ROUNDS, piles: piles.map(({ what, grew }) => ({ what, grew: [...grew] })) };
   history.deed({ f: 'links.renew', value, phase: 'invoked' });

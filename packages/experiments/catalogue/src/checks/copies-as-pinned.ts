@@ -1,7 +1,7 @@
 import { type Checker, fail, inconclusive, isNodeEvent, linesOf, operations, pass } from '@qflow/checkers';
 
 /**
- * Once the system was left alone for long, each pinned block lies on more disks than may fail, and each unpinned one on none.
+ * After a long idle time, pinned blocks lie on more disks than may fail, and unpinned ones on none.
  *
  * Reads operations `keep`, `pin` and `unpin`, answered by the name of the block, and node events `blocks-on-disk` with a list of names.
  */

@@ -7,6 +7,7 @@ import { executionsAnswer } from './executions-answer.ts';
 import { knowsWhoIsGone } from './knows-who-is-gone.ts';
 import { nobodyWaits } from './nobody-waits.ts';
 import { nothingLeftUndone } from './nothing-left-undone.ts';
+import { readsGoForward } from './reads-go-forward.ts';
 import { runsLatestVersion } from './runs-latest-version.ts';
 import { type At, deed, end, historyAt, invoke, phase, said } from './testing/events.ts';
 import { versionsAnswer } from './versions-answer.ts';
@@ -215,4 +216,25 @@ test.each([
   );
 
   expect(copiesAsPinned().check(history).verdict).toBe(verdict);
+});
+
+test.each<[string, Json, Json, string, string]>([
+  ['title', 't1', 't2', 'n2', 'pass'],
+  ['title', 't1', null, 'n2', 'fail'],
+  ['title', 't1', null, 'n1', 'inconclusive'],
+  ['entries', ['e1', 'removed'], ['e1', 'e2'], 'n2', 'pass'],
+  ['entries', ['e1'], ['e2'], 'n2', 'fail'],
+])('n1 answers %s with %j, then with %j, and %s starts anew in between: %s', (f, first, second, restarted, verdict) => {
+  const read = (atMs: number, value: Json): At[] => [
+    [atMs, invoke(1, { f })],
+    [atMs + 1, end(1, 'ok', { f, value, node: 'n1' })],
+  ];
+  const history = historyAt(
+    ...read(0, first),
+    ...done(10, 'remove', 'k', 'removed', 'removed'),
+    [20, deed('processes.restart', 'invoked', { node: restarted })],
+    ...read(30, second),
+  );
+
+  expect(readsGoForward().check(history).verdict).toBe(verdict);
 });

@@ -2,8 +2,7 @@ import { flowSteps } from '@qflow/chaos-core';
 import { type Checker, FINAL_READS, fail, inconclusive, isPhase, linesOf, operations, pass } from '@qflow/checkers';
 
 /**
- * Once the system was left alone for long, every execution that nobody paused or aborted has come to its last step.
- * The others alone may still listen for events.
+ * After a long idle time, every execution that nobody paused or aborted has ended, and listens no more.
  *
  * Reads operations `start`, `pause`, `abort`, `signal` and `read` of the workload `flows`, and the phase `final-reads`.
  */

@@ -7,8 +7,7 @@ interface Register {
 }
 
 /**
- * Every change of a register gives it the next version, also one that empties it. A change on a condition takes place where that
- * holds, and else says what is there.
+ * Every change gives a register its next version. A change whose condition fails says what is there.
  *
  * Reads operations `look`, `put`, `put-if-value` and `put-if-version` of the workload `everything`.
  */

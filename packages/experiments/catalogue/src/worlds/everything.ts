@@ -34,6 +34,7 @@ import { nobodyWaits } from '../checks/nobody-waits.ts';
 import { nodesSurvive } from '../checks/nodes-survive.ts';
 import { nothingLeftUndone } from '../checks/nothing-left-undone.ts';
 import { nothingPilesUp } from '../checks/nothing-piles-up.ts';
+import { readsGoForward } from '../checks/reads-go-forward.ts';
 import { replacedForGood } from '../checks/replaced-for-good.ts';
 import { runsLatestVersion } from '../checks/runs-latest-version.ts';
 import { silentWhileFull } from '../checks/silent-while-full.ts';
@@ -97,6 +98,7 @@ export const anythingAtOnce = experiment({
     of('locks', locksAnswer()),
     of('documents', documentsMerged()),
     of('documents', replacedForGood()),
+    of('documents', readsGoForward()),
     of('documents', onPresentDisks(convergence())),
     of('broadcast', asRead(causalOrder(), { alsoLost: true })),
     of('broadcast', asRead(deliveredToAll())),

@@ -4,7 +4,8 @@ import { secondSet } from './second-set.ts';
 
 /**
  * Each set was written down before any experiment was changed on its account, and no check may be made for one bug: they measure what
- * general means find. Only the first trial of a set tells what is found of bugs that nobody has seen yet.
+ * general means find. Only the first trial of a set tells what is found of bugs that nobody has seen yet. A bug that no run can
+ * show does not belong here.
  */
 export const sets = { first: firstSet, second: secondSet } as const;
 

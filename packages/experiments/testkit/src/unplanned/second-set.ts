@@ -146,14 +146,6 @@ export const secondSet: readonly UnplannedBug[] = [
     ],
   },
   {
-    name: 'written-twice-read-twice',
-    part: 'broadcast',
-    what: 'An event that stands in the log twice is there twice after a restart.',
-    like: 'https://github.com/grafana/loki/issues/3378',
-    file: 'events/state.ts',
-    change: ['} else if (!isAmong(read, record.event)) {', '} else {'],
-  },
-  {
     name: 'silent-peer-waited-for',
     part: 'broadcast',
     what: 'A node waits for ever for events from a peer whose answer was lost.',

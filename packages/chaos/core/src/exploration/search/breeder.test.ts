@@ -45,7 +45,7 @@ function bred(fruitful: string, seed = 1): readonly RunConfiguration[] {
 
 test('search comes back to the faults under which new things show', () => {
   const withCuts = (fruitful: string): number =>
-    [1, 2, 3].flatMap((seed) => bred(fruitful, seed)).filter((one) => has('partition', one)).length;
+    [1, 2, 3, 4, 5, 6].flatMap((seed) => bred(fruitful, seed)).filter((one) => has('partition', one)).length;
 
   expect(withCuts('partition')).toBeGreaterThan(1.5 * withCuts('restart'));
 });

@@ -16,6 +16,7 @@ export const ofOne: readonly Draw[] = [
   () => ({ kind: 'damage-log', how: 'tear' }),
   () => ({ kind: 'damage-log', how: 'flip' }),
   (random) => ({ kind: 'damage-log', how: 'flip', log: rounded(random.unit()) }),
+  () => ({ kind: 'damage-blocks', amidOthers: true }),
   () => ({ kind: 'full-disk' }),
   () => ({ kind: 'slow-disk', syncMs: [50, 200] }),
   () => ({ kind: 'partition', shape: 'aside' }),
