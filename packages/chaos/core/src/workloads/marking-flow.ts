@@ -13,13 +13,16 @@ const source = (step: string, more = ''): string =>
   `${step === retried ? "if (input.attempt < 2) throw new Error('not yet'); " : ''}let sum = 0; for (let i = 0; i < 2000; i += 1) sum += i;
 return { output: sum, effects: [{ kind: 'append', key: input.input.log, value: input.input.mark + '.${step} ' }${more}] };`;
 
-export const definition = (version: string, { talks, branches }: { talks: boolean; branches: boolean }) => ({
-  id: flow,
-  name: 'Marks a log at each step',
-  version,
-  owner: 'chaos',
-  steps: (branches ? branched : (steps: readonly Step[]) => steps)(talks ? talkingSteps : plainSteps),
-});
+export function definition(version: string, { talks, branches }: { talks: boolean; branches: boolean }): Json {
+  const steps = talks ? talkingSteps : plainSteps;
+  return {
+    id: flow,
+    name: 'Marks a log at each step',
+    version,
+    owner: 'chaos',
+    steps: branches ? branched(steps) : steps,
+  };
+}
 
 type Step = { readonly id: string; readonly onSuccess: string; readonly [field: string]: Json };
 

@@ -1,0 +1,54 @@
+import { blocks, documents, everything, experiment } from '@qflow/chaos-core';
+import type { HistoryEvent } from '@qflow/checkers';
+import { simulation } from '@qflow/environments';
+import { anythingAtOnce } from '@qflow/suites';
+import { qflow } from '@qflow/targets';
+import { expect, test } from 'vitest';
+import { runOnce } from './detection/run.ts';
+import { drawnBy } from './simulated-experiments.ts';
+
+const calm = { ...anythingAtOnce, timeline: [], harmMs: 10_000 };
+
+// A storm passes where these have nothing to judge, so that nobody would notice if they never had.
+test('clients of a storm give the checks of every subject something to judge', async () => {
+  const asked = experiment({ ...calm, workload: everything({ turnOf: 1_000 }) });
+
+  const { result } = await runOnce({ experiment: asked, environment: simulation(), target: qflow(), seed: 1 });
+
+  expect(result.checks.filter(({ verdict }) => verdict === 'pass').map(({ name }) => name)).toEqual(
+    expect.arrayContaining([
+      'versions-answer',
+      'locks-answer',
+      'reads-go-forward',
+      'executions-answer',
+      'runs-latest-version',
+      'nothing-left-undone',
+      'copies-as-pinned',
+    ]),
+  );
+});
+
+test.each([
+  ['spread', documents({ spreads: 0.1, ratePerSecond: 10 })],
+  ['unpin', blocks({ blocks: 2, passing: 0.5 })],
+])('Qflow carries out %s', async (f, workload) => {
+  const events: HistoryEvent[] = [];
+  const asked = experiment({ ...calm, workload, harmMs: 2_000 });
+  const historyEvent = (event: HistoryEvent): void => void events.push(event);
+
+  await runOnce({ experiment: asked, environment: simulation(), target: qflow(), seed: 1, historyEvent });
+
+  expect(events).toContainEqual(expect.objectContaining({ type: 'ok', f }));
+});
+
+test('storms damage blocks, and the engine survives it', async () => {
+  const storms = Array.from({ length: 60 }, (_, seed) => ({ seed, experiment: drawnBy(seed, anythingAtOnce) }));
+  const storm = storms.find(({ experiment }) =>
+    experiment.timeline.some(({ fault }) => fault.name === 'damage-blocks'),
+  )!;
+
+  const { result } = await runOnce({ ...storm, environment: simulation(), target: qflow() });
+
+  expect(result.verdict, result.reason).toBe('pass');
+  expect(result.faults.some(({ fault, proof }) => fault === 'damage-blocks' && proof.proved)).toBe(true);
+});
