@@ -232,7 +232,7 @@ test.each<[string, Json, Json, string, string]>([
   const history = historyAt(
     ...read(0, first),
     ...done(10, 'remove', 'k', 'removed', 'removed'),
-    [20, deed('processes.restart', 'invoked', { node: restarted })],
+    [20, said(restarted, 'started')],
     ...read(30, second),
   );
 

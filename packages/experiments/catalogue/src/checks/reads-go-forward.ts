@@ -1,25 +1,34 @@
-import { type Checker, fail, inconclusive, isDeed, linesOf, type Operation, operations, pass } from '@qflow/checkers';
+import {
+  type Checker,
+  fail,
+  inconclusive,
+  isNodeEvent,
+  linesOf,
+  type Operation,
+  operations,
+  pass,
+} from '@qflow/checkers';
 
 /**
  * A node goes on showing what it has shown of a document, until somebody removes or replaces that.
  *
  * These are monotonic reads. A node that was stopped in between may have lost what it had not synced. Reads operations `entries`, `remove` and `title`, and the
- * deeds `processes.restart`.
+ * node events `started`.
  */
 export function readsGoForward(): Checker {
   return {
     name: 'reads-go-forward',
     isFinalOnceFailed: true,
+    reads: ['started'],
 
     check(history) {
       const all = operations(history);
       const removed = new Set(all.flatMap(({ f, value }) => (f === 'remove' ? [value] : [])));
-      const starts = history.events.filter(isDeed).filter(({ f }) => f === 'processes.restart');
-      const isOneLife = (first: Operation, second: Operation): boolean =>
-        !starts.some(({ index, value }) => {
-          const isHere = (value as { readonly node?: unknown } | null)?.node === second.completion!.node;
-          return isHere && index > first.invocation.index && index < second.completion!.index;
-        });
+      const starts = history.events.filter(isNodeEvent).filter(({ event }) => event === 'started');
+      const isOneLife = ({ invocation }: Operation, { completion }: Operation): boolean =>
+        !starts.some(
+          ({ node, index }) => node === completion!.node && index > invocation.index && index < completion!.index,
+        );
       const latest = new Map<string, Operation>();
       let judged = 0;
       for (const read of all.filter(({ f, outcome }) => (f === 'entries' || f === 'title') && outcome === 'ok')) {
