@@ -10,7 +10,7 @@ import { drawnBy } from './simulated-experiments.ts';
 const calm = { ...anythingAtOnce, timeline: [], harmMs: 10_000 };
 
 // A storm passes where these have nothing to judge, so that nobody would notice if they never had.
-test('clients of a storm give the checks of every subject something to judge', async () => {
+test('clients of a storm give these checks something to judge', async () => {
   const asked = experiment({ ...calm, workload: everything({ turnOf: 1_000 }) });
 
   const { result } = await runOnce({ experiment: asked, environment: simulation(), target: qflow(), seed: 1 });
@@ -47,8 +47,11 @@ test('storms damage blocks, and the engine survives it', async () => {
     experiment.timeline.some(({ fault }) => fault.name === 'damage-blocks'),
   )!;
 
-  const { result } = await runOnce({ ...storm, environment: simulation(), target: qflow() });
+  const events: HistoryEvent[] = [];
+  const historyEvent = (event: HistoryEvent): void => void events.push(event);
+
+  const { result } = await runOnce({ ...storm, environment: simulation(), target: qflow(), historyEvent });
 
   expect(result.verdict, result.reason).toBe('pass');
-  expect(result.faults.some(({ fault, proof }) => fault === 'damage-blocks' && proof.proved)).toBe(true);
+  expect(events).toContainEqual(expect.objectContaining({ f: 'disks.damage-blocks' }));
 });

@@ -10,7 +10,7 @@ import { control, type FaultOptions, faultDataSchema } from './fault-options.ts'
 export const damageBlocksSchema = faultDataSchema('damage-blocks', { amidOthers: z.boolean().optional() });
 
 export interface DamageBlocksOptions extends FaultOptions {
-  /** Other harm may have left a node without blocks, or keep it from repairing them: then it is healed once it runs. */
+  /** For storms. A node without blocks is only killed. The heal waits for no repair, since other harm may prevent that. */
   readonly amidOthers?: boolean | undefined;
 }
 
@@ -43,10 +43,15 @@ export function damageBlocks({ nodes, amidOthers = false }: DamageBlocksOptions)
     async prove(cluster, victims, captured) {
       const before = captured as Blocks;
       const after = await blocksOf(cluster, victims);
-      for (const { name } of victims) {
+      for (const victim of victims) {
+        const { name } = victim;
         const had = Object.entries(before[name] ?? {});
         const left = had.filter(([block, digest]) => after[name]?.[block] === digest).length;
         if (had.length === 0 && !amidOthers) return { proved: false, reason: `${name} had no block` };
+        // Its death is all the harm that it got.
+        if (had.length === 0 && (await control(cluster, 'processes').state(victim)) !== 'gone') {
+          return { proved: false, reason: `${name} had no block, and still runs` };
+        }
         if (left > 0) return { proved: false, reason: `${left} of ${had.length} blocks of ${name} are as before` };
       }
       const counted = victims.map(({ name }) => [name, Object.keys(before[name] ?? {}).length]);
