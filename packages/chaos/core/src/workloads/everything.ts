@@ -104,6 +104,7 @@ export function everything(options: EverythingOptions = {}): Workload {
     ratePerSecond,
     timeoutMs,
     asksNodesAlone: true,
+    // Simulated nodes collect blocks after two minutes, and their clocks may be a twentieth slow.
     idleMs: 135_000,
     begin(random) {
       const choice = random.stream('subjects');

@@ -51,6 +51,9 @@ import {
 /** Virtual time costs nothing, and each block in it does: requests that come one after the other share one. */
 const simulatedRestMs = 30;
 
+/** Longer than any client waits for its pin, and shorter than a storm stands idle in the end. */
+const unpinnedMs = 120_000;
+
 /** Links of the simulated world need no address. */
 const nowhere = { host: '127.0.0.1', port: 1 };
 
@@ -72,7 +75,7 @@ export function prepareInProcess(
     snapshots: { ...smallSnapshots, ...shortened.snapshots, ...snapshots },
     documents: { ...defaultDocuments, ...smallDocuments, ...shortened.documents },
     broadcast: { ...defaultBroadcast, ...shortened.broadcast },
-    blocks: { ...defaultBlocks, ...quickBlocks, ...shortened.blocks, ...blocks },
+    blocks: { ...defaultBlocks, ...quickBlocks, unpinnedMs, ...shortened.blocks, ...blocks },
   });
 
   return {

@@ -28,8 +28,5 @@ export const smallSnapshots: SnapshotSettings = {
 /** So small that the log of documents is made shorter within the seconds of an experiment. */
 export const smallDocuments: Partial<DocumentSettings> = { pieceBytes: 1024, compactAfterBytes: 4 * 1024 };
 
-/**
- * So quick that within the seconds of an experiment blocks get new holders, and clients hear that there are none. What no pin names
- * goes later than any client waits for its pin, and while a simulated cluster is left idle.
- */
-export const quickBlocks: Partial<BlockSettings> = { awayMs: 1_000, patienceMs: 2_000, unpinnedMs: 120_000 };
+/** So quick that within the seconds of an experiment blocks get new holders, and clients hear that there are none. */
+export const quickBlocks: Partial<BlockSettings> = { awayMs: 1_000, patienceMs: 2_000 };
