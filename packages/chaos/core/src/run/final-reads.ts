@@ -1,7 +1,7 @@
 import type { PlannedOperation } from '../cluster/client.ts';
 import type { ClusterNode } from '../cluster/cluster.ts';
 import type { Stage } from './stage.ts';
-import { tellHoldings } from './tell-holdings.ts';
+import { tellBlocks, tellHoldings } from './tell-holdings.ts';
 
 const ATTEMPTS = 3;
 
@@ -22,15 +22,6 @@ export async function finalReads(stage: Stage): Promise<void> {
     await readAll(stage, workload.ownReads());
   }
   await stage.cluster.renew?.();
-}
-
-/** Writes down the names of the blocks on each disk, as node events `blocks-on-disk`. */
-async function tellBlocks({ cluster: { nodes, disks, clock }, history }: Stage): Promise<void> {
-  if (disks?.blocks === undefined) return;
-  for (const node of nodes) {
-    const value = Object.keys(await disks.blocks.digests(node)).map((file) => file.split('/').at(-1)!);
-    history.nodeEvent({ node: node.name, event: 'blocks-on-disk', value, honest: true, time: clock.nowNs() });
-  }
 }
 
 async function readAll(stage: Stage, reads: readonly PlannedOperation[]): Promise<void> {

@@ -17,3 +17,12 @@ export async function tellHoldings({ cluster, history }: Pick<Stage, 'cluster' |
     history.nodeEvent({ node, event: 'traffic', value: { sentBytes }, honest: true, time });
   }
 }
+
+/** Writes down the names of the blocks on each disk, as node events `blocks-on-disk`. */
+export async function tellBlocks({ cluster: { nodes, disks, clock }, history }: Stage): Promise<void> {
+  if (disks?.blocks === undefined) return;
+  for (const node of nodes) {
+    const value = Object.keys(await disks.blocks.digests(node)).map((file) => file.split('/').at(-1)!);
+    history.nodeEvent({ node: node.name, event: 'blocks-on-disk', value, honest: true, time: clock.nowNs() });
+  }
+}

@@ -15,7 +15,7 @@ const optionsSchema = z.strictObject({
   ratePerSecond: z.number().positive().max(1_000).default(30),
   /** Of all operations on blocks once each was added, those that read. */
   readShare: z.number().min(0).max(1).default(0.9),
-  /** Of the same, those that make a pin for a while, or take one away. */
+  /** The share of operations that pin a new block for a while, or unpin it. */
   passing: z.number().min(0).max(0.9).default(0),
   /** Attempts on the ledger beside them. They check their options themselves. */
   register: z.looseObject({}).default({}),

@@ -23,7 +23,7 @@ const optionsSchema = z.strictObject({
     })
     .refine((mix) => totalOf(mix) > 0, 'at least one share must be above 0')
     .default({ add: 0.8, entries: 0.2, remove: 0, rename: 0, title: 0 }),
-  /** The share of them that add an entry to each of a hundred other documents: more than fit on one page of a list. */
+  /** The share of operations that write to a hundred other documents. So many need a second page of a list. */
   spreads: z.number().min(0).max(0.9).default(0),
   /** Attempts on the ledger beside them. They check their options themselves. */
   register: z.looseObject({}).default({}),
@@ -38,7 +38,7 @@ export interface DocumentsOptions extends Omit<z.input<typeof optionsSchema>, 'r
  * a list of them in order), at the node of the client alone: whatever it is cut off from. `remove` takes an entry away, and is
  * refused as a mismatch where its node does not have it. Each document has a title, one for
  * all, which `rename` replaces and `title` reads: where clients conflict. Between them the operations of `register`, which
- * need the others. With `spreads`, also `spread` of how many documents get an entry that is named after the key.
+ * need the others. With `spreads`, `spread` adds its key as an entry to as many documents as its value says.
  */
 export function documents(options: DocumentsOptions = {}): Workload {
   const given = optionsSchema.parse(options);

@@ -14,7 +14,7 @@ const optionsSchema = z.strictObject({
     .default({ start: 0.7, read: 0.3 }),
   /** Whether executions also wait for events of each other, and have a step that fails for good. */
   talks: z.boolean().default(false),
-  /** Whether executions also have a condition, steps side by side and a wait that times out, and the flow gets new versions meanwhile. */
+  /** Whether the flow has a condition, parallel steps and a wait that times out. Clients then also create new versions. */
   branches: z.boolean().default(false),
   /** The share of operations that pause, resume, abort or look at one of the latest executions, whatever has become of it. */
   controls: z.number().min(0).max(0.9).default(0),

@@ -18,7 +18,7 @@ const optionsSchema = z.strictObject({
   reads: z.number().min(0).max(0.9).default(0.3),
   /** The share of operations that ask for locks as such, also for those that others hold, and under tokens that may be wrong. */
   asks: z.number().min(0).max(0.9).default(0),
-  /** Whether these also write under such tokens, and whether a refusal tells how the lock stands. */
+  /** Whether clients also write under guessed tokens. Refusals then tell the state of the lock. */
   inDetail: z.boolean().default(false),
   timeoutMs: z.number().positive().default(4_000),
 });

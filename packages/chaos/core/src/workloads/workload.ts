@@ -22,8 +22,7 @@ export interface Workload {
   /** Something to change, whose success shows that the node `name` serves. Unique in a run. */
   probe(name: string): PlannedOperation;
   /**
-   * Where time costs nothing, the system is left alone for so long before the final reads: what it collects or lets expire some day
-   * is gone then.
+   * A simulated cluster stands idle for so long before the final reads. Meanwhile it collects garbage, and lets things expire.
    */
   readonly idleMs?: number;
   /** Asked of every node in turn after recovery, to see what is still there. */

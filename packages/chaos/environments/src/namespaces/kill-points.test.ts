@@ -53,7 +53,7 @@ const framework = `
   await liveAll(process.execPath, [{ killAt, withoutWatchdog, live }]);
 `;
 
-/** One file starts in a third of the time. It lies as deep as the package's own, so that it finds the programs that it starts. */
+/** Node.js loads one file faster than many. It lies as deep as the package's own, to find the programs that it starts. */
 const bundled = entryFile('kill-points/in-namespaces.js');
 beforeAll(async () => {
   const stdin = { contents: framework, resolveDir: entryFile('') };

@@ -9,7 +9,7 @@ interface Shortened {
 }
 
 /**
- * Settings by which nodes compact, forget, check and are full sooner, in proportion: 1 is what they do in an experiment anyway, and 0 the soonest
+ * Settings by which nodes compact, forget, check and fill up sooner. 1 is what they do in an experiment anyway. 0 is the soonest
  * that lets a node which was away for a few seconds catch up.
  */
 export function withHorizon(horizon: number): Shortened {
