@@ -1,4 +1,10 @@
-import { type Cluster, type HistoryRecorder, type SeatControl, seatsReplaced } from '@qflow/chaos-core';
+import {
+  type Cluster,
+  type ClusterNode,
+  type HistoryRecorder,
+  type SeatControl,
+  seatsReplaced,
+} from '@qflow/chaos-core';
 
 const replacedWithinMs = 10_000;
 
@@ -7,14 +13,24 @@ export function seatControl(
   { nodes, client }: Pick<Cluster, 'nodes' | 'client'>,
   history: Pick<HistoryRecorder, 'deed'>,
 ): SeatControl {
+  /** One seat changes at a time. */
+  let replacing: Promise<unknown> = Promise.resolve();
+
+  async function replace(node: ClusterNode): Promise<void> {
+    const operator = client(nodes[(node.index + 1) % nodes.length]!);
+    history.deed({ f: seatsReplaced.name, value: { node: node.name }, phase: 'invoked' });
+    const outcome = await operator.apply({ f: 'replace', key: node.name, value: node.index }, replacedWithinMs);
+    operator.close();
+    if (outcome.type !== 'ok') {
+      throw new Error(`${node.name} could not be replaced: ${outcome.error}`);
+    }
+  }
+
   return {
-    async replace(node) {
-      const asked = nodes[(node.index + 1) % nodes.length]!;
-      history.deed({ f: seatsReplaced.name, value: { node: node.name }, phase: 'invoked' });
-      const outcome = await client(asked).apply({ f: 'replace', key: node.name, value: node.index }, replacedWithinMs);
-      if (outcome.type !== 'ok') {
-        throw new Error(`${node.name} could not be replaced: ${outcome.error}`);
-      }
+    replace(node) {
+      const replaced = replacing.then(() => replace(node));
+      replacing = replaced.catch(() => undefined);
+      return replaced;
     },
     async readmit(asked) {
       const operator = client(asked);

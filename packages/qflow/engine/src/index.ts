@@ -66,10 +66,11 @@ export {
 export { initializeMember } from './epochs/begin.ts';
 export type { Base, Checkpoint } from './epochs/checkpoint.ts';
 export { claimedEnd } from './epochs/claimed-end.ts';
+export { closingsMessage, epochOfMessage, framed, tellsClosings, unframed } from './epochs/frame.ts';
 export { createMember, type Member, type Membership } from './epochs/member.ts';
 export { writeClosings } from './epochs/messages.ts';
-export { closingsMessage } from './epochs/network.ts';
 export type { Seating } from './epochs/seating.ts';
+export { logNameIn } from './epochs/storage.ts';
 export { followEpochs } from './epochs/succession.ts';
 export { broadcastBounds, type PublishAnswer } from './events/event.ts';
 export {

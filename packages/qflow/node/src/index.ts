@@ -1,6 +1,7 @@
 export { proofFromJson } from './api/answer-json.ts';
 export type { Answering } from './api/answering.ts';
 export { runQflow } from './command/run-qflow.ts';
+export { readConfiguration } from './configuration/read-configuration.ts';
 export { clientSigner } from './crypto/client-key.ts';
 export { clusterCrypto, clusterVerifier } from './crypto/cluster-crypto.ts';
 export { dealKeys } from './crypto/deal-keys.ts';
@@ -15,6 +16,7 @@ export type { HostPorts, RunOptions } from './process/run-node.ts';
 export { armedStopVariable, fullDiskFile, slowDiskFiles } from './released.ts';
 export { sandboxInPlace } from './sandbox/in-place.ts';
 export { type ClusterFollower, clusterFollower } from './seats/cluster-follower.ts';
+export { trustedCheckpoint } from './seats/kept-checkpoint.ts';
 export { verifierOf as seatsVerifierOf } from './seats/seal-keys.ts';
 export { writeCheckpoint } from './seats/written.ts';
 export { writeChange } from './seats/written-change.ts';

@@ -73,8 +73,8 @@ export interface PreparedTarget {
   initializeDisk?(index: number, ports: Pick<Ports, 'storage' | 'crypto'>): void;
 
   inProcessClient?(request: InProcessClientRequest): Client;
-  /** Name of the log that disk faults damage, among those that a node in process opens on its storage. */
-  readonly inProcessLog?: string;
+  /** Name of the log that disk faults damage, among those that a node in process opens on its storage; or what tells it now. */
+  readonly inProcessLog?: string | ((index: number) => string);
   /** Name of the folder there whose files are named after their content. */
   readonly inProcessBlocks?: string;
 

@@ -4,6 +4,7 @@ import {
   damageTo,
   type HistoryRecorder,
   type Means,
+  type PreparedTarget,
   type ProcessControl,
   type RunClock,
 } from '@qflow/chaos-core';
@@ -79,7 +80,7 @@ export function processControl(nodeOf: NodeOf, history: Deeds, { lastCalls, rand
 export function diskControl(
   nodeOf: NodeOf,
   world: World,
-  { log, folder }: { readonly log: string | undefined; readonly folder: string | undefined },
+  { log, folder }: { readonly log: PreparedTarget['inProcessLog']; readonly folder: string | undefined },
   history: Deeds,
 ): DiskControl {
   function idle(node: ClusterNode) {
@@ -95,7 +96,8 @@ export function diskControl(
     const logs = [...world.disk(node.index).contents()].filter(
       ([name, records]) => records > 1 && !(folder !== undefined && name.startsWith(`${folder}/`)),
     );
-    return (which === undefined ? undefined : nthOf(logs, which)?.[0]) ?? log ?? '';
+    const named = typeof log === 'function' ? log(node.index) : log;
+    return (which === undefined ? undefined : nthOf(logs, which)?.[0]) ?? named ?? '';
   }
 
   function logOf(

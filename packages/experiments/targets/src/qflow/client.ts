@@ -77,26 +77,11 @@ export function qflowClient(options: ClientOptions): Client {
   };
   const ask: Ask = (operation, withinMs, conclude) => askAround(options, named(operation), withinMs, conclude);
 
-  const carriesOut = async (node: number, withinMs: number): Promise<boolean> => {
-    const { wire } = options;
-    for (const endMs = wire.nowMs() + withinMs; wire.nowMs() < endMs; ) {
-      const giving = new Giving();
-      const cancel = wire.after(withinMs, () => giving.up());
-      const { kind } = await wire.ask(node, named({ kind: 'read', key: 'epoch' }), giving);
-      cancel();
-      if (kind === 'answer') {
-        return true;
-      }
-      await new Promise<void>((resolve) => wire.after(pausesMs[0]!, resolve));
-    }
-    return false;
-  };
-
   return {
     async apply(operation, withinMs) {
       try {
         if (operation.f === 'replace') {
-          const asking = { hash: options.hash, ask, carriesOut };
+          const asking = { wire: options.wire, ask };
           return await replaceSeat(options.operators, asking, operation.value as number, withinMs);
         }
         if (operation.f === 'release-seats') {

@@ -17,6 +17,7 @@ import {
   defaultTiming,
   type EngineConfiguration,
   initializeLog,
+  logNameIn,
   type Request,
   type Rules,
 } from '@qflow/engine';
@@ -79,7 +80,8 @@ export function prepareInProcess(
   });
 
   return {
-    inProcessLog: consensusLogName,
+    inProcessLog: (index) =>
+      logNameIn(place.epoch, operators.checkpointOf(index)?.epoch ?? place.epoch, consensusLogName),
     inProcessBlocks: blocksFolder,
     sandbox: sandboxInPlace,
     ...(rules === undefined || rules.network.separatesTraffic ? {} : { sharesOneQueue: true }),
@@ -120,7 +122,12 @@ function inProcessNode(
     checkpoint === undefined ? ports.crypto : (seating.sit(checkpoint.seats) ?? seating.watch(checkpoint.seats));
   const { ports: wrapped, deeds } = harmedPorts(
     { ...ports, crypto, network },
-    { ...configuration, address: nowhere, oldKeys: operators.givenAway },
+    {
+      ...configuration,
+      address: nowhere,
+      oldKeys: operators.givenAway,
+      keysIn: (epoch) => operators.keysIn(self, epoch),
+    },
   );
   const deedOf = (harm: string): Deed | undefined => (deeds as Readonly<Record<string, Deed>>)[harm];
   const node = createMember(

@@ -8,4 +8,6 @@ export const messages: readonly number[] = [
   ...[96, 97, 98, 99, 100, 101],
   ...[112, 113, 114, 115],
   ...[120, 121, 122, 123, 124],
+  // Whatever is said in a later epoch than the first, and how epochs ended.
+  ...[250, 251],
 ];

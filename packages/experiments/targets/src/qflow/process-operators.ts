@@ -1,7 +1,15 @@
 import { createHash } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
-import { approvalBytes, type Checkpoint } from '@qflow/engine';
-import { clientSigner, type Genesis, makeSeatKey, seatOf, writeCheckpoint } from '@qflow/engine-host';
+import { approvalBytes } from '@qflow/engine';
+import {
+  clientSigner,
+  type Genesis,
+  makeSeatKey,
+  readConfiguration,
+  seatOf,
+  trustedCheckpoint,
+  writeCheckpoint,
+} from '@qflow/engine-host';
 import type { NodeIndex } from '@qflow/ports';
 import { giveAway } from './old-keys.ts';
 import type { Operators } from './replace-seat.ts';
@@ -41,13 +49,14 @@ export function processOperators(
       const statement = approvalBytes({ cluster: cluster.cluster, epoch }, change);
       return { change, seat: node, signature: clientSigner(identityOf(node)).sign(statement) };
     },
-    admit(node, checkpoint: Checkpoint) {
-      const { configurationFile, directory } = nodes[node]!;
+    checkpointOf: (node) => trustedCheckpoint(readConfiguration(nodes[node]!.configurationFile)),
+    giveAway() {
+      const secrets = nodes.map(({ index }) => configurationOf(index).keys.secret);
+      giveAway(nodes[0]!.directory, { cluster: cluster.keys, secrets });
+    },
+    admit(node, checkpoint) {
+      const { configurationFile } = nodes[node]!;
       const before = configurationOf(node);
-      if (checkpoint.epoch === cluster.epoch + 1) {
-        const secrets = nodes.map(({ index }) => configurationOf(index).keys.secret);
-        giveAway(directory, { cluster: cluster.keys, secrets });
-      }
       const keys = { ...before.keys, secret: { seal: made.get(node)! } };
       const after = { ...before, keys, checkpoint: writeCheckpoint(checkpoint) };
       writeFileSync(configurationFile, JSON.stringify(after, null, 2), { mode: 0o600 });

@@ -9,15 +9,32 @@ export function withKeysOf<Keys extends Verifier>(keys: Keys, seats: Seats): Key
   if (seats.every((seat) => seat === null)) {
     return keys;
   }
-  const under = alongWith(seats.map((seat) => seat?.seal.join() ?? '').join(' '));
-  const { verify, sign, verifyShare, combine } = keys as Keys & Partial<Crypto>;
+  const { sign, verifyShare, combine } = keys as Keys & Partial<Crypto>;
+  const { under, verify } = renewalOf(keys.verify, seats.map((seat) => seat?.seal.join() ?? '').join(' '));
   return {
     ...keys,
-    verify: (key, message, proof) => verify(key, under(message), proof),
+    verify,
     ...(sign && { sign: (key, message) => sign(key, under(message)) }),
     ...(verifyShare && { verifyShare: (key, message, share) => verifyShare(key, under(message), share) }),
     ...(combine && { combine: (key, message, shares) => combine(key, under(message), shares) }),
   } satisfies Partial<Crypto>;
+}
+
+interface Renewal extends Pick<Verifier, 'verify'> {
+  under(message: Uint8Array): Uint8Array;
+}
+
+const renewals = new WeakMap<Verifier['verify'], Map<string, Renewal>>();
+
+/** One for all nodes and their lives: they share the work that they do with the same function. */
+function renewalOf(verify: Verifier['verify'], name: string): Renewal {
+  const known = renewals.get(verify) ?? new Map<string, Renewal>();
+  renewals.set(verify, known);
+  if (!known.has(name)) {
+    const under = alongWith(name);
+    known.set(name, { under, verify: (key, message, proof) => verify(key, under(message), proof) });
+  }
+  return known.get(name)!;
 }
 
 /** The same bytes for the same message, so that its ideal signatures are worked out once. */

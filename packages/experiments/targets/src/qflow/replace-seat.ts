@@ -1,16 +1,9 @@
 import type { Outcome } from '@qflow/chaos-core';
-import {
-  type Approval,
-  type Base,
-  type Change,
-  type Checkpoint,
-  headerDigest,
-  type Seat,
-  toleratedFaults,
-} from '@qflow/engine';
-import type { NodeIndex, Verifier } from '@qflow/ports';
+import { type Approval, type Change, type Checkpoint, type Seat, toleratedFaults } from '@qflow/engine';
+import type { NodeIndex } from '@qflow/ports';
 import type { KnownEpoch } from './answer-check.ts';
 import type { Ask } from './transactions.ts';
+import type { Wire } from './wire.ts';
 
 /** Those who run a cluster: they have the keys of all its nodes. */
 export interface Operators {
@@ -20,51 +13,69 @@ export interface Operators {
   rekey(node: NodeIndex): Seat;
   /** As the seat of another one. */
   approve(node: NodeIndex, epoch: number, change: Change): Approval;
-  /** Whoever starts in its place begins with this epoch. The keys from before are worth nothing now, and are given away. */
+  /** What a node begins with, also on an empty disk; undefined in the first epoch. */
+  checkpointOf(node: NodeIndex): Checkpoint | undefined;
+  /** Whoever starts in its place begins with this epoch. */
   admit(node: NodeIndex, checkpoint: Checkpoint): void;
+  /** The keys of the first epoch, which are worth nothing once every node has left it. */
+  giveAway(): void;
 }
 
 interface Asking {
-  readonly hash: Verifier['hash'];
   readonly ask: Ask;
-  /** Resolves with false when this node carries out nothing in that time. */
-  carriesOut(node: NodeIndex, withinMs: number): Promise<boolean>;
+  readonly wire: Pick<Wire, 'nowMs' | 'after'>;
 }
 
-/** Has the other nodes approve another one in the place of a node that is gone, and waits until all have gone on into the next epoch. */
+const lookEveryMs = 50;
+/** An approval that nobody answered is given again: the answer may have died with the nodes. */
+const askAgainMs = 2_000;
+/** A node that has not gone on by then is away, and learns of the next epoch when it is back. */
+const othersWithinMs = 3_000;
+
+/** Has the other nodes approve another one in the place of a node that is gone, and waits until they have gone on into the next epoch. */
 export async function replaceSeat(
   operators: Operators,
-  { hash, ask, carriesOut }: Asking,
+  { ask, wire }: Asking,
   node: NodeIndex,
   withinMs: number,
 ): Promise<Outcome> {
   const [{ epoch, seats }] = operators.known as [KnownEpoch];
   const newcomer = operators.rekey(node);
   const change: Change = { kind: 'seat', seat: node, newcomer };
-  const next = { epoch: epoch + 1, seats: seats.with(node, newcomer) };
   // First: the last approval makes it so, and whoever asks then hears of the next epoch.
-  operators.known.unshift(next);
+  operators.known.unshift({ epoch: epoch + 1, seats: seats.with(node, newcomer) });
 
   const others = seats.map((_, index) => index).filter((index) => index !== node);
-  let base: Base | null = null;
-  for (const seat of others.slice(0, seats.length - toleratedFaults(seats.length))) {
-    const approval = { kind: 'approve', ...operators.approve(seat, epoch, change) } as const;
-    const outcome = await ask(approval, withinMs, (result, name, { headers: [header] }) => {
-      if (result.kind !== 'approved' || header === undefined) {
-        return { type: 'fail', error: result.kind === 'refused' ? result.reason : result.kind, node: name };
-      }
-      base = { height: header.height, view: header.view, digest: headerDigest(hash, header) };
-      return { type: 'ok', value: result.approvals, node: name };
-    });
-    if (outcome.type !== 'ok') {
-      return outcome;
+  const begun = () => others.map((other) => operators.checkpointOf(other)).filter((one) => one?.epoch === epoch + 1);
+  const pause = () => new Promise<void>((resolve) => wire.after(lookEveryMs, resolve));
+  const endMs = wire.nowMs() + withinMs;
+  const approving = others.slice(0, seats.length - toleratedFaults(seats.length));
+  let error = 'it was approved';
+  while (begun().length === 0) {
+    if (wire.nowMs() >= endMs) {
+      return { type: 'info', error: `no node went on into epoch ${epoch + 1}: ${error}` };
+    }
+    const [seat] = approving;
+    const outcome =
+      seat === undefined
+        ? null
+        : await ask({ kind: 'approve', ...operators.approve(seat, epoch, change) }, askAgainMs, (result) =>
+            result.kind === 'refused' ? { type: 'fail', error: result.reason } : { type: 'ok', value: result.kind },
+          );
+    if (outcome?.type === 'ok') {
+      approving.shift();
+    } else {
+      error = outcome?.error ?? error;
+      await pause();
     }
   }
-  for (const other of others) {
-    if (!(await carriesOut(other, withinMs))) {
-      return { type: 'info', error: `n${other + 1} did not go on into epoch ${next.epoch}` };
-    }
+
+  for (const lateMs = wire.nowMs() + othersWithinMs; begun().length < others.length && wire.nowMs() < lateMs; ) {
+    await pause();
   }
-  operators.admit(node, { ...next, base });
-  return { type: 'ok', value: next.epoch };
+  if (begun().length === others.length && operators.known.length === 2) {
+    operators.giveAway();
+  }
+  operators.admit(node, begun()[0]!);
+  return { type: 'ok', value: epoch + 1 };
 }

@@ -1,12 +1,4 @@
-import {
-  type Approval,
-  approve,
-  type Change,
-  type Checkpoint,
-  type Seat,
-  type Seating,
-  type Seats,
-} from '@qflow/engine';
+import { approve, type Checkpoint, type Seat, type Seating, type Seats } from '@qflow/engine';
 import type { Crypto, Network, NodeIndex, Ports } from '@qflow/ports';
 import type { KnownEpoch } from './answer-check.ts';
 import { withKeysOf } from './renewed-keys.ts';
@@ -24,8 +16,8 @@ export interface SimulatedSeats {
 export interface SimulatedOperators extends Operators {
   /** Makes a node known, with the keys that it has from the beginning. */
   add(node: NodeIndex, crypto: Crypto): void;
-  /** What it begins with, also on an empty disk; undefined in the first epoch. */
-  checkpointOf(node: NodeIndex): Checkpoint | undefined;
+  /** What a node signs with in an epoch. */
+  keysIn(node: NodeIndex, epoch: number): Crypto;
   keep(node: NodeIndex, checkpoint: Checkpoint): void;
   /** Keys of all who sat in the first epoch, once they are given away. */
   givenAway(): readonly Crypto[];
@@ -48,20 +40,18 @@ export function simulatedOperators(cluster: string, epoch: number, size: number)
     return { vote, seal, possession, addresses: [], peerId: peerNameOf(node) };
   }
 
+  const keysIn = (node: NodeIndex, epoch: number): Crypto =>
+    withKeysOf(first[node]!, known.find((one) => one.epoch === epoch)!.seats);
+
   const hasSeat = (node: NodeIndex, seats: Seats): boolean => seats[node]?.seal.join() === seals.get(node)?.join();
 
   return {
     known,
     rekey,
-    approve(node, epoch, change: Change): Approval {
-      return approve(
-        withKeysOf(first[node]!, known.find((one) => one.epoch === epoch)!.seats),
-        { cluster, epoch },
-        change,
-      );
-    },
-    admit(node, checkpoint) {
-      checkpoints.set(node, checkpoint);
+    keysIn,
+    approve: (node, epoch, change) => approve(keysIn(node, epoch), { cluster, epoch }, change),
+    admit: (node, checkpoint) => void checkpoints.set(node, checkpoint),
+    giveAway() {
       isGivenAway = true;
     },
     add(node, crypto) {

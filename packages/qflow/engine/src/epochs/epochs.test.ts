@@ -39,6 +39,20 @@ describe('a newcomer takes a seat', () => {
     expect(disagreements(cluster)).toEqual([]);
   });
 
+  test('whoever waits for copies of a block when the epoch ends is answered in the next one', () => {
+    const cluster = new SeatedCluster({ seed: 6 }, [3]);
+    const answers: unknown[] = [];
+    cluster.world.onTrace(({ node, event }) => {
+      if (node === 0 && event === 'epoch-closed') {
+        cluster.nodes[0]!.blocks.put(Uint8Array.of(1, 2, 3), (answer) => answers.push(answer));
+      }
+    });
+    cluster.admit(4);
+    cluster.run(5_000, () => answers.length > 0);
+
+    expect(answers).toEqual([{ outcome: 'ok', cid: expect.any(String) }]);
+  });
+
   test('who was away meanwhile follows, and takes the state from its peers', () => {
     const cluster = new SeatedCluster({ seed: 2 }, [3, 0]);
     cluster.crash(2);

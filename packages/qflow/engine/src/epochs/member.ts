@@ -11,15 +11,17 @@ import { type Rules, soundRules, toleratedFaults } from '../rules.ts';
 import { beginLog, forgetEpoch, isKept } from './begin.ts';
 import { type Base, type Checkpoint, checkpointAfter } from './checkpoint.ts';
 import type { Closing } from './closing.ts';
+import { closingsIn } from './frame.ts';
 import { type Fork, Hearsay } from './hearsay.ts';
 import { finalMessages, readClosings, writeClosings } from './messages.ts';
-import { closingsIn, EpochNetwork } from './network.ts';
+import { EpochNetwork } from './network.ts';
 import { EpochRecord } from './record.ts';
 import { OpenRequests } from './requests.ts';
 import type { Seating } from './seating.ts';
 import { storageOf } from './storage.ts';
 import { contradictionTo, succession } from './succession.ts';
 import type { End } from './tenure.ts';
+import { Unanswered } from './unanswered.ts';
 import { inherited, vouchingFor } from './vouched.ts';
 
 /** Peers of other epochs are told so often at most how things stand, and asked as often. */
@@ -57,6 +59,7 @@ export function createMember(
   const { cluster, validators, epoch: first } = configuration;
   const record = new EpochRecord(ports.storage);
   const requests = new OpenRequests();
+  const unanswered = new Unanswered();
   const toldMs = new Map<NodeIndex, number>();
   const nobodyNew = Array.from({ length: validators }, () => null);
   const genesis: Checkpoint = { epoch: first, seats: nobodyNew, base: null };
@@ -238,6 +241,7 @@ export function createMember(
     });
     onBegun?.(present);
     requests.submitAgain(node);
+    unanswered.askAgain();
   };
 
   const live = (begins: First<LedgerState> | null): Node => {
@@ -246,7 +250,7 @@ export function createMember(
     let { crypto } = ports;
     if (base !== null) {
       beginLog(place, base, false);
-      crypto = vouchingFor(seating.sit(seats) ?? seating.watch(seats), { cluster, epoch }, base);
+      crypto = vouchingFor(seating.sit(seats) ?? seating.watch(seats), { cluster, epoch }, base, ports.sharing);
     } else if (!rules.epochs.keepsToCheckpoint && checkpoint !== undefined) {
       // Those of the checkpoint are of a later epoch.
       crypto = seating.watch(seats);
@@ -272,13 +276,21 @@ export function createMember(
     submit: (request, answer) => requests.submit(node, request, answer),
     status: () => node.status(),
     flows: lasting(() => node.flows),
-    documents: lasting(() => node.documents),
-    broadcast: lasting(() => node.broadcast),
-    blocks: lasting(() => node.blocks),
+    documents: lasting(() => node.documents, {
+      update: (name, changes, answer) => unanswered.add((heard) => node.documents.update(name, changes, heard), answer),
+    }),
+    broadcast: lasting(() => node.broadcast, {
+      publish: (payload, answer) => unanswered.add((heard) => node.broadcast.publish(payload, heard), answer),
+    }),
+    blocks: lasting(() => node.blocks, {
+      put: (content, answer) => unanswered.add((heard) => node.blocks.put(content, heard), answer),
+      read: (cid, answer) => unanswered.add((heard) => node.blocks.read(cid, heard), answer),
+    }),
     seats: lasting(() => node.seats),
     stop() {
       next?.cancel();
       requests.clear();
+      unanswered.clear();
       node.stop();
       ports.network.close();
       record.close();
@@ -287,8 +299,8 @@ export function createMember(
 }
 
 /** One object for whoever keeps a view: it shows the engine of the present epoch. */
-const lasting = <View extends object>(present: () => View): View =>
-  new Proxy({} as View, { get: (_, name) => Reflect.get(present(), name) });
+const lasting = <View extends object>(present: () => View, own: Partial<NoInfer<View>> = {}): View =>
+  new Proxy(own as View, { get: (_, name) => Reflect.get(Object.hasOwn(own, name) ? own : present(), name) });
 
 /** What the next epoch begins with, of whoever saw the one before end. */
 const firstOf = ({ headers, schedule }: Closing, base: Base, state: LedgerState): First<LedgerState> => ({

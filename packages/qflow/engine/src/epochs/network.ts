@@ -1,10 +1,5 @@
 import type { Network, NetworkListener, NodeIndex } from '@qflow/ports';
-
-/** A message of a later epoch than the first begins with this byte and the number of its epoch; those of the first are bare. */
-const epochTag = 250;
-const headBytes = 5;
-/** How epochs ended: for peers that are behind. */
-const closingsTag = 251;
+import { closingsMessage, epochOfMessage, framed, tellsClosings, unframed } from './frame.ts';
 
 export interface EpochNetworkParts {
   readonly network: Network;
@@ -77,13 +72,12 @@ export class EpochNetwork {
     const { network, first, onOther, onClosings } = this.#parts;
     network.listen({
       onMessage: (from, bytes) => {
-        if (bytes[0] === closingsTag) {
+        if (tellsClosings(bytes)) {
           onClosings(from, bytes);
           return;
         }
-        const isFramed = bytes[0] === epochTag && bytes.length >= headBytes;
-        const epoch = isFramed ? new DataView(bytes.buffer, bytes.byteOffset).getUint32(1) : first;
-        const message = isFramed ? bytes.subarray(headBytes) : bytes;
+        const epoch = epochOfMessage(bytes, first);
+        const message = unframed(bytes);
         if (epoch !== this.#epoch) {
           onOther(from, epoch);
         } else if (message.length > 0) {
@@ -96,22 +90,4 @@ export class EpochNetwork {
   }
 }
 
-/** @param closings as `writeClosings` gives them */
-export function closingsMessage(closings: Uint8Array): Uint8Array {
-  const message = new Uint8Array(1 + closings.length);
-  message[0] = closingsTag;
-  message.set(closings, 1);
-  return message;
-}
-
-export const closingsIn = (message: Uint8Array): Uint8Array => message.subarray(1);
-
 const nothing = new Uint8Array(0);
-
-function framed(epoch: number, message: Uint8Array): Uint8Array {
-  const bytes = new Uint8Array(headBytes + message.length);
-  bytes[0] = epochTag;
-  new DataView(bytes.buffer).setUint32(1, epoch);
-  bytes.set(message, headBytes);
-  return bytes;
-}

@@ -1,4 +1,4 @@
-import type { Crypto } from '@qflow/ports';
+import type { Crypto, Sharing } from '@qflow/ports';
 import type { Certificate } from '../consensus/certificate.ts';
 import { statementBytes } from '../consensus/statement.ts';
 import type { Base } from './checkpoint.ts';
@@ -13,13 +13,13 @@ export const inherited = ({ view, digest }: Base): Certificate => ({
 });
 
 /** Takes the block from which an epoch goes on as final, without a signature: those of the epoch before were checked. */
-export function vouchingFor(crypto: Crypto, place: Place, base: Base): Crypto {
+export function vouchingFor(crypto: Crypto, place: Place, base: Base, sharing?: Sharing): Crypto {
   const known = statementBytes(place, inherited(base));
-  return {
-    ...crypto,
-    verify: (key, message, proof) =>
-      proof.length === 0 ? key === 'quorum' && isSame(message, known) : crypto.verify(key, message, proof),
-  };
+  const { verify } = crypto;
+  const make = (): Crypto['verify'] => (key, message, proof) =>
+    proof.length === 0 ? key === 'quorum' && isSame(message, known) : verify(key, message, proof);
+  // Nodes of one process share what they work out with the very same function.
+  return { ...crypto, verify: sharing?.of(['vouched', verify, known.join()], make) ?? make() };
 }
 
 const isSame = (one: Uint8Array, other: Uint8Array): boolean =>

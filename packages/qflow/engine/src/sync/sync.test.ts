@@ -159,6 +159,7 @@ const changed = (message: Message, change: (content: Uint8Array) => Uint8Array):
 
 describe('a peer that lies about its snapshot', () => {
   /** What node 1 says instead, once the snapshot is asked for. */
+  let offers = 0;
   const lies: Record<string, (message: Message) => Message | null> = {
     'forged pieces': (message) => changed(message, (content) => forgedContent(content)),
     'garbage for pieces': (message) => changed(message, () => Uint8Array.of(1, 2, 3)),
@@ -192,6 +193,13 @@ describe('a peer that lies about its snapshot', () => {
         : message.type === 'no-snapshot'
           ? null
           : message;
+    },
+    'each time that it has something else that does not exist': (message) => {
+      offers += 1;
+      const digest = new Uint8Array(32).fill(offers % 256);
+      return message.type === 'no-snapshot' || message.type === 'snapshot-offer' || message.type === 'blocks'
+        ? { type: 'snapshot-offer', height: 1_000_000, digest }
+        : message;
     },
     nothing: (message) => (message.type === 'chunk' || message.type === 'manifest' ? null : message),
   };

@@ -53,7 +53,7 @@ function begin<State>(core: Core<State>): void {
     return;
   }
   const [peer, offer] = best;
-  core.sync.target = targetOf(offer);
+  core.sync.target = targetOf(offer, peer);
   trace(core, 'sync-started', { height: offer.height, peer });
 }
 
@@ -266,13 +266,16 @@ function giveUp<State>(core: Core<State>, target: SyncTarget, reason: string): v
   });
   sync.spare = target.manifest === null ? sync.spare : spare;
   sync.target = null;
+  // It may offer something else by now, which is worth no more.
+  const failed = new Set(target.offeredBy === null ? [] : [target.offeredBy]);
   for (const [peer, offer] of sync.offers) {
     if (sameDigest(offer.digest, target.digest)) {
       sync.offers.delete(peer);
-      if (target.manifest === null) {
-        sync.failures.set(peer, failuresOf(core, peer) + 1);
-      }
+      failed.add(peer);
     }
+  }
+  for (const peer of target.manifest === null ? failed : []) {
+    sync.failures.set(peer, failuresOf(core, peer) + 1);
   }
   core.missing = null;
   core.wanted.clear();

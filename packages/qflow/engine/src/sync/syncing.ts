@@ -22,6 +22,8 @@ export interface Offer {
 }
 
 export interface SyncTarget extends Offer {
+  /** For whose offer it was begun; null: in an earlier life. */
+  readonly offeredBy: NodeIndex | null;
   manifest: Manifest | null;
   /** By place in the outline; proven, and on disk. */
   readonly contents: (Uint8Array | undefined)[];
@@ -50,9 +52,10 @@ export const notSyncing = (): Syncing => ({
   spare: new Map(),
 });
 
-export const targetOf = ({ height, digest }: Offer): SyncTarget => ({
+export const targetOf = ({ height, digest }: Offer, offeredBy: NodeIndex | null = null): SyncTarget => ({
   height,
   digest,
+  offeredBy,
   manifest: null,
   contents: [],
   have: 0,

@@ -13,6 +13,7 @@ export const ofOne: readonly Draw[] = [
   () => ({ kind: 'pause' }),
   () => ({ kind: 'slow', everyMs: 400 }),
   () => ({ kind: 'wipe' }),
+  () => ({ kind: 'replace' }),
   () => ({ kind: 'damage-log', how: 'tear' }),
   () => ({ kind: 'damage-log', how: 'flip' }),
   (random) => ({ kind: 'damage-log', how: 'flip', log: rounded(random.unit()) }),

@@ -11,6 +11,8 @@ export interface Located extends Place {
   readonly address: { readonly host: string; readonly port: number };
   /** Keys of all who sat in the first epoch; none as long as they are secret. */
   oldKeys(): readonly Crypto[];
+  /** Absent: it signs with the same ones in every epoch. */
+  keysIn?(epoch: number): Crypto;
 }
 
 /** What a liar says of who sits; null where it has said so just now, or cannot. */

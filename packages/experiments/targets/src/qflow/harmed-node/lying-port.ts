@@ -7,6 +7,7 @@ import { falseEnds, type Located } from './false-ends.ts';
 import { impersonation } from './impersonation.ts';
 import { confirmationsOf, gullible, legShareIn } from './lone-leg.ts';
 import { lyingSteps } from './lying-steps.ts';
+import { presentEpoch } from './present-epoch.ts';
 import { spoiled } from './spoiling.ts';
 import { type Tampered, tampered, tellingOf } from './tampering.ts';
 
@@ -27,8 +28,9 @@ const greatestKept = 64;
  * the name of the message, what was altered, when others have to notice, and what it claims.
  */
 export function lyingPort(ports: Ports, place: Located): LyingPort {
-  const { clock, crypto, network, trace } = ports;
-  const twoWays = equivocation(crypto, place);
+  const { clock, crypto, trace } = ports;
+  const { epoch, bare: network, around } = presentEpoch(ports.network, place.epoch);
+  let signing = signingIn(place.epoch);
   const strangers = impersonation(crypto.hash);
   const ends = falseEnds(crypto, place);
   /** Executions of which it has given out something false. */
@@ -39,6 +41,18 @@ export function lyingPort(ports: Ports, place: Located): LyingPort {
   let sent = 0;
   let kept: { readonly message: Uint8Array; readonly traffic: TrafficClass | undefined }[] = [];
 
+  function signingIn(epoch: number) {
+    const [keys, here] = [place.keysIn?.(epoch) ?? crypto, { cluster: place.cluster, epoch }];
+    return { keys, here, twoWays: equivocation(keys, here) };
+  }
+
+  function signingNow() {
+    if (signing.here.epoch !== epoch()) {
+      signing = signingIn(epoch());
+    }
+    return signing;
+  }
+
   function say(to: NodeIndex, altered: Tampered, traffic: TrafficClass | undefined): void {
     trace.emit('lied', { to, message: messageName(crypto.hash, altered.bytes), ...tellingOf(altered) });
     network.send(to, altered.bytes, traffic);
@@ -47,7 +61,9 @@ export function lyingPort(ports: Ports, place: Located): LyingPort {
   /** Whether it has said all that it says of this message to this peer. */
   function contradict(present: Lies, to: NodeIndex, message: Uint8Array, traffic: TrafficClass | undefined): boolean {
     const contrary =
-      present.equivocate > 0 && network.connected().includes(to) ? twoWays.contrary(to, message, present) : null;
+      present.equivocate > 0 && network.connected().includes(to)
+        ? signingNow().twoWays.contrary(to, message, present)
+        : null;
     if (contrary === null) {
       return false;
     }
@@ -60,7 +76,7 @@ export function lyingPort(ports: Ports, place: Located): LyingPort {
   }
 
   function back(present: Lies, from: NodeIndex, message: Uint8Array): void {
-    const backing = twoWays.backing(from, message, present);
+    const backing = signingNow().twoWays.backing(from, message, present);
     if (backing !== null && network.connected().includes(from)) {
       say(from, backing, 'consensus');
     }
@@ -82,7 +98,7 @@ export function lyingPort(ports: Ports, place: Located): LyingPort {
     const altered = isTampered
       ? tampered(crypto.hash, message, drawn)
       : isSpoiled
-        ? spoiled(crypto, place, message, drawn)
+        ? spoiled(signingNow().keys, signingNow().here, message, drawn)
         : null;
     const leave = (): void => {
       // One that has relented meanwhile says what it was told to.
@@ -163,7 +179,7 @@ export function lyingPort(ports: Ports, place: Located): LyingPort {
           trace.emit('lied', { type: 'step', how: 'results', shows: 'when-compared', execution, step });
         },
       ),
-      network: {
+      network: around({
         ...network,
         send(to, message, traffic) {
           if (lies === null) {
@@ -191,7 +207,7 @@ export function lyingPort(ports: Ports, place: Located): LyingPort {
             ...listener,
             onMessage(from, message) {
               if (lies !== null && lies.equivocate > 0) {
-                twoWays.hear(message);
+                signingNow().twoWays.hear(message);
                 back(lies, from, message);
               }
               if ((lies?.impersonate ?? 0) > 0) {
@@ -208,7 +224,7 @@ export function lyingPort(ports: Ports, place: Located): LyingPort {
             },
           });
         },
-      },
+      }),
     },
     tell(wanted) {
       if (wanted !== null) {

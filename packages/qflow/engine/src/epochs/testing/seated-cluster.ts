@@ -10,9 +10,9 @@ import type { Change, Seat, Seats } from '../../seats/seat.ts';
 import type { Checkpoint } from '../checkpoint.ts';
 import { claimedEnd } from '../claimed-end.ts';
 import type { Closing } from '../closing.ts';
+import { closingsMessage } from '../frame.ts';
 import { createMember, type Member } from '../member.ts';
 import { readClosings, writeClosings } from '../messages.ts';
-import { closingsMessage } from '../network.ts';
 import type { Seating } from '../seating.ts';
 
 const place = { cluster: 'seated', epoch: 3 };
