@@ -162,6 +162,7 @@ export { executionControls, flows } from './workloads/flows.ts';
 export { locks } from './workloads/locks.ts';
 export { flowSteps } from './workloads/marking-flow.ts';
 export { mixed } from './workloads/mixed.ts';
+export type { Program } from './workloads/programs/draw-program.ts';
 export { register } from './workloads/register.ts';
 export type { SetOptions } from './workloads/set.ts';
 export { set } from './workloads/set.ts';

@@ -33,7 +33,7 @@ export type { Block, BlockHeader } from './consensus/block.ts';
 export type { Certificate, VoteKind } from './consensus/certificate.ts';
 export { type Message, messageCodec, type Status } from './consensus/messages.ts';
 export { headerDigest, type SealedBlock, seal } from './consensus/sealed-block.ts';
-export { signVote, voteHolds } from './consensus/signatures.ts';
+export { joined, signVote, voteHolds } from './consensus/signatures.ts';
 export { statementBytes } from './consensus/statement.ts';
 export type { Vote } from './consensus/vote.ts';
 export { consensusLogName, initializeLog } from './consensus/vote-log.ts';

@@ -33,6 +33,7 @@ interface Tagged {
 const keptMessages = 8;
 /** Beside those of the group's keys. */
 const clientNumber = 3;
+const voterNumber = 4;
 
 /**
  * Threshold signatures that nobody in the world can forge, because their tags depend on a secret that never leaves this
@@ -40,8 +41,7 @@ const clientNumber = 3;
  * seen enough good shares. Fast; says nothing about real cryptography, which stands behind the same port.
  */
 export function idealCrypto(random: Random, validators: number): ClusterCrypto {
-  const draw = random.stream('secret');
-  const secret = [draw.uint32(), draw.uint32(), draw.uint32(), draw.uint32()] as const;
+  const secret = secretOf(random);
   const faulty = Math.floor((validators - 1) / 3);
   const thresholds: Readonly<Record<GroupKey, number>> = { quorum: validators - faulty, result: faulty + 1 };
   const keyNumbers: Readonly<Record<GroupKey, number>> = { quorum: 1, result: 2 };
@@ -125,6 +125,32 @@ export function idealCrypto(random: Random, validators: number): ClusterCrypto {
       };
     },
   };
+}
+
+/** The same, and each validator also has a key of its own, as real ones do. */
+export function idealVoters(random: Random, validators: number): ClusterCrypto {
+  const ideal = idealCrypto(random, validators);
+  const secret = secretOf(random);
+  const tag = (index: number, message: Uint8Array): Uint8Array =>
+    fastHash(
+      message,
+      [secret[0] ^ voterNumber, secret[1] ^ (index + 1), secret[2], secret[3]],
+      new Uint8Array(tagBytes),
+    );
+  const verify = (message: Uint8Array, { index, signature }: Share): boolean =>
+    index < validators && areEqual(signature, tag(index, message));
+  return {
+    ...ideal,
+    of: (index) => ({
+      ...ideal.of(index),
+      voters: { sign: (message) => ({ index, signature: tag(index, message) }), verify },
+    }),
+  };
+}
+
+function secretOf(random: Random): readonly [number, number, number, number] {
+  const draw = random.stream('secret');
+  return [draw.uint32(), draw.uint32(), draw.uint32(), draw.uint32()];
 }
 
 function areDistinct(shares: readonly Share[]): boolean {

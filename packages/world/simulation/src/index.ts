@@ -4,7 +4,7 @@ export type { Disk, UnsyncedFate } from './disk.ts';
 export { type DiskDeed, type DiskFailure, type DiskRule, soundDisk } from './disk-rule.ts';
 export { type Difference, firstDifference } from './first-difference.ts';
 export { fastHash } from './hash.ts';
-export { type ClusterCrypto, idealCrypto } from './ideal-crypto.ts';
+export { type ClusterCrypto, idealCrypto, idealVoters } from './ideal-crypto.ts';
 export type { ImposedRule, ImposeOptions, RuleCount } from './imposed-rule.ts';
 export { Journal, type JournalEntry } from './journal.ts';
 export type { LinkQuality, TransportTiming } from './link.ts';

@@ -8,7 +8,8 @@ export function sufferedIn({ file, faults }: Pick<RunReport, 'file' | 'faults'>)
   const conditions = file.configuration?.conditions ?? null;
   const ends = file.configuration?.endsQuietly === true ? ['no requests after the harm'] : [];
   const outage = file.configuration?.isOutage === true ? ['any number of nodes harmed at once'] : [];
-  return new Set([...began, ...ends, ...outage, ...(conditions === null ? [] : worldly(conditions))]);
+  const bare = file.configuration?.endsBare === true ? ['a bare quorum in the end'] : [];
+  return new Set([...began, ...ends, ...bare, ...outage, ...(conditions === null ? [] : worldly(conditions))]);
 }
 
 function worldly({ link, limits, machines, disks, clocks }: Conditions): readonly string[] {

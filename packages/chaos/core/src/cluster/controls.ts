@@ -183,8 +183,8 @@ export interface LinkControl {
 /** Who the nodes are to each other. */
 export interface SeatControl {
   /**
-   * Gives the place of a node that is gone to one with other keys, which the others approve: what starts in its place from then on is
-   * that one. Resolves once all others count on it.
+   * Gives the place of a node to one with other keys, which the others approve: what starts in its place from then on is
+   * that one. Resolves once those count on it that are there.
    */
   replace(node: ClusterNode): Promise<void>;
   /** Has the others take back all whom they have put out, as far as this node knows. What they are put out for later stands. */

@@ -43,6 +43,8 @@ export const runConfigurationSchema = z.strictObject({
   order: z.literal('drawn').optional(),
   /** Clients ask nothing more once the harm is over: no later request wakes whoever forgot to go on. Absent: they go on asking. */
   endsQuietly: z.literal(true).optional(),
+  /** Clients stop asking at `harmMs`, though some nodes stay dead for longer. Meanwhile the others are looked at. */
+  endsBare: z.literal(true).optional(),
   /** Any number of nodes may be harmed at once, where the experiment says `survivesOutages`. */
   isOutage: z.literal(true).optional(),
   /**

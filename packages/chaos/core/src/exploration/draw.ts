@@ -5,15 +5,15 @@ import type { Capability } from '../cluster/harms/table.ts';
 import type { EntryData, RunConfiguration } from '../experiment/configuration.ts';
 import type { Experiment } from '../experiment/experiment.ts';
 import { inOrder } from '../experiment/order.ts';
-import { greatestHarm, scheduleOf } from '../experiment/schedule.ts';
-import { limitOf } from '../safety/gate.ts';
 import type { ChaosTestConfig } from '../settings/settings.ts';
+import { harmsNoMoreThanAllowed } from './allowed.ts';
 import { configured, plainConfiguration, startMsOf } from './configured.ts';
 import { drawConditions } from './draw-conditions.ts';
 import { drawDamage } from './draw-damage.ts';
 import { drawOutage, mayHaveOutages } from './outage/draw-outage.ts';
 import { drawRecipe } from './outage/recipe.ts';
 import type { DrawRequest } from './request.ts';
+import { drawBareQuorum } from './storm/bare-quorum.ts';
 import { drawEnd, drawLength, drawStormyWorld } from './storm/draw-course.ts';
 import { drawStormyHarm } from './storm/draw-harm.ts';
 
@@ -55,7 +55,8 @@ export function draw(request: DrawRequest): RunConfiguration {
   };
   const damage = drawFurther(experiment, drawn, target, random.stream('damage'));
   const whole = { ...drawn, timeline: [...drawn.timeline, ...damage], isTimed: false };
-  return isStorm ? drawEnd(whole, random.stream('end')) : whole;
+  if (!isStorm) return whole;
+  return drawBareQuorum({ ...request, random: random.stream('bare') }, drawEnd(whole, random.stream('end')));
 }
 
 /** What comes beside the harm that a configuration has already. */
@@ -120,18 +121,6 @@ export function drawWorld(
     clocks: does(clockSkewed.name) ? [] : drawn.clocks,
     link: drawn.link !== null && does(lying.name) ? { ...drawn.link, loss: 0 } : drawn.link,
   };
-}
-
-/** Whether the gate will let all of it through, whichever repetitions are used. */
-function harmsNoMoreThanAllowed(
-  experiment: Experiment,
-  { target, settings }: Pick<DrawRequest, 'target' | 'settings'>,
-): boolean {
-  const { nodes } = experiment.cluster;
-  const tolerance = target.tolerance(nodes);
-  const worst = scheduleOf(experiment, { ...settings, failureRate: 1 }, { unit: () => 0 });
-  const limit = limitOf({ nodes, tolerance, experiment, ceiling: settings.blastRadius });
-  return greatestHarm(worst, tolerance, nodes) <= limit;
 }
 
 const drawClients = (nodes: number, random: Random): number => (random.unit() < 0.5 ? nodes : random.between(1, nodes));

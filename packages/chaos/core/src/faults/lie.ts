@@ -6,7 +6,7 @@ import type { Fault, Proof } from './fault.ts';
 import { control, type FaultOptions, faultDataSchema, harmEach, leftOn } from './fault-options.ts';
 import { hardness, intensityField } from './link-fault.ts';
 
-const { tamper, replay, reorder, reorderByMs, withhold, equivocate, spoil, impersonate } = liesSchema.shape;
+const { tamper, replay, reorder, reorderByMs, withhold, equivocate, spoil, garble, impersonate } = liesSchema.shape;
 const fields = {
   tamper: tamper.default(0),
   replay: replay.default(0),
@@ -15,11 +15,12 @@ const fields = {
   withhold: withhold.default(0),
   equivocate,
   spoil,
+  garble,
   impersonate,
 };
 
 /** What shows in what the others hear: they refuse it, or prove it. Of what is kept back they notice only that a leader is silent. */
-const shown = ['tamper', 'equivocate', 'spoil', 'impersonate'] as const;
+const shown = ['tamper', 'equivocate', 'spoil', 'garble', 'impersonate'] as const;
 const isShown = (lies: Pick<Lies, (typeof shown)[number]>): boolean => shown.some((what) => lies[what] > 0);
 
 export const lieSchema = faultDataSchema('lie', { ...fields, ...intensityField }).refine(
@@ -36,11 +37,12 @@ export interface LieOptions extends FaultOptions {
   readonly withhold?: number | undefined;
   readonly equivocate?: number | undefined;
   readonly spoil?: number | undefined;
+  readonly garble?: number | undefined;
   readonly impersonate?: number | undefined;
   readonly intensity?: number | undefined;
 }
 
-const shares = ['tamper', 'replay', 'reorder', 'withhold', 'equivocate', 'spoil', 'impersonate'] as const;
+const shares = ['tamper', 'replay', 'reorder', 'withhold', 'equivocate', 'spoil', 'garble', 'impersonate'] as const;
 const POLL_MS = 50;
 /** How long the others may take to notice something of each liar. */
 const NOTICED_WITHIN_MS = 5_000;
@@ -119,6 +121,7 @@ function harder(lies: Omit<Lies, 'seed' | 'results' | 'misguides' | 'rewrites'>,
     withhold: scaled(lies.withhold),
     equivocate: scaled(lies.equivocate),
     spoil: scaled(lies.spoil),
+    garble: scaled(lies.garble),
     impersonate: scaled(lies.impersonate),
     results: 0,
     misguides: [],

@@ -1,29 +1,47 @@
+import * as z from 'zod';
 import { seatsReplaced } from '../cluster/harms/seats-replaced.ts';
 import { describeSelection } from '../cluster/selection.ts';
+import { crash } from './crash.ts';
 import type { Fault } from './fault.ts';
 import { control, type FaultOptions, faultDataSchema } from './fault-options.ts';
 import { wipe } from './wipe.ts';
 
-export const replaceSchema = faultDataSchema('replace', {});
+export const replaceSchema = faultDataSchema('replace', { keepsDisk: z.boolean().optional() });
+
+export interface ReplaceOptions extends FaultOptions {
+  /** Only the keys change. The nodes run until they have lost their seats, and are killed then. */
+  readonly keepsDisk?: boolean | undefined;
+}
 
 /**
  * Kills nodes with SIGKILL and empties their disks. What comes back in their place has other keys.
  *
  * The other nodes approve these keys meanwhile, which ends the epoch.
  */
-export function replace({ nodes }: FaultOptions): Fault {
-  const emptied = wipe({ nodes });
+export function replace({ nodes, keepsDisk = false }: ReplaceOptions): Fault {
+  const death = keepsDisk ? crash({ nodes }) : wipe({ nodes });
+  const who = describeSelection(nodes);
   return {
-    ...emptied,
+    ...death,
     name: 'replace',
-    data: { kind: 'replace', nodes },
-    needs: [...emptied.needs, seatsReplaced.name],
-    describe: () => `kill ${describeSelection(nodes)}, empty their disks, and give their seats other keys`,
+    data: { kind: 'replace', nodes, ...(keepsDisk ? { keepsDisk } : {}) },
+    needs: [...death.needs, seatsReplaced.name],
+    describe: () =>
+      keepsDisk
+        ? `give the seats of ${who} other keys, and kill them`
+        : `kill ${who}, empty their disks, and give their seats other keys`,
 
     async inject(cluster, victims, healing) {
-      const held = await emptied.inject(cluster, victims, healing);
-      for (const node of victims) await control(cluster, 'seats').replace(node);
-      return held;
+      const rekey = async (): Promise<void> => {
+        for (const node of victims) await control(cluster, 'seats').replace(node);
+      };
+      if (!keepsDisk) {
+        const held = await death.inject(cluster, victims, healing);
+        await rekey();
+        return held;
+      }
+      await rekey();
+      return death.inject(cluster, victims, healing);
     },
   };
 }

@@ -1,5 +1,6 @@
 import { conditionsOf } from '../safety/conditions.ts';
 import { monitor } from '../safety/monitor.ts';
+import { watchBareEnd } from './bare-end.ts';
 import type { Stage } from './stage.ts';
 import { tellLinks } from './tell-links.ts';
 
@@ -23,6 +24,7 @@ export async function harm(stage: Stage): Promise<void> {
   );
 
   const told = tellLinks(stage, watching.signal);
+  const bare = watchBareEnd(stage, watching.signal);
   stage.injecting = injector.run(schedule, cut.signal);
   try {
     await Promise.race([
@@ -31,7 +33,7 @@ export async function harm(stage: Stage): Promise<void> {
     ]);
   } finally {
     watching.abort();
-    await Promise.all([watched, told]);
+    await Promise.all([watched, told, bare]);
   }
 }
 

@@ -1,3 +1,4 @@
+import type { Cluster, ClusterNode } from '../cluster/cluster.ts';
 import type { Stage } from './stage.ts';
 
 /**
@@ -19,10 +20,12 @@ export async function tellHoldings({ cluster, history }: Pick<Stage, 'cluster' |
 }
 
 /** Writes down the names of the blocks on each disk, as node events `blocks-on-disk`. */
-export async function tellBlocks({ cluster: { nodes, disks, clock }, history }: Stage): Promise<void> {
-  if (disks?.blocks === undefined) return;
-  for (const node of nodes) {
-    const value = Object.keys(await disks.blocks.digests(node)).map((file) => file.split('/').at(-1)!);
-    history.nodeEvent({ node: node.name, event: 'blocks-on-disk', value, honest: true, time: clock.nowNs() });
+export async function tellBlocks({ cluster, history }: Stage): Promise<void> {
+  for (const node of cluster.disks?.blocks === undefined ? [] : cluster.nodes) {
+    const value = await blocksAt(cluster, node);
+    history.nodeEvent({ node: node.name, event: 'blocks-on-disk', value, honest: true, time: cluster.clock.nowNs() });
   }
 }
+
+export const blocksAt = async ({ disks }: Cluster, node: ClusterNode): Promise<string[]> =>
+  Object.keys((await disks?.blocks?.digests(node)) ?? {}).map((file) => file.split('/').at(-1)!);

@@ -1,11 +1,14 @@
 import * as z from 'zod';
 import type { PlannedOperation } from '../cluster/client.ts';
+import { withApprovals } from './approvals.ts';
 import { blocks } from './blocks.ts';
 import { broadcast } from './broadcast.ts';
 import { documents } from './documents.ts';
 import { flags } from './flags.ts';
 import { flows } from './flows.ts';
 import { locks } from './locks.ts';
+import { programLog } from './programs/draw-program.ts';
+import { programs } from './programs/programs.ts';
 import { register } from './register.ts';
 import { transactions } from './transactions.ts';
 import type { Workload } from './workload.ts';
@@ -26,7 +29,7 @@ const hardlyAny = { keys: 1, ratePerSecond: 0.01 };
 type Part = Pick<Workload, 'begin' | 'finalReads'>;
 
 const parts = {
-  registers: register({ keys: 2 }),
+  registers: withApprovals(register({ keys: 2 })),
   flags,
   transactions: transactions({ lists: 2, accounts: 3, refused: 0.2 }),
   locks: locks({ locks: 2, leaseMs: 150, standsStillMs: 400, asks: 0.6, inDetail: true }),
@@ -38,11 +41,12 @@ const parts = {
   }),
   broadcast: broadcast({ readShare: 0.4 }),
   flows: flows({ logs: 2, talks: true, branches: true, controls: 0.35 }),
+  programs,
   blocks: blocks({ blocks: 4, blockBytes: 12_000, passing: 0.4, register: hardlyAny }),
 } as const satisfies Readonly<Record<string, Part>>;
 
 /** What clients of this workload may be about. */
-export type Subject = keyof typeof parts;
+export type Subject = keyof typeof parts | 'seats';
 
 /** Subjects whose operations have names of their own. */
 const subjectOfName: Readonly<Record<string, Subject>> = {
@@ -68,6 +72,8 @@ const subjectOfName: Readonly<Record<string, Subject>> = {
   abort: 'flows',
   inspect: 'flows',
   signal: 'flows',
+  launch: 'programs',
+  approve: 'seats',
   keep: 'blocks',
   fetch: 'blocks',
   pin: 'blocks',
@@ -79,6 +85,7 @@ export function subjectOf({ f, key = '' }: Pick<PlannedOperation, 'f' | 'key'>):
   const named = subjectOfName[f];
   if (named !== undefined) return named;
   if (key === '') return 'transactions';
+  if (key === programLog) return 'programs';
   if (key.startsWith('log-')) return 'flows';
   return key.startsWith('s') ? 'flags' : key.startsWith('k') ? 'locks' : 'registers';
 }

@@ -7,7 +7,7 @@ import {
   harms,
   type Observation,
 } from '@qflow/chaos-core';
-import { createWorld, type WorldSettings } from '@qflow/simulation';
+import { createWorld, idealVoters, type WorldSettings } from '@qflow/simulation';
 import { harmOf } from '../harm.ts';
 import { untilReady } from '../host/ready.ts';
 import { refusalsSeen } from '../host/refusals-seen.ts';
@@ -62,6 +62,7 @@ async function deploy(request: DeployRequest, options: SimulationOptions): Promi
     seed,
     nodes: size,
     separatesOwners,
+    crypto: idealVoters,
     ...runsSteps,
     ...options,
     ...asked,

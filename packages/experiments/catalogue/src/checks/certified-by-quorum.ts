@@ -1,5 +1,5 @@
 import { type Checker, fail, inconclusive, isNodeEvent, pass } from '@qflow/checkers';
-import { statementOf } from './refuses-tampered.ts';
+import { statementOf } from './takes-no-forgery.ts';
 
 export interface CertifiedByQuorumOptions {
   /** How many shares a signature of the group takes. */

@@ -8,7 +8,7 @@ import {
   isNodeEvent,
   pass,
 } from '@qflow/checkers';
-import { statementOf } from './refuses-tampered.ts';
+import { statementOf } from './takes-no-forgery.ts';
 
 export interface CertifiesWithoutStallersOptions {
   /** How many votes certify. */

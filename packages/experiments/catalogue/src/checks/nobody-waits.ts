@@ -9,6 +9,7 @@ import {
   operations,
   pass,
 } from '@qflow/checkers';
+import { type Span, withBareQuorum } from './bare-quorum.ts';
 
 export interface NobodyWaitsOptions {
   /** Many times what any answer takes when all is well, and less than clients wait for one node. */
@@ -19,7 +20,7 @@ export interface NobodyWaitsOptions {
  * While nothing is harmed, nobody waits for an answer for long, also for that to what was asked under harm.
  *
  * Reads all operations, the deeds, and the phases `steady-state` and `recovery`: nothing is harmed from the first to the first deed, and from
- * the second on.
+ * the second on. Nor does it count as harm that as many nodes are dead as may be, while nothing else is done.
  */
 export function nobodyWaits({ withinMs }: NobodyWaitsOptions): Checker {
   return {
@@ -27,7 +28,7 @@ export function nobodyWaits({ withinMs }: NobodyWaitsOptions): Checker {
 
     check(history) {
       const endNs = history.events.at(-1)?.time ?? 0;
-      const calm = calmOf(history, endNs);
+      const calm = [...calmOf(history, endNs), ...withBareQuorum(history)];
       let longestMs = 0;
       for (const operation of operations(history)) {
         const { invocation, completion } = operation;
@@ -35,7 +36,7 @@ export function nobodyWaits({ withinMs }: NobodyWaitsOptions): Checker {
           const waitedNs = Math.min(completion?.time ?? endNs, toNs) - Math.max(invocation.time, fromNs);
           longestMs = Math.max(longestMs, waitedNs / 1e6);
           if (waitedNs <= withinMs * 1e6) continue;
-          const waited = `${Math.round(waitedNs / 1e6)} ms while nothing was harmed`;
+          const waited = `${Math.round(waitedNs / 1e6)} ms while a quorum was well`;
           return fail(`whoever asked ${invocation.node} for "${operation.f}" waited for ${waited}`, linesOf(operation));
         }
       }
@@ -44,7 +45,7 @@ export function nobodyWaits({ withinMs }: NobodyWaitsOptions): Checker {
   };
 }
 
-function calmOf({ events }: History, endNs: number): readonly { readonly fromNs: number; readonly toNs: number }[] {
+function calmOf({ events }: History, endNs: number): readonly Span[] {
   const phaseNs = (name: string): number | undefined => events.find((one) => isPhase(one) && one.phase === name)?.time;
   const [beganNs, recoveryNs] = [phaseNs('steady-state') ?? phaseNs('baseline'), phaseNs('recovery')];
   const firstNs = events.find((one) => isDeed(one))?.time ?? endNs;

@@ -1,5 +1,6 @@
 import { type Checker, type Evidence, fail, inconclusive, isNodeEvent, type NodeEvent, pass } from '@qflow/checkers';
 import { field } from './stopped-executors.ts';
+import { forgeryTaken } from './takes-no-forgery.ts';
 
 /** How long a message may be on its way before it counts as one that came, unless its link failed meanwhile. */
 const arrivesWithinMs = 3_000;
@@ -25,12 +26,8 @@ export function refusesTampered(): Checker {
       if (lies.length === 0) return inconclusive('no port told a lie');
       const honest = said.filter((event) => event.honest);
 
-      const claimed = new Map(lies.flatMap((lie) => (claimOf(lie) === null ? [] : [[claimOf(lie), lie]])));
-      const taken = honest.find((event) => event.event === 'certificate' && claimed.has(statementOf(event.value)));
-      if (taken !== undefined) {
-        const lie = claimed.get(statementOf(taken.value))!;
-        return fail(`${taken.node} took up what ${lie.node} had made up`, [{ ...lie }, { ...taken }]);
-      }
+      const taken = forgeryTaken(said);
+      if (taken !== null) return taken;
 
       const refused = new Set(
         honest
@@ -92,14 +89,3 @@ const isLiar = (said: readonly NodeEvent[], node: string, atNs: number): boolean
 const nameOf = (by: string, from: unknown, message: unknown): string => `${by} ${from} ${message}`;
 const nodeAt = (index: unknown): string => `n${Number(index) + 1}`;
 const indexOf = (node: string): number => Number(node.slice(1)) - 1;
-
-const claimOf = (lie: NodeEvent): string | null => {
-  const claims = field(lie, 'claims');
-  return claims === undefined ? null : statementOf(claims);
-};
-
-/** A vote's or a certificate's, by which they are compared. */
-export function statementOf(value: unknown): string {
-  const { kind, view, digest } = (value ?? {}) as Readonly<Record<string, unknown>>;
-  return `${kind} ${view} ${digest}`;
-}

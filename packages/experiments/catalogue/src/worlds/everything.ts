@@ -16,17 +16,21 @@ import {
 import { about, ifAny } from '../checks/about.ts';
 import { accusesOnlyLiars } from '../checks/accuses-only-liars.ts';
 import { allOrNothing } from '../checks/all-or-nothing.ts';
+import { answersProved } from '../checks/answers-proved.ts';
+import { approvalsCounted } from '../checks/approvals-counted.ts';
 import { blocksTrue } from '../checks/blocks-true.ts';
 import { clocksMatchCauses } from '../checks/clocks-match-causes.ts';
 import { copiesAsPinned } from '../checks/copies-as-pinned.ts';
 import { decidesOnce } from '../checks/decides-once.ts';
 import { asRead } from '../checks/deliveries.ts';
+import { disksKeepPace } from '../checks/disks-keep-pace.ts';
 import { documentsMerged } from '../checks/documents-merged.ts';
 import { effectsOnce } from '../checks/effects-once.ts';
 import { onPresentDisks } from '../checks/emptied-disks.ts';
 import { executionsAnswer } from '../checks/executions-answer.ts';
 import { guardedRegister } from '../checks/guarded-register.ts';
 import { knowsWhoIsGone } from '../checks/knows-who-is-gone.ts';
+import { livingAgree } from '../checks/living-agree.ts';
 import { locksAnswer } from '../checks/locks-answer.ts';
 import { neverUsesDamage } from '../checks/never-uses-damage.ts';
 import { noLeak } from '../checks/no-leak.ts';
@@ -34,11 +38,13 @@ import { nobodyWaits } from '../checks/nobody-waits.ts';
 import { nodesSurvive } from '../checks/nodes-survive.ts';
 import { nothingLeftUndone } from '../checks/nothing-left-undone.ts';
 import { nothingPilesUp } from '../checks/nothing-piles-up.ts';
+import { programsRunTrue } from '../checks/programs-run-true.ts';
 import { readsGoForward } from '../checks/reads-go-forward.ts';
 import { replacedForGood } from '../checks/replaced-for-good.ts';
 import { runsLatestVersion } from '../checks/runs-latest-version.ts';
 import { silentWhileFull } from '../checks/silent-while-full.ts';
 import { suspectsLostLeaders } from '../checks/suspects-lost-leaders.ts';
+import { takesNoForgery } from '../checks/takes-no-forgery.ts';
 import { trueResults } from '../checks/true-results.ts';
 import { versionsAnswer } from '../checks/versions-answer.ts';
 
@@ -86,6 +92,8 @@ export const anythingAtOnce = experiment({
     agreement(),
     consistentVotes(),
     decidesOnce(),
+    answersProved(),
+    ifAny(disksKeepPace()),
     about('registers', linearizable({ budget })),
     of('registers', noLostWrites()),
     of('flags', named('flags-linearizable', linearizable({ budget }))),
@@ -109,8 +117,12 @@ export const anythingAtOnce = experiment({
     of('flows', executionsAnswer()),
     of('flows', runsLatestVersion()),
     of('flows', nothingLeftUndone({ afterMs: seconds(60) })),
+    of('programs', programsRunTrue()),
+    of('seats', approvalsCounted()),
+    ifAny(livingAgree({ withinMs: seconds(6) })),
     of('blocks', blocksTrue()),
     of('blocks', copiesAsPinned()),
+    ifAny(takesNoForgery()),
     ifAny(accusesOnlyLiars({ isQuiet: true })),
     // What a node has of documents and blocks it may still show.
     of('registers', silentWhileFull({ isBusy: false })),

@@ -1,7 +1,8 @@
 import type { Client, Outcome } from '@qflow/chaos-core';
-import { Malformed, type Request, signRequest } from '@qflow/engine';
-import type { ClientSigner, Verifier } from '@qflow/ports';
-import type { AnswerCheck, Place } from './answer-check.ts';
+import { Malformed, type Request, toleratedFaults } from '@qflow/engine';
+import type { Verifier } from '@qflow/ports';
+import type { AnswerCheck } from './answer-check.ts';
+import { approveNewcomer } from './approve-newcomer.ts';
 import { askBlock, isAboutBlocks } from './blocks.ts';
 import { askBroadcast, isAboutBroadcast, type Reader } from './broadcast.ts';
 import { askDocument, documentQuestionOf, spreadEntry } from './documents.ts';
@@ -14,7 +15,9 @@ import {
 } from './executions.ts';
 import { Giving } from './giving.ts';
 import { lockOperationOf, lockOutcomeOf, tenureOf, writeUnderLock } from './locks.ts';
+import { type NamingOptions, naming } from './naming.ts';
 import { NoSuchOperation, operationOf, outcomeOf } from './operations.ts';
+import { launch } from './programs.ts';
 import { releaseSeats } from './release-seats.ts';
 import { type Operators, replaceSeat } from './replace-seat.ts';
 import { type Ask, type Conclude, carryOut, planOf } from './transactions.ts';
@@ -27,11 +30,7 @@ interface LatestView {
   readonly executions?: StartedExecutions;
 }
 
-interface ClientOptions {
-  /** The client's own name, part of the identity of its requests. */
-  readonly name: string;
-  /** Its key, which then is its name, so that nobody else can ask for it. Absent: anyone can. */
-  readonly signs?: { readonly signer: ClientSigner; readonly place: Place };
+interface ClientOptions extends NamingOptions {
   /** Index of the node that is asked first. */
   readonly first: number;
   readonly wire: Wire;
@@ -44,8 +43,6 @@ interface ClientOptions {
   onClose(): void;
 }
 
-/** Views that a request may wait for its place: seconds of a busy cluster, and far more than an operation waits. */
-const expiryViews = 5_000;
 /**
  * The next node is asked when one kept silent for this share of the operation's time; it may answer still. Not sooner:
  * asking twice loads a system that is slow already.
@@ -65,17 +62,17 @@ const overloadPausesMs = [250, 500];
  * outcome is `fail` only when no node can have taken it, or its identity has expired.
  */
 export function qflowClient(options: ClientOptions): Client {
-  let sequence = 0;
+  const names = naming(options);
   let isClosed = false;
   const reader: Reader = { place: 0 };
 
-  const named = (operation: Request['operation']): Request => {
-    const { name, latest, signs } = options;
-    const unnamed = { sequence, expiresAfterView: latest.view + expiryViews, operation };
-    sequence += 1;
-    return signs === undefined ? { client: name, ...unnamed } : signRequest(signs.signer, signs.place, unnamed);
+  const ask: Ask = (operation, withinMs, conclude) => {
+    const request = names.named(operation);
+    return askAround(options, request, withinMs, (...answer) => {
+      names.usedUp(request);
+      return conclude(...answer);
+    });
   };
-  const ask: Ask = (operation, withinMs, conclude) => askAround(options, named(operation), withinMs, conclude);
 
   return {
     async apply(operation, withinMs) {
@@ -86,6 +83,12 @@ export function qflowClient(options: ClientOptions): Client {
         }
         if (operation.f === 'release-seats') {
           return await releaseSeats(options.operators, { wire: options.wire, ask }, options.first, withinMs);
+        }
+        if (operation.f === 'approve') {
+          return await approveNewcomer(options.operators, ask, operation.value as number, withinMs);
+        }
+        if (operation.f === 'launch') {
+          return await launch(operation, ask, options.wire, withinMs);
         }
         if (operation.f === 'spread') {
           return await spreadEntry(options.wire, options.first, operation, withinMs);
@@ -239,12 +242,13 @@ function askAround(
         case 'refused':
           doubts -= 1;
           reason = `${name}: ${reply.reason}`;
+          if (reply.reason === 'expired') latest.view = Math.max(latest.view, request.expiresAfterView);
           return reply.forGood ? { type: 'fail', error: reply.reason, node: name } : null;
         case 'unknown':
           reason = `${name}: ${reply.reason}`;
           if (reply.isPast === true) past.add(node);
-          // All of them died since, and kept what it did, but not the proof.
-          return past.size === wire.nodes ? { type: 'info', error: reason } : null;
+          // A quorum died since, and kept what it did, but not the proof. The others may never be back.
+          return past.size >= wire.nodes - toleratedFaults(wire.nodes) ? { type: 'info', error: reason } : null;
       }
     };
 

@@ -17,6 +17,7 @@ import {
   defaultTiming,
   type EngineConfiguration,
   initializeLog,
+  initializeMember,
   logNameIn,
   type Request,
   type Rules,
@@ -103,6 +104,7 @@ export function prepareInProcess(
           ? null
           : answerCheck(place.cluster, operators.known, (seats) => withKeysOf(request.verifier, seats)),
         latest,
+        expiryViews: shortened.limits?.expiryViews,
         operators,
         onClose: () => undefined,
       }),
@@ -118,6 +120,9 @@ function inProcessNode(
   const { self } = configuration;
   const { seating, network } = operators.seatsOf(self, ports);
   const checkpoint = operators.checkpointOf(self);
+  if (checkpoint !== undefined && operators.comesNew(self)) {
+    initializeMember(ports.storage, configuration, ports.crypto, checkpoint);
+  }
   const crypto =
     checkpoint === undefined ? ports.crypto : (seating.sit(checkpoint.seats) ?? seating.watch(checkpoint.seats));
   const { ports: wrapped, deeds } = harmedPorts(
@@ -205,7 +210,12 @@ const isRefusal = (answer: unknown): boolean => (answer as Answer).outcome === '
 function replyOf(answer: Answer): Reply {
   if (answer.outcome === 'fail') {
     const { reason } = answer;
-    return { kind: 'refused', reason, forGood: reason === 'expired', isOverloaded: reason === 'overloaded' };
+    return {
+      kind: 'refused',
+      reason,
+      forGood: reason === 'expired' || reason === 'name-taken',
+      isOverloaded: reason === 'overloaded',
+    };
   }
   if (answer.outcome === 'info') {
     return { kind: 'unknown', reason: answer.reason, isPast: isPast(answer.reason) };

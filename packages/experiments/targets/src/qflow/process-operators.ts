@@ -45,6 +45,10 @@ export function processOperators(
       made.set(node, makeSeatKey(seal).secret);
       return seatOf({ identity: identityOf(node), seal }, addressOf(node));
     },
+    candidate(node) {
+      const seal = createHash('sha256').update(`seal of nobody ${seed}`).digest();
+      return seatOf({ identity: identityOf(node), seal }, addressOf(node));
+    },
     approve(node, epoch, change) {
       const statement = approvalBytes({ cluster: cluster.cluster, epoch }, change);
       return { change, seat: node, signature: clientSigner(identityOf(node)).sign(statement) };

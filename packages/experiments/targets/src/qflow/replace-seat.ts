@@ -11,6 +11,8 @@ export interface Operators {
   readonly known: KnownEpoch[];
   /** Makes other keys for a node that is gone. */
   rekey(node: NodeIndex): Seat;
+  /** Keys that could take the seat of a node, and that no node ever gets. */
+  candidate(node: NodeIndex): Seat;
   /** As the seat of another one. */
   approve(node: NodeIndex, epoch: number, change: Change): Approval;
   /** What a node begins with, also on an empty disk; undefined in the first epoch. */

@@ -1,4 +1,4 @@
-import { approve, type Checkpoint, type Seat, type Seating, type Seats } from '@qflow/engine';
+import { approve, type Checkpoint, type Seat, type Seating } from '@qflow/engine';
 import type { Crypto, Network, NodeIndex, Ports } from '@qflow/ports';
 import type { KnownEpoch } from './answer-check.ts';
 import { withKeysOf } from './renewed-keys.ts';
@@ -18,6 +18,8 @@ export interface SimulatedOperators extends Operators {
   add(node: NodeIndex, crypto: Crypto): void;
   /** What a node signs with in an epoch. */
   keysIn(node: NodeIndex, epoch: number): Crypto;
+  /** Whether its keys have signed nothing yet. True once, after it was admitted. */
+  comesNew(node: NodeIndex): boolean;
   keep(node: NodeIndex, checkpoint: Checkpoint): void;
   /** Keys of all who sat in the first epoch, once they are given away. */
   givenAway(): readonly Crypto[];
@@ -30,27 +32,30 @@ export function simulatedOperators(cluster: string, epoch: number, size: number)
   const checkpoints = new Map<NodeIndex, Checkpoint>();
   /** By which the others know a node that has other keys than in the beginning. */
   const seals = new Map<NodeIndex, Uint8Array>();
+  const admitted = new Set<NodeIndex>();
   let isGivenAway = false;
 
   /** Whose keys these are now is the only thing that matters of them here. */
   function rekey(node: NodeIndex): Seat {
     const seal = new Uint8Array(48).fill(known.length);
     seals.set(node, seal);
-    const [vote, possession] = [new Uint8Array(32).fill(node), new Uint8Array(96)];
-    return { vote, seal, possession, addresses: [], peerId: peerNameOf(node) };
+    return seatWith(node, seal);
   }
 
   const keysIn = (node: NodeIndex, epoch: number): Crypto =>
     withKeysOf(first[node]!, known.find((one) => one.epoch === epoch)!.seats);
 
-  const hasSeat = (node: NodeIndex, seats: Seats): boolean => seats[node]?.seal.join() === seals.get(node)?.join();
-
   return {
     known,
     rekey,
+    candidate: (node) => seatWith(node, new Uint8Array(48)),
     keysIn,
     approve: (node, epoch, change) => approve(keysIn(node, epoch), { cluster, epoch }, change),
-    admit: (node, checkpoint) => void checkpoints.set(node, checkpoint),
+    admit(node, checkpoint) {
+      checkpoints.set(node, checkpoint);
+      admitted.add(node);
+    },
+    comesNew: (node) => admitted.delete(node),
     giveAway() {
       isGivenAway = true;
     },
@@ -63,6 +68,8 @@ export function simulatedOperators(cluster: string, epoch: number, size: number)
 
     seatsOf(node, { crypto, network }) {
       const seated = seatedNetwork(network);
+      // A node has the keys with which it was started.
+      const seal = seals.get(node)?.join();
       return {
         network: seated.network,
         seating: {
@@ -75,7 +82,7 @@ export function simulatedOperators(cluster: string, epoch: number, size: number)
             sign: () => ({ index: node, signature: new Uint8Array() }),
           }),
           sit(seats) {
-            if (!hasSeat(node, seats)) {
+            if (seats[node]?.seal.join() !== seal) {
               return null;
             }
             seated.seat(seats);
@@ -87,3 +94,11 @@ export function simulatedOperators(cluster: string, epoch: number, size: number)
     },
   };
 }
+
+const seatWith = (node: NodeIndex, seal: Uint8Array): Seat => ({
+  vote: new Uint8Array(32).fill(node),
+  seal,
+  possession: new Uint8Array(96),
+  addresses: [],
+  peerId: peerNameOf(node),
+});

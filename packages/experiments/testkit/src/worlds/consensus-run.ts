@@ -23,12 +23,11 @@ import {
   verifyAnswer,
 } from '@qflow/engine';
 import type { Crypto, Ports } from '@qflow/ports';
-import { createWorld, type Traced, type World } from '@qflow/simulation';
+import { createWorld, idealVoters, type Traced, type World } from '@qflow/simulation';
 import { firstRelease } from './first-release.ts';
 import { Harm } from './harm.ts';
 import { drawMalice, type Malice, startMalicious } from './malicious-node.ts';
 import { closedHistory, drawOperation, valueIn } from './register-operations.ts';
-import { idealVoters } from './voter-keys.ts';
 
 /** What may go wrong in a run, each judged on its own. */
 export type Oracle =

@@ -12,12 +12,11 @@ import {
   soundRules,
 } from '@qflow/engine';
 import type { Ports, Random } from '@qflow/ports';
-import { createWorld, type Traced, type World } from '@qflow/simulation';
+import { createWorld, idealVoters, type Traced, type World } from '@qflow/simulation';
 import { firstRelease } from './first-release.ts';
 import { Harm } from './harm.ts';
 import { lyingSteps, unsteadySteps } from './lying-steps.ts';
 import { scriptedSandbox } from './scripted-sandbox.ts';
-import { idealVoters } from './voter-keys.ts';
 
 /** What may go wrong in a run, each judged on its own. */
 export type FlowOracle = 'exactly-once' | 'effects' | 'completed' | 'agreement' | 'accused' | 'silence' | 'releases';

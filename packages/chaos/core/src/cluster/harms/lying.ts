@@ -21,6 +21,8 @@ export const liesSchema = z.strictObject({
   equivocate: share.default(0),
   /** Share of its proposals and votes with a bad share of the group's signature: none at all, or one of something else. */
   spoil: share.default(0),
+  /** Share of them of which it changes any one part a little, or in which it puts a certificate that it signed alone. */
+  garble: share.default(0),
   /** Share of its messages beside which it sends a request that it made up in the name of a client. */
   impersonate: share.default(0),
   /**
@@ -49,6 +51,7 @@ export interface LiesTold {
   readonly withheld: number;
   readonly contradicted: number;
   readonly spoiled: number;
+  readonly garbled: number;
   readonly impersonated: number;
   readonly falsified: number;
   readonly misguided: number;

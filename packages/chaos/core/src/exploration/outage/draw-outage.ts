@@ -5,6 +5,7 @@ import type { FaultData } from '../../faults/fault.ts';
 import { plainConfiguration, startMsOf } from '../configured.ts';
 import { spoilsDisk } from '../draw-damage.ts';
 import type { DrawRequest } from '../request.ts';
+import { drawBareQuorum } from '../storm/bare-quorum.ts';
 import { drawEnd, drawLength, drawQuiet } from '../storm/draw-course.ts';
 import { AFTERMATH_MS, drawAftermath } from './aftermath.ts';
 import type { Recipe, Strand } from './recipe.ts';
@@ -21,7 +22,8 @@ export const mayHaveOutages = ({ experiment, settings }: Pick<DrawRequest, 'expe
  * A storm whose faults do not wait for each other. Within the tolerance a quorum always goes on, and soon overtakes whatever one
  * node got wrong. Here the quorum is lost and found again many times, with decisions half made.
  */
-export function drawOutage({ experiment, target, random }: DrawRequest, recipe: Recipe): RunConfiguration {
+export function drawOutage(request: DrawRequest, recipe: Recipe): RunConfiguration {
+  const { experiment, target, random } = request;
   const plain = withLoad(plainConfiguration({ ...experiment, timeline: [], order: 'written' }), recipe.load);
   const harmMs = drawLength(plain.harmMs, random.stream('length'));
   const tolerance = target.tolerance(plain.nodes);
@@ -35,7 +37,8 @@ export function drawOutage({ experiment, target, random }: DrawRequest, recipe: 
   const timeline = withOneDiskLost([...entries, ...aftermath], tolerance);
   const conditions = plain.conditions ?? recipe.conditions;
   const whole = { ...plain, conditions, harmMs, timeline, isOutage: true, isTimed: false } as const;
-  return (hasAftermath ? drawQuiet : drawEnd)(whole, random.stream('end'));
+  const ended = (hasAftermath ? drawQuiet : drawEnd)(whole, random.stream('end'));
+  return drawBareQuorum({ ...request, random: random.stream('bare') }, ended);
 }
 
 /** Faults of links need a node to begin at that nothing else has taken. */

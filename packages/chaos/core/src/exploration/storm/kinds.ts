@@ -14,6 +14,7 @@ export const ofOne: readonly Draw[] = [
   () => ({ kind: 'slow', everyMs: 400 }),
   () => ({ kind: 'wipe' }),
   () => ({ kind: 'replace' }),
+  () => ({ kind: 'replace', keepsDisk: true }),
   () => ({ kind: 'damage-log', how: 'tear' }),
   () => ({ kind: 'damage-log', how: 'flip' }),
   (random) => ({ kind: 'damage-log', how: 'flip', log: rounded(random.unit()) }),
@@ -30,6 +31,7 @@ export const ofOne: readonly Draw[] = [
   (random, messages) => ({ kind: 'message-fault', what: 'loss', ...drawKinds(random, messages) }),
   // Whoever leads has most to say.
   (random) => ({ kind: 'lie', nodes: 'leader', ...drawLies(random) }),
+  (random) => ({ kind: 'lie', garble: rounded(0.1 + 0.9 * random.unit()), withhold: rounded(random.unit() ** 4) }),
   (random) => ({ kind: 'false-results', share: rounded(random.unit()) }),
 ];
 export const ofAll: readonly Draw[] = [

@@ -4,6 +4,7 @@ import type { NetworkListener, NodeIndex, Ports, TrafficClass } from '@qflow/por
 import { drawsOf, unit } from './draws.ts';
 import { equivocation } from './equivocation.ts';
 import { falseEnds, type Located } from './false-ends.ts';
+import { garbled } from './garbling.ts';
 import { impersonation } from './impersonation.ts';
 import { confirmationsOf, gullible, legShareIn } from './lone-leg.ts';
 import { lyingSteps } from './lying-steps.ts';
@@ -95,17 +96,20 @@ export function lyingPort(ports: Ports, place: Located): LyingPort {
     }
     const isTampered = unit(tampers) < present.tamper;
     const isSpoiled = !isTampered && unit(spoils) < present.spoil;
-    const altered = isTampered
-      ? tampered(crypto.hash, message, drawn)
-      : isSpoiled
-        ? spoiled(signingNow().keys, signingNow().here, message, drawn)
-        : null;
+    const garbles = present.garble > 0 ? drawsOf(crypto.hash, `${present.seed} ${sent} garbled`) : null;
+    const isGarbled = garbles !== null && unit(garbles()) < present.garble;
+    const what = isTampered ? 'tampered' : isSpoiled ? 'spoiled' : isGarbled ? 'garbled' : null;
+    const alterations = {
+      tampered: () => tampered(crypto.hash, message, drawn),
+      spoiled: () => spoiled(signingNow().keys, signingNow().here, message, drawn),
+      garbled: () => garbled({ ...signingNow(), validators: place.validators }, message, garbles!),
+    };
+    const altered = what && alterations[what]();
     const leave = (): void => {
       // One that has relented meanwhile says what it was told to.
-      if (altered === null || lies === null) {
+      if (what === null || altered === null || lies === null) {
         network.send(to, message, traffic);
       } else if (network.connected().includes(to)) {
-        const what = isSpoiled ? 'spoiled' : 'tampered';
         told = { ...told, [what]: told[what] + 1 };
         say(to, altered, traffic);
       }
@@ -246,6 +250,7 @@ const noLies: LiesTold = {
   withheld: 0,
   contradicted: 0,
   spoiled: 0,
+  garbled: 0,
   impersonated: 0,
   falsified: 0,
   misguided: 0,

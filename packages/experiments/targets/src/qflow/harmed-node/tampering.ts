@@ -6,14 +6,25 @@ import { readMessage } from './read-message.ts';
 export interface Tampered {
   readonly bytes: Uint8Array;
   /** Kind of the message. */
-  readonly type: Message['type'] | 'closings';
+  readonly type: Message['type'] | 'closings' | 'leg';
   /** What was altered. */
-  readonly how: 'statement' | 'signer' | 'signature' | 'block' | 'length' | 'contrary' | 'client' | 'seats' | 'history';
+  readonly how:
+    | 'statement'
+    | 'signer'
+    | 'signature'
+    | 'block'
+    | 'length'
+    | 'contrary'
+    | 'client'
+    | 'seats'
+    | 'history'
+    | 'part';
   /**
    * `on-receipt`: nobody can take it in without noticing. `when-combined`: shares are checked only once they are needed.
-   * `when-compared`: the receiver hears the contrary, too. `to-others`: they do, and the receiver does not.
+   * `when-compared`: the receiver hears the contrary, too. `to-others`: they do, and the receiver does not. `perhaps`: it
+   * may be as good as what it was.
    */
-  readonly shows: 'on-receipt' | 'when-combined' | 'when-compared' | 'to-others';
+  readonly shows: 'on-receipt' | 'when-combined' | 'when-compared' | 'to-others' | 'perhaps';
   /** What no quorum ever said. */
   readonly claims?: { readonly kind: string; readonly view: number; readonly digest: string };
 }
@@ -110,9 +121,16 @@ function withForgery(certificates: readonly Certificate[], drawn: number) {
 }
 
 /** The same signature under another statement. */
-const forge = (certificate: Certificate): Certificate => ({ ...certificate, view: certificate.view + farAheadViews });
+export const forge = (certificate: Certificate): Certificate => ({
+  ...certificate,
+  view: certificate.view + farAheadViews,
+});
 
-const claimsOf = ({ kind, view, digest }: Certificate) => ({ kind, view, digest: Buffer.from(digest).toString('hex') });
+export const claimsOf = ({ kind, view, digest }: Certificate) => ({
+  kind,
+  view,
+  digest: Buffer.from(digest).toString('hex'),
+});
 
 /** Its header names other requests than those that come with it. */
 const withOtherBytes = (block: SealedBlock): SealedBlock => ({

@@ -1,0 +1,46 @@
+import { seatsReplaced } from '../../cluster/harms/seats-replaced.ts';
+import type { EntryData, RunConfiguration } from '../../experiment/configuration.ts';
+import { faultFrom } from '../../faults/catalogue.ts';
+import type { FaultData } from '../../faults/fault.ts';
+import { harmsNoMoreThanAllowed } from '../allowed.ts';
+import { configured, startMsOf } from '../configured.ts';
+import { spoilsDisk } from '../draw-damage.ts';
+import type { DrawRequest } from '../request.ts';
+
+/** The share of those storms that leave every node its votes. */
+const BARE_QUORUMS = 0.6;
+/** Longer than anybody may wait, after faults that came late. */
+const STAYS_AWAY_MS = 10_000;
+
+/**
+ * As many nodes as may fail stay dead for long after all other harm is over, and nobody asks for anything new. Each of the others is
+ * needed then, and no returning node tells it what it lacks (TigerBeetle, "Simulation Testing for Liveness", 2023).
+ */
+export function drawBareQuorum(request: DrawRequest, configuration: RunConfiguration): RunConfiguration {
+  const { experiment, target, random } = request;
+  const tolerance = target.tolerance(configuration.nodes);
+  const { timeline, harmMs, isOutage } = configuration;
+  if (tolerance === 0 || timeline.some(takesVotes) || random.unit() >= BARE_QUORUMS) return configuration;
+  const endMs = ({ starts, lastsMs }: EntryData): number => startMsOf(starts) + (lastsMs ?? 0);
+  const lasting = timeline.filter(({ fault, lastsMs }) => fault.kind === 'crash' && (lastsMs ?? 0) >= harmMs);
+  const others = timeline.filter((entry) => !lasting.includes(entry));
+  const backAtMs = Math.max(harmMs, ...others.map(endMs)) + STAYS_AWAY_MS;
+  // Elsewhere there is no room for it before the end.
+  const atMs = isOutage === true ? random.between(0, harmMs - 1) : harmMs - 1;
+  const fault = faultFrom({ kind: 'crash', nodes: { role: 'any', count: 'tolerance' } }).data;
+  const deaths = lasting.length > 0 ? lasting : [{ label: null, starts: { atMs }, fault, lastsMs: 1, repeats: null }];
+  const prolonged = deaths.map((death) => ({ ...death, lastsMs: backAtMs - startMsOf(death.starts) }));
+  const bare: RunConfiguration = {
+    ...configuration,
+    timeline: [...others, ...prolonged],
+    endsQuietly: true,
+    endsBare: true,
+  };
+  return harmsNoMoreThanAllowed(configured(experiment, bare), request) ? bare : configuration;
+}
+
+/** Whoever lost its disk, its seat or its good name needs all others to get them back. */
+function takesVotes({ fault }: EntryData): boolean {
+  const made = faultFrom(fault as FaultData);
+  return spoilsDisk(made) || made.needs.includes(seatsReplaced.name);
+}

@@ -1,0 +1,20 @@
+import { type Checker, fail, inconclusive, linesOf, operations, pass } from '@qflow/checkers';
+
+/**
+ * Every answer comes with a proof that holds.
+ *
+ * Reads all operations. A client that finds a proof wrong leaves the outcome open, with an error that begins with `forged answer`.
+ */
+export function answersProved(): Checker {
+  return {
+    name: 'answers-proved',
+    isFinalOnceFailed: true,
+
+    check(history) {
+      const all = operations(history);
+      const forged = all.find(({ completion }) => String(completion?.error).startsWith('forged answer'));
+      if (forged !== undefined) return fail(`a client got a ${forged.completion!.error}`, linesOf(forged));
+      return all.some(({ outcome }) => outcome === 'ok') ? pass() : inconclusive('nobody was answered');
+    },
+  };
+}
