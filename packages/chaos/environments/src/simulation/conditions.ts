@@ -12,13 +12,18 @@ export function worldOf({ link, limits }: Conditions): Pick<WorldSettings, 'link
 }
 
 /** Makes machines, disks and clocks as a run asks. To be done before the nodes start. */
-export function imposeConditions(world: World, { machines, disks, clocks }: Conditions): void {
+export function imposeConditions(world: World, { limits: { diskErrors }, machines, disks, clocks }: Conditions): void {
   const isHere = ({ node }: { readonly node: number }): boolean => node < world.size;
   for (const { node, ...limits } of machines.filter(isHere)) {
     world.setLimits(node, limits);
   }
   for (const { node, ...rule } of disks.filter(isHere)) {
     world.disk(node).set(rule);
+  }
+  for (let node = 0; diskErrors !== undefined && node < world.size; node++) {
+    const on = ['append', 'sync', 'replace'] as const;
+    // Its first writes make it a node of the cluster.
+    world.disk(node).set({ failure: { code: 'EIO', on, after: 10, share: diskErrors, halfWritten: node % 2 === 0 } });
   }
   for (const { node, rate, jump } of clocks.filter(isHere)) {
     const clock = world.machineClock(node);

@@ -65,6 +65,30 @@ describe('a newcomer takes a seat', () => {
     expect(valueAt(cluster, 2, 'k')).toBe('later');
   });
 
+  test('who knows only later ends than a peer needs keeps still, and is not taken for a liar', () => {
+    const cluster = new SeatedCluster({ seed: 7 }, [3, 0]);
+    cluster.crash(2);
+    cluster.admit(4, [0, 1, 3]);
+    cluster.run(2_000, () => epochsOf(cluster, [0, 1, 4]).every((epoch) => epoch === 4));
+    const checkpoint = cluster.nodes[1]!.checkpoint();
+    cluster.crash(1);
+    cluster.world.disk(1).wipe();
+    cluster.restart(2);
+    cluster.restart(1, checkpoint);
+    cluster.run(1_000);
+    cluster.ask(0, write('k', 'so that all vote again'));
+    cluster.admit(5, [1, 2, 4]);
+    cluster.run(2_000, () => epochsOf(cluster, [1, 2, 4]).every((epoch) => epoch === 5));
+    expect(cluster.closings(1).map(({ epoch }) => epoch)).toEqual([4]);
+
+    cluster.crash(2);
+    cluster.world.disk(2).wipe();
+    cluster.restart(2);
+    cluster.run(1_000);
+
+    expect(cluster.traced.filter(({ event }) => event === 'bad-message')).toEqual([]);
+  });
+
   test('the next epoch outlives a crash of all, before any has its state on disk', () => {
     const cluster = new SeatedCluster({ seed: 3 }, [3]);
     cluster.ask(0, write('k', 'kept'));

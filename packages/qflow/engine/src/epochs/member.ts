@@ -92,9 +92,6 @@ export function createMember(
   /** Epochs that are over, and in whose logs the state of the present one is. */
   let kept: number[] = [];
 
-  const closingsFrom = (from: number): Uint8Array =>
-    writeClosings(record.closings.filter((closing) => closing.epoch >= from));
-
   const network = new EpochNetwork({
     network: ports.network,
     first,
@@ -104,10 +101,12 @@ export function createMember(
         return;
       }
       toldMs.set(from, nowMs);
+      const closings = record.from(epoch);
       if (epoch > present.epoch) {
         network.tellEpoch(from);
-      } else {
-        network.tellClosings(from, closingsFrom(epoch));
+      } else if (closings[0]?.epoch === epoch) {
+        // Later ones alone prove nothing to it, and it would take them for a lie.
+        network.tellClosings(from, writeClosings(closings));
       }
     },
     onClosings(from, message) {
@@ -272,7 +271,7 @@ export function createMember(
 
   return {
     checkpoint: () => present,
-    closings: closingsFrom,
+    closings: (from) => writeClosings(record.from(from)),
     submit: (request, answer) => requests.submit(node, request, answer),
     status: () => node.status(),
     flows: lasting(() => node.flows),

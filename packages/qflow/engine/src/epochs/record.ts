@@ -22,6 +22,12 @@ export class EpochRecord {
     return this.#closings;
   }
 
+  /** Those from this epoch on, as far as one follows on the other. A node lacks those from before it came, and whatever it lost. */
+  from(epoch: number): readonly Closing[] {
+    const later = this.#closings.filter((closing) => closing.epoch >= epoch);
+    return later.filter((closing, place) => closing.epoch === later[0]!.epoch + place);
+  }
+
   /** Durable when it returns. @throws StorageFailed */
   add(closing: Closing): void {
     if (closing.epoch <= (this.#closings.at(-1)?.epoch ?? -1)) {

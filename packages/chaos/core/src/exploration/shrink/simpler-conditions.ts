@@ -1,6 +1,7 @@
 import type { Conditions } from '../../cluster/conditions.ts';
 
 const parts = ['machines', 'disks', 'clocks'] as const;
+const optionalLimits = ['diskErrors', 'repeats', 'horizon', 'renewals'] as const;
 
 /** What each value is where nothing is short, slow or wrong. */
 const usual: Readonly<Record<string, number | null>> = {
@@ -23,6 +24,10 @@ export function simplerConditions(whole: Conditions): readonly Conditions[] {
   const kinds: Conditions[] = [
     ...(link === null ? [] : [{ ...whole, link: null }]),
     ...(whole.limits.linkQueueBytes === null ? [] : [{ ...whole, limits: { ...whole.limits, linkQueueBytes: null } }]),
+    ...optionalLimits.flatMap((name) => {
+      const { [name]: given, ...limits } = whole.limits;
+      return given === undefined ? [] : [{ ...whole, limits }];
+    }),
     ...parts.filter((part) => whole[part].length > 0).map((part) => ({ ...whole, [part]: [] })),
   ];
   const nodes = parts.flatMap((part) =>

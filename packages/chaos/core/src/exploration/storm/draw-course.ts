@@ -16,6 +16,9 @@ const MOST_DISTANT_MS = 15;
 /** How often links break at the end of those that show what nodes keep of each, and their share. */
 const RENEWALS = 6;
 const RENEWED = 0.06;
+/** The share of storms whose disks fail now and then, and how often at most. */
+const FLAKY = 0.35;
+const MOST_DISK_ERRORS = 0.04;
 
 export const drawLength = (ownMs: number, random: Random): number =>
   Math.round(ownMs * SHORTEST_SHARE ** random.unit());
@@ -42,7 +45,7 @@ export const drawQuiet = (configuration: RunConfiguration, random: Random): RunC
 
 /**
  * Nodes are far apart: the longer messages are under way, the more of them harm finds there. In half of the worlds nodes soon let go
- * what they usually keep for long, and in half of them requests come again. A few end with many broken links.
+ * what they usually keep for long, and in half of them requests come again. In a third disks fail now and then. A few end with many broken links.
  */
 export function drawStormyWorld({ link, limits, ...drawn }: Conditions, random: Random): Conditions {
   const delayMs = rounded(MOST_DISTANT_MS * random.unit());
@@ -55,6 +58,7 @@ export function drawStormyWorld({ link, limits, ...drawn }: Conditions, random: 
       ...(isHasty ? { horizon: rounded(horizon) } : {}),
       ...(isRepeating ? { repeats: 0.3 } : {}),
       ...(random.unit() < RENEWED ? { renewals: RENEWALS } : {}),
+      ...(random.unit() < FLAKY ? { diskErrors: rounded(MOST_DISK_ERRORS * 10 ** -random.unit()) } : {}),
     },
   };
 }
