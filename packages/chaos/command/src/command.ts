@@ -178,7 +178,7 @@ function programOf(io: Io, actions: Actions): Command {
   program
     .command('coverage')
     .description("run experiments, then print what of the system's code never ran")
-    .argument('[words...]', 'names and flags, as for run')
+    .argument('[words...]', 'names and flags, as for run; --all lists every file and line')
     .allowUnknownOption()
     .passThroughOptions()
     .action((words: string[]) => actions.coverage(words));

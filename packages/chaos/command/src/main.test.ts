@@ -58,9 +58,11 @@ test('prints its help', async () => {
 });
 
 test('tells what of the system never ran, with the exit code of the run', async () => {
-  const { exitCode, out } = await start('coverage', 'distributed/locks', '--env', 'simulation', '--seed', '1').ended;
+  const { exitCode, out } = await start('coverage', 'distributed/locks', '--env', 'simulation', '--seed', '1', '--all')
+    .ended;
   expect(exitCode).toBe(0);
   expect(out).toContain('1 of 1 passed');
+  expect(out).not.toContain('more files');
   expect(out).toMatch(/Never ran: \d+ of \d+ lines/);
   // Locks need no flows.
   expect(out).toMatch(/packages\/qflow\/engine\/src\/flows\/walk\.ts +\d\d %/);

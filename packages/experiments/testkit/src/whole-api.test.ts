@@ -24,6 +24,9 @@ test('clients of a storm give these checks something to judge', async () => {
       'runs-latest-version',
       'nothing-left-undone',
       'copies-as-pinned',
+      'programs-run-true',
+      'approvals-counted',
+      'disks-keep-pace',
     ]),
   );
 });

@@ -11,6 +11,8 @@ import { printedCoverage } from '../coverage/print.ts';
 import { readCoverage } from '../coverage/read.ts';
 import type { Io } from '../io.ts';
 
+const wholeFlag = '--all';
+
 /** Nodes are killed, and then write nothing: so they write now and then what they ran. */
 const tellNowAndThen = `import { takeCoverage } from 'node:v8';
 let pauseMs = 250;
@@ -30,7 +32,7 @@ export async function coverage(words: readonly string[], io: Io): Promise<number
   const program = fileURLToPath(io.threadProgram);
   const directory = mkdtempSync(join(tmpdir(), 'qflow-coverage-'));
   try {
-    const run = spawn(process.execPath, [program, 'run', ...words], {
+    const run = spawn(process.execPath, [program, 'run', ...words.filter((word) => word !== wholeFlag)], {
       cwd: io.workingDirectory,
       env: {
         ...io.environment,
@@ -49,7 +51,7 @@ export async function coverage(words: readonly string[], io: Io): Promise<number
     io.out(
       lines.size === 0
         ? '\nNothing is known of what ran: only programs of Node.js tell. Of Qflow only a checkout tells, with --env simulation.\n'
-        : printedCoverage(lines, io.workingDirectory),
+        : printedCoverage(lines, io.workingDirectory, words.includes(wholeFlag)),
     );
     return exitCode;
   } finally {

@@ -2,11 +2,12 @@ import { relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Lines } from './lines.ts';
 
-const shownFiles = 40;
-const shownSpans = 10;
+const usually = { files: 40, spans: 10 };
+const everything = { files: Number.POSITIVE_INFINITY, spans: Number.POSITIVE_INFINITY };
 
 /** What never ran, the files with most of it first. */
-export function printedCoverage(lines: Lines, workingDirectory: string): string {
+export function printedCoverage(lines: Lines, workingDirectory: string, isWhole = false): string {
+  const { files: shownFiles, spans: shownSpans } = isWhole ? everything : usually;
   const files = [...lines].map(([source, known]) => {
     const never = [...known].flatMap(([line, ran]) => (ran ? [] : [line])).sort((one, other) => one - other);
     return { name: shownName(source, workingDirectory), count: known.size, never, known };
@@ -23,9 +24,9 @@ export function printedCoverage(lines: Lines, workingDirectory: string): string 
     ...idle
       .slice(0, shownFiles)
       .map(({ name, count, never: idleLines, known }) =>
-        `  ${name.padEnd(width)}  ${share(idleLines.length, count).padStart(5)}  ${spansOf(idleLines, known)}`.trimEnd(),
+        `  ${name.padEnd(width)}  ${share(idleLines.length, count).padStart(5)}  ${spansOf(idleLines, known, shownSpans)}`.trimEnd(),
       ),
-    ...(idle.length > shownFiles ? [`  and ${idle.length - shownFiles} more files`] : []),
+    ...(idle.length > shownFiles ? [`  and ${idle.length - shownFiles} more files, which --all lists`] : []),
     '',
   ].join('\n');
 }
@@ -39,7 +40,7 @@ function shownName(source: string, workingDirectory: string): string {
 }
 
 /** `12–30, 45`: lines without code between two that never ran join them. */
-function spansOf(never: readonly number[], known: ReadonlyMap<number, boolean>): string {
+function spansOf(never: readonly number[], known: ReadonlyMap<number, boolean>, shownSpans: number): string {
   const spans: [first: number, last: number][] = [];
   for (const line of never) {
     const span = spans.at(-1);

@@ -215,6 +215,10 @@ export function mostHarmed(timeline: readonly TimelineEntry[], harmMs: number, m
   return changesMs.reduce((most, timeMs) => Math.max(most, harmedAt(timeMs)), 0);
 }
 
+/** When the last node is back, counted as generously. */
+export const overAtMs = (timeline: readonly TimelineEntry[], harmMs: number): number =>
+  harmOver(timeline, harmMs, { nodes: 1, tolerance: 0 }).changesMs.at(-1) ?? 0;
+
 interface Span {
   readonly fromMs: number;
   readonly toMs: number;

@@ -112,7 +112,7 @@ test('a node that lost its disk has time to take part again before as many die a
   expect(Math.min(...restsMs)).toBeGreaterThanOrEqual(1_500);
 });
 
-test('in some storms a node dies for good, but only where the cluster survives more than that', () => {
+test('in some storms a node dies for good amid other harm, but only where the cluster survives more than that', () => {
   const storm = experiment({
     ...one,
     isStorm: true,
@@ -120,7 +120,9 @@ test('in some storms a node dies for good, but only where the cluster survives m
   });
   const sizes = Array.from({ length: 40 }, (_, seed) => drawn(seed, storm))
     .filter(({ timeline, harmMs }) =>
-      timeline.some(({ fault, lastsMs }) => fault.kind === 'crash' && lastsMs! >= harmMs),
+      timeline.some(
+        ({ fault, starts, lastsMs }) => fault.kind === 'crash' && lastsMs! >= harmMs && startMsOf(starts) < harmMs - 1,
+      ),
     )
     .map(({ nodes }) => nodes);
 

@@ -13,7 +13,7 @@ test('clients ask about everything at first, and later about some subjects at a 
   const all = [...subjectsIn(planned(1, 100))].sort();
   const later = [1, 2, 3, 4, 5, 6].map((seed) => subjectsIn(planned(seed, 200).slice(100)).size);
 
-  expect(all).toEqual('blocks broadcast documents flags flows locks registers transactions'.split(' '));
+  expect(all).toEqual('blocks broadcast documents flags flows locks programs registers seats transactions'.split(' '));
   expect(Math.min(...later)).toBeLessThan(all.length);
 });
 

@@ -4,7 +4,7 @@ import { faultFrom } from '../../faults/catalogue.ts';
 import type { FaultData } from '../../faults/fault.ts';
 import { harmsNoMoreThanAllowed } from '../allowed.ts';
 import { configured, startMsOf } from '../configured.ts';
-import { spoilsDisk } from '../draw-damage.ts';
+import { overAtMs, spoilsDisk } from '../draw-damage.ts';
 import type { DrawRequest } from '../request.ts';
 
 /** The share of those storms that leave every node its votes. */
@@ -21,17 +21,20 @@ export function drawBareQuorum(request: DrawRequest, configuration: RunConfigura
   const tolerance = target.tolerance(configuration.nodes);
   const { timeline, harmMs, isOutage } = configuration;
   if (tolerance === 0 || timeline.some(takesVotes) || random.unit() >= BARE_QUORUMS) return configuration;
-  const endMs = ({ starts, lastsMs }: EntryData): number => startMsOf(starts) + (lastsMs ?? 0);
   const lasting = timeline.filter(({ fault, lastsMs }) => fault.kind === 'crash' && (lastsMs ?? 0) >= harmMs);
   const others = timeline.filter((entry) => !lasting.includes(entry));
-  const backAtMs = Math.max(harmMs, ...others.map(endMs)) + STAYS_AWAY_MS;
-  // Elsewhere there is no room for it before the end.
-  const atMs = isOutage === true ? random.between(0, harmMs - 1) : harmMs - 1;
+  const overMs = Math.max(
+    harmMs,
+    overAtMs(configured(experiment, { ...configuration, timeline: others }).timeline, harmMs),
+  );
+  // Only an outage has room for it amid other harm.
+  const atMs = isOutage === true ? random.between(0, harmMs - 1) : overMs;
   const fault = faultFrom({ kind: 'crash', nodes: { role: 'any', count: 'tolerance' } }).data;
   const deaths = lasting.length > 0 ? lasting : [{ label: null, starts: { atMs }, fault, lastsMs: 1, repeats: null }];
-  const prolonged = deaths.map((death) => ({ ...death, lastsMs: backAtMs - startMsOf(death.starts) }));
+  const prolonged = deaths.map((death) => ({ ...death, lastsMs: overMs + STAYS_AWAY_MS - startMsOf(death.starts) }));
   const bare: RunConfiguration = {
     ...configuration,
+    harmMs: Math.max(harmMs, ...deaths.map(({ starts }) => startMsOf(starts) + 1)),
     timeline: [...others, ...prolonged],
     endsQuietly: true,
     endsBare: true,

@@ -4,12 +4,15 @@ import {
   decodeRequest,
   encode,
   encodeRequest,
+  epochOfMessage,
+  framed,
   type Message,
   messageCodec,
   messageName,
   seal,
   signRequest,
   statementBytes,
+  unframed,
 } from '@qflow/engine';
 import type { Crypto, Json, Ports } from '@qflow/ports';
 import { createWorld } from '@qflow/simulation';
@@ -26,6 +29,7 @@ const honest = {
     withhold: 0,
     equivocate: 0,
     spoil: 0,
+    garble: 0,
     impersonate: 0,
     results: 0,
     misguides: [],
@@ -69,6 +73,7 @@ const nothing = {
   withheld: 0,
   contradicted: 0,
   spoiled: 0,
+  garbled: 0,
   impersonated: 0,
   falsified: 0,
   misguided: 0,
@@ -297,4 +302,32 @@ test('a spoiled vote says what it said, with a share that does not hold', () => 
   expect(new Set(votes.map(({ share }) => share.signature.join())).size).toBe(3);
   expect(said[0]).toMatchObject({ type: 'vote', how: 'signature', shows: 'when-combined' });
   expect(lying.told()).toEqual({ ...nothing, spoiled: 20 });
+});
+
+test('garbled messages are well-formed, and differ in any of their parts', () => {
+  const { lying, sent, said, codec } = port();
+  lying.tell({ ...honest, garble: 1 });
+  for (let count = 0; count < 200; count++) {
+    lying.ports.network.send(1, encode(codec, { type: 'certificates', certificates: [certificate] } as Message));
+  }
+  const heard = sent.map(([, bytes]) => decode(codec, bytes) as Extract<Message, { type: 'certificates' }>);
+  const all = heard.flatMap(({ certificates }) => certificates);
+
+  expect(new Set(heard.map(({ certificates }) => certificates.length))).toEqual(new Set([0, 1, 2]));
+  expect(new Set(all.map(({ view }) => view))).toEqual(new Set([0, 2, 3, 4, 10_003, 1_000_003]));
+  expect(all.some(({ digest }) => digest.some((byte) => byte !== 1))).toBe(true);
+  expect(all.filter(({ view }) => view === 10_003).every(({ signedBy }) => signedBy === 'voters')).toBe(true);
+  expect(said).toContainEqual(expect.objectContaining({ claims: expect.objectContaining({ view: 10_003 }) }));
+});
+
+test('in a later epoch it lies as in the first', () => {
+  const { lying, sent, codec } = port();
+  lying.tell({ ...honest, tamper: 1 });
+
+  lying.ports.network.send(1, framed(5, encode(codec, vote)));
+
+  const [[, bytes]] = sent as [readonly [number, Uint8Array]];
+  expect(epochOfMessage(bytes, place.epoch)).toBe(5);
+  expect(decode(codec, unframed(bytes))).toMatchObject({ type: 'vote' });
+  expect(decode(codec, unframed(bytes))).not.toEqual(vote);
 });
