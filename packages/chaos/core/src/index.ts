@@ -39,7 +39,7 @@ export { type MemoryHeld, memoryLimited } from './cluster/harms/memory-limited.t
 export { processorTaken, type ThreadTimes } from './cluster/harms/processor-taken.ts';
 export { seatsReplaced } from './cluster/harms/seats-replaced.ts';
 export { slowed, type Turns } from './cluster/harms/slowed.ts';
-export { type ArmedStop, anyEvent, stopArmed } from './cluster/harms/stop-armed.ts';
+export { type ArmedStop, anyEvent, rareEvent, stopArmed } from './cluster/harms/stop-armed.ts';
 export { type StrangersAnswered, strangersKnocking } from './cluster/harms/strangers-knocking.ts';
 export { type Capability, capabilities, harmNamed, harms, lastingHarms } from './cluster/harms/table.ts';
 export type { Healing } from './cluster/healing.ts';

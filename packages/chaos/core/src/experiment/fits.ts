@@ -1,4 +1,4 @@
-import { anyEvent } from '../cluster/harms/stop-armed.ts';
+import { anyEvent, rareEvent } from '../cluster/harms/stop-armed.ts';
 import { toleranceOf } from '../cluster/tolerance.ts';
 import { describeFault } from '../faults/describe.ts';
 import { whyBlind, whyUnknown } from './evidence.ts';
@@ -40,7 +40,7 @@ function withMoments(experiment: Experiment, { environment, target }: Place): Ex
   const timeline: TimelineEntry[] = [];
   for (const entry of experiment.timeline) {
     const event = 'when' in entry.starts ? entry.starts.when.event : null;
-    const unknown = event === null || event === anyEvent ? null : whyUnknown(event, target);
+    const unknown = event === null || event === anyEvent || event === rareEvent ? null : whyUnknown(event, target);
     if (unknown !== null && entry.orAtOnce !== true) return `The timeline waits for a moment, and ${unknown}.`;
     const why = unknown ?? (event === null || isArmed ? null : 'nodes cannot be told to stop there');
     if (why === null || entry.orAtOnce !== true) {

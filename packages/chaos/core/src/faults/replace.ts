@@ -40,8 +40,11 @@ export function replace({ nodes, keepsDisk = false }: ReplaceOptions): Fault {
         await rekey();
         return held;
       }
-      await rekey();
-      return death.inject(cluster, victims, healing);
+      // Whatever came of it: a node takes up its new keys when it starts.
+      const [rekeyed] = await Promise.allSettled([rekey()]);
+      const captured = await death.inject(cluster, victims, healing);
+      if (rekeyed.status === 'rejected') throw rekeyed.reason;
+      return captured;
     },
   };
 }

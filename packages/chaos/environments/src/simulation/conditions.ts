@@ -12,7 +12,7 @@ export function worldOf({ link, limits }: Conditions): Pick<WorldSettings, 'link
 }
 
 /** Makes machines, disks and clocks as a run asks. To be done before the nodes start. */
-export function imposeConditions(world: World, { limits: { diskErrors }, machines, disks, clocks }: Conditions): void {
+export function imposeConditions(world: World, { machines, disks, clocks }: Conditions): void {
   const isHere = ({ node }: { readonly node: number }): boolean => node < world.size;
   for (const { node, ...limits } of machines.filter(isHere)) {
     world.setLimits(node, limits);
@@ -20,16 +20,20 @@ export function imposeConditions(world: World, { limits: { diskErrors }, machine
   for (const { node, ...rule } of disks.filter(isHere)) {
     world.disk(node).set(rule);
   }
-  for (let node = 0; diskErrors !== undefined && node < world.size; node++) {
-    const on = ['append', 'sync', 'replace'] as const;
-    // Its first writes make it a node of the cluster.
-    world.disk(node).set({ failure: { code: 'EIO', on, after: 10, share: diskErrors, halfWritten: node % 2 === 0 } });
-  }
   for (const { node, rate, jump } of clocks.filter(isHere)) {
     const clock = world.machineClock(node);
     clock.apply({ kind: 'drift', rate });
     if (jump !== null) {
       world.clock.after(jump.atMs, () => clock.apply({ kind: 'jump', byMs: jump.byMs }));
     }
+  }
+}
+
+/** Once the nodes have what genesis leaves on their disks. */
+export function imposeDiskErrors(world: World, { limits: { diskErrors } }: Conditions): void {
+  for (let node = 0; diskErrors !== undefined && node < world.size; node++) {
+    // That is when a system hears of them. Of appends, some in every snapshot would fail.
+    const on = ['sync', 'replace'] as const;
+    world.disk(node).set({ failure: { code: 'EIO', on, after: 0, share: diskErrors, halfWritten: false } });
   }
 }

@@ -12,6 +12,7 @@ import {
   type PreparedTarget,
   type ProcessIdentity,
   type ProcessState,
+  rareEvent,
   stopArmed,
 } from '@qflow/chaos-core';
 import type { Json } from '@qflow/ports';
@@ -22,6 +23,9 @@ import { mortal } from './die-of-exceptions.ts';
 import { type Counted, countHoldings } from './holdings.ts';
 import { type Stoppable, stoppable } from './standing-still.ts';
 import type { VirtualClock } from './virtual-clock.ts';
+
+/** An event is rare for so many of its first times. */
+const rareTimes = 2;
 
 /** One node of a simulated cluster, in as many lives as it is started. */
 export interface SimulatedNode {
@@ -91,6 +95,8 @@ export function simulatedNode(
   let lives = 0;
   let life: Life | null = null;
   let state: ProcessState = 'gone';
+  /** How often it has reported each kind of event, in all its lives. */
+  const reported = new Map<string, number>();
   let armed: { readonly stop: ArmedStop; left: number } | null = null;
   const harms = new Map<string, Json>();
   /** How long a sync takes the disk by itself, while it takes longer. */
@@ -219,11 +225,17 @@ export function simulatedNode(
         if (wasAlive) told.died(thrown instanceof Error ? thrown.message : String(thrown));
       };
       const held = stoppable(mortal(counted.ports, die));
+      // A program may well end when its disk fails at the start; it would be started again.
+      const disk = world.disk(index);
+      const { failure } = disk.rule;
+      disk.set({ failure: isDiskFull ? failure : null });
       try {
         life = { stoppable: held, inner: inProcess(index, held.ports), counted };
       } catch (error) {
         end();
         throw new NodeDidNotStart(node, (error as Error).message);
+      } finally {
+        disk.set({ failure });
       }
     },
 
@@ -254,7 +266,10 @@ export function simulatedNode(
     harms: () => [...harms.keys()],
 
     stopsAt({ event, value }) {
-      const isIt = armed?.stop.event === event || armed?.stop.event === anyEvent;
+      const times = (reported.get(event) ?? 0) + 1;
+      reported.set(event, times);
+      const awaited = armed?.stop.event;
+      const isIt = awaited === event || awaited === anyEvent || (awaited === rareEvent && times <= rareTimes);
       if (armed === null || !isIt || !has(value, armed.stop.where ?? {})) {
         return false;
       }

@@ -16,7 +16,7 @@ import { seatControl } from '../seat-control.ts';
 import { stepControl } from '../step-control.ts';
 import { slowing } from '../turns.ts';
 import { clientLinks } from './client-links.ts';
-import { imposeConditions, worldOf } from './conditions.ts';
+import { imposeConditions, imposeDiskErrors, worldOf } from './conditions.ts';
 import { diskControl, processControl, selfHarm, simulatedTurns } from './controls.ts';
 import { linkControl } from './link-control.ts';
 import { countMemory } from './piles.ts';
@@ -222,6 +222,7 @@ async function deploy(request: DeployRequest, options: SimulationOptions): Promi
       prepared.initializeDisk?.(node.node.index, world.node(node.node.index));
       node.start();
     }
+    if (conditions !== undefined) imposeDiskErrors(world, conditions);
     await untilReady(cluster, () => nodes.find((node) => node.state() === 'gone')?.node);
     return cluster;
   } catch (error) {

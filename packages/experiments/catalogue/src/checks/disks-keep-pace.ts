@@ -9,8 +9,8 @@ const patienceNs = 1e9;
 const spoiling: ReadonlySet<string> = new Set(['disks.wipe', 'disks.flip', 'seats.replace']);
 
 interface Disk {
-  /** The latest snapshot that the node said it had written. */
-  written: NodeEvent | null;
+  /** What the node said it has on disk in its latest epoch: the state with which that began, and snapshots. */
+  written: NodeEvent[];
   /** When it came through heights of such snapshots, since it last wrote one, tried to, or started. */
   passed: number[];
 }
@@ -18,7 +18,7 @@ interface Disk {
 /**
  * What a node wrote down outlives its death, and it goes on writing snapshots as its peers do.
  *
- * Reads node events `started`, `finalized`, `snapshot-taken` and `snapshot-failed` with `{height}`, and the deeds that spoil a disk.
+ * Reads node events `started`, `finalized`, `epoch-begun`, `snapshot-taken` and `snapshot-failed` with `{height}`, and the deeds that spoil a disk.
  */
 export function disksKeepPace(): Checker {
   return {
@@ -33,24 +33,23 @@ export function disksKeepPace(): Checker {
       for (const event of events) {
         if (isDeed(event) && spoiling.has(event.f)) disks.delete((event.value as { readonly node?: unknown }).node);
         if (!isNodeEvent(event)) continue;
-        const disk = disks.get(event.node) ?? { written: null, passed: [] };
+        const disk = disks.get(event.node) ?? { written: [], passed: [] };
         disks.set(event.node, disk);
-        const { written } = disk;
         switch (event.event) {
-          case 'started':
-            // Each epoch has a state of its own, which a node may take from its peers.
-            if (
-              written !== null &&
-              field(written, 'epoch') === field(event, 'epoch') &&
-              heightOf(event) < heightOf(written)
-            ) {
+          case 'started': {
+            const written = disk.written.findLast((_, place) => isForGood(disk.written, place, event));
+            if (written !== undefined && heightOf(event) < heightOf(written)) {
               const why = `${event.node} started at height ${heightOf(event)}, and had written down ${heightOf(written)}`;
               return fail(why, [{ ...written }, { ...event }]);
             }
             disk.passed = [];
             break;
+          }
+          case 'epoch-begun':
+            disk.written = field(event, 'hasState') === true ? [event] : [];
+            break;
           case 'snapshot-taken':
-            disk.written = event;
+            disk.written.push(event);
             disk.passed = [];
             break;
           case 'snapshot-failed':
@@ -70,4 +69,15 @@ export function disksKeepPace(): Checker {
       return due.size > 0 ? pass([{ snapshots: due.size }]) : inconclusive('no node wrote a snapshot');
     },
   };
+}
+
+const epochOf = (event: NodeEvent): number => Number(field(event, 'epoch') ?? 0);
+
+/**
+ * Whether a node that starts has to begin there or later. It takes the state of a later epoch from its peers. It reads the logs of an
+ * earlier one until it has dropped them, which a disk may refuse a few times.
+ */
+function isForGood(written: readonly NodeEvent[], place: number, started: NodeEvent): boolean {
+  const ahead = epochOf(written[place]!) - epochOf(started);
+  return ahead === 0 || (ahead > 0 && place > missedAtMost + 1);
 }

@@ -65,6 +65,27 @@ test.each<[string, string, At[]]>([
 });
 
 test.each([
+  [0, 1, 'fail'],
+  [1, 0, 'pass'],
+  [4, 0, 'fail'],
+])(
+  'a node that began an epoch, wrote %i snapshots, and starts from nothing in epoch %i: %s',
+  (count, epoch, verdict) => {
+    const history = inOrder(
+      [50, said('n2', 'snapshot-taken', { height: 5 })],
+      [100, said('n1', 'epoch-begun', { epoch: 1, height: 10, hasState: true })],
+      ...Array.from(
+        { length: count },
+        (_, place): At => [200, said('n1', 'snapshot-taken', { epoch: 1, height: 10 + place })],
+      ),
+      [300, said('n1', 'started', { epoch, height: 0 })],
+    );
+
+    expect(disksKeepPace().check(history).verdict).toBe(verdict);
+  },
+);
+
+test.each([
   ['snapshot-taken', 'pass'],
   ['snapshot-failed', 'pass'],
   ['vote', 'fail'],

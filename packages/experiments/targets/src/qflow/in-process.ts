@@ -141,6 +141,7 @@ function inProcessNode(
     { seating, checkpoint, onBegun: (begun) => operators.keep(self, begun) },
     rules,
   );
+  operators.follow(self, node);
   return {
     harmed: {
       set: (harm, level) => deedOf(harm)?.set(level as never),

@@ -53,7 +53,7 @@ export function processOperators(
       const statement = approvalBytes({ cluster: cluster.cluster, epoch }, change);
       return { change, seat: node, signature: clientSigner(identityOf(node)).sign(statement) };
     },
-    checkpointOf: (node) => trustedCheckpoint(readConfiguration(nodes[node]!.configurationFile)),
+    begunBy: (node) => trustedCheckpoint(readConfiguration(nodes[node]!.configurationFile)),
     giveAway() {
       const secrets = nodes.map(({ index }) => configurationOf(index).keys.secret);
       giveAway(nodes[0]!.directory, { cluster: cluster.keys, secrets });

@@ -15,8 +15,8 @@ export interface Operators {
   candidate(node: NodeIndex): Seat;
   /** As the seat of another one. */
   approve(node: NodeIndex, epoch: number, change: Change): Approval;
-  /** What a node begins with, also on an empty disk; undefined in the first epoch. */
-  checkpointOf(node: NodeIndex): Checkpoint | undefined;
+  /** The latest epoch that a node is known to have begun, if any. */
+  begunBy(node: NodeIndex): Checkpoint | undefined;
   /** Whoever starts in its place begins with this epoch. */
   admit(node: NodeIndex, checkpoint: Checkpoint): void;
   /** The keys of the first epoch, which are worth nothing once every node has left it. */
@@ -48,7 +48,7 @@ export async function replaceSeat(
   operators.known.unshift({ epoch: epoch + 1, seats: seats.with(node, newcomer) });
 
   const others = seats.map((_, index) => index).filter((index) => index !== node);
-  const begun = () => others.map((other) => operators.checkpointOf(other)).filter((one) => one?.epoch === epoch + 1);
+  const begun = () => others.map((other) => operators.begunBy(other)).filter((one) => one?.epoch === epoch + 1);
   const pause = () => new Promise<void>((resolve) => wire.after(lookEveryMs, resolve));
   const endMs = wire.nowMs() + withinMs;
   const approving = others.slice(0, seats.length - toleratedFaults(seats.length));

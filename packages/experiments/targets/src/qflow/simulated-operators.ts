@@ -1,4 +1,4 @@
-import { approve, type Checkpoint, type Seat, type Seating } from '@qflow/engine';
+import { approve, type Checkpoint, type Member, type Seat, type Seating } from '@qflow/engine';
 import type { Crypto, Network, NodeIndex, Ports } from '@qflow/ports';
 import type { KnownEpoch } from './answer-check.ts';
 import { withKeysOf } from './renewed-keys.ts';
@@ -16,6 +16,10 @@ export interface SimulatedSeats {
 export interface SimulatedOperators extends Operators {
   /** Makes a node known, with the keys that it has from the beginning. */
   add(node: NodeIndex, crypto: Crypto): void;
+  /** What it begins with, also on an empty disk; undefined in the first epoch. */
+  checkpointOf(node: NodeIndex): Checkpoint | undefined;
+  /** Makes the present life of a node known. */
+  follow(node: NodeIndex, life: Pick<Member, 'checkpoint'>): void;
   /** What a node signs with in an epoch. */
   keysIn(node: NodeIndex, epoch: number): Crypto;
   /** Whether its keys have signed nothing yet. True once, after it was admitted. */
@@ -31,14 +35,15 @@ export function simulatedOperators(cluster: string, epoch: number, size: number)
   const first: Crypto[] = [];
   const checkpoints = new Map<NodeIndex, Checkpoint>();
   /** By which the others know a node that has other keys than in the beginning. */
-  const seals = new Map<NodeIndex, Uint8Array>();
+  const seals = new Map<NodeIndex, readonly string[]>();
+  const lives = new Map<NodeIndex, Pick<Member, 'checkpoint'>>();
   const admitted = new Set<NodeIndex>();
   let isGivenAway = false;
 
   /** Whose keys these are now is the only thing that matters of them here. */
   function rekey(node: NodeIndex): Seat {
     const seal = new Uint8Array(48).fill(known.length);
-    seals.set(node, seal);
+    seals.set(node, [...(seals.get(node) ?? []), seal.join()]);
     return seatWith(node, seal);
   }
 
@@ -63,13 +68,15 @@ export function simulatedOperators(cluster: string, epoch: number, size: number)
       first[node] = crypto;
     },
     checkpointOf: (node) => checkpoints.get(node),
+    follow: (node, life) => void lives.set(node, life),
+    begunBy: (node) => lives.get(node)?.checkpoint(),
     keep: (node, checkpoint) => void checkpoints.set(node, checkpoint),
     givenAway: () => (isGivenAway ? first : []),
 
     seatsOf(node, { crypto, network }) {
       const seated = seatedNetwork(network);
-      // A node has the keys with which it was started.
-      const seal = seals.get(node)?.join();
+      // A node has the keys that were made before it started: the last change may never have been approved.
+      const own: readonly (string | undefined)[] = [undefined, ...(seals.get(node) ?? [])];
       return {
         network: seated.network,
         seating: {
@@ -82,7 +89,7 @@ export function simulatedOperators(cluster: string, epoch: number, size: number)
             sign: () => ({ index: node, signature: new Uint8Array() }),
           }),
           sit(seats) {
-            if (seats[node]?.seal.join() !== seal) {
+            if (!own.includes(seats[node]?.seal.join())) {
               return null;
             }
             seated.seat(seats);

@@ -43,17 +43,20 @@ export function initializeMember(
  */
 export function beginLog({ configuration, storage, hash }: Place, base: Base, isWhole: boolean): void {
   const log = storage.openLog(consensusLogName);
-  const [known] = log.records();
-  if (known === undefined) {
-    const codec = recordCodec(hash);
-    if (isWhole) {
-      log.append(encode(codec, genesisRecord(configuration)));
+  try {
+    const [known] = log.records();
+    if (known === undefined) {
+      const codec = recordCodec(hash);
+      if (isWhole) {
+        log.append(encode(codec, genesisRecord(configuration)));
+      }
+      const { height, view } = base;
+      log.append(encode(codec, { type: 'base', height, view, certificate: inherited(base) }));
+      log.sync();
     }
-    const { height, view } = base;
-    log.append(encode(codec, { type: 'base', height, view, certificate: inherited(base) }));
-    log.sync();
+  } finally {
+    log.close();
   }
-  log.close();
 }
 
 /** Whether a node needs this epoch still to know the state with which the next one began. */
@@ -69,7 +72,10 @@ export function isKept(storage: Storage): boolean {
 export function forgetEpoch(storage: Storage): void {
   for (const name of [consensusLogName, ...snapshotLogNames]) {
     const log = storage.openLog(name);
-    log.replace([]);
-    log.close();
+    try {
+      log.replace([]);
+    } finally {
+      log.close();
+    }
   }
 }

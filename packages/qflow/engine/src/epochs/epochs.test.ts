@@ -104,10 +104,11 @@ describe('a newcomer takes a seat', () => {
     // The newcomer has heard of nothing yet.
     expect([...crashed].sort()).toEqual([0, 1, 2]);
     for (const machine of crashed) {
-      cluster.restart(machine);
+      cluster.restart(machine, cluster.checkpoints.get(machine));
     }
     cluster.run(1_000);
     expect(epochsOf(cluster, [0, 1, 2, 4])).toEqual([4, 4, 4, 4]);
+    expect([0, 1, 2].map((machine) => cluster.checkpoints.get(machine)?.epoch)).toEqual([4, 4, 4]);
     expect(valueAt(cluster, 1, 'k')).toBe('kept');
     expect(disagreements(cluster)).toEqual([]);
   });

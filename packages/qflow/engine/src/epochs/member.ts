@@ -39,7 +39,10 @@ export interface Membership {
   readonly seating: Seating;
   /** What the node trusts before it has lived through the end of an epoch. Left out: the first epoch, and who sat there. */
   readonly checkpoint?: Checkpoint | undefined;
-  /** An epoch has begun: what to trust from here on, also on another disk. */
+  /**
+   * An epoch has begun: what to trust from here on, also on another disk. Not before the node has written its state down: whoever
+   * starts from a checkpoint does not read the logs of the epoch before.
+   */
   onBegun?(checkpoint: Checkpoint): void;
 }
 
@@ -180,6 +183,14 @@ export function createMember(
     next = clock.after(tellEveryMs, askForEnd);
   };
 
+  let toldEpoch = begun.epoch;
+  const tellBegun = (): void => {
+    if (present.epoch > toldEpoch) {
+      toldEpoch = present.epoch;
+      onBegun?.(present);
+    }
+  };
+
   const forgetKept = (): void => {
     try {
       for (const epoch of kept) {
@@ -192,6 +203,7 @@ export function createMember(
       }
       // The next snapshot will do.
     }
+    tellBegun();
   };
 
   /** Into the last of the epochs after these in which the node has a seat. */
@@ -225,9 +237,6 @@ export function createMember(
     }
     node.stop();
     kept.push(present.epoch);
-    if (begins === null) {
-      forgetKept();
-    }
     present = checkpointAfter(hash, closing);
     ended = null;
     hearsay = new Hearsay(hash);
@@ -238,7 +247,9 @@ export function createMember(
       digest: base && hex(base.digest),
       hasState: begins !== null,
     });
-    onBegun?.(present);
+    if (begins === null) {
+      forgetKept();
+    }
     requests.submitAgain(node);
     unanswered.askAgain();
   };
@@ -267,6 +278,8 @@ export function createMember(
     });
   };
 
+  // Its last life may have ended right before it told.
+  tellBegun();
   let node = live(null);
 
   return {

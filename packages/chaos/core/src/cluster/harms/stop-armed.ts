@@ -3,6 +3,8 @@ import type { LastingHarm } from './harm.ts';
 
 /** Stands for every kind of event, in simulation. */
 export const anyEvent = '*';
+/** Stands for every kind of event that the node has hardly ever reported, in simulation. It reports these while it mends something. */
+export const rareEvent = '?';
 
 /** An exact moment: the node stops its own process at the `nth` such event from now on. */
 export interface ArmedStop {

@@ -1,5 +1,5 @@
 import type { Random } from '@qflow/ports';
-import { anyEvent } from '../../cluster/harms/stop-armed.ts';
+import { anyEvent, rareEvent } from '../../cluster/harms/stop-armed.ts';
 import { loopAt, type Recipe, STRANDS, type Strand } from '../outage/recipe.ts';
 import { stopAt } from './moment.ts';
 
@@ -54,7 +54,7 @@ export function atExtremes(recipe: Recipe): Recipe {
 
 /** A loop that waits for an event which nodes seldom come to takes any event instead. */
 export function withoutIdleLoops(recipe: Recipe, reached: readonly Reached[], random: Random): Recipe {
-  const usual = new Set<unknown>([anyEvent, ...usualOf(reached).map(([moment]) => stopAt(moment, 1).event)]);
+  const usual = new Set<unknown>([anyEvent, rareEvent, ...usualOf(reached).map(([moment]) => stopAt(moment, 1).event)]);
   const busy = (strand: Strand): Strand =>
     strand.fault.kind !== 'crash-loop' || usual.has(strand.fault.event)
       ? strand

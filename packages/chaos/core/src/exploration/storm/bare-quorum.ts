@@ -1,3 +1,4 @@
+import type { Random } from '@qflow/ports';
 import { seatsReplaced } from '../../cluster/harms/seats-replaced.ts';
 import type { EntryData, RunConfiguration } from '../../experiment/configuration.ts';
 import { faultFrom } from '../../faults/catalogue.ts';
@@ -8,7 +9,7 @@ import { overAtMs, spoilsDisk } from '../draw-damage.ts';
 import type { DrawRequest } from '../request.ts';
 
 /** The share of those storms that leave every node its votes. */
-const BARE_QUORUMS = 0.6;
+const BARE_QUORUMS = 0.8;
 /** Longer than anybody may wait, after faults that came late. */
 const STAYS_AWAY_MS = 10_000;
 
@@ -32,6 +33,7 @@ export function drawBareQuorum(request: DrawRequest, configuration: RunConfigura
   const fault = faultFrom({ kind: 'crash', nodes: { role: 'any', count: 'tolerance' } }).data;
   const deaths = lasting.length > 0 ? lasting : [{ label: null, starts: { atMs }, fault, lastsMs: 1, repeats: null }];
   const prolonged = deaths.map((death) => ({ ...death, lastsMs: overMs + STAYS_AWAY_MS - startMsOf(death.starts) }));
+  const cuts = isOutage === true && lasting.length === 0 ? drawPowerCuts(configuration, tolerance, atMs, random) : [];
   const bare: RunConfiguration = {
     ...configuration,
     harmMs: Math.max(harmMs, ...deaths.map(({ starts }) => startMsOf(starts) + 1)),
@@ -39,7 +41,17 @@ export function drawBareQuorum(request: DrawRequest, configuration: RunConfigura
     endsQuietly: true,
     endsBare: true,
   };
-  return harmsNoMoreThanAllowed(configured(experiment, bare), request) ? bare : configuration;
+  const wishes = [cuts, cuts.slice(1), []].map((some) => ({ ...bare, timeline: [...bare.timeline, ...some] }));
+  return wishes.find((wish) => harmsNoMoreThanAllowed(configured(experiment, wish), request)) ?? configuration;
+}
+
+/** All the living lose their power at once, so that nobody is left who remembers more than its disk does. */
+function drawPowerCuts({ nodes, harmMs }: RunConfiguration, dead: number, fromMs: number, random: Random): EntryData[] {
+  const fault = faultFrom({ kind: 'crash', nodes: { role: 'any', count: nodes - dead } }).data;
+  return Array.from({ length: random.between(0, 2) }, () => {
+    const starts = { atMs: random.between(fromMs, harmMs - 1) };
+    return { label: null, starts, fault, lastsMs: random.between(5, 200), repeats: null };
+  });
 }
 
 /** Whoever lost its disk, its seat or its good name needs all others to get them back. */

@@ -18,7 +18,7 @@ const RENEWALS = 6;
 const RENEWED = 0.06;
 /** The share of storms whose disks fail now and then, and how often at most. */
 const FLAKY = 0.35;
-const MOST_DISK_ERRORS = 0.04;
+const MOST_DISK_ERRORS = 0.06;
 
 export const drawLength = (ownMs: number, random: Random): number =>
   Math.round(ownMs * SHORTEST_SHARE ** random.unit());

@@ -1,5 +1,5 @@
 import type { Random } from '@qflow/ports';
-import { anyEvent } from '../../cluster/harms/stop-armed.ts';
+import { anyEvent, rareEvent } from '../../cluster/harms/stop-armed.ts';
 import type { NodeSelection } from '../../cluster/selection.ts';
 import type { EntryData } from '../../experiment/configuration.ts';
 import { faultFrom } from '../../faults/catalogue.ts';
@@ -92,8 +92,10 @@ export function withCompanions(
 const partsOf = ({ fault }: EntryData): readonly string[] =>
   faultFrom(fault as FaultData).needs.map((need) => need.split('.')[0]!);
 
-/** Half of them are common ones, and of the others a rare one is as likely as any. */
-export const drawMoment = (reports: readonly string[], random: Random) =>
-  random.unit() < 0.5
-    ? { event: anyEvent, nth: random.between(1, 40), where: {} }
-    : { event: reports[random.between(0, reports.length - 1)]!, nth: 1, where: {} };
+/** Any moment, one that is rare for the node, or one of a kind, each of which is as likely as any. */
+export function drawMoment(reports: readonly string[], random: Random) {
+  const sort = random.unit();
+  if (sort < 0.4) return { event: anyEvent, nth: random.between(1, 40), where: {} };
+  if (sort < 0.75) return { event: rareEvent, nth: random.between(1, 2), where: {} };
+  return { event: reports[random.between(0, reports.length - 1)]!, nth: 1, where: {} };
+}

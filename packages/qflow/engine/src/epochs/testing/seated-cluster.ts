@@ -23,6 +23,8 @@ export class SeatedCluster {
   readonly world: World;
   readonly nodes: Member[] = [];
   readonly traced: Traced[] = [];
+  /** What each machine was told to keep beside its disk. */
+  readonly checkpoints = new Map<number, Checkpoint>();
   /** Of each machine. */
   readonly #seatOf: readonly NodeIndex[];
   readonly #keys = new Map<string, ReturnType<typeof idealCrypto>>();
@@ -134,7 +136,11 @@ export class SeatedCluster {
       },
     };
     const crypto = this.#cryptoOf(this.#machinesIn(place.epoch), machine);
-    return createMember({ ...ports, network, crypto }, this.#configurationOf(machine), { seating, checkpoint });
+    return createMember({ ...ports, network, crypto }, this.#configurationOf(machine), {
+      seating,
+      checkpoint,
+      onBegun: (begun) => this.checkpoints.set(machine, begun),
+    });
   }
 
   #cryptoOf(machines: readonly number[], machine: number): Crypto {
