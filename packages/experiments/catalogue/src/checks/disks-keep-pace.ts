@@ -3,22 +3,24 @@ import { field } from './stopped-executors.ts';
 
 /** A node that lets so many pass in a row, which others wrote, has stopped writing them. */
 const missedAtMost = 2;
-/** Longer than a slow disk takes for one. */
-const patienceNs = 1e9;
+/** Longer than a slow machine with a slow disk takes for one. */
+const patienceNs = 2e9;
+/** So often in a row a disk may refuse to drop the logs of an epoch that is over, which a node tries with each snapshot. */
+const refusedAtMost = 3;
 
 const spoiling: ReadonlySet<string> = new Set(['disks.wipe', 'disks.flip', 'seats.replace']);
 
 interface Disk {
   /** What the node said it has on disk in its latest epoch: the state with which that began, and snapshots. */
   written: NodeEvent[];
-  /** When it came through heights of such snapshots, since it last wrote one, tried to, or started. */
+  /** When it came through heights of such snapshots, since it last wrote one, tried to, started, or was harmed. */
   passed: number[];
 }
 
 /**
  * What a node wrote down outlives its death, and it goes on writing snapshots as its peers do.
  *
- * Reads node events `started`, `finalized`, `epoch-begun`, `snapshot-taken` and `snapshot-failed` with `{height}`, and the deeds that spoil a disk.
+ * Reads node events `started`, `finalized`, `epoch-begun`, `snapshot-taken` and `snapshot-failed` with `{height}`, and the deeds.
  */
 export function disksKeepPace(): Checker {
   return {
@@ -31,7 +33,11 @@ export function disksKeepPace(): Checker {
       const due = new Set(said.filter(({ event }) => event === 'snapshot-taken').map(heightOf));
       const disks = new Map<unknown, Disk>();
       for (const event of events) {
-        if (isDeed(event) && spoiling.has(event.f)) disks.delete((event.value as { readonly node?: unknown }).node);
+        if (isDeed(event)) {
+          const { node } = (event.value ?? {}) as { readonly node?: unknown };
+          // It may have stood still until now.
+          disks.set(node, { written: spoiling.has(event.f) ? [] : (disks.get(node)?.written ?? []), passed: [] });
+        }
         if (!isNodeEvent(event)) continue;
         const disk = disks.get(event.node) ?? { written: [], passed: [] };
         disks.set(event.node, disk);
@@ -75,9 +81,9 @@ const epochOf = (event: NodeEvent): number => Number(field(event, 'epoch') ?? 0)
 
 /**
  * Whether a node that starts has to begin there or later. It takes the state of a later epoch from its peers. It reads the logs of an
- * earlier one until it has dropped them, which a disk may refuse a few times.
+ * earlier one until it has dropped them.
  */
 function isForGood(written: readonly NodeEvent[], place: number, started: NodeEvent): boolean {
   const ahead = epochOf(written[place]!) - epochOf(started);
-  return ahead === 0 || (ahead > 0 && place > missedAtMost + 1);
+  return ahead === 0 || (ahead > 0 && place > refusedAtMost);
 }

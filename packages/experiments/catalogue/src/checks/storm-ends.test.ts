@@ -90,7 +90,7 @@ test.each([
   ['snapshot-failed', 'pass'],
   ['vote', 'fail'],
 ])('a node that says %s whenever its peer writes a snapshot: %s', (event, verdict) => {
-  const lines = [1, 2, 3, 4, 5].flatMap((height): At[] => [
+  const lines = [1, 2, 3, 4, 5, 6].flatMap((height): At[] => [
     [height * 1_000, said('n1', 'finalized', { height })],
     [height * 1_000 + 1, said('n1', event, { height })],
     [height * 1_000 + 2, said('n2', 'snapshot-taken', { height })],

@@ -24,10 +24,8 @@ export function drawBareQuorum(request: DrawRequest, configuration: RunConfigura
   if (tolerance === 0 || timeline.some(takesVotes) || random.unit() >= BARE_QUORUMS) return configuration;
   const lasting = timeline.filter(({ fault, lastsMs }) => fault.kind === 'crash' && (lastsMs ?? 0) >= harmMs);
   const others = timeline.filter((entry) => !lasting.includes(entry));
-  const overMs = Math.max(
-    harmMs,
-    overAtMs(configured(experiment, { ...configuration, timeline: others }).timeline, harmMs),
-  );
+  const passing = configured(experiment, { ...configuration, timeline: others });
+  const overMs = Math.max(harmMs, overAtMs(passing.timeline, harmMs));
   // Only an outage has room for it amid other harm.
   const atMs = isOutage === true ? random.between(0, harmMs - 1) : overMs;
   const fault = faultFrom({ kind: 'crash', nodes: { role: 'any', count: 'tolerance' } }).data;
