@@ -43,3 +43,10 @@ test('does not pass on silence, nor on what a liar decides', () => {
   expect(judge(proposed('n1', 'a')).verdict).toBe('inconclusive');
   expect(judge({ ...finalized('n1', 1, 'b'), honest: false } as never).verdict).toBe('inconclusive');
 });
+
+test('an epoch begins at the last height of the one before, also where the node dies right then', () => {
+  const again = said('n1', 'finalized', { epoch: 1, height: 1, digest: 'a' });
+  const once = [proposed('n1', 'a'), finalized('n1', 1, 'a'), again];
+  expect(judge(...once).verdict).toBe('pass');
+  expect(judge(...once, again).verdict).toBe('fail');
+});

@@ -42,9 +42,13 @@ export function decidesOnce(): Checker {
   };
 }
 
-/** Not where a life begins: a node that takes up its snapshot says so right before it says that it has started. */
+/**
+ * Not where a life begins: a node that takes up its snapshot says so right before it says that it has started. Nor where an epoch
+ * does, which goes on from a block of the one before.
+ */
 function goesBack(before: NodeEvent | undefined, event: NodeEvent, after: NodeEvent | undefined): boolean {
   if (before?.event !== 'finalized' || event.event !== 'finalized' || after?.event === 'started') return false;
+  if (Number(field(event, 'epoch') ?? 0) > Number(field(before, 'epoch') ?? 0)) return false;
   return !(Number(field(event, 'height')) > Number(field(before, 'height')));
 }
 
