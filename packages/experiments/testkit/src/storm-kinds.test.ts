@@ -33,7 +33,7 @@ test('storms end with a bare quorum, whose nodes are looked at', async () => {
 });
 
 test('disks of storms fail now and then', async () => {
-  const { said } = await first(({ cluster }) => (cluster.conditions?.limits.diskErrors ?? 0) > 0.01);
+  const { said } = await first(({ cluster }) => (cluster.conditions?.limits.diskErrors?.share ?? 0) > 0.01);
 
   expect(said).toContainEqual(
     expect.objectContaining({ event: 'storage-failed', value: expect.objectContaining({ code: 'EIO' }) }),

@@ -24,6 +24,8 @@ export interface DiskFailure {
   readonly after: number;
   /** Share of those after them that fail. */
   readonly share: number;
+  /** By the time of the world; absent: for ever. */
+  readonly untilMs?: number;
   /** A write that fails has written half of its record, as when the disk dies in the middle of it. */
   readonly halfWritten: boolean;
 }

@@ -178,7 +178,7 @@ export class Disk {
         if (descriptors !== null && life.openLogs + life.links >= descriptors) {
           throw new StorageFailed(name, 'EMFILE');
         }
-        this.#refuse(name, 'open');
+        this.#refuse(name, 'open', life);
         const found = this.#logs.get(name);
         const log = found ?? nothingStored();
         if (found === undefined && life.mayAct()) {
@@ -186,7 +186,7 @@ export class Disk {
         }
         const opened = openStoredLog(name, log, found !== undefined, life, {
           fingerprint: this.#fingerprint,
-          refuse: (deed) => this.#refuse(name, deed),
+          refuse: (deed) => this.#refuse(name, deed, life),
           takes: (ms) => life.spend(ms),
           syncs: (ms) => this.#sync(life, ms),
           rule: () => this.#rule,
@@ -217,7 +217,7 @@ export class Disk {
   }
 
   #setAside(name: string, life: Incarnation): string {
-    this.#refuse(name, 'set-aside');
+    this.#refuse(name, 'set-aside', life);
     let count = 1;
     while (this.#logs.has(`${name}.damaged-${count}`)) {
       count += 1;
@@ -248,9 +248,9 @@ export class Disk {
   }
 
   /** @throws StorageFailed when the rule has this deed fail */
-  #refuse(log: string, deed: DiskDeed): void {
+  #refuse(log: string, deed: DiskDeed, life: Incarnation): void {
     const { failure } = this.#rule;
-    if (failure?.on.includes(deed)) {
+    if (failure?.on.includes(deed) && life.nowMs < (failure.untilMs ?? Number.POSITIVE_INFINITY)) {
       this.#deeds += 1;
       if (this.#deeds > failure.after && (failure.share === 1 || this.#failures.unit() < failure.share)) {
         throw new StorageFailed(log, failure.code);

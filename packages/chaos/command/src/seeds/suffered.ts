@@ -27,7 +27,7 @@ function worldly({ link, limits, machines, disks, clocks }: Conditions): readonl
     'few descriptors': machines.some(({ descriptors }) => descriptors !== null),
     'few connections': machines.some(({ connections }) => connections !== null),
     'slow disks': disks.some(({ writeMs, syncMs }) => writeMs + syncMs > 0),
-    'disks that fail now and then': (limits.diskErrors ?? 0) > 0,
+    'disks that fail now and then': limits.diskErrors !== undefined,
     'torn last records': disks.some(({ tearing }) => tearing > 0),
     'fast or slow clocks': clocks.some(({ rate }) => rate !== 1),
     'jumping clocks': clocks.some(({ jump }) => jump !== null),

@@ -71,8 +71,11 @@ export const conditionsSchema = z.strictObject({
      * takes days in use happens within seconds then. Absent: as usual.
      */
     horizon: share.optional(),
-    /** Share of the syncs of every disk that fail once with `EIO`, unless its node is just starting. Absent: none. */
-    diskErrors: share.optional(),
+    /**
+     * Share of the syncs of every disk that fail once with `EIO`, until so long after the world began, unless its node is just
+     * starting. Absent: none.
+     */
+    diskErrors: z.strictObject({ share, untilMs: z.number().min(0) }).optional(),
     /** Share of the requests that come a second time, up to some seconds later: as from an impatient client. Absent: none. */
     repeats: share.optional(),
     /**

@@ -1,9 +1,11 @@
 import type { PlannedOperation } from '../cluster/client.ts';
 import type { ClusterNode } from '../cluster/cluster.ts';
+import { readmitLiars } from './readmit.ts';
 import type { Stage } from './stage.ts';
 import { tellBlocks, tellHoldings } from './tell-holdings.ts';
 
 const ATTEMPTS = 3;
+const IDLE_PARTS = 5;
 
 /** Reads everything through every node once the rest is quiet, to see what is still there. */
 export async function finalReads(stage: Stage): Promise<void> {
@@ -12,7 +14,7 @@ export async function finalReads(stage: Stage): Promise<void> {
   // Their connections would be among what the nodes hold.
   stage.processes.rest();
   if (workload.idleMs !== undefined && stage.cluster.fingerprint !== undefined) {
-    await stage.cluster.clock.sleep(workload.idleMs, stage.cut.signal);
+    await idle(stage, workload.idleMs);
     await tellBlocks(stage);
   }
   await readAll(stage, workload.finalReads());
@@ -22,6 +24,14 @@ export async function finalReads(stage: Stage): Promise<void> {
     await readAll(stage, workload.ownReads());
   }
   await stage.cluster.renew?.();
+}
+
+/** A lie may come to light when its liar has long been honest again: whoever is put out meanwhile is taken back. */
+async function idle(stage: Stage, forMs: number): Promise<void> {
+  for (let part = 0; part < IDLE_PARTS; part++) {
+    if (part > 0) await readmitLiars(stage);
+    await stage.cluster.clock.sleep(forMs / IDLE_PARTS, stage.cut.signal);
+  }
 }
 
 async function readAll(stage: Stage, reads: readonly PlannedOperation[]): Promise<void> {

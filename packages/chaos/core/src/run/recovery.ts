@@ -1,8 +1,7 @@
 import type { Observation } from '../cluster/cluster.ts';
-import { lying } from '../cluster/harms/lying.ts';
-import type { Fault } from '../faults/fault.ts';
 import { SUCCESS_TOLERANCE } from '../metrics/outages.ts';
 import { livenessOf } from './liveness.ts';
+import { readmitLiars } from './readmit.ts';
 import type { RecoveryOutcome, Stage } from './stage.ts';
 
 const POLL_MS = 50;
@@ -24,10 +23,8 @@ export async function recovery(stage: Stage): Promise<void> {
   const { withinMs } = experiment.recovery;
   const { decidesNothing = false } = experiment.workload;
   const isQuiet = experiment.configuration?.endsQuietly === true;
-  // In a storm a liar is one of the harmed, and as whole as they are when the harm is over.
-  const mayBePutOut = experiment.isStorm === true && experiment.timeline.some(({ fault }) => isLie(fault));
   const observed = async (): Promise<readonly Observation[]> => {
-    if (mayBePutOut) await cluster.seats?.readmit?.(cluster.nodes[0]!);
+    await readmitLiars(stage);
     const observations = await cluster.observe(OBSERVE_WITHIN_MS);
     // A node that lost its disk votes again once the others have decided more, which they do not where nobody asks.
     return decidesNothing || isQuiet ? observations.map(withoutVotes) : observations;
@@ -74,8 +71,6 @@ export async function recovery(stage: Stage): Promise<void> {
   const firstServedAfterMs = servedAtMs === null ? null : servedAtMs - startMs;
   stage.liveness = livenessOf({ firstServedAfterMs, withinMs }, cluster, await cluster.observe(OBSERVE_WITHIN_MS));
 }
-
-const isLie = ({ needs }: Fault): boolean => needs.includes(lying.name);
 
 /** A node that fails is not well, whatever it is asked for; whether it votes matters where there is something to vote on. */
 const withoutVotes = ({ condition, ...observation }: Observation): Observation =>

@@ -34,6 +34,6 @@ export function imposeDiskErrors(world: World, { limits: { diskErrors } }: Condi
   for (let node = 0; diskErrors !== undefined && node < world.size; node++) {
     // That is when a system hears of them. Of appends, some in every snapshot would fail.
     const on = ['sync', 'replace'] as const;
-    world.disk(node).set({ failure: { code: 'EIO', on, after: 0, share: diskErrors, halfWritten: false } });
+    world.disk(node).set({ failure: { code: 'EIO', on, after: 0, ...diskErrors, halfWritten: false } });
   }
 }

@@ -19,6 +19,8 @@ const RENEWED = 0.06;
 /** The share of storms whose disks fail now and then, and how often at most. */
 const FLAKY = 0.35;
 const MOST_DISK_ERRORS = 0.06;
+/** About when a storm is over: such disks are harm, under which answers may take long. */
+const FLAKY_UNTIL_MS = 10_000;
 
 export const drawLength = (ownMs: number, random: Random): number =>
   Math.round(ownMs * SHORTEST_SHARE ** random.unit());
@@ -58,9 +60,14 @@ export function drawStormyWorld({ link, limits, ...drawn }: Conditions, random: 
       ...(isHasty ? { horizon: rounded(horizon) } : {}),
       ...(isRepeating ? { repeats: 0.3 } : {}),
       ...(random.unit() < RENEWED ? { renewals: RENEWALS } : {}),
-      ...(random.unit() < FLAKY ? { diskErrors: rounded(MOST_DISK_ERRORS * 10 ** -random.unit()) } : {}),
+      ...(random.unit() < FLAKY ? { diskErrors: drawDiskErrors(random) } : {}),
     },
   };
 }
+
+const drawDiskErrors = (random: Random) => ({
+  share: rounded(MOST_DISK_ERRORS * 10 ** -random.unit()),
+  untilMs: FLAKY_UNTIL_MS,
+});
 
 const rounded = (value: number): number => Number(value.toFixed(3));
