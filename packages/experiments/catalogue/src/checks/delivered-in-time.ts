@@ -33,6 +33,8 @@ const fewestPairs = 100;
 export function deliveredInTime({ withinMs, share }: DeliveredInTimeOptions): Checker {
   return {
     name: 'delivered-in-time',
+    // Its bound is meant for the links and the harm of its experiment.
+    sizing: true,
 
     check(history) {
       const all = operations(history);
