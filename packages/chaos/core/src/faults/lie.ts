@@ -15,13 +15,15 @@ const fields = {
   withhold: withhold.default(0),
   equivocate,
   spoil,
-  garble,
+  garble: garble.unwrap().default(0),
   impersonate,
 };
 
+type Shares = Omit<Lies, 'seed' | 'garble'> & { readonly garble: number };
+
 /** What shows in what the others hear: they refuse it, or prove it. Of what is kept back they notice only that a leader is silent. */
 const shown = ['tamper', 'equivocate', 'spoil', 'garble', 'impersonate'] as const;
-const isShown = (lies: Pick<Lies, (typeof shown)[number]>): boolean => shown.some((what) => lies[what] > 0);
+const isShown = (lies: Pick<Shares, (typeof shown)[number]>): boolean => shown.some((what) => lies[what] > 0);
 
 export const lieSchema = faultDataSchema('lie', { ...fields, ...intensityField }).refine(
   (lies) => lies.withhold > 0 || isShown(lies),
@@ -111,7 +113,7 @@ export const refusalsOf = (cluster: Cluster, nodes: readonly ClusterNode[]): Rea
 const sumOf = (counts: ReadonlyMap<string, number>): number =>
   [...counts.values()].reduce((sum, count) => sum + count, 0);
 
-function harder(lies: Omit<Lies, 'seed' | 'results' | 'misguides' | 'rewrites'>, factor: number): Omit<Lies, 'seed'> {
+function harder(lies: Omit<Shares, 'results' | 'misguides' | 'rewrites'>, factor: number): Shares {
   const scaled = (share: number): number => Math.min(1, share * factor);
   return {
     tamper: scaled(lies.tamper),

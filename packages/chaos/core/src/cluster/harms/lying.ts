@@ -22,7 +22,7 @@ export const liesSchema = z.strictObject({
   /** Share of its proposals and votes with a bad share of the group's signature: none at all, or one of something else. */
   spoil: share.default(0),
   /** Share of them of which it changes any one part a little, or in which it puts a certificate that it signed alone. */
-  garble: share.default(0),
+  garble: share.optional(),
   /** Share of its messages beside which it sends a request that it made up in the name of a client. */
   impersonate: share.default(0),
   /**
@@ -51,7 +51,8 @@ export interface LiesTold {
   readonly withheld: number;
   readonly contradicted: number;
   readonly spoiled: number;
-  readonly garbled: number;
+  /** Absent where a target was written before there was this lie. */
+  readonly garbled?: number;
   readonly impersonated: number;
   readonly falsified: number;
   readonly misguided: number;

@@ -96,8 +96,9 @@ export function lyingPort(ports: Ports, place: Located): LyingPort {
     }
     const isTampered = unit(tampers) < present.tamper;
     const isSpoiled = !isTampered && unit(spoils) < present.spoil;
-    const garbles = present.garble > 0 ? drawsOf(crypto.hash, `${present.seed} ${sent} garbled`) : null;
-    const isGarbled = garbles !== null && unit(garbles()) < present.garble;
+    const { garble = 0 } = present;
+    const garbles = garble > 0 ? drawsOf(crypto.hash, `${present.seed} ${sent} garbled`) : null;
+    const isGarbled = garbles !== null && unit(garbles()) < garble;
     const what = isTampered ? 'tampered' : isSpoiled ? 'spoiled' : isGarbled ? 'garbled' : null;
     const alterations = {
       tampered: () => tampered(crypto.hash, message, drawn),
@@ -243,7 +244,7 @@ export function lyingPort(ports: Ports, place: Located): LyingPort {
   };
 }
 
-const noLies: LiesTold = {
+const noLies: Required<LiesTold> = {
   tampered: 0,
   replayed: 0,
   reordered: 0,
