@@ -1,5 +1,5 @@
-import type { Experiment } from '@qflow/chaos-core';
-import { type HistoryEvent, isNodeEvent } from '@qflow/checkers';
+import { crash, type Experiment, experiment, rareEvent, when } from '@qflow/chaos-core';
+import { type HistoryEvent, isDeed, isNodeEvent } from '@qflow/checkers';
 import { simulation } from '@qflow/environments';
 import { anythingAtOnce } from '@qflow/suites';
 import { qflow } from '@qflow/targets';
@@ -17,7 +17,7 @@ async function first(isOfKind: (experiment: Experiment) => boolean) {
   const run = { experiment: drawnBy(seed, anythingAtOnce), environment: simulation(), target: qflow(), seed };
   const { result } = await runOnce({ ...run, historyEvent });
   expect(result.verdict, `seed ${seed}: ${result.reason}`).toBe('pass');
-  return { result, said: events.filter(isNodeEvent) };
+  return { result, said: events.filter(isNodeEvent), run };
 }
 
 test('storms give a living node other keys, and it loses its seat until it starts with them', async () => {
@@ -32,10 +32,29 @@ test('storms end with a bare quorum, whose nodes are looked at', async () => {
   expect(result.checks).toContainEqual(expect.objectContaining({ name: 'living-agree', verdict: 'pass' }));
 });
 
-test('disks of storms fail now and then', async () => {
-  const { said } = await first(({ cluster }) => (cluster.conditions?.limits.diskErrors?.share ?? 0) > 0.01);
+test('disks of storms fail now and then, until the time that was drawn', async () => {
+  const { said, run } = await first(({ cluster }) => (cluster.conditions?.limits.diskErrors?.share ?? 0) > 0.01);
+  const { untilMs } = run.experiment.cluster.conditions!.limits.diskErrors!;
 
-  expect(said).toContainEqual(
-    expect.objectContaining({ event: 'storage-failed', value: expect.objectContaining({ code: 'EIO' }) }),
-  );
+  const errors = said.filter(({ value }) => (value as { readonly code?: string } | null)?.code === 'EIO');
+  expect(errors.length).toBeGreaterThan(0);
+  // A failure is reported when the step is over in which it happened.
+  expect(errors.filter(({ time }) => time > (untilMs + 1_000) * 1e6)).toEqual([]);
+});
+
+test('a node that is armed for a rare event passes the common ones by', async () => {
+  const timeline = [when(rareEvent, crash({ nodes: { names: ['n1'] } }), { afterMs: 2_000, lastsMs: 300 })];
+  const events: HistoryEvent[] = [];
+  const historyEvent = (event: HistoryEvent): void => void events.push(event);
+  const armed = experiment({ ...anythingAtOnce, timeline, harmMs: 4_000 });
+
+  await runOnce({ experiment: armed, environment: simulation(), target: qflow(), seed: 1, historyEvent });
+
+  const placeOf = (f: string): number => events.findIndex((event) => isDeed(event) && event.f === f);
+  const kindsBefore = (place: number) =>
+    events.slice(0, place).flatMap((event) => (isNodeEvent(event) && event.node === 'n1' ? [event.event] : []));
+  const kinds = kindsBefore(placeOf('processes.kill')).filter((kind) => kind !== 'armed-stop');
+  const sinceArmed = kinds.slice(kindsBefore(placeOf('trace.arm')).length);
+  expect(sinceArmed).toContain('vote');
+  expect(kinds.filter((kind) => kind === sinceArmed.at(-1)).length).toBeLessThanOrEqual(2);
 });

@@ -107,7 +107,8 @@ async function deploy(request: DeployRequest, options: SimulationOptions): Promi
     runaways.note({ node: name, event: traced.event, value: traced.value });
     history.nodeEvent({ node: name, honest: said.honest, time, event: traced.event, value: traced.value });
     const stop = node.armed();
-    if (stop !== null && node.stopsAt(traced)) {
+    // Also while it is not armed: it counts what is rare.
+    if (node.stopsAt(traced) && stop !== null) {
       history.nodeEvent({ ...said, event: 'armed-stop', value: { event: stop.event, nth: stop.nth, flushed: null } });
     }
   });

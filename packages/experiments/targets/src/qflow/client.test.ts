@@ -111,6 +111,14 @@ test.each([
   expect((await apply()).type).toBe('info');
 });
 
+test('a quorum that will never tell is enough: the other node may be dead for good', async () => {
+  const gone: Reply = { kind: 'unknown', reason: 'proof-gone', isPast: true };
+  const { apply, nowMs } = scripted([down], [gone], [gone], [gone]);
+
+  expect(await apply()).toEqual({ type: 'info', error: 'n4: proof-gone' });
+  expect(nowMs()).toBe(0);
+});
+
 test('once every node has said that it will never tell, nobody is asked any more', async () => {
   const gone: Reply = { kind: 'unknown', reason: 'proof-gone', isPast: true };
   const { apply, nowMs } = scripted([down, gone], [gone]);
