@@ -5,6 +5,7 @@ import type { Stage } from './stage.ts';
 import { tellBlocks, tellHoldings } from './tell-holdings.ts';
 
 const ATTEMPTS = 3;
+/** Liars are taken back between them, early enough to catch up before the reads. */
 const IDLE_PARTS = 5;
 
 /** Reads everything through every node once the rest is quiet, to see what is still there. */

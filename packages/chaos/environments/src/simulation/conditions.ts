@@ -32,7 +32,7 @@ export function imposeConditions(world: World, { machines, disks, clocks }: Cond
 /** Once the nodes have what genesis leaves on their disks. */
 export function imposeDiskErrors(world: World, { limits: { diskErrors } }: Conditions): void {
   for (let node = 0; diskErrors !== undefined && node < world.size; node++) {
-    // That is when a system hears of them. Of appends, some in every snapshot would fail.
+    // Not appends: a snapshot has so many that hardly any would be written.
     const on = ['sync', 'replace'] as const;
     world.disk(node).set({ failure: { code: 'EIO', on, after: 0, ...diskErrors, halfWritten: false } });
   }

@@ -9,7 +9,7 @@ import type { Wire } from './wire.ts';
 export interface Operators {
   /** What they have told clients, the latest first. */
   readonly known: KnownEpoch[];
-  /** Makes other keys for a node that is gone. */
+  /** Makes other keys for a node. */
   rekey(node: NodeIndex): Seat;
   /** Keys that could take the seat of a node, and that no node ever gets. */
   candidate(node: NodeIndex): Seat;
@@ -34,7 +34,7 @@ const askAgainMs = 2_000;
 /** A node that has not gone on by then is away, and learns of the next epoch when it is back. */
 const othersWithinMs = 3_000;
 
-/** Has the other nodes approve another one in the place of a node that is gone, and waits until they have gone on into the next epoch. */
+/** Has the other nodes approve new keys for the seat of a node. Then it waits for them to begin the next epoch. */
 export async function replaceSeat(
   operators: Operators,
   { ask, wire }: Asking,
@@ -75,6 +75,7 @@ export async function replaceSeat(
   for (const lateMs = wire.nowMs() + othersWithinMs; begun().length < others.length && wire.nowMs() < lateMs; ) {
     await pause();
   }
+  // A node that is still in the first epoch would believe whoever has its keys.
   if (begun().length === others.length && operators.known.length === 2) {
     operators.giveAway();
   }

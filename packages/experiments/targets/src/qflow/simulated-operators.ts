@@ -34,7 +34,7 @@ export function simulatedOperators(cluster: string, epoch: number, size: number)
   const known: KnownEpoch[] = [{ epoch, seats: Array.from({ length: size }, () => null) }];
   const first: Crypto[] = [];
   const checkpoints = new Map<NodeIndex, Checkpoint>();
-  /** By which the others know a node that has other keys than in the beginning. */
+  /** Of each node, the keys that were made for it since the beginning, oldest first. */
   const seals = new Map<NodeIndex, readonly string[]>();
   const lives = new Map<NodeIndex, Pick<Member, 'checkpoint'>>();
   const admitted = new Set<NodeIndex>();

@@ -92,7 +92,10 @@ export function withCompanions(
 const partsOf = ({ fault }: EntryData): readonly string[] =>
   faultFrom(fault as FaultData).needs.map((need) => need.split('.')[0]!);
 
-/** Any moment, one that is rare for the node, or one of a kind, each of which is as likely as any. */
+/**
+ * The event at which a node is to stop. Most events are routine, and bugs hide in recovery. So most draws take an event that is rare for
+ * the node, or a kind of event by its name.
+ */
 export function drawMoment(reports: readonly string[], random: Random) {
   const sort = random.unit();
   if (sort < 0.4) return { event: anyEvent, nth: random.between(1, 40), where: {} };
