@@ -53,6 +53,20 @@ describe('a newcomer takes a seat', () => {
     expect(answers).toEqual([{ outcome: 'ok', cid: expect.any(String) }]);
   });
 
+  test('a disk that refuses once as the epoch ends does not cost its node the vote', () => {
+    const cluster = new SeatedCluster({ seed: 6 }, [3]);
+    const failure = { code: 'EIO', on: ['append', 'sync'], after: 0, share: 1, halfWritten: false } as const;
+    cluster.world.onTrace(({ node, event }) => {
+      if (node === 0 && event === 'epoch-closed') cluster.world.disk(0).set({ failure });
+      if (node === 0 && event === 'storage-failed') cluster.world.disk(0).set({ failure: null });
+    });
+    cluster.admit(4);
+    cluster.run(2_000);
+
+    expect(cluster.traced.filter(({ event }) => event === 'storage-failed')).toHaveLength(1);
+    expect(cluster.nodes[0]!.status()).toMatchObject({ epoch: 4, condition: 'voting' });
+  });
+
   test('who was away meanwhile follows, and takes the state from its peers', () => {
     const cluster = new SeatedCluster({ seed: 2 }, [3, 0]);
     cluster.crash(2);

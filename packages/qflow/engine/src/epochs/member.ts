@@ -218,12 +218,21 @@ export function createMember(
       requests.refuse();
       return;
     }
+    const { condition } = node.status();
+    const later = (): void => {
+      next = clock.after(askAgainMs, () => goOn(closings, state));
+    };
+    // Whether it has all its votes shows only once its disk takes writes again.
+    if (condition === 'failing') {
+      later();
+      return;
+    }
     const { epoch, base } = checkpointAfter(hash, closing);
     const place = placeOf(epoch);
     const begins = until === 0 && state !== null && base !== null ? firstOf(closing, base, state) : null;
     try {
       if (base !== null) {
-        beginLog(place, base, node.status().condition === 'voting');
+        beginLog(place, base, condition === 'voting');
       }
       for (const passed of closings.slice(0, until + 1)) {
         record.add(passed);
@@ -232,7 +241,7 @@ export function createMember(
       if (!(thrown instanceof StorageFailed)) {
         throw thrown;
       }
-      next = clock.after(askAgainMs, () => goOn(closings, state));
+      later();
       return;
     }
     node.stop();
