@@ -166,6 +166,7 @@ export type { Program } from './workloads/programs/draw-program.ts';
 export { register } from './workloads/register.ts';
 export type { SetOptions } from './workloads/set.ts';
 export { set } from './workloads/set.ts';
+export { filled, unfilled } from './workloads/sizes.ts';
 export { spending } from './workloads/spending.ts';
 export { transactions } from './workloads/transactions.ts';
-export type { Workload } from './workloads/workload.ts';
+export type { Due, Heels, Workload } from './workloads/workload.ts';

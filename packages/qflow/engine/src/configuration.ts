@@ -69,6 +69,8 @@ export interface SnapshotSettings {
   readonly keptBlocks: number;
   /** How large the pieces of a snapshot are at most, unless one entry of the state alone is larger. */
   readonly pieceBytes: number;
+  /** Between two turns of writing one, in which all else goes on. 4 where left out. */
+  readonly pauseMs?: number | undefined;
 }
 
 export const defaultTiming: Timing = {

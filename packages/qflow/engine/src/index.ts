@@ -8,6 +8,7 @@ export {
 export { cidOf, readCid } from './blocks/cid.ts';
 export { blocksFolder } from './blocks/disk.ts';
 export type { Pin, PinnedBlock } from './blocks/pin.ts';
+export { type BlockMessage, blockMessageCodec } from './blocks/message.ts';
 export type { Codec, ValueOf } from './codec/codec.ts';
 export { decode, encode } from './codec/codec.ts';
 export { Malformed } from './codec/malformed.ts';

@@ -1,5 +1,5 @@
 /** What a node may do to its disk. */
-export type DiskDeed = 'open' | 'append' | 'sync' | 'replace' | 'set-aside';
+export type DiskDeed = 'open' | 'append' | 'sync' | 'replace' | 'set-aside' | 'read-file';
 
 /** How a disk is, as plain data. */
 export interface DiskRule {

@@ -203,6 +203,7 @@ export class Disk {
         openStoredFolder(`${name}/`, this.#logs, {
           create: (path) => this.storage(life).openLog(path),
           drop: (path) => this.#drop(path, life),
+          refuseRead: (path) => this.#refuse(path, 'read-file', life),
         }),
     };
   }

@@ -5,6 +5,8 @@ import type { StoredLog } from './stored-log.ts';
 interface Under {
   create(path: string): Log;
   drop(path: string): void;
+  /** @throws StorageFailed */
+  refuseRead(path: string): void;
 }
 
 /** Each file is a log of one record, so that whatever befalls logs on this disk befalls it too. */
@@ -19,6 +21,7 @@ export function openStoredFolder(prefix: string, logs: ReadonlyMap<string, Store
         .map(([path]) => path.slice(prefix.length)),
 
     read(name) {
+      under.refuseRead(prefix + name);
       const records = logs.get(prefix + name)?.records;
       const content = records?.at(0)?.slice() ?? null;
       if (content !== null && records?.conditionOf(0) !== 'sound') {

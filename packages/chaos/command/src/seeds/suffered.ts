@@ -21,6 +21,7 @@ function worldly({ link, limits, machines, disks, clocks }: Conditions): readonl
     'repeated requests': (limits.repeats ?? 0) > 0,
     'links renewed by the dozen': limits.renewals !== undefined,
     'short horizons': limits.horizon !== undefined,
+    'unusual settings': limits.knobs !== undefined,
     'deaths in the midst of a step': limits.lastCalls !== undefined,
     'slow machines': machines.some(({ stepMs }) => stepMs > 0),
     'small inboxes': machines.some(({ inboxBytes }) => inboxBytes !== null),

@@ -71,8 +71,10 @@ export const conditionsSchema = z.strictObject({
      * takes days in use happens within seconds then. Absent: as usual.
      */
     horizon: share.optional(),
+    /** Settings of the system that are not as usual, by the names that its target gives them: 0 is the least value, 1 the greatest. */
+    knobs: z.record(z.string().max(64), share).optional(),
     /**
-     * Share of the syncs of every disk that fail once with `EIO`, until so long after the world began, unless its node is just
+     * Share of the syncs, and of the reads of files, of every disk that fail once with `EIO`, until so long after the world began, unless its node is just
      * starting. Absent: none.
      */
     diskErrors: z.strictObject({ share, untilMs: z.number().min(0) }).optional(),

@@ -27,6 +27,8 @@ export interface Target {
   readonly reports?: readonly string[];
   /** What messages between its nodes begin with, where the first byte tells their kinds apart. Absent: nobody knows. */
   readonly messages?: readonly number[];
+  /** Names of settings that a storm may turn. The system has to keep its promises with any of them, at any value. */
+  readonly knobs?: readonly string[];
   /** The labels that node `index` carries, by its own account, before anything is started; null where it shows none. */
   labels?(index: number): Promise<Readonly<Record<string, string>> | null>;
   /** The command that starts node `index`, as a person would type it, or whom it attaches to: for a plan. */
@@ -39,8 +41,9 @@ export interface Target {
 export interface PrepareRequest {
   readonly size: number;
   readonly seed: number;
-  /** See `Conditions`. */
+  /** See `Conditions` for both. */
   readonly horizon?: number | undefined;
+  readonly knobs?: Readonly<Record<string, number>> | undefined;
   /** Where the configurations go; absent when nodes run in the framework's own process. */
   readonly directory?: string;
   /**

@@ -49,7 +49,7 @@ export function draw(request: DrawRequest): RunConfiguration {
     nodes,
     // Whoever is not asked does nothing, where each node answers for itself alone.
     clients: experiment.workload.asksNodesAlone === true ? nodes : drawClients(nodes, random.stream('clients')),
-    conditions: plain.conditions ?? drawWorld(experiment, nodes, random),
+    conditions: plain.conditions ?? drawWorld(request, nodes, random),
     workload: drawWorkload(plain.workload, random.stream('workload')),
     timeline: drawTimes(plain, isAllowed, random.stream('times')),
   };
@@ -108,13 +108,13 @@ function hasLinksToHarm({ cluster, timeline }: Experiment, tolerance: number): b
  * lies come to those who are to refuse them.
  */
 export function drawWorld(
-  { timeline, harmMs, isStorm }: Experiment,
+  { experiment: { timeline, harmMs, isStorm }, target }: Pick<DrawRequest, 'experiment' | 'target'>,
   nodes: number,
   random: Random,
 ): RunConfiguration['conditions'] {
   const drawn = drawConditions(nodes, harmMs, random);
   if (drawn === null) return null;
-  if (isStorm === true) return drawStormyWorld(drawn, random.stream('storm'));
+  if (isStorm === true) return drawStormyWorld(drawn, target.knobs ?? [], random.stream('storm'));
   const does = (harm: Capability): boolean => timeline.some(({ fault }) => fault.needs.includes(harm));
   return {
     ...drawn,

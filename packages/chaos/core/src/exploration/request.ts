@@ -5,7 +5,7 @@ import type { ChaosTestConfig } from '../settings/settings.ts';
 
 export interface DrawRequest {
   readonly experiment: Experiment;
-  readonly target: Pick<Target, 'tolerance' | 'reports' | 'messages'>;
+  readonly target: Pick<Target, 'tolerance' | 'reports' | 'messages' | 'knobs'>;
   readonly settings: ChaosTestConfig;
   /** The seed's. What is drawn here comes from streams of its own, and shifts no other draw of the run. */
   readonly random: Random;

@@ -31,7 +31,7 @@ export interface BlocksOptions extends Omit<z.input<typeof optionsSchema>, 'regi
  * A read is answered by `right`, `wrong`, or null where there is no such block. Between them the operations of `register`.
  *
  * With `passing`, also `pin` of a new block together with the kept one that its value names, and `unpin` of such a new block.
- * All but reads are answered by the identifier of the block.
+ * Reads then also ask for such blocks, and for the one that comes next. All but reads are answered by the identifier of the block.
  */
 export function blocks(options: BlocksOptions = {}): Workload {
   const given = optionsSchema.parse(options);
@@ -51,16 +51,21 @@ export function blocks(options: BlocksOptions = {}): Workload {
       const nextOfRegister = registers.begin(random);
       const toAdd = keys.values();
       const pinned: string[] = [];
+      const passing = random.stream('passing');
+      const newBlock = (sequence: number): string => `p${sequence}/${passing.between(0, 4 * given.blockBytes)}`;
+      let coming = newBlock(0);
       return (sequence) => {
         if (random.unit() * ratePerSecond >= given.ratePerSecond) return nextOfRegister(sequence);
         const next = toAdd.next().value;
         if (next !== undefined) return keep(next);
         const key = keys[random.between(0, keys.length - 1)]!;
         if (given.passing > 0 && random.unit() < given.passing) {
-          if (pinned.length > 0 && random.unit() < 0.7) return { f: 'unpin', key: pinned.shift()!, value: null };
-          pinned.push(`p${sequence}/${random.between(0, 4 * given.blockBytes)}`);
+          if (pinned.length > 0 && random.unit() < 0.45) return { f: 'unpin', key: pinned.shift()!, value: null };
+          pinned.push(coming);
+          coming = newBlock(sequence + 1);
           return { f: 'pin', key: pinned.at(-1)!, value: key };
         }
+        if (passing.unit() < given.passing) return fetch(passing.unit() < 0.5 ? coming : (pinned.at(-1) ?? coming));
         return random.unit() < given.readShare ? fetch(key) : keep(key);
       };
     },

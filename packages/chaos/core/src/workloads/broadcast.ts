@@ -1,4 +1,6 @@
+import type { Json } from '@qflow/checkers';
 import * as z from 'zod';
+import { drawSizes } from './sizes.ts';
 import type { Workload } from './workload.ts';
 
 const optionsSchema = z.strictObject({
@@ -7,6 +9,8 @@ const optionsSchema = z.strictObject({
   readShare: z.number().min(0).max(1).default(0.2),
   /** Texts are at least so long. */
   payloadBytes: z.int().nonnegative().max(4_000).default(0),
+  /** In some runs texts stand for ones of up to so many bytes, which the client has to know: see `filled`. */
+  mostBytes: z.int().positive().max(1_000_000).optional(),
   timeoutMs: z.number().positive().default(2_000),
 });
 
@@ -25,13 +29,16 @@ export function broadcast(options: BroadcastOptions = {}): Workload {
 
   return {
     name: 'broadcast',
-    options: complete,
+    options: complete as Readonly<Record<string, Json>>,
     ratePerSecond,
     timeoutMs,
     asksNodesAlone: true,
     decidesNothing: true,
-    begin: (random) => (sequence) =>
-      random.unit() < readShare ? read : { f: 'publish', value: `e${sequence}`.padEnd(payloadBytes, '.') },
+    begin(random) {
+      const sized = drawSizes(random.stream('sizes'), complete.mostBytes);
+      return (sequence) =>
+        random.unit() < readShare ? read : { f: 'publish', value: sized(`e${sequence}`).padEnd(payloadBytes, '.') };
+    },
     probe: (name) => ({ f: 'publish', value: `probe-${name}` }),
     finalReads: () => [read],
   };

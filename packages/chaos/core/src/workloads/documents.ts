@@ -2,6 +2,7 @@ import type { Json } from '@qflow/checkers';
 import * as z from 'zod';
 import type { PlannedOperation } from '../cluster/client.ts';
 import { type RegisterOptions, register } from './register.ts';
+import { drawSizes } from './sizes.ts';
 import type { Workload } from './workload.ts';
 
 const share = z.number().min(0);
@@ -25,6 +26,8 @@ const optionsSchema = z.strictObject({
     .default({ add: 0.8, entries: 0.2, remove: 0, rename: 0, title: 0 }),
   /** The share of operations that write to a hundred other documents. So many need a second page of a list. */
   spreads: z.number().min(0).max(0.9).default(0),
+  /** In some runs titles stand for texts of up to so many bytes, which the client has to know: see `filled`. */
+  mostBytes: z.int().positive().max(1_000_000).optional(),
   /** Attempts on the ledger beside them. They check their options themselves. */
   register: z.looseObject({}).default({}),
 });
@@ -50,12 +53,13 @@ export function documents(options: DocumentsOptions = {}): Workload {
 
   return {
     name: 'documents',
-    options: { ...given, register: registers.options as Json },
+    options: { ...given, register: registers.options } as Readonly<Record<string, Json>>,
     ratePerSecond,
     timeoutMs: registers.timeoutMs,
     asksNodesAlone: true,
     begin(random) {
       const nextOfRegister = registers.begin(random);
+      const sized = drawSizes(random.stream('sizes'), given.mostBytes);
       /** Those that nobody has taken away yet, the oldest first: most nodes have heard of them. */
       const added = new Map<string, string[]>(names.map((name) => [name, []]));
       // The sequence numbers of both are those of the whole: what is written stays unique.
@@ -74,7 +78,7 @@ export function documents(options: DocumentsOptions = {}): Workload {
           return entry === undefined ? { f: 'entries', key, value: null } : { f: 'remove', key, value: entry };
         }
         return draw < total - mix.title
-          ? { f: 'rename', key, value: `t${sequence}` }
+          ? { f: 'rename', key, value: sized(`t${sequence}`) }
           : { f: 'title', key, value: null };
       };
     },

@@ -1,9 +1,9 @@
 import type { Random } from '@qflow/ports';
-import { MISMATCH, type Outcome } from '../cluster/client.ts';
+import { MISMATCH, type Outcome, type PlannedOperation } from '../cluster/client.ts';
 import type { RunClock } from '../cluster/cluster.ts';
 import type { LogicalProcesses } from './logical-processes.ts';
 import { Tally } from './tally.ts';
-import type { Workload } from './workload.ts';
+import type { Heels, Workload } from './workload.ts';
 
 /** The most operations open at once by default; what falls due beyond is shed, and counts as not served. */
 const MOST_OPEN = 512;
@@ -39,24 +39,26 @@ export function startLoad(
   const startNs = clock.nowNs();
   const open = new Set<Promise<void>>();
 
-  const send = (sequence: number, dueNs: number): void => {
-    const operation = operationOf(sequence);
-    tally.due(dueNs / 1e6);
+  const send = (operation: PlannedOperation, dueNs: number, heels: Heels | undefined): void => {
+    // A volley would outweigh all else in its second.
+    const counted = heels === undefined ? tally : null;
+    counted?.due(dueNs / 1e6);
     if (processes.openOperations >= mostOpen) {
       processes.shed(operation, dueNs);
-      tally.ended(dueNs / 1e6, false, clock.nowNs() / 1e6);
+      counted?.ended(dueNs / 1e6, false, clock.nowNs() / 1e6);
       return;
     }
-    const ended = processes.apply(operation, workload.timeoutMs, dueNs).then((outcome) => {
-      tally.ended(dueNs / 1e6, isServed(outcome), clock.nowNs() / 1e6);
+    const ended = processes.apply(operation, workload.timeoutMs, dueNs, heels?.isAtSameNode).then((outcome) => {
+      counted?.ended(dueNs / 1e6, isServed(outcome), clock.nowNs() / 1e6);
       open.delete(ended);
     });
     open.add(ended);
   };
 
   const loop = async (): Promise<void> => {
-    for (let sequence = 0; !stopped.signal.aborted; sequence++) {
-      const dueNs = Math.round(startNs + sequence * everyNs);
+    let heels: Heels | undefined;
+    for (let sequence = 0, turn = 0; !stopped.signal.aborted; sequence++) {
+      const dueNs = Math.round(heels === undefined ? startNs + turn++ * everyNs : clock.nowNs() + heels.afterMs * 1e6);
       const earlyMs = (dueNs - clock.nowNs()) / 1e6;
       if (earlyMs > 0) {
         try {
@@ -65,7 +67,9 @@ export function startLoad(
           return;
         }
       }
-      send(sequence, dueNs);
+      const operation = operationOf(sequence);
+      send(operation, dueNs, heels);
+      heels = operation.heels;
     }
   };
   const looping = loop();

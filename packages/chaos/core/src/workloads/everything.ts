@@ -11,7 +11,8 @@ import { programLog } from './programs/draw-program.ts';
 import { programs } from './programs/programs.ts';
 import { register } from './register.ts';
 import { transactions } from './transactions.ts';
-import type { Workload } from './workload.ts';
+import { type Appetite, drawVolleys } from './volleys.ts';
+import type { Heels, Workload } from './workload.ts';
 
 const optionsSchema = z.strictObject({
   ratePerSecond: z.number().positive().max(1_000).default(20),
@@ -29,21 +30,35 @@ const hardlyAny = { keys: 1, ratePerSecond: 0.01 };
 type Part = Pick<Workload, 'begin' | 'finalReads'>;
 
 const parts = {
-  registers: withApprovals(register({ keys: 2 })),
+  registers: withApprovals(register({ keys: 2, mostBytes: 30 * 1024 })),
   flags,
   transactions: transactions({ lists: 2, accounts: 3, refused: 0.2 }),
   locks: locks({ locks: 2, leaseMs: 150, standsStillMs: 400, asks: 0.6, inDetail: true }),
   documents: documents({
     documents: 2,
-    spreads: 0.005,
+    spreads: 0.002,
+    mostBytes: 4_096,
     mix: { add: 4, entries: 2, remove: 2, rename: 3, title: 3 },
     register: hardlyAny,
   }),
-  broadcast: broadcast({ readShare: 0.4 }),
+  broadcast: broadcast({ readShare: 0.4, mostBytes: 4_096 }),
   flows: flows({ logs: 2, talks: true, branches: true, controls: 0.35 }),
   programs,
   blocks: blocks({ blocks: 4, blockBytes: 12_000, passing: 0.4, register: hardlyAny }),
 } as const satisfies Readonly<Record<string, Part>>;
+
+/** What a node answers alone costs little, and each flow costs much. */
+const appetites: Readonly<Record<keyof typeof parts, Appetite>> = {
+  registers: [0.5, 10],
+  flags: [0.25, 5],
+  transactions: [0.25, 5],
+  locks: [0.25, 5],
+  documents: [1, 24],
+  broadcast: [1, 24],
+  flows: [0.15, 3],
+  programs: [0, 0],
+  blocks: [0.6, 8],
+};
 
 /** What clients of this workload may be about. */
 export type Subject = keyof typeof parts | 'seats';
@@ -98,7 +113,7 @@ const isOwn = (operation: PlannedOperation): boolean => {
 
 /**
  * All that clients can ask for, side by side: the operations of all other workloads, and registers of few values. The subjects change
- * all the time.
+ * all the time. Some operations come in volleys, beside the rate, and some values are as large as they may be.
  */
 export function everything(options: EverythingOptions = {}): Workload {
   const complete = optionsSchema.parse(options);
@@ -115,16 +130,29 @@ export function everything(options: EverythingOptions = {}): Workload {
     idleMs: 135_000,
     begin(random) {
       const choice = random.stream('subjects');
-      const next = all.map(([name, part]) => part.begin(random.stream(name)));
-      let present = next;
+      const volleyOf = drawVolleys(random.stream('volleys'));
+      const subjects = all.map(([name, part]) => ({
+        next: part.begin(random.stream(name)),
+        appetite: appetites[name as keyof typeof parts],
+      }));
+      let [present, subject, due] = [subjects, subjects[0]!, 0];
+      let volley: Heels[] | null = null;
       return (sequence) => {
-        // All of them at first: each is to work before it is harmed.
-        if (sequence > 0 && sequence % turnOf === 0) {
-          const share = choice.unit();
-          const some = next.filter(() => choice.unit() < share);
-          present = some.length === 0 ? next : some;
+        if (volley === null) {
+          if (due > 0 && due % turnOf === 0) {
+            const share = choice.unit();
+            const some = subjects.filter(() => choice.unit() < share);
+            present = some.length === 0 ? subjects : some;
+          }
+          subject = present[choice.between(0, present.length - 1)]!;
+          // At first all subjects, and no volleys: each is to work before it is harmed.
+          volley = due < turnOf / 2 ? [] : [...volleyOf(subject.appetite)];
+          due += 1;
         }
-        return present[choice.between(0, present.length - 1)]!(sequence);
+        const heels = volley.pop();
+        if (heels !== undefined) return { ...subject.next(sequence), heels };
+        volley = null;
+        return subject.next(sequence);
       };
     },
     // Brings the flow into being, which the starts need.

@@ -29,6 +29,7 @@ export class LogicalProcesses {
   readonly #free: LogicalProcess[] = [];
   readonly #open = new Set<LogicalProcess>();
   #numbered = 0;
+  #lastAsked: ClusterNode | null = null;
 
   constructor(
     cluster: Cluster,
@@ -47,8 +48,9 @@ export class LogicalProcesses {
   }
 
   /** Asks whichever client is free. `dueNs`: when the schedule wanted it. */
-  async apply(operation: PlannedOperation, timeoutMs: number, dueNs?: number): Promise<Outcome> {
-    const process = this.#free.shift() ?? this.#make(this.#nodeFor(this.#numbered));
+  async apply(operation: PlannedOperation, timeoutMs: number, dueNs?: number, isAtSameNode = false): Promise<Outcome> {
+    const process = this.#take(isAtSameNode ? this.#lastAsked : null);
+    this.#lastAsked = process.node;
     const outcome = await this.#ask(process, operation, timeoutMs, dueNs);
     if (outcome.type === 'info' && this.#replacesRetired) this.#free.push(this.#make(process.node));
     return outcome;
@@ -112,6 +114,12 @@ export class LogicalProcesses {
     if (outcome.type === 'info') process.client.close();
     else this.#free.push(process);
     return outcome;
+  }
+
+  /** @param node null: any */
+  #take(node: ClusterNode | null): LogicalProcess {
+    const place = this.#free.findIndex((free) => node === null || free.node === node);
+    return place < 0 ? this.#make(node ?? this.#nodeFor(this.#numbered)) : this.#free.splice(place, 1)[0]!;
   }
 
   #make(node: ClusterNode): LogicalProcess {

@@ -1,6 +1,7 @@
 import type { Json } from '@qflow/checkers';
 import * as z from 'zod';
 import type { PlannedOperation } from '../cluster/client.ts';
+import { drawSizes } from './sizes.ts';
 import type { Workload } from './workload.ts';
 
 const optionsSchema = z.strictObject({
@@ -14,6 +15,8 @@ const optionsSchema = z.strictObject({
     .default({ read: 0.4, write: 0.4, cas: 0.2 }),
   /** Values are at least so long: what large ones take of disks, links and snapshots. */
   valueBytes: z.int().nonnegative().max(60_000).default(0),
+  /** In some runs values stand for texts of up to so many bytes, which the client has to know: see `filled`. */
+  mostBytes: z.int().positive().max(1_000_000).optional(),
   timeoutMs: z.number().positive().default(2_000),
 });
 
@@ -34,18 +37,19 @@ export function register(options: RegisterOptions = {}): Workload {
 
   return {
     name: 'register',
-    options: complete,
+    options: complete as Readonly<Record<string, Json>>,
     ratePerSecond,
     timeoutMs,
     begin(random) {
       const recent = new Map<string, Json[]>(names.map((name) => [name, [null]]));
+      const sized = drawSizes(random.stream('sizes'), complete.mostBytes);
       return (sequence) => {
         const key = names[random.between(0, keys - 1)]!;
         const latest = recent.get(key)!;
         const draw = random.unit() * total;
         if (draw < mix.read) return { f: 'read', key, value: null };
 
-        const written = `v${sequence}`.padEnd(valueBytes, '.');
+        const written = sized(`v${sequence}`).padEnd(valueBytes, '.');
         const f = draw < mix.read + mix.write ? 'write' : 'cas';
         const expected = latest[random.between(0, latest.length - 1)] ?? null;
         latest.push(written);

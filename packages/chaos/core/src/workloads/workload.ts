@@ -2,6 +2,15 @@ import type { Json } from '@qflow/checkers';
 import type { Random } from '@qflow/ports';
 import type { PlannedOperation } from '../cluster/client.ts';
 
+/** How an operation follows the one before, without waiting for its turn. */
+export interface Heels {
+  readonly afterMs: number;
+  readonly isAtSameNode: boolean;
+}
+
+/** An operation, and whether the next one comes on its heels: that one then comes beside the rate. */
+export type Due = PlannedOperation & { readonly heels?: Heels };
+
 /** What clients ask while an experiment runs. Open loop: operations fall due at a fixed rate, whatever became of the last. */
 export interface Workload {
   readonly name: string;
@@ -18,7 +27,7 @@ export interface Workload {
    */
   readonly decidesNothing?: boolean;
   /** The operations of one run, asked for in the order of `sequence`; written values are unique in a run. */
-  begin(random: Random): (sequence: number) => PlannedOperation;
+  begin(random: Random): (sequence: number) => Due;
   /** Something to change, whose success shows that the node `name` serves. Unique in a run. */
   probe(name: string): PlannedOperation;
   /**

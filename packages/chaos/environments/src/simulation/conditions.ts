@@ -33,7 +33,7 @@ export function imposeConditions(world: World, { machines, disks, clocks }: Cond
 export function imposeDiskErrors(world: World, { limits: { diskErrors } }: Conditions): void {
   for (let node = 0; diskErrors !== undefined && node < world.size; node++) {
     // Not appends: a snapshot has so many that hardly any would be written.
-    const on = ['sync', 'replace'] as const;
+    const on = ['sync', 'replace', 'read-file'] as const;
     world.disk(node).set({ failure: { code: 'EIO', on, after: 0, ...diskErrors, halfWritten: false } });
   }
 }

@@ -48,7 +48,8 @@ export function simulation(options: SimulationOptions = {}): Environment {
 async function deploy(request: DeployRequest, options: SimulationOptions): Promise<Cluster> {
   const { target, size, seed, history, conditions } = request;
   const asked = conditions === undefined ? {} : worldOf(conditions);
-  const prepared = await target.prepare({ size, seed, horizon: conditions?.limits.horizon });
+  const { horizon, knobs } = conditions?.limits ?? {};
+  const prepared = await target.prepare({ size, seed, horizon, knobs });
   const { sandbox, sharesOneQueue = false, asksForLife = true, separatesOwners = true } = prepared;
   const runsSteps = sandbox === undefined ? {} : { sandbox };
   const transport = {

@@ -15,6 +15,7 @@ export const accusing: Readonly<Record<string, string>> = {
   'bad-message': 'from',
   evidence: 'accused',
   'bad-chunk': 'peer',
+  'bad-block': 'from',
   'seat-quarantined': 'seat',
 };
 
@@ -32,7 +33,7 @@ export function accusedBy(event: NodeEvent): string | null {
 /**
  * Honest nodes accuse only nodes that lie, or that have lied before.
  *
- * Reads deeds `byzantine.lie` `{node}`, and node events `bad-message`, `evidence`, `bad-chunk` and `seat-quarantined`.
+ * Reads deeds `byzantine.lie` `{node}`, and node events `bad-message`, `evidence`, `bad-chunk`, `bad-block` and `seat-quarantined`.
  */
 export function accusesOnlyLiars({ isQuiet = false }: AccusesOnlyLiarsOptions = {}): Checker {
   return {

@@ -20,13 +20,26 @@ export function programsRunTrue(): Checker {
       const allowed = new Set(
         launches.flatMap(({ value }) => [...(value as Program).leaves, ...(value as Program).mayLeave]),
       );
+      const stages = new Map(
+        launches.flatMap((launch) =>
+          ((launch.value as Program).stages ?? []).flatMap((marks, stage) =>
+            marks.map((mark) => [mark, { launch, stage }] as const),
+          ),
+        ),
+      );
       let judged = 0;
       for (const read of all.filter(({ f, outcome }) => f === 'read' && outcome === 'ok')) {
         const left = new Set<string>();
+        const reached = new Map<unknown, number>();
         for (const mark of String(read.result ?? '').match(/\S+/g) ?? []) {
           const flaw = left.has(mark) ? 'twice' : allowed.has(mark) ? null : 'on a way that it should not have taken';
           if (flaw !== null) return fail(`a flow left the mark "${mark}" ${flaw}`, linesOf(read));
           left.add(mark);
+          const { launch, stage = 0 } = stages.get(mark) ?? {};
+          if (stage < (reached.get(launch) ?? 0)) {
+            return fail(`a flow left the mark "${mark}" when it had gone on already`, linesOf(read));
+          }
+          reached.set(launch, stage);
         }
         for (const launch of read.phase === FINAL_READS ? launches.filter(({ outcome }) => outcome === 'ok') : []) {
           judged += 1;

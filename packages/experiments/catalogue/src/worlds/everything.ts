@@ -29,6 +29,7 @@ import { effectsOnce } from '../checks/effects-once.ts';
 import { onPresentDisks } from '../checks/emptied-disks.ts';
 import { executionsAnswer } from '../checks/executions-answer.ts';
 import { guardedRegister } from '../checks/guarded-register.ts';
+import { keepsSoundBlocks } from '../checks/keeps-sound-blocks.ts';
 import { knowsWhoIsGone } from '../checks/knows-who-is-gone.ts';
 import { livingAgree } from '../checks/living-agree.ts';
 import { locksAnswer } from '../checks/locks-answer.ts';
@@ -38,8 +39,10 @@ import { nobodyWaits } from '../checks/nobody-waits.ts';
 import { nodesSurvive } from '../checks/nodes-survive.ts';
 import { nothingLeftUndone } from '../checks/nothing-left-undone.ts';
 import { nothingPilesUp } from '../checks/nothing-piles-up.ts';
+import { programsKeepTime } from '../checks/programs-keep-time.ts';
 import { programsRunTrue } from '../checks/programs-run-true.ts';
 import { readsGoForward } from '../checks/reads-go-forward.ts';
+import { readsOwnWrites } from '../checks/reads-own-writes.ts';
 import { replacedForGood } from '../checks/replaced-for-good.ts';
 import { runsLatestVersion } from '../checks/runs-latest-version.ts';
 import { silentWhileFull } from '../checks/silent-while-full.ts';
@@ -107,6 +110,7 @@ export const anythingAtOnce = experiment({
     of('documents', documentsMerged()),
     of('documents', replacedForGood()),
     of('documents', readsGoForward()),
+    of('documents', readsOwnWrites()),
     of('documents', onPresentDisks(convergence())),
     of('broadcast', asRead(causalOrder(), { alsoLost: true })),
     of('broadcast', asRead(deliveredToAll())),
@@ -118,10 +122,12 @@ export const anythingAtOnce = experiment({
     of('flows', runsLatestVersion()),
     of('flows', nothingLeftUndone({ afterMs: seconds(60) })),
     of('programs', programsRunTrue()),
+    of('programs', programsKeepTime({ spareMs: seconds(6) })),
     of('seats', approvalsCounted()),
     ifAny(livingAgree({ withinMs: seconds(6) })),
     of('blocks', blocksTrue()),
     of('blocks', copiesAsPinned()),
+    of('blocks', keepsSoundBlocks()),
     ifAny(takesNoForgery()),
     ifAny(accusesOnlyLiars({ isQuiet: true })),
     // What a node has of documents and blocks it may still show.

@@ -1,4 +1,4 @@
-import type { Outcome, PlannedOperation } from '@qflow/chaos-core';
+import { filled, type Outcome, type PlannedOperation, unfilled } from '@qflow/chaos-core';
 import type { BroadcastView, DeliveredEvent } from '@qflow/engine';
 import { askAlone } from './ask-alone.ts';
 import type { BroadcastQuestion, BroadcastReply, Wire } from './wire.ts';
@@ -41,7 +41,8 @@ export function askBroadcast(
   return askAlone(
     wire,
     { node, withinMs },
-    (signal) => (f === 'publish' ? ask({ broadcast: 'publish', payload: String(value) }, signal) : readOn(signal)),
+    (signal) =>
+      f === 'publish' ? ask({ broadcast: 'publish', payload: filled(String(value)) }, signal) : readOn(signal),
     (reply, name) => {
       if (reply.kind !== 'done') {
         return { type: reply.kind === 'refused' ? 'fail' : 'info', error: reply.reason, node: name };
@@ -53,7 +54,12 @@ export function askBroadcast(
 }
 
 /** As checkers of causal order read it, with its place. */
-const told = ({ place, payload, writer, clock }: DeliveredEvent) => ({ place, id: payload, sender: writer, clock });
+const told = ({ place, payload, writer, clock }: DeliveredEvent) => ({
+  place,
+  id: unfilled(payload),
+  sender: writer,
+  clock,
+});
 
 /** What a node in process answers. */
 export function answerBroadcast(

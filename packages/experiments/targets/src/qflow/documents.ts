@@ -1,4 +1,4 @@
-import { MISMATCH, type Outcome, type PlannedOperation } from '@qflow/chaos-core';
+import { filled, MISMATCH, type Outcome, type PlannedOperation, unfilled } from '@qflow/chaos-core';
 import type { DocumentEntry, DocumentsView } from '@qflow/engine';
 import type { Json } from '@qflow/ports';
 import { askAlone } from './ask-alone.ts';
@@ -14,11 +14,11 @@ export function documentQuestionOf({ f, key, value }: PlannedOperation): Documen
   }
   switch (f) {
     case 'add':
-      return { document: key, changes: [{ field: String(value), value: String(value) }] };
+      return { document: key, changes: adding(String(value)) };
     case 'remove':
       return { document: key, changes: [{ field: String(value), value: null }], needs: String(value) };
     case 'rename':
-      return { document: key, changes: [{ field: title, value: String(value) }] };
+      return { document: key, changes: [{ field: title, value: filled(String(value)) }] };
     case 'entries':
     case 'title':
       return { document: key, changes: null };
@@ -27,14 +27,32 @@ export function documentQuestionOf({ f, key, value }: PlannedOperation): Documen
   }
 }
 
+/** Every fifth entry comes in a roundabout way: the changes of one update take effect together, and in their order. */
+function adding(field: string): NonNullable<DocumentQuestion['changes']> {
+  const plain = { field, value: field };
+  if (!/[05]$/.test(field)) return [plain];
+  const draft = `draft of ${field}`;
+  return [
+    { field: draft, value: '' },
+    { field, value: null },
+    { field, value: '' },
+    plain,
+    { field: draft, value: null },
+  ];
+}
+
 export const hasEntry = (entries: readonly DocumentEntry[], wanted: string): boolean =>
   entries.some(({ field }) => field === wanted);
 
 /** What a workload asked for, of what is in a document. */
-const contentOf = ({ f }: PlannedOperation, entries: readonly DocumentEntry[]): Json =>
-  f === 'title'
-    ? (entries.find(({ field }) => field === title)?.value ?? null)
-    : entries.flatMap(({ field }) => (field === title ? [] : [field]));
+function contentOf({ f }: PlannedOperation, entries: readonly DocumentEntry[]): Json {
+  const named = entries.find(({ field }) => field === title);
+  if (f === 'title') return named === undefined ? null : unfilled(named.value);
+  // An entry with another value than it was given is one that nobody added.
+  return entries
+    .filter((entry) => entry !== named)
+    .map(({ field, value }) => (value === field ? field : `${field}=${value}`));
+}
 
 /** Changes a document of one node, or reads it there. */
 export function askDocument(

@@ -32,6 +32,7 @@ import { answerInProcess } from './documents.ts';
 import type { Deed } from './harmed-node/follow-harm.ts';
 import { harmedPorts } from './harmed-node/harmed-ports.ts';
 import { withHorizon } from './horizon.ts';
+import { withKnobs } from './knobs.ts';
 import { observationOf } from './observation.ts';
 import { type QflowOptions, quickBlocks, smallDocuments, smallSnapshots } from './options.ts';
 import { withKeysOf } from './renewed-keys.ts';
@@ -61,23 +62,24 @@ const nowhere = { host: '127.0.0.1', port: 1 };
 
 /** Validators in the framework's own process, over simulated ports. */
 export function prepareInProcess(
-  { size, horizon }: Pick<PrepareRequest, 'size' | 'horizon'>,
+  { size, horizon, knobs }: Pick<PrepareRequest, 'size' | 'horizon' | 'knobs'>,
   { rules, timing, snapshots, blocks, trustsNodes = false }: QflowOptions,
 ): PreparedTarget {
   const place = { cluster: 'qflow-chaos', epoch: 0 };
   const latest = { view: 0, executions: new Map<string, string>() };
   const operators = simulatedOperators(place.cluster, place.epoch, size);
   const shortened = horizon === undefined ? {} : withHorizon(horizon);
+  const turned = withKnobs(knobs);
   const configurationOf = (self: number): EngineConfiguration => ({
     ...place,
     validators: size,
     self,
-    timing: { ...defaultTiming, restMs: simulatedRestMs, ...timing },
-    limits: { ...defaultLimits, ...shortened.limits },
-    snapshots: { ...smallSnapshots, ...shortened.snapshots, ...snapshots },
-    documents: { ...defaultDocuments, ...smallDocuments, ...shortened.documents },
-    broadcast: { ...defaultBroadcast, ...shortened.broadcast },
-    blocks: { ...defaultBlocks, ...quickBlocks, unpinnedMs, ...shortened.blocks, ...blocks },
+    timing: { ...defaultTiming, restMs: simulatedRestMs, ...turned.timing, ...timing },
+    limits: { ...defaultLimits, ...turned.limits, ...shortened.limits },
+    snapshots: { ...smallSnapshots, ...turned.snapshots, ...shortened.snapshots, ...snapshots },
+    documents: { ...defaultDocuments, ...smallDocuments, ...turned.documents, ...shortened.documents },
+    broadcast: { ...defaultBroadcast, ...turned.broadcast, ...shortened.broadcast },
+    blocks: { ...defaultBlocks, ...quickBlocks, unpinnedMs, ...turned.blocks, ...shortened.blocks, ...blocks },
   });
 
   return {

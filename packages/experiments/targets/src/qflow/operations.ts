@@ -1,4 +1,4 @@
-import { MISMATCH, type Outcome, type PlannedOperation } from '@qflow/chaos-core';
+import { filled, MISMATCH, type Outcome, type PlannedOperation, unfilled } from '@qflow/chaos-core';
 import { type Operation, parseFlow, type Result } from '@qflow/engine';
 
 /** What steps take for the time, so that a run is the same each time. */
@@ -42,7 +42,7 @@ export function operationOf({ f, key, value }: PlannedOperation): Operation {
 export function outcomeOf(operation: PlannedOperation, result: Result, node: string): Outcome {
   switch (result.kind) {
     case 'value':
-      return { type: 'ok', value: result.value, node };
+      return { type: 'ok', value: result.value && unfilled(result.value), node };
     case 'written':
       return { type: 'ok', value: operation.value, node };
     case 'mismatch':
@@ -65,7 +65,7 @@ export function outcomeOf(operation: PlannedOperation, result: Result, node: str
 
 function content(value: unknown): string | null {
   if (value === null || typeof value === 'string') {
-    return value;
+    return value && filled(value);
   }
   throw new NoSuchOperation(`a register holds text or null, not ${JSON.stringify(value)}`);
 }

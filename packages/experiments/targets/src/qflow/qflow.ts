@@ -1,5 +1,6 @@
 import type { Target } from '@qflow/chaos-core';
 import { ownLabels } from '@qflow/own-systems';
+import { knobs } from './knobs.ts';
 import { messages } from './messages.ts';
 import { nodeProgram, programDigest } from './node-program.ts';
 import type { QflowOptions } from './options.ts';
@@ -27,6 +28,7 @@ export function qflow(options: QflowOptions = {}): Target {
     tolerance: (validators) => Math.floor((validators - 1) / 3),
     reports,
     messages,
+    knobs,
     labels: async () => ({ origin: 'run', ...ownLabels() }),
     commandLine: (index) =>
       [process.execPath, options.entry ?? nodeProgram().arguments[0], 'node', '--config', `<node ${index + 1}>`].join(

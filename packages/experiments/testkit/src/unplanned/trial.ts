@@ -34,6 +34,8 @@ const [, program, ...places] = process.argv;
 const engine = new URL('engine.mjs', pathToFileURL(program!)).href;
 const ranPlaces = places.length === 0 ? () => [] : watchPlaces(engine, places.map(Number));
 
+const target = qflow();
+
 async function outcomeOf({ experiment: name, seed, configuration }: World): Promise<Outcome> {
   const written = [anythingAtOnce, ...simulatedExperiments].find((one) => one.name === name)!;
   const experiment = configuration === undefined ? drawnBy(seed, written) : configured(written, configuration);
@@ -43,7 +45,7 @@ async function outcomeOf({ experiment: name, seed, configuration }: World): Prom
     events += 1;
     behaviour?.note(event);
   };
-  const run = { experiment, environment: simulation(), target: qflow(), seed, historyEvent };
+  const run = { experiment, environment: simulation(), target, seed, historyEvent };
   const { verdict, reason } = (await runOnce(run)).result;
   const features = behaviour === null ? {} : { features: behaviour.features(), tally: behaviour.tally() };
   return { verdict, reason, ran: ranPlaces(), ...features, events };

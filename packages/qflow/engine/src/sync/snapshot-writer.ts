@@ -7,12 +7,13 @@ import type { SnapshotStore } from './snapshot-store.ts';
 
 /** What is written in one turn, about; then everything else has its turn. */
 const turnBytes = 64 * 1024;
-const pauseMs = 4;
+const usualPauseMs = 4;
 
 export interface SnapshotWriterParts<State> {
   readonly clock: Clock;
   readonly store: SnapshotStore;
   readonly form: SnapshotForm<State>;
+  readonly pauseMs?: number | undefined;
   manifestOf(snapshot: KeptSnapshot<State>): Manifest | null;
   onBegun(of: { readonly height: number; readonly pieces: number }): void;
   /** It is whole on disk. */
@@ -59,7 +60,7 @@ export class SnapshotWriter<State> {
     base: BaseRecord,
     at: { readonly index: number; readonly bytes: number },
   ): void {
-    this.#timer = this.#parts.clock.after(pauseMs, () => {
+    this.#timer = this.#parts.clock.after(this.#parts.pauseMs ?? usualPauseMs, () => {
       try {
         this.#turn(snapshot, manifest, base, at);
       } catch (thrown) {

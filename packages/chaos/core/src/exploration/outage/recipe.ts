@@ -35,7 +35,7 @@ export function drawRecipe({ experiment, target, random }: DrawRequest, leastStr
   const conditions = drawConditions(experiment.cluster.nodes, experiment.harmMs, random);
   return {
     strands: Array.from({ length }, (_, place) => drawStrand(target, random.stream(`strand ${place}`))),
-    conditions: conditions && drawStormyWorld(conditions, random.stream('storm')),
+    conditions: conditions && drawStormyWorld(conditions, target.knobs ?? [], random.stream('storm')),
     load: 0.4 + 0.6 * random.stream('load').unit(),
   };
 }

@@ -22,7 +22,7 @@ export function change(request: DrawRequest, configuration: RunConfiguration): R
     // The same harm in another world, as one that is drawn has it.
     () => ({
       ...configuration,
-      conditions: experiment.cluster.conditions ?? drawWorld(experiment, configuration.nodes, random.stream('world')),
+      conditions: experiment.cluster.conditions ?? drawWorld(request, configuration.nodes, random.stream('world')),
     }),
     () => draw(request),
   ];

@@ -1,7 +1,7 @@
 import type { Conditions } from '../../cluster/conditions.ts';
 
 const parts = ['machines', 'disks', 'clocks'] as const;
-const optionalLimits = ['diskErrors', 'repeats', 'horizon', 'renewals'] as const;
+const optionalLimits = ['diskErrors', 'repeats', 'horizon', 'knobs', 'renewals'] as const;
 
 /** What each value is where nothing is short, slow or wrong. */
 const usual: Readonly<Record<string, number | null>> = {
@@ -18,7 +18,7 @@ const usual: Readonly<Record<string, number | null>> = {
   jump: null,
 };
 
-/** Each with one trouble less, whole kinds first, then one node's, then one value; or with half of one of a link's. */
+/** Each with one trouble less, whole kinds first, then one setting or node, then one value; or with half of one of a link's. */
 export function simplerConditions(whole: Conditions): readonly Conditions[] {
   const { link } = whole;
   const kinds: Conditions[] = [
@@ -50,7 +50,14 @@ export function simplerConditions(whole: Conditions): readonly Conditions[] {
       .filter((less) => less < value)
       .map((less): Conditions => ({ ...whole, link: { ...link!, [name]: less } })),
   );
-  return [...kinds, ...nodes, ...calmer, ...values];
+  const turned = Object.entries(whole.limits.knobs ?? {});
+  const knobs = (turned.length < 2 ? [] : turned).map(
+    (_, left): Conditions => ({
+      ...whole,
+      limits: { ...whole.limits, knobs: Object.fromEntries(turned.toSpliced(left, 1)) },
+    }),
+  );
+  return [...kinds, ...knobs, ...nodes, ...calmer, ...values];
 }
 
 /** Half, until it is not worth it. */

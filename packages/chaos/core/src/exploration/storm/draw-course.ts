@@ -22,6 +22,9 @@ const MOST_DISK_ERRORS = 0.06;
 /** About when a storm is over: such disks are harm, under which answers may take long. */
 const FLAKY_UNTIL_MS = 10_000;
 
+/** The share of its settings that a storm turns, at most. */
+const GREATEST_KNOBS = 0.8;
+
 export const drawLength = (ownMs: number, random: Random): number =>
   Math.round(ownMs * SHORTEST_SHARE ** random.unit());
 
@@ -49,7 +52,11 @@ export const drawQuiet = (configuration: RunConfiguration, random: Random): RunC
  * Nodes are far apart: the longer messages are under way, the more of them harm finds there. In half of the worlds nodes soon let go
  * what they usually keep for long, and in half of them requests come again. In a third disks fail now and then. A few end with many broken links.
  */
-export function drawStormyWorld({ link, limits, ...drawn }: Conditions, random: Random): Conditions {
+export function drawStormyWorld(
+  { link, limits, ...drawn }: Conditions,
+  knobs: readonly string[],
+  random: Random,
+): Conditions {
   const delayMs = rounded(MOST_DISTANT_MS * random.unit());
   const [isHasty, horizon, isRepeating] = [random.unit() < 0.5, random.unit() ** 2, random.unit() < 0.5];
   return {
@@ -58,11 +65,19 @@ export function drawStormyWorld({ link, limits, ...drawn }: Conditions, random: 
     limits: {
       ...limits,
       ...(isHasty ? { horizon: rounded(horizon) } : {}),
+      ...drawKnobs(knobs, random.stream('knobs')),
       ...(isRepeating ? { repeats: 0.3 } : {}),
       ...(random.unit() < RENEWED ? { renewals: RENEWALS } : {}),
       ...(random.unit() < FLAKY ? { diskErrors: drawDiskErrors(random) } : {}),
     },
   };
+}
+
+/** The usual settings keep some windows too short for any fault to hit (FoundationDB's "knobs"; Zhou et al., 2021). */
+function drawKnobs(names: readonly string[], random: Random): Pick<Conditions['limits'], 'knobs'> {
+  const share = GREATEST_KNOBS * Math.sqrt(random.unit());
+  const turned = names.filter(() => random.unit() < share).map((name) => [name, rounded(random.unit())]);
+  return turned.length === 0 ? {} : { knobs: Object.fromEntries(turned) };
 }
 
 const drawDiskErrors = (random: Random) => ({

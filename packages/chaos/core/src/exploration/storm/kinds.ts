@@ -32,6 +32,8 @@ export const ofOne: readonly Draw[] = [
   // Whoever leads has most to say.
   (random) => ({ kind: 'lie', nodes: 'leader', ...drawLies(random) }),
   (random) => ({ kind: 'lie', garble: rounded(0.1 + 0.9 * random.unit()), withhold: rounded(random.unit() ** 4) }),
+  // Nobody can prove these, so that it keeps its turns as a leader.
+  (random) => ({ kind: 'lie', impersonate: rounded(0.05 + random.unit() / 4) }),
   (random) => ({ kind: 'false-results', share: rounded(random.unit()) }),
 ];
 export const ofAll: readonly Draw[] = [

@@ -15,7 +15,13 @@ export type Program = {
   readonly leaves: readonly string[];
   /** Those of branches beside one that fails. It leaves no others. */
   readonly mayLeave: readonly string[];
+  /** No mark of one stage comes after one of a later stage. Absent in histories of earlier releases, as `takes` is. */
+  readonly stages?: readonly (readonly string[])[];
+  /** For how long it waits on its way. */
+  readonly takes?: Waits;
 };
+
+type Waits = { leastMs: number; mostMs: number };
 
 /** A program is written from its end to its beginning, so that each part knows what follows it. */
 interface Writing {
@@ -25,6 +31,14 @@ interface Writing {
   /** Where the marks of this line of steps are noted. */
   readonly marks: string[];
   readonly mayLeave: string[];
+  /** The last one first. */
+  readonly stages: string[][];
+  /** Of this line of steps. */
+  readonly waits: Waits;
+  /** The kinds of parts that this program is made of. */
+  readonly parts: readonly Part[];
+  /** What is left for waits that outlast the harm; 0 in most programs. */
+  readonly long: { leftMs: number };
   /** How many parallel steps it is within. */
   readonly depth: number;
 }
@@ -34,26 +48,41 @@ type Part = (writing: Writing, next: string) => string;
 
 /** No harm holds a step up for so long, so that it is tried as often as its program says. */
 const patientMs = 60_000;
+/** The share of programs with long waits. Together those are over before a storm has stood idle for all of its time. */
+const LONG_WAITS = { share: 0.35, leastMs: 20_000, mostMs: 40_000, togetherMs: 100_000 } as const;
+/** Parts are drawn from few kinds, so that these meet each other (Groce et al., "Swarm Testing", 2012). */
+const KINDS = { least: 2, most: 4 } as const;
+/** No more parallel steps are begun then. */
+const ENOUGH_STEPS = 14;
 /** Exports `memory`, `alloc` and `run`, whose result is `{"output":1}`. */
 const moduleOfOne =
   'AGFzbQEAAAABDAJgAX8Bf2ACf38BfgMDAgABBQMBAAEHGAMGbWVtb3J5AgAFYWxsb2MAAANydW4AAQoOAgUAQYAICwYAQoyAAAsLEgEAQQALDHsib3V0cHV0IjoxfQ==';
 
 export function drawProgram(name: string, random: Random): Program {
-  const writing: Writing = { name, random, steps: [], marks: [], mayLeave: [], depth: 0 };
+  const writing: Writing = {
+    ...{ name, random, steps: [], marks: [], mayLeave: [], stages: [], depth: 0 },
+    waits: { leastMs: 0, mostMs: 0 },
+    parts: Array.from({ length: random.between(KINDS.least, KINDS.most) }, () => oneOf(parts, random)),
+    long: { leftMs: random.unit() < LONG_WAITS.share ? LONG_WAITS.togetherMs : 0 },
+  };
   const first = line(writing, random.between(1, 3), marking(writing, 'end', "'end'", ['end']));
   const awaits = random.unit() < 0.4 ? { event: `${name}-go`, isPaused: random.unit() < 0.7 } : null;
   if (awaits !== null) {
     add(writing, { type: 'event-trigger', event: awaits.event, timeout: 10 * patientMs, onSuccess: first });
   }
   const definition = { id: name, version: '1', owner: 'chaos', steps: writing.steps.toReversed() };
-  return { definition, input: programInput, awaits, leaves: writing.marks, mayLeave: writing.mayLeave };
+  const { marks: leaves, mayLeave, stages, waits: takes } = writing;
+  return { definition, input: programInput, awaits, leaves, mayLeave, stages: stages.toReversed(), takes };
 }
+
+const oneOf = <Value>(values: readonly Value[], random: Random): Value => values[random.between(0, values.length - 1)]!;
 
 function line(writing: Writing, length: number, next: string): string {
   let first = next;
   for (let count = 0; count < length; count++) {
-    const some = writing.depth < 2 ? parts : parts.filter((part) => part !== branching);
-    first = some[writing.random.between(0, some.length - 1)]!(writing, first);
+    const mayBranch = writing.depth < 2 && writing.steps.length < ENOUGH_STEPS;
+    const some = writing.parts.filter((part) => mayBranch || part !== branching);
+    first = oneOf(some.length === 0 ? [waitingInVain] : some, writing.random)(writing, first);
   }
   return first;
 }
@@ -82,7 +111,10 @@ function marking(
   more: Record<string, Json> = {},
 ): string {
   const head = `${writing.name}.${nextId(writing)}=`;
-  writing.marks.push(...expected.map((value) => `${head}${value}`));
+  const marks = expected.map((value) => `${head}${value}`);
+  writing.marks.push(...marks);
+  if (writing.depth === 0) writing.stages.push([]);
+  writing.stages.at(-1)!.push(...marks);
   const mark = `{ kind: 'append', key: '${programLog}', value: '${head}' + ${expression} + ' ' }`;
   const source = `${before} return { output: ${output}, effects: [${mark}, ${effect}] };`;
   return add(writing, { type: 'task', source, timeout: patientMs, onSuccess: next, ...more });
@@ -98,10 +130,17 @@ const drawRetries = (random: Random) => ({
   factor: 1,
 });
 
+/** Chance takes up to half of each backoff away. */
+function backOff({ waits }: Writing, attempts: number, backoffMs: number): void {
+  waits.leastMs += (attempts - 1) * Math.floor(backoffMs / 2);
+  waits.mostMs += (attempts - 1) * backoffMs;
+}
+
 /** Succeeds at one of the attempts that it has, mostly at the last. */
 const retried: Part = (writing, next) => {
   const retryPolicy = drawRetries(writing.random);
   const attempt = Math.min(retryPolicy.maxAttempts, writing.random.between(1, 3));
+  backOff(writing, attempt, retryPolicy.backoffMs);
   const before = `if (input.attempt < ${attempt}) throw new Error('not yet');`;
   // It never expects what is there, and so changes nothing.
   const effect = `{ kind: 'compare-and-set', key: '${programLog}', expected: '?', value: null }`;
@@ -118,8 +157,9 @@ const failures: readonly (readonly [reason: string, code: string, limits: Record
 
 /** Fails at each attempt that it has. One more would succeed. */
 const failing: Part = (writing, next) => {
-  const [reason, code, limits] = failures[writing.random.between(0, failures.length - 1)]!;
+  const [reason, code, limits] = oneOf(failures, writing.random);
   const retryPolicy = drawRetries(writing.random);
+  backOff(writing, retryPolicy.maxAttempts, retryPolicy.backoffMs);
   const before = `if (input.attempt <= ${retryPolicy.maxAttempts}) { ${code} }`;
   const onFailure = handling(writing, next, reason);
   return marking(writing, 'fail', 'input.attempt', [], { before }, { ...limits, retryPolicy, onFailure });
@@ -147,7 +187,14 @@ const calling: Part = (writing, next) => {
 };
 
 const waitingInVain: Part = (writing, next) => {
-  const timeout = Math.round(20 * 100 ** writing.random.unit());
+  const { random, long, waits } = writing;
+  const isLong = long.leftMs >= LONG_WAITS.mostMs;
+  const timeout = isLong
+    ? random.between(LONG_WAITS.leastMs, LONG_WAITS.mostMs)
+    : Math.round(20 * 100 ** random.unit());
+  long.leftMs -= timeout;
+  waits.leastMs += timeout;
+  waits.mostMs += timeout;
   return add(writing, {
     type: 'event-trigger',
     event: 'never',
@@ -171,10 +218,16 @@ const branching: Part = (writing, next) => {
   const { random } = writing;
   const fails = random.unit() < 1 / 3;
   const after = fails ? { onFailure: handling(writing, next, 'branch') } : { onSuccess: next };
-  const branches = [0, 1].map((place) => {
+  if (writing.depth === 0) writing.stages.push([]);
+  const waits = [0, 1].map(() => ({ leastMs: 0, mostMs: 0 }));
+  const branches = waits.map((own, place) => {
     const marks = fails && place > 0 ? writing.mayLeave : writing.marks;
-    return line({ ...writing, marks, depth: writing.depth + 1 }, 1, fails && place === 0 ? 'fail' : 'end');
+    const branch = { ...writing, marks, waits: own, depth: writing.depth + 1 };
+    return line(branch, random.unit() < 0.3 ? 2 : 1, fails && place === 0 ? 'fail' : 'end');
   });
+  const awaited = fails ? waits.slice(0, 1) : waits;
+  writing.waits.leastMs += Math.max(...awaited.map(({ leastMs }) => leastMs));
+  writing.waits.mostMs += Math.max(...awaited.map(({ mostMs }) => mostMs));
   return add(writing, { type: 'parallel', branches: random.unit() < 0.5 ? branches : branches.toReversed(), ...after });
 };
 
@@ -186,6 +239,8 @@ const parts: readonly Part[] = [
   looping,
   calling,
   waitingInVain,
+  waitingInVain,
   echoing,
+  branching,
   branching,
 ];

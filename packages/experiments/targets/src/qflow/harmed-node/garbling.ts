@@ -1,4 +1,5 @@
 import {
+  blockMessageCodec,
   type Certificate,
   type Codec,
   encode,
@@ -11,7 +12,6 @@ import {
   toleratedFaults,
 } from '@qflow/engine';
 import type { Crypto } from '@qflow/ports';
-import { legShareIn } from './lone-leg.ts';
 import { readMessage } from './read-message.ts';
 import type { Place } from './spoiling.ts';
 import { claimsOf, forge, type Tampered } from './tampering.ts';
@@ -22,28 +22,29 @@ interface Signer {
   readonly validators: number;
 }
 
+type Said = { readonly type?: Tampered['type'] };
 type Path = readonly (string | number)[];
 
 /**
- * Changes one part of a message of consensus or of flows a little, whichever it is: a number by one, a bit of some bytes, an item of
+ * Changes one part of a message of consensus, flows or blocks a little, whichever it is: a number by one, a bit of some bytes, an item of
  * a list. Small changes get furthest (Winter et al., "Randomized Testing of Byzantine Fault Tolerant Algorithms", 2023).
  * @param draw whole numbers that decide what is changed
  * @returns null where nothing well-formed comes of it
  */
 export function garbled(signer: Signer, bytes: Uint8Array, draw: () => number): Tampered | null {
-  const codec = messageCodec(signer.keys.hash);
-  const message = readMessage(codec, bytes);
+  const codecs = [messageCodec(signer.keys.hash), legMessageCodec, blockMessageCodec] as readonly Codec<Said>[];
+  const codec = codecs.find((one) => readMessage(one, bytes) !== null);
+  const said = codec && readMessage(codec, bytes);
   // With another name in it, a request is that of another client, which anybody may be.
-  if (message?.type === 'submit') return null;
-  const said = message ?? legShareIn(bytes);
+  if (!said || said.type === 'submit') return null;
   const parts = partsOf(said, []);
   const [path, part] = parts[draw() % Math.max(1, parts.length)] ?? [];
   if (path === undefined) return null;
   const other = isCertificate(part) ? signedAlone(signer, forge(part), draw()) : changed(part, draw());
   try {
     return {
-      bytes: encode((message === null ? legMessageCodec : codec) as Codec<unknown>, withPart(said, path, other)),
-      type: message?.type ?? 'leg',
+      bytes: encode(codec, withPart(said, path, other) as Said),
+      type: said.type ?? 'leg',
       how: 'part',
       shows: 'perhaps',
       ...(isCertificate(other) ? { claims: claimsOf(other) } : {}),

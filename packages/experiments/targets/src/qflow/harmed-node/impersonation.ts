@@ -16,7 +16,7 @@ export interface Impersonation {
   /** A message that came, or that it was to send itself. */
   hear(bytes: Uint8Array): void;
   /** @param drawn a whole number that decides which client wants what. Null: it knows of no client that signs */
-  forged(drawn: number): Tampered | null;
+  forged(drawn: number, lastView: number): Tampered | null;
 }
 
 const greatestKept = 64;
@@ -36,13 +36,14 @@ export function impersonation(hash: (bytes: Uint8Array) => Digest): Impersonatio
         heard = [...heard, ...(signed as Request[])].slice(-greatestKept);
       }
     },
-    forged(drawn) {
+    forged(drawn, lastView) {
       const request = heard[drawn % Math.max(1, heard.length)];
       if (request === undefined) {
         return null;
       }
       const sequence = request.sequence + 1 + drawn;
-      const forged = encodeRequest({ ...request, sequence, operation: otherOperation(request.operation, drawn) });
+      const operation = otherOperation(request.operation, drawn);
+      const forged = encodeRequest({ ...request, sequence, expiresAfterView: lastView, operation });
       return {
         bytes: encode(codec, { type: 'submit', requests: [forged] }),
         type: 'submit',

@@ -1,5 +1,6 @@
-import { decode, encode, type LegShare, legMessageCodec, Malformed, toleratedFaults } from '@qflow/engine';
+import { encode, type LegShare, legMessageCodec, toleratedFaults } from '@qflow/engine';
 import type { Crypto, NodeIndex, VoterKeys } from '@qflow/ports';
+import { readMessage } from './read-message.ts';
 
 /**
  * What a node would hear if f of these peers had signed what it is about to tell them of a leg of a flow: its own share under their
@@ -18,16 +19,7 @@ export function confirmationsOf(
       }));
 }
 
-export function legShareIn(message: Uint8Array): LegShare | null {
-  try {
-    return decode(legMessageCodec, message);
-  } catch (thrown) {
-    if (thrown instanceof Malformed) {
-      return null;
-    }
-    throw thrown;
-  }
-}
+export const legShareIn = (message: Uint8Array): LegShare | null => readMessage(legMessageCodec, message);
 
 /** Takes such shares for signatures of executors: the engine behind it hands in alone what takes f + 1 of them. */
 export const gullible = (crypto: Crypto, self: NodeIndex, isLying: () => boolean): Crypto => ({

@@ -4,6 +4,7 @@ import type { NetworkListener, NodeIndex, Ports, TrafficClass } from '@qflow/por
 import { drawsOf, unit } from './draws.ts';
 import { equivocation } from './equivocation.ts';
 import { falseEnds, type Located } from './false-ends.ts';
+import { framing, madeUpViews } from './framing.ts';
 import { garbled } from './garbling.ts';
 import { impersonation } from './impersonation.ts';
 import { confirmationsOf, gullible, legShareIn } from './lone-leg.ts';
@@ -23,6 +24,8 @@ export interface LyingPort {
 
 /** Messages that it may say again. */
 const greatestKept = 64;
+/** Of the requests that it makes up. */
+const proposedShare = 0.1;
 
 /**
  * Emits `lied` with `{to, message, type, how, shows, claims?}` for each message that it altered, right before it leaves:
@@ -33,6 +36,7 @@ export function lyingPort(ports: Ports, place: Located): LyingPort {
   const { epoch, bare: network, around } = presentEpoch(ports.network, place.epoch);
   let signing = signingIn(place.epoch);
   const strangers = impersonation(crypto.hash);
+  const frames = framing(crypto.hash);
   const ends = falseEnds(crypto, place);
   /** Executions of which it has given out something false. */
   const falsified = new Set<string>();
@@ -129,13 +133,20 @@ export function lyingPort(ports: Ports, place: Located): LyingPort {
     kept = [...kept.slice(1 - greatestKept), { message, traffic }];
   }
 
-  /** Beside what it was told to say: the clients of which it hears are those whose names it can use. */
+  /** Beside what it was told to say: the clients and voters of which it hears are those whose names it can use. */
   function impersonate(present: Lies, to: NodeIndex): void {
     const draw = drawsOf(crypto.hash, `${present.seed} ${told.impersonated} ${sent} in another name`);
-    const forged = unit(draw()) < present.impersonate ? strangers.forged(draw()) : null;
-    if (forged !== null && network.connected().includes(to)) {
+    if (unit(draw()) >= present.impersonate || !network.connected().includes(to)) {
+      return;
+    }
+    const forged = strangers.forged(draw(), frames.view() + madeUpViews);
+    for (const lie of [forged, frames.accusation(draw)].filter((one) => one !== null)) {
       told = { ...told, impersonated: told.impersonated + 1 };
-      say(to, forged, 'requests');
+      say(to, lie, 'requests');
+    }
+    // Its own engine believes it, and puts it into a block whose roots are right.
+    if (forged !== null && unit(draw()) < proposedShare) {
+      clock.after(0, () => engine?.onMessage(to, forged.bytes));
     }
   }
 
@@ -173,7 +184,10 @@ export function lyingPort(ports: Ports, place: Located): LyingPort {
   return {
     ports: {
       ...ports,
-      crypto: gullible(crypto, place.self, () => (lies?.results ?? 0) > 0),
+      crypto: {
+        ...gullible(crypto, place.self, () => (lies?.results ?? 0) > 0),
+        verifyClient: (...signed) => (lies?.impersonate ?? 0) > 0 || crypto.verifyClient(...signed),
+      },
       steps: lyingSteps(
         ports.steps,
         crypto.hash,
@@ -217,6 +231,7 @@ export function lyingPort(ports: Ports, place: Located): LyingPort {
               }
               if ((lies?.impersonate ?? 0) > 0) {
                 strangers.hear(message);
+                frames.hear(message);
               }
               listener.onMessage(from, message);
             },

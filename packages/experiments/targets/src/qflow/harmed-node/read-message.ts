@@ -1,7 +1,7 @@
-import { type Codec, decode, Malformed, type Message } from '@qflow/engine';
+import { type Codec, decode, Malformed } from '@qflow/engine';
 
-/** Null for a message that is not of consensus. */
-export function readMessage(codec: Codec<Message>, bytes: Uint8Array): Message | null {
+/** Null for a message of another part than the codec is for. */
+export function readMessage<Message>(codec: Codec<Message>, bytes: Uint8Array): Message | null {
   try {
     return decode(codec, bytes);
   } catch (thrown) {

@@ -1,4 +1,11 @@
-import { type Certificate, encode, type Message, messageCodec, type SealedBlock } from '@qflow/engine';
+import {
+  type BlockMessage,
+  type Certificate,
+  encode,
+  type Message,
+  messageCodec,
+  type SealedBlock,
+} from '@qflow/engine';
 import type { Digest, Json } from '@qflow/ports';
 import { readMessage } from './read-message.ts';
 
@@ -6,7 +13,7 @@ import { readMessage } from './read-message.ts';
 export interface Tampered {
   readonly bytes: Uint8Array;
   /** Kind of the message. */
-  readonly type: Message['type'] | 'closings' | 'leg';
+  readonly type: Message['type'] | BlockMessage['type'] | 'closings' | 'leg';
   /** What was altered. */
   readonly how:
     | 'statement'
@@ -16,6 +23,7 @@ export interface Tampered {
     | 'length'
     | 'contrary'
     | 'client'
+    | 'accusation'
     | 'seats'
     | 'history'
     | 'part';
