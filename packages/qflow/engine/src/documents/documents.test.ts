@@ -330,6 +330,14 @@ describe('the bounds of documents', () => {
     expect(cluster.set(0, 'plan', { f4: value })).toEqual(ok);
   });
 
+  test('a new document takes no more than one that is there: peers would refuse it for good', () => {
+    const cluster = new DocumentCluster({ settings: { documentBytes: 1_000 } });
+    const answers = ['a', 'b'].map((field) => cluster.update(0, 'plan', { [field]: 'x'.repeat(600) }));
+    cluster.wait(100);
+
+    expect(answers.map(({ answer }) => answer)).toEqual([ok, { outcome: 'fail', reason: 'document-full' }]);
+  });
+
   test('there are so many documents and no more', () => {
     const cluster = new DocumentCluster({ settings: { documents: 2 } });
     expect(cluster.set(0, 'one', { a: '1' })).toEqual(ok);

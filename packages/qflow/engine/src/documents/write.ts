@@ -30,13 +30,18 @@ function refusal(core: DocumentCore, { document, bytes, changes }: Waiting): Doc
   const replica = replicas.get(document);
   if (replica === undefined) {
     const begun = new Set(waiting.map((one) => one.document).filter((name) => !replicas.has(name)));
-    return begun.has(document) || replicas.size + begun.size < settings.documents ? null : 'too-many-documents';
+    if (!begun.has(document) && replicas.size + begun.size >= settings.documents) {
+      return 'too-many-documents';
+    }
   }
   // What only takes away is how a full document gets room again.
   if (changes.every(({ value }) => value === null)) {
     return null;
   }
   const more = waiting.reduce((sum, one) => (one.document === document ? sum + one.bytes : sum), bytes);
+  if (replica === undefined) {
+    return more > settings.documentBytes ? 'document-full' : null;
+  }
   // What is known of its size may be too much: look again before anybody is refused.
   const isFull = replica.bytes + more > settings.documentBytes && replica.measure() + more > settings.documentBytes;
   return isFull ? 'document-full' : null;
