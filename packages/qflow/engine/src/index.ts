@@ -7,8 +7,8 @@ export {
 } from './blocks/block.ts';
 export { cidOf, readCid } from './blocks/cid.ts';
 export { blocksFolder } from './blocks/disk.ts';
-export type { Pin, PinnedBlock } from './blocks/pin.ts';
 export { type BlockMessage, blockMessageCodec } from './blocks/message.ts';
+export type { Pin, PinnedBlock } from './blocks/pin.ts';
 export type { Codec, ValueOf } from './codec/codec.ts';
 export { decode, encode } from './codec/codec.ts';
 export { Malformed } from './codec/malformed.ts';

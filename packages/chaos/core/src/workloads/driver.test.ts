@@ -8,12 +8,14 @@ import { recordHistory } from '../history/record.ts';
 import { startLoad } from './driver.ts';
 import { LogicalProcesses, type LogicalProcessesOptions } from './logical-processes.ts';
 import { register } from './register.ts';
+import type { Workload } from './workload.ts';
 
 /** Drives fifty operations a second for a while against `apply`. */
 async function drive(
   forMs: number,
   apply: (operation: PlannedOperation, clock: RunClock) => Promise<Outcome>,
   { mostOpen, ...options }: LogicalProcessesOptions & { readonly mostOpen?: number } = {},
+  workload: Workload = register({ ratePerSecond: 50 }),
 ) {
   const clock = virtualClock();
   const history = recordHistory();
@@ -37,7 +39,7 @@ async function drive(
   } as unknown as Cluster;
 
   const processes = new LogicalProcesses(cluster, history, options);
-  const load = startLoad(register({ ratePerSecond: 50 }), processes, clock, createRandom(1), mostOpen);
+  const load = startLoad(workload, processes, clock, createRandom(1), mostOpen);
   await clock.sleep(forMs);
   await load.stop();
   processes.rest();
@@ -62,6 +64,28 @@ test('operations fall due at a fixed rate, however slow the answers are', async 
   expect(invoked(operations).map(({ due }) => due! / 1e6)).toEqual(
     Array.from({ length: 50 }, (_, place) => place * 20),
   );
+});
+
+test('a volley comes beside the rate, at one node if it says so, and is not counted', async () => {
+  const heels = [
+    { afterMs: 0, isAtSameNode: true },
+    { afterMs: 3, isAtSameNode: false },
+  ];
+  const begin = () => (sequence: number) => ({
+    f: 'read',
+    value: null,
+    ...(heels[sequence] && { heels: heels[sequence] }),
+  });
+
+  const { operations, load } = await drive(30, ok, {}, { ...register({ ratePerSecond: 50 }), begin });
+
+  expect(invoked(operations).map(({ due, node }) => `${due! / 1e6} ${node}`)).toEqual([
+    '0 n1',
+    '0 n1',
+    '3 n2',
+    '20 n1',
+  ]);
+  expect(load.tally.between(0, 1_000).due).toBe(2);
 });
 
 test('every node is asked in turn', async () => {

@@ -33,8 +33,20 @@ test('entries are taken away once, after they were added', () => {
   expect(removed.length).toBeGreaterThan(10);
   expect(new Set(removed.map(({ key, value }) => `${key} ${value}`)).size).toBe(removed.length);
   for (const { key, value } of removed) {
-    expect(operations).toContainEqual({ f: 'add', key, value });
+    expect(operations).toContainEqual(expect.objectContaining({ f: 'add', key, value }));
   }
+});
+
+test('a volley keeps to one subject', () => {
+  const operations = [1, 2, 3].flatMap((seed) => {
+    const all = planned(seed, 400);
+    return all.slice(1).flatMap((next, place) => (all[place]!.heels === undefined ? [] : [[all[place]!, next]]));
+  });
+  // Seats are asked about among registers, and some other subjects read one now and then.
+  const about = operations.map((pair) => [...subjectsIn(pair)].filter((one) => one !== 'seats' && one !== 'registers'));
+
+  expect(operations.length).toBeGreaterThan(50);
+  expect(about.filter((subjects) => subjects.length > 1)).toEqual([]);
 });
 
 test('it can be written down as data', () => {

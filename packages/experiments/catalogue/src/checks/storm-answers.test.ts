@@ -2,9 +2,12 @@ import type { Json } from '@qflow/checkers';
 import { expect, test } from 'vitest';
 import { answersProved } from './answers-proved.ts';
 import { approvalsCounted } from './approvals-counted.ts';
+import { keepsSoundBlocks } from './keeps-sound-blocks.ts';
+import { programsKeepTime } from './programs-keep-time.ts';
 import { programsRunTrue } from './programs-run-true.ts';
+import { readsOwnWrites } from './reads-own-writes.ts';
 import { takesNoForgery } from './takes-no-forgery.ts';
-import { type At, end, historyAt, invoke, phase, said } from './testing/events.ts';
+import { type At, deed, end, historyAt, invoke, phase, said } from './testing/events.ts';
 
 test.each<[string, Json, 'ok' | 'info', string]>([
   ['a b ', 'x1', 'ok', 'pass'],
@@ -88,4 +91,76 @@ test.each([
   const history = historyAt([0, said('n1', 'lied', { claims })], [1, said('n2', 'certificate', { ...claims, view })]);
 
   expect(takesNoForgery().check(history).verdict).toBe(verdict);
+});
+
+const asked = (process: number, f: string, key: string, value: Json, answer: Json, node = 'n1'): At[] => [
+  [process, invoke(process, { f, key, value, node })],
+  [process, end(process, 'ok', { f, key, value: answer, node })],
+];
+
+test.each([
+  ['a b c ', 'pass'],
+  ['b a c ', 'pass'],
+  ['a c ', 'pass'],
+  ['a c b ', 'fail'],
+])('marks "%s" of a flow whose branch b has to end before c: %s', (marks, verdict) => {
+  const program = { leaves: ['c', 'a'], mayLeave: ['b'], stages: [['a', 'b'], ['c']] };
+  const history = historyAt(
+    ...asked(1, 'launch', 'p', program, 'x1'),
+    [2, phase('final-reads')],
+    ...asked(3, 'read', 'log', null, marks),
+  );
+
+  expect(programsRunTrue().check(history).verdict).toBe(verdict);
+});
+
+test.each([
+  [900, 'fail'],
+  [1_000, 'pass'],
+  [7_600, 'pass'],
+  [7_700, 'fail'],
+])('a flow that waits for 1 to 2 s, in a cluster that is well after 5 s, ends at %i ms: %s', (atMs, verdict) => {
+  const later: At[] = [
+    [5_000, phase('final-reads')],
+    [atMs, said('n1', 'execution-ended', { execution: 'x1' })],
+  ];
+  const history = historyAt(
+    ...asked(0, 'launch', 'p', { takes: { leastMs: 1_000, mostMs: 2_000 } }, 'x1'),
+    ...later.sort(([one], [other]) => one - other),
+  );
+
+  expect(programsKeepTime({ spareMs: 500 }).check(history).verdict).toBe(verdict);
+});
+
+test.each<[string, readonly At[], Json, string, string]>([
+  ['shows its own entry', [], ['e1'], 'n1', 'pass'],
+  ['lacks its own entry', [], [], 'n1', 'fail'],
+  ['lacks the entry of another', [], [], 'n2', 'inconclusive'],
+  ['lost it with its disk', [[2, deed('disks.wipe', 'invoked', { node: 'n1' })]], [], 'n1', 'inconclusive'],
+  ['lacks what it took away', asked(2, 'remove', 'd', 'e1', 'e1'), [], 'n1', 'pass'],
+  ['shows what it took away', asked(2, 'remove', 'd', 'e1', 'e1'), ['e1'], 'n1', 'fail'],
+])('a node %s', (_, between, entries, node, verdict) => {
+  const history = historyAt(
+    ...asked(1, 'add', 'd', 'e1', 'e1'),
+    ...between,
+    ...asked(3, 'entries', 'd', null, entries, node),
+  );
+
+  expect(readsOwnWrites().check(history).verdict).toBe(verdict);
+});
+
+const started: At = [2, said('n1', 'started')];
+const damaged: At = [2, said('n1', 'block-damaged', { cid: 'c' })];
+const wiped: At = [2, deed('disks.wipe', 'invoked', { node: 'n2' })];
+
+test.each<[string, readonly At[], Json, string]>([
+  ['is given', [], 'right', 'pass'],
+  ['is denied', [], null, 'fail'],
+  ['is denied after a disk was lost', [wiped], null, 'inconclusive'],
+  ['is called damaged', [started, damaged], 'right', 'fail'],
+  ['is called damaged by a node that died while it wrote', [started, started, damaged], 'right', 'pass'],
+])('an acknowledged block %s', (_, between, read, verdict) => {
+  const history = historyAt(...asked(1, 'keep', 'b', null, 'c'), ...between, ...asked(3, 'fetch', 'b', null, read));
+
+  expect(keepsSoundBlocks().check(history).verdict).toBe(verdict);
 });

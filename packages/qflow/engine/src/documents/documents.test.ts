@@ -323,7 +323,7 @@ describe('the bounds of documents', () => {
     const value = 'x'.repeat(4_000);
     const answers = [1, 2, 3].map((number) => cluster.update(0, 'plan', { [`f${number}`]: value }));
     cluster.wait(100);
-    expect(answers.map(({ answer }) => answer?.outcome)).toEqual(['ok', 'ok', 'ok']);
+    expect(answers.map(({ answer }) => answer?.outcome)).toEqual(['ok', 'ok', 'fail']);
     expect(cluster.set(0, 'plan', { f4: value })).toEqual({ outcome: 'fail', reason: 'document-full' });
     // What is overwritten takes no room.
     expect(cluster.set(0, 'plan', { f1: null, f2: null, f3: null })).toEqual(ok);

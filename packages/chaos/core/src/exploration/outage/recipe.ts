@@ -5,7 +5,7 @@ import type { FaultData } from '../../faults/fault.ts';
 import { drawConditions } from '../draw-conditions.ts';
 import type { DrawRequest } from '../request.ts';
 import { drawStormyWorld } from '../storm/draw-course.ts';
-import { ofAll, ofOne } from '../storm/kinds.ts';
+import { garbling, ofAll, ofOne } from '../storm/kinds.ts';
 import { drawMoment, one } from '../storm/weather.ts';
 
 /** One fault that comes again and again, each time at any node. */
@@ -30,11 +30,18 @@ export const STRANDS = { least: 2, most: 5 } as const;
 const LOOPS = 0.2;
 const OF_ONE_NODE = 0.55;
 
+/** The share of outages in which one node lies nearly all the time, so that those who catch up have to do with it. */
+const LASTING_LIARS = 0.2;
+
 export function drawRecipe({ experiment, target, random }: DrawRequest, leastStrands: number = STRANDS.least): Recipe {
   const length = random.stream('strands').between(leastStrands, STRANDS.most);
   const conditions = drawConditions(experiment.cluster.nodes, experiment.harmMs, random);
+  const strands = Array.from({ length }, (_, place) => drawStrand(target, random.stream(`strand ${place}`)));
+  const liar = random.stream('liar');
+  if (liar.unit() < LASTING_LIARS)
+    strands[0] = { fault: { ...garbling(liar, []), nodes: one }, lastsMs: 2 * experiment.harmMs, restMs: 100 };
   return {
-    strands: Array.from({ length }, (_, place) => drawStrand(target, random.stream(`strand ${place}`))),
+    strands,
     conditions: conditions && drawStormyWorld(conditions, target.knobs ?? [], random.stream('storm')),
     load: 0.4 + 0.6 * random.stream('load').unit(),
   };

@@ -15,7 +15,7 @@ const QUIET_ENDS = 0.6;
 const MOST_DISTANT_MS = 15;
 /** How often links break at the end of those that show what nodes keep of each, and their share. */
 const RENEWALS = 6;
-const RENEWED = 0.06;
+const RENEWED = 0.035;
 /** The share of storms whose disks fail now and then, and how often at most. */
 const FLAKY = 0.35;
 const MOST_DISK_ERRORS = 0.06;

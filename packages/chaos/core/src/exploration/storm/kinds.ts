@@ -4,6 +4,13 @@ import type { FaultData } from '../../faults/fault.ts';
 /** @param messages what messages between nodes begin with, where anybody knows */
 export type Draw = (random: Random, messages: readonly number[]) => FaultData;
 
+/** Hardly anything of it can be proved, so that the others go on asking the liar. */
+export const garbling: Draw = (random) => ({
+  kind: 'lie',
+  garble: rounded(0.1 + 0.9 * random.unit()),
+  withhold: rounded(random.unit() ** 4),
+});
+
 /** What may come in a storm. */
 export const ofOne: readonly Draw[] = [
   () => ({ kind: 'crash' }),
@@ -31,7 +38,7 @@ export const ofOne: readonly Draw[] = [
   (random, messages) => ({ kind: 'message-fault', what: 'loss', ...drawKinds(random, messages) }),
   // Whoever leads has most to say.
   (random) => ({ kind: 'lie', nodes: 'leader', ...drawLies(random) }),
-  (random) => ({ kind: 'lie', garble: rounded(0.1 + 0.9 * random.unit()), withhold: rounded(random.unit() ** 4) }),
+  garbling,
   // Nobody can prove these, so that it keeps its turns as a leader.
   (random) => ({ kind: 'lie', impersonate: rounded(0.05 + random.unit() / 4) }),
   (random) => ({ kind: 'false-results', share: rounded(random.unit()) }),

@@ -17,6 +17,8 @@ export type Program = {
   readonly mayLeave: readonly string[];
   /** No mark of one stage comes after one of a later stage. Absent in histories of earlier releases, as `takes` is. */
   readonly stages?: readonly (readonly string[])[];
+  /** Before it starts, others ask for its name and version, and its owner makes a later version: neither may change what runs. */
+  readonly isContested?: boolean;
   /** For how long it waits on its way. */
   readonly takes?: Waits;
 };
@@ -52,6 +54,7 @@ const patientMs = 60_000;
 const LONG_WAITS = { share: 0.35, leastMs: 20_000, mostMs: 40_000, togetherMs: 100_000 } as const;
 /** Parts are drawn from few kinds, so that these meet each other (Groce et al., "Swarm Testing", 2012). */
 const KINDS = { least: 2, most: 4 } as const;
+const CONTESTED = 0.2;
 /** No more parallel steps are begun then. */
 const ENOUGH_STEPS = 14;
 /** Exports `memory`, `alloc` and `run`, whose result is `{"output":1}`. */
@@ -72,7 +75,16 @@ export function drawProgram(name: string, random: Random): Program {
   }
   const definition = { id: name, version: '1', owner: 'chaos', steps: writing.steps.toReversed() };
   const { marks: leaves, mayLeave, stages, waits: takes } = writing;
-  return { definition, input: programInput, awaits, leaves, mayLeave, stages: stages.toReversed(), takes };
+  return {
+    definition,
+    input: programInput,
+    awaits,
+    leaves,
+    mayLeave,
+    stages: stages.toReversed(),
+    takes,
+    isContested: random.unit() < CONTESTED,
+  };
 }
 
 const oneOf = <Value>(values: readonly Value[], random: Random): Value => values[random.between(0, values.length - 1)]!;

@@ -38,7 +38,11 @@ export function garbled(signer: Signer, bytes: Uint8Array, draw: () => number): 
   // With another name in it, a request is that of another client, which anybody may be.
   if (!said || said.type === 'submit') return null;
   const parts = partsOf(said, []);
-  const [path, part] = parts[draw() % Math.max(1, parts.length)] ?? [];
+  // Each field as often as any other, however long the lists are that it stands in.
+  const fields = [...new Set(parts.map(fieldOf))];
+  const field = fields[draw() % Math.max(1, fields.length)];
+  const alike = parts.filter((one) => fieldOf(one) === field);
+  const [path, part] = alike[draw() % Math.max(1, alike.length)] ?? [];
   if (path === undefined) return null;
   const other = isCertificate(part) ? signedAlone(signer, forge(part), draw()) : changed(part, draw());
   try {
@@ -54,6 +58,9 @@ export function garbled(signer: Signer, bytes: Uint8Array, draw: () => number): 
     throw thrown;
   }
 }
+
+const fieldOf = ([path]: readonly [Path, unknown]): string =>
+  path.map((step) => (typeof step === 'number' ? '' : step)).join();
 
 function partsOf(value: unknown, path: Path): readonly (readonly [Path, unknown])[] {
   if (typeof value === 'number' || value instanceof Uint8Array) return [[path, value]];

@@ -194,6 +194,24 @@ test('beside what it says it asks for something in the name of a client, who has
   expect(lying.told()).toEqual({ ...nothing, impersonated: 1 });
 });
 
+test('it accuses others with the votes that it has heard of them', () => {
+  const { world, lying, sent, codec } = port();
+  const heard: Uint8Array[] = [];
+  lying.ports.network.listen({
+    onMessage: (_, message) => void heard.push(message),
+    onConnected() {},
+    onDisconnected() {},
+  });
+  lying.tell({ ...honest, impersonate: 1 });
+  world.run({ untilMs: 500 });
+  world.node(1).network.send(0, encode(codec, vote));
+  world.run({ untilMs: 1_000, until: () => heard.length > 0 });
+  lying.ports.network.send(2, Uint8Array.of(1));
+
+  const { requests } = decode(codec, sent[1]![1]) as Extract<Message, { type: 'submit' }>;
+  expect(decodeRequest(requests[0]!).operation).toMatchObject({ kind: 'accuse', evidence: { one: { view: 3 } } });
+});
+
 test('whom it misguides it tells nothing but who else sits there, and the others the truth', () => {
   const { lying, sent, said } = port();
   lying.tell({ ...honest, misguides: [1] });

@@ -32,7 +32,7 @@ const proposedShare = 0.1;
  * the name of the message, what was altered, when others have to notice, and what it claims.
  */
 export function lyingPort(ports: Ports, place: Located): LyingPort {
-  const { clock, crypto, trace } = ports;
+  const { clock, crypto, sharing, trace } = ports;
   const { epoch, bare: network, around } = presentEpoch(ports.network, place.epoch);
   let signing = signingIn(place.epoch);
   const strangers = impersonation(crypto.hash);
@@ -181,13 +181,17 @@ export function lyingPort(ports: Ports, place: Located): LyingPort {
     }
   }
 
+  const verifyClient: typeof crypto.verifyClient = (...signed) =>
+    (lies?.impersonate ?? 0) > 0 || crypto.verifyClient(...signed);
+
   return {
     ports: {
       ...ports,
-      crypto: {
-        ...gullible(crypto, place.self, () => (lies?.results ?? 0) > 0),
-        verifyClient: (...signed) => (lies?.impersonate ?? 0) > 0 || crypto.verifyClient(...signed),
-      },
+      crypto: { ...gullible(crypto, place.self, () => (lies?.results ?? 0) > 0), verifyClient },
+      // What it alone believes is nothing to keep for others.
+      ...(sharing && {
+        sharing: { of: (parts, make) => (parts.includes(verifyClient) ? make() : sharing.of(parts, make)) },
+      }),
       steps: lyingSteps(
         ports.steps,
         crypto.hash,
