@@ -78,6 +78,17 @@ describe('blocks', () => {
     expect(cluster.said('block-damaged')).toHaveLength(1);
   });
 
+  test.each([0, 1, 2, 3])('that no disk can read for the moment are not said to be lost, at node %i', (index) => {
+    const cluster = new BlockCluster({ settings: { patienceMs: 2_000 } });
+    const cid = cluster.keep(0, large);
+    const failure = { code: 'EIO', on: ['read-file'], after: 0, share: 1, halfWritten: false } as const;
+    for (const holder of cluster.holders(cid)) cluster.world.disk(holder).set({ failure });
+    expect(cluster.read(index, cid)).toEqual({ outcome: 'fail', reason: 'out-of-reach' });
+
+    for (const holder of cluster.holders(cid)) cluster.world.disk(holder).set({ failure: null });
+    expect(read(cluster, index, cid, large)).toBe('right');
+  });
+
   test('that a disk changed while its node was down are found without anybody asking for them', () => {
     const cluster = new BlockCluster();
     const cid = cluster.keep(0, large);

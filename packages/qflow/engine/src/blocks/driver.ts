@@ -9,7 +9,7 @@ import { get, values } from '../merkle/map.ts';
 import type { BlockRules } from '../rules.ts';
 import { type BlockName, blockBounds, type KeepAnswer, nameOf, type ReadAnswer } from './block.ts';
 import { readCid } from './cid.ts';
-import { openBlockDisk } from './disk.ts';
+import { type BlockDisk, openBlockDisk } from './disk.ts';
 import { createGiving } from './giving.ts';
 import type { MemoryBlocks } from './memory.ts';
 import { type BlockMessage, blockMessageCodec, messageBounds, trafficOf } from './message.ts';
@@ -62,7 +62,7 @@ export function createBlocks({ ports, network, configuration, rules, memory, hea
   };
 
   /** The sound content of a block that is here; null when it is not. */
-  const readHere = (block: BlockName): Uint8Array | null => {
+  const readHere: BlockDisk['read'] = (block) => {
     const remembered = memory.get(block);
     if (remembered !== null) {
       return remembered;
@@ -71,7 +71,7 @@ export function createBlocks({ ports, network, configuration, rules, memory, hea
     if (found === null && core.held.has(block)) {
       take({ type: 'checked', block, size: null });
     }
-    return found === 'unreadable' ? null : found;
+    return found;
   };
   const giving = createGiving(network, clock, readHere);
 
@@ -203,7 +203,7 @@ export function createBlocks({ ports, network, configuration, rules, memory, hea
       read(cid, heard) {
         const block = nameOf(digestOf(cid));
         const here = readHere(block);
-        if (here !== null) {
+        if (here !== null && here !== 'unreadable') {
           heard({ outcome: 'ok', content: here });
           return;
         }

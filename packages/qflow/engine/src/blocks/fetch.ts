@@ -122,7 +122,9 @@ function miss(turn: BlockTurn, fetch: Fetch): void {
   const isPinned = core.pinned.has(block);
   // Of more nodes than may fail one has every block that is kept: where a quorum has none, there is none.
   const asked = core.connected.size + 1;
-  const isGone = asked >= (isPinned ? core.validators : core.validators - toleratedFaults(core.validators));
+  const needed = isPinned ? core.validators : core.validators - toleratedFaults(core.validators);
+  // Its own disk may have refused to read it.
+  const isGone = asked >= needed && !core.held.has(block);
   const reason: ReadFailure = !isGone ? 'out-of-reach' : isPinned ? 'lost' : 'not-found';
   if (reason === 'out-of-reach' && readers.length > 0 && core.awaySinceMs.size > core.gone.size) {
     // Nodes that start, or whose links break for a moment, are back soon: they are asked then.

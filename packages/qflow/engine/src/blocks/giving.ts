@@ -1,6 +1,7 @@
 import type { Clock, Network, NodeIndex, Timer } from '@qflow/ports';
 import { encode } from '../codec/codec.ts';
 import type { BlockName } from './block.ts';
+import type { BlockDisk } from './disk.ts';
 import { type BlockMessage, blockMessageCodec, messageBounds, trafficOf } from './message.ts';
 
 /** So much of blocks waits for one peer: half of the room that all bulk has. */
@@ -26,7 +27,7 @@ export interface Giving {
 }
 
 /** @param read gives null where this node does not have the block */
-export function createGiving(network: Network, clock: Clock, read: (block: BlockName) => Uint8Array | null): Giving {
+export function createGiving(network: Network, clock: Clock, read: BlockDisk['read']): Giving {
   const peers = new Map<NodeIndex, Asked>();
 
   const send = (to: NodeIndex, message: BlockMessage): void =>
@@ -56,7 +57,8 @@ export function createGiving(network: Network, clock: Clock, read: (block: Block
       send(to, { type: 'block-lacking', block });
       return null;
     }
-    return { block, content, offset: 0 };
+    // To say that it lacks the block would make others call it lost. Who hears nothing asks elsewhere, and here again.
+    return content === 'unreadable' ? null : { block, content, offset: 0 };
   }
 
   function forget(peer: NodeIndex): void {
