@@ -32,3 +32,20 @@ test('what a node did in its last turn takes effect in order, and waits at a dis
   expect(node.goOn()).toBe(true);
   expect(done).toEqual(['voting', 'written 1', 'sent 1']);
 });
+
+test('a node that dies amid what it had held back gets no further than its disk lets it', () => {
+  const world = createWorld({ seed: 1, nodes: 1 });
+  const said: string[] = [];
+  world.onTrace(({ event }) => said.push(event));
+  const { ports, stop, doSome } = stoppable(world.node(0));
+  const log = ports.storage.openLog('votes');
+  stop();
+  ports.trace.emit('before', null);
+  log.sync();
+  ports.trace.emit('after', null);
+  world.disk(0).set({ failure: { code: 'EIO', on: ['sync'], after: 0, share: 1, halfWritten: false } });
+
+  doSome(3);
+
+  expect(said).toEqual(['before']);
+});

@@ -62,8 +62,13 @@ export function stoppable(ports: Ports): Stoppable {
       return true;
     },
     doSome(count) {
-      for (const action of held?.splice(0, count) ?? []) {
-        action();
+      try {
+        for (const action of held?.splice(0, count) ?? []) {
+          action();
+        }
+      } catch (thrown) {
+        // It dies where its disk refuses: nothing after that may take effect.
+        if (!(thrown instanceof StorageFailed)) throw thrown;
       }
     },
     act,
