@@ -1,4 +1,5 @@
 import { type Ports, StorageFailed } from '@qflow/ports';
+import { createWorld } from '@qflow/simulation';
 import { expect, test } from 'vitest';
 import { stoppable } from './standing-still.ts';
 
