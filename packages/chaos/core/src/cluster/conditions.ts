@@ -74,8 +74,8 @@ export const conditionsSchema = z.strictObject({
     /** Settings of the system that are not as usual, by the names that its target gives them: 0 is the least value, 1 the greatest. */
     knobs: z.record(z.string().max(64), share).optional(),
     /**
-     * Share of the syncs, and of the reads of files, of every disk that fail once with `EIO`, until so long after the world began, unless its node is just
-     * starting. Absent: none.
+     * Share of the syncs and file reads that fail once with `EIO`, on every disk. It holds until so long after the world began, and not
+     * while a node starts. Absent: none.
      */
     diskErrors: z.strictObject({ share, untilMs: z.number().min(0) }).optional(),
     /** Share of the requests that come a second time, up to some seconds later: as from an impatient client. Absent: none. */

@@ -20,7 +20,8 @@ interface Disk {
 /**
  * What a node wrote down outlives its death, and it goes on writing snapshots as its peers do.
  *
- * Reads node events `started`, `finalized`, `epoch-begun`, `snapshot-begun`, `snapshot-taken` and `snapshot-failed` with `{height}`, and the deeds.
+ * Reads node events `started`, `finalized`, `epoch-begun`, `snapshot-begun`, `snapshot-taken` and `snapshot-failed` with `{height}`,
+ * and the deeds.
  */
 export function disksKeepPace(): Checker {
   return {

@@ -7,7 +7,7 @@ import type { BlocksView } from '../contract.ts';
 import type { LedgerState } from '../ledger/state.ts';
 import { get, values } from '../merkle/map.ts';
 import type { BlockRules } from '../rules.ts';
-import { type BlockName, blockBounds, type KeepAnswer, nameOf, type ReadAnswer } from './block.ts';
+import { blockBounds, type KeepAnswer, nameOf, type ReadAnswer } from './block.ts';
 import { readCid } from './cid.ts';
 import { type BlockDisk, openBlockDisk } from './disk.ts';
 import { createGiving } from './giving.ts';

@@ -23,7 +23,7 @@ export const liesSchema = z.strictObject({
   spoil: share.default(0),
   /** Share of them of which it changes any one part a little, or in which it puts a certificate that it signed alone. */
   garble: share.optional(),
-  /** Share of its messages beside which it makes up a client's request, and an accusation from true votes. Some such requests it proposes. */
+  /** Share of its messages beside which it forges a client's request, and an accusation. It proposes some of those requests. */
   impersonate: share.default(0),
   /**
    * Share of the steps of flows that it gives out to have come to something else, and that it hands in as if others had signed
