@@ -197,14 +197,13 @@ test('beside what it says it asks for something in the name of a client, who has
 test('it accuses others with the votes that it has heard of them', () => {
   const { world, lying, sent, codec } = port();
   const heard: Uint8Array[] = [];
-  lying.ports.network.listen({
-    onMessage: (_, message) => void heard.push(message),
-    onConnected() {},
-    onDisconnected() {},
-  });
+  const deaf = { onMessage() {}, onConnected() {}, onDisconnected() {} };
+  const peer = world.node(1).network;
+  peer.listen(deaf);
+  lying.ports.network.listen({ ...deaf, onMessage: (_, message) => void heard.push(message) });
   lying.tell({ ...honest, impersonate: 1 });
   world.run({ untilMs: 500 });
-  world.node(1).network.send(0, encode(codec, vote));
+  peer.send(0, encode(codec, vote));
   world.run({ untilMs: 1_000, until: () => heard.length > 0 });
   lying.ports.network.send(2, Uint8Array.of(1));
 
