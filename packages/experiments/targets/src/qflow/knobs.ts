@@ -1,8 +1,7 @@
-/** Settings of nodes with the least and the most that a cluster has to bear. They are turned by their logarithm. */
+/** The least and the greatest value of each setting. Storms draw between them on a logarithmic scale. */
 const ranges = {
   viewTimeoutMs: [30, 400],
   resendMs: [40, 600],
-  /** Below the time-out of a view. */
   restMs: [1, 150],
   blockIntervalMs: [1, 60],
   outlinedFromBytes: [64, 2_048],
@@ -27,13 +26,12 @@ export function withKnobs(turned: Readonly<Record<string, number>> = {}) {
     Object.fromEntries(Object.entries(settings).filter(([, value]) => value !== undefined)) as Partial<
       Record<Name, number>
     >;
-  const [viewTimeoutMs, restMs] = [at('viewTimeoutMs'), at('restMs')];
   const gossip = some({ writeMs: at('writeMs'), compareMs: at('compareMs') });
   return {
     timing: some({
-      viewTimeoutMs,
+      viewTimeoutMs: at('viewTimeoutMs'),
       resendMs: at('resendMs'),
-      restMs: restMs && Math.min(restMs, (viewTimeoutMs ?? Number.POSITIVE_INFINITY) / 2),
+      restMs: at('restMs'),
       blockIntervalMs: at('blockIntervalMs'),
     }),
     limits: some({ outlinedFromBytes: at('outlinedFromBytes') }),
