@@ -30,7 +30,7 @@ export const STRANDS = { least: 2, most: 5 } as const;
 const LOOPS = 0.2;
 const OF_ONE_NODE = 0.55;
 
-/** The share of outages in which one node lies nearly all the time, so that those who catch up have to do with it. */
+/** The share of outages in which one node lies throughout. Only then do nodes that catch up often ask a liar. */
 const LASTING_LIARS = 0.2;
 
 export function drawRecipe({ experiment, target, random }: DrawRequest, leastStrands: number = STRANDS.least): Recipe {

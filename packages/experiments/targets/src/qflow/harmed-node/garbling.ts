@@ -38,7 +38,7 @@ export function garbled(signer: Signer, bytes: Uint8Array, draw: () => number): 
   // With another name in it, a request is that of another client, which anybody may be.
   if (!said || said.type === 'submit') return null;
   const parts = partsOf(said, []);
-  // Each field as often as any other, however long the lists are that it stands in.
+  // The field is drawn first: else the items of one long list would get nearly all changes.
   const fields = [...new Set(parts.map(fieldOf))];
   const field = fields[draw() % Math.max(1, fields.length)];
   const alike = parts.filter((one) => fieldOf(one) === field);

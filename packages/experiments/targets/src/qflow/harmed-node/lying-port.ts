@@ -188,7 +188,7 @@ export function lyingPort(ports: Ports, place: Located): LyingPort {
     ports: {
       ...ports,
       crypto: { ...gullible(crypto, place.self, () => (lies?.results ?? 0) > 0), verifyClient },
-      // What it alone believes is nothing to keep for others.
+      // A liar believes its own forgeries, so it must not share its signature cache with honest nodes.
       ...(sharing && {
         sharing: { of: (parts, make) => (parts.includes(verifyClient) ? make() : sharing.of(parts, make)) },
       }),
