@@ -1,10 +1,6 @@
 import type { UnplannedBug } from './bug.ts';
 import { unplannedBugs } from './bugs.ts';
-
-function refuse(line: string): never {
-  process.stderr.write(`${line}\n`);
-  process.exit(2);
-}
+import { refuse } from './refuse.ts';
 
 export const countIn = (word: string, of: string): number =>
   /^[1-9]\d*$/.test(word) ? Number(word) : refuse(`"${word}" is no number of ${of}; give a whole number above 0.`);
@@ -13,6 +9,6 @@ export const countIn = (word: string, of: string): number =>
 export function bugsNamed(names: readonly string[]): readonly UnplannedBug[] {
   const named = (name: string): UnplannedBug =>
     unplannedBugs.find((bug) => bug.name === name) ??
-    refuse(`There is no bug "${name}"; first-set.ts and second-set.ts have their names.`);
-  return names.length === 0 ? unplannedBugs : names.map(named);
+    refuse(`There is no bug "${name}"; the files named *-set.ts have their names.`);
+  return names.length === 0 ? unplannedBugs : [...new Set(names)].map(named);
 }

@@ -9,6 +9,6 @@ export interface UnplannedBug {
   readonly like: string;
   /** Below the engine's sources. */
   readonly file: string;
-  /** Text that stands in the file once, and what stands there instead. */
+  /** Text that stands in the file once, and what stands there instead. They differ only inside functions. */
   readonly change: readonly [sound: string, broken: string];
 }

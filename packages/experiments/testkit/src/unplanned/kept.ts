@@ -14,12 +14,12 @@ export class Kept<Value> {
     else for (const line of lines.slice(0, -1)) this.#values.set(...(JSON.parse(line) as [string, Value]));
   }
 
-  async get(name: string, make: () => Promise<Value>): Promise<Value> {
-    const known = this.#values.get(name);
-    if (known !== undefined) return known;
-    const value = await make();
+  get(name: string): Value | undefined {
+    return this.#values.get(name);
+  }
+
+  set(name: string, value: Value): void {
     this.#values.set(name, value);
     appendFileSync(this.#path, `${JSON.stringify([name, value])}\n`);
-    return value;
   }
 }

@@ -1,86 +1,82 @@
 import { readFileSync } from 'node:fs';
 import { anythingAtOnce } from '@qflow/suites';
 import { bugsNamed, countIn } from './arguments.ts';
-import type { UnplannedBug } from './bug.ts';
-import { sets, unplannedBugs } from './bugs.ts';
-import { lastDifference } from './places.ts';
+import { type Effect, type Effects, standingOf } from './effects.ts';
+import { Kept } from './kept.ts';
+import { isFailure, type Outcome } from './outcome.ts';
 import { plant } from './plant.ts';
-import { onAllCores, Program } from './program.ts';
-import type { Outcome, World } from './trial.ts';
+import { onAllCores } from './program.ts';
+import { type Storm, tryInStorm } from './storm.ts';
+import { inWords, tableOf } from './table.ts';
 
 // How many of the bugs that no experiment was made for are found: `node packages/experiments/testkit/dist/unplanned/main.js [RUNS] [NAME...]`.
-// Each bug is tried in the same storms. Outcomes are kept beside the programs.
+// Each bug is tried in the same storms. Outcomes are kept beside the program.
 
 const [, , asked = '300', ...names] = process.argv;
 const runs = countIn(asked, 'runs');
 const chosen = bugsNamed(names);
 
-const [soundOne, ...broken] = await plant([null, ...unplannedBugs]);
-const soundEngine = readFileSync(soundOne!.engine, 'utf8');
-/** Where the engines differ. */
-const places = broken.map(({ engine }) => lastDifference(soundEngine, readFileSync(engine, 'utf8')));
+const { path, rivals } = await plant();
+const bugs = chosen.map(({ name }) => ({ name, rivals: rivals.get(name)! }));
+const madeFrom = readFileSync(path, 'utf8');
+const usual = new Kept<Outcome>(`${path}.outcomes`, madeFrom);
+const kept = new Kept<Effect>(`${path}.effects`, madeFrom);
+const seeds = Array.from({ length: runs }, (_, run) => 1 + run);
 
-const worlds: readonly World[] = Array.from({ length: runs }, (_, run) => ({
-  experiment: anythingAtOnce.name,
-  seed: 1 + run,
-}));
-const isFailure = ({ verdict }: Outcome): boolean => verdict === 'fail' || verdict === 'aborted';
-const inWords = ({ experiment, seed }: World, { reason }: Outcome): string =>
-  `${experiment}, seed ${seed}: ${reason.replace(/\s+/g, ' ').slice(0, 160)}`;
-
-console.log(
-  '| part | bug | runs with its code | tried | of them passed no more | found by |\n|---|---|---|---|---|---|',
-);
-
-const usual = new Map<World, Outcome>();
-const untried = worlds.values();
-await onAllCores(async () => {
-  const sound = new Program(soundOne!, places);
-  for (const world of untried) {
-    const outcome = await sound.try(world);
-    if (outcome.verdict === 'lost') throw new Error(`The engine as it ships was lost in ${inWords(world, outcome)}`);
-    usual.set(world, outcome);
+const told = new Map<string, number>();
+/** Cores finish their storms in any order, so an earlier storm may find a bug again. */
+function tellFinds(): void {
+  for (const { name } of chosen) {
+    const { find } = standingOf(name, runs, kept);
+    if (find === null || told.get(name) === find.seed) continue;
+    told.set(name, find.seed);
+    console.log(`${name} is found in ${inWords(find)}`);
   }
-  sound.end();
+}
+const effects: Effects = {
+  get: (key) => kept.get(key),
+  set(key, effect) {
+    kept.set(key, effect);
+    if (effect.kind === 'found') tellFinds();
+  },
+};
+
+/** @returns the number of false alarms */
+function report(): number {
+  console.log(`\n${tableOf(chosen, runs, effects)}`);
+  let [tried, falseAlarms] = [0, 0];
+  for (const seed of seeds) {
+    const outcome = usual.get(`${seed}`);
+    if (outcome === undefined) continue;
+    tried += 1;
+    if (!isFailure(outcome)) continue;
+    falseAlarms += 1;
+    console.log(`The engine as it ships fails in ${inWords({ seed, ...outcome })}`);
+  }
+  console.log(`${falseAlarms} false alarms on the engine as it ships in ${tried} runs`);
+  return falseAlarms;
+}
+
+process.once('SIGINT', () => {
+  report();
+  console.log('Ended early: hidden bugs had only the storms that the table counts. The same command goes on here.');
+  process.exit(130);
 });
 
-const found = new Set<UnplannedBug>();
-const hidden = chosen.values();
-await onAllCores(async () => {
-  for (const bug of hidden) {
-    const number = unplannedBugs.indexOf(bug);
-    const program = new Program(broken[number]!);
-    // Without the changed code a run is the same to the last event.
-    const telling = worlds.filter((world) => usual.get(world)!.ran.includes(places[number]!));
-    let [tried, worse, by] = [0, 0, '–'];
-    for (const world of telling) {
-      if (isFailure(usual.get(world)!)) continue;
-      const outcome = await program.try(world);
-      tried += 1;
-      if (!isFailure(outcome)) {
-        worse += usual.get(world)!.verdict === 'pass' && outcome.verdict !== 'pass' ? 1 : 0;
-        continue;
-      }
-      found.add(bug);
-      by = inWords(world, outcome);
-      break;
+tellFinds();
+const untried = seeds.values();
+await onAllCores(path, async (program) => {
+  for (const seed of untried) {
+    const run: Storm['run'] = (trial) => program.try({ experiment: anythingAtOnce.name, seed, ...trial });
+    let sound = usual.get(`${seed}`);
+    if (sound === undefined) {
+      sound = await run({ bugs: [] });
+      if (sound.verdict === 'lost')
+        throw new Error(`The engine as it ships was lost in ${inWords({ seed, ...sound })}`);
+      usual.set(`${seed}`, sound);
     }
-    program.end();
-    console.log(`| ${bug.part} | ${bug.name} | ${telling.length} | ${tried} | ${worse} | ${by} |`);
+    if (!isFailure(sound)) await tryInStorm({ seed, sound, run }, bugs, effects);
   }
 });
-console.log(`\n${found.size} of ${chosen.length} found within ${runs} runs each`);
-for (const [name, bugs] of Object.entries(sets)) {
-  const tried = bugs.filter((bug) => chosen.includes(bug));
-  console.log(`${tried.filter((bug) => found.has(bug)).length} of ${tried.length} of the ${name} set`);
-}
-
-let falseAlarms = 0;
-for (const [world, outcome] of usual) {
-  if (!isFailure(outcome)) continue;
-  falseAlarms += 1;
-  console.log(`The engine as it ships fails in ${inWords(world, outcome)}`);
-}
-console.log(`${falseAlarms} false alarms on the engine as it ships in ${worlds.length} runs`);
 // A false alarm makes every other figure worthless.
-process.exitCode = falseAlarms === 0 ? 0 : 1;
+process.exitCode = report() === 0 ? 0 : 1;

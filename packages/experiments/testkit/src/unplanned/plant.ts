@@ -1,84 +1,81 @@
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { type BuildOptions, build, context, type Plugin } from 'esbuild';
-import type { UnplannedBug } from './bug.ts';
+import { build, type Plugin } from 'esbuild';
+import { unplannedBugs } from './bugs.ts';
+import { refuse } from './refuse.ts';
+import { type Switched, switched, Unplantable } from './switched.ts';
 
 const packages = new URL('../../../../', import.meta.url);
 
 const source = (path: string): string => fileURLToPath(new URL(path, packages));
 export const engineFile = (file: string): string => source(`qflow/engine/src/${file}`);
 
-/** A trial of one engine. */
-export interface Planted {
+export interface Planted extends Pick<Switched, 'rivals'> {
   /** The program. */
   readonly path: string;
-  /** The engine that it loads. */
-  readonly engine: string;
+}
+
+/** Makes one program of the trial, the framework and an engine that has a switch for each bug. */
+export async function plant(): Promise<Planted> {
+  let files: ReadonlyMap<string, Switched>;
+  try {
+    files = switchedFiles();
+  } catch (thrown) {
+    if (thrown instanceof Unplantable) refuse(thrown.message);
+    throw thrown;
+  }
+  // It stands inside the repository, where it finds the libraries.
+  const path = source('experiments/testkit/dist/unplanned/trials/trial.mjs');
+  await build({
+    entryPoints: [source('experiments/testkit/src/unplanned/trial.ts')],
+    outfile: path,
+    // The program names its sources from here. Other names would void the kept outcomes.
+    absWorkingDir: source('.'),
+    bundle: true,
+    platform: 'node',
+    target: 'node20',
+    format: 'esm',
+    conditions: ['source'],
+    logLevel: 'error',
+    plugins: [othersAsTheyAre, sources(files)],
+  });
+  return { path, rivals: new Map([...files.values()].flatMap(({ rivals }) => [...rivals])) };
 }
 
 /**
- * Makes a program of the trial and the framework for each bug, beside an engine that has it. Only the engine is made for each.
- * @param bugs null: the engine as it ships
- * @throws Error when the engine has no such text any more
+ * The sources of the engine that have bugs, by their paths.
+ * @throws Unplantable
  */
-export async function plant(bugs: readonly (UnplannedBug | null)[]): Promise<readonly Planted[]> {
-  const [trial, ports] = await Promise.all(
-    ['experiments/testkit/src/unplanned/trial.ts', 'world/ports/src/index.ts'].map((path) =>
-      build({ ...options, entryPoints: [source(path)] }),
-    ),
-  );
-  let bug: UnplannedBug | null = null;
-  const engine = await context({
-    ...options,
-    entryPoints: [engineFile('index.ts')],
-    plugins: [othersAsTheyAre, sources(() => bug)],
-  });
-  const planted: Planted[] = [];
-  try {
-    for (bug of bugs) {
-      const { outputFiles } = await engine.rebuild();
-      const folder = source(`experiments/testkit/dist/unplanned/trials/${bug?.name ?? 'sound'}/`);
-      const one = { path: `${folder}trial.mjs`, engine: `${folder}engine.mjs` };
-      mkdirSync(folder, { recursive: true });
-      writeFileSync(one.path, trial!.outputFiles[0]!.contents);
-      writeFileSync(`${folder}ports.mjs`, ports!.outputFiles[0]!.contents);
-      writeFileSync(one.engine, outputFiles[0]!.contents);
-      planted.push(one);
-    }
-  } finally {
-    await engine.dispose();
+export function switchedFiles(): ReadonlyMap<string, Switched> {
+  const files = new Map<string, Switched>();
+  for (const file of new Set(unplannedBugs.map((bug) => bug.file))) {
+    const bugs = unplannedBugs.filter((bug) => bug.file === file);
+    files.set(engineFile(file), switched(readFileSync(engineFile(file), 'utf8'), bugs));
   }
-  return planted;
+  return files;
 }
-
-/** What stands beside a program: engines, of which there are many, and the errors of ports, which both sides have to know. */
-const beside = new Map([
-  ['@qflow/engine', './engine.mjs'],
-  ['@qflow/ports', './ports.mjs'],
-]);
 
 /** Libraries stay where they are installed: some look for files beside them. */
 const othersAsTheyAre: Plugin = {
   name: 'others-as-they-are',
   setup(building) {
-    building.onResolve({ filter: /^[^./]/ }, ({ path, kind }) => {
-      const known = beside.get(path);
-      if (known !== undefined) return { path: known, external: true };
-      return kind === 'entry-point' || path.startsWith('@qflow/') ? null : { path, external: true };
-    });
+    building.onResolve({ filter: /^[^./]/ }, ({ path, kind }) =>
+      kind === 'entry-point' || path.startsWith('@qflow/') ? null : { path, external: true },
+    );
   },
 };
 
-/** Sources find the files beside them as if they stood where they stand, and one of them has the bug. */
-const sources = (planted: () => UnplannedBug | null): Plugin => ({
+const importOfSwitches = `import { isBugOn } from ${JSON.stringify(source('experiments/testkit/src/unplanned/switches.ts'))};`;
+
+/** Sources find the files beside them as if they stood where they stand, and some of them have switches. */
+const sources = (files: ReadonlyMap<string, Switched>): Plugin => ({
   name: 'sources',
   setup(building) {
     building.onLoad({ filter: /\.ts$/ }, ({ path }) => {
-      const bug = planted();
-      const text = readFileSync(path, 'utf8');
+      const file = files.get(path);
       return {
-        contents: (bug !== null && path === engineFile(bug.file) ? withBug(text, bug) : text)
+        contents: (file === undefined ? readFileSync(path, 'utf8') : `${importOfSwitches}\n${file.source}`)
           .replaceAll('import.meta.url', JSON.stringify(pathToFileURL(path).href))
           .replaceAll('import.meta.dirname', JSON.stringify(dirname(path))),
         loader: 'ts',
@@ -86,23 +83,3 @@ const sources = (planted: () => UnplannedBug | null): Plugin => ({
     });
   },
 });
-
-const options = {
-  write: false,
-  bundle: true,
-  platform: 'node',
-  target: 'node20',
-  format: 'esm',
-  conditions: ['source'],
-  // So that engines differ only where the bug is.
-  treeShaking: false,
-  logLevel: 'error',
-  plugins: [othersAsTheyAre, sources(() => null)],
-} as const satisfies BuildOptions;
-
-function withBug(text: string, { name, file, change: [sound, broken] }: UnplannedBug): string {
-  if (text.split(sound).length !== 2) {
-    throw new Error(`"${name}" cannot be planted: ${file} does not have once what it changes.`);
-  }
-  return text.replace(sound, () => broken);
-}

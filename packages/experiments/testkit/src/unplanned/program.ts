@@ -1,46 +1,33 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
-import { Kept } from './kept.ts';
-import type { Planted } from './plant.ts';
-import type { Outcome, World } from './trial.ts';
+import { lost, type Outcome } from './outcome.ts';
+import type { Trial } from './trial.ts';
 
-/** Real time that a world may take: a broken engine may go round in circles. */
+/** Real time that a trial may take: a broken engine may go round in circles. */
 const longestMs = 200_000;
 
-/** Each takes from the same items, until none is left. */
-export const onAllCores = (work: () => Promise<void>) =>
-  Promise.all(Array.from({ length: availableParallelism() }, work));
+/** Each core gets a program of its own, and takes from the same items until none is left. */
+export async function onAllCores(path: string, work: (program: Program) => Promise<void>): Promise<void> {
+  const programs = Array.from({ length: availableParallelism() }, () => new Program(path));
+  // A process that goes round in circles does not notice that its parent has gone.
+  process.once('exit', () => {
+    for (const program of programs) program.end();
+  });
+  await Promise.all(programs.map((program) => work(program).finally(() => program.end())));
+}
 
-/** A trial of one engine. Its process starts with the first world that nobody has tried yet. */
+/** Its process starts with the first trial, and stays warm until a trial is lost. */
 export class Program {
   readonly #path: string;
-  readonly #places: readonly number[];
-  readonly #kept: Kept<Outcome>;
   #process: ChildProcess | null = null;
 
-  /** @param places in the engine, of which each outcome tells whether they ran */
-  constructor({ path, engine }: Planted, places: readonly number[] = []) {
+  constructor(path: string) {
     this.#path = path;
-    this.#places = places;
-    const madeFrom = `${readFileSync(path, 'utf8')}${readFileSync(engine, 'utf8')}${places}`;
-    this.#kept = new Kept(`${path}.outcomes`, madeFrom);
   }
 
-  /** Outcomes of worlds that their seeds decide are kept. */
-  try(world: World): Promise<Outcome> {
-    if (world.configuration !== undefined) return this.#run(world);
-    return this.#kept.get(`${world.experiment} ${world.seed}`, () => this.#run(world));
-  }
-
-  end(): void {
-    this.#process?.kill('SIGKILL');
-    this.#process = null;
-  }
-
-  async #run(world: World): Promise<Outcome> {
-    this.#process ??= fork(this.#path, this.#places.map(String), { execArgv: ['--max-semi-space-size=64'] });
+  async try(trial: Trial): Promise<Outcome> {
+    this.#process ??= fork(this.#path, { execArgv: ['--max-semi-space-size=64'] });
     const over = new AbortController();
     const timer = setTimeout(() => over.abort(), longestMs);
     const heard = (event: 'message' | 'exit') => once(this.#process!, event, { signal: over.signal });
@@ -49,7 +36,7 @@ export class Program {
       this.#process = null;
       return lost(`its process ended with ${code}`);
     });
-    this.#process.send(world);
+    this.#process.send(trial);
     try {
       return await Promise.race([answers, ends]);
     } catch {
@@ -60,7 +47,9 @@ export class Program {
       over.abort();
     }
   }
-}
 
-/** The command does not count such a run as a failure either. */
-const lost = (reason: string): Outcome => ({ verdict: 'lost', reason, ran: [], events: 0 });
+  end(): void {
+    this.#process?.kill('SIGKILL');
+    this.#process = null;
+  }
+}

@@ -4,7 +4,7 @@ import { anythingAtOnce } from '@qflow/suites';
 import { qflow } from '@qflow/targets';
 import { bugsNamed, countIn } from '../arguments.ts';
 import { plant } from '../plant.ts';
-import { onAllCores, Program } from '../program.ts';
+import { onAllCores, type Program } from '../program.ts';
 
 // Whether search finds bugs with fewer events than chance: `node packages/experiments/testkit/dist/unplanned/search/main.js WORLDS TIMES [NAME...]`.
 // Both begin with other worlds each time, and give up after so many. Both are told of storms alone.
@@ -39,21 +39,21 @@ interface Effort {
   events: number;
 }
 
-const [soundOne, ...planted] = await plant([null, ...bugs]);
+const { path } = await plant();
 
-async function effortOf(way: Way, broken: Program, sound: Program): Promise<Effort> {
+async function effortOf(way: Way, bug: string, program: Program): Promise<Effort> {
   const effort = { found: 0, worlds: 0, events: 0 };
   for (let time = 1; time <= times; time++) {
     const chooser = way(FIRST_SEED + time);
     for (let number = 1; number <= worlds; number++) {
       const candidate = chooser.next(number);
       const world = { ...candidate, experiment: candidate.experiment.name };
-      const { verdict, events, features = [], tally } = await broken.try(world);
+      const { verdict, events, features = [], tally } = await program.try({ ...world, bugs: [bug] });
       effort.worlds += 1;
       effort.events += events;
       chooser.learn(candidate, features, tally);
       if (verdict !== 'fail') continue;
-      const usual = await sound.try(world);
+      const usual = await program.try({ ...world, bugs: [] });
       if (usual.verdict !== 'fail') {
         effort.found += 1;
         break;
@@ -66,20 +66,14 @@ async function effortOf(way: Way, broken: Program, sound: Program): Promise<Effo
 }
 
 const events = { chance: 0, search: 0 };
-const tasks = bugs
-  .flatMap(({ name }, place) => (['chance', 'search'] as const).map((by) => ({ name, place, by })))
-  .values();
+const tasks = bugs.flatMap(({ name }) => (['chance', 'search'] as const).map((by) => ({ name, by }))).values();
 console.log('| bug | by | found | worlds | events |\n|---|---|---|---|---|');
-await onAllCores(async () => {
-  const sound = new Program(soundOne!);
-  for (const { name, place, by } of tasks) {
-    const broken = new Program(planted[place]!);
-    const effort = await effortOf({ chance, search }[by], broken, sound);
-    broken.end();
+await onAllCores(path, async (program) => {
+  for (const { name, by } of tasks) {
+    const effort = await effortOf({ chance, search }[by], name, program);
     events[by] += effort.events;
     console.log(`| ${name} | ${by} | ${effort.found} of ${times} | ${effort.worlds} | ${effort.events} |`);
   }
-  sound.end();
 });
 console.log(`\nEvents of all: ${events.chance} by chance, ${events.search} by search`);
 if (events.search > events.chance) process.exitCode = 1;

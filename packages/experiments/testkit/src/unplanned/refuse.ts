@@ -1,0 +1,4 @@
+export function refuse(line: string): never {
+  process.stderr.write(`${line}\n`);
+  process.exit(2);
+}
