@@ -156,6 +156,7 @@ export { broadcast } from './workloads/broadcast.ts';
 export { workloadCatalogue } from './workloads/catalogue.ts';
 export type { DocumentsOptions } from './workloads/documents.ts';
 export { documents } from './workloads/documents.ts';
+export { isServed } from './workloads/driver.ts';
 export { everything, type Subject, subjectOf } from './workloads/everything.ts';
 export type { FlowsOptions } from './workloads/flows.ts';
 export { executionControls, flows } from './workloads/flows.ts';

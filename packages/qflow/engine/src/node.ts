@@ -117,6 +117,7 @@ export function createNode(
     rules: rules.blocks,
     memory,
     head,
+    pending: () => core.mempool.all().map((bytes) => readRequest(ports.crypto.hash, bytes).request),
   });
 
   const flows = createFlows({
@@ -217,11 +218,15 @@ export function createNode(
   /** Why a request cannot even wait, or null. */
   const refusal = (request: Request, bytes: Uint8Array): FailureReason | null => {
     const { view } = core.head.sealed.header;
-    if (driver.isFailing) {
-      return 'storage-failed';
-    }
     if (request.expiresAfterView <= view) {
       return 'expired';
+    }
+    // One that waits already may well be carried out: it only gets one more to wait for it.
+    if (core.mempool.has(requestKey(ports.crypto.hash, bytes))) {
+      return null;
+    }
+    if (driver.isFailing) {
+      return 'storage-failed';
     }
     const state = core.head.executed?.state;
     if (state === undefined) {
@@ -232,10 +237,6 @@ export function createNode(
     }
     if (!ledger.admits(state, view, bytes)) {
       return ledger.isForged(bytes) ? 'forged' : 'refused';
-    }
-    // One that waits already may well be carried out: it only gets one more to wait for it.
-    if (core.mempool.has(requestKey(ports.crypto.hash, bytes))) {
-      return null;
     }
     const { operation } = request;
     const isOneTooMany = operation.kind === 'start-flow' && flows.isLaden(operation.flow, waiting.starting());

@@ -11,6 +11,7 @@ export class Scheduler {
   readonly #queue = new EventQueue();
   readonly #ties: Random;
   readonly fingerprint: Fingerprint;
+  readonly #afterwards: (() => void)[] = [];
   #nowMs = 0;
   #sequence = 0;
   #executed = 0;
@@ -71,6 +72,11 @@ export class Scheduler {
     return event;
   }
 
+  /** Calls `look` when the present event is over, or else the next one. It is no event itself, so it leaves the run as it is. */
+  afterwards(look: () => void): void {
+    this.#afterwards.push(look);
+  }
+
   /** Lets the next event happen. False when there is none. */
   step(): boolean {
     for (;;) {
@@ -83,6 +89,9 @@ export class Scheduler {
         this.#executed += 1;
         this.fingerprint.event(event.atMs, event.kind, event.node);
         event.action(event.subject as never, event.number);
+        while (this.#afterwards.length > 0) {
+          this.#afterwards.shift()!();
+        }
         return true;
       }
     }

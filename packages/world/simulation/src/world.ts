@@ -111,6 +111,8 @@ export interface World {
 
   /** Calls `listener` for everything that living nodes say, at once: it may crash the node that speaks. */
   onTrace(listener: (traced: Traced) => void): void;
+  /** Calls `look` when the present event is over. Unlike a timer it draws nothing, so the run stays the same. */
+  afterEvent(look: () => void): void;
 
   run(until: RunUntil): Ended;
   /** As `run`, waiting for `pump` after each event, so that promises settle within the same moment of virtual time. */
@@ -294,6 +296,7 @@ export function createWorld(settings: WorldSettings): World {
     onTrace(listener) {
       listeners.push(listener);
     },
+    afterEvent: (look) => scheduler.afterwards(look),
 
     run({ untilMs, until }) {
       while (until === undefined || !until()) {

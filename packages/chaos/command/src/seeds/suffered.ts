@@ -9,7 +9,15 @@ export function sufferedIn({ file, faults }: Pick<RunReport, 'file' | 'faults'>)
   const ends = file.configuration?.endsQuietly === true ? ['no requests after the harm'] : [];
   const outage = file.configuration?.isOutage === true ? ['any number of nodes harmed at once'] : [];
   const bare = file.configuration?.endsBare === true ? ['a bare quorum in the end'] : [];
-  return new Set([...began, ...ends, ...bare, ...outage, ...(conditions === null ? [] : worldly(conditions))]);
+  const siege = file.configuration?.siege === undefined ? [] : ['a fault that lasts to the end'];
+  return new Set([
+    ...began,
+    ...ends,
+    ...bare,
+    ...siege,
+    ...outage,
+    ...(conditions === null ? [] : worldly(conditions)),
+  ]);
 }
 
 function worldly({ link, limits, machines, disks, clocks }: Conditions): readonly string[] {
@@ -19,6 +27,7 @@ function worldly({ link, limits, machines, disks, clocks }: Conditions): readonl
     'doubled messages': (link?.duplicate ?? 0) > 0,
     'reordered messages': (link?.reorder ?? 0) > 0,
     'repeated requests': (limits.repeats ?? 0) > 0,
+    'rash clients': (limits.rashClients ?? 0) > 0,
     'links renewed by the dozen': limits.renewals !== undefined,
     'short horizons': limits.horizon !== undefined,
     'unusual settings': limits.knobs !== undefined,

@@ -1,5 +1,6 @@
+import type { Json } from '@qflow/checkers';
 import type { Random } from '@qflow/ports';
-import type { Client } from './client.ts';
+import type { Client, PlannedOperation } from './client.ts';
 import type {
   DiskControl,
   HarmControl,
@@ -83,6 +84,15 @@ export interface Cluster {
 
   /** What each node that runs holds right now, by its name. Absent where nobody can tell. */
   holdings?(): Promise<ReadonlyMap<string, Holdings>>;
+
+  /**
+   * Tells of each new result that one of these reads would have at a node, until the returned function is called. The nodes notice
+   * nothing of it. Absent where nobody can look so.
+   */
+  watch?(
+    reads: readonly PlannedOperation[],
+    seen: (node: ClusterNode, read: PlannedOperation, result: Json) => void,
+  ): () => void;
 
   /** Does what `limits.renewals` of its world says, as the last thing of a run. Absent where nothing does. */
   renew?(): Promise<void>;

@@ -80,6 +80,8 @@ export const conditionsSchema = z.strictObject({
     diskErrors: z.strictObject({ share, untilMs: z.number().min(0) }).optional(),
     /** Share of the requests that come a second time, up to some seconds later: as from an impatient client. Absent: none. */
     repeats: share.optional(),
+    /** Share of the clients that believe the first refusal of a change, or ask two nodes for it at once. Absent: none. */
+    rashClients: share.optional(),
     /**
      * When all is over, all links break so often, and one node after another starts anew, four times over: what nodes keep of each
      * time adds up, and shows. Absent: never.

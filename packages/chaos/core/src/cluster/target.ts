@@ -1,6 +1,6 @@
 import type { Json } from '@qflow/checkers';
 import type { ClientSigner, Ports, Sandbox, Verifier } from '@qflow/ports';
-import type { Client } from './client.ts';
+import type { Client, PlannedOperation } from './client.ts';
 import type { ClusterNode, Observation, RunClock } from './cluster.ts';
 import type { Capability } from './harms/table.ts';
 
@@ -236,6 +236,14 @@ export interface InProcessNode {
   /** Hands it a client's question in a turn of its own, and calls `answer` at most once. */
   ask(question: unknown, answer: (answer: unknown) => void): void;
   observe(node: ClusterNode): Observation;
+  /**
+   * Those of the reads that it would now answer in another way than at the last call. It must change nothing. Absent: nobody watches it.
+   * @param reports what it has reported since then
+   */
+  shows?(
+    reads: readonly PlannedOperation[],
+    reports: readonly { readonly event: string; readonly value: Json }[],
+  ): readonly { readonly read: PlannedOperation; readonly result: Json }[];
   /** What it does to itself beyond what the simulated world does to it. Absent: nothing. */
   readonly harmed?: {
     /** From now on it does so; null: no longer. */
@@ -258,6 +266,8 @@ export interface InProcessClientRequest {
   readonly verifier: Verifier;
   /** A key that only this client has. */
   readonly signer?: ClientSigner;
+  /** Whether it is one of `limits.rashClients`. */
+  readonly isRash?: boolean;
   /**
    * Asks node `index` over a simulated connection. Rejects with ConnectionLost when the node is down or dies meanwhile;
    * stays open for as long as it is paused, or silent.

@@ -45,6 +45,11 @@ export const runConfigurationSchema = z.strictObject({
   endsQuietly: z.literal(true).optional(),
   /** Clients stop asking at `harmMs`, though some nodes stay dead for longer. Meanwhile the others are looked at. */
   endsBare: z.literal(true).optional(),
+  /**
+   * Faults without `lastsMs` stay in force after all others, until the healthy nodes have caught up and answered every read. Clients stop
+   * asking so long after the harm began.
+   */
+  siege: z.strictObject({ asksForMs: positiveMs }).optional(),
   /** Any number of nodes may be harmed at once, where the experiment says `survivesOutages`. */
   isOutage: z.literal(true).optional(),
   /**

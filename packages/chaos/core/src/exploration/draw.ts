@@ -13,11 +13,13 @@ import { drawDamage } from './draw-damage.ts';
 import { drawOutage, mayHaveOutages } from './outage/draw-outage.ts';
 import { drawRecipe } from './outage/recipe.ts';
 import type { DrawRequest } from './request.ts';
+import { drawSiege } from './siege/draw-siege.ts';
 import { drawBareQuorum } from './storm/bare-quorum.ts';
 import { drawEnd, drawLength, drawStormyWorld } from './storm/draw-course.ts';
 import { drawStormyHarm } from './storm/draw-harm.ts';
 
-/** The share of storms that are outages, where a system survives those. */
+/** Where a system survives outages: the share of storms that are sieges, and the share of the others that are outages. */
+const SIEGES = 0.25;
 const OUTAGES = 0.4;
 
 /**
@@ -30,6 +32,9 @@ const OUTAGES = 0.4;
 export function draw(request: DrawRequest): RunConfiguration {
   const { experiment, target, settings, random: seed } = request;
   const random = seed.stream('configuration').stream(experiment.name);
+  if (mayHaveOutages(request) && random.stream('is siege').unit() < SIEGES) {
+    return drawSiege({ ...request, random: random.stream('siege') });
+  }
   if (mayHaveOutages(request) && random.stream('is outage').unit() < OUTAGES) {
     const outage = { ...request, random: random.stream('outage') };
     return drawOutage(outage, drawRecipe(outage));

@@ -17,6 +17,7 @@ const fields = {
   spoil,
   garble: garble.unwrap().default(0),
   impersonate,
+  isObstinate: liesSchema.shape.isObstinate.unwrap().exactOptional(),
 };
 
 type Shares = Omit<Lies, 'seed' | 'garble'> & { readonly garble: number };
@@ -41,6 +42,7 @@ export interface LieOptions extends FaultOptions {
   readonly spoil?: number | undefined;
   readonly garble?: number | undefined;
   readonly impersonate?: number | undefined;
+  readonly isObstinate?: boolean | undefined;
   readonly intensity?: number | undefined;
 }
 
@@ -69,7 +71,7 @@ export function lie(options: LieOptions): Fault {
     needs: [lying.name],
     nodes,
     describe: () =>
-      `make ${describeSelection(nodes)} lie: ${told.map((what) => `${what} ${(lies[what] * 100).toFixed(1)} %`).join(', ')} of what it sends`,
+      `make ${describeSelection(nodes)} lie: ${told.map((what) => `${what} ${(lies[what] * 100).toFixed(1)} %`).join(', ')} of ${lies.isObstinate === true ? 'the kinds of its messages' : 'what it sends'}`,
     atIntensity: (wanted) => lie({ ...options, intensity: wanted }),
 
     async inject(cluster, victims, healing) {
@@ -125,6 +127,7 @@ function harder(lies: Omit<Shares, 'results' | 'misguides' | 'rewrites'>, factor
     spoil: scaled(lies.spoil),
     garble: scaled(lies.garble),
     impersonate: scaled(lies.impersonate),
+    ...(lies.isObstinate === true ? { isObstinate: true } : {}),
     results: 0,
     misguides: [],
     rewrites: false,

@@ -35,8 +35,12 @@ async function idle(stage: Stage, forMs: number): Promise<void> {
   }
 }
 
-async function readAll(stage: Stage, reads: readonly PlannedOperation[]): Promise<void> {
-  await Promise.all(stage.cluster.nodes.flatMap((node) => reads.map((read) => untilRead(stage, node, read))));
+export async function readAll(
+  stage: Stage,
+  reads: readonly PlannedOperation[],
+  nodes = stage.cluster.nodes,
+): Promise<void> {
+  await Promise.all(nodes.flatMap((node) => reads.map((read) => untilRead(stage, node, read))));
 }
 
 /** All at once: what a node then says of itself it can have from nowhere but its disk. */

@@ -1,6 +1,7 @@
 import { conditionsOf } from '../safety/conditions.ts';
 import { monitor } from '../safety/monitor.ts';
 import { watchBareEnd } from './bare-end.ts';
+import { endLoadOfSiege, holdOut } from './siege.ts';
 import type { Stage } from './stage.ts';
 import { tellLinks } from './tell-links.ts';
 
@@ -25,6 +26,7 @@ export async function harm(stage: Stage): Promise<void> {
 
   const told = tellLinks(stage, watching.signal);
   const bare = watchBareEnd(stage, watching.signal);
+  const siege = endLoadOfSiege(stage, watching.signal);
   stage.injecting = injector.run(schedule, cut.signal);
   try {
     await Promise.race([
@@ -33,8 +35,9 @@ export async function harm(stage: Stage): Promise<void> {
     ]);
   } finally {
     watching.abort();
-    await Promise.all([watched, told, bare]);
+    await Promise.all([watched, told, bare, siege]);
   }
+  await holdOut(stage);
 }
 
 /** Heals everything that is left, and says so in the history. */

@@ -156,8 +156,10 @@ function judgedRecovery(recovery: RecoveryOutcome, liveness: Liveness | null): J
 }
 
 /** A system that serves nobody any more, though it could have, has failed, be it that further harm never found its moment. */
-function judgedStandstill({ history, faults, starvation, cut }: Findings): readonly Judged[] {
-  const found = starvation === null && cut === undefined ? standstillOf(history, faults) : null;
+function judgedStandstill({ experiment, history, faults, starvation, cut }: Findings): readonly Judged[] {
+  // In a siege a node that lost its disk may stay without a vote for as long as another one is away.
+  const isOwed = experiment.configuration?.siege === undefined;
+  const found = isOwed && starvation === null && cut === undefined ? standstillOf(history, faults) : null;
   if (found === null) return [];
   const { lastedMs, asked, harmed } = found;
   const who = harmed.length === 0 ? 'no node was harmed' : `only ${harmed.join(', ')} had been harmed`;

@@ -10,6 +10,7 @@ import { harm, heal } from './harm.ts';
 import { recovery } from './recovery.ts';
 import type { Stage } from './stage.ts';
 import { steadyState } from './steady-state.ts';
+import { watch } from './watch.ts';
 
 /** Runs one experiment through its phases, and judges what it left in the history. Never throws. */
 export async function runExperiment(request: ExperimentRequest): Promise<ExperimentOutcome> {
@@ -31,12 +32,14 @@ export async function runExperiment(request: ExperimentRequest): Promise<Experim
   try {
     if (request.endsOnFailure === true) void watchForFailure(stage, decisive.signal);
     await steadyState(stage);
+    const endWatching = watch(stage);
     await baseline(stage);
     await harm(stage);
     if (request.settings.autoRecovery) {
       await heal(stage);
       await recovery(stage);
       decisive.abort();
+      endWatching();
       await finalReads(stage);
     }
   } catch (thrown) {

@@ -10,6 +10,8 @@ export interface LogicalProcessesOptions {
   readonly replacesRetired?: boolean | undefined;
 }
 
+type Follower = (operation: PlannedOperation, outcome: Outcome) => Promise<void>;
+
 /** A client with a number: it has at most one operation open, and is retired by one whose outcome is unknown. */
 interface LogicalProcess {
   readonly number: number;
@@ -28,6 +30,7 @@ export class LogicalProcesses {
   readonly #replacesRetired: boolean;
   readonly #free: LogicalProcess[] = [];
   readonly #open = new Set<LogicalProcess>();
+  readonly #followers = new Set<Follower>();
   #numbered = 0;
   #lastAsked: ClusterNode | null = null;
 
@@ -52,8 +55,15 @@ export class LogicalProcesses {
     const process = this.#take(isAtSameNode ? this.#lastAsked : null);
     this.#lastAsked = process.node;
     const outcome = await this.#ask(process, operation, timeoutMs, dueNs);
+    for (const follower of this.#followers) void follower(operation, outcome);
     if (outcome.type === 'info' && this.#replacesRetired) this.#free.push(this.#make(process.node));
     return outcome;
+  }
+
+  /** Tells of each outcome of `apply` as it comes, until the returned function is called. */
+  follow(follower: Follower): () => void {
+    this.#followers.add(follower);
+    return () => this.#followers.delete(follower);
   }
 
   /** Asks one node, by a client of its own that serves once. */

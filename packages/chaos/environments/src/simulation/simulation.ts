@@ -25,6 +25,7 @@ import { repeated } from './repeated.ts';
 import { type SimulatedNode, simulatedNode } from './simulated-node.ts';
 import { undoIn } from './undo.ts';
 import { virtualClock } from './virtual-clock.ts';
+import { watching } from './watching.ts';
 
 /** What the world is like, besides its seed and size. */
 export type SimulationOptions = Omit<WorldSettings, 'seed' | 'nodes' | 'calendarStartMs'>;
@@ -137,6 +138,7 @@ async function deploy(request: DeployRequest, options: SimulationOptions): Promi
     random: world.random.stream('repeats'),
     world,
   });
+  const rashness = world.random.stream('rash clients');
   const names = nodes.map(({ node }) => node);
   const harmed = harmOf({
     ...{ nodes: names, processes, disks, links, steps, turns, refusals, clock, history },
@@ -173,6 +175,7 @@ async function deploy(request: DeployRequest, options: SimulationOptions): Promi
       const client = inProcessClient({
         name,
         signer: world.signer(name),
+        isRash: rashness.unit() < (conditions?.limits.rashClients ?? 0),
         first: node.index,
         nodes: size,
         clock,
@@ -185,6 +188,7 @@ async function deploy(request: DeployRequest, options: SimulationOptions): Promi
     },
 
     observe: async () => nodes.map(observe),
+    watch: watching(world, nodes),
     undo: (undo, lifted) => undoIn(undo, nodes, byName, harmed, lifted),
     residue: async () => (isStopped ? [] : harmed.residue()),
     holdings: async () =>

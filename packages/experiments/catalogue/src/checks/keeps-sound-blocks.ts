@@ -14,10 +14,14 @@ import { field } from './stopped-executors.ts';
 /** After these a node may lack a block that it has acknowledged. */
 const spoiling: ReadonlySet<string> = new Set(['disks.wipe', 'damage-blocks', 'byzantine.lie', 'seats.replace']);
 
+/** Fewer than a third of the nodes may fail. */
+const isScarce = (copies: NodeEvent): boolean =>
+  (field(copies, 'at') as readonly string[]).length < Math.ceil(Number(field(copies, 'of')) / 3);
+
 /**
- * While every disk has what it was given, no node calls a block damaged, and none denies one that was acknowledged.
+ * While every disk has what it was given, no node calls a block damaged, acknowledges one with too few copies, or denies it later.
  *
- * Reads operations `keep`, `pin`, `unpin` and `fetch`, node events `block-damaged` and `started`, and the deeds.
+ * Reads operations `keep`, `pin`, `unpin` and `fetch`, node events `block-damaged`, `copies` and `started`, and the deeds.
  */
 export function keepsSoundBlocks(): Checker {
   return {
@@ -32,6 +36,11 @@ export function keepsSoundBlocks(): Checker {
       const complaint = said.find((one) => one.event === 'block-damaged' && one.index < untilIndex && isFirstLife(one));
       if (complaint !== undefined) {
         return fail(`${complaint.node} gave up its sound copy of ${field(complaint, 'cid')}`, [{ ...complaint }]);
+      }
+      const scarce = said.find((one) => one.event === 'copies' && one.index < untilIndex && isScarce(one));
+      if (scarce !== undefined) {
+        const holders = (field(scarce, 'at') as readonly string[]).join(', ') || 'no node';
+        return fail(`${field(scarce, 'key')} was acknowledged while it lay at ${holders} alone`, [{ ...scarce }]);
       }
       const all = operations(history);
       const unpinned = new Set(all.flatMap(({ f, key }) => (f === 'unpin' ? [key] : [])));

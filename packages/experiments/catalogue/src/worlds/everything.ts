@@ -29,6 +29,7 @@ import { effectsOnce } from '../checks/effects-once.ts';
 import { onPresentDisks } from '../checks/emptied-disks.ts';
 import { executionsAnswer } from '../checks/executions-answer.ts';
 import { guardedRegister } from '../checks/guarded-register.ts';
+import { holdsOut } from '../checks/holds-out.ts';
 import { keepsSoundBlocks } from '../checks/keeps-sound-blocks.ts';
 import { knowsWhoIsGone } from '../checks/knows-who-is-gone.ts';
 import { livingAgree } from '../checks/living-agree.ts';
@@ -125,6 +126,7 @@ export const anythingAtOnce = experiment({
     of('programs', programsKeepTime({ spareMs: seconds(6) })),
     of('seats', approvalsCounted()),
     ifAny(livingAgree({ withinMs: seconds(6) })),
+    ifAny(holdsOut()),
     of('blocks', blocksTrue()),
     of('blocks', copiesAsPinned()),
     of('blocks', keepsSoundBlocks()),

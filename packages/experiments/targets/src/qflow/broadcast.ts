@@ -54,7 +54,7 @@ export function askBroadcast(
 }
 
 /** As checkers of causal order read it, with its place. */
-const told = ({ place, payload, writer, clock }: DeliveredEvent) => ({
+export const told = ({ place, payload, writer, clock }: DeliveredEvent) => ({
   place,
   id: unfilled(payload),
   sender: writer,

@@ -18,6 +18,7 @@ import { lockOperationOf, lockOutcomeOf, tenureOf, writeUnderLock } from './lock
 import { type NamingOptions, naming } from './naming.ts';
 import { NoSuchOperation, operationOf, outcomeOf } from './operations.ts';
 import { launch } from './programs.ts';
+import { believing, eitherOf, isChange } from './rash.ts';
 import { releaseSeats } from './release-seats.ts';
 import { type Operators, replaceSeat } from './replace-seat.ts';
 import { type Ask, type Conclude, carryOut, planOf } from './transactions.ts';
@@ -40,6 +41,8 @@ interface ClientOptions extends NamingOptions {
   readonly check: AnswerCheck | null;
   readonly latest: LatestView;
   readonly operators: Operators;
+  /** For changes it asks one node only and believes its refusal, or two nodes at once. */
+  readonly isRash?: boolean;
   onClose(): void;
 }
 
@@ -68,10 +71,16 @@ export function qflowClient(options: ClientOptions): Client {
 
   const ask: Ask = (operation, withinMs, conclude) => {
     const request = names.named(operation);
-    return askAround(options, request, withinMs, (...answer) => {
+    const concluding: Conclude = (...answer) => {
       names.usedUp(request);
       return conclude(...answer);
-    });
+    };
+    const around = (one: Request, other: Partial<ClientOptions> = {}) =>
+      askAround({ ...options, ...other }, one, withinMs, concluding);
+    if (options.isRash !== true || !isChange(request)) return around(request);
+    const twin = names.twinOf(request);
+    if (twin === null) return around(request, { wire: believing(options.wire) });
+    return eitherOf([around(request), around(twin, { first: options.first + 1 })]);
   };
 
   return {

@@ -45,7 +45,7 @@ export const hasEntry = (entries: readonly DocumentEntry[], wanted: string): boo
   entries.some(({ field }) => field === wanted);
 
 /** What a workload asked for, of what is in a document. */
-function contentOf({ f }: PlannedOperation, entries: readonly DocumentEntry[]): Json {
+export function contentOf({ f }: PlannedOperation, entries: readonly DocumentEntry[]): Json {
   const named = entries.find(({ field }) => field === title);
   if (f === 'title') return named === undefined ? null : unfilled(named.value);
   // An entry with another value than it was given is one that nobody added.

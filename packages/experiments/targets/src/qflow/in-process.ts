@@ -36,6 +36,7 @@ import { withKnobs } from './knobs.ts';
 import { observationOf } from './observation.ts';
 import { type QflowOptions, quickBlocks, smallDocuments, smallSnapshots } from './options.ts';
 import { withKeysOf } from './renewed-keys.ts';
+import { showing } from './showing.ts';
 import { type SimulatedOperators, simulatedOperators } from './simulated-operators.ts';
 import {
   type BlockQuestion,
@@ -99,6 +100,7 @@ export function prepareInProcess(
       qflowClient({
         name: request.name,
         first: request.first,
+        isRash: request.isRash === true,
         wire: inProcessWire(request),
         ...(request.signer === undefined ? {} : { signs: { signer: request.signer, place } }),
         hash: request.verifier.hash,
@@ -163,6 +165,7 @@ function inProcessNode(
         node.submit(asked, answer);
       }
     },
+    shows: showing(node),
     observe: (of) =>
       observationOf(of, {
         ...node.status(),

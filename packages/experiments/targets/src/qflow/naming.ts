@@ -17,6 +17,8 @@ export interface NamingOptions {
 
 export interface Naming {
   named(operation: Request['operation']): Request;
+  /** For every other request: the same under the same name, with a later expiry. Null too where names are soon forgotten. */
+  twinOf(request: Request): Request | null;
   /** This one was carried out. */
   usedUp(request: Request): void;
 }
@@ -46,11 +48,15 @@ export function naming({ name, signs, latest, expiryViews }: NamingOptions): Nam
     return { sequence: sequence - 1, expiresAfterView: latest.view + (few ?? views) };
   }
 
+  const signed = (unnamed: Pick<Request, 'sequence' | 'expiresAfterView' | 'operation'>): Request =>
+    signs === undefined ? { client: name, ...unnamed } : signRequest(signs.signer, signs.place, unnamed);
+
   return {
-    named(operation) {
-      const unnamed = { ...nameFor(operation), operation };
-      return signs === undefined ? { client: name, ...unnamed } : signRequest(signs.signer, signs.place, unnamed);
-    },
+    named: (operation) => signed({ ...nameFor(operation), operation }),
+    twinOf: ({ sequence, expiresAfterView, operation }) =>
+      isTrying || (offset + sequence) % 2 === 0
+        ? null
+        : signed({ sequence, expiresAfterView: expiresAfterView + 1, operation }),
     usedUp(request) {
       // With the very same write it would be that one again.
       used = request.operation.kind === 'write' ? used : request;

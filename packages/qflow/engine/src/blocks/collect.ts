@@ -1,4 +1,5 @@
-import { drop } from './held.ts';
+import type { BlockName } from './block.ts';
+import { drop, noteUnpinned } from './held.ts';
 import type { BlockCore } from './state.ts';
 import type { BlockTurn } from './turn.ts';
 
@@ -11,9 +12,13 @@ export function nextCollectionMs({ unpinned, togetherSinceMs, settings }: BlockC
 /**
  * Takes blocks from the disk that no pin has named for a while. A node that was cut off waits as long again: it may not
  * know of the latest pins.
+ * @param awaitPins these stay: however long the ledger stands still, their pins take effect when it goes on
  */
-export function collect(turn: BlockTurn): void {
+export function collect(turn: BlockTurn, awaitPins: readonly BlockName[]): void {
   const { core } = turn;
+  for (const block of awaitPins.filter((one) => core.unpinned.has(one))) {
+    noteUnpinned(core, block);
+  }
   let blocks = 0;
   while (nextCollectionMs(core) <= core.nowMs) {
     drop(turn, core.unpinned.keys().next().value as string);

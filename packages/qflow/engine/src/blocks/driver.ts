@@ -4,11 +4,13 @@ import { Malformed } from '../codec/malformed.ts';
 import { defaultBlocks, type EngineConfiguration } from '../configuration.ts';
 import type { HeldBlock } from '../consensus/chain.ts';
 import type { BlocksView } from '../contract.ts';
+import type { Request } from '../ledger/request.ts';
 import type { LedgerState } from '../ledger/state.ts';
 import { get, values } from '../merkle/map.ts';
 import type { BlockRules } from '../rules.ts';
 import { blockBounds, type KeepAnswer, nameOf, type ReadAnswer } from './block.ts';
 import { readCid } from './cid.ts';
+import { nextCollectionMs } from './collect.ts';
 import { type BlockDisk, openBlockDisk } from './disk.ts';
 import { createGiving } from './giving.ts';
 import type { MemoryBlocks } from './memory.ts';
@@ -27,6 +29,8 @@ export interface BlockDriverParts {
   readonly memory: MemoryBlocks;
   /** The last final block's. */
   head(): { readonly height: number; readonly state: LedgerState };
+  /** Requests that wait for a place in the chain. */
+  pending(): readonly Request[];
 }
 
 /** Blocks on the ports of one node. */
@@ -40,7 +44,8 @@ export interface BlockDriver {
   stop(): void;
 }
 
-export function createBlocks({ ports, network, configuration, rules, memory, head }: BlockDriverParts): BlockDriver {
+export function createBlocks(parts: BlockDriverParts): BlockDriver {
+  const { ports, network, configuration, rules, memory, head } = parts;
   const { clock, trace } = ports;
   const { hash } = ports.crypto;
   const settings = { ...defaultBlocks, ...configuration.blocks };
@@ -112,9 +117,16 @@ export function createBlocks({ ports, network, configuration, rules, memory, hea
         break;
       case 'set-timer':
         timer?.cancel();
-        timer = clock.after(effect.delayMs, () => take({ type: 'timer' }));
+        timer = clock.after(effect.delayMs, onTimer);
         break;
     }
+  };
+
+  const onTimer = (): void => {
+    // Only then is it worth reading them.
+    const pending = nextCollectionMs(core) <= clock.monotonicMs() ? parts.pending() : [];
+    const named = pending.flatMap(({ operation }) => (operation.kind === 'pin' ? operation.blocks : []));
+    take({ type: 'timer', awaitPins: named.map(({ digest }) => nameOf(digest)) });
   };
 
   const receive = (from: NodeIndex, bytes: Uint8Array): void => {
@@ -195,6 +207,7 @@ export function createBlocks({ ports, network, configuration, rules, memory, hea
           if (isDone) {
             take({ type: 'put', block, size: content.length, ticket });
           } else {
+            take({ type: 'put-refused', block });
             answer(keepers, ticket, { outcome: 'fail', reason: 'storage-failed' });
           }
         });

@@ -17,6 +17,7 @@ export const firstRestMs = 1_000;
 const greatestRestMs = 60_000;
 /** After so many blocks that wait for a busy peer, the next ones are likely to wait too. */
 const greatestInVain = 64;
+const gapsByChance = 3;
 
 export interface Wanted {
   readonly size?: number;
@@ -60,6 +61,7 @@ const newFetch = (core: BlockCore, block: BlockName): Fetch => ({
   asked: null,
   pieces: [],
   have: 0,
+  gaps: 0,
   restsUntilMs: 0,
   restMs: firstRestMs,
   isLost: false,
@@ -197,8 +199,7 @@ export function onPiece(
   if (offset > fetch.have) {
     // One was lost on the way. Those after it come all the same: only then is there room for all of them again.
     if (offset + content.length >= size) {
-      release(core, fetch);
-      ask(turn, fetch);
+      askAfterGap(turn, fetch, from);
     }
     return;
   }
@@ -223,6 +224,18 @@ export function onPiece(
     turn.do({ type: 'store', block, content: whole });
   }
   askOn(turn);
+}
+
+/** A link loses a piece now and then. A peer that always leaves one out would else be asked for ever, as fast as it answers. */
+function askAfterGap(turn: BlockTurn, fetch: Fetch, from: NodeIndex): void {
+  release(turn.core, fetch);
+  fetch.gaps += 1;
+  if (fetch.gaps <= gapsByChance) {
+    ask(turn, fetch);
+    return;
+  }
+  fetch.silent.add(from);
+  fetch.restsUntilMs = turn.core.nowMs + lookMs;
 }
 
 function joined({ pieces, have }: Fetch): Uint8Array {

@@ -11,6 +11,17 @@ export function note(core: BlockCore, block: BlockName, size: number): void {
   }
 }
 
+/** The disk refused to write or sync a block. It may have kept a file all the same, which has to be collected like any other. */
+export function noteStray(core: BlockCore, block: BlockName): void {
+  if (core.held.has(block)) {
+    return;
+  }
+  core.strays.add(block);
+  if (!core.pinned.has(block)) {
+    noteUnpinned(core, block);
+  }
+}
+
 /** No pin names a block from now on. */
 export function noteUnpinned({ unpinned, nowMs }: BlockCore, block: BlockName): void {
   // Anew, so that the oldest stay the first.
@@ -21,6 +32,7 @@ export function noteUnpinned({ unpinned, nowMs }: BlockCore, block: BlockName): 
 /** A block is not on the disk any more. */
 export function forget(core: BlockCore, block: BlockName): void {
   core.held.delete(block);
+  core.strays.delete(block);
   core.unchecked.delete(block);
   core.unpinned.delete(block);
 }

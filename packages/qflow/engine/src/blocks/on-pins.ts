@@ -40,7 +40,7 @@ function release(core: BlockCore, block: BlockName): void {
     known.pins -= 1;
     if (known.pins === 0) {
       core.pinned.delete(block);
-      if (core.held.has(block)) {
+      if (core.held.has(block) || core.strays.has(block)) {
         noteUnpinned(core, block);
       }
     }

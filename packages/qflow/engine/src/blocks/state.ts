@@ -40,6 +40,8 @@ export interface Fetch {
   asked: { readonly peer: NodeIndex; readonly sinceMs: number; readonly bytes: number } | null;
   pieces: Uint8Array[];
   have: number;
+  /** How often an answer came without one of its pieces. */
+  gaps: number;
   /** No linked peer has it: all are asked again from then on, */
   restsUntilMs: number;
   /** and the next time after so long. */
@@ -59,6 +61,7 @@ export type BlockInput =
   | { readonly type: 'started'; readonly blocks: readonly BlockName[] }
   /** These pins are others now; null: it is no more. */
   | { readonly type: 'pins'; readonly changed: readonly (readonly [root: BlockName, pin: Pin | null])[] }
+  | { readonly type: 'put-refused'; readonly block: BlockName }
   /** A client's block is on the disk. */
   | { readonly type: 'put'; readonly block: BlockName; readonly size: number; readonly ticket: number }
   | { readonly type: 'read'; readonly block: BlockName; readonly ticket: number }
@@ -68,7 +71,8 @@ export type BlockInput =
   | { readonly type: 'stored'; readonly block: BlockName; readonly size: number; readonly isDone: boolean }
   | { readonly type: 'message'; readonly from: NodeIndex; readonly message: BlockMessage }
   | { readonly type: 'connected' | 'disconnected'; readonly peer: NodeIndex }
-  | { readonly type: 'timer' };
+  /** `awaitPins`: blocks whose pins wait for the ledger. */
+  | { readonly type: 'timer'; readonly awaitPins: readonly BlockName[] };
 
 export type BlockEffect =
   | { readonly type: 'send'; readonly to: NodeIndex; readonly message: BlockMessage }
@@ -105,6 +109,8 @@ export interface BlockCore {
   readonly held: Map<BlockName, number | null>;
   /** Those of them that are to be hashed. */
   readonly unchecked: Set<BlockName>;
+  /** Others, of which a refused write may have left a file. */
+  readonly strays: Set<BlockName>;
   /** Those of them that no pin names, the oldest first, and since when that is so. */
   readonly unpinned: Map<BlockName, number>;
   /** Blocks on their way to the disk, and the peers that wait to hear that they are there. */
@@ -135,6 +141,7 @@ export function createBlockCore(parts: BlockCoreParts): BlockCore {
     pinned: new Map(),
     held: new Map(),
     unchecked: new Set(),
+    strays: new Set(),
     unpinned: new Map(),
     storing: new Map(),
     fetches: new Map(),

@@ -4,7 +4,7 @@ import type { BlockName } from './block.ts';
 import { collect, nextCollectionMs } from './collect.ts';
 import { attend, attendAll, doubt, offer, onHeld, repeatOffers } from './copies.ts';
 import { askAnew, askOthers, firstRestMs, hurry, lookMs, nextFetchMs, onLacking, onPiece, want } from './fetch.ts';
-import { drop, forget, note } from './held.ts';
+import { drop, forget, note, noteStray } from './held.ts';
 import type { BlockMessage } from './message.ts';
 import { onPins } from './on-pins.ts';
 import type { BlockCore, BlockEffect, BlockInput } from './state.ts';
@@ -42,6 +42,9 @@ function take(turn: BlockTurn, input: BlockInput): void {
       note(core, input.block, input.size);
       offer(turn, input.block, input.ticket);
       break;
+    case 'put-refused':
+      noteStray(core, input.block);
+      break;
     case 'read':
       want(turn, input.block, { reader: input.ticket });
       break;
@@ -68,7 +71,7 @@ function take(turn: BlockTurn, input: BlockInput): void {
       checkSome(turn);
       hurry(turn);
       repeatOffers(turn);
-      collect(turn);
+      collect(turn, input.awaitPins);
       break;
   }
 }
@@ -155,6 +158,7 @@ function onStored(turn: BlockTurn, { block, size, isDone }: Extract<BlockInput, 
   core.storing.delete(block);
   if (!isDone) {
     forget(core, block);
+    noteStray(core, block);
     if (core.pinned.has(block)) {
       want(turn, block, { keeps: true, afterMs: core.nowMs + firstRestMs });
     }

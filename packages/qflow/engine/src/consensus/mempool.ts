@@ -45,6 +45,10 @@ export class Mempool {
     return this.#pending.size >= pendingRequests * share || this.#bytes >= pendingBytes * share;
   }
 
+  all(): readonly Uint8Array[] {
+    return [...this.#pending.values()].map(({ bytes }) => bytes);
+  }
+
   has(key: string): boolean {
     return this.#pending.has(key);
   }

@@ -27,6 +27,7 @@ export function ask(turn: DocumentTurn, peer: NodeIndex, pull: Pull): void {
     turn.send(peer, { type: 'documents-wanted', after: pull.listedUpTo });
   } else {
     exchange.pull = null;
+    exchange.givenUp = 0;
     if (pull.merged > 0) {
       turn.trace('documents-merged', { peer, documents: pull.merged });
     }

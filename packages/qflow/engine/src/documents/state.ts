@@ -51,6 +51,8 @@ export interface Exchange {
   /** What the peer has, as it said last; in hex. */
   theirRoot: string | null;
   pull: Pull | null;
+  /** Pulls that were given up for its silence since the last one that came to its end. */
+  givenUp: number;
   /** A transfer that broke off with the link: it goes on where it was. */
   broken: Fetching | null;
   /** What the peer is given, kept for the pieces that it has yet to ask for. */
@@ -152,7 +154,7 @@ export function takeNewClient(core: DocumentCore): void {
 export function exchangeWith(core: DocumentCore, peer: NodeIndex): Exchange {
   let exchange = core.exchanges.get(peer);
   if (exchange === undefined) {
-    exchange = { theirRoot: null, pull: null, broken: null, giving: null };
+    exchange = { theirRoot: null, pull: null, givenUp: 0, broken: null, giving: null };
     core.exchanges.set(peer, exchange);
   }
   return exchange;

@@ -23,6 +23,11 @@ export const liesSchema = z.strictObject({
   spoil: share.default(0),
   /** Share of them of which it changes any one part a little, or in which it puts a certificate that it signed alone. */
   garble: share.optional(),
+  /**
+   * Whether it treats all messages of one kind to one peer alike, so that asking it again never helps. It garbles none of its votes
+   * then, which could be proved against it. Absent: it draws for each message.
+   */
+  isObstinate: z.boolean().optional(),
   /** Share of its messages beside which it forges a client's request, and an accusation. It proposes some of those requests. */
   impersonate: share.default(0),
   /**

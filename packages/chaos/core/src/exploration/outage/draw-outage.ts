@@ -48,7 +48,7 @@ function leavingOneNode(strands: readonly Strand[], nodes: number): readonly Str
 }
 
 /** The baseline keeps its number of operations, without which there is no steady state. */
-function withLoad(plain: RunConfiguration, load: number): RunConfiguration {
+export function withLoad(plain: RunConfiguration, load: number): RunConfiguration {
   const { workload, baselineMs } = plain;
   const rate = workload?.options.ratePerSecond;
   if (workload === null || typeof rate !== 'number') return plain;
@@ -70,7 +70,7 @@ function entriesOf(strand: Strand, harmMs: number, random: Random): readonly Ent
 }
 
 /** It is always the same node that loses its disk or lies: every acknowledged write then keeps a copy. */
-function withOneDiskLost(entries: readonly EntryData[], tolerance: number): EntryData[] {
+export function withOneDiskLost(entries: readonly EntryData[], tolerance: number): EntryData[] {
   const spoiling = entries.filter(({ fault }) => spoilsDisk(faultFrom(fault as FaultData)));
   return entries.flatMap((entry) => {
     if (!spoiling.includes(entry)) return entry;

@@ -1,7 +1,7 @@
 import type { Conditions } from '../../cluster/conditions.ts';
 
 const parts = ['machines', 'disks', 'clocks'] as const;
-const optionalLimits = ['diskErrors', 'repeats', 'horizon', 'knobs', 'renewals'] as const;
+const optionalLimits = ['diskErrors', 'repeats', 'rashClients', 'horizon', 'knobs', 'renewals'] as const;
 
 /** What each value is where nothing is short, slow or wrong. */
 const usual: Readonly<Record<string, number | null>> = {

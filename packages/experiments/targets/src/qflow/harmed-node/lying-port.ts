@@ -89,7 +89,9 @@ export function lyingPort(ports: Ports, place: Located): LyingPort {
 
   function lie(present: Lies, to: NodeIndex, message: Uint8Array, traffic: TrafficClass | undefined): void {
     sent += 1;
-    const draw = drawsOf(crypto.hash, `${present.seed} ${sent}`);
+    const { isObstinate = false } = present;
+    const occasion = `${present.seed} ${isObstinate ? `to ${to} of kind ${message[0]}` : sent}`;
+    const draw = drawsOf(crypto.hash, occasion);
     const [withholds, tampers, reorders, later, replays, chosen, drawn, spoils] = Array.from(
       { length: 8 },
       draw,
@@ -101,7 +103,7 @@ export function lyingPort(ports: Ports, place: Located): LyingPort {
     const isTampered = unit(tampers) < present.tamper;
     const isSpoiled = !isTampered && unit(spoils) < present.spoil;
     const { garble = 0 } = present;
-    const garbles = garble > 0 ? drawsOf(crypto.hash, `${present.seed} ${sent} garbled`) : null;
+    const garbles = garble > 0 ? drawsOf(crypto.hash, `${occasion} garbled`) : null;
     const isGarbled = garbles !== null && unit(garbles()) < garble;
     const what = isTampered ? 'tampered' : isSpoiled ? 'spoiled' : isGarbled ? 'garbled' : null;
     const alterations = {
@@ -109,7 +111,8 @@ export function lyingPort(ports: Ports, place: Located): LyingPort {
       spoiled: () => spoiled(signingNow().keys, signingNow().here, message, drawn),
       garbled: () => garbled({ ...signingNow(), validators: place.validators }, message, garbles!),
     };
-    const altered = what && alterations[what]();
+    const made = what && alterations[what]();
+    const altered = isObstinate && (made?.type === 'vote' || made?.type === 'propose') ? null : made;
     const leave = (): void => {
       // One that has relented meanwhile says what it was told to.
       if (what === null || altered === null || lies === null) {

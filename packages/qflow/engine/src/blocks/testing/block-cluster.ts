@@ -33,6 +33,7 @@ export class BlockCluster extends GossipCluster<Settling> {
     const agreed: Agreed = { height: 0, state: emptyState };
     super(of, ({ configuration, ...parts }) => {
       const blocks = createBlocks({
+        pending: () => [],
         ...parts,
         configuration: { ...configuration, blocks: { ...defaultBlocks, ...settings } },
         rules,

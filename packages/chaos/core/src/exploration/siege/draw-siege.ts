@@ -1,0 +1,68 @@
+import type { Random } from '@qflow/ports';
+import type { EntryData, RunConfiguration } from '../../experiment/configuration.ts';
+import { faultFrom } from '../../faults/catalogue.ts';
+import type { FaultData } from '../../faults/fault.ts';
+import { plainConfiguration } from '../configured.ts';
+import { withLoad, withOneDiskLost } from '../outage/draw-outage.ts';
+import { drawRecipe } from '../outage/recipe.ts';
+import type { DrawRequest } from '../request.ts';
+import { drawLength } from '../storm/draw-course.ts';
+import { one } from '../storm/weather.ts';
+import { drawLasting } from './kinds.ts';
+
+const BEGINS_WITHIN_MS = 1_500;
+/** Most setbacks last long enough for their node to fall behind a snapshot. */
+const SETBACK_MS = { least: 100, most: 3_000 } as const;
+const LONGEST_REST_MS = 1_000;
+/** The share of sieges whose last setbacks find the cluster at rest, and how much of the time that is at most. */
+const LULLS = 0.4;
+const LONGEST_LULL = 0.4;
+const RASH_CLIENTS = 0.5;
+
+/**
+ * A storm in which one fault never ends, while other nodes suffer setbacks one after the other. Short faults hide a node that cannot
+ * recover beside them: it only has to wait. Here it has to do so before anything is healed.
+ */
+export function drawSiege(request: DrawRequest): RunConfiguration {
+  const { experiment, target, random } = request;
+  const { conditions, load } = drawRecipe(request);
+  const plain = withLoad(plainConfiguration({ ...experiment, timeline: [], order: 'written' }), load);
+  const harmMs = drawLength(plain.harmMs, random.stream('length'));
+  const { fault, setbacks } = drawLasting(random.stream('lasting'));
+  const course = random.stream('course');
+  const fromMs = course.between(0, Math.min(BEGINS_WITHIN_MS, harmMs - 1));
+  const timeline = [entryOf(fault, fromMs, null), ...drawSetbacks(setbacks, fromMs, harmMs, random.stream('setbacks'))];
+  const lull = course.unit() < LULLS ? LONGEST_LULL * Math.sqrt(course.unit()) : 0;
+  return {
+    ...plain,
+    conditions:
+      plain.conditions ??
+      (conditions && { ...conditions, limits: { ...conditions.limits, rashClients: RASH_CLIENTS } }),
+    harmMs,
+    timeline: withOneDiskLost(timeline, target.tolerance(plain.nodes)),
+    siege: { asksForMs: Math.round(harmMs * (1 - lull)) },
+    endsQuietly: true,
+    isOutage: true,
+    isTimed: false,
+  };
+}
+
+/** Of one or two kinds, so that the same thing often happens several times. */
+function drawSetbacks(kinds: readonly FaultData[], fromMs: number, toMs: number, random: Random): EntryData[] {
+  const some = Array.from({ length: random.between(1, 2) }, () => kinds[random.between(0, kinds.length - 1)]!);
+  const entries: EntryData[] = [];
+  for (let atMs = fromMs + random.between(1, LONGEST_REST_MS); atMs < toMs; ) {
+    const lastsMs = Math.round(SETBACK_MS.least * (SETBACK_MS.most / SETBACK_MS.least) ** Math.sqrt(random.unit()));
+    entries.push(entryOf(some[random.between(0, some.length - 1)]!, atMs, lastsMs));
+    atMs += lastsMs + random.between(1, LONGEST_REST_MS);
+  }
+  return entries;
+}
+
+const entryOf = (fault: FaultData, atMs: number, lastsMs: number | null): EntryData => ({
+  label: null,
+  starts: { atMs },
+  fault: faultFrom({ nodes: one, ...fault }).data,
+  lastsMs,
+  repeats: null,
+});

@@ -1,0 +1,50 @@
+import type { ClusterNode } from '../cluster/cluster.ts';
+import { readAll } from './final-reads.ts';
+import type { Stage } from './stage.ts';
+
+const LOOK_EVERY_MS = 2_000;
+const OBSERVE_WITHIN_MS = 1_000;
+/** What nodes share without a ledger gets around in this time, also over slow links. */
+const SETTLES_MS = 10_000;
+/** Whoever has not caught up by then never will. */
+const FOR_GOOD_MS = 60_000;
+
+/** Ends the load of a siege when its time is over. The faults go on. */
+export async function endLoadOfSiege({ experiment, cluster, load }: Stage, signal: AbortSignal): Promise<void> {
+  const siege = experiment.configuration?.siege;
+  if (siege === undefined) return;
+  await cluster.clock.sleep(siege.asksForMs, signal).catch(() => undefined);
+  // The recovery waits for the open operations.
+  load!.stop().catch(() => undefined);
+}
+
+/**
+ * The end of a siege: only its lasting faults are in force, and the healthy nodes get time to catch up. Then it writes down how far each
+ * is, as node events `besieged`, and reads everything through each of them.
+ */
+export async function holdOut(stage: Stage): Promise<void> {
+  const { experiment, cluster, history, injector, cut } = stage;
+  if (experiment.configuration?.siege === undefined) return;
+  const sick = injector
+    .usedRecords()
+    .filter(({ healedAtMs, nodes }) => healedAtMs === null && nodes.length < cluster.nodes.length)
+    .flatMap(({ nodes }) => nodes);
+  const isHealthy = ({ name }: ClusterNode): boolean => !sick.includes(name);
+  const look = async () => (await cluster.observe(OBSERVE_WITHIN_MS)).filter(({ node }) => isHealthy(node));
+
+  let seen = await look();
+  const reached = Math.max(0, ...seen.map(({ height = 0 }) => height));
+  const isBehind = (): boolean => seen.some(({ height = 0 }) => height < reached);
+  let waitedMs = 0;
+  for (; waitedMs < (isBehind() ? FOR_GOOD_MS : SETTLES_MS); waitedMs += LOOK_EVERY_MS) {
+    await cluster.clock.sleep(LOOK_EVERY_MS, cut.signal);
+    seen = await look();
+  }
+  for (const { node, height = 0 } of seen) {
+    const value = { height, reached, waitedMs, sick, tolerated: cluster.tolerance };
+    history.nodeEvent({ node: node.name, event: 'besieged', value, honest: true, time: cluster.clock.nowNs() });
+  }
+  // A signal would end the flows that the final reads want to find waiting.
+  const reads = experiment.workload.finalReads().filter(({ f }) => f !== 'signal');
+  await readAll(stage, reads, cluster.nodes.filter(isHealthy));
+}
