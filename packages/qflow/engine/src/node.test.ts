@@ -1,7 +1,15 @@
 import { createWorld, type World } from '@qflow/simulation';
 import { describe, expect, test } from 'vitest';
+import { cidOf, raw } from './blocks/cid.ts';
+import { blocksFolder } from './blocks/disk.ts';
 import { encode } from './codec/codec.ts';
-import { defaultLimits, type EngineConfiguration, type Limits } from './configuration.ts';
+import {
+  type BlockSettings,
+  defaultBlocks,
+  defaultLimits,
+  type EngineConfiguration,
+  type Limits,
+} from './configuration.ts';
 import { messageCodec } from './consensus/messages.ts';
 import { signVote } from './consensus/signatures.ts';
 import { statementBytes } from './consensus/statement.ts';
@@ -19,8 +27,10 @@ class Nodes {
   readonly world: World;
   readonly nodes: Node[] = [];
   readonly #limits: Limits;
+  readonly #blocks: BlockSettings;
 
-  constructor(limits: Partial<Limits> = {}) {
+  constructor(limits: Partial<Limits> = {}, blocks = defaultBlocks) {
+    this.#blocks = blocks;
     this.world = createWorld({ seed: 5, nodes: 4 });
     this.#limits = { ...defaultLimits, ...limits };
     for (let self = 0; self < 4; self += 1) {
@@ -48,7 +58,7 @@ class Nodes {
 
   #configuration(self: number): EngineConfiguration {
     const timing = { viewTimeoutMs: 100, greatestViewTimeoutMs: 800, blockIntervalMs: 5, resendMs: 50 };
-    return { ...place, validators: 4, self, timing, limits: this.#limits };
+    return { ...place, validators: 4, self, timing, limits: this.#limits, blocks: this.#blocks };
   }
 }
 
@@ -59,6 +69,7 @@ const request = (sequence: number, operation: Operation, expiresAfterView = 1_00
   operation,
 });
 const write = (value: string): Operation => ({ kind: 'write', key: 'k', value });
+const isBlock = (path: string): boolean => path.startsWith(`${blocksFolder}/`);
 const nameTaken: Answer = { outcome: 'fail', reason: 'name-taken' };
 
 describe('a node', () => {
@@ -249,5 +260,42 @@ describe('a node', () => {
     cluster.world.disk(0).failWrites(null);
     cluster.world.run({ until: () => cluster.nodes[0]?.status().condition === 'voting' });
     expect(cluster.ask(0, request(3, write('b')))).toMatchObject({ outcome: 'ok' });
+  });
+
+  test('whose disk refuses does not say of a request that waits there already that it failed', () => {
+    const cluster = new Nodes();
+    const asked = request(1, write('a'));
+    cluster.world.disk(0).failWrites('EIO');
+    cluster.ask(0, asked);
+    expect(cluster.nodes[0]?.status()).toMatchObject({ condition: 'failing', pendingRequests: 1 });
+
+    const heard: Answer[] = [];
+    cluster.nodes[0]?.submit(asked, (answer) => heard.push(answer));
+    cluster.world.disk(0).failWrites(null);
+    cluster.world.run({ untilMs: cluster.world.clock.monotonicMs() + 5_000, until: () => heard.length > 0 });
+
+    expect(heard).toMatchObject([{ outcome: 'ok', result: { kind: 'written', version: 1 } }]);
+  });
+
+  test('keeps a block whose pin waits for the ledger, while it collects another', () => {
+    const cluster = new Nodes({}, { ...defaultBlocks, unpinnedMs: 500 });
+    const { world, nodes } = cluster;
+    const [awaited, other] = [Uint8Array.of(1), Uint8Array.of(2)];
+    const blocksOnDisks = () =>
+      new Set(nodes.flatMap((_, index) => [...world.disk(index).contents().keys()].filter(isBlock)));
+    for (const content of [awaited, other]) {
+      nodes[0]?.blocks.put(content, () => undefined);
+    }
+    world.run({ untilMs: world.clock.monotonicMs() + 100 });
+    expect(blocksOnDisks().size).toBe(2);
+
+    // Two nodes cannot vote, and stay linked.
+    for (const index of [2, 3]) {
+      world.disk(index).failWrites('EIO');
+    }
+    const digest = world.verifier.hash(awaited);
+    expect(cluster.ask(0, request(1, { kind: 'pin', codec: raw, blocks: [{ digest, size: 1 }] }))).toBeUndefined();
+
+    expect([...blocksOnDisks()]).toEqual([`${blocksFolder}/${cidOf(digest)}`]);
   });
 });

@@ -1,5 +1,6 @@
 import { type BlockSettings, defaultBlocks } from '../../configuration.ts';
 import { GossipCluster, type GossipClusterSettings } from '../../gossip/testing/gossip-cluster.ts';
+import type { Request } from '../../ledger/request.ts';
 import { emptyState, type LedgerState } from '../../ledger/state.ts';
 import { remove, set } from '../../merkle/map.ts';
 import { type BlockRules, soundRules } from '../../rules.ts';
@@ -13,6 +14,8 @@ import { pinPath } from '../pin.ts';
 export interface BlockClusterSettings extends GossipClusterSettings {
   readonly settings?: Partial<BlockSettings>;
   readonly rules?: BlockRules;
+  /** What waits for the ledger, at every node. */
+  readonly pending?: () => readonly Request[];
 }
 
 /** What all nodes of a cluster have agreed on. */
@@ -29,11 +32,11 @@ interface Settling extends BlockDriver {
 export class BlockCluster extends GossipCluster<Settling> {
   readonly #agreed: Agreed;
 
-  constructor({ settings, rules = soundRules.blocks, ...of }: BlockClusterSettings = {}) {
+  constructor({ settings, rules = soundRules.blocks, pending = () => [], ...of }: BlockClusterSettings = {}) {
     const agreed: Agreed = { height: 0, state: emptyState };
     super(of, ({ configuration, ...parts }) => {
       const blocks = createBlocks({
-        pending: () => [],
+        pending,
         ...parts,
         configuration: { ...configuration, blocks: { ...defaultBlocks, ...settings } },
         rules,
