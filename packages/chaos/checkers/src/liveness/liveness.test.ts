@@ -68,7 +68,7 @@ test('leaves out a recovery that the next harm cuts short, where nobody can be s
     '@100 nemesis cut healed',
     '@110 1 invoke read',
     `@200 nemesis cut proved {"nodes":${nodes}}`,
-    '@900 nemesis cut healed',
+    `@900 nemesis cut healed {"nodes":${nodes}}`,
   ];
   const served = ['@910 1 ok read 1', '@920 2 invoke read', '@930 2 ok read 1'];
   const judge = recovered({ withinMs: 300, after: ['healed'], tolerance: 1 });
@@ -81,6 +81,24 @@ test('leaves out a recovery that the next harm cuts short, where nobody can be s
     'fail',
   );
   expect(judge.check(historyOf(...harm('["n1","n2"]').slice(0, 3), '@900 1 info read')).verdict).toBe('inconclusive');
+});
+
+test('leaves out a healing that is written down while the next harm lets nobody be served, but not that of this harm', () => {
+  const judged = (nodes: string, servedAtMs: number) =>
+    recovered({ withinMs: 300, after: ['healed'], tolerance: 1 }).check(
+      historyOf(
+        `@100 nemesis cut proved {"nodes":${nodes}}`,
+        '@110 nemesis cut healed {"nodes":["n3"]}',
+        `@120 nemesis pause healed {"nodes":${nodes}}`,
+        `@900 nemesis cut healed {"nodes":${nodes}}`,
+        '@910 1 invoke read',
+        `@${servedAtMs} 1 ok read 1`,
+      ),
+    );
+
+  expect(judged('["n1","n2"]', 930)).toMatchObject({ verdict: 'pass', measured: [{ index: 3, recoveredMs: 30 }] });
+  expect(judged('["n1","n2"]', 1_300)).toMatchObject({ verdict: 'fail', evidence: [{ index: 3 }, {}, {}] });
+  expect(judged('["n1"]', 930)).toMatchObject({ verdict: 'fail', evidence: [{ index: 1 }, {}, {}] });
 });
 
 test('passes exactly when the first answer comes within the bound', () => {

@@ -51,7 +51,8 @@ export function recovered({
           measured.push({ f: deed.f, phase: deed.phase, index: deed.index, recoveredMs, withinMs });
           continue;
         }
-        if (hopeless.some(({ index, time }) => index > deed.index && tookMs(time) <= withinMs)) continue;
+        // The proof of a healing takes time, in which the next harm may have been proved already.
+        if (hopeless.some((harm) => healingOf(harm, done) > deed.index && tookMs(harm.time) <= withinMs)) continue;
         if (first !== undefined) {
           return fail(`after ${what} it took ${show(recoveredMs)} ms to serve again, allowed are ${withinMs} ms`, [
             { ...deed },
@@ -77,6 +78,16 @@ export function recovered({
     },
   };
 }
+
+/** Its index; Infinity where the harm is never healed. */
+const healingOf = (harm: DeedEvent, deeds: readonly DeedEvent[]): number =>
+  deeds.find(
+    (deed) =>
+      deed.phase === 'healed' &&
+      deed.index > harm.index &&
+      deed.f === harm.f &&
+      String(nodesOf(deed)) === String(nodesOf(harm)),
+  )?.index ?? Number.POSITIVE_INFINITY;
 
 const endOf = (operation: Operation): number => operation.completion?.time ?? Number.POSITIVE_INFINITY;
 const show = (ms: number): string => ms.toFixed(1);
