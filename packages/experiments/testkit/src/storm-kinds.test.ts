@@ -1,5 +1,5 @@
 import { crash, type Experiment, experiment, rareEvent, when } from '@qflow/chaos-core';
-import { type HistoryEvent, isDeed, isNodeEvent } from '@qflow/checkers';
+import { type HistoryEvent, isDeed, isNodeEvent, isOperation } from '@qflow/checkers';
 import { simulation } from '@qflow/environments';
 import { anythingAtOnce } from '@qflow/suites';
 import { qflow } from '@qflow/targets';
@@ -17,7 +17,7 @@ async function first(isOfKind: (experiment: Experiment) => boolean) {
   const run = { experiment: drawnBy(seed, anythingAtOnce), environment: simulation(), target: qflow(), seed };
   const { result } = await runOnce({ ...run, historyEvent });
   expect(result.verdict, `seed ${seed}: ${result.reason}`).toBe('pass');
-  return { result, said: events.filter(isNodeEvent), run };
+  return { result, events, said: events.filter(isNodeEvent), run };
 }
 
 test('storms give a living node other keys, and it loses its seat until it starts with them', async () => {
@@ -30,6 +30,16 @@ test('storms end with a bare quorum, whose nodes are looked at', async () => {
   const { result } = await first(({ configuration }) => configuration?.endsBare === true);
 
   expect(result.checks).toContainEqual(expect.objectContaining({ name: 'living-agree', verdict: 'pass' }));
+});
+
+test('storms are sieges, which the healthy nodes hold out while watchers read and count copies', async () => {
+  const { result, events, said } = await first(({ configuration }) => configuration?.siege !== undefined);
+
+  expect(result.checks).toContainEqual(expect.objectContaining({ name: 'holds-out', verdict: 'pass' }));
+  expect(said.map(({ event }) => event)).toEqual(expect.arrayContaining(['besieged', 'copies']));
+  // Watchers have numbers above those of all clients.
+  const watched = events.filter(isOperation).filter(({ process, type }) => process >= 1_000_000 && type === 'ok');
+  expect(watched.map(({ f }) => f)).toEqual(expect.arrayContaining(['entries', 'deliveries']));
 });
 
 test('disks of storms fail now and then, until the time that was drawn', async () => {

@@ -323,6 +323,19 @@ describe('time', () => {
     expect(steady.monotonicMs()).toBe(1_000);
   });
 
+  test('has a moment for a look between the end of an event and the next one', () => {
+    const world = createWorld({ seed: 1, nodes: 1 });
+    const order: string[] = [];
+    world.clock.after(5, () => {
+      world.clock.after(0, () => order.push('next event'));
+      world.afterEvent(() => order.push(`look at ${world.clock.monotonicMs()}`));
+      order.push('end of the event');
+    });
+    world.run({});
+
+    expect(order).toEqual(['end of the event', 'look at 5', 'next event']);
+  });
+
   test('waits for promises when it is pumped', async () => {
     const world = createWorld({ seed: 1, nodes: 1 });
     const sleep = (ms: number) => new Promise<void>((wake) => world.clock.after(ms, wake));
@@ -341,13 +354,14 @@ describe('time', () => {
 
 describe('a seed', () => {
   /** Nodes that gossip, crash and return: everything that draws. */
-  const story = (seed: number): { fingerprint: string; heard: string[][] } => {
+  const story = (seed: number, look?: () => void): { fingerprint: string; heard: string[][] } => {
     const { world, heard } = connectedWorld({ seed, link: { loss: 0.1, duplicate: 0.1, reorder: 0.1 } });
     for (let index = 0; index < 3; index += 1) {
       const ports = world.node(index);
       const speak = (): void => {
         ports.network.send((index + ports.random.between(1, 2)) % 3, bytesOf(`${ports.random.uint32()}`));
         ports.clock.after(10, speak);
+        if (look !== undefined) world.afterEvent(look);
       };
       speak();
     }
@@ -367,6 +381,16 @@ describe('a seed', () => {
       { numRuns: 10 },
     );
     expect(new Set(Array.from({ length: 20 }, (_, seed) => story(seed).fingerprint)).size).toBe(20);
+  });
+
+  test('gives the same run to whoever looks at it after its events', () => {
+    let looks = 0;
+    const watched = story(1, () => {
+      looks += 1;
+    });
+
+    expect(looks).toBeGreaterThan(100);
+    expect(watched).toEqual(story(1));
   });
 
   test('orders what happens at the same time, each its own way', () => {

@@ -164,3 +164,20 @@ test.each<[string, readonly At[], Json, string]>([
 
   expect(keepsSoundBlocks().check(history).verdict).toBe(verdict);
 });
+
+const copies = (at: readonly string[], of: number): At => [2, said('n1', 'copies', { key: 'b', at, of })];
+
+test.each<[string, readonly At[], object]>([
+  ['two of four disks', [copies(['n1', 'n2'], 4)], { verdict: 'pass' }],
+  ['one of four', [copies(['n1'], 4)], { verdict: 'fail', reason: 'b was acknowledged while it lay at n1 alone' }],
+  ['none', [copies([], 1)], { verdict: 'fail', reason: 'b was acknowledged while it lay at no node alone' }],
+  ['one of three', [copies(['n1'], 3)], { verdict: 'pass' }],
+  ['two of six', [copies(['n1', 'n2'], 6)], { verdict: 'pass' }],
+  ['two of seven', [copies(['n1', 'n2'], 7)], { verdict: 'fail' }],
+  ['one of four, after a disk was lost', [wiped, copies(['n1'], 4)], { verdict: 'inconclusive' }],
+  ['one of four, before a disk is lost', [copies(['n1'], 4), wiped], { verdict: 'fail' }],
+])('a block that is acknowledged while it lies on %s', (_, between, verdict) => {
+  const history = historyAt(...asked(1, 'keep', 'b', null, 'c'), ...between, ...asked(3, 'fetch', 'b', null, 'right'));
+
+  expect(keepsSoundBlocks().check(history)).toMatchObject(verdict);
+});

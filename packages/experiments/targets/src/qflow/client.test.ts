@@ -13,8 +13,13 @@ const lost: Reply = { kind: 'unknown', reason: 'ECONNRESET' };
 const expired: Reply = { kind: 'refused', reason: 'expired', forGood: true };
 const silent = 'silent';
 
+type Script = (readonly (Reply | typeof silent)[])[];
+
 /** Nodes that reply as scripted, one after another; the last reply is repeated. Time passes as fast as it is waited for. */
-function scripted(...nodes: (readonly (Reply | typeof silent)[])[]) {
+const scripted = (...nodes: Script) => scriptedFor({}, nodes);
+const rash = (...nodes: Script) => scriptedFor({ isRash: true }, nodes);
+
+function scriptedFor(manner: { readonly isRash?: boolean }, nodes: Script) {
   const asked: { readonly node: number; readonly name: string }[] = [];
   let nowMs = 0;
   const timers: { readonly atMs: number; readonly ring: () => void }[] = [];
@@ -33,7 +38,15 @@ function scripted(...nodes: (readonly (Reply | typeof silent)[])[]) {
       return () => timers.splice(timers.indexOf(timer), 1);
     },
   };
-  const client = qflowClient({ name: 'c', first: 0, wire, check: null, latest: { view: 0 }, onClose: () => undefined });
+  const client = qflowClient({
+    name: 'c',
+    first: 0,
+    wire,
+    check: null,
+    latest: { view: 0 },
+    onClose: () => undefined,
+    ...manner,
+  });
   async function apply(f = 'write', value: unknown = 'x') {
     const outcome = client.apply({ f, key: 'k', value: value as never }, 1_000);
     let isOver = false;
@@ -167,4 +180,23 @@ test('a client is closed once', () => {
   client.close();
 
   expect(onClose).toHaveBeenCalledOnce();
+});
+
+test('a rash client asks two nodes at once for one change, and believes the first refusal of the next', async () => {
+  const { apply, asked } = rash([silent, down], [written]);
+
+  expect(await apply()).toEqual({ type: 'ok', value: 'x', node: 'n2' });
+  expect(await apply()).toEqual({ type: 'fail', error: 'it is down', node: 'n1' });
+  expect(asked).toEqual([
+    { node: 0, name: 'c/0' },
+    { node: 1, name: 'c/0' },
+    { node: 0, name: 'c/1' },
+  ]);
+});
+
+test('a rash client reads as any other does', async () => {
+  const { apply, asked } = rash([down], [answer({ kind: 'value', value: 'a', version: 3 })]);
+
+  for (const _ of [0, 1]) expect(await apply('read', null)).toMatchObject({ type: 'ok', node: 'n2' });
+  expect(asked.map(({ node }) => node)).toEqual([0, 1, 0, 1]);
 });

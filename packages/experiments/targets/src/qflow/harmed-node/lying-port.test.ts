@@ -337,6 +337,54 @@ test('garbled messages are well-formed, and differ in any of their parts', () =>
   expect(said).toContainEqual(expect.objectContaining({ claims: expect.objectContaining({ view: 10_003 }) }));
 });
 
+/** For each peer and each of two kinds, what became of ten messages that differ, as a set of `withheld`, `garbled` and `true`. */
+function fatesOf(lies: { readonly seed: number; readonly isObstinate: boolean }): readonly ReadonlySet<string>[] {
+  const { lying, sent, codec } = port();
+  lying.tell({ ...honest, withhold: 0.3, garble: 0.5, ...lies });
+  const kinds: readonly ((height: number) => Message)[] = [
+    (height) => ({ type: 'want', digest: certificate.digest, aboveHeight: height }),
+    (height) => ({ type: 'snapshot-offer', digest: certificate.digest, height }),
+  ];
+  const fateOf = (to: number, message: Uint8Array): string => {
+    lying.ports.network.send(to, message);
+    const left = sent.pop()?.[1];
+    return left === undefined ? 'withheld' : String(left) === String(message) ? 'true' : 'garbled';
+  };
+  const heights = Array.from({ length: 10 }, (_, place) => place + 5);
+  return [1, 2, 3].flatMap((to) =>
+    kinds.map((kind) => new Set(heights.map((height) => fateOf(to, encode(codec, kind(height)))))),
+  );
+}
+
+test('an obstinate liar treats all messages of one kind to one peer alike, and other kinds and peers otherwise', () => {
+  const liars = [1, 2, 3, 4, 5].map((seed) => fatesOf({ seed, isObstinate: true }).map((fates) => [...fates].join()));
+
+  expect(new Set(liars.flat())).toEqual(new Set(['withheld', 'garbled', 'true']));
+  expect(liars.some(([first, otherKind]) => first !== otherKind)).toBe(true);
+  expect(liars.some(([first, , otherPeer]) => first !== otherPeer)).toBe(true);
+  expect(fatesOf({ seed: 1, isObstinate: false }).every(({ size }) => size > 1)).toBe(true);
+});
+
+test('an obstinate liar garbles neither its votes nor its proposals', () => {
+  const garbledBy = (isObstinate: boolean): readonly unknown[] => {
+    const { lying, said, codec, hash } = port();
+    const root = new Uint8Array(32);
+    const position = { view: 1, parentView: 0, height: 1, proposer: 0 };
+    const block = seal(hash, { ...position, parent: root, stateRoot: root, resultsRoot: root }, []);
+    const proposal = { ...vote, type: 'propose', block, justify: [] } as Message;
+    for (const seed of [1, 2, 3, 4, 5]) {
+      lying.tell({ ...honest, garble: 1, seed, isObstinate });
+      for (const message of [vote, proposal, { type: 'certificates', certificates: [certificate] } as Message]) {
+        lying.ports.network.send(1, encode(codec, message));
+      }
+    }
+    return [...new Set(said.map((lie) => (lie as { readonly type: string }).type))].sort();
+  };
+
+  expect(garbledBy(false)).toEqual(['certificates', 'propose', 'vote']);
+  expect(garbledBy(true)).toEqual(['certificates']);
+});
+
 test('in a later epoch it lies as in the first', () => {
   const { lying, sent, codec } = port();
   lying.tell({ ...honest, tamper: 1 });
