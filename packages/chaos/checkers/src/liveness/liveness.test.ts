@@ -68,7 +68,7 @@ test('leaves out a recovery that the next harm cuts short, where nobody can be s
     '@100 nemesis cut healed',
     '@110 1 invoke read',
     `@200 nemesis cut proved {"nodes":${nodes}}`,
-    `@900 nemesis cut healed {"nodes":${nodes}}`,
+    '@900 nemesis cut healed',
   ];
   const served = ['@910 1 ok read 1', '@920 2 invoke read', '@930 2 ok read 1'];
   const judge = recovered({ withinMs: 300, after: ['healed'], tolerance: 1 });
@@ -99,6 +99,17 @@ test('leaves out a healing that is written down while the next harm lets nobody 
   expect(judged('["n1","n2"]', 930)).toMatchObject({ verdict: 'pass', measured: [{ index: 3, recoveredMs: 30 }] });
   expect(judged('["n1","n2"]', 1_300)).toMatchObject({ verdict: 'fail', evidence: [{ index: 3 }, {}, {}] });
   expect(judged('["n1"]', 930)).toMatchObject({ verdict: 'fail', evidence: [{ index: 1 }, {}, {}] });
+});
+
+test('a harm that is not known to have lasted excuses no later recovery', () => {
+  const history = historyOf(
+    '@100 nemesis cut proved {"nodes":["n1","n2"]}',
+    '@900 nemesis pause healed {"nodes":["n3"]}',
+    '@910 1 invoke read',
+    '@5000 1 ok read 1',
+  );
+
+  expect(recovered({ withinMs: 300, after: ['healed'], tolerance: 1 }).check(history).verdict).toBe('fail');
 });
 
 test('passes exactly when the first answer comes within the bound', () => {

@@ -79,7 +79,7 @@ export function recovered({
   };
 }
 
-/** Its index; Infinity where the harm is never healed. */
+/** Its index. Where none was proved, nobody knows that the harm lasted: then that of the harm itself. */
 const healingOf = (harm: DeedEvent, deeds: readonly DeedEvent[]): number =>
   deeds.find(
     (deed) =>
@@ -87,7 +87,7 @@ const healingOf = (harm: DeedEvent, deeds: readonly DeedEvent[]): number =>
       deed.index > harm.index &&
       deed.f === harm.f &&
       String(nodesOf(deed)) === String(nodesOf(harm)),
-  )?.index ?? Number.POSITIVE_INFINITY;
+  )?.index ?? harm.index;
 
 const endOf = (operation: Operation): number => operation.completion?.time ?? Number.POSITIVE_INFINITY;
 const show = (ms: number): string => ms.toFixed(1);

@@ -71,6 +71,7 @@ test.each<[string, string, Siege]>([
     'pass',
     { after: [...differing.slice(0, 2), ...read('n2', 'entries', 'e', { value: [] })] },
   ],
+  ['at a sick node', 'pass', { after: [...differing.slice(0, 2), ...read('n4', 'entries', 'd', { value: [] })] }],
   ['only at the first attempt', 'pass', { after: [...differing, ...read('n2', 'entries', 'd', { value: ['a'] })] }],
   ['while they are still on their way', 'pass', { before: received(lookedAtMs - 4_000), after: differing }],
   ['long after the last one came', 'fail', { before: received(lookedAtMs - 6_000), after: differing }],

@@ -33,7 +33,10 @@ export function holdsOut(): Checker {
       const [first] = looks;
       if (first === undefined) return inconclusive('no fault lasted until the healthy nodes were looked at');
       const all = operations(history);
-      const reads = all.filter(({ phase, invocation }) => phase === 'harm' && invocation.index > first.index);
+      const healthy = new Set(looks.map(({ node }) => node));
+      const reads = all.filter(
+        (read) => read.phase === 'harm' && read.invocation.index > first.index && healthy.has(nodeOf(read)),
+      );
       // The last attempt of each node counts.
       const last = [...new Map(reads.map((read) => [`${read.invocation.node} ${read.f} ${read.key}`, read])).values()];
       const sick = field(first, 'sick') as readonly string[];

@@ -18,7 +18,7 @@ import { lockOperationOf, lockOutcomeOf, tenureOf, writeUnderLock } from './lock
 import { type NamingOptions, naming } from './naming.ts';
 import { NoSuchOperation, operationOf, outcomeOf } from './operations.ts';
 import { launch } from './programs.ts';
-import { believing, eitherOf, isChange } from './rash.ts';
+import { believing, eitherOf, isChange, ofEither } from './rash.ts';
 import { releaseSeats } from './release-seats.ts';
 import { type Operators, replaceSeat } from './replace-seat.ts';
 import { type Ask, type Conclude, carryOut, planOf } from './transactions.ts';
@@ -80,7 +80,8 @@ export function qflowClient(options: ClientOptions): Client {
     if (options.isRash !== true || !isChange(request)) return around(request);
     const twin = names.twinOf(request);
     if (twin === null) return around(request, { wire: believing(options.wire) });
-    return eitherOf([around(request), around(twin, { first: options.first + 1 })]);
+    const check = options.check && ofEither(options.check, [request, twin]);
+    return eitherOf([around(request, { check }), around(twin, { check, first: options.first + 1 })]);
   };
 
   return {

@@ -1,7 +1,7 @@
 import type { Outcome } from '@qflow/chaos-core';
 import { createWorld } from '@qflow/simulation';
 import { expect, test } from 'vitest';
-import { believing, eitherOf } from './rash.ts';
+import { believing, eitherOf, ofEither } from './rash.ts';
 import type { Reply, Wire } from './wire.ts';
 
 const request = {
@@ -116,4 +116,24 @@ test.each([
 
   expect(await eitherOf([twin(one), twin(other)])).toEqual(outcomes[whole]);
   expect(await eitherOf([twin(other), twin(one)])).toEqual(outcomes[whole]);
+});
+
+test('a proof of either twin holds for both, and no other does', () => {
+  const twinOf = (expiresAfterView: number) =>
+    ({ client: 'c', sequence: 0, expiresAfterView, operation: { kind: 'read', key: 'k' } }) as const;
+  const twins = [twinOf(1), twinOf(2)] as const;
+  const judged = (proved: number) =>
+    twins.map((twin) =>
+      ofEither(({ expiresAfterView }) => (expiresAfterView === proved ? null : 'forged'), twins)(
+        twin,
+        { kind: 'expired' },
+        null as never,
+      ),
+    );
+
+  expect([1, 2, 3].map(judged)).toEqual([
+    [null, null],
+    [null, null],
+    ['forged', 'forged'],
+  ]);
 });

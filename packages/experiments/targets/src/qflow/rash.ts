@@ -1,5 +1,6 @@
 import { isServed, type Outcome } from '@qflow/chaos-core';
 import type { Request } from '@qflow/engine';
+import type { AnswerCheck } from './answer-check.ts';
 import type { Reply, Wire } from './wire.ts';
 
 /** After so long without an answer it asks the same node again, and then after twice as long each time. */
@@ -44,6 +45,12 @@ export function believing(wire: Wire): Wire {
     },
   };
 }
+
+/** A node answers both twins with the proof of the one that was carried out. */
+export const ofEither =
+  (check: AnswerCheck, [one, other]: readonly [Request, Request]): AnswerCheck =>
+  (_, result, proof) =>
+    check(one, result, proof) === null ? null : check(other, result, proof);
 
 /** The outcome of an operation that two requests of one name ask for. At most one of them is carried out. */
 export function eitherOf(twins: readonly [Promise<Outcome>, Promise<Outcome>]): Promise<Outcome> {

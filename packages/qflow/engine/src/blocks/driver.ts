@@ -58,9 +58,9 @@ export function createBlocks(parts: BlockDriverParts): BlockDriver {
   let timer: Timer | null = null;
   let isRunning = false;
 
-  const take = (input: BlockInput): void => {
+  const take = (input: BlockInput, nowMs = clock.monotonicMs()): void => {
     if (isRunning) {
-      for (const effect of stepBlocks(core, clock.monotonicMs(), input)) {
+      for (const effect of stepBlocks(core, nowMs, input)) {
         perform(effect);
       }
     }
@@ -123,10 +123,11 @@ export function createBlocks(parts: BlockDriverParts): BlockDriver {
   };
 
   const onTimer = (): void => {
+    const nowMs = clock.monotonicMs();
     // Only then is it worth reading them.
-    const pending = nextCollectionMs(core) <= clock.monotonicMs() ? parts.pending() : [];
+    const pending = nextCollectionMs(core) <= nowMs ? parts.pending() : [];
     const named = pending.flatMap(({ operation }) => (operation.kind === 'pin' ? operation.blocks : []));
-    take({ type: 'timer', awaitPins: named.map(({ digest }) => nameOf(digest)) });
+    take({ type: 'timer', awaitPins: named.map(({ digest }) => nameOf(digest)) }, nowMs);
   };
 
   const receive = (from: NodeIndex, bytes: Uint8Array): void => {

@@ -25,7 +25,7 @@ export const liesSchema = z.strictObject({
   garble: share.optional(),
   /**
    * Whether it treats all messages of one kind to one peer alike, so that asking it again never helps. It garbles none of its votes
-   * then, which could be proved against it. Absent: it draws for each message.
+   * and proposals then, which could be proved against it. Absent: it draws for each message.
    */
   isObstinate: z.boolean().optional(),
   /** Share of its messages beside which it forges a client's request, and an accusation. It proposes some of those requests. */

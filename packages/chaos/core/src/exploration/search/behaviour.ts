@@ -9,8 +9,8 @@ export interface Tally {
   readonly moments: Readonly<Record<string, number>>;
 }
 
-/** The framework writes these by the clock, whatever a node does. */
-const watchers: ReadonlySet<string> = new Set(['links', 'resources', 'traffic']);
+/** The framework writes these, whatever a node does. */
+const watchers: ReadonlySet<string> = new Set(['links', 'resources', 'traffic', 'copies', 'besieged']);
 
 /**
  * What a run came through, told coarsely enough that two runs can be alike: which event followed which on a node, and roughly

@@ -4,6 +4,7 @@ import { draw } from '../draw.ts';
 import { drawOutage } from '../outage/draw-outage.ts';
 import { drawRecipe, type Recipe, STRANDS } from '../outage/recipe.ts';
 import type { DrawRequest } from '../request.ts';
+import { drawSiege } from '../siege/draw-siege.ts';
 import type { Tally } from './behaviour.ts';
 import { atExtremes, changeRecipe, type Reached, withoutIdleLoops } from './change-recipe.ts';
 
@@ -12,7 +13,9 @@ interface Tried extends Tally {
   readonly features: readonly string[];
 }
 
-/** Shares of all worlds: those that chance would have drawn, and outages of a new recipe. */
+/** No outage shows what a siege does, so sieges come as often as by chance. */
+const SIEGES = 0.25;
+/** Shares of the other worlds: those that chance would have drawn, and outages of a new recipe. */
 const BY_CHANCE = 0.1;
 const NEW_RECIPES = 0.15;
 /** So many recipes are tried before any is changed, and so many are kept. */
@@ -36,6 +39,8 @@ export class Breeder {
 
   next(request: DrawRequest): RunConfiguration {
     const { random } = request;
+    const siege = random.stream('siege');
+    if (siege.unit() < SIEGES) return drawSiege({ ...request, random: siege });
     const sort = random.unit();
     if (sort < BY_CHANCE) return draw(request);
     const fresh = this.#seldomRenewing(atExtremes(drawRecipe(request, STRANDS.most)));

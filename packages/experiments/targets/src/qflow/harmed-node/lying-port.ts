@@ -24,6 +24,8 @@ export interface LyingPort {
 
 /** Messages that it may say again. */
 const greatestKept = 64;
+/** Messages that carry the node's own vote, so that others can prove what is wrong with them. */
+const ownVotes: ReadonlySet<unknown> = new Set(['vote', 'propose', 'outline']);
 /** Of the requests that it makes up. */
 const proposedShare = 0.1;
 
@@ -112,7 +114,7 @@ export function lyingPort(ports: Ports, place: Located): LyingPort {
       garbled: () => garbled({ ...signingNow(), validators: place.validators }, message, garbles!),
     };
     const made = what && alterations[what]();
-    const altered = isObstinate && (made?.type === 'vote' || made?.type === 'propose') ? null : made;
+    const altered = isObstinate && what === 'garbled' && ownVotes.has(made?.type) ? null : made;
     const leave = (): void => {
       // One that has relented meanwhile says what it was told to.
       if (what === null || altered === null || lies === null) {

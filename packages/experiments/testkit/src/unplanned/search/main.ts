@@ -3,11 +3,16 @@ import { createRandom } from '@qflow/environments';
 import { anythingAtOnce } from '@qflow/suites';
 import { qflow } from '@qflow/targets';
 import { bugsNamed, countIn } from '../arguments.ts';
+import { type Effect, keyOf } from '../effects.ts';
+import { isFailure } from '../outcome.ts';
 import { plant } from '../plant.ts';
 import { onAllCores, type Program } from '../program.ts';
+import { type Storm, tryInStorm } from '../storm.ts';
+import { comparison, type Effort, noEffort, sumOf } from './effort.ts';
 
 // Whether search finds bugs with fewer events than chance: `node packages/experiments/testkit/dist/unplanned/search/main.js WORLDS TIMES [NAME...]`.
 // Both begin with other worlds each time, and give up after so many. Both are told of storms alone.
+// All bugs are tried in the same worlds. So search learns from the sound engine, and never from what a bug makes of a run.
 
 const [, , mostWorlds = '300', howOften = '3', ...names] = process.argv;
 const [worlds, times] = [countIn(mostWorlds, 'worlds'), countIn(howOften, 'times')];
@@ -31,49 +36,50 @@ const chance: Way = (seed) => ({
   learn: () => undefined,
 });
 const search: Way = (seed) => new Search({ ...asked, experiments: [anythingAtOnce], random: createRandom(seed) });
+const ways = { chance, search };
 
-/** Of all times together. */
-interface Effort {
-  found: number;
-  worlds: number;
-  events: number;
-}
+const { path, rivals } = await plant();
+const suspects = bugs.map(({ name }) => ({ name, rivals: rivals.get(name)! }));
 
-const { path } = await plant();
-
-async function effortOf(way: Way, bug: string, program: Program): Promise<Effort> {
-  const effort = { found: 0, worlds: 0, events: 0 };
-  for (let time = 1; time <= times; time++) {
-    const chooser = way(FIRST_SEED + time);
-    for (let number = 1; number <= worlds; number++) {
-      const candidate = chooser.next(number);
-      const world = { ...candidate, experiment: candidate.experiment.name };
-      const { verdict, events, features = [], tally } = await program.try({ ...world, bugs: [bug] });
-      effort.worlds += 1;
-      effort.events += events;
-      chooser.learn(candidate, features, tally);
-      if (verdict !== 'fail') continue;
-      const usual = await program.try({ ...world, bugs: [] });
-      if (usual.verdict !== 'fail') {
-        effort.found += 1;
-        break;
-      }
-      console.error(`The engine as it ships fails, too: ${usual.reason}\n${JSON.stringify(world)}`);
+/** The effort for each bug, in their order. */
+async function effortsOf(by: keyof typeof ways, time: number, program: Program): Promise<readonly Effort[]> {
+  const chooser = ways[by](FIRST_SEED + time);
+  const effects = new Map<string, Effect>();
+  let efforts = bugs.map(() => noEffort);
+  for (let number = 1; number <= worlds && efforts.some(({ found }) => found === 0); number++) {
+    const candidate = chooser.next(number);
+    const world = { ...candidate, experiment: candidate.experiment.name };
+    const run: Storm['run'] = (trial) => program.try({ ...world, ...trial });
+    const sound = await run({ bugs: [] });
+    chooser.learn(candidate, sound.features ?? [], sound.tally);
+    if (isFailure(sound) || sound.verdict === 'lost') {
+      console.error(`The engine as it ships fails: ${sound.reason}\n${JSON.stringify(world)}`);
       process.exitCode = 1;
+    } else {
+      await tryInStorm({ seed: number, sound, run }, suspects, effects);
     }
+    efforts = efforts.map((effort, place) => {
+      if (effort.found > 0) return effort;
+      const { name } = bugs[place]!;
+      const found = Number(effects.get(keyOf(name, number))?.kind === 'found');
+      const sum = sumOf(effort, { found, worlds: 1, events: sound.events });
+      if (found > 0) console.log(`${name} is found by ${by} in world ${number}, after ${sum.events} events`);
+      return sum;
+    });
   }
-  return effort;
+  return efforts;
 }
 
-const events = { chance: 0, search: 0 };
-const tasks = bugs.flatMap(({ name }) => (['chance', 'search'] as const).map((by) => ({ name, by }))).values();
-console.log('| bug | by | found | worlds | events |\n|---|---|---|---|---|');
+const compared = bugs.map(({ name }) => ({ name, chance: noEffort, search: noEffort }));
+const tasks = Array.from({ length: times }, (_, time) => time + 1)
+  .flatMap((time) => (['chance', 'search'] as const).map((by) => ({ by, time })))
+  .values();
 await onAllCores(path, async (program) => {
-  for (const { name, by } of tasks) {
-    const effort = await effortOf({ chance, search }[by], name, program);
-    events[by] += effort.events;
-    console.log(`| ${name} | ${by} | ${effort.found} of ${times} | ${effort.worlds} | ${effort.events} |`);
+  for (const { by, time } of tasks) {
+    const efforts = await effortsOf(by, time, program);
+    for (const [place, bug] of compared.entries()) bug[by] = sumOf(bug[by], efforts[place]!);
   }
 });
-console.log(`\nEvents of all: ${events.chance} by chance, ${events.search} by search`);
-if (events.search > events.chance) process.exitCode = 1;
+const { text, isWorse } = comparison(compared, times);
+console.log(`\n${text}`);
+if (isWorse) process.exitCode = 1;

@@ -1,0 +1,24 @@
+import { expect, test } from 'vitest';
+import { comparison } from './effort.ts';
+
+const took = (worlds: number, found = 2) => ({ found, worlds, events: 100 * worlds });
+
+test('a slow bug counts for search where it was found each time, with at most a third of the events', () => {
+  const { text, isWorse } = comparison(
+    [
+      { name: 'quick', chance: took(40), search: took(2) },
+      { name: 'a third', chance: took(60), search: took(20) },
+      { name: 'more', chance: took(60), search: took(21) },
+      { name: 'missed once', chance: took(600), search: took(20, 1) },
+    ],
+    2,
+  );
+
+  expect(text).toContain('Of 3 bugs that take chance over 20 worlds, search finds 1 with');
+  expect(text).toContain('Events of all: 76000 by chance, 6300 by search');
+  expect(isWorse).toBe(false);
+});
+
+test('search is worse where it takes more events over all bugs', () => {
+  expect(comparison([{ name: 'one', chance: took(2), search: took(3) }], 2).isWorse).toBe(true);
+});
