@@ -30,12 +30,11 @@ const OUTAGES = 0.4;
  * Bounds of time are meant for the experiment's own world, so that missing one here decides nothing.
  */
 export function draw(request: DrawRequest): RunConfiguration {
-  const { experiment, target, settings, random: seed } = request;
-  const random = seed.stream('configuration').stream(experiment.name);
-  if (mayHaveOutages(request) && random.stream('is siege').unit() < SIEGES) {
-    return drawSiege({ ...request, random: random.stream('siege') });
-  }
-  if (mayHaveOutages(request) && random.stream('is outage').unit() < OUTAGES) {
+  const { experiment, target, settings } = request;
+  const random = streamOf(request);
+  const kind = kindOf(request);
+  if (kind === 'siege') return drawSiege({ ...request, random: random.stream('siege') });
+  if (kind === 'outage') {
     const outage = { ...request, random: random.stream('outage') };
     return drawOutage(outage, drawRecipe(outage));
   }
@@ -62,6 +61,17 @@ export function draw(request: DrawRequest): RunConfiguration {
   const whole = { ...drawn, timeline: [...drawn.timeline, ...damage], isTimed: false };
   if (!isStorm) return whole;
   return drawBareQuorum({ ...request, random: random.stream('bare') }, drawEnd(whole, random.stream('end')));
+}
+
+const streamOf = ({ experiment, random }: DrawRequest): Random =>
+  random.stream('configuration').stream(experiment.name);
+
+/** What `draw` would give, which takes far longer. */
+export function kindOf(request: DrawRequest): 'siege' | 'outage' | 'tolerated' {
+  if (!mayHaveOutages(request)) return 'tolerated';
+  const random = streamOf(request);
+  if (random.stream('is siege').unit() < SIEGES) return 'siege';
+  return random.stream('is outage').unit() < OUTAGES ? 'outage' : 'tolerated';
 }
 
 /** What comes beside the harm that a configuration has already. */

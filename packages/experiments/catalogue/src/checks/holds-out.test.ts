@@ -87,6 +87,7 @@ test.each<[string, string, Siege]>([
   ['at the first attempt only', 'pass', { after: [...unserved(), ...served] }],
   ['at the last attempt', 'fail', { after: [...served, ...unserved()] }],
   ['at one node only', 'fail', { after: [...unserved(), ...read('n1', 'read', 'k', { value: 'v' })] }],
+  ['since its last view is long over', 'pass', { after: unserved('read', 'n1: forgotten') }],
   ['since it has expired', 'pass', { after: unserved('read', 'expired') }],
   ['for a block that was kept', 'fail', { before: read('n1', 'keep', 'k', {}, 1_000), after: unserved('fetch') }],
   [

@@ -69,8 +69,9 @@ export function holdsOut(): Checker {
   };
 }
 
-/** That a request has expired only a chain can tell that goes on. */
-const isAnswered = ({ outcome, completion }: Operation): boolean => outcome === 'ok' || completion?.error === 'expired';
+/** Only a chain that goes on can tell that the last view of a request is over. */
+const isAnswered = ({ outcome, completion }: Operation): boolean =>
+  outcome === 'ok' || /(expired|forgotten)$/.test(String(completion?.error));
 
 const nodeOf = ({ invocation }: Operation): string => invocation.node ?? 'a node';
 

@@ -9,6 +9,7 @@ import { register } from '../../workloads/register.ts';
 import { configured } from '../configured.ts';
 import { draw } from '../draw.ts';
 import { disksLost } from '../draw-damage.ts';
+import { Breeder } from './breeder.ts';
 import { momentOf, stopAt } from './moment.ts';
 import { Search } from './search.ts';
 
@@ -34,14 +35,24 @@ const has = (kind: string, { timeline }: RunConfiguration): boolean =>
 
 /** The outages of a search in a system that shows something new under one kind of fault only. */
 function bred(fruitful: string, seed = 1): readonly RunConfiguration[] {
-  const search = new Search({ experiments: [hardy], target, settings, random: createRandom(seed) });
+  const breeder = new Breeder();
   return Array.from({ length: 80 }, (_, world) => {
-    const candidate = search.next();
-    const features = has(fruitful, candidate.configuration) ? ['usual', `new ${world}`] : ['usual'];
-    search.learn(candidate, features, { events: 1_000, moments: { [givingUp]: 50 } });
-    return candidate.configuration;
-  }).filter(({ isOutage }) => isOutage === true);
+    const outage = breeder.next({ experiment: hardy, target, settings, random: createRandom(seed).stream(`${world}`) });
+    const features = has(fruitful, outage) ? ['usual', `new ${world}`] : ['usual'];
+    breeder.learn(outage, features, { events: 1_000, moments: { [givingUp]: 50 } });
+    return outage;
+  });
 }
+
+test('search tries storms of every kind', () => {
+  const search = new Search({ experiments: [hardy], target, settings, random: createRandom(1) });
+  const kinds = Array.from({ length: 12 }, () => {
+    const { siege, isOutage } = search.next().configuration;
+    return siege !== undefined ? 'siege' : isOutage === true ? 'outage' : 'tolerated';
+  });
+
+  expect(new Set(kinds)).toEqual(new Set(['siege', 'outage', 'tolerated']));
+});
 
 test('search comes back to the faults under which new things show', () => {
   const withCuts = (fruitful: string): number =>

@@ -1,10 +1,8 @@
 import type { Random } from '@qflow/ports';
 import type { RunConfiguration } from '../../experiment/configuration.ts';
-import { draw } from '../draw.ts';
 import { drawOutage } from '../outage/draw-outage.ts';
 import { drawRecipe, type Recipe, STRANDS } from '../outage/recipe.ts';
 import type { DrawRequest } from '../request.ts';
-import { drawSiege } from '../siege/draw-siege.ts';
 import type { Tally } from './behaviour.ts';
 import { atExtremes, changeRecipe, type Reached, withoutIdleLoops } from './change-recipe.ts';
 
@@ -13,11 +11,8 @@ interface Tried extends Tally {
   readonly features: readonly string[];
 }
 
-/** No outage shows what a siege does, so sieges come as often as by chance. */
-const SIEGES = 0.25;
-/** Shares of the other worlds: those that chance would have drawn, and outages of a new recipe. */
-const BY_CHANCE = 0.1;
-const NEW_RECIPES = 0.15;
+/** The share of outages that have a new recipe. */
+const NEW_RECIPES = 0.25;
 /** So many recipes are tried before any is changed, and so many are kept. */
 const FOUNDERS = 3;
 const KEPT = 32;
@@ -39,12 +34,8 @@ export class Breeder {
 
   next(request: DrawRequest): RunConfiguration {
     const { random } = request;
-    const siege = random.stream('siege');
-    if (siege.unit() < SIEGES) return drawSiege({ ...request, random: siege });
-    const sort = random.unit();
-    if (sort < BY_CHANCE) return draw(request);
     const fresh = this.#seldomRenewing(atExtremes(drawRecipe(request, STRANDS.most)));
-    const isNew = this.#kept.length < FOUNDERS || sort < BY_CHANCE + NEW_RECIPES;
+    const isNew = this.#kept.length < FOUNDERS || random.unit() < NEW_RECIPES;
     const recipe = isNew ? withoutIdleLoops(fresh, [], random) : this.#offspring(fresh, random);
     const configuration = drawOutage(request, recipe);
     this.#underWay.set(configuration, recipe);

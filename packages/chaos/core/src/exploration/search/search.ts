@@ -5,8 +5,8 @@ import { draw } from '../draw.ts';
 import { mayHaveOutages } from '../outage/draw-outage.ts';
 import type { DrawRequest } from '../request.ts';
 import type { Tally } from './behaviour.ts';
-import { Breeder } from './breeder.ts';
 import { change } from './change.ts';
+import { StormSearch } from './storm-search.ts';
 
 export interface SearchRequest extends Omit<DrawRequest, 'experiment'> {
   readonly experiments: readonly Experiment[];
@@ -38,14 +38,14 @@ export class Search {
   readonly #request: SearchRequest;
   readonly #seen = new Map<string, Set<string>>();
   readonly #kept: Kept[] = [];
-  readonly #breeders = new Map<Experiment, Breeder>();
+  readonly #ofStorms = new Map<Experiment, StormSearch>();
   #asked = 0;
   #novel = 0;
 
   constructor(request: SearchRequest) {
     this.#request = request;
     for (const experiment of request.experiments) {
-      if (mayHaveOutages({ ...request, experiment })) this.#breeders.set(experiment, new Breeder());
+      if (mayHaveOutages({ ...request, experiment })) this.#ofStorms.set(experiment, new StormSearch());
     }
   }
 
@@ -59,8 +59,8 @@ export class Search {
     const fresh = storms.length > 0 && this.#asked % 2 === 1 ? storms : experiments;
     const turn = storms.length > 0 ? Math.floor(this.#asked / 2) : this.#asked;
     const due = fresh[turn % fresh.length]!;
-    const bred = this.#breeders.get(due)?.next({ ...this.#request, experiment: due, random });
-    if (bred !== undefined) return { experiment: due, seed, configuration: bred };
+    const storm = this.#ofStorms.get(due)?.next({ ...this.#request, experiment: due, random });
+    if (storm !== undefined) return { experiment: due, seed, configuration: storm };
     const parent = random.unit() < drawnAnew ? undefined : this.#pick(random);
     const experiment = parent?.experiment ?? due;
     const request = { ...this.#request, experiment, random };
@@ -83,8 +83,8 @@ export class Search {
     for (const feature of features) seen.add(feature);
     const energy = seen.size - before;
     if (energy > 0) this.#novel += 1;
-    const breeder = this.#breeders.get(candidate.experiment);
-    if (breeder !== undefined) breeder.learn(candidate.configuration, features, tally);
+    const ofStorms = this.#ofStorms.get(candidate.experiment);
+    if (ofStorms !== undefined) ofStorms.learn(candidate.configuration, features, tally);
     else if (energy > 0) this.#kept.push({ ...candidate, energy });
     return energy;
   }

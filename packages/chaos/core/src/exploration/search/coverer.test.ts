@@ -1,0 +1,46 @@
+import { expect, test } from 'vitest';
+import type { RunConfiguration } from '../../experiment/configuration.ts';
+import { Coverer } from './coverer.ts';
+
+const world = (faults: readonly object[], nodes = 4): RunConfiguration => ({
+  nodes,
+  clients: nodes,
+  conditions: null,
+  workload: null,
+  baselineMs: 500,
+  harmMs: 5_000,
+  timeline: faults.map((fault) => ({
+    label: null,
+    starts: { atMs: 0 },
+    fault: { kind: 'crash', ...fault },
+    lastsMs: 100,
+    repeats: null,
+  })),
+  isTimed: false,
+});
+const [crash, pause, wipe] = [{ kind: 'crash' }, { kind: 'pause' }, { kind: 'wipe' }];
+
+test('it takes the faults that have not met yet, though each of them is known', () => {
+  const coverer = new Coverer();
+  const [known, other, unmet] = [world([crash, pause]), world([pause, wipe]), world([wipe, crash])];
+  for (const one of [known, other, other, known]) coverer.choose([one]);
+  coverer.choose([world([crash])]);
+
+  expect(coverer.choose([known, unmet, other])).toBe(unmet);
+});
+
+test('other numbers make no other fault, and other options do', () => {
+  const lie = (shares: object) => world([{ kind: 'lie', garble: 0, withhold: 0, ...shares }]);
+  const coverer = new Coverer();
+  const withholding = lie({ withhold: 0.5 });
+  coverer.choose([lie({ garble: 0.2 })]);
+
+  expect(coverer.choose([lie({ garble: 0.9 }), withholding])).toBe(withholding);
+});
+
+test('it takes the smaller cluster, until that has had its turns', () => {
+  const coverer = new Coverer();
+  const sizes = Array.from({ length: 3 }, () => coverer.choose([world([crash], 7), world([crash])]).nodes);
+
+  expect(sizes).toEqual([4, 4, 7]);
+});
