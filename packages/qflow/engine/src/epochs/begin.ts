@@ -3,7 +3,7 @@ import { encode } from '../codec/codec.ts';
 import type { EngineConfiguration } from '../configuration.ts';
 import { consensusLogName, genesisRecord, initializeLog, recordCodec } from '../consensus/vote-log.ts';
 import type { Hash } from '../merkle/domain.ts';
-import { openSound, snapshotLogNames } from '../sync/snapshot-store.ts';
+import { openSound, type SetAside, snapshotLogNames } from '../sync/snapshot-store.ts';
 import type { Base, Checkpoint } from './checkpoint.ts';
 import { storageOf } from './storage.ts';
 import { inherited } from './vouched.ts';
@@ -60,9 +60,9 @@ export function beginLog({ configuration, storage, hash }: Place, base: Base, is
 }
 
 /** Whether a node needs this epoch still to know the state with which the next one began. */
-export function isKept(storage: Storage): boolean {
+export function isKept(storage: Storage, onDamage: (found: SetAside) => void): boolean {
   // Where it is damaged, the peers have the state.
-  const log = openSound(storage, consensusLogName, () => undefined);
+  const log = openSound(storage, consensusLogName, onDamage);
   const [known] = log.records();
   log.close();
   return known !== undefined;

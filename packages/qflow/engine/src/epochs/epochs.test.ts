@@ -1,4 +1,6 @@
 import { describe, expect, test } from 'vitest';
+import { defaultSnapshots } from '../configuration.ts';
+import { consensusLogName } from '../consensus/vote-log.ts';
 import type { Operation } from '../ledger/request.ts';
 import { SeatedCluster } from './testing/seated-cluster.ts';
 
@@ -178,6 +180,21 @@ describe('whoever has all keys of the first epoch signs another end of it', () =
     cluster.run(500);
     expect(valueAt(cluster, 0, 'k')).toBe('true');
   });
+});
+
+test('a node tells of a damaged log of the epoch before, in which its state still was', () => {
+  const cluster = new SeatedCluster({ seed: 1 }, [3], { snapshots: { ...defaultSnapshots, pauseMs: 10_000 } });
+  cluster.ask(0, write('k', 'v'));
+  cluster.admit(4);
+  cluster.run(3_000, () => cluster.traced.some(({ node, event }) => node === 0 && event === 'epoch-begun'));
+
+  cluster.crash(0);
+  cluster.world.disk(0).damage(consensusLogName, 1);
+  cluster.restart(0);
+
+  expect(cluster.traced.filter(({ event }) => event === 'log-set-aside')).toMatchObject([
+    { node: 0, value: { log: consensusLogName } },
+  ]);
 });
 
 test('in many worlds with crashes and lost messages, no write is lost and nobody disagrees', () => {

@@ -88,7 +88,9 @@ export function createMember(
   /** The last one that this disk has the state of: that of a later one may still be in the logs of the one before. */
   const lastWhole = (): Checkpoint => {
     const known = trusted();
-    const isFirstKept = (place: number) => place === 0 || !isKept(placeOf(known[place - 1]!.epoch).storage);
+    const isKeptIn = (epoch: number): boolean =>
+      isKept(placeOf(epoch).storage, (found) => trace.emit('log-set-aside', { epoch, ...found }));
+    const isFirstKept = (place: number) => place === 0 || !isKeptIn(known[place - 1]!.epoch);
     return known.findLast((_, place) => isFirstKept(place)) ?? begun;
   };
   let present = lastWhole();
