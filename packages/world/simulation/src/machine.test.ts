@@ -83,6 +83,16 @@ describe('a machine', () => {
     expect(() => ports.storage.openLog('blocks')).toThrow('EMFILE');
   });
 
+  test('loses no descriptor to a file that its disk refuses', () => {
+    const world = createWorld({ seed: 1, nodes: 1, machine: { descriptors: 2 } });
+    const folder = world.node(0).storage.openFolder('blocks');
+    world.disk(0).set({ failure: { code: 'ENOSPC', on: ['append'], after: 0, share: 1, halfWritten: true } });
+
+    for (const name of ['a', 'b', 'c']) {
+      expect(() => folder.write(name, Uint8Array.of(1))).toThrow('ENOSPC');
+    }
+  });
+
   test('keeps its limits over a crash', () => {
     const world = createWorld({ seed: 1, nodes: 1 });
     world.setLimits(0, { descriptors: 0 });

@@ -36,8 +36,14 @@ export function openStoredFolder(prefix: string, logs: ReadonlyMap<string, Store
       }
       under.drop(prefix + name);
       const log = under.create(prefix + name);
+      try {
+        log.append(content);
+      } catch (thrown) {
+        // No sync may ever follow, and a full disk would use up the node's descriptors.
+        log.close();
+        throw thrown;
+      }
       written.push(log);
-      log.append(content);
     },
 
     sync() {

@@ -38,9 +38,9 @@ export type Reply =
   /** The request may happen yet. `isPast`: not for this node, which will never tell more than that. */
   | { readonly kind: 'unknown'; readonly reason: string; readonly isPast?: boolean };
 
-const past: ReadonlySet<unknown> = new Set(['proof-gone', 'forgotten'] satisfies readonly DoubtReason[]);
+const past: ReadonlySet<unknown> = new Set(['proof-gone', 'forgotten', 'name-taken'] satisfies readonly DoubtReason[]);
 
-/** Whether a node gives this reason for an answer that it has no more, and gets from nobody. */
+/** Whether a node gives this reason for an answer that it has no more, or never will, and gets from nobody. */
 export const isPast = (reason: unknown): boolean => past.has(reason);
 
 export interface Quarantined {
