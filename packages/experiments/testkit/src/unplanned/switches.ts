@@ -4,6 +4,7 @@ import { refuse } from './refuse.ts';
 
 let bugs: { readonly on: ReadonlySet<string>; readonly reached: Set<string> } | null = null;
 
+/** @public The sources with switches import it, which only the bundler sees. */
 export function isBugOn(name: string): boolean {
   // What the engine makes while it loads would stay sound in all runs.
   if (bugs === null) refuse(`"${name}" cannot be planted: its function runs while the engine loads; move its change.`);
