@@ -114,7 +114,9 @@ async function startHarmed(attempt = 1): Promise<ReturnType<typeof start> & { re
   const isProved = (): boolean => existsSync(history) && readFileSync(history, 'utf8').includes('"phase":"proved"');
   await expect.poll(() => isProved() || isOver(), { timeout: 100_000 }).toBe(true);
   if (!isOver()) return { ...started, directory };
-  expect(attempt, (await started.ended).out).toBeLessThan(5);
+  const { out } = await started.ended;
+  // Other tests may starve the host for minutes: then only the time of the test ends the attempts.
+  if (!out.includes('the host was starved')) expect(attempt, out).toBeLessThan(5);
   return startHarmed(attempt + 1);
 }
 
