@@ -79,7 +79,7 @@ export function recovered({
   };
 }
 
-/** Its index. Where none was proved, nobody knows that the harm lasted: then that of the harm itself. */
+/** The index of the deed that healed a harm. Without one nobody knows that the harm lasted, so its own index counts. */
 const healingOf = (harm: DeedEvent, deeds: readonly DeedEvent[]): number =>
   deeds.find(
     (deed) =>

@@ -237,7 +237,7 @@ export interface InProcessNode {
   ask(question: unknown, answer: (answer: unknown) => void): void;
   observe(node: ClusterNode): Observation;
   /**
-   * Those of the reads that it would now answer in another way than at the last call. It must change nothing. Absent: nobody watches it.
+   * Gives the reads whose results have changed since the last call. It must change nothing. Absent: nobody watches it.
    * @param reports what it has reported since then
    */
   shows?(

@@ -66,7 +66,7 @@ export function draw(request: DrawRequest): RunConfiguration {
 const streamOf = ({ experiment, random }: DrawRequest): Random =>
   random.stream('configuration').stream(experiment.name);
 
-/** What `draw` would give, which takes far longer. */
+/** Tells the kind of world that `draw` would give, without the cost of drawing it. */
 export function kindOf(request: DrawRequest): 'siege' | 'outage' | 'tolerated' {
   if (!mayHaveOutages(request)) return 'tolerated';
   const random = streamOf(request);

@@ -4,9 +4,9 @@ import type { Stage } from './stage.ts';
 
 const LOOK_EVERY_MS = 2_000;
 const OBSERVE_WITHIN_MS = 1_000;
-/** What nodes share without a ledger gets around in this time, also over slow links. */
+/** Documents have no height to wait for, so they get this time. The check excuses nodes that still receive some. */
 const SETTLES_MS = 10_000;
-/** Whoever has not caught up by then never will. */
+/** A node that has not caught up by then counts as stuck. */
 const FOR_GOOD_MS = 60_000;
 
 /** Ends the load of a siege when its time is over. The faults go on. */

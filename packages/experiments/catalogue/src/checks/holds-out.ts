@@ -59,7 +59,7 @@ export function holdsOut(): Checker {
         const what = `did not catch up to height ${field(behind, 'reached')} in ${field(behind, 'waitedMs')} ms`;
         return fail(`${behind.node} ${what} ${meanwhile}`, [{ ...behind }]);
       }
-      // That there is no such block only all nodes together can tell.
+      // A node needs a quorum's answers to call a block missing, so it owes only acknowledged blocks.
       const kept = new Set(all.flatMap(({ f, outcome, key }) => (f === 'keep' && outcome === 'ok' ? [key] : [])));
       const unread = last.find((read) => !isAnswered(read) && (read.f !== 'fetch' || kept.has(read.key)));
       if (unread === undefined) return pass([{ agreed: shown.length, reads: last.length }]);
@@ -69,7 +69,7 @@ export function holdsOut(): Checker {
   };
 }
 
-/** Only a chain that goes on can tell that the last view of a request is over. */
+/** An expired request counts as answered: it shows that the chain went on. */
 const isAnswered = ({ outcome, completion }: Operation): boolean =>
   outcome === 'ok' || /(expired|forgotten)$/.test(String(completion?.error));
 

@@ -194,7 +194,7 @@ test('a rash client asks two nodes at once for one change, and believes the firs
   ]);
 });
 
-test('a rash client reads as any other does', async () => {
+test('a rash client goes on to the next node when one refuses a read', async () => {
   const { apply, asked } = rash([down], [answer({ kind: 'value', value: 'a', version: 3 })]);
 
   for (const _ of [0, 1]) expect(await apply('read', null)).toMatchObject({ type: 'ok', node: 'n2' });

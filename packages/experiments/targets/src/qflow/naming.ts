@@ -17,7 +17,7 @@ export interface NamingOptions {
 
 export interface Naming {
   named(operation: Request['operation']): Request;
-  /** For every other request: the same under the same name, with a later expiry. Null too where names are soon forgotten. */
+  /** Copies every second request, with the same name and a later expiry. Null for the others, and where nodes soon forget names. */
   twinOf(request: Request): Request | null;
   /** This one was carried out. */
   usedUp(request: Request): void;

@@ -40,7 +40,7 @@ export type Reply =
 
 const past: ReadonlySet<unknown> = new Set(['proof-gone', 'forgotten', 'name-taken'] satisfies readonly DoubtReason[]);
 
-/** Whether a node gives this reason for an answer that it has no more, or never will, and gets from nobody. */
+/** Whether this reason says that asking the node again will not bring the answer. */
 export const isPast = (reason: unknown): boolean => past.has(reason);
 
 export interface Quarantined {

@@ -1,8 +1,8 @@
 import type { EntryData, RunConfiguration } from '../../experiment/configuration.ts';
 
 /**
- * Chooses, of several drawn worlds, the one that brings most things together which have seldom been together. Most bugs need only two
- * things to meet (Kuhn et al., "Software Fault Interactions and Implications for Software Testing", 2004).
+ * Chooses the drawn world with most pairs of faults and conditions that earlier worlds seldom had. Most bugs need only two
+ * conditions to meet (Kuhn et al., "Software Fault Interactions and Implications for Software Testing", 2004).
  */
 export class Coverer {
   /** In how many chosen worlds each pair came. */

@@ -5,12 +5,12 @@ import type { Tally } from './behaviour.ts';
 import { Breeder } from './breeder.ts';
 import { Coverer } from './coverer.ts';
 
-/** Of the other storms this share becomes outages all the same: what was learned of earlier ones helps only there. */
+/** Search turns this share of the other storms into outages: only those learn from earlier runs. */
 const MORE_OUTAGES = 0.15;
-/** So many compete. It takes long to find room for faults within the tolerance. */
+/** How many drawn worlds compete for one run. Storms within the tolerance take long to draw. */
 const DRAWN = { siege: 12, tolerated: 5 } as const;
 
-/** Chance decides the kind of each storm, since every kind finds bugs that no other does. Outages are bred, and the others chosen. */
+/** Chance decides the kind of each storm, since some bugs show in one kind only. Outages are bred, and the others chosen. */
 export class StormSearch {
   readonly #breeder = new Breeder();
   readonly #coverer = new Coverer();

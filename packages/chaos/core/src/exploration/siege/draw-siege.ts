@@ -11,7 +11,7 @@ import { one } from '../storm/weather.ts';
 import { drawLasting } from './kinds.ts';
 
 const BEGINS_WITHIN_MS = 1_500;
-/** Most setbacks last long enough for their node to fall behind a snapshot. */
+/** Long setbacks are more likely: only they make a node catch up from a snapshot. */
 const SETBACK_MS = { least: 100, most: 3_000 } as const;
 const LONGEST_REST_MS = 1_000;
 /** The share of sieges whose last setbacks find the cluster at rest, and how much of the time that is at most. */

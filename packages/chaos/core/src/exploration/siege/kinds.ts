@@ -29,7 +29,7 @@ export function drawLasting(random: Random): Lasting {
   const sort = random.unit();
   if (sort < LIARS) {
     const [garble, withhold] = [random.between(30, 70) / 100, random.between(0, 30) / 100];
-    // A liar may be one of two that have a write, so nobody else may lose it.
+    // The liar may hold one of only two copies, so no other node may lose its disk.
     return { fault: { kind: 'lie', garble, withhold, isObstinate: true }, setbacks: absences };
   }
   if (sort < LIARS + SLOW_LINKS) {
