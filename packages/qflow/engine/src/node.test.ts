@@ -1,4 +1,4 @@
-import { createWorld, type World } from '@qflow/simulation';
+import { createWorld, healthyLink, type World } from '@qflow/simulation';
 import { describe, expect, test } from 'vitest';
 import { cidOf, raw } from './blocks/cid.ts';
 import { blocksFolder } from './blocks/disk.ts';
@@ -275,6 +275,30 @@ describe('a node', () => {
     cluster.world.run({ untilMs: cluster.world.clock.monotonicMs() + 5_000, until: () => heard.length > 0 });
 
     expect(heard).toMatchObject([{ outcome: 'ok', result: { kind: 'written', version: 1 } }]);
+  });
+
+  test('does not refuse a request that comes again while its block is on the way, and its last view is over', () => {
+    const { world, nodes } = new Nodes({ pendingRequests: 1 });
+    const node = nodes[0]!;
+    for (const from of nodes.keys()) {
+      for (const to of nodes.keys())
+        if (from !== to) world.network.setQuality(from, to, { ...healthyLink, delayMs: 25, jitterMs: 10 });
+    }
+    const outcomes = Array.from({ length: 20 }, (_, sequence) => {
+      world.run({ untilMs: world.clock.monotonicMs() + 500 });
+      const asked = request(sequence, write('a'), node.status().view);
+      const heard = new Set<Answer['outcome']>();
+      while (heard.size === 0) {
+        node.submit(asked, ({ outcome }) => heard.add(outcome));
+        node.submit({ ...request(sequence, write('b')), client: 'takes-the-room' }, () => undefined);
+        world.run({ untilMs: world.clock.monotonicMs() + 5 });
+      }
+      world.run({ untilMs: world.clock.monotonicMs() + 500 });
+      return [...heard].sort().join(' and ');
+    });
+
+    expect(outcomes).toContain('ok');
+    expect(outcomes).not.toContain('fail and ok');
   });
 
   test('keeps a block whose pin waits for the ledger, while it collects another', () => {

@@ -216,13 +216,16 @@ export function createNode(
   const { core } = driver;
 
   /** Why a request cannot even wait, or null. */
-  const refusal = (request: Request, bytes: Uint8Array): FailureReason | null => {
+  const refusal = (asked: Asked, bytes: Uint8Array): FailureReason | null => {
+    const { request } = asked;
     const { view } = core.head.sealed.header;
     if (request.expiresAfterView <= view) {
       return 'expired';
     }
     // One that waits already may well be carried out: it only gets one more to wait for it.
-    if (core.mempool.has(requestKey(ports.crypto.hash, bytes))) {
+    // After its last view the pool drops it, though its block may still become final.
+    const waitsAlready = core.mempool.has(requestKey(ports.crypto.hash, bytes)) || waiting.isFor(asked);
+    if (waitsAlready) {
       return null;
     }
     if (driver.isFailing) {
@@ -288,7 +291,7 @@ export function createNode(
         answer(known);
         return nothing;
       }
-      const reason = refusal(request, bytes);
+      const reason = refusal(asked, bytes);
       if (reason !== null) {
         if (reason === 'forged') {
           forged();

@@ -1,3 +1,4 @@
+import { sameDigest } from './consensus/digest.ts';
 import type { Answer } from './ledger/answer.ts';
 import type { Asked } from './ledger/carried-out.ts';
 import { nameOf } from './ledger/request.ts';
@@ -14,6 +15,12 @@ export class Waiting {
 
   has(name: string): boolean {
     return this.#waiters.has(name);
+  }
+
+  /** Whether somebody waits for this very request, and not only for one of its name. */
+  isFor({ request, digest }: Asked): boolean {
+    const waiters = this.#waiters.get(nameOf(request));
+    return waiters !== undefined && [...waiters].some((waiter) => sameDigest(waiter.digest, digest));
   }
 
   /** Gives back how to stop waiting. */

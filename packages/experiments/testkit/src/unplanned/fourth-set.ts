@@ -108,10 +108,7 @@ export const fourthSet: readonly UnplannedBug[] = [
     what: 'A repeated request that still waits is answered with a definite failure, and later takes effect.',
     like: 'https://github.com/cockroachdb/cockroach/pull/10703',
     file: 'node.ts',
-    change: [
-      'if (core.mempool.has(requestKey(ports.crypto.hash, bytes))) {',
-      'if (reachesQuorum(core) && core.mempool.has(requestKey(ports.crypto.hash, bytes))) {',
-    ],
+    change: ['if (waitsAlready) {', 'if (reachesQuorum(core) && waitsAlready) {'],
   },
   {
     name: 'ousted-holder-renews',
