@@ -32,3 +32,21 @@ test('a holder whose answers always lack a piece is passed over for another', ()
   expect(outcome).toBe('ok');
   expect(turns).toEqual(['first', 'first', 'first', 'first', 'other']);
 });
+
+test('a read does not wait behind a large copy that a silent holder owes', () => {
+  let mute: number | null = null;
+  const wrap = sifting(blockMessageCodec, ({ type }, from) => !(type === 'block-piece' && from === mute));
+  const cluster = new BlockCluster({ settings: { patienceMs: 1_000 }, wrap });
+  const cids = Array.from({ length: 12 }, (_, place) => cluster.keep(0, Uint8Array.of(place)));
+  mute = 0;
+  cluster.node(mute).view.put(new Uint8Array(1_000_000), () => undefined);
+  cluster.wait(50);
+
+  const heard: string[] = [];
+  for (const reader of [1, 2, 3]) {
+    for (const cid of cids) cluster.node(reader).view.read(cid, ({ outcome }) => heard.push(outcome));
+  }
+  cluster.wait(20_000, () => heard.length === 3 * cids.length);
+
+  expect(new Set(heard)).toEqual(new Set(['ok']));
+});

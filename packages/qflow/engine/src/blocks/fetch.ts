@@ -80,16 +80,19 @@ function ask(turn: BlockTurn, fetch: Fetch): boolean {
   if (mayHaveIt.every((peer) => fetch.silent.has(peer))) {
     fetch.silent.clear();
   }
-  const peer = mayHaveIt.find((one) => !fetch.silent.has(one)) as NodeIndex;
   const bytes = fetch.size ?? messageBounds.pieceBytes;
-  const askedBytes = core.askedBytes.get(peer) ?? 0;
+  const owedBy = (one: NodeIndex): number => core.askedBytes.get(one) ?? 0;
   // What clients wait for need not wait for copies.
   const mostBytes = fetch.readers.length > 0 ? 2 * windowBytes : windowBytes;
-  if (askedBytes > 0 && askedBytes + bytes > mostBytes) {
+  // The first choice may never give what it owes, so a client waits for it no longer than for a silent one.
+  const isUrgent = fetch.readers.some(({ sinceMs }) => core.nowMs - sinceMs >= silenceOf(core, fetch));
+  const choices = mayHaveIt.filter((one) => !fetch.silent.has(one)).slice(0, isUrgent ? undefined : 1);
+  const peer = choices.find((one) => owedBy(one) === 0 || owedBy(one) + bytes <= mostBytes);
+  if (peer === undefined) {
     return false;
   }
   fetch.asked = { peer, sinceMs: core.nowMs, bytes };
-  core.askedBytes.set(peer, askedBytes + bytes);
+  core.askedBytes.set(peer, owedBy(peer) + bytes);
   turn.send(peer, { type: 'block-wanted', block: fetch.block });
   return true;
 }
@@ -272,15 +275,19 @@ export function hurry(turn: BlockTurn): void {
 }
 
 /** A peer on a slow link gives other blocks first; but one of its answers may have been lost. */
-function isSilent({ nowMs, heardMs, settings }: BlockCore, { asked, readers }: Fetch): boolean {
+function isSilent(core: BlockCore, fetch: Fetch): boolean {
+  const { nowMs, heardMs } = core;
+  const { asked } = fetch;
   if (asked === null) {
     return false;
   }
   const lastMs = Math.max(asked.sinceMs, heardMs.get(asked.peer) ?? 0);
-  // However little patience there is with a client's read, it is enough to ask a second holder.
-  const forMs = readers.length === 0 ? silentMs : Math.min(silentMs, settings.patienceMs / 2);
-  return nowMs - lastMs >= forMs || nowMs - asked.sinceMs >= 15 * silentMs;
+  return nowMs - lastMs >= silenceOf(core, fetch) || nowMs - asked.sinceMs >= 15 * silentMs;
 }
+
+/** However little patience there is with a client's read, it is enough to ask a second holder. */
+const silenceOf = ({ settings }: BlockCore, { readers }: Fetch): number =>
+  readers.length === 0 ? silentMs : Math.min(silentMs, settings.patienceMs / 2);
 
 /** The link to a peer is gone, and with it all that it was asked for. */
 export function askOthers(turn: BlockTurn, peer: NodeIndex): void {
