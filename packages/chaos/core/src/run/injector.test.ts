@@ -321,6 +321,17 @@ test('does not come to the node of another fault when a third one has that by th
   expect(late?.injectedAtMs).toBeGreaterThanOrEqual(third?.healedAtMs ?? Number.POSITIVE_INFINITY);
 });
 
+test('kills no node that runs again under another fault, whose healing would start it', async () => {
+  const { run, injector } = world({ acceptsDamage: true }, 4);
+  await run(
+    at(0, damageLog({ nodes: anyNode, how: 'flip' }), { label: 'first', lastsMs: 800 }),
+    at(300, wipe({ nodes: { sameAs: 'first' } }), { lastsMs: 1_000 }),
+  );
+
+  const [first, second] = injector.records();
+  expect(second?.injectedAtMs).toBeGreaterThanOrEqual(first?.healedAtMs ?? Number.POSITIVE_INFINITY);
+});
+
 test('harms nobody who is armed for another fault before that harm is proved', async () => {
   const { run, injector, deeds } = world();
   await run(

@@ -184,10 +184,12 @@ export class Victims {
 }
 
 /** Whether a fault at the nodes of another one may come beside this entry. Whoever names nodes knows what comes together. */
-function belongTogether({ label, fault }: TimelineEntry, { name, nodes: selection }: Fault): boolean {
+function belongTogether({ label, fault }: TimelineEntry, { name, needs, nodes: selection }: Fault): boolean {
   if (typeof selection !== 'object' || !('sameAs' in selection)) return true;
   // A harm that lasts has one level at a node.
   if (fault.name === name && fault.proveHealed !== undefined) return false;
+  // Whichever ended first would start the node that the other one has killed.
+  if ([needs, fault.needs].every((some) => some.includes('processes.restart'))) return false;
   const { nodes } = fault;
   return (
     label === selection.sameAs || (typeof nodes === 'object' && 'sameAs' in nodes && nodes.sameAs === selection.sameAs)
