@@ -1,4 +1,4 @@
-import { crash, type Experiment, experiment, rareEvent, when } from '@qflow/chaos-core';
+import { configured, crash, type Experiment, experiment, plainConfiguration, rareEvent, when } from '@qflow/chaos-core';
 import { type HistoryEvent, isDeed, isNodeEvent, isOperation } from '@qflow/checkers';
 import { simulation } from '@qflow/environments';
 import { anythingAtOnce } from '@qflow/suites';
@@ -40,6 +40,35 @@ test('storms are sieges, which the healthy nodes hold out while watchers read an
   // Watchers have numbers above those of all clients.
   const watched = events.filter(isOperation).filter(({ process, type }) => process >= 1_000_000 && type === 'ok');
   expect(watched.map(({ f }) => f)).toEqual(expect.arrayContaining(['entries', 'deliveries']));
+});
+
+test('a siege passes where the nodes turn away some of its many reads, and serve each that comes alone', async () => {
+  const fault = { kind: 'latency', nodes: 'all', delayMs: 350, jitterMs: 50 };
+  const limits = { linkQueueBytes: null, horizon: 0, knobs: { viewTimeoutMs: 0.1, restMs: 0.8, blockIntervalMs: 1 } };
+  const siege = configured(anythingAtOnce, {
+    ...plainConfiguration(anythingAtOnce),
+    conditions: { link: null, limits, machines: [], disks: [], clocks: [] },
+    harmMs: 4_000,
+    timeline: [{ label: null, starts: { atMs: 0 }, fault, lastsMs: null, repeats: null }],
+    siege: { asksForMs: 4_000 },
+    endsQuietly: true,
+    isOutage: true,
+    isTimed: false,
+  });
+  const events: HistoryEvent[] = [];
+  const historyEvent = (event: HistoryEvent): void => void events.push(event);
+
+  const { result } = await runOnce({
+    experiment: siege,
+    environment: simulation(),
+    target: qflow(),
+    seed: 1,
+    historyEvent,
+  });
+
+  const reads = events.slice(events.findIndex((event) => isNodeEvent(event) && event.event === 'besieged'));
+  expect(reads.filter(isOperation).some(({ error }) => String(error).endsWith('overloaded'))).toBe(true);
+  expect(result.checks).toContainEqual(expect.objectContaining({ name: 'holds-out', verdict: 'pass' }));
 });
 
 test('disks of storms fail now and then, until the time that was drawn', async () => {

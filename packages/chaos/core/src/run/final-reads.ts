@@ -35,12 +35,14 @@ async function idle(stage: Stage, forMs: number): Promise<void> {
   }
 }
 
+/** All at once. Gives back for each node the reads that it did not serve. */
 export async function readAll(
   stage: Stage,
   reads: readonly PlannedOperation[],
   nodes = stage.cluster.nodes,
-): Promise<void> {
-  await Promise.all(nodes.flatMap((node) => reads.map((read) => untilRead(stage, node, read))));
+): Promise<readonly (readonly PlannedOperation[])[]> {
+  const areServed = await Promise.all(nodes.flatMap((node) => reads.map((read) => untilRead(stage, node, read))));
+  return nodes.map((_, turn) => reads.filter((_read, place) => !areServed[turn * reads.length + place]));
 }
 
 /** All at once: what a node then says of itself it can have from nowhere but its disk. */
@@ -57,10 +59,11 @@ async function untilRead(
   { experiment, processes, cut }: Stage,
   node: ClusterNode,
   read: PlannedOperation,
-): Promise<void> {
+): Promise<boolean> {
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
     cut.signal.throwIfAborted();
     const { type } = await processes.applyAt(node, read, experiment.workload.timeoutMs);
-    if (type === 'ok') return;
+    if (type === 'ok') return true;
   }
+  return false;
 }

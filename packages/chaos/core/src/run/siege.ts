@@ -1,3 +1,4 @@
+import type { PlannedOperation } from '../cluster/client.ts';
 import type { ClusterNode } from '../cluster/cluster.ts';
 import { readAll } from './final-reads.ts';
 import type { Stage } from './stage.ts';
@@ -46,5 +47,16 @@ export async function holdOut(stage: Stage): Promise<void> {
   }
   // A signal would end the flows that the final reads want to find waiting.
   const reads = experiment.workload.finalReads().filter(({ f }) => f !== 'signal');
-  await readAll(stage, reads, cluster.nodes.filter(isHealthy));
+  const healthy = cluster.nodes.filter(isHealthy);
+  const unserved = await readAll(stage, reads, healthy);
+  await Promise.all(healthy.map((node, place) => readInTurn(stage, node, unserved[place]!)));
+}
+
+/** A node may turn away part of many reads that come at once. It owes an answer to one that comes alone. */
+async function readInTurn(stage: Stage, node: ClusterNode, reads: readonly PlannedOperation[]): Promise<void> {
+  const { clock } = stage.cluster;
+  const endNs = clock.nowNs() + FOR_GOOD_MS * 1e6;
+  for (const read of reads) {
+    if (clock.nowNs() < endNs) await readAll(stage, [read], [node]);
+  }
 }
