@@ -1,27 +1,13 @@
 import { createRandom } from '@qflow/simulation';
 import { expect, test } from 'vitest';
 import { type RunConfiguration, runConfigurationSchema } from '../experiment/configuration.ts';
-import { experiment } from '../experiment/define.ts';
 import { settingsSchema } from '../settings/settings.ts';
-import { register } from '../workloads/register.ts';
 import { configured, startMsOf } from './configured.ts';
 import { draw } from './draw.ts';
 import { disksLost } from './draw-damage.ts';
+import { hardy, storm, tolerance } from './testing/storms.ts';
 
-const storm = experiment({
-  name: 'distributed/anything',
-  question: '?',
-  expectation: '!',
-  cluster: { nodes: 4 },
-  workload: register({ ratePerSecond: 20 }),
-  harmMs: 6_000,
-  isStorm: true,
-  timeline: [],
-  recovery: { withinMs: 10_000 },
-  checks: [{ name: 'holds', check: () => ({ verdict: 'pass' }) }],
-});
-const hardy = experiment({ ...storm, survivesOutages: true });
-const target = { tolerance: (size: number) => Math.floor((size - 1) / 3) };
+const target = { tolerance };
 const drawn = (seed: number, which = hardy, settings = settingsSchema.parse({})) =>
   draw({ experiment: which, target, settings, random: createRandom(seed) });
 

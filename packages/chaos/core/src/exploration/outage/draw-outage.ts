@@ -28,7 +28,7 @@ export function drawOutage(request: DrawRequest, recipe: Recipe): RunConfigurati
   const harmMs = drawLength(plain.harmMs, random.stream('length'));
   const tolerance = target.tolerance(plain.nodes);
   const last = random.stream('aftermath');
-  const hasAftermath = tolerance > 0 && harmMs > 2 * AFTERMATH_MS && last.unit() < AFTERMATHS;
+  const hasAftermath = tolerance > 0 && harmMs > 1.5 * AFTERMATH_MS && last.unit() < AFTERMATHS;
   const untilMs = hasAftermath ? harmMs - AFTERMATH_MS : harmMs;
   const entries = leavingOneNode(recipe.strands, plain.nodes)
     .flatMap((strand, place) => entriesOf(strand, untilMs, random.stream(`times ${place}`)))

@@ -1,34 +1,18 @@
 import { createRandom } from '@qflow/simulation';
 import { expect, test } from 'vitest';
 import { type RunConfiguration, runConfigurationSchema } from '../../experiment/configuration.ts';
-import { experiment } from '../../experiment/define.ts';
 import { greatestHarm, scheduleOf } from '../../experiment/schedule.ts';
 import { limitOf } from '../../safety/gate.ts';
 import { settingsSchema } from '../../settings/settings.ts';
-import { register } from '../../workloads/register.ts';
 import { configured } from '../configured.ts';
 import { draw } from '../draw.ts';
 import { disksLost } from '../draw-damage.ts';
+import { hardy, storm, tolerance } from '../testing/storms.ts';
 import { Breeder } from './breeder.ts';
 import { momentOf, stopAt } from './moment.ts';
-import { Search } from './search.ts';
 
-const storm = experiment({
-  name: 'distributed/anything',
-  question: '?',
-  expectation: '!',
-  cluster: { nodes: 4 },
-  workload: register({ ratePerSecond: 20 }),
-  baselineMs: 500,
-  harmMs: 6_000,
-  isStorm: true,
-  timeline: [],
-  recovery: { withinMs: 10_000 },
-  checks: [{ name: 'holds', check: () => ({ verdict: 'pass' }) }],
-});
-const hardy = experiment({ ...storm, survivesOutages: true });
 const settings = settingsSchema.parse({});
-const target = { tolerance: (size: number) => Math.floor((size - 1) / 3), reports: ['vote', 'never'] };
+const target = { tolerance, reports: ['vote', 'never'] };
 const givingUp = momentOf({ event: 'vote', value: { kind: 'nullify', view: 3, digest: '0a1b' } });
 const has = (kind: string, { timeline }: RunConfiguration): boolean =>
   timeline.some(({ fault }) => fault.kind === kind);
@@ -43,16 +27,6 @@ function bred(fruitful: string, seed = 1): readonly RunConfiguration[] {
     return outage;
   });
 }
-
-test('search tries storms of every kind', () => {
-  const search = new Search({ experiments: [hardy], target, settings, random: createRandom(1) });
-  const kinds = Array.from({ length: 12 }, () => {
-    const { siege, isOutage } = search.next().configuration;
-    return siege !== undefined ? 'siege' : isOutage === true ? 'outage' : 'tolerated';
-  });
-
-  expect(new Set(kinds)).toEqual(new Set(['siege', 'outage', 'tolerated']));
-});
 
 test('search comes back to the faults under which new things show', () => {
   const withCuts = (fruitful: string): number =>

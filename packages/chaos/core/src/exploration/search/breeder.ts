@@ -5,6 +5,7 @@ import { drawRecipe, type Recipe, STRANDS } from '../outage/recipe.ts';
 import type { DrawRequest } from '../request.ts';
 import type { Tally } from './behaviour.ts';
 import { atExtremes, changeRecipe, type Reached, withoutIdleLoops } from './change-recipe.ts';
+import { harsher } from './small-storm.ts';
 
 interface Tried extends Tally {
   readonly recipe: Recipe;
@@ -37,7 +38,7 @@ export class Breeder {
     const fresh = this.#seldomRenewing(atExtremes(drawRecipe(request, STRANDS.most)));
     const isNew = this.#kept.length < FOUNDERS || random.unit() < NEW_RECIPES;
     const recipe = isNew ? withoutIdleLoops(fresh, [], random) : this.#offspring(fresh, random);
-    const configuration = drawOutage(request, recipe);
+    const configuration = harsher(drawOutage(request, recipe), request);
     this.#underWay.set(configuration, recipe);
     return configuration;
   }

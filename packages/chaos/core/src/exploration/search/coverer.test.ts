@@ -2,9 +2,9 @@ import { expect, test } from 'vitest';
 import type { RunConfiguration } from '../../experiment/configuration.ts';
 import { Coverer } from './coverer.ts';
 
-const world = (faults: readonly object[], nodes = 4): RunConfiguration => ({
-  nodes,
-  clients: nodes,
+const world = (faults: readonly object[]): RunConfiguration => ({
+  nodes: 4,
+  clients: 4,
   conditions: null,
   workload: null,
   baselineMs: 500,
@@ -36,11 +36,4 @@ test('other numbers make no other fault, and other options do', () => {
   coverer.choose([lie({ garble: 0.2 })]);
 
   expect(coverer.choose([lie({ garble: 0.9 }), withholding])).toBe(withholding);
-});
-
-test('it takes the smaller cluster, until that has had its turns', () => {
-  const coverer = new Coverer();
-  const sizes = Array.from({ length: 3 }, () => coverer.choose([world([crash], 7), world([crash])]).nodes);
-
-  expect(sizes).toEqual([4, 4, 7]);
 });

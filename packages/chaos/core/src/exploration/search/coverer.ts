@@ -13,10 +13,9 @@ export class Coverer {
     const rated = drawn.map((configuration) => {
       const pairs = pairsIn(configuration);
       const novelty = pairs.reduce((sum, pair) => sum + 1 / (1 + (this.#worlds.get(pair) ?? 0)), 0);
-      // Messages grow with the square of the nodes, and all else with their number.
-      return { configuration, pairs, worth: novelty / configuration.nodes ** 1.5 };
+      return { configuration, pairs, novelty };
     });
-    const best = rated.reduce((one, other) => (other.worth > one.worth ? other : one));
+    const best = rated.reduce((one, other) => (other.novelty > one.novelty ? other : one));
     for (const pair of best.pairs) this.#worlds.set(pair, (this.#worlds.get(pair) ?? 0) + 1);
     return best.configuration;
   }
@@ -40,8 +39,9 @@ function sortOf({ fault: { nodes, ...options }, lastsMs }: EntryData): string {
   return [...words, nodes === 'all' ? 'of all' : '', lastsMs === null ? 'for good' : ''].join(' ');
 }
 
-function traitsOf({ conditions, nodes, endsQuietly, endsBare, siege, harmMs }: RunConfiguration): readonly string[] {
-  const ends = { endsQuietly, endsBare, lull: siege !== undefined && siege.asksForMs < harmMs };
+function traitsOf({ conditions, endsBare, siege, harmMs }: RunConfiguration): readonly string[] {
+  const ends = { endsBare, lull: siege !== undefined && siege.asksForMs < harmMs };
   const given = Object.entries({ ...conditions?.limits, ...ends }).flatMap(([name, value]) => (value ? [name] : []));
-  return [...given, `${nodes} nodes`];
+  // A fault alone is a pair, too.
+  return [...given, 'any world'];
 }

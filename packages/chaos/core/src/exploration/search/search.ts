@@ -84,7 +84,7 @@ export class Search {
     const energy = seen.size - before;
     if (energy > 0) this.#novel += 1;
     const ofStorms = this.#ofStorms.get(candidate.experiment);
-    if (ofStorms !== undefined) ofStorms.learn(candidate.configuration, features, tally);
+    if (ofStorms !== undefined) ofStorms.learn(candidate.configuration, features, tally, energy > 0);
     else if (energy > 0) this.#kept.push({ ...candidate, energy });
     return energy;
   }

@@ -4,30 +4,57 @@ import type { DrawRequest } from '../request.ts';
 import type { Tally } from './behaviour.ts';
 import { Breeder } from './breeder.ts';
 import { Coverer } from './coverer.ts';
+import { harsher, scaledDown } from './small-storm.ts';
 
-/** Search turns this share of the other storms into outages: only those learn from earlier runs. */
-const MORE_OUTAGES = 0.15;
+/** Some bugs show in one kind only. Kinds take turns, since chance would leave one out for long. */
+const TURNS = [
+  'siege',
+  'outage',
+  'tolerated',
+  'outage',
+  'siege',
+  'outage',
+  'tolerated',
+  'siege',
+  'outage',
+  'drawn',
+] as const;
 /** How many drawn worlds compete for one run. Storms within the tolerance take long to draw. */
 const DRAWN = { siege: 12, tolerated: 5 } as const;
 
-/** Chance decides the kind of each storm, since some bugs show in one kind only. Outages are bred, and the others chosen. */
+/**
+ * Tries small storms for as long as they show something new: outages are bred, and the others chosen. After one that showed nothing
+ * new comes a storm of full size, as a seed draws it.
+ */
 export class StormSearch {
   readonly #breeder = new Breeder();
   readonly #coverer = new Coverer();
+  readonly #small = new WeakSet<RunConfiguration>();
+  #turn = 0;
+  #isStale = false;
 
   next(request: DrawRequest): RunConfiguration {
-    const kind = kindOf(request);
-    if (kind === 'outage' || request.random.stream('more outages').unit() < MORE_OUTAGES)
-      return this.#breeder.next(request);
+    const kind = this.#isStale ? 'drawn' : TURNS[this.#turn++ % TURNS.length]!;
+    this.#isStale = false;
+    if (kind === 'drawn') return draw(request);
+    const small = scaledDown(request);
+    const configuration = kind === 'outage' ? this.#breeder.next(small) : this.#choose(kind, small);
+    this.#small.add(configuration);
+    return configuration;
+  }
+
+  /** @param isNew whether any of the features is */
+  learn(configuration: RunConfiguration, features: readonly string[], tally: Tally, isNew: boolean): void {
+    this.#breeder.learn(configuration, features, tally);
+    if (!isNew && this.#small.has(configuration)) this.#isStale = true;
+  }
+
+  #choose(kind: keyof typeof DRAWN, request: DrawRequest): RunConfiguration {
     const drawn: RunConfiguration[] = [];
     for (let place = 0; drawn.length < DRAWN[kind]; place++) {
       const other = { ...request, random: request.random.stream(`draw ${place}`) };
-      if (kindOf(other) === kind) drawn.push(draw(other));
+      if (kindOf(other) === kind) drawn.push(harsher(draw(other), other));
     }
     return this.#coverer.choose(drawn);
-  }
-
-  learn(configuration: RunConfiguration, features: readonly string[], tally: Tally): void {
-    this.#breeder.learn(configuration, features, tally);
   }
 }

@@ -80,7 +80,7 @@ function drawKnobs(names: readonly string[], random: Random): Pick<Conditions['l
   return turned.length === 0 ? {} : { knobs: Object.fromEntries(turned) };
 }
 
-const drawDiskErrors = (random: Random) => ({
+export const drawDiskErrors = (random: Random) => ({
   share: rounded(MOST_DISK_ERRORS * 10 ** -random.unit()),
   untilMs: FLAKY_UNTIL_MS,
 });

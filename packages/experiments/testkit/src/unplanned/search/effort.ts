@@ -1,4 +1,4 @@
-/** What one way took for one bug, all times together. A time without a find counts with all its worlds. */
+/** What one way took for one bug, all times together. A time without a find counts with all its worlds and events. */
 export interface Effort {
   readonly found: number;
   readonly worlds: number;

@@ -10,12 +10,12 @@ import { onAllCores, type Program } from '../program.ts';
 import { type Storm, tryInStorm } from '../storm.ts';
 import { comparison, type Effort, noEffort, sumOf } from './effort.ts';
 
-// Whether search finds bugs with fewer events than chance: `node packages/experiments/testkit/dist/unplanned/search/main.js WORLDS TIMES [NAME...]`.
-// Both begin with other worlds each time, and give up after so many. Both are told of storms alone.
+// Whether search finds bugs with fewer events than chance: `node packages/experiments/testkit/dist/unplanned/search/main.js EVENTS TIMES [NAME...]`.
+// Both begin with other worlds each time, and give up after so many events. Both are told of storms alone.
 // All bugs are tried in the same worlds. So search learns from the sound engine, and never from what a bug makes of a run.
 
-const [, , mostWorlds = '300', howOften = '3', ...names] = process.argv;
-const [worlds, times] = [countIn(mostWorlds, 'worlds'), countIn(howOften, 'times')];
+const [, , mostEvents = '2400000', howOften = '3', ...names] = process.argv;
+const [budget, times] = [countIn(mostEvents, 'events'), countIn(howOften, 'times')];
 const bugs = bugsNamed(names);
 const asked = { target: qflow(), settings: settingsSchema.parse({}) };
 
@@ -46,7 +46,7 @@ async function effortsOf(by: keyof typeof ways, time: number, program: Program):
   const chooser = ways[by](FIRST_SEED + time);
   const effects = new Map<string, Effect>();
   let efforts = bugs.map(() => noEffort);
-  for (let number = 1; number <= worlds && efforts.some(({ found }) => found === 0); number++) {
+  for (let number = 1; efforts.some(({ found, events }) => found === 0 && events < budget); number++) {
     const candidate = chooser.next(number);
     const world = { ...candidate, experiment: candidate.experiment.name };
     const run: Storm['run'] = (trial) => program.try({ ...world, ...trial });

@@ -1,0 +1,48 @@
+import { createRandom } from '@qflow/simulation';
+import { expect, test } from 'vitest';
+import { type RunConfiguration, runConfigurationSchema } from '../../experiment/configuration.ts';
+import { settingsSchema } from '../../settings/settings.ts';
+import { configured, startMsOf } from '../configured.ts';
+import { hardy, tolerance } from '../testing/storms.ts';
+import { Search } from './search.ts';
+
+function searched(featureOf: (world: number) => string): readonly RunConfiguration[] {
+  const settings = settingsSchema.parse({});
+  const search = new Search({ experiments: [hardy], target: { tolerance }, settings, random: createRandom(1) });
+  return Array.from({ length: 20 }, (_, world) => {
+    const candidate = search.next();
+    search.learn(candidate, [featureOf(world)]);
+    return candidate.configuration;
+  });
+}
+
+const fruitful = searched((world) => `new ${world}`);
+/** Only search shortens the baseline. Less load makes it longer, for as many operations. */
+const isSmall = ({ baselineMs, workload }: RunConfiguration): boolean =>
+  baselineMs < hardy.baselineMs || (baselineMs / 1_000) * Number(workload?.options.ratePerSecond) < 19;
+
+test('search tries small storms of every kind, and now and then one of full size', () => {
+  const small = fruitful.filter(isSmall);
+  const kinds = small.map(({ siege, isOutage }) => (siege ? 'siege' : isOutage ? 'outage' : 'tolerated'));
+
+  expect(new Set(kinds)).toEqual(new Set(['siege', 'outage', 'tolerated']));
+  expect(fruitful.length - small.length).toBe(2);
+});
+
+test('a small storm can be saved and run, and has few nodes, early harm, and enough operations for a steady state', () => {
+  for (const small of fruitful.filter(isSmall)) {
+    const run = configured(hardy, runConfigurationSchema.parse(JSON.parse(JSON.stringify(small))));
+
+    expect(small).toMatchObject({ nodes: 4, endsQuietly: true });
+    expect(Math.min(...small.timeline.map(({ starts }) => startMsOf(starts)))).toBeLessThan(0.6 * hardy.harmMs);
+    expect((run.baselineMs / 1_000) * run.workload.ratePerSecond).toBeGreaterThanOrEqual(16);
+    const untilMs = small.conditions?.limits.diskErrors?.untilMs ?? 0;
+    expect(untilMs).toBeLessThanOrEqual(small.baselineMs + small.harmMs);
+  }
+});
+
+test('each small storm that shows nothing new is followed by one of full size', () => {
+  const sizes = searched(() => 'usual').map((one) => (isSmall(one) ? 'small' : 'full'));
+
+  expect(sizes.slice(0, 6)).toEqual(['small', 'small', 'full', 'small', 'full', 'small']);
+});
