@@ -1,5 +1,6 @@
 import { besideEtcd } from './beside-etcd.ts';
 import { blockCopies } from './blocks.ts';
+import { exploreRates } from './explore/rates.ts';
 import { failover } from './failover.ts';
 import { asTable, machine } from './figure.ts';
 import { flowRuns } from './flows.ts';
@@ -30,6 +31,7 @@ const benches = {
   nodes: nodeVerdicts,
   safety,
   simulation: simulationSpeed,
+  explore: exploreRates,
 } as const;
 
 const asked = process.argv.slice(2);

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type ChaosTestResults, type ExperimentResult, resultSchema } from '@qflow/chaos-core';
 
-const command = join(import.meta.dirname, '../../packages/chaos/command/dist/main.js');
+export const command = join(import.meta.dirname, '../../packages/chaos/command/dist/main.js');
 
 export interface RepeatedRuns {
   /** For people. */
