@@ -81,6 +81,18 @@ describe('a newcomer takes a seat', () => {
     expect(valueAt(cluster, 2, 'k')).toBe('later');
   });
 
+  test('who loses its seat keeps the end of the epoch, to tell it once it is back with other keys', () => {
+    const cluster = new SeatedCluster({ seed: 2 }, [3]);
+    cluster.admit(4);
+    cluster.run(1_000);
+    cluster.crash(3);
+    cluster.restart(3);
+    cluster.run(1_000);
+
+    expect(cluster.closings(3).map(({ epoch }) => epoch)).toEqual([3]);
+    expect(cluster.traced.filter(({ node, event }) => node === 3 && event === 'seat-lost')).toHaveLength(2);
+  });
+
   test('who knows only later ends than a peer needs keeps still, and is not taken for a liar', () => {
     const cluster = new SeatedCluster({ seed: 7 }, [3, 0]);
     cluster.crash(2);

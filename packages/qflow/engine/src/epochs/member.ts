@@ -208,6 +208,17 @@ export function createMember(
     tellBegun();
   };
 
+  /** It may come back with other keys. A peer that was away needs f + 1 who tell it this end, and some may have lost their disks. */
+  const keepEnd = (closing: Closing): void => {
+    try {
+      record.add(closing);
+    } catch (thrown) {
+      if (!(thrown instanceof StorageFailed)) {
+        throw thrown;
+      }
+    }
+  };
+
   /** Into the last of the epochs after these in which the node has a seat. */
   const goOn = (closings: readonly Closing[], state: LedgerState | null): void => {
     next?.cancel();
@@ -218,6 +229,7 @@ export function createMember(
       isOut = true;
       trace.emit('seat-lost', { epoch: present.epoch + 1 });
       requests.refuse();
+      keepEnd(closings[0]!);
       return;
     }
     const { condition } = node.status();
