@@ -58,6 +58,21 @@ test('whoever waits for long is counted only for the time without harm', () => {
   expect(waits(3_000, 9_500)).toBe('fail');
 });
 
+test('whoever stands in line waits only for as long as the line stands still', () => {
+  const last = (toMs: number, f = 'lock') =>
+    nobodyWaits({ withinMs: 1_000, inLine: ['lock'] }).check(
+      historyAt(
+        [0, phase('baseline')],
+        [10, invoke(1, { f, key: 'k' })],
+        [20, invoke(2, { f, key: 'k' })],
+        [900, end(1, 'ok', { f, key: 'k' })],
+        [toMs, end(2, 'ok', { f, key: 'k' })],
+      ),
+    ).verdict;
+
+  expect([last(1_800), last(2_000), last(1_800, 'write')]).toEqual(['pass', 'fail', 'fail']);
+});
+
 const links = (goneMs: number, ...to: readonly string[]) =>
   knowsWhoIsGone({ withinMs: 2_000 }).check(
     historyAt(

@@ -14,6 +14,8 @@ import { type Span, withBareQuorum } from './bare-quorum.ts';
 export interface NobodyWaitsOptions {
   /** Many times what any answer takes when all is well, and less than clients wait for one node. */
   readonly withinMs: number;
+  /** Operations that wait for others of their name and key, as for a lock. Their wait begins anew whenever one of these ends. */
+  readonly inLine?: readonly string[];
 }
 
 /**
@@ -22,7 +24,7 @@ export interface NobodyWaitsOptions {
  * Reads all operations, the deeds, and the phases `steady-state` and `recovery`: nothing is harmed from the first to the first deed, and from
  * the second on. Nor does it count as harm that as many nodes are dead as may be, while nothing else is done.
  */
-export function nobodyWaits({ withinMs }: NobodyWaitsOptions): Checker {
+export function nobodyWaits({ withinMs, inLine = [] }: NobodyWaitsOptions): Checker {
   return {
     name: 'nobody-waits',
 
@@ -30,10 +32,14 @@ export function nobodyWaits({ withinMs }: NobodyWaitsOptions): Checker {
       const endNs = history.events.at(-1)?.time ?? 0;
       const calm = [...calmOf(history, endNs), ...withBareQuorum(history)];
       let longestMs = 0;
-      for (const operation of operations(history)) {
-        const { invocation, completion } = operation;
+      const all = operations(history);
+      for (const operation of all) {
+        const { invocation, completion, f, key } = operation;
+        const line = inLine.includes(f) ? all.filter((other) => other.f === f && other.key === key) : [];
+        const movedNs = line.flatMap((other) => other.completion?.time ?? []);
         for (const { fromNs, toNs } of calm) {
-          const waitedNs = Math.min(completion?.time ?? endNs, toNs) - Math.max(invocation.time, fromNs);
+          const span = { fromNs: Math.max(invocation.time, fromNs), toNs: Math.min(completion?.time ?? endNs, toNs) };
+          const waitedNs = longestWithout(movedNs, span);
           longestMs = Math.max(longestMs, waitedNs / 1e6);
           if (waitedNs <= withinMs * 1e6) continue;
           const waited = `${Math.round(waitedNs / 1e6)} ms while a quorum was well`;
@@ -43,6 +49,12 @@ export function nobodyWaits({ withinMs }: NobodyWaitsOptions): Checker {
       return calm.length > 0 ? pass([{ longestMs, withinMs }]) : inconclusive('there was no time without harm');
     },
   };
+}
+
+/** The longest part of a span in which none of these times lies. */
+function longestWithout(timesNs: readonly number[], { fromNs, toNs }: Span): number {
+  const inside = timesNs.filter((time) => time > fromNs && time < toNs).sort((one, other) => one - other);
+  return Math.max(...[...inside, toNs].map((time, place) => time - (inside[place - 1] ?? fromNs)));
 }
 
 function calmOf({ events }: History, endNs: number): readonly Span[] {

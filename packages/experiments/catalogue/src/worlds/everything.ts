@@ -139,6 +139,6 @@ export const anythingAtOnce = experiment({
     ifAny(knowsWhoIsGone({ withinMs: 2_500 })),
     ifAny(noLeak()),
     ifAny(nothingPilesUp()),
-    nobodyWaits({ withinMs: seconds(6) }),
+    nobodyWaits({ withinMs: seconds(6), inLine: ['guarded-write'] }),
   ],
 });
