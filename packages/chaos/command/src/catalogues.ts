@@ -2,6 +2,13 @@ import type { Environment, EnvironmentName, Experiment, Target } from '@qflow/ch
 import type { SimulationOptions } from '@qflow/environments';
 import type { OwnSystem } from '@qflow/own-systems';
 
+/** A module of the user's that exports a target. */
+export interface TargetModule {
+  /** As runs call its target. */
+  readonly name: string;
+  readonly path: string;
+}
+
 /** All that can be chosen from. The only place that knows every part. */
 export interface Catalogues {
   readonly experiments: readonly Experiment[];
@@ -15,6 +22,8 @@ export interface Catalogues {
   readonly targets: Readonly<Record<string, () => Target>>;
   /** Those that others made, with what belongs to them. */
   readonly systems?: Readonly<Record<string, () => OwnSystem>>;
+  /** Where the target and the experiments come from, if not from this program. */
+  readonly module?: TargetModule;
 }
 
 export async function catalogues(): Promise<Catalogues> {

@@ -6,6 +6,7 @@ import type { HaltFlags } from './commands/halt.ts';
 import type { HistoryFlags } from './commands/history.ts';
 import type { ProxyFlags } from './commands/proxy.ts';
 import type { RecoverFlags } from './commands/recover.ts';
+import type { ReplayFlags } from './commands/replay.ts';
 import type { ShrinkFlags } from './commands/shrink.ts';
 import type { TrendFlags } from './commands/trend.ts';
 import { endings, exitCodes } from './exit-codes.ts';
@@ -68,9 +69,9 @@ export async function main(
       exitCode = await halt(reason, flags, io);
     },
     resume: async () => (await import('./commands/halt.ts')).resume(io),
-    replay: async (file) => {
+    replay: async (file, flags) => {
       const { replay } = await import('./commands/replay.ts');
-      exitCode = await replay(file, io, await load());
+      exitCode = await replay(file, flags, io, await load());
     },
     shrink: async (file, flags) => {
       const { shrink } = await import('./commands/shrink.ts');
@@ -119,7 +120,7 @@ interface Actions {
   recover(directories: readonly string[], flags: RecoverFlags): Promise<void>;
   halt(reason: string | undefined, flags: HaltFlags): Promise<void>;
   resume(): Promise<void>;
-  replay(file: string): Promise<void>;
+  replay(file: string, flags: ReplayFlags): Promise<void>;
   shrink(file: string, flags: ShrinkFlags): Promise<void>;
   proxy(flags: ProxyFlags): Promise<void>;
   doctor(flags: DoctorFlags): Promise<void>;
@@ -158,12 +159,14 @@ function programOf(io: Io, actions: Actions): Command {
     .command('replay')
     .description('repeat a simulated run from its journal, and compare the two')
     .argument('<file>', 'a failing run of a range (failures/*.json), or run.json of a single run')
-    .action((file: string) => actions.replay(file));
+    .option('--target <file>', 'the module of your own with which the run was made')
+    .action((file: string, flags: ReplayFlags) => actions.replay(file, flags));
   program
     .command('shrink')
     .description('reduce a failing run to the smallest one that fails in the same way')
     .argument('<file>', 'a journal, as for replay; the smallest run is written beside it')
     .option('--within <time>', 'how long to look for a smaller run: 60s, 5m; a bare number is seconds (60s)')
+    .option('--target <file>', 'the module of your own with which the run was made')
     .action((file: string, flags: ShrinkFlags) => actions.shrink(file, flags));
 
   const explore = program

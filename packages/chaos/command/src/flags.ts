@@ -110,7 +110,10 @@ export function addRunFlags(run: Command): void {
 export function addExploreFlags(explore: Command): void {
   explore
     .option('--for <time>', 'how long to search: 10m, 90s; a bare number is seconds', '10m')
-    .option('--target <name or file>', 'the system to test: qflow (the default)')
+    .option(
+      '--target <name or file>',
+      'the system to test: qflow (the default), or a module of your own that exports it',
+    )
     .option('--seed <number>', 'decides every random choice of the search (default: drawn)')
     .option('--jobs <number>', 'how many worlds run at once (default: one a core)')
     .option('--shrink-within <time>', 'how long to look for the smallest run behind each distinct failure (60s)')

@@ -232,3 +232,30 @@ test('Ctrl-C heals, writes what is known, and ends with 130', async () => {
   const result = resultSchema.parse(JSON.parse(readFileSync(join(place, 'out/result.json'), 'utf8')));
   expect(result.nodeFailure.details).toMatchObject([{ verdict: 'aborted', residue: [] }]);
 });
+
+test('explore runs the experiment of a module in its threads, and replay and shrink load that module only when told', async () => {
+  const module = `import { at, crash, experiment, qflow, register } from 'qflow-chaos';
+    const count: number = 1;
+    const mine = experiment({
+      name: 'nodes/mine', question: '?', expectation: '!', cluster: { nodes: 4, isFixed: true },
+      workload: register({ ratePerSecond: 25 }), baselineMs: 800, harmMs: 1000, recovery: { withinMs: 5000 },
+      timeline: [at(100, crash({ nodes: { role: 'any', count } }), { lastsMs: 300 })],
+      checks: [{ name: 'never', check: () => ({ verdict: 'fail', reason: 'as ever', evidence: [] }) }],
+    });
+    export default { target: qflow(), experiments: [mine] };`;
+  writeFileSync(join(place, 'own.ts'), module);
+  const ran = (line: string) => start(...line.split(' ')).ended;
+
+  const { exitCode, out } = await ran('explore nodes/mine --target own.ts --for 1ms --seed 1 --no-shrink --out out');
+  const [, journal] = /replay: qflow-chaos replay (\S+) --target own\.ts\n/.exec(out) ?? [];
+
+  expect([exitCode, out]).toEqual([1, expect.stringContaining('never: as ever')]);
+  expect(await ran(`replay ${journal}`)).toMatchObject({
+    exitCode: 2,
+    error: expect.stringContaining('add --target own.ts'),
+  });
+  expect((await ran(`replay ${journal} --target own.ts`)).out).toContain('same verdict, fail, same fingerprint');
+  expect((await ran(`shrink ${journal} --target own.ts --within 1s`)).out).toContain(
+    '-shrunk.json --target own.ts (same verdict',
+  );
+}, 120_000);

@@ -8,10 +8,16 @@ import { breachOf } from '../runs/breach.ts';
 import { thisProgram } from '../runs/build.ts';
 import { oneRun } from '../runs/one-run.ts';
 import { comparison, orderOf } from '../runs/replay-order.ts';
+import { moduleFor, withModule } from '../runs/with-module.ts';
+
+export interface ReplayFlags {
+  readonly target?: string;
+}
 
 /** Runs what a file says once more, and tells whether the same came out. Resolves with the exit code of that run. @throws Misuse */
-export async function replay(file: string, io: Io, catalogues: Catalogues): Promise<number> {
+export async function replay(file: string, flags: ReplayFlags, io: Io, known: Catalogues): Promise<number> {
   const recorded = readRunFile(file, io);
+  const catalogues = await withModule(known, moduleFor(recorded, flags.target, io.workingDirectory));
   const program = thisProgram();
   const interruption = listen(io, (line) => io.error(`${line}\n`));
   try {

@@ -12,13 +12,14 @@ import type { RunOrder, RunReport } from '../runs/one-run.ts';
 import { replayCommand } from '../runs/replay-command.ts';
 import { type Runs, runsInPlace } from '../runs/runs.ts';
 import { runsInThreads } from '../runs/threads.ts';
+import { replayOf, withModule } from '../runs/with-module.ts';
 import { documentOf } from '../seeds/document.ts';
 import { lostReport } from '../seeds/lost-report.ts';
 import { printed, printedRegressions, verdictsOf } from '../seeds/print.ts';
 import { Progress } from '../seeds/progress.ts';
 import { type Regression, regressionsOf } from '../seeds/regressions.ts';
 import type { Saved } from '../seeds/saved.ts';
-import { shrinkAndSave } from '../seeds/shrink-and-save.ts';
+import { type Shrinking, shrinkAndSave } from '../seeds/shrink-and-save.ts';
 import { type Group, Tally } from '../seeds/tally.ts';
 import { searchedWorlds, type Worlds, worldsOfSeeds } from '../seeds/worlds.ts';
 
@@ -28,8 +29,9 @@ export async function seeds(
   directory: RunDirectory,
   lever: SafetyLever,
   io: Io,
-  catalogues: Catalogues,
+  known: Catalogues,
 ): Promise<number> {
+  const catalogues = await withModule(known, asked.module);
   const request = asked.seeds === null ? whatRuns(asked, catalogues) : asked;
   const { experiments, target, targetName, seeds: range, searchMs, draws } = request;
   const say = (line: string): void => io.error(`${line}\n`);
@@ -51,7 +53,7 @@ export async function seeds(
     const save = (report: RunReport): Saved => {
       written += 1;
       const replay = worlds.areSeeds ? replayCommand(report.file, draws) : null;
-      return keep(report, replay, written, directory, io, say);
+      return keep(report, replay, written, { directory, catalogues, workingDirectory: io.workingDirectory, say });
     };
     const regressions: Regression[] = [];
     const uncompared: RunReport[] = [];
@@ -147,7 +149,7 @@ export function openRuns(
 ): Runs {
   return threadProgram === undefined || isInPlace === true
     ? runsInPlace(catalogues)
-    : runsInThreads(threadProgram, jobs ?? availableParallelism());
+    : runsInThreads(threadProgram, jobs ?? availableParallelism(), catalogues.module ?? null);
 }
 
 /** As many at a time as there is room for, each started when one before it has ended: a long range takes no memory. */
@@ -181,14 +183,17 @@ function keep(
   { file }: RunReport,
   command: string | null,
   number: number,
-  directory: RunDirectory,
-  { workingDirectory }: Pick<Io, 'workingDirectory'>,
-  say: (line: string) => void,
+  {
+    directory,
+    catalogues,
+    workingDirectory,
+    say,
+  }: Pick<Shrinking, 'directory' | 'catalogues' | 'workingDirectory' | 'say'>,
 ): Saved {
   const named = `${file.experiment.replace('/', '-')}-${file.seed}`;
   // Search takes a seed again.
   const name = join('failures', `${command === null ? `${named}-${number}` : named}.json`);
-  const replay = command ?? `qflow-chaos replay ${shownPath(join(directory.path, name), workingDirectory)}`;
+  const replay = command ?? replayOf(join(directory.path, name), catalogues, workingDirectory);
   try {
     directory.write({ name, content: printRunFile(file) });
     return { replay, file: name };

@@ -6,18 +6,20 @@ import { fileWriter } from '../run/run-directory.ts';
 import { thisProgram } from '../runs/build.ts';
 import { oneRun } from '../runs/one-run.ts';
 import { orderOf } from '../runs/replay-order.ts';
+import { moduleFor, withModule } from '../runs/with-module.ts';
 import { shrinkOne } from '../seeds/shrink-and-save.ts';
 import { shrinkTimeOf } from '../seeds/shrink-time.ts';
-import { readRunFile } from './replay.ts';
+import { type ReplayFlags, readRunFile } from './replay.ts';
 import { endingOf, openRuns } from './seeds.ts';
 
-export interface ShrinkFlags {
+export interface ShrinkFlags extends ReplayFlags {
   readonly within?: string;
 }
 
 /** Reduces a failing run that was written down. Resolves with 0 when a smaller one was found, 1 when there is none. @throws Misuse */
-export async function shrink(file: string, flags: ShrinkFlags, io: Io, catalogues: Catalogues): Promise<number> {
+export async function shrink(file: string, flags: ShrinkFlags, io: Io, known: Catalogues): Promise<number> {
   const recorded = readRunFile(file, io);
+  const catalogues = await withModule(known, moduleFor(recorded, flags.target, io.workingDirectory));
   const withinMs = shrinkTimeOf(flags.within, '--within');
   const program = thisProgram();
   const { fileLever, stateDirectory } = await import('@qflow/environments');

@@ -1,7 +1,7 @@
 import { dirname, resolve } from 'node:path';
 import { type Experiment, Misuse, type Target } from '@qflow/chaos-core';
 import { experimentsOf, exportedSystem, type OwnSystem, writtenSystem, writtenSystemSchema } from '@qflow/own-systems';
-import type { Catalogues } from '../catalogues.ts';
+import type { Catalogues, TargetModule } from '../catalogues.ts';
 import { openConfiguration } from '../configuration/document.ts';
 import type { Configuration } from '../configuration/schema.ts';
 import type { RunFlags } from '../flags.ts';
@@ -22,6 +22,8 @@ export interface ChosenTarget {
   readonly replayFlags: readonly string[];
   /** Where others made it: with what belongs to it. Null for Qflow. */
   readonly own: OwnSystem | null;
+  /** Where a module exports it. */
+  readonly module?: TargetModule;
 }
 
 /** Flag over file over Qflow. @throws Misuse */
@@ -52,7 +54,8 @@ export async function chosenTarget(
   if (ready !== undefined) return own(said, ready(), targetFlags(said), catalogues);
   if (isModule(said)) {
     const where = isInFile ? `${placed()}: ${said}` : `--target ${said}`;
-    return own(said, await exportedBy(said, base, where), isInFile ? byFile : targetFlags(said), catalogues);
+    const chosen = own(said, await exportedBy(said, base, where), isInFile ? byFile : targetFlags(said), catalogues);
+    return { ...chosen, module: { name: said, path: resolve(base, said) } };
   }
   if (/\.(ya?ml|json)$/.test(said)) {
     throw new Misuse(said, `--target ${said}: that file says what the system is, and more; take --config ${said}`);

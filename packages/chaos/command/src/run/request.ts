@@ -16,7 +16,7 @@ import {
   type Target,
 } from '@qflow/chaos-core';
 import { formats, type ReportFormat } from '@qflow/report';
-import type { Catalogues } from '../catalogues.ts';
+import type { Catalogues, TargetModule } from '../catalogues.ts';
 import { fromFile, readConfiguration } from '../configuration/read.ts';
 import { alertsOf, probesOf } from '../configuration/safety.ts';
 import { type Configuration, settingNames } from '../configuration/schema.ts';
@@ -41,6 +41,8 @@ export interface RunRequest {
   readonly targetName: string;
   /** The system with what belongs to it, where others made it; null for Qflow. */
   readonly own: ChosenTarget['own'];
+  /** The module that exports it, if one does. */
+  readonly module: TargetModule | null;
   /** Nobody named experiments: whatever fits is wanted. */
   readonly wantsAll: boolean;
   readonly settings: ChaosTestConfig;
@@ -129,6 +131,7 @@ export async function resolveRequest(
     target,
     targetName,
     own: chosenOne.own,
+    module: chosenOne.module ?? null,
     wantsAll: named.length === 0,
     settings,
     rules: safetyRulesSchema.parse(file.safety ?? {}),

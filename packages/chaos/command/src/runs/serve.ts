@@ -1,13 +1,14 @@
-import { parentPort } from 'node:worker_threads';
+import { parentPort, workerData } from 'node:worker_threads';
 import { Misuse } from '@qflow/chaos-core';
-import { catalogues } from '../catalogues.ts';
+import { catalogues, type TargetModule } from '../catalogues.ts';
 import type { FromThread, ToThread } from './messages.ts';
 import { oneRun } from './one-run.ts';
+import { withModule } from './with-module.ts';
 
 /** A thread's whole life: takes an order, runs it, answers, takes the next. Ended from outside. */
 export async function serve(): Promise<void> {
   const port = parentPort!;
-  const known = await catalogues();
+  const known = await withModule(await catalogues(), workerData as TargetModule | null);
   const answer = (message: FromThread): void => port.postMessage(message);
 
   port.on('message', (order: ToThread) => {

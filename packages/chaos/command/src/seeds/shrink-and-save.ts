@@ -2,12 +2,13 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseRunFile, printRunFile, type RunFile } from '@qflow/chaos-core';
 import type { Catalogues } from '../catalogues.ts';
-import { type RunDirectory, shownPath } from '../run/run-directory.ts';
+import type { RunDirectory } from '../run/run-directory.ts';
 import type { Program } from '../runs/build.ts';
 import type { RunReport } from '../runs/one-run.ts';
 import { comparison, orderOf } from '../runs/replay-order.ts';
 import type { Runs } from '../runs/runs.ts';
 import { shrinkRun, sizeOf } from '../runs/shrink-run.ts';
+import { replayOf } from '../runs/with-module.ts';
 import type { Saved } from './saved.ts';
 import type { Group } from './tally.ts';
 
@@ -51,14 +52,13 @@ export async function shrinkOne(
   directory.write({ name, content: printRunFile(shrunk.file) });
   const written = join(directory.path, name);
   const again = await runs.run(orderOf(read(written), program));
-  const shown = shownPath(written, workingDirectory);
   return {
     file: name,
     lines: [
       `shrunk from ${sizeOf(shrunk.before)}`,
       `         to ${sizeOf(shrunk.file.configuration ?? shrunk.before)}`,
       `            in ${shrunk.tried} runs${shrunk.isMinimal ? '; nothing more can be left out' : '; the time was over before all was tried'}`,
-      `replay: qflow-chaos replay ${shown} (${comparison(shrunk.file, again.file, program).summary})`,
+      `replay: ${replayOf(written, catalogues, workingDirectory)} (${comparison(shrunk.file, again.file, program).summary})`,
     ],
   };
 }
