@@ -32,15 +32,16 @@ async function rateOf(what: string, chosen: readonly string[]): Promise<Figure> 
     // V8 compiles and collects on threads of its own, which would take a second core.
     const onOneCore = ['--cpu-list', '0', process.execPath, command, 'explore', ...chosen, ...flags];
     const startMs = performance.now();
-    await once(spawn('taskset', onOneCore, { stdio: ['ignore', 'ignore', 'inherit'] }), 'exit');
+    await once(spawn('taskset', onOneCore, { stdio: 'ignore' }), 'exit');
     const tookMs = performance.now() - startMs;
     const { runs, virtualMs, verdicts }: Searched = JSON.parse(await readFile(join(directory, 'seeds.json'), 'utf8'));
+    if (verdicts.pass !== runs) throw new Error(`not all ${what} passed: ${JSON.stringify(verdicts)}`);
     return {
       what: `${what}, on one core`,
       measured: (runs * 3_600_000) / tookMs,
       unit: 'an hour',
       samples: runs,
-      note: `${(virtualMs / runs / 1_000).toFixed(1)} virtual seconds each; ${verdicts.pass ?? 0} passed`,
+      note: `${(virtualMs / runs / 1_000).toFixed(1)} virtual seconds each`,
     };
   } finally {
     await rm(directory, { recursive: true, force: true });

@@ -4,13 +4,13 @@ import { qflow } from '@qflow/targets';
 
 const one = { nodes: { role: 'any', count: 1 } } as const;
 
-/** Ten virtual seconds and 200 operations before the recovery. Search adds nodes, load and harm, as to every experiment. */
+/** Ten virtual seconds before the recovery. Search adds nodes, harm and load, which brings it to about 200 operations. */
 export const usualWorld = experiment({
   name: 'nodes/usual-world',
   question: 'Does the cluster keep every acknowledged write through a death and a cut?',
   expectation: 'It does.',
   cluster: { nodes: 4 },
-  workload: register({ keys: 3, ratePerSecond: 20 }),
+  workload: register({ keys: 3, ratePerSecond: 14 }),
   baselineMs: seconds(1),
   harmMs: seconds(9),
   timeline: [
