@@ -3,11 +3,11 @@ import type { DrawRequest } from '../request.ts';
 import { drawDiskErrors } from '../storm/draw-course.ts';
 
 // Most failures need few nodes and few steps (Yuan et al., "Simple Testing Can Prevent Most Critical Failures", 2014). Many show only
-// where the harm ends, and a short storm comes to its end for half of the events.
+// where the harm ends, and short storms come to more ends for the same events.
 
 /** Of the experiment's own time of harm. */
 const SHARE = { least: 0.3, most: 0.6 } as const;
-/** Operations that fall due in the baseline. A steady state needs ten, and some turns of a workload stay empty. */
+/** Operations that fall due in the baseline. A steady state needs ten, and with twelve some runs came to nine. */
 const BASELINE_OPERATIONS = 16;
 /** The share of storms with sound disks that get failing ones. */
 const MORE_FLAKY = 0.4;
