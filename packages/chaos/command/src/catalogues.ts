@@ -4,7 +4,7 @@ import type { OwnSystem } from '@qflow/own-systems';
 
 /** A module of the user's that exports a target. */
 export interface TargetModule {
-  /** As runs call its target. */
+  /** The name of its target in orders and journals. */
   readonly name: string;
   readonly path: string;
 }

@@ -208,7 +208,7 @@ export function createMember(
     tellBegun();
   };
 
-  /** It may come back with other keys. A peer that was away needs f + 1 who tell it this end, and some may have lost their disks. */
+  /** This node may come back with other keys. A peer that was away has to hear this end from f + 1 nodes. */
   const keepEnd = (closing: Closing): void => {
     try {
       record.add(closing);

@@ -42,6 +42,6 @@ function sortOf({ fault: { nodes, ...options }, lastsMs }: EntryData): string {
 function traitsOf({ conditions, endsBare, siege, harmMs }: RunConfiguration): readonly string[] {
   const ends = { endsBare, lull: siege !== undefined && siege.asksForMs < harmMs };
   const given = Object.entries({ ...conditions?.limits, ...ends }).flatMap(([name, value]) => (value ? [name] : []));
-  // A fault alone is a pair, too.
+  // Every world has this trait, so that a fault also counts where it comes alone.
   return [...given, 'any world'];
 }

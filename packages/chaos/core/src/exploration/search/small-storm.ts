@@ -28,7 +28,7 @@ export function scaledDown(request: DrawRequest): DrawRequest {
   };
 }
 
-/** Adds what costs no events: nobody asks after the harm, and disks fail more often until then. */
+/** Makes a storm harder and no longer: nobody asks after the harm, and disks fail more often until then. */
 export function harsher(configuration: RunConfiguration, request: DrawRequest): RunConfiguration {
   const random = request.random.stream('harsher');
   const { conditions, baselineMs, harmMs } = configuration;

@@ -43,7 +43,7 @@ export class StormSearch {
     return configuration;
   }
 
-  /** @param isNew whether any of the features is */
+  /** @param isNew whether the run showed a feature that no earlier run had */
   learn(configuration: RunConfiguration, features: readonly string[], tally: Tally, isNew: boolean): void {
     this.#breeder.learn(configuration, features, tally);
     if (!isNew && this.#small.has(configuration)) this.#isStale = true;
