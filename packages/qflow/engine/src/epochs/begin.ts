@@ -62,7 +62,19 @@ export function beginLog({ configuration, storage, hash }: Place, base: Base, is
 /** Whether a node needs this epoch still to know the state with which the next one began. */
 export function isKept(storage: Storage, onDamage: (found: SetAside) => void): boolean {
   // Where it is damaged, the peers have the state.
-  const log = openSound(storage, consensusLogName, onDamage);
+  return holdsAny(storage, consensusLogName, onDamage);
+}
+
+const logNames = [consensusLogName, ...snapshotLogNames];
+
+/** Whether an epoch takes room on disk. A damaged log of it is set aside. */
+export function takesRoom(storage: Storage, onDamage: (found: SetAside) => void): boolean {
+  // Each is looked at, so that `forgetEpoch` finds none damaged.
+  return logNames.filter((name) => holdsAny(storage, name, onDamage)).length > 0;
+}
+
+function holdsAny(storage: Storage, name: string, onDamage: (found: SetAside) => void): boolean {
+  const log = openSound(storage, name, onDamage);
   const [known] = log.records();
   log.close();
   return known !== undefined;
@@ -70,7 +82,7 @@ export function isKept(storage: Storage, onDamage: (found: SetAside) => void): b
 
 /** Frees what an epoch that is over holds on disk: its votes can do no harm any more. @throws StorageFailed */
 export function forgetEpoch(storage: Storage): void {
-  for (const name of [consensusLogName, ...snapshotLogNames]) {
+  for (const name of logNames) {
     const log = storage.openLog(name);
     try {
       log.replace([]);

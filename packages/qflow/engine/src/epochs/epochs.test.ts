@@ -194,6 +194,23 @@ describe('whoever has all keys of the first epoch signs another end of it', () =
   });
 });
 
+test('a node that a checkpoint leads past its own epoch frees the logs of that one with its next snapshot', () => {
+  const cluster = new SeatedCluster({ seed: 1 }, [3], { snapshots: { ...defaultSnapshots, everyBlocks: 4 } });
+  const oldRecords = () => cluster.world.disk(0).contents().get(consensusLogName);
+  cluster.ask(0, write('k', 'v'));
+  cluster.crash(0);
+  cluster.admit(4, [1, 2, 3]);
+  cluster.run(1_000);
+  cluster.restart(0, cluster.nodes[1]!.checkpoint());
+  cluster.run(1_000);
+  expect(oldRecords()).toBeGreaterThan(0);
+
+  for (let writes = 0; writes < 12; writes += 1) cluster.ask(0, write('other', String(writes)));
+  cluster.run(1_000);
+
+  expect([oldRecords(), valueAt(cluster, 0, 'k')]).toEqual([0, 'v']);
+});
+
 test('a node tells of a damaged log of the epoch before, in which its state still was', () => {
   const cluster = new SeatedCluster({ seed: 1 }, [3], { snapshots: { ...defaultSnapshots, pauseMs: 10_000 } });
   cluster.ask(0, write('k', 'v'));

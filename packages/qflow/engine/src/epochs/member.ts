@@ -8,7 +8,8 @@ import { messageName } from '../message-name.ts';
 import { createNode } from '../node.ts';
 import { askAgainMs } from '../patient-writes.ts';
 import { type Rules, soundRules, toleratedFaults } from '../rules.ts';
-import { beginLog, forgetEpoch, isKept } from './begin.ts';
+import type { SetAside } from '../sync/snapshot-store.ts';
+import { beginLog, forgetEpoch, isKept, takesRoom } from './begin.ts';
 import { type Base, type Checkpoint, checkpointAfter } from './checkpoint.ts';
 import type { Closing } from './closing.ts';
 import { closingsIn } from './frame.ts';
@@ -85,17 +86,22 @@ export function createMember(
     return [begun, ...later.map((closing) => checkpointAfter(hash, closing))];
   };
 
+  const tellDamageIn = (epoch: number) => (found: SetAside) => trace.emit('log-set-aside', { epoch, ...found });
+
   /** The last one that this disk has the state of: that of a later one may still be in the logs of the one before. */
   const lastWhole = (): Checkpoint => {
     const known = trusted();
-    const isKeptIn = (epoch: number): boolean =>
-      isKept(placeOf(epoch).storage, (found) => trace.emit('log-set-aside', { epoch, ...found }));
+    const isKeptIn = (epoch: number): boolean => isKept(placeOf(epoch).storage, tellDamageIn(epoch));
     const isFirstKept = (place: number) => place === 0 || !isKeptIn(known[place - 1]!.epoch);
     return known.findLast((_, place) => isFirstKept(place)) ?? begun;
   };
   let present = lastWhole();
-  /** Epochs that are over, and in whose logs the state of the present one is. */
-  let kept: number[] = [];
+  /** The epoch in which this disk last was. A checkpoint may lead past it, as it does for a node that comes back with other keys. */
+  const lastLived = (record.closings.at(-1)?.epoch ?? first - 1) + 1;
+  /** Epochs that are over. Their logs stay until the state of the present one is on disk. */
+  let kept = [...new Set([lastLived, present.epoch - 1])].filter(
+    (epoch) => epoch >= first && epoch < present.epoch && takesRoom(placeOf(epoch).storage, tellDamageIn(epoch)),
+  );
 
   const network = new EpochNetwork({
     network: ports.network,
