@@ -147,6 +147,12 @@ test('a strict TypeScript program compiles against it, and runs an experiment of
   expect(run(process.execPath, ['program.js'])).toBe('nodes/mine pass\nprocesses\n');
 });
 
+test('its search begins with the corpus of Qflow', () => {
+  const search = ['explore', 'distributed/everything', '--for', '1ms', '--corpus', 'corpus.json'];
+
+  expect(run('npx', ['qflow-chaos', ...search])).toMatch(/1 pass.*64 kept worlds first/s);
+}, 120_000);
+
 test('a module in TypeScript is a system to test, and the page about it is there', () => {
   const system = `const start: string = 'node server.mjs {port}';
 export default httpSystem({ nodes: 1, start, read: 'GET /{key}', write: 'PUT /{key} {value}' });`;

@@ -9,6 +9,7 @@ export interface RunFlags {
   readonly seeds?: string;
   /** Of `explore`. */
   readonly searchFor?: string;
+  readonly corpus?: string | false;
   readonly draw?: boolean;
   readonly runConfiguration?: string;
   readonly against?: string;
@@ -114,6 +115,11 @@ export function addExploreFlags(explore: Command): void {
       '--target <name or file>',
       'the system to test: qflow (the default), or a module of your own that exports it',
     )
+    .option(
+      '--corpus <file>',
+      'begin with the worlds in this file, watch which code runs, and keep the best ones there',
+    )
+    .option('--no-corpus', 'do not begin with the worlds that come with the target')
     .option('--seed <number>', 'decides every random choice of the search (default: drawn)')
     .option('--jobs <number>', 'how many worlds run at once (default: one a core)')
     .option('--shrink-within <time>', 'how long to look for the smallest run behind each distinct failure (60s)')

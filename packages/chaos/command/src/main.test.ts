@@ -145,7 +145,8 @@ test.each([
     console.log(
       `${signal}: harm removed ${Math.round(harmRemovedMs)} ms after it, all ready after ${Math.round(readyMs)} ms`,
     );
-    expect(detail!.faults.filter(({ effective }) => effective !== null)).toMatchObject([{ healed: { proved: true } }]);
+    const healed = detail!.faults.filter(({ effective }) => effective !== null).map((fault) => fault.healed);
+    expect(healed, `${JSON.stringify(healed)}\n${out}`).toMatchObject([{ proved: true }]);
     expect(livingBelow(place)).toEqual([]);
     expect(await start('recover', '--check').ended).toMatchObject({ exitCode: 0 });
   },

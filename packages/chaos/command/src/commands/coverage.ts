@@ -1,14 +1,15 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { constants, tmpdir } from 'node:os';
-import { basename, dirname, join, sep } from 'node:path';
+import { join, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Misuse } from '@qflow/chaos-core';
 import { coverageOptions } from '@qflow/environments';
 import type { Lines } from '../coverage/lines.ts';
 import { printedCoverage } from '../coverage/print.ts';
 import { readCoverage } from '../coverage/read.ts';
+import { isLibrary, rootOf } from '../coverage/root.ts';
 import type { Io } from '../io.ts';
 
 const wholeFlag = '--all';
@@ -59,19 +60,9 @@ export async function coverage(words: readonly string[], io: Io): Promise<number
   }
 }
 
-/** Where this framework is installed, or its checkout, in which Qflow stands beside it. */
-function rootOf(program: string): string {
-  let root = dirname(program);
-  while (!existsSync(join(root, 'package-lock.json')) && basename(root) !== 'qflow-chaos' && dirname(root) !== root) {
-    root = dirname(root);
-  }
-  return root;
-}
-
 /** Of the user's own system, or else of Qflow: the framework has that with it always. */
 function linesOfSystem(directory: string, root: string): Lines {
   const framework = ['packages', 'dist', 'bench'].map((folder) => join(root, folder) + sep);
-  const isLibrary = (path: string): boolean => path.includes(`${sep}node_modules${sep}`);
   const own = readCoverage(directory, (path) => !isLibrary(path) && !framework.some((one) => path.startsWith(one)));
   if (own.size > 0) return own;
   const qflow = join(root, 'packages', 'qflow') + sep;

@@ -2,7 +2,16 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { at, crash, experiment, parseRunFile, register, resultSchema } from '@qflow/chaos-core';
+import {
+  at,
+  crash,
+  experiment,
+  parseRunFile,
+  plainConfiguration,
+  printCorpus,
+  register,
+  resultSchema,
+} from '@qflow/chaos-core';
 import { agreement } from '@qflow/checkers';
 import { simulation } from '@qflow/environments';
 import { qflow } from '@qflow/targets';
@@ -169,6 +178,50 @@ test('a search saves what fails, and has it again from its file', async () => {
     error: expect.stringContaining('--for is "soon"'),
   });
 }, 120_000);
+
+test('a search keeps its best worlds in a file, and the next one begins with them', async () => {
+  const line = 'explore nodes/leader-failure --for 1ms --corpus kept/corpus.json';
+
+  const first = await ran(`${line} --seed 1 --out first`);
+  const kept = read('kept/corpus.json');
+  // As an editor on Windows may save it.
+  writeFileSync(join(place, 'kept/corpus.json'), `\uFEFF${kept.replaceAll('\n', '\r\n')}`);
+  const second = await ran(`${line} --seed 2 --out second`);
+
+  expect(first).toMatchObject({ exitCode: 0, error: expect.stringMatching(/kept.corpus\.json \(\d+ worlds, 1 new\)/) });
+  expect(second).toMatchObject({ exitCode: 0, error: expect.stringMatching(/1 kept world first.*, 0 new\)/s) });
+  expect(JSON.parse(read('second/seeds.json')).fingerprint).toBe(JSON.parse(read('first/seeds.json')).fingerprint);
+  expect(read('kept/corpus.json')).toBe(kept);
+}, 120_000);
+
+test.each([
+  ['{"format":"qflow-chaos-corpus","formatVersion":1,"worlds":[', 'it is no JSON in UTF-8, or is cut off'],
+  ['{"name":"mine"}', 'it is no corpus'],
+  ['{"format":"qflow-chaos-corpus","formatVersion":2}', 'it has version 2 of its format'],
+  ['{"format":"qflow-chaos-corpus","formatVersion":1,"worlds":[{"experiment":"a"}]}', 'worlds.0.seed: '],
+])('a corpus that holds %s is refused in one line, and stays as it is', async (text, why) => {
+  writeFileSync(join(place, 'corpus.json'), text);
+
+  const { exitCode, error } = await ran('explore --corpus corpus.json');
+
+  expect([exitCode, error.trimEnd().split('\n')]).toEqual([
+    2,
+    [expect.stringContaining(`--corpus corpus.json: ${why}`)],
+  ]);
+  expect(read('corpus.json')).toBe(text);
+});
+
+test('a search whose runs are all lost ends early, and says why', async () => {
+  const configuration = { ...plainConfiguration(other), workload: { name: 'unheard-of', options: {} } };
+  const worlds = Array.from({ length: 6 }, (_, seed) => ({ experiment: other.name, seed, configuration }));
+  writeFileSync(join(place, 'corpus.json'), printCorpus(worlds));
+
+  expect(await ran('explore nodes/leader-failure --for 1h --corpus corpus.json --out out')).toMatchObject({
+    exitCode: 3,
+    error: expect.stringContaining('its last 5 runs were lost'),
+    out: expect.stringContaining('unheard-of'),
+  });
+});
 
 test('what got worse since another build is named with its seed, and fails the run', async () => {
   await buildAnother(join(place, 'release.mjs'));

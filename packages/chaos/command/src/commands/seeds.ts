@@ -19,9 +19,10 @@ import { printed, printedRegressions, verdictsOf } from '../seeds/print.ts';
 import { Progress } from '../seeds/progress.ts';
 import { type Regression, regressionsOf } from '../seeds/regressions.ts';
 import type { Saved } from '../seeds/saved.ts';
+import { searchedWorlds } from '../seeds/searched-worlds.ts';
 import { type Shrinking, shrinkAndSave } from '../seeds/shrink-and-save.ts';
 import { type Group, Tally } from '../seeds/tally.ts';
-import { searchedWorlds, type Worlds, worldsOfSeeds } from '../seeds/worlds.ts';
+import { type Worlds, worldsOfSeeds } from '../seeds/worlds.ts';
 
 /** Runs many simulated worlds side by side, those of a range of seeds or those that search chooses, and sums up. Resolves with the exit code. */
 export async function seeds(
@@ -33,11 +34,13 @@ export async function seeds(
 ): Promise<number> {
   const catalogues = await withModule(known, asked.module);
   const request = asked.seeds === null ? whatRuns(asked, catalogues) : asked;
-  const { experiments, target, targetName, seeds: range, searchMs, draws } = request;
+  const { experiments, target, targetName, seeds: range, draws } = request;
   const say = (line: string): void => io.error(`${line}\n`);
   const program = thisProgram();
   const worlds =
-    range === null ? searchedWorlds(request, searchMs ?? 0, program) : worldsOfSeeds(request, range, program);
+    range === null
+      ? await searchedWorlds(request, program, io.workingDirectory)
+      : worldsOfSeeds(request, range, program);
   const runs = openRuns(request.jobs, io, catalogues);
   const ending = endingOf(io, lever, say, () => void runs.close());
   try {
@@ -71,6 +74,7 @@ export async function seeds(
       progress.ended();
     });
     progress.tell();
+    worlds.end?.(say);
 
     const saved = new Map<Group, Saved>(
       tally

@@ -16,6 +16,7 @@ import { shrinkTimeOf } from '../seeds/shrink-time.ts';
 export interface Exploration {
   readonly seeds: SeedRange | null;
   readonly searchMs: number | null;
+  readonly corpus: string | false | null;
   readonly draws: boolean;
   readonly configuration: RunConfiguration | null;
   readonly replayFlags: readonly string[];
@@ -63,9 +64,11 @@ export function explorationOf(
   if (file !== undefined && experiments.length !== 1) {
     throw refuse('--run-configuration', `is for one experiment, and ${experiments.length} are chosen; name one`);
   }
+  if (flags.corpus === '') throw refuse('--corpus', 'needs the name of a file');
   return {
     seeds,
     searchMs,
+    corpus: flags.corpus ?? null,
     draws,
     configuration: file === undefined ? null : configurationIn(file, workingDirectory),
     replayFlags: file === undefined ? (draws ? ['--draw'] : []) : [`--run-configuration ${file}`],

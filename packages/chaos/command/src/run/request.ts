@@ -54,6 +54,8 @@ export interface RunRequest {
   readonly seeds: SeedRange | null;
   /** How long to search for new behaviour, in real milliseconds; null: not at all. */
   readonly searchMs: number | null;
+  /** The file in which search keeps its best worlds. Null: it begins with those of the target; false: with none. */
+  readonly corpus: string | false | null;
   /** Whether the configuration of each run is drawn from its seed. */
   readonly draws: boolean;
   /** Flags beside seed, environment and settings without which the run would be another. */

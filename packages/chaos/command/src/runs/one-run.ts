@@ -39,8 +39,8 @@ export interface RunOrder {
   readonly rules: SafetyRules;
   /** `own`: as the experiment is written; `drawn`: drawn from the seed; or given. */
   readonly configuration: 'own' | 'drawn' | RunConfiguration;
-  /** Whether it is told what the run came through. */
-  readonly watched?: true;
+  /** The report tells what the run came through: by its events, or by the system's code as well. */
+  readonly watched?: 'events' | 'code';
   /** Whether the run fails in this way is told beside what came of it. */
   readonly alike?: FailureKind;
 }
@@ -58,6 +58,8 @@ export interface RunReport {
   /** What it came through, of a run that is watched. */
   readonly features: readonly string[];
   readonly tally?: Tally | undefined;
+  /** How often each block of the system's code ran. Only a thread of its own can tell. */
+  readonly code?: ReadonlyMap<string, number>;
   readonly hasResidue: boolean;
   /** It came to no end, and has shown nothing. */
   readonly isLost?: true;
@@ -74,7 +76,7 @@ export async function oneRun(order: RunOrder, catalogues: Catalogues, signal?: A
   const environment = catalogues.environments.simulation?.();
   if (environment === undefined) throw new Misuse('--env', 'there is no simulation here');
   const experiment = configuredFor(order, own, target);
-  const behaviour = order.watched === true ? new Behaviour() : null;
+  const behaviour = order.watched === undefined ? null : new Behaviour();
 
   const suite = new ChaosTestSuite({
     catalogue: [experiment],

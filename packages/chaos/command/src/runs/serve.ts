@@ -1,8 +1,9 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { Misuse } from '@qflow/chaos-core';
 import { catalogues, type TargetModule } from '../catalogues.ts';
+import { type CodeCounter, countCode } from '../coverage/counter.ts';
 import type { FromThread, ToThread } from './messages.ts';
-import { oneRun } from './one-run.ts';
+import { oneRun, type RunReport } from './one-run.ts';
 import { withModule } from './with-module.ts';
 
 /** A thread's whole life: takes an order, runs it, answers, takes the next. Ended from outside. */
@@ -11,8 +12,20 @@ export async function serve(): Promise<void> {
   const known = await withModule(await catalogues(), workerData as TargetModule | null);
   const answer = (message: FromThread): void => port.postMessage(message);
 
+  let counter: CodeCounter | null = null;
+  const run = async (order: ToThread): Promise<RunReport> => {
+    if (order.watched !== 'code') return oneRun(order, known);
+    if (counter === null) {
+      counter = await countCode();
+      // What runs only once in a thread would make its first world look rare.
+      await oneRun(order, known);
+      await counter();
+    }
+    return { ...(await oneRun(order, known)), code: await counter() };
+  };
+
   port.on('message', (order: ToThread) => {
-    oneRun(order, known).then(
+    run(order).then(
       (report) => answer({ report }),
       (thrown) => {
         // Anything else is a defect: it ends the thread, and the command says so.

@@ -1,5 +1,3 @@
-import { type Candidate, Search } from '@qflow/chaos-core';
-import { createRandom } from '@qflow/environments';
 import type { RunRequest } from '../run/request.ts';
 import type { Program } from '../runs/build.ts';
 import type { RunOrder, RunReport } from '../runs/one-run.ts';
@@ -16,6 +14,8 @@ export interface Worlds {
   learn(order: RunOrder, report: RunReport): void;
   /** In words, and how long the rest will take if each run takes as long as those so far. */
   progress(runs: number, tookS: number): { readonly done: string; readonly leftS: number };
+  /** No more will be tried. */
+  end?(say: (line: string) => void): void;
 }
 
 /** Every experiment with every seed of a range. */
@@ -39,39 +39,6 @@ export function worldsOfSeeds(request: RunRequest, { first, last }: SeedRange, p
     progress: (runs, tookS) => ({
       done: `${Math.floor(runs / experiments.length)} of ${seeds} seeds, ${runs} of ${total} runs`,
       leftS: runs === 0 ? 0 : Math.ceil(((total - runs) / runs) * tookS),
-    }),
-  };
-}
-
-/** Worlds that search chooses by what the ones before have shown, for a while. */
-export function searchedWorlds(request: RunRequest, forMs: number, program: Program): Worlds {
-  const { experiments, target, targetName, settings, rules, seed } = request;
-  const search = new Search({ experiments, target, settings, random: createRandom(seed) });
-  const candidates = new Map<RunOrder, Candidate>();
-  const endMs = performance.now() + forMs;
-  let given = 0;
-  return {
-    what: `searched for ${Math.round(forMs / 1_000)} s from seed ${seed}`,
-    areSeeds: false,
-    next() {
-      // One at least, however short the time is.
-      if (given > 0 && performance.now() >= endMs) return null;
-      given += 1;
-      const candidate = search.next();
-      const { experiment, configuration } = candidate;
-      const order = { program, target: targetName, settings, rules, configuration, watched: true } as const;
-      const ordered = { ...order, experiment: experiment.name, seed: candidate.seed };
-      candidates.set(ordered, candidate);
-      return ordered;
-    },
-    learn(order, { features, tally }) {
-      const candidate = candidates.get(order);
-      candidates.delete(order);
-      if (candidate !== undefined) search.learn(candidate, features, tally);
-    },
-    progress: (runs) => ({
-      done: `${runs} worlds, of which ${search.kept} showed something new`,
-      leftS: Math.max(0, Math.ceil((endMs - performance.now()) / 1_000)),
     }),
   };
 }

@@ -29,6 +29,8 @@ export interface Target {
   readonly messages?: readonly number[];
   /** Names of settings that a storm may turn. The system has to keep its promises with any of them, at any value. */
   readonly knobs?: readonly string[];
+  /** The JSON of a file that `explore --corpus` wrote: a search without a file of its own begins with these worlds. */
+  corpus?(): Promise<unknown>;
   /** The labels that node `index` carries, by its own account, before anything is started; null where it shows none. */
   labels?(index: number): Promise<Readonly<Record<string, string>> | null>;
   /** The command that starts node `index`, as a person would type it, or whom it attaches to: for a plan. */

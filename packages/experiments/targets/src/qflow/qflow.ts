@@ -29,6 +29,7 @@ export function qflow(options: QflowOptions = {}): Target {
     reports,
     messages,
     knobs,
+    corpus: async () => (await import('./corpus.json', { with: { type: 'json' } })).default,
     labels: async () => ({ origin: 'run', ...ownLabels() }),
     commandLine: (index) =>
       [process.execPath, options.entry ?? nodeProgram().arguments[0], 'node', '--config', `<node ${index + 1}>`].join(

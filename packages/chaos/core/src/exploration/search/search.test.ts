@@ -8,6 +8,7 @@ import { register } from '../../workloads/register.ts';
 import { configured, plainConfiguration } from '../configured.ts';
 import { disksLost, mostHarmed } from '../draw-damage.ts';
 import { Behaviour } from './behaviour.ts';
+import type { KeptWorld } from './corpus-file.ts';
 import { type Candidate, Search } from './search.ts';
 
 const one = experiment({
@@ -22,8 +23,9 @@ const one = experiment({
   checks: [{ name: 'holds', check: () => ({ verdict: 'pass' }) }],
 });
 const tolerance = (size: number): number => Math.floor((size - 1) / 3);
-const searchWith = (seed: number) =>
+const searchWith = (seed: number, corpus: readonly KeptWorld[] = []) =>
   new Search({
+    corpus,
     experiments: [one],
     target: { tolerance },
     settings: settingsSchema.parse({}),
@@ -66,6 +68,26 @@ test('the same seed searches in the same way', () => {
   };
   expect(tried(3)).toEqual(tried(3));
   expect(tried(3)).not.toEqual(tried(4));
+});
+
+test('an experiment begins with its own kept worlds, but for outages that it does not allow', () => {
+  const configuration = plainConfiguration(one);
+  const kept = (seed: number, more: Partial<KeptWorld> = {}) => ({
+    experiment: one.name,
+    seed,
+    configuration,
+    ...more,
+  });
+  const search = searchWith(1, [
+    kept(7),
+    kept(1, { experiment: 'nodes/another' }),
+    kept(2, { configuration: { ...configuration, isOutage: true } }),
+    kept(5),
+  ]);
+
+  expect(search.waiting).toBe(2);
+  expect([search.next(), search.next()]).toEqual([7, 5].map((seed) => ({ experiment: one, seed, configuration })));
+  expect(search.next().configuration).not.toBe(configuration);
 });
 
 test('two runs are alike when the same events followed each other, about as often', () => {

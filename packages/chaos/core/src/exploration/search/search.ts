@@ -6,10 +6,13 @@ import { mayHaveOutages } from '../outage/draw-outage.ts';
 import type { DrawRequest } from '../request.ts';
 import type { Tally } from './behaviour.ts';
 import { change } from './change.ts';
+import type { KeptWorld } from './corpus-file.ts';
 import { StormSearch } from './storm-search.ts';
 
 export interface SearchRequest extends Omit<DrawRequest, 'experiment'> {
   readonly experiments: readonly Experiment[];
+  /** What earlier searches kept. Each experiment begins with its own, in their order. */
+  readonly corpus?: readonly KeptWorld[];
 }
 
 /** A world to try. */
@@ -39,13 +42,18 @@ export class Search {
   readonly #seen = new Map<string, Set<string>>();
   readonly #kept: Kept[] = [];
   readonly #ofStorms = new Map<Experiment, StormSearch>();
+  readonly #waiting = new Map<Experiment, KeptWorld[]>();
   #asked = 0;
   #novel = 0;
 
   constructor(request: SearchRequest) {
     this.#request = request;
     for (const experiment of request.experiments) {
-      if (mayHaveOutages({ ...request, experiment })) this.#ofStorms.set(experiment, new StormSearch());
+      const hasOutages = mayHaveOutages({ ...request, experiment });
+      if (hasOutages) this.#ofStorms.set(experiment, new StormSearch());
+      const fits = (world: KeptWorld): boolean =>
+        world.experiment === experiment.name && (hasOutages || world.configuration.isOutage !== true);
+      this.#waiting.set(experiment, request.corpus?.filter(fits) ?? []);
     }
   }
 
@@ -59,6 +67,8 @@ export class Search {
     const fresh = storms.length > 0 && this.#asked % 2 === 1 ? storms : experiments;
     const turn = storms.length > 0 ? Math.floor(this.#asked / 2) : this.#asked;
     const due = fresh[turn % fresh.length]!;
+    const kept = this.#waiting.get(due)?.shift();
+    if (kept !== undefined) return { ...kept, experiment: due };
     const storm = this.#ofStorms.get(due)?.next({ ...this.#request, experiment: due, random });
     if (storm !== undefined) return { experiment: due, seed, configuration: storm };
     const parent = random.unit() < drawnAnew ? undefined : this.#pick(random);
@@ -87,6 +97,11 @@ export class Search {
     if (ofStorms !== undefined) ofStorms.learn(candidate.configuration, features, tally, energy > 0);
     else if (energy > 0) this.#kept.push({ ...candidate, energy });
     return energy;
+  }
+
+  /** How many worlds of the corpus are still to run. */
+  get waiting(): number {
+    return [...this.#waiting.values()].flat().length;
   }
 
   /** How many worlds showed something new. */

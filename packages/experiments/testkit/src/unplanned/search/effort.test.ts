@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { comparison } from './effort.ts';
+import { type Effect, keyOf } from '../effects.ts';
+import { comparison, effortFor } from './effort.ts';
 
 const took = (worlds: number, found = 2) => ({ found, worlds, events: 100 * worlds });
 
@@ -21,4 +22,11 @@ test('a slow bug counts for search where it was found each time, with at most a 
 
 test('search is worse where it takes more events over all bugs', () => {
   expect(comparison([{ name: 'one', chance: took(2), search: took(3) }], 2).isWorse).toBe(true);
+});
+
+test('a bug costs the worlds up to its first find, and all of them where there is none', () => {
+  const effects = new Map([2, 3].map((world): [string, Effect] => [keyOf('a', world), { kind: 'found', reason: '' }]));
+
+  expect(effortFor('a', [10, 20, 40], effects)).toEqual({ found: 1, worlds: 2, events: 30 });
+  expect(effortFor('b', [10, 20, 40], effects)).toEqual({ found: 0, worlds: 3, events: 70 });
 });

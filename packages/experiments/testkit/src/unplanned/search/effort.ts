@@ -1,3 +1,5 @@
+import { type Effects, standingOf } from '../effects.ts';
+
 /** What one way took for one bug, all times together. A time without a find counts with all its worlds and events. */
 export interface Effort {
   readonly found: number;
@@ -12,6 +14,16 @@ export const sumOf = (one: Effort, other: Effort): Effort => ({
   worlds: one.worlds + other.worlds,
   events: one.events + other.events,
 });
+
+export const sumUpTo = (world: number, events: readonly number[]): number =>
+  events.slice(0, world).reduce((sum, more) => sum + more, 0);
+
+/** Up to the first world that found the bug. @param events of each world that was tried, in order */
+export function effortFor(bug: string, events: readonly number[], effects: Effects): Effort {
+  const { find } = standingOf(bug, events.length, effects);
+  const worlds = find?.seed ?? events.length;
+  return { found: Number(find !== null), worlds, events: sumUpTo(worlds, events) };
+}
 
 export interface Compared {
   readonly name: string;

@@ -1,4 +1,4 @@
-import { type Candidate, draw, Search, settingsSchema } from '@qflow/chaos-core';
+import { type Candidate, draw, Search, settingsSchema, worldsOfCorpus } from '@qflow/chaos-core';
 import { createRandom } from '@qflow/environments';
 import { anythingAtOnce } from '@qflow/suites';
 import { qflow } from '@qflow/targets';
@@ -8,10 +8,10 @@ import { isFailure } from '../outcome.ts';
 import { plant } from '../plant.ts';
 import { onAllCores, type Program } from '../program.ts';
 import { type Storm, tryInStorm } from '../storm.ts';
-import { comparison, type Effort, noEffort, sumOf } from './effort.ts';
+import { comparison, type Effort, effortFor, noEffort, sumOf, sumUpTo } from './effort.ts';
 
 // Whether search finds bugs with fewer events than chance: `node packages/experiments/testkit/dist/unplanned/search/main.js EVENTS TIMES [NAME...]`.
-// Both begin with other worlds each time, and give up after so many events. Both are told of storms alone.
+// Search begins with Qflow's corpus; all other worlds differ each time. Both give up after so many events, and are told of storms alone.
 // All bugs are tried in the same worlds. So search learns from the sound engine, and never from what a bug makes of a run.
 
 const [, , mostEvents = '2400000', howOften = '3', ...names] = process.argv;
@@ -35,51 +35,61 @@ const chance: Way = (seed) => ({
   },
   learn: () => undefined,
 });
-const search: Way = (seed) => new Search({ ...asked, experiments: [anythingAtOnce], random: createRandom(seed) });
+const corpus = worldsOfCorpus(await asked.target.corpus?.(), 'the corpus of Qflow');
+const search: Way = (seed) =>
+  new Search({ ...asked, experiments: [anythingAtOnce], random: createRandom(seed), corpus });
 const ways = { chance, search };
 
 const { path, rivals } = await plant();
 const suspects = bugs.map(({ name }) => ({ name, rivals: rivals.get(name)! }));
 
 /** The effort for each bug, in their order. */
-async function effortsOf(by: keyof typeof ways, time: number, program: Program): Promise<readonly Effort[]> {
+async function effortsOf(by: keyof typeof ways, time: number): Promise<readonly Effort[]> {
   const chooser = ways[by](FIRST_SEED + time);
   const effects = new Map<string, Effect>();
-  let efforts = bugs.map(() => noEffort);
-  for (let number = 1; efforts.some(({ found, events }) => found === 0 && events < budget); number++) {
-    const candidate = chooser.next(number);
+  /** Of each world. */
+  const events: number[] = [];
+  const efforts = (): readonly Effort[] => bugs.map(({ name }) => effortFor(name, events, effects));
+
+  const soundRun = async (program: Program): Promise<Storm | null> => {
+    if (efforts().every((effort) => effort.found > 0 || effort.events >= budget)) return null;
+    const candidate = chooser.next(events.length + 1);
     const world = { ...candidate, experiment: candidate.experiment.name };
     const run: Storm['run'] = (trial) => program.try({ ...world, ...trial });
     const sound = await run({ bugs: [] });
     chooser.learn(candidate, sound.features ?? [], sound.tally);
-    if (isFailure(sound) || sound.verdict === 'lost') {
-      console.error(`The engine as it ships fails: ${sound.reason}\n${JSON.stringify(world)}`);
-      process.exitCode = 1;
-    } else {
-      await tryInStorm({ seed: number, sound, run }, suspects, effects);
+    const seed = events.push(sound.events);
+    if (!isFailure(sound) && sound.verdict !== 'lost') return { seed, sound, run };
+    console.error(`The engine as it ships fails: ${sound.reason}\n${JSON.stringify(world)}`);
+    process.exitCode = 1;
+    return soundRun(program);
+  };
+  // Sound runs take turns, so that search chooses the same worlds on any number of cores.
+  let last: Promise<Storm | null> = Promise.resolve(null);
+  const nextStorm = (program: Program): Promise<Storm | null> => {
+    last = last.then(() => soundRun(program));
+    return last;
+  };
+
+  await onAllCores(path, async (program) => {
+    for (let storm = await nextStorm(program); storm !== null; storm = await nextStorm(program)) {
+      const { seed } = storm;
+      await tryInStorm(storm, suspects, effects);
+      for (const { name } of bugs.filter((bug) => effects.get(keyOf(bug.name, seed))?.kind === 'found')) {
+        console.log(`${name} is found by ${by} in world ${seed}, after ${sumUpTo(seed, events)} events`);
+      }
     }
-    efforts = efforts.map((effort, place) => {
-      if (effort.found > 0) return effort;
-      const { name } = bugs[place]!;
-      const found = Number(effects.get(keyOf(name, number))?.kind === 'found');
-      const sum = sumOf(effort, { found, worlds: 1, events: sound.events });
-      if (found > 0) console.log(`${name} is found by ${by} in world ${number}, after ${sum.events} events`);
-      return sum;
-    });
-  }
-  return efforts;
+  });
+  return efforts();
 }
 
 const compared = bugs.map(({ name }) => ({ name, chance: noEffort, search: noEffort }));
-const tasks = Array.from({ length: times }, (_, time) => time + 1)
-  .flatMap((time) => (['chance', 'search'] as const).map((by) => ({ by, time })))
-  .values();
-await onAllCores(path, async (program) => {
-  for (const { by, time } of tasks) {
-    const efforts = await effortsOf(by, time, program);
+for (let time = 1; time <= times; time++) {
+  for (const by of ['search', 'chance'] as const) {
+    const efforts = await effortsOf(by, time);
     for (const [place, bug] of compared.entries()) bug[by] = sumOf(bug[by], efforts[place]!);
   }
-});
+}
 const { text, isWorse } = comparison(compared, times);
 console.log(`\n${text}`);
 if (isWorse) process.exitCode = 1;
