@@ -194,6 +194,31 @@ test('beside what it says it asks for something in the name of a client, who has
   expect(lying.told()).toEqual({ ...nothing, impersonated: 1 });
 });
 
+test.each([
+  ['still lies', true],
+  ['has relented', false],
+])('its own engine hears forged requests only while it lies: it %s', (_, isLying) => {
+  const { world, lying, codec } = port();
+  const heard: Uint8Array[] = [];
+  const operation = { kind: 'read', key: 'k' } as const;
+  const request = encodeRequest(
+    signRequest(world.signer('client'), place, { sequence: 1, expiresAfterView: 9, operation }),
+  );
+  lying.ports.network.listen({
+    onMessage: (_, message) => void heard.push(message),
+    onConnected() {},
+    onDisconnected() {},
+  });
+  lying.tell({ ...honest, impersonate: 1 });
+  for (let sends = 0; sends < 100; sends += 1)
+    lying.ports.network.send(1, encode(codec, { type: 'submit', requests: [request] }));
+
+  if (!isLying) lying.tell(null);
+  world.run({ untilMs: 100 });
+
+  expect(heard.length > 0).toBe(isLying);
+});
+
 test('it accuses others with the votes that it has heard of them', () => {
   const { world, lying, sent, codec } = port();
   const heard: Uint8Array[] = [];

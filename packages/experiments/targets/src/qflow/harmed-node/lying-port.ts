@@ -65,6 +65,12 @@ export function lyingPort(ports: Ports, place: Located): LyingPort {
     network.send(to, altered.bytes, traffic);
   }
 
+  /** Tells its own engine what a peer never said. An engine that is honest again by then would blame that peer. */
+  function foolEngine(from: NodeIndex, message: Uint8Array): void {
+    const present = lies;
+    clock.after(0, () => lies === present && engine?.onMessage(from, message));
+  }
+
   /** Whether it has said all that it says of this message to this peer. */
   function contradict(present: Lies, to: NodeIndex, message: Uint8Array, traffic: TrafficClass | undefined): boolean {
     const contrary =
@@ -151,7 +157,7 @@ export function lyingPort(ports: Ports, place: Located): LyingPort {
     }
     // Its own engine believes it, and puts it into a block whose roots are right.
     if (forged !== null && unit(draw()) < proposedShare) {
-      clock.after(0, () => engine?.onMessage(to, forged.bytes));
+      foolEngine(to, forged.bytes);
     }
   }
 
@@ -181,7 +187,7 @@ export function lyingPort(ports: Ports, place: Located): LyingPort {
   function confirm(message: Uint8Array): void {
     if (falsified.delete(legShareIn(message)?.execution ?? '')) {
       for (const confirmation of confirmationsOf(message, network.connected())) {
-        clock.after(0, () => engine?.onMessage(confirmation.from, confirmation.message));
+        foolEngine(confirmation.from, confirmation.message);
       }
     }
   }
