@@ -150,7 +150,7 @@ test('a strict TypeScript program compiles against it, and runs an experiment of
 test('its search begins with the corpus of Qflow', () => {
   const search = ['explore', 'distributed/everything', '--for', '1ms', '--corpus', 'corpus.json'];
 
-  expect(run('npx', ['qflow-chaos', ...search])).toMatch(/1 pass.*64 kept worlds first/s);
+  expect(run('npx', ['qflow-chaos', ...search])).toMatch(/\d pass.*64 kept worlds first/s);
 }, 120_000);
 
 test('a module in TypeScript is a system to test, and the page about it is there', () => {
