@@ -100,7 +100,7 @@ export { parseRunFile, printRunFile, runFileFormat, runFileVersion } from './exp
 export type { Tally } from './exploration/search/behaviour.ts';
 export { Behaviour } from './exploration/search/behaviour.ts';
 export { Corpus } from './exploration/search/corpus.ts';
-export { type KeptWorld, printCorpus, worldsOfCorpus } from './exploration/search/corpus-file.ts';
+export { type KeptWorld, printCorpus, worldsOfCorpus } from './exploration/search/corpus-format.ts';
 export type { Candidate, SearchRequest } from './exploration/search/search.ts';
 export { Search } from './exploration/search/search.ts';
 export type { Shrunk } from './exploration/shrink/shrink.ts';

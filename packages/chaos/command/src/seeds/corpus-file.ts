@@ -14,7 +14,7 @@ export async function firstWorlds(
   return target.corpus === undefined ? [] : worldsOfCorpus(await target.corpus(), `the corpus of ${target.name}`);
 }
 
-/** Replaces the file at once, so that no end of this process leaves half of it. @throws Misuse */
+/** Replaces the file in one step, so that a killed process leaves it whole. @throws Misuse */
 export function writeCorpus(file: string, worlds: readonly KeptWorld[], workingDirectory: string): void {
   const path = resolve(workingDirectory, file);
   const temporary = `${path}.${process.pid}`;

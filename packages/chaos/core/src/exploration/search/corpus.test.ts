@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { Corpus } from './corpus.ts';
-import { type KeptWorld, printCorpus, worldsOfCorpus } from './corpus-file.ts';
+import { type KeptWorld, printCorpus, worldsOfCorpus } from './corpus-format.ts';
 
 const world = (seed: number, experiment = 'a'): KeptWorld => ({
   experiment,

@@ -1,4 +1,4 @@
-import type { KeptWorld } from './corpus-file.ts';
+import type { KeptWorld } from './corpus-format.ts';
 import { Distiller, type Shown } from './distiller.ts';
 
 /** Of one experiment. Each search runs them all before it tries anything new. */
@@ -9,7 +9,7 @@ const TRIED_FOR_ONE = 8;
 /** The worlds that are worth running first, kept from one search to the next. */
 export class Corpus {
   readonly #before: readonly KeptWorld[];
-  /** Those of before that have not passed in this search. */
+  /** The old worlds that have not passed in this search. */
   readonly #open: Set<KeptWorld['configuration']>;
   readonly #experiments = new Map<string, { readonly distiller: Distiller<KeptWorld>; fresh: number }>();
 
@@ -18,7 +18,7 @@ export class Corpus {
     this.#open = new Set(before.map(({ configuration }) => configuration));
   }
 
-  /** Takes a world that has passed. One of before is known by its very configuration. */
+  /** Takes a world that has passed. It knows an old world by the identity of its configuration. */
   add(world: KeptWorld, shown: Shown): void {
     const tried = this.#experiments.get(world.experiment) ?? { distiller: new Distiller<KeptWorld>(), fresh: 0 };
     this.#experiments.set(world.experiment, tried);

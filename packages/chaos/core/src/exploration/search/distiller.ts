@@ -14,9 +14,11 @@ interface Rated<World> {
   readonly amounts: Float32Array;
 }
 
-/** A trait is mostly used up once the chosen worlds have as much of it as so many average ones. */
+// A trait is a feature, or a block of code. The next two numbers are first guesses: nobody has compared them with others.
+
+/** The chosen worlds mostly use a trait up once they have as much of it as so many average worlds. */
 const HORIZON_WORLDS = 80;
-/** Of a feature, where a block of code weighs 1. Many rare orders of events are mere chance. */
+/** A block of code weighs 1. A feature weighs less, since a rare order of events may be mere chance. */
 const FEATURE_WEIGHT = 0.3;
 /** With more worlds than this, only the best quarter stays in memory. */
 const MOST_HELD = 1_024;
@@ -33,7 +35,7 @@ export class Distiller<World> {
   add(world: World, { events, features, code }: Shown): void {
     const amounts = [
       ...features.map((feature) => this.#count(feature, FEATURE_WEIGHT, 1)),
-      // A loop that ran a hundred times in one world was mostly in the same state.
+      // The root keeps one long loop from outweighing many worlds.
       ...[...code].map(([block, times]) => this.#count(block, 1, Math.sqrt(times))),
     ];
     this.#added += 1;
@@ -78,7 +80,7 @@ export class Distiller<World> {
   }
 }
 
-/** For each of its events. `shares`: how much of what is left of each of its traits the world would use up. */
+/** What a world adds for each of its events. `shares` says how much of each unused trait it would use up. */
 function gainOf({ rated, shares }: { rated: Rated<unknown>; shares: Float32Array }, unused: Float64Array): number {
   const { traits, events } = rated;
   let gain = 0;

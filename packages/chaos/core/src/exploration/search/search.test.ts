@@ -8,7 +8,7 @@ import { register } from '../../workloads/register.ts';
 import { configured, plainConfiguration } from '../configured.ts';
 import { disksLost, mostHarmed } from '../draw-damage.ts';
 import { Behaviour } from './behaviour.ts';
-import type { KeptWorld } from './corpus-file.ts';
+import type { KeptWorld } from './corpus-format.ts';
 import { type Candidate, Search } from './search.ts';
 
 const one = experiment({

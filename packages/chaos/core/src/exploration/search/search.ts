@@ -6,7 +6,7 @@ import { mayHaveOutages } from '../outage/draw-outage.ts';
 import type { DrawRequest } from '../request.ts';
 import type { Tally } from './behaviour.ts';
 import { change } from './change.ts';
-import type { KeptWorld } from './corpus-file.ts';
+import type { KeptWorld } from './corpus-format.ts';
 import { StormSearch } from './storm-search.ts';
 
 export interface SearchRequest extends Omit<DrawRequest, 'experiment'> {
