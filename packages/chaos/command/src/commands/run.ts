@@ -57,7 +57,7 @@ export async function run(names: readonly string[], flags: RunFlags, io: Io, cat
   const { request, remarks, first } = await asOwnSystemAllows(asked);
   const { experiments, environment, target, seed } = request;
 
-  const { fileLever, stateDirectory } = await import('@qflow/environments');
+  const { compileSparingly, fileLever, stateDirectory } = await import('@qflow/environments');
   const lever = fileLever(stateDirectory(io.environment));
   const halt = lever.halted();
   if (halt !== null) {
@@ -74,6 +74,7 @@ export async function run(names: readonly string[], flags: RunFlags, io: Io, cat
   if (leftovers.length > 0 && flags.recover !== true) {
     throw new Misuse('--recover', refusal(leftovers));
   }
+  if (environment.name !== 'simulation') compileSparingly();
   const console = consoleReporter({ write: io.out, columns: io.columns, colors: io.colors });
   const interruption = listen(io, console.note);
   try {

@@ -119,6 +119,8 @@ export interface HostReading {
   readonly starvedMs: number;
   /** Cores that programs other than the run's own kept busy lately; absent where nobody can tell. */
   readonly othersBusyCores?: number;
+  /** Share of the last seconds in which the nodes were ready to run and had no core; absent in simulation. */
+  readonly waitingShare?: number;
   /** Memory that programs may still take, and disk below the run's directory; absent where nothing of a host is taken. */
   readonly freeMemoryBytes?: number;
   readonly freeDiskBytes?: number;

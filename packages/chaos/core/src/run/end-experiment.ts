@@ -7,11 +7,14 @@ export async function putAway(stage: Stage): Promise<readonly ResidueFinding[]> 
   const { cluster, injector, healing, processes, settings } = stage;
   const { clock } = cluster;
   const found: ResidueFinding[] = [];
+  const failed = (what: string, remedy: string, thrown: unknown): void => {
+    found.push({ kind: 'framework', what: `${what} failed: ${messageOf(thrown)}`, remedy });
+  };
   const attempt = async (what: string, remedy: string, withinMs: number, work: () => Promise<unknown>) => {
     try {
       await bounded(clock, withinMs, what, work);
     } catch (thrown) {
-      found.push({ kind: 'framework', what: `${what} failed: ${messageOf(thrown)}`, remedy });
+      failed(what, remedy, thrown);
     }
   };
   const recover = 'run "qflow-chaos recover"';
@@ -28,7 +31,7 @@ export async function putAway(stage: Stage): Promise<readonly ResidueFinding[]> 
     found.push(...healing.residue());
     await attempt('the scan for residue', recover, 30_000, async () => found.push(...(await cluster.residue())));
   }
-  await attempt('reading the host', 'none is needed', 5_000, () => stage.host.read());
+  await stage.host.readWithin(clock, 5_000).catch((thrown) => failed('reading the host', 'none is needed', thrown));
   injector.end();
   if (stage.load !== null) {
     // An operation ends at its own time-out at the latest.

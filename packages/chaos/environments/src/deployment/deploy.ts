@@ -20,7 +20,7 @@ import {
 import { createRandom } from '@qflow/simulation';
 import { harmOf } from '../harm.ts';
 import { hostClock } from '../host/clock.ts';
-import { holdingsOf } from '../host/holdings.ts';
+import { holdingsNow } from '../host/holdings.ts';
 import { stateOf } from '../host/identity.ts';
 import { processesMarked } from '../host/marked-processes.ts';
 import { readHost } from '../host/reading.ts';
@@ -282,11 +282,8 @@ function assemble(request: DeployRequest, grounds: Grounds, closing: Closing): C
     },
     lives: (process) => stateOf(process) !== 'gone',
   });
-  const own = (): readonly ProcessIdentity[] => [
-    ...network.processes(),
-    ...strangers.processes(),
-    ...nodes.filter(({ state }) => state() !== 'gone').map(({ identity }) => identity()),
-  ];
+  const living = (): readonly ProcessIdentity[] =>
+    nodes.filter(({ state }) => state() !== 'gone').map(({ identity }) => identity());
   /** One that is gone is asked too, where it was last: only silence says that nobody has survived it. */
   const lastEndpointOf = (found: NodeProcess): string | null => {
     const last = found.lastEndpoint();
@@ -331,15 +328,17 @@ function assemble(request: DeployRequest, grounds: Grounds, closing: Closing): C
     uncared: () => (isStopped ? null : watchdog.lost()),
     residue: async () => (isStopped ? leftBehind(nodes, mark, network) : harmed.residue()),
 
-    holdings: async () =>
-      new Map(
+    async holdings() {
+      const holdingsOf = holdingsNow();
+      return new Map(
         nodes.flatMap((found) => {
           const held = found.state() === 'running' ? holdingsOf(found.identity(), found.endpoint()) : null;
           return held === null ? [] : [[found.node.name, held] as const];
         }),
-      ),
+      );
+    },
 
-    host: readHost(directory, probe, own),
+    host: readHost(directory, probe, living, () => [...network.processes(), ...strangers.processes()]),
 
     async stop() {
       isStopped = true;

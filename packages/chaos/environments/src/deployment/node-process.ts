@@ -3,6 +3,7 @@ import type { ClusterNode, CommandSpecification, Listening, ProcessIdentity, Pro
 import { stateOf } from '../host/identity.ts';
 import { lastWords } from '../host/last-words.ts';
 import { NodeDidNotStart, NodeIsUp } from '../host/refusals.ts';
+import { giveWay } from '../host/scheduling/give-way.ts';
 import { signal } from '../host/signals.ts';
 import { type ProcessExit, type SpawnedProcess, spawnProcess } from '../host/spawned-process.ts';
 import type { Program } from './network.ts';
@@ -61,6 +62,7 @@ export function nodeProcess(options: NodeProcessOptions): NodeProcess {
     }
     await ended;
     const spawned = await spawn();
+    giveWay(spawned.identity);
     const identity: ProcessIdentity = { ...spawned.identity, reach: 'group' };
     const over = untilAllHaveEnded(identity, spawned);
     // Asked once the process is there: whoever undoes everything from now on finds it.

@@ -1,10 +1,10 @@
 import { closeSync, openSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import { expect, test } from 'vitest';
-import { holdingsOf } from './holdings.ts';
+import { holdingsNow } from './holdings.ts';
 import { identityOf } from './identity.ts';
 
-const held = (endpoint: string | null = null) => holdingsOf(identityOf(process.pid)!, endpoint)!;
+const held = (endpoint: string | null = null) => holdingsNow()(identityOf(process.pid)!, endpoint)!;
 
 test('counts what a process has open, its threads and its memory', () => {
   const before = held();
@@ -33,5 +33,5 @@ test('leaves out the connections on the port of the API', async () => {
 });
 
 test('says nothing of a process that is gone', () => {
-  expect(holdingsOf({ ...identityOf(process.pid)!, startTime: '1' }, null)).toBeNull();
+  expect(holdingsNow()({ ...identityOf(process.pid)!, startTime: '1' }, null)).toBeNull();
 });

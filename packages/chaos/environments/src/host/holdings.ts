@@ -1,7 +1,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import type { Holdings, ProcessIdentity } from '@qflow/chaos-core';
 import { membersOf } from './identity.ts';
-import { fileOf, socketsOnPort } from './sockets.ts';
+import { processTable } from './process-tables/of-this-machine.ts';
+import { fileOf, type SocketsOnPort, socketsNow } from './sockets.ts';
 
 const apiOnly = /^http:\/\/[^/]*:(\d+)$/;
 
@@ -10,8 +11,17 @@ const apiOnly = /^http:\/\/[^/]*:(\d+)$/;
  * Connections of clients, which come and go as they ask, are left out: those on the port of `endpoint`. Null when the
  * process is gone, or the kernel does not tell.
  */
-export function holdingsOf(identity: ProcessIdentity, endpoint: string | null): Holdings | null {
-  const all = membersOf(identity).flatMap(({ pid }) => ofProcess(pid, endpoint) ?? []);
+export type HoldingsOf = (identity: ProcessIdentity, endpoint: string | null) => Holdings | null;
+
+/** For one moment. No client asks while the kernel lists processes and sockets, so it does that once for all nodes. */
+export function holdingsNow(): HoldingsOf {
+  const processes = processTable.all();
+  const socketsOnPort = socketsNow();
+  return (identity, endpoint) =>
+    together(membersOf(identity, processes).flatMap(({ pid }) => ofProcess(pid, endpoint, socketsOnPort) ?? []));
+}
+
+function together(all: readonly Held[]): Holdings | null {
   const total = (name: keyof Held): number => all.reduce((sum, held) => sum + held[name], 0);
   return all.length === 0
     ? null
@@ -26,7 +36,7 @@ export function holdingsOf(identity: ProcessIdentity, endpoint: string | null): 
 
 type Held = Record<'descriptors' | 'threads' | 'residentMegabytes' | 'peakMegabytes', number>;
 
-function ofProcess(pid: number, endpoint: string | null): Held | null {
+function ofProcess(pid: number, endpoint: string | null, socketsOnPort: SocketsOnPort): Held | null {
   try {
     const status = readFileSync(`/proc/${pid}/status`, 'utf8');
     const [, port] = apiOnly.exec(endpoint ?? '') ?? [];

@@ -53,7 +53,7 @@ export function watchOthersLoad(
 /** What the kernel tells of processors and processes; null when it does not. */
 export type ProcessorFiles = (name: string) => string | null;
 
-const procFiles: ProcessorFiles = (name) => {
+export const procFiles: ProcessorFiles = (name) => {
   try {
     return readFileSync(`/proc/${name}`, 'utf8');
   } catch {

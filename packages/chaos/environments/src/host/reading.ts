@@ -6,6 +6,7 @@ import { membersOf } from './identity.ts';
 import { watchOthersLoad } from './others-load.ts';
 import { processTable } from './process-tables/of-this-machine.ts';
 import type { SchedulingProbe } from './scheduling/probe.ts';
+import { watchWaiting } from './scheduling/waiting.ts';
 
 /** Why nobody knows how much memory is left here, or null. */
 export const whyMemoryIsUnknown = (): string | null =>
@@ -16,31 +17,36 @@ export const whyMemoryIsUnknown = (): string | null =>
 /**
  * Reads the figures of this machine; what it does not tell, they leave out.
  * @param directory lies on the disk whose free space counts
- * @param own all that the run has started or attached to
+ * @param nodes the living ones
+ * @param helpers all else that the run has started
  */
 export function readHost(
   directory: string,
   probe: SchedulingProbe,
-  own: () => readonly ProcessIdentity[],
+  nodes: () => readonly ProcessIdentity[],
+  helpers: () => readonly ProcessIdentity[] = () => [],
 ): () => Promise<HostReading> {
   const others = watchOthersLoad();
-  const ownPids = (): readonly number[] => {
-    const all = processTable.all();
-    return own().flatMap((identity) => membersOf(identity, all).map(({ pid }) => pid));
-  };
+  const waiting = watchWaiting(() => pidsOf(nodes()));
   return async () => {
     const { bavail, bsize } = await statfs(directory);
-    const othersBusyCores = others.read(ownPids);
+    const othersBusyCores = others.read(() => pidsOf([...helpers(), ...nodes()]).flat());
     return {
       // Without /proc, Linux lists none.
       cores: cpus().length || availableParallelism(),
       kernel: release(),
       load: loadavg()[0] ?? 0,
       starvedMs: probe.read(),
+      waitingShare: waiting.read(),
       ...(othersBusyCores === null ? {} : { othersBusyCores }),
       ...(whyMemoryIsUnknown() === null ? { freeMemoryBytes: process.availableMemory() } : {}),
       // What anyone but root may still take.
       freeDiskBytes: bavail * bsize,
     };
   };
+}
+
+function pidsOf(identities: readonly ProcessIdentity[]): readonly (readonly number[])[] {
+  const all = processTable.all();
+  return identities.map((identity) => membersOf(identity, all).map(({ pid }) => pid));
 }

@@ -11,19 +11,24 @@ export function fileOf(pid: number, name: string): string {
   }
 }
 
-/** `socket:[inode]` of every TCP socket bound to this local port (proc(5): field 1 is address:port in hex, 9 the inode). */
-export function socketsOnPort(pid: number, port: number): ReadonlySet<string> {
-  const found = new Set<string>();
-  for (const table of ['tcp', 'tcp6']) {
-    for (const line of readFileSync(`/proc/${pid}/net/${table}`, 'utf8').split('\n').slice(1)) {
-      const fields = line.trim().split(/\s+/);
-      if (Number.parseInt(fields[1]?.split(':')[1] ?? '', 16) === port) {
-        found.add(`socket:[${fields[9]}]`);
-      }
-    }
-  }
-  return found;
+/** `socket:[inode]` of every TCP socket that is bound to this local port, in the network of a process. */
+export type SocketsOnPort = (pid: number, port: number) => ReadonlySet<string>;
+
+/** For one moment: it reads each network's sockets once, since the kernel goes through those of the whole machine for that. */
+export function socketsNow(): SocketsOnPort {
+  const linesByNetwork = new Map<string, readonly string[]>();
+  return (pid, port) => {
+    const network = readlinkSync(`/proc/${pid}/ns/net`);
+    const lines = linesByNetwork.get(network) ?? ['tcp', 'tcp6'].flatMap((table) => linesOf(pid, table));
+    linesByNetwork.set(network, lines);
+    // Field 1 is address:port in hex, 9 the inode (proc(5)).
+    const ending = `:${port.toString(16).toUpperCase().padStart(4, '0')}`;
+    const sockets = lines.filter((line) => line.includes(ending)).map((line) => line.trim().split(/\s+/));
+    return new Set(sockets.filter((fields) => fields[1]?.endsWith(ending)).map((fields) => `socket:[${fields[9]}]`));
+  };
 }
+
+const linesOf = (pid: number, table: string): string[] => readFileSync(`/proc/${pid}/net/${table}`, 'utf8').split('\n');
 
 /**
  * Who serves: of all processes that an identity stands for, the one with a socket on this port. A node may be started by a shell, or by
@@ -31,11 +36,12 @@ export function socketsOnPort(pid: number, port: number): ReadonlySet<string> {
  */
 export function serverAmong(identity: ProcessIdentity, port: number): ProcessIdentity {
   const members = membersOf(identity);
-  const server = members.length > 1 ? members.find(({ pid }) => hasSocketOn(pid, port)) : undefined;
+  const socketsOnPort = socketsNow();
+  const server = members.length > 1 ? members.find(({ pid }) => hasSocketOn(socketsOnPort, pid, port)) : undefined;
   return (server && identityOf(server.pid)) ?? identity;
 }
 
-function hasSocketOn(pid: number, port: number): boolean {
+function hasSocketOn(socketsOnPort: SocketsOnPort, pid: number, port: number): boolean {
   try {
     const sockets = socketsOnPort(pid, port);
     return readdirSync(`/proc/${pid}/fd`).some((name) => sockets.has(fileOf(pid, name)));

@@ -1,5 +1,5 @@
 // The entry of a worker thread: runs one step after another, each in an engine of its own.
-import { setPriority } from 'node:os';
+import { getPriority, setPriority } from 'node:os';
 import { parentPort, workerData } from 'node:worker_threads';
 import { createSandbox } from '@qflow/sandbox';
 import type { WorkerAnswer, WorkerOrder, WorkerStart } from './worker-message.ts';
@@ -7,7 +7,7 @@ import type { WorkerAnswer, WorkerOrder, WorkerStart } from './worker-message.ts
 // Where there is too little processor time, whoever votes and answers has nine times as much. On Linux alone: elsewhere it would
 // hold for the whole process.
 if (process.platform === 'linux') {
-  setPriority(10);
+  setPriority(Math.min(19, getPriority() + 10));
 }
 
 const port = parentPort!;

@@ -1,4 +1,5 @@
 import { CLIENTS, type DirectedLink, type ProcessIdentity } from '@qflow/chaos-core';
+import { sparingOptions } from '../../host/compile-sparingly.ts';
 import { entryFile } from '../../host/entry-file.ts';
 import { spawnProcess } from '../../host/spawned-process.ts';
 import type { RuleCounter } from './active-rules.ts';
@@ -32,15 +33,6 @@ export interface Links {
 }
 
 type Ask = LinksRequest extends infer Request ? (Request extends unknown ? Omit<Request, 'id'> : never) : never;
-
-/**
- * What a function has to have done before V8 compiles it a second time: ten times V8's own. In a process that has next to
- * nothing to do, compiling was a third of its processor time. What is busy is compiled all the same, a little later.
- * Node.js ends at once on an option that its V8 does not know, and only that of Node.js 20 knows the first one.
- */
-const sparingOptions = process.versions.node.startsWith('20.')
-  ? ['--interrupt-budget=660000']
-  : ['--invocation-count-for-maglev=4000', '--invocation-count-for-turbofan=30000'];
 
 /** Opens one link for each pair of `size` nodes, and one from clients to each. */
 export async function openLinks(size: number, mark: string): Promise<Links> {

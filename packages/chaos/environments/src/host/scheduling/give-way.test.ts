@@ -1,0 +1,38 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { getPriority } from 'node:os';
+import { expect, onTestFinished, test } from 'vitest';
+import { spawnProcess } from '../spawned-process.ts';
+import { giveWay } from './give-way.ts';
+
+async function started() {
+  const spawned = await spawnProcess({ executable: 'cat', arguments: [], environment: {}, stdio: 'pipe' });
+  onTestFinished(() => void spawned.child.kill());
+  return spawned;
+}
+
+const sessionOf = (pid: number): string => readFileSync(`/proc/${pid}/autogroup`, 'utf8');
+
+test('a node gives way to the framework', async () => {
+  const { identity } = await started();
+  giveWay(identity);
+
+  expect(getPriority(identity.pid)).toBe(Math.min(19, getPriority() + 5));
+});
+
+test.runIf(existsSync('/proc/self/autogroup'))('so does its session, and no other', async () => {
+  const own = sessionOf(process.pid);
+  const nodes = [await started(), await started(), await started()];
+  for (const { identity } of nodes) giveWay(identity);
+
+  for (const { identity } of nodes)
+    await expect.poll(() => sessionOf(identity.pid), { timeout: 20_000 }).toMatch(/nice 5$/m);
+  expect(sessionOf(process.pid)).toBe(own);
+});
+
+test('a node that has ended at once is left alone', async () => {
+  const { identity, child, exited } = await started();
+  child.kill();
+  await exited;
+
+  expect(() => giveWay(identity)).not.toThrow();
+});
