@@ -1,11 +1,14 @@
 import type { Sandbox, StepOutcome, StepRun } from '@qflow/ports';
-import type { EngineImage } from './javascript/engine-image.ts';
+import type { EngineImage, IsBlank } from './javascript/engine-image.ts';
 import { createJavaScriptRunner } from './javascript/run-javascript.ts';
 import { createModuleRunner } from './wasm/run-module.ts';
 
-/** A sandbox on an engine that `prepareEngine` made. From here on everything is synchronous. */
-export function createSandbox(engine: EngineImage): Sandbox {
-  const runJavaScript = createJavaScriptRunner(engine);
+/**
+ * A sandbox on an engine that `prepareEngine` made. From here on everything is synchronous.
+ * @param isBlank where the platform compares memory faster than it clears it
+ */
+export function createSandbox(engine: EngineImage, isBlank?: IsBlank): Sandbox {
+  const runJavaScript = createJavaScriptRunner(engine, isBlank);
   const runModule = createModuleRunner();
 
   return {

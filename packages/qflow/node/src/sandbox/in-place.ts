@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import type { Sandbox } from '@qflow/ports';
 import { createSandbox, type EngineImage, readImage } from '@qflow/sandbox';
+import { isBlank } from './is-blank.ts';
 
 /** The build puts both there: this path holds for the sources, for their compilation and for a bundle. */
 const built = (name: string): Buffer => readFileSync(new URL(`../../dist/bundle/${name}`, import.meta.url));
@@ -13,7 +14,7 @@ let prepared: Sandbox | undefined;
 /** The sandbox of the product, in this thread: for simulated nodes. It is made with the first step. */
 export const sandboxInPlace: Sandbox = {
   run(step) {
-    prepared ??= createSandbox(builtEngine());
+    prepared ??= createSandbox(builtEngine(), isBlank);
     return prepared.run(step);
   },
 };

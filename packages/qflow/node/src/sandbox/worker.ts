@@ -2,6 +2,7 @@
 import { getPriority, setPriority } from 'node:os';
 import { parentPort, workerData } from 'node:worker_threads';
 import { createSandbox } from '@qflow/sandbox';
+import { isBlank } from './is-blank.ts';
 import type { WorkerAnswer, WorkerOrder, WorkerStart } from './worker-message.ts';
 
 // Where there is too little processor time, whoever votes and answers has nine times as much. On Linux alone: elsewhere it would
@@ -11,7 +12,7 @@ if (process.platform === 'linux') {
 }
 
 const port = parentPort!;
-const sandbox = createSandbox((workerData as WorkerStart).image);
+const sandbox = createSandbox((workerData as WorkerStart).image, isBlank);
 const answer = (message: WorkerAnswer): void => port.postMessage(message);
 
 port.on('message', ({ run }: WorkerOrder) => answer({ kind: 'outcome', outcome: sandbox.run(run) }));

@@ -82,11 +82,23 @@ export function readImage(metered: Uint8Array, file: Uint8Array): EngineImage {
   };
 }
 
-/** Makes the memory of an engine, new or used, the same to the last bit as the one that the image was taken of. */
-export function restore(image: EngineImage, engine: Engine): void {
+/** Whether a page of memory, or a part of one, is surely zero throughout. */
+export type IsBlank = (bytes: Uint8Array) => boolean;
+
+/**
+ * Makes the memory of an engine, new or used, the same to the last bit as the one that the image was taken of.
+ * @param isBlank spares the pages that no step has written to: to clear them pushes all else out of the processor's cache
+ */
+export function restore(image: EngineImage, engine: Engine, isBlank: IsBlank = () => false): void {
   const memory = new Uint8Array(engine.memory.buffer);
-  memory.fill(0, 0, engine.gap.start);
-  memory.fill(0, engine.gap.end);
+  const clear = (start: number, end: number): void => {
+    for (let at = start; at < end; at += pageBytes) {
+      const page = memory.subarray(at, Math.min(end, at + pageBytes));
+      if (!isBlank(page)) page.fill(0);
+    }
+  };
+  clear(0, engine.gap.start);
+  clear(engine.gap.end, memory.length);
   for (const { at, bytes } of image.parts) {
     memory.set(bytes, at);
   }

@@ -27,6 +27,20 @@ test('a used engine is restored to the last bit', () => {
   expect(Buffer.compare(memory, expected)).toBe(0);
 });
 
+test('one byte that is left on a page has that page cleared, wherever it is', () => {
+  const image = preparedEngine();
+  const engine = newEngine(image.module);
+  const memory = new Uint8Array(engine.memory.buffer);
+  restore(image, engine);
+  const expected = memory.slice();
+
+  for (const at of [0, 500_000, engine.gap.start - 1, engine.gap.end, memory.length - 65_537, memory.length - 1]) {
+    memory[at] = ~expected[at]!;
+    restore(image, engine, (page) => page.every((byte) => byte === 0));
+    expect(Buffer.compare(memory, expected), `at ${at}`).toBe(0);
+  }
+});
+
 test('however deep the code goes, it writes nothing between the stack and the heap', () => {
   const image = preparedEngine();
   const engine = newEngine(image.module);

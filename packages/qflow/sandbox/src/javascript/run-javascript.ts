@@ -2,13 +2,16 @@ import type { StepOutcome, StepRun, StepUsage } from '@qflow/ports';
 import { failed, finished, greatestStackBytes, limitReached } from '../outcome.ts';
 import { seedOf } from '../seed.ts';
 import { type Engine, EngineFailed, newEngine, smallestMemoryBytes } from './engine.ts';
-import { type EngineImage, restore } from './engine-image.ts';
+import { type EngineImage, type IsBlank, restore } from './engine-image.ts';
 
 /**
  * Runs JavaScript steps, each in an engine that is as new. An engine whose step came to its end is kept for the next one,
  * because making one costs more than most steps; one that was cut off, or whose memory grew, is dropped.
  */
-export function createJavaScriptRunner(image: EngineImage): (run: StepRun, source: string) => StepOutcome {
+export function createJavaScriptRunner(
+  image: EngineImage,
+  isBlank?: IsBlank,
+): (run: StepRun, source: string) => StepOutcome {
   let spare: Engine | undefined;
 
   return (run, source) => {
@@ -17,7 +20,7 @@ export function createJavaScriptRunner(image: EngineImage): (run: StepRun, sourc
     }
     const engine = spare ?? newEngine(image.module);
     spare = undefined;
-    restore(image, engine);
+    restore(image, engine, isBlank);
     const { outcome, cameToItsEnd } = runIn(engine, image, run, source);
     if (cameToItsEnd && engine.memory.buffer.byteLength === smallestMemoryBytes) {
       spare = engine;
