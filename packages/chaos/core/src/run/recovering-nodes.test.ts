@@ -68,6 +68,15 @@ test('nobody waits for links to a node that is down, nor for one that is harmed 
 test('nobody waits for ever: another fault may have cut the links', async () => {
   const { returning, pass } = healed([]);
   pass(1_501);
+  expect(await returning.names(nobody, true)).toEqual([]);
+});
+
+test('where nothing else keeps it away, a slow machine gets more time, and not for ever either', async () => {
+  const { returning, pass } = healed(['n2', 'n3'], 3);
+  pass(6_000);
+  expect(await returning.names(nobody)).toEqual(['n1']);
+
+  pass(1);
   expect(await returning.names(nobody)).toEqual([]);
 });
 

@@ -2,9 +2,9 @@ import type { Random } from '@qflow/ports';
 import type { Cluster, ClusterNode } from '../cluster/cluster.ts';
 import type { DirectedLink } from '../cluster/controls.ts';
 import { select, TooFewLeft } from '../cluster/select.ts';
+import { belongTogether } from '../experiment/belong-together.ts';
 import { cutOff } from '../experiment/cut-off-nodes.ts';
 import type { TimelineEntry } from '../experiment/timeline.ts';
-import type { Fault } from '../faults/fault.ts';
 import { HarmForbidden, spare } from '../safety/admission.ts';
 import { admit, BlastRadiusExceeded, besideOthers, type Radius } from '../safety/gate.ts';
 import { isByName, NodeIsAwaited } from './armed-stop.ts';
@@ -95,7 +95,8 @@ export class Victims {
 
   /** Victims that fit the selection and that the gate lets through; they count as harmed from here on. */
   async #admittedNow(injection: Injection, signal: AbortSignal): Promise<readonly ClusterNode[]> {
-    const { fault, label } = injection.opportunity.entry;
+    const { entry } = injection.opportunity;
+    const { fault, label } = entry;
     const { cluster, radius, random, protectedNodes = [] } = this.#options;
     const forbidden = (await this.#options.forbidden?.()) ?? null;
     if (forbidden !== null) throw new HarmForbidden(forbidden);
@@ -115,8 +116,8 @@ export class Victims {
 
     const cuts = fault.cuts?.(cluster, victims);
     const own = cuts === undefined ? victims : [];
-    if (isByName(fault.nodes)) await this.#waitsForNobody(own, fault);
-    const returning = await this.#returning.names(new Set([...stopped, ...this.#harmed.keys()]));
+    if (isByName(fault.nodes)) await this.#waitsForNobody(own, entry);
+    const returning = await this.#returning.names(new Set([...stopped, ...this.#harmed.keys()]), this.#cuts.size > 0);
     const isAlone = stopped.length + this.#harmed.size + returning.length + this.#cuts.size === 0;
     // No await between the count and the reservation: two entries that start together see each other.
     const down = new Set([...stopped, ...this.#harmed.keys(), ...returning, ...own.map(({ name }) => name)]);
@@ -139,13 +140,13 @@ export class Victims {
   }
 
   /** @throws NodeIsAwaited where a victim is just being harmed by another fault, or is gone by one and will be back */
-  async #waitsForNobody(victims: readonly ClusterNode[], fault: Fault): Promise<void> {
+  async #waitsForNobody(victims: readonly ClusterNode[], entry: TimelineEntry): Promise<void> {
     const { processes } = this.#options.cluster;
     for (const node of victims) {
       const others = this.#harmed.get(node.name) ?? [];
       const isGone = others.length > 0 && (await processes?.state(node)) === 'gone';
       // It comes late, and another fault has the node by now. Each would undo the other's harm.
-      const isAnothers = others.some((other) => !belongTogether(other.opportunity.entry, fault));
+      const isAnothers = others.some((other) => !belongTogether(other.opportunity.entry, entry));
       if (isGone || isAnothers || this.#awaited.has(node.name)) throw new NodeIsAwaited(node.name);
     }
   }
@@ -181,17 +182,4 @@ export class Victims {
       else this.#harmed.set(name, left);
     }
   }
-}
-
-/** Whether a fault at the nodes of another one may come beside this entry. Whoever names nodes knows what comes together. */
-function belongTogether({ label, fault }: TimelineEntry, { name, needs, nodes: selection }: Fault): boolean {
-  if (typeof selection !== 'object' || !('sameAs' in selection)) return true;
-  // A harm that lasts has one level at a node.
-  if (fault.name === name && fault.proveHealed !== undefined) return false;
-  // Whichever ended first would start the node that the other one has killed.
-  if ([needs, fault.needs].every((some) => some.includes('processes.restart'))) return false;
-  const { nodes } = fault;
-  return (
-    label === selection.sameAs || (typeof nodes === 'object' && 'sameAs' in nodes && nodes.sameAs === selection.sameAs)
-  );
 }

@@ -154,6 +154,8 @@ async function layGrounds(
         for (const one of Object.values(outsiders)) {
           one.forget(node.name);
         }
+        // Checks go by the order of the history: its last words come before its end, and before what is done to its disk then.
+        events[index]?.read();
         const time = hostClock.nowNs();
         history.nodeEvent({ node: node.name, event: 'process-exited', value: { ...exit }, honest: true, time });
         // Its port is free for others from now on.

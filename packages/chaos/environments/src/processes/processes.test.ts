@@ -1,4 +1,4 @@
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -171,6 +171,28 @@ test('a node that ends by itself is noticed in the history and by its links', as
     node: 'n2',
     value: { exitCode: null, signal: 'SIGKILL' },
   });
+});
+
+test('the last events of a node stand before its end in the history', async () => {
+  const history = liveHistory();
+  let eventsFile = '';
+  const target = changed((specification) => {
+    eventsFile = specification.eventsFile;
+    return specification;
+  });
+  const cluster = await own().deploy({ target, size: 4, seed: 1, runId: 'processes-test', directory, history });
+  const third = cluster.nodes[2]!;
+  for (let life = 0; life < 3; life++) {
+    appendFileSync(eventsFile, `{"time":${process.hrtime.bigint()},"event":"last-words","value":null}\n`);
+    await cluster.processes!.kill(third);
+    await cluster.processes!.start(third);
+  }
+  const told = history.events
+    .map(({ event }) => event)
+    .filter((event) => /^(last-words|process-exited)$/.test(`${event}`));
+  await cluster.stop();
+
+  expect(told).toEqual(Array(3).fill(['last-words', 'process-exited']).flat());
 });
 
 /** Stands for the framework: deploys a cluster, stops one of its nodes, and waits for its own death. */
