@@ -7,6 +7,8 @@ import { openLinks } from './links/links.ts';
 export const openProxiedNetwork: OpenNetwork = async ({ size, mark, history }): Promise<Network> => {
   const proxies = await openLinks(size, mark);
   const links = linkControl(proxies, history);
+  /** Clients ask for the addresses of all nodes with each request. */
+  const known = new Map<number, { readonly endpoint: string | null; readonly proxied: string | null }>();
   return {
     links,
     linkAddress: proxies.address,
@@ -21,7 +23,12 @@ export const openProxiedNetwork: OpenNetwork = async ({ size, mark, history }): 
       proxies.lead(index, null).catch(() => undefined);
       proxies.leadClients(index, null).catch(() => undefined);
     },
-    forClients: (index, endpoint) => through(proxies.clientAddress(index), endpoint),
+    forClients(index, endpoint) {
+      if (known.get(index)?.endpoint !== endpoint) {
+        known.set(index, { endpoint, proxied: through(proxies.clientAddress(index), endpoint) });
+      }
+      return known.get(index)!.proxied;
+    },
     processes: () => [proxies.process],
     // The process is found by its mark, and the rules end with it.
     residue: () => [],
