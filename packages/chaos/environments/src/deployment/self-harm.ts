@@ -64,7 +64,8 @@ export function selfHarm(nodes: readonly NodeProcess[], { harmOf }: Pick<Prepare
     const isPresent = (): boolean =>
       told.get(found)?.get(harm) === id && found.endpoint() !== null && found.state() === 'running';
     while (isPresent()) {
-      const said = await accountOf(found, harm).catch((error: Error) => error);
+      // It may stop itself by this very harm before it has answered: who waited then would leave it standing for seconds.
+      const said = await asLongAs(isPresent, accountOf(found, harm)).catch((error: Error) => error);
       const isSilent = said instanceof Error;
       if (!isSilent && (isToBegin ? said?.id === id : said === undefined)) {
         return;
@@ -142,4 +143,17 @@ export function selfHarm(nodes: readonly NodeProcess[], { harmOf }: Pick<Prepare
       );
     },
   };
+}
+
+/** The answer, or nothing once it is of no use any more. */
+async function asLongAs<Answer>(isWanted: () => boolean, answer: Promise<Answer>): Promise<Answer | undefined> {
+  let looking: NodeJS.Timeout | undefined;
+  const unwanted = new Promise<undefined>((resolve) => {
+    looking = setInterval(() => isWanted() || resolve(undefined), pollMs);
+  });
+  try {
+    return await Promise.race([answer, unwanted]);
+  } finally {
+    clearInterval(looking);
+  }
 }
