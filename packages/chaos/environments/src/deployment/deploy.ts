@@ -26,6 +26,7 @@ import { processesMarked } from '../host/marked-processes.ts';
 import { readHost } from '../host/reading.ts';
 import { untilReady } from '../host/ready.ts';
 import { refusalsSeen } from '../host/refusals-seen.ts';
+import { niceOf } from '../host/scheduling/give-way.ts';
 import { startSchedulingProbe } from '../host/scheduling/probe.ts';
 import { signal, untilState } from '../host/signals.ts';
 import { serverAmong } from '../host/sockets.ts';
@@ -134,6 +135,7 @@ async function layGrounds(
       node,
       specification,
       mark,
+      nice: niceOf(specifications.length),
       logPath: join(logs, node.name),
       async registerEnd(process) {
         const { harmFile: file } = specification;

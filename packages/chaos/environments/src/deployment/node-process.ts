@@ -29,6 +29,8 @@ export interface NodeProcessOptions {
   readonly node: ClusterNode;
   readonly specification: CommandSpecification;
   readonly mark: string;
+  /** How far it gives way to other processes. */
+  readonly nice: number;
   /** Its standard output and error go to `PATH.out` and `PATH.err`, of all its lives. */
   readonly logPath: string;
   /** Takes the identity of every process before `start` resolves. */
@@ -62,7 +64,7 @@ export function nodeProcess(options: NodeProcessOptions): NodeProcess {
     }
     await ended;
     const spawned = await spawn();
-    giveWay(spawned.identity);
+    giveWay(spawned.identity, options.nice);
     const identity: ProcessIdentity = { ...spawned.identity, reach: 'group' };
     const over = untilAllHaveEnded(identity, spawned);
     // Asked once the process is there: whoever undoes everything from now on finds it.

@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { getPriority } from 'node:os';
 import { expect, onTestFinished, test } from 'vitest';
 import { spawnProcess } from '../spawned-process.ts';
-import { giveWay } from './give-way.ts';
+import { giveWay, niceOf } from './give-way.ts';
 
 async function started() {
   const spawned = await spawnProcess({ executable: 'cat', arguments: [], environment: {}, stdio: 'pipe' });
@@ -12,9 +12,19 @@ async function started() {
 
 const sessionOf = (pid: number): string => readFileSync(`/proc/${pid}/autogroup`, 'utf8');
 
+test.each([
+  [4, 2, 2],
+  [7, 2, 5],
+  [16, 2, 8],
+  [7, 8, 0],
+  [1_000, 1, 19],
+])('%i nodes on %i cores give way by %i', (nodes, cores, nice) => {
+  expect(niceOf(nodes, cores)).toBe(nice);
+});
+
 test('a node gives way to the framework', async () => {
   const { identity } = await started();
-  giveWay(identity);
+  giveWay(identity, 5);
 
   expect(getPriority(identity.pid)).toBe(Math.min(19, getPriority() + 5));
 });
@@ -22,7 +32,7 @@ test('a node gives way to the framework', async () => {
 test.runIf(existsSync('/proc/self/autogroup'))('so does its session, and no other', async () => {
   const own = sessionOf(process.pid);
   const nodes = [await started(), await started(), await started()];
-  for (const { identity } of nodes) giveWay(identity);
+  for (const { identity } of nodes) giveWay(identity, 5);
 
   for (const { identity } of nodes)
     await expect.poll(() => sessionOf(identity.pid), { timeout: 20_000 }).toMatch(/nice 5$/m);
@@ -34,5 +44,5 @@ test('a node that has ended at once is left alone', async () => {
   child.kill();
   await exited;
 
-  expect(() => giveWay(identity)).not.toThrow();
+  expect(() => giveWay(identity, 5)).not.toThrow();
 });

@@ -1,38 +1,44 @@
 import { writeFileSync } from 'node:fs';
-import { getPriority, setPriority } from 'node:os';
+import { availableParallelism, getPriority, setPriority } from 'node:os';
 import type { ProcessIdentity } from '@qflow/chaos-core';
 import { identityOf } from '../identity.ts';
 
-/** Linux gives such a process a third of the time that it gives to one beside it. */
-const niceBy = 5;
+/** Each step of `nice` divides a process's claim by this (sched(7)). */
+const step = 1.25;
+/** What all nodes together may claim, in processes a core. With less, other programs would starve them. */
+const claimOfAll = 1.25;
 const nicest = 19;
 /** Linux lets all users but root together change one session in so long. */
 const againAfterMs = 110;
 const mostTries = 100;
 
+/** How far each of so many nodes gives way: not at all where there are cores enough. */
+export const niceOf = (nodes: number, cores = availableParallelism()): number =>
+  Math.min(nicest, Math.max(0, Math.round(Math.log(nodes / cores / claimOfAll) / Math.log(step))));
+
 /**
- * Lets a node that has just started give way to the framework and its proxies, where cores are scarce. Else seven busy nodes leave
- * the clients a ninth of the machine: operations run out of time before they are sent, and the nodes get the blame.
- * A machine that refuses changes nothing but that.
+ * Lets a node that has just started give way to the framework and its proxies. Else seven busy nodes leave the clients a ninth of
+ * two cores: operations run out of time before they are sent, and the nodes get the blame. Where the machine refuses, it stays so.
  */
-export function giveWay(node: ProcessIdentity): void {
+export function giveWay(node: ProcessIdentity, nice: number): void {
+  if (nice === 0) return;
   try {
-    setPriority(node.pid, Math.min(nicest, getPriority() + niceBy));
+    setPriority(node.pid, Math.min(nicest, getPriority() + nice));
   } catch {
     return;
   }
-  giveWayAsSession(node, mostTries);
+  giveWayAsSession(node, nice, mostTries);
 }
 
 /** Each node has a session, and Linux may share the cores among sessions first (sched(7), "The autogroup feature"). */
-function giveWayAsSession(node: ProcessIdentity, tries: number): void {
+function giveWayAsSession(node: ProcessIdentity, nice: number, tries: number): void {
   try {
     if (identityOf(node.pid)?.startTime === node.startTime) {
-      writeFileSync(`/proc/${node.pid}/autogroup`, `${niceBy}`, { flag: 'r+' });
+      writeFileSync(`/proc/${node.pid}/autogroup`, `${nice}`, { flag: 'r+' });
     }
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'EAGAIN' && tries > 1) {
-      setTimeout(giveWayAsSession, againAfterMs, node, tries - 1).unref();
+      setTimeout(giveWayAsSession, againAfterMs, node, nice, tries - 1).unref();
     }
   }
 }
