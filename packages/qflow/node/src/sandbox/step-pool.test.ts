@@ -148,6 +148,83 @@ describe('the pool of workers', () => {
   });
 });
 
+describe('a row of steps of one owner', () => {
+  const short = (output: number): StepRun => stepOf(`return { output: ${output} }`);
+
+  test('goes to the thread at once, and each step is answered once, in its order', async () => {
+    const workerFile = fileWith(
+      'tells-rows.cjs',
+      `const { parentPort } = require('node:worker_threads');
+      parentPort.on('message', ({ runs }) => runs.forEach(({ step }, place) => parentPort.postMessage({
+        kind: 'outcome', outcome: { outcome: 'completed', output: [step, runs.length] }, goesOn: place + 1 < runs.length,
+      })));
+      parentPort.postMessage({ kind: 'ready' });`,
+    );
+    const pool = poolOf({ workerFile });
+    const steps = ['a1', 'b1', 'a2', 'b2', 'a3'];
+    const answers: unknown[] = [];
+    for (const step of steps) {
+      const order = { run: stepOf('', { step }), owner: step[0]!, deadlineMs: 30_000 };
+      pool.submit(order, (answer) => answers.push(outputOf(answer)));
+    }
+    await submit(pool, stepOf(''), { owner: 'c' });
+
+    expect(answers).toEqual([...['a1', 'a2', 'a3'].map((step) => [step, 3]), ...['b1', 'b2'].map((step) => [step, 2])]);
+  });
+
+  test('tells what is done while a later step runs on', async () => {
+    const pool = poolOf();
+    const first = submit(pool, short(1));
+    void submit(pool, endless, { deadlineMs: 600_000 });
+
+    expect(outputOf(await first)).toBe(1);
+  });
+
+  test('gives each step its own deadline, and the rest of the row a new thread', async () => {
+    const pool = poolOf();
+    const [first, overrun, last] = await Promise.all([
+      submit(pool, short(1), { deadlineMs: 600_000 }),
+      submit(pool, endless, { deadlineMs: 50 }),
+      submit(pool, short(3)),
+    ]);
+
+    expect([outputOf(first), overrun.outcome, outputOf(last)]).toEqual([1, 'deadline', 3]);
+  });
+
+  test('ends after a long step: others have their turn, and what nobody waits for is not started', async () => {
+    const pool = poolOf();
+    const long = stepOf('for (let turn = 0; turn < 90_000; turn += 1); return { output: 0 }');
+    const order: string[] = [];
+    const named = (name: string, run: StepRun, changes: Partial<StepOrder> = {}): Promise<void> =>
+      new Promise((resolve) =>
+        pool.submit({ run, owner: 'a', deadlineMs: 30_000, ...changes }, ({ outcome }) => {
+          order.push(`${name} ${outcome}`);
+          resolve();
+        }),
+      );
+    await Promise.all([
+      named('long', long),
+      named('other', short(1), { owner: 'b' }),
+      named('next', short(2)),
+      named('aborted', short(3), { isWanted: () => order.length === 0 }),
+    ]);
+
+    expect(order).toEqual(['long completed', 'other completed', 'next completed', 'aborted busy']);
+  });
+
+  test('counts as waiting until it has begun', async () => {
+    const pool = poolOf({ waitingPerOwner: 3 });
+    const first = submit(pool, short(1));
+    void submit(pool, endless, { deadlineMs: 600_000 });
+    void submit(pool, short(3));
+    await first;
+    void submit(pool, short(4));
+    void submit(pool, short(5));
+
+    expect(await submit(pool, short(6))).toMatchObject({ message: expect.stringContaining('3 steps of flow-1') });
+  });
+});
+
 describe('the bulkhead', () => {
   test('lets one owner hold no more than its part, while others go on', async () => {
     const pool = poolOf({ workers: 2, runningPerOwner: 1 });
@@ -170,7 +247,7 @@ describe('the bulkhead', () => {
       `const { appendFileSync, readFileSync } = require('node:fs');
       const { parentPort } = require('node:worker_threads');
       appendFileSync(${JSON.stringify(starts)}, '.');
-      parentPort.on('message', ({ run }) => {
+      parentPort.on('message', ({ runs: [run] }) => {
         while (run.step === 'endless');
         parentPort.postMessage({ kind: 'outcome', outcome: { outcome: 'completed', output: run.step } });
       });

@@ -34,7 +34,13 @@ export interface StepPool extends StepRunner, AsyncDisposable {
 interface Waiting {
   readonly order: StepOrder;
   readonly answer: StepAnswer;
+  /** A thread has it in its row. It keeps its place in the queue until it begins: the thread may stop before. */
+  isInRow: boolean;
 }
+
+const mostFollowers = 15;
+
+const isWanted = ({ order }: Waiting): boolean => order.isWanted?.() !== false;
 
 /**
  * Runs steps in worker threads. A bulkhead keeps the owners apart, a bounded queue answers `busy` where waiting longer
@@ -98,9 +104,11 @@ export function createStepPool(settings: StepPoolSettings): StepPool {
   /** The longest waiting step whose owner may run one more. Those that nobody waits for any more are not started. */
   function takeNext(): Waiting | undefined {
     for (;;) {
-      const at = waiting.findIndex(({ order }) => runningOf(order.owner) < settings.runningPerOwner);
+      const at = waiting.findIndex(
+        ({ order, isInRow }) => !isInRow && runningOf(order.owner) < settings.runningPerOwner,
+      );
       const [next] = at < 0 ? [] : waiting.splice(at, 1);
-      if (next === undefined || next.order.isWanted?.() !== false) {
+      if (next === undefined || isWanted(next)) {
         return next;
       }
       later(next.answer, { outcome: 'busy', message: 'the step was not started: nobody waits for it any more' });
@@ -123,16 +131,45 @@ export function createStepPool(settings: StepPoolSettings): StepPool {
       }
       const { owner } = next.order;
       running.set(owner, runningOf(owner) + 1);
-      slot.run(next.order, (outcome) => {
-        if (outcome.outcome === 'deadline' || outcome.outcome === 'host-error') {
-          const { execution, step } = next.order.run;
-          trace.emit('step-ended', { execution, step, owner, reason: outcome.message });
-          wrecked.set(slot, owner);
-        } else {
-          release(owner);
-        }
-        next.answer(outcome);
-      });
+      runRow(slot, [next, ...followersOf(owner)]);
+    }
+  }
+
+  /**
+   * Steps that would only wait for the owner's thread go to it at once. Else it would rest after each until this thread has time
+   * for it, and a busy node would spend its processor on many small blocks instead of on steps.
+   */
+  function followersOf(owner: string): Waiting[] {
+    const row: Waiting[] = [];
+    for (const step of runningOf(owner) < settings.runningPerOwner ? [] : waiting) {
+      if (step.order.owner === owner && !step.isInRow && isWanted(step) && row.push(step) === mostFollowers) {
+        break;
+      }
+    }
+    return row;
+  }
+
+  function runRow(slot: WorkerSlot, row: Waiting[]): void {
+    for (const step of row) step.isInRow = true;
+    const orders = row.map(({ order }) => order);
+    slot.run(orders, (outcome, goesOn) => {
+      const { order, answer } = row.shift()!;
+      if (goesOn) {
+        waiting.splice(waiting.indexOf(row[0]!), 1);
+      } else {
+        for (const step of row) step.isInRow = false;
+        endRow(slot, order, outcome);
+      }
+      answer(outcome);
+    });
+  }
+
+  function endRow(slot: WorkerSlot, { owner, run }: StepOrder, outcome: Parameters<StepAnswer>[0]): void {
+    if (outcome.outcome === 'deadline' || outcome.outcome === 'host-error') {
+      trace.emit('step-ended', { execution: run.execution, step: run.step, owner, reason: outcome.message });
+      wrecked.set(slot, owner);
+    } else {
+      release(owner);
     }
   }
 
@@ -160,7 +197,7 @@ export function createStepPool(settings: StepPoolSettings): StepPool {
         later(answer, { outcome: 'busy', message: `the step was not started: ${reason}` });
         return;
       }
-      waiting.push({ order, answer });
+      waiting.push({ order, answer, isInRow: false });
       openSlots();
       setImmediate(dispatch);
     },

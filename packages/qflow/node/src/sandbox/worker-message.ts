@@ -6,9 +6,12 @@ export interface WorkerStart {
   readonly image: EngineImage;
 }
 
+/** A row of steps, to be run one after the other. The thread may stop after any of them. */
 export interface WorkerOrder {
-  readonly run: StepRun;
+  readonly runs: readonly StepRun[];
 }
 
-/** `ready` comes once, before any outcome. */
-export type WorkerAnswer = { readonly kind: 'ready' } | { readonly kind: 'outcome'; readonly outcome: StepOutcome };
+/** `ready` comes once, before any outcome. `goesOn`: the thread has begun the next step of its row. */
+export type WorkerAnswer =
+  | { readonly kind: 'ready' }
+  | { readonly kind: 'outcome'; readonly outcome: StepOutcome; readonly goesOn: boolean };

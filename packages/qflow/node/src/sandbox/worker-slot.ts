@@ -4,6 +4,9 @@ import type { WorkerAnswer, WorkerOrder, WorkerStart } from './worker-message.ts
 
 export type StepAnswer = (outcome: AttestableOutcome | Unfinished) => void;
 
+/** @param goesOn the next step of the row runs now; else none of the rest has begun */
+type RowAnswer = (outcome: AttestableOutcome | Unfinished, goesOn: boolean) => void;
+
 export interface SlotEvents {
   /** The worker waits for work, its first or the next one. */
   onIdle(): void;
@@ -19,7 +22,9 @@ export interface SlotEvents {
 export class WorkerSlot {
   state: 'empty' | 'starting' | 'idle' | 'busy' | 'ending' = 'empty';
   private worker: Worker | undefined;
-  private answer: StepAnswer | undefined;
+  /** The step that runs, and those that may follow it. */
+  private row: readonly StepOrder[] = [];
+  private answer: RowAnswer | undefined;
   private watchdog: NodeJS.Timeout | undefined;
   private readonly file: string | URL;
   private readonly events: SlotEvents;
@@ -44,6 +49,11 @@ export class WorkerSlot {
       if (worker !== this.worker || this.state === 'ending') {
         return;
       }
+      if (message.kind === 'outcome' && message.goesOn) {
+        this.watch(this.row.slice(1));
+        this.answer?.(message.outcome, true);
+        return;
+      }
       this.state = 'idle';
       wasReady = true;
       if (message.kind === 'outcome') {
@@ -66,19 +76,26 @@ export class WorkerSlot {
     this.worker = worker;
   }
 
-  /** Only when idle. Answers once: with the step's outcome, or with what ended it. */
-  run({ run, deadlineMs }: StepOrder, answer: StepAnswer): void {
+  /** Only when idle. Answers once for each step that begins, the first at least: with its outcome, or with what ended it. */
+  run(row: readonly StepOrder[], answer: RowAnswer): void {
     this.state = 'busy';
     this.answer = answer;
-    // Steps are counted by fuel; the watchdog is for what the count did not foresee, so it leaves room.
-    this.watchdog = setTimeout(() => this.end(deadlineMs), 2 * deadlineMs);
-    const order: WorkerOrder = { run };
+    this.watch(row);
+    const order: WorkerOrder = { runs: row.map(({ run }) => run) };
     this.worker?.postMessage(order);
   }
 
   async close(): Promise<void> {
     this.state = 'ending';
     await this.worker?.terminate();
+  }
+
+  private watch(row: readonly StepOrder[]): void {
+    const { deadlineMs } = row[0]!;
+    this.row = row;
+    clearTimeout(this.watchdog);
+    // Steps are counted by fuel; the watchdog is for what the count did not foresee, so it leaves room.
+    this.watchdog = setTimeout(() => this.end(deadlineMs), 2 * deadlineMs);
   }
 
   private end(deadlineMs: number): void {
@@ -94,6 +111,7 @@ export class WorkerSlot {
     clearTimeout(this.watchdog);
     const answer = this.answer;
     this.answer = undefined;
-    answer?.(outcome);
+    this.row = [];
+    answer?.(outcome, false);
   }
 }

@@ -11,9 +11,21 @@ if (process.platform === 'linux') {
   setPriority(Math.min(19, getPriority() + 10));
 }
 
+/** Some milliseconds. After that the pool chooses anew: others may wait by now, and nobody for the rest of the row. */
+const rowFuel = 30_000_000;
+
 const port = parentPort!;
 const sandbox = createSandbox((workerData as WorkerStart).image, isBlank);
 const answer = (message: WorkerAnswer): void => port.postMessage(message);
 
-port.on('message', ({ run }: WorkerOrder) => answer({ kind: 'outcome', outcome: sandbox.run(run) }));
+port.on('message', ({ runs }: WorkerOrder) => {
+  let fuel = 0;
+  for (const [place, run] of runs.entries()) {
+    const outcome = sandbox.run(run);
+    fuel += outcome.outcome === 'completed' ? outcome.used.fuel : rowFuel;
+    const goesOn = place + 1 < runs.length && fuel < rowFuel;
+    answer({ kind: 'outcome', outcome, goesOn });
+    if (!goesOn) return;
+  }
+});
 answer({ kind: 'ready' });
