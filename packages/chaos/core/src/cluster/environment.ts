@@ -44,6 +44,8 @@ export interface DeployRequest {
   readonly seed: number;
   /** What the world is to be like; environments on a real machine have the world that there is. */
   readonly conditions?: Conditions;
+  /** How long the run means to do harm. */
+  readonly harmMs?: number;
   /** Unique to the run; part of the name of everything that is made, so that residue has an owner. */
   readonly runId: string;
   /** A directory of this deployment's own, for node data and logs. Absent in simulation. */

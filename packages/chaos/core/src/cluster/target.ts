@@ -57,6 +57,8 @@ export interface PrepareRequest {
   readonly hostOf?: (index: number) => string;
   /** Of the run that the cluster is for. */
   readonly runId?: string;
+  /** How long that run means to do harm: for a target that fits its settings to it. Absent in simulation. */
+  readonly harmMs?: number | undefined;
 }
 
 export interface PreparedTarget {

@@ -54,6 +54,7 @@ export async function deploy(request: ExperimentRequest, history: RecordedHistor
     size: experiment.cluster.nodes,
     ...(experiment.cluster.conditions === undefined ? {} : { conditions: experiment.cluster.conditions }),
     seed,
+    harmMs: settings.duration ?? experiment.harmMs,
     runId,
     history,
     ...(place.directory === undefined ? {} : { directory: place.directory }),

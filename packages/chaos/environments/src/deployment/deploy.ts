@@ -119,7 +119,8 @@ async function layGrounds(
   ]);
 
   const { linkAddress, hostOf } = network;
-  const prepared = await target.prepare({ size, seed, directory, linkAddress, hostOf, runId: request.runId });
+  const { runId, harmMs } = request;
+  const prepared = await target.prepare({ size, seed, directory, linkAddress, hostOf, runId, harmMs });
   const specifications = Array.from({ length: size }, (_, index) => {
     const specification = prepared.command?.(index);
     if (specification === undefined) {

@@ -1,4 +1,11 @@
-import type { BlockSettings, DocumentSettings, Rules, SnapshotSettings, Timing } from '@qflow/engine';
+import {
+  type BlockSettings,
+  type DocumentSettings,
+  defaultSnapshots,
+  type Rules,
+  type SnapshotSettings,
+  type Timing,
+} from '@qflow/engine';
 
 export interface QflowOptions {
   /** The program that runs as a process, instead of the engine as it ships: a broken node, for tests. */
@@ -24,6 +31,15 @@ export const smallSnapshots: SnapshotSettings = {
   keptBlocks: 0,
   pieceBytes: 1024,
 };
+
+/**
+ * The state grows with the run, and each piece costs a real node a round trip and a sync. With small pieces a node of a long run
+ * would fetch one snapshot after the other, and never catch up. So pieces grow with the run, up to the size that ships.
+ */
+export function snapshotsFor(harmMs = 0): SnapshotSettings {
+  const times = harmMs <= 20_000 ? 1 : Math.ceil(harmMs / 10_000);
+  return { ...smallSnapshots, pieceBytes: Math.min(times * smallSnapshots.pieceBytes, defaultSnapshots.pieceBytes) };
+}
 
 /** So small that the log of documents is made shorter within the seconds of an experiment. */
 export const smallDocuments: Partial<DocumentSettings> = { pieceBytes: 1024, compactAfterBytes: 4 * 1024 };

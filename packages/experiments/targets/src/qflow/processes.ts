@@ -16,13 +16,13 @@ import { harmedNodes, observe } from './control-api.ts';
 import { harmFilesIn } from './harmed-node/follow-harm.ts';
 import { createConnections } from './http-wire.ts';
 import { nodeProgram } from './node-program.ts';
-import { type QflowOptions, quickBlocks, smallDocuments, smallSnapshots } from './options.ts';
+import { type QflowOptions, quickBlocks, smallDocuments, snapshotsFor } from './options.ts';
 import { processOperators } from './process-operators.ts';
 import type { KnownCluster } from './strangers/petitioner.ts';
 
 /** Validators as processes: keys and configurations from the seed, clients over HTTP. */
 export function prepareProcesses(
-  { size, seed, directory = '', linkAddress }: PrepareRequest,
+  { size, seed, directory = '', linkAddress, harmMs }: PrepareRequest,
   { entry, timing, snapshots, blocks, trustsNodes = false }: QflowOptions,
 ): PreparedTarget {
   // Derived, so that a run can be looked at from outside by whoever knows its seed; worth nothing beyond it.
@@ -35,7 +35,7 @@ export function prepareProcesses(
     dialAddress: (from, to) => addressOf(linkAddress, from, to),
     settings: {
       controlToken,
-      snapshots: { ...smallSnapshots, ...snapshots },
+      snapshots: { ...snapshotsFor(harmMs), ...snapshots },
       documents: smallDocuments,
       blocks: { ...quickBlocks, ...blocks },
       ...(timing === undefined ? {} : { timing }),

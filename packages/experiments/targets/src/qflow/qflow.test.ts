@@ -1,7 +1,10 @@
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { type Cluster, recordHistory } from '@qflow/chaos-core';
 import { type Rules, soundRules } from '@qflow/engine';
 import { simulation } from '@qflow/environments';
-import { expect, test, vi } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { registerTargetCompliance } from '../compliance/target-compliance.ts';
 import type { QflowOptions } from './options.ts';
 import { qflow } from './qflow.ts';
@@ -59,4 +62,20 @@ test.each([
   await cluster.stop();
 
   expect(outcome).toMatchObject(expected);
+});
+
+test.each([
+  [undefined, 1],
+  [20_000, 1],
+  [42_600, 5],
+  [3_600_000, 32],
+])('real nodes that are harmed for %s ms have pieces of %i KiB in their snapshots', async (harmMs, kibibytes) => {
+  const directory = mkdtempSync(join(tmpdir(), 'qflow-pieces-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const linkAddress = () => ({ host: '127.0.0.1', port: 1 });
+  const prepared = await qflow().prepare({ size: 4, seed: 1, directory, linkAddress, harmMs });
+  const words = prepared.command!(0).arguments;
+  const { snapshots } = JSON.parse(readFileSync(words[words.indexOf('--config') + 1]!, 'utf8'));
+
+  expect(snapshots.pieceBytes).toBe(kibibytes * 1024);
 });
