@@ -136,17 +136,15 @@ export function createStepPool(settings: StepPoolSettings): StepPool {
   }
 
   /**
-   * Steps that would only wait for the owner's thread go to it at once. Else it would rest after each until this thread has time
-   * for it, and a busy node would spend its processor on many small blocks instead of on steps.
+   * Steps that would only wait for the owner's thread go to it at once. Else it would rest after each until the main thread has
+   * time for it, and a busy node would spend its processor on many small blocks instead of on steps.
    */
   function followersOf(owner: string): Waiting[] {
-    const row: Waiting[] = [];
-    for (const step of runningOf(owner) < settings.runningPerOwner ? [] : waiting) {
-      if (step.order.owner === owner && !step.isInRow && isWanted(step) && row.push(step) === mostFollowers) {
-        break;
-      }
+    if (runningOf(owner) < settings.runningPerOwner) {
+      return [];
     }
-    return row;
+    const own = waiting.filter(({ order, isInRow }) => order.owner === owner && !isInRow);
+    return own.slice(0, mostFollowers).filter(isWanted);
   }
 
   function runRow(slot: WorkerSlot, row: Waiting[]): void {
