@@ -7,9 +7,12 @@ export type StartedExecutions = Map<string, string>;
 export const isAboutExecution = ({ f }: PlannedOperation): boolean =>
   (executionControls as readonly string[]).includes(f);
 
-/** What is asked of an execution, as the ledger has it; null where nobody has heard that it began. */
+/** As nodes call an execution. */
+const executionName = /^[0-9a-f]{32}$/;
+
+/** What is asked of an execution, by its mark or its name, as the ledger has it; null where nobody has heard that it began. */
 export function executionOperationOf({ f, key = '' }: PlannedOperation, started: StartedExecutions): Operation | null {
-  const execution = started.get(key);
+  const execution = started.get(key) ?? (executionName.test(key) ? key : undefined);
   if (execution === undefined) return null;
   return f === 'inspect'
     ? { kind: 'read-execution', execution }

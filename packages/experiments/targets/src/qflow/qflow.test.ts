@@ -79,3 +79,16 @@ test.each([
 
   expect(snapshots.pieceBytes).toBe(kibibytes * 1024);
 });
+
+test('a client aborts an execution by the name that its start gave, as the healing of runaway steps does', async () => {
+  const cluster = await deploy(1);
+  const client = cluster.client(cluster.nodes[0]!);
+  const steps = [{ id: 'wait', type: 'event-trigger', event: 'never', onSuccess: 'end' }];
+  const flow = { id: 'waits', name: 'Waits', version: '1', owner: 'test', steps };
+  expect(await client.apply({ f: 'create', key: 'waits', value: flow }, 5_000)).toMatchObject({ type: 'ok' });
+  const started = await client.apply({ f: 'start', key: 'waits', value: null }, 5_000);
+  const key = started.type === 'ok' ? String(started.value) : '';
+
+  expect(await client.apply({ f: 'abort', key, value: null }, 5_000)).toMatchObject({ type: 'ok', value: 'aborted' });
+  await cluster.stop();
+});
