@@ -33,8 +33,8 @@ export const smallSnapshots: SnapshotSettings = {
 };
 
 /**
- * The state grows with the run, and each piece costs a real node a round trip and a sync. With small pieces a node of a long run
- * would fetch one snapshot after the other, and never catch up. So pieces grow with the run, up to the size that ships.
+ * The state grows with the run. A real node needs seconds for thousands of small pieces, and meanwhile its peers take the next
+ * snapshot. So pieces grow with the run, up to the size that ships.
  */
 export function snapshotsFor(harmMs = 0): SnapshotSettings {
   const times = harmMs <= 20_000 ? 1 : Math.ceil(harmMs / 10_000);

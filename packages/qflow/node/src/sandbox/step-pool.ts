@@ -136,8 +136,8 @@ export function createStepPool(settings: StepPoolSettings): StepPool {
   }
 
   /**
-   * Steps that would only wait for the owner's thread go to it at once. Else it would rest after each until the main thread has
-   * time for it, and a busy node would spend its processor on many small blocks instead of on steps.
+   * Steps that would only wait for the owner's thread go to it at once. Otherwise the thread waits for the main thread after each
+   * step. A busy node then spends its processor on many small blocks.
    */
   function followersOf(owner: string): Waiting[] {
     if (runningOf(owner) < settings.runningPerOwner) {

@@ -11,7 +11,7 @@ if (process.platform === 'linux') {
   setPriority(Math.min(19, getPriority() + 10));
 }
 
-/** Some milliseconds. After that the pool chooses anew: others may wait by now, and nobody for the rest of the row. */
+/** Some milliseconds. Then the pool chooses anew: other owners may wait, or the rest of the row may be aborted. */
 const rowFuel = 30_000_000;
 
 const port = parentPort!;
