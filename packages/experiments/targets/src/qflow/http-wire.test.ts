@@ -248,7 +248,7 @@ test('an execution is aborted under its identity', async () => {
   const id = 'ab'.repeat(16);
   respond(200, { kind: 'execution', execution: id, status: 'aborted', leg: 2, checkpoint: zeros, output: null, proof });
 
-  expect(await ask(operationOf({ f: 'abort', key: id, value: null }))).toMatchObject({
+  expect(await ask({ kind: 'control-execution', execution: id, control: 'abort' })).toMatchObject({
     kind: 'answer',
     result: { kind: 'execution', status: 'aborted' },
   });

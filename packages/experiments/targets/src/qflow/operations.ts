@@ -29,8 +29,6 @@ export function operationOf({ f, key, value }: PlannedOperation): Operation {
       return { kind: 'start-flow', flow: key, version: null, input: value, startedAtMs };
     case 'signal':
       return { kind: 'publish-event', event: key, payload: value };
-    case 'abort':
-      return { kind: 'control-execution', execution: key, control: 'abort' };
     default:
       throw new NoSuchOperation(
         `"${f}" is no operation of Qflow: there are read, write, cas, create, start, signal, abort`,
