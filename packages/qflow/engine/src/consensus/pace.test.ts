@@ -1,3 +1,4 @@
+import type { Log, Ports } from '@qflow/ports';
 import { describe, expect, test } from 'vitest';
 import { SmallCluster } from './testing/small-cluster.ts';
 
@@ -108,4 +109,43 @@ describe('a write', () => {
     expect(cluster.finalizes(1, 0)).toBe(true);
     expect(cluster.world.clock.monotonicMs() - askedMs).toBeLessThan(2.5 * syncMs);
   });
+
+  test.each([0, 30])(
+    'of a client that asks again after %i ms costs a node two syncs, and the last a third',
+    (thinksMs) => {
+      let syncs = 0;
+      const counted = (log: Log): Log => ({
+        existed: log.existed,
+        records: () => log.records(),
+        append: (record) => log.append(record),
+        replace: (records) => log.replace(records),
+        close: () => log.close(),
+        sync() {
+          syncs += 1;
+          log.sync();
+        },
+      });
+      const wrap = (index: number, ports: Ports): Ports => {
+        const { storage } = ports;
+        return index > 0
+          ? ports
+          : { ...ports, storage: { ...storage, openLog: (name) => counted(storage.openLog(name)) } };
+      };
+      const cluster = new SmallCluster({ nodes: 4, timing: patient, wrap }).start();
+      for (const node of cluster.indices()) {
+        cluster.world.disk(node).set({ syncMs: 1 });
+      }
+      cluster.wait(100);
+      expect(cluster.finalizes(4, 0)).toBe(true);
+      cluster.wait(1_000);
+
+      syncs = 0;
+      for (let write = 0; write < 40; write += 1) {
+        expect(cluster.finalizes(1, 0)).toBe(true);
+        cluster.wait(thinksMs);
+      }
+      cluster.wait(1_000);
+      expect(syncs).toBe(2 * 40 + 1);
+    },
+  );
 });
