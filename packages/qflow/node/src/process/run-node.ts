@@ -52,8 +52,14 @@ const frequent: ReadonlySet<string> = new Set([
   'vote',
   'certificate',
   'finalized',
+  'execution-started',
   'step-started',
   'step-finished',
+  'attested',
+  'leg-sent',
+  'leg-committed',
+  'applied',
+  'execution-ended',
 ]);
 
 const drainMs = 1_000;

@@ -67,6 +67,8 @@ export function shortCut(
   const yamux = stream as unknown as YamuxLayer;
   const noise = muxer.maConn;
   const tcp = noise.stream;
+  // The link watches for silence. libp2p's own timer would be set anew with each read and write.
+  tcp.socket.setTimeout(0);
 
   const isClearToSend = (bytes: number): boolean =>
     bytes <= Math.min(smallBytes, yamux.sendWindowCapacity) &&
