@@ -78,6 +78,7 @@ export {
   type Cursor,
   type Execution,
   type ExecutionStatus,
+  executionIdPattern,
   executionStatuses,
   type LogLine,
 } from './flows/execution.ts';

@@ -1,5 +1,5 @@
 import { executionControls, type Outcome, type PlannedOperation } from '@qflow/chaos-core';
-import type { Operation, Result } from '@qflow/engine';
+import { executionIdPattern, type Operation, type Result } from '@qflow/engine';
 
 /** The executions that the clients of one cluster have started, by the marks that they gave them. */
 export type StartedExecutions = Map<string, string>;
@@ -7,12 +7,9 @@ export type StartedExecutions = Map<string, string>;
 export const isAboutExecution = ({ f }: PlannedOperation): boolean =>
   (executionControls as readonly string[]).includes(f);
 
-/** As nodes call an execution. */
-const executionName = /^[0-9a-f]{32}$/;
-
 /** What is asked of an execution, by its mark or its name, as the ledger has it; null where nobody has heard that it began. */
 export function executionOperationOf({ f, key = '' }: PlannedOperation, started: StartedExecutions): Operation | null {
-  const execution = started.get(key) ?? (executionName.test(key) ? key : undefined);
+  const execution = started.get(key) ?? (executionIdPattern.test(key) ? key : undefined);
   if (execution === undefined) return null;
   return f === 'inspect'
     ? { kind: 'read-execution', execution }

@@ -7,6 +7,7 @@ import {
   type Cursor,
   cursorStates,
   type Execution,
+  executionIdPattern,
   executionStatuses,
   type LogLine,
   type StepOutput,
@@ -14,10 +15,9 @@ import {
 import { executionBounds, flowBounds } from './flow-bounds.ts';
 import { calendarCodec, idCodec, inputCodec, outputCodec } from './flow-codec.ts';
 
-/** 32 lower-case hex digits. */
 export const executionIdCodec = text({
   atMost: 32,
-  pattern: { matches: /^[0-9a-f]{32}$/, says: 'has to be 32 lower-case hex digits' },
+  pattern: { matches: executionIdPattern, says: 'has to be 32 lower-case hex digits' },
 });
 
 export const stepOutputCodec: Codec<StepOutput> = struct({ step: idCodec, output: outputCodec });

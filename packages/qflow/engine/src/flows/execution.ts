@@ -1,5 +1,8 @@
 import type { Digest, Json } from '@qflow/ports';
 
+/** What nodes call an execution. */
+export const executionIdPattern = /^[0-9a-f]{32}$/;
+
 /** Where one run of a flow stands. Its canonical encoding is its checkpoint; its digest names it. A value. */
 export interface Execution {
   readonly id: string;

@@ -5,10 +5,10 @@ import type { LedgerState } from '../ledger/state.ts';
 import type { Hash } from '../merkle/domain.ts';
 import { get, values } from '../merkle/map.ts';
 import { definitionPath, executionPath, flowPath } from './entries.ts';
+import { executionIdPattern } from './execution.ts';
 import { flowBounds } from './flow-bounds.ts';
 import { flowIdPattern } from './flow-codec.ts';
 
-const identifier = /^[0-9a-f]{32}$/;
 const byId = (one: { readonly id: string }, other: { readonly id: string }): number => (one.id < other.id ? -1 : 1);
 
 /** Reads flows and executions from the last final state. */
@@ -45,7 +45,7 @@ export function flowsView(
 
     execution(id) {
       const { height, state } = head();
-      const entry = identifier.test(id) ? get(state.executions, executionPath(hash, id)) : undefined;
+      const entry = executionIdPattern.test(id) ? get(state.executions, executionPath(hash, id)) : undefined;
       if (entry === undefined) {
         return null;
       }

@@ -1,4 +1,11 @@
-import { type Control, controls, type ExecutionStatus, executionStatuses, type FlowsView } from '@qflow/engine';
+import {
+  type Control,
+  controls,
+  type ExecutionStatus,
+  executionIdPattern,
+  executionStatuses,
+  type FlowsView,
+} from '@qflow/engine';
 import { type Context, Hono } from 'hono';
 import * as z from 'zod';
 import type { StepMessages } from '../trace/step-messages.ts';
@@ -72,7 +79,7 @@ const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 /** What is no identifier names no execution. @throws ApiError */
 function identifierIn(context: Context): string {
   const id = context.req.param('id')!;
-  if (!/^[0-9a-f]{32}$/.test(id)) {
+  if (!executionIdPattern.test(id)) {
     throw new ApiError(404, 'not-found', `there is no execution "${id}": its name is 32 characters of [0-9a-f]`);
   }
   return id;
