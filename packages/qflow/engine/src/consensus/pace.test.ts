@@ -1,4 +1,3 @@
-import type { Log, Ports } from '@qflow/ports';
 import { describe, expect, test } from 'vitest';
 import { SmallCluster } from './testing/small-cluster.ts';
 
@@ -110,42 +109,22 @@ describe('a write', () => {
     expect(cluster.world.clock.monotonicMs() - askedMs).toBeLessThan(2.5 * syncMs);
   });
 
-  test.each([0, 30])(
-    'of a client that asks again after %i ms costs a node two syncs, and the last a third',
-    (thinksMs) => {
-      let syncs = 0;
-      const counted = (log: Log): Log => ({
-        existed: log.existed,
-        records: () => log.records(),
-        append: (record) => log.append(record),
-        replace: (records) => log.replace(records),
-        close: () => log.close(),
-        sync() {
-          syncs += 1;
-          log.sync();
-        },
-      });
-      const wrap = (index: number, ports: Ports): Ports => {
-        const { storage } = ports;
-        return index > 0
-          ? ports
-          : { ...ports, storage: { ...storage, openLog: (name) => counted(storage.openLog(name)) } };
-      };
-      const cluster = new SmallCluster({ nodes: 4, timing: patient, wrap }).start();
-      for (const node of cluster.indices()) {
-        cluster.world.disk(node).set({ syncMs: 1 });
-      }
-      cluster.wait(100);
-      expect(cluster.finalizes(4, 0)).toBe(true);
-      cluster.wait(1_000);
+  test.each([0, 30])('costs a node two syncs, and the last one three, when its client pauses for %i ms', (pauseMs) => {
+    const cluster = new SmallCluster({ nodes: 4, timing: patient }).start();
+    for (const node of cluster.indices()) {
+      cluster.world.disk(node).set({ syncMs: 1 });
+    }
+    cluster.wait(100);
+    expect(cluster.finalizes(4, 0)).toBe(true);
+    expect(cluster.fallsSilent()).toBe(true);
 
-      syncs = 0;
-      for (let write = 0; write < 40; write += 1) {
-        expect(cluster.finalizes(1, 0)).toBe(true);
-        cluster.wait(thinksMs);
-      }
-      cluster.wait(1_000);
-      expect(syncs).toBe(2 * 40 + 1);
-    },
-  );
+    const sinceMs = cluster.world.clock.monotonicMs();
+    for (let write = 0; write < 40; write += 1) {
+      expect(cluster.finalizes(1, 0)).toBe(true);
+      cluster.wait(pauseMs);
+    }
+    expect(cluster.fallsSilent()).toBe(true);
+    const syncs = cluster.world.disk(0).syncs();
+    expect(syncs.filter(({ beganMs }) => beganMs >= sinceMs)).toHaveLength(2 * 40 + 1);
+  });
 });
