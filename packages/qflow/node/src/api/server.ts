@@ -13,6 +13,8 @@ export interface ServingOptions {
   readonly direct?: DirectAnswering;
   /** Stands before both: lets a request in at once, or later. */
   readonly admit?: ((letIn: () => void) => void) | undefined;
+  /** Called for each connection that comes, whether it is kept or not. */
+  readonly onAccepted?: () => void;
   /** Called when a connection is refused because there are enough, once until one is taken again. */
   readonly onShed?: () => void;
   /** Whether nothing is left of clients who have gone; default true. False in broken nodes. */
@@ -34,7 +36,13 @@ export async function serveApi(
   { host, port, greatestConnections }: NodeConfiguration['api'],
   options: ServingOptions = {},
 ): Promise<ApiServer> {
-  const { direct = () => false, admit = (letIn) => letIn(), onShed = () => {}, forgetsClients = true } = options;
+  const {
+    direct = () => false,
+    admit = (letIn) => letIn(),
+    onAccepted = () => {},
+    onShed = () => {},
+    forgetsClients = true,
+  } = options;
   const route = getRequestListener((request, connection) =>
     answer(request, connection as { readonly incoming: IncomingMessage }),
   );
@@ -56,6 +64,7 @@ export async function serveApi(
       socket.on('close', () => socket.bytesRead === 0 && openSync(devNull, 'r'));
     });
   }
+  server.on('connection', onAccepted).on('drop', onAccepted);
   let isShedding = false;
   server.on('connection', () => {
     isShedding = false;

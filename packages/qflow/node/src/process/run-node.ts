@@ -1,5 +1,6 @@
 import { createMember, type Node, type Rules } from '@qflow/engine';
 import type { Ports, Trace } from '@qflow/ports';
+import { acceptTurns } from '../api/accept-turns.ts';
 import type { Answering } from '../api/answering.ts';
 import { createApi } from '../api/api.ts';
 import { serveApi } from '../api/server.ts';
@@ -104,10 +105,11 @@ export async function runNode(configuration: NodeConfiguration, options: RunOpti
     const said = stepMessages();
     const steps = openStepPool(configuration.sandbox, trace, options.rules);
     opened.push(() => steps.close());
+    const turns = acceptTurns();
     const own: HostPorts = {
       clock: systemClock(),
       random: systemRandom(),
-      network,
+      network: turns.holding(network),
       storage: fileStorage(configuration.dataDirectory),
       crypto:
         checkpoint === undefined
@@ -167,6 +169,7 @@ export async function runNode(configuration: NodeConfiguration, options: RunOpti
       serveApi(options.serve?.(app.fetch) ?? app.fetch, configuration.api, {
         direct: app.direct,
         admit: options.admit,
+        onAccepted: turns.accepted,
         onShed: () => trace.emit('connections-shed', { greatestConnections: configuration.api.greatestConnections }),
         forgetsClients: options.rules?.host.forgetsClients,
       }),
