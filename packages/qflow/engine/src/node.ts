@@ -235,15 +235,15 @@ export function createNode(
     if (state === undefined) {
       return 'refused';
     }
-    if (!hasRoomFor(limits, state, view, request)) {
+    // Before the signature is checked: a refusal that costs much takes the time that the waiting requests need.
+    if (isBehind(core) || core.mempool.isFullFor(true) || !hasRoomFor(limits, state, view, request)) {
       return 'overloaded';
     }
     if (!ledger.admits(state, view, bytes)) {
       return ledger.isForged(bytes) ? 'forged' : 'refused';
     }
     const { operation } = request;
-    const isOneTooMany = operation.kind === 'start-flow' && flows.isLaden(operation.flow, waiting.starting());
-    if (core.mempool.isFullFor(true) || isBehind(core) || isOneTooMany) {
+    if (operation.kind === 'start-flow' && flows.isLaden(operation.flow, waiting.starting())) {
       return 'overloaded';
     }
     return reachesQuorum(core) || groundsOf(core, request, rules) !== null ? null : 'no-quorum';

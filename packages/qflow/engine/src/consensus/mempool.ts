@@ -38,6 +38,11 @@ export class Mempool {
     return this.#pending.size;
   }
 
+  /** How many blocks these requests fill to the brim, where each takes so many. */
+  fullBlocks(requestsPerBlock: number): number {
+    return Math.floor(Math.max(this.#pending.size / requestsPerBlock, this.#bytes / blockRequestBytes));
+  }
+
   /** @param own one of a client of this node: the others may take half of the room, or one of them could take it all */
   isFullFor(own: boolean): boolean {
     const { pendingRequests, pendingBytes } = this.#limits;
