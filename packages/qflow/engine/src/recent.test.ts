@@ -34,3 +34,10 @@ test('requests that differ in one byte, wherever it is, seldom take each otherâ€
     expect(requests.filter((request, number) => recent.get(request.slice()) === number).length).toBeGreaterThan(56);
   }
 });
+
+test('long arrays that look alike are all known, however few places there are', () => {
+  const recent = new Recent<number>(2, { knowsCopies: true });
+  const arrays = Array.from({ length: 500 }, () => new Uint8Array(2_000));
+  for (const [number, array] of arrays.entries()) recent.set(array, number);
+  expect(arrays.map((array) => recent.get(array))).toEqual([...arrays.keys()]);
+});

@@ -17,16 +17,16 @@ export function perHash<Value>(make: (hash: Hash) => Value): (hash: Hash) => Val
 }
 
 const longBytes = 1_024;
-const placesForLong = 128;
 
 /**
  * What was worked out of byte arrays lately, found again by the arrays themselves, and only where asked for by others with the same
  * content. The content says where to look, so a look costs a few reads, and an array that has left its place to another is
- * worked out anew. The arrays must not change. Long ones have few places: what is kept alive here is bounded.
+ * worked out anew. The arrays must not change. Long ones cost more to work out anew and to keep alive: they are known while they live.
  */
 export class Recent<Value> {
   readonly #arrays: (Uint8Array | null)[];
   readonly #values: (Value | undefined)[];
+  readonly #ofLong = new WeakMap<Uint8Array, Value>();
 
   readonly #knowsCopies: boolean;
   /** One array is mostly asked for several times in a row. */
@@ -47,14 +47,21 @@ export class Recent<Value> {
     if (this.#arrays[this.#lastPlace] === array) {
       return this.#values[this.#lastPlace];
     }
+    if (array.length > longBytes) {
+      return this.#ofLong.get(array);
+    }
     const place = this.#placeOf(array);
     this.#lastPlace = place;
     const found = this.#arrays[place] as Uint8Array | null;
-    const isThere = found === array || (this.#knowsCopies && found !== null && isShortCopy(found, array));
+    const isThere = found === array || (this.#knowsCopies && found !== null && isCopy(found, array));
     return isThere ? this.#values[place] : undefined;
   }
 
   set(array: Uint8Array, value: Value): void {
+    if (array.length > longBytes) {
+      this.#ofLong.set(array, value);
+      return;
+    }
     const place = this.#placeOf(array);
     this.#arrays[place] = array;
     this.#values[place] = value;
@@ -69,14 +76,13 @@ export class Recent<Value> {
       mixed = Math.imul(mixed ^ (array[index] as number), 0x9e37_79b1);
       mixed ^= mixed >>> 15;
     }
-    const places = length > longBytes ? Math.min(placesForLong, this.#arrays.length) : this.#arrays.length;
-    return mixed & (places - 1);
+    return mixed & (this.#arrays.length - 1);
   }
 }
 
-function isShortCopy(one: Uint8Array, other: Uint8Array): boolean {
+function isCopy(one: Uint8Array, other: Uint8Array): boolean {
   const { length } = one;
-  if (length !== other.length || length > longBytes) {
+  if (length !== other.length) {
     return false;
   }
   for (let index = 0; index < length; index += 1) {

@@ -37,6 +37,18 @@ const anything = fc.record({
 });
 
 describe('a codec', () => {
+  test('writes long and short arrays in their order, also after one that it refused', () => {
+    const arrays = list(bytes({ atMost: 10_000 }), { atMost: 8 });
+    const lengths = fc.array(fc.oneof(fc.nat(100), fc.integer({ min: 4_090, max: 4_100 })), { maxLength: 8 });
+    fc.assert(
+      fc.property(lengths, (drawn) => {
+        const given = drawn.map((length, place) => Uint8Array.from({ length }, (_, index) => index * 7 + place));
+        expect(() => encode(arrays, [new Uint8Array(5_000), new Uint8Array(10_001)])).toThrow(Malformed);
+        expect(decode(arrays, encode(arrays, given)).map(String)).toEqual(given.map(String));
+      }),
+    );
+  });
+
   test('gives back what it was given', () => {
     fc.assert(
       fc.property(anything, (value) => {
