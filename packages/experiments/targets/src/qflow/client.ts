@@ -170,7 +170,7 @@ function askAround(
     let overloads = 0;
     /** Nodes that will never tell what became of it. */
     const past = new Set<number>();
-    let reason = 'no node was asked';
+    let reason = 'the nodes that were asked kept silent';
     let isOver = false;
 
     const end = (outcome: Outcome): void => {
