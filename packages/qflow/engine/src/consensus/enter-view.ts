@@ -2,6 +2,7 @@ import type { NodeIndex } from '@qflow/ports';
 import type { ViewBegan } from '../rules.ts';
 import { blockCertificate } from './justify.ts';
 import { isSuspended, leaderOf } from './leader-schedule.ts';
+import { dropPassedProposals } from './spare-memory.ts';
 import type { Core } from './state.ts';
 import { trace } from './trace.ts';
 
@@ -22,6 +23,8 @@ export function enterReachedView<State>(core: Core<State>): void {
   if (core.viewBegan === 'notarized') {
     shrinkPatience(core, left);
   }
+
+  dropPassedProposals(core);
 
   const { view } = core;
   const leader = leaderOf(core.schedule, view);

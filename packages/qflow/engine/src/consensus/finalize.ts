@@ -7,7 +7,7 @@ import { requestKeys } from './mempool.ts';
 import { want } from './on-blocks.ts';
 import { expectClients } from './pace.ts';
 import { isCatchingUp } from './pending-work.ts';
-import { letRequestsGo } from './sealed-block.ts';
+import { keepAsBytes } from './spare-memory.ts';
 import type { Core } from './state.ts';
 import { trace } from './trace.ts';
 
@@ -139,10 +139,7 @@ export function releaseSpent<State>(core: Core<State>): void {
     if (past !== core.head) {
       past.executed = null;
       past.keys = null;
-      // Nodes of one process share their blocks, and another may just be reading this one.
-      if (core.outcomes === null) {
-        letRequestsGo(past.sealed);
-      }
+      keepAsBytes(core, past.sealed);
     }
   }
   core.spent = [];

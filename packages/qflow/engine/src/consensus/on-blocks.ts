@@ -4,6 +4,7 @@ import { hex } from './digest.ts';
 import { blocksMessageBytes, blocksPerMessage } from './messages.ts';
 import { isOutlined } from './outlined.ts';
 import type { SealedBlock } from './sealed-block.ts';
+import { keepAsBytesIfFar } from './spare-memory.ts';
 import type { Core } from './state.ts';
 
 /**
@@ -73,6 +74,7 @@ export function onBlocks<State>(core: Core<State>, from: NodeIndex, blocks: read
 /** Keeps a block, on disk too. */
 export function storeBlock<State>(core: Core<State>, block: SealedBlock): void {
   if (core.chain.add(block) !== null) {
+    keepAsBytesIfFar(core, block);
     core.changed = true;
     core.effects.push({ type: 'persist', record: { type: 'block', block } });
   }
