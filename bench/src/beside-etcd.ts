@@ -1,11 +1,12 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
-import { Agent, type ClientRequest, request } from 'node:http';
+import { Agent } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Figure, quantile } from './figure.ts';
+import { qflow, statusOfWrite, type Window, type Writable, window } from './plain-writes.ts';
 import { ownCluster } from './soak/own-cluster.ts';
 
 const program = 'etcd';
@@ -17,20 +18,6 @@ const bounds = new Map([
   [16, 2.5],
   [64, 2],
 ]);
-const registers = 20;
-
-/** A cluster that is asked to write. */
-interface Writable {
-  readonly urls: readonly string[];
-  readonly method: 'PUT' | 'POST';
-  write(key: string, value: string): { readonly path: string; readonly body: object };
-}
-
-const qflow = (urls: readonly string[]): Writable => ({
-  urls,
-  method: 'PUT',
-  write: (key, value) => ({ path: `/api/v1/registers/${key}`, body: { value } }),
-});
 
 const base64 = (text: string): string => Buffer.from(text).toString('base64');
 const etcd = (urls: readonly string[]): Writable => ({
@@ -85,57 +72,10 @@ function figure(clients: number, ours: readonly Window[], theirs: readonly Windo
   };
 }
 
-interface Window {
-  readonly perSecond: number;
-  readonly latenciesMs: readonly number[];
-  readonly failed: number;
-}
-
-let sequence = 0;
-
-async function window(system: Writable, clients: number, lastsMs: number): Promise<Window> {
-  const agent = new Agent({ keepAlive: true, maxSockets: Number.POSITIVE_INFINITY });
-  const latenciesMs: number[] = [];
-  let failed = 0;
-  const startMs = performance.now();
-  const client = async (number: number): Promise<void> => {
-    while (performance.now() - startMs < lastsMs) {
-      const askedMs = performance.now();
-      if (await isWritten(system, number, agent)) {
-        latenciesMs.push(performance.now() - askedMs);
-      } else {
-        failed += 1;
-      }
-    }
-  };
-  await Promise.all(Array.from({ length: clients }, (_, number) => client(number)));
-  const tookMs = performance.now() - startMs;
-  agent.destroy();
-  return { perSecond: (1_000 * latenciesMs.length) / tookMs, latenciesMs, failed };
-}
-
-function isWritten({ urls, method, write }: Writable, client: number, agent: Agent): Promise<boolean> {
-  sequence += 1;
-  const { path, body } = write(`r${sequence % registers}`, `v${sequence}`);
-  const text = JSON.stringify(body);
-  const headers = { 'content-type': 'application/json', 'content-length': Buffer.byteLength(text) };
-  return new Promise((resolve) => {
-    const asked: ClientRequest = request(
-      `${urls[client % urls.length]}${path}`,
-      { agent, method, headers },
-      (answer) => {
-        answer.resume().once('end', () => resolve(answer.statusCode === 200));
-      },
-    );
-    asked.once('error', () => resolve(false));
-    asked.end(text);
-  });
-}
-
 async function ready(system: Writable): Promise<void> {
   const agent = new Agent();
   for (const client of system.urls.keys()) {
-    while (!(await isWritten(system, client, agent))) {
+    while ((await statusOfWrite(system, client, { agent })) !== 200) {
       await sleep(100);
     }
   }

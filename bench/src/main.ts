@@ -6,6 +6,7 @@ import { asTable, machine } from './figure.ts';
 import { flowRuns } from './flows.ts';
 import { framework } from './framework.ts';
 import { links } from './links.ts';
+import { overload } from './overload.ts';
 import { packets } from './packets.ts';
 import { room } from './room.ts';
 import { safety } from './safety.ts';
@@ -19,6 +20,7 @@ const benches = {
   start,
   writes: registerWrites,
   room,
+  overload,
   etcd: besideEtcd,
   flows: flowRuns,
   blocks: blockCopies,
