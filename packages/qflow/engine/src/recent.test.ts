@@ -35,9 +35,11 @@ test('requests that differ in one byte, wherever it is, seldom take each otherâ€
   }
 });
 
-test('long arrays that look alike are all known, however few places there are', () => {
-  const recent = new Recent<number>(2, { knowsCopies: true });
-  const arrays = Array.from({ length: 500 }, () => new Uint8Array(2_000));
-  for (const [number, array] of arrays.entries()) recent.set(array, number);
-  expect(arrays.map((array) => recent.get(array))).toEqual([...arrays.keys()]);
+test('long requests that differ only in their names seldom take each otherâ€™s places', () => {
+  for (let differing = 0; differing < 90; differing += 1) {
+    const recent = new Recent<number>(4_096, { knowsCopies: true });
+    const requests = Array.from({ length: 16 }, (_, number) => new Uint8Array(30_000).with(differing, number));
+    for (const [number, request] of requests.entries()) recent.set(request, number);
+    expect(requests.filter((request, number) => recent.get(request) === number).length).toBeGreaterThan(10);
+  }
 });

@@ -17,16 +17,18 @@ export function perHash<Value>(make: (hash: Hash) => Value): (hash: Hash) => Val
 }
 
 const longBytes = 1_024;
+const placesForLong = 128;
+/** A request begins with its client and sequence. What follows in long ones may be all alike. */
+const headBytes = 96;
 
 /**
  * What was worked out of byte arrays lately, found again by the arrays themselves, and only where asked for by others with the same
  * content. The content says where to look, so a look costs a few reads, and an array that has left its place to another is
- * worked out anew. The arrays must not change. Long ones cost more to work out anew and to keep alive: they are known while they live.
+ * worked out anew. The arrays must not change. Long ones have few places: what is kept alive here is bounded.
  */
 export class Recent<Value> {
   readonly #arrays: (Uint8Array | null)[];
   readonly #values: (Value | undefined)[];
-  readonly #ofLong = new WeakMap<Uint8Array, Value>();
 
   readonly #knowsCopies: boolean;
   /** One array is mostly asked for several times in a row. */
@@ -47,21 +49,14 @@ export class Recent<Value> {
     if (this.#arrays[this.#lastPlace] === array) {
       return this.#values[this.#lastPlace];
     }
-    if (array.length > longBytes) {
-      return this.#ofLong.get(array);
-    }
     const place = this.#placeOf(array);
     this.#lastPlace = place;
     const found = this.#arrays[place] as Uint8Array | null;
-    const isThere = found === array || (this.#knowsCopies && found !== null && isCopy(found, array));
+    const isThere = found === array || (this.#knowsCopies && found !== null && isShortCopy(found, array));
     return isThere ? this.#values[place] : undefined;
   }
 
   set(array: Uint8Array, value: Value): void {
-    if (array.length > longBytes) {
-      this.#ofLong.set(array, value);
-      return;
-    }
     const place = this.#placeOf(array);
     this.#arrays[place] = array;
     this.#values[place] = value;
@@ -73,16 +68,26 @@ export class Recent<Value> {
     const step = (length >> (this.#knowsCopies ? 7 : 3)) + 1;
     let mixed = length;
     for (let index = length - 1; index >= 0; index -= step) {
-      mixed = Math.imul(mixed ^ (array[index] as number), 0x9e37_79b1);
-      mixed ^= mixed >>> 15;
+      mixed = mix(mixed, array[index] as number);
     }
-    return mixed & (this.#arrays.length - 1);
+    if (length <= longBytes) {
+      return mixed & (this.#arrays.length - 1);
+    }
+    for (let index = 0; index < headBytes; index += 1) {
+      mixed = mix(mixed, array[index] as number);
+    }
+    return mixed & (Math.min(placesForLong, this.#arrays.length) - 1);
   }
 }
 
-function isCopy(one: Uint8Array, other: Uint8Array): boolean {
+function mix(before: number, byte: number): number {
+  const mixed = Math.imul(before ^ byte, 0x9e37_79b1);
+  return mixed ^ (mixed >>> 15);
+}
+
+function isShortCopy(one: Uint8Array, other: Uint8Array): boolean {
   const { length } = one;
-  if (length !== other.length) {
+  if (length !== other.length || length > longBytes) {
     return false;
   }
   for (let index = 0; index < length; index += 1) {
