@@ -3,7 +3,7 @@ import type { Core } from './state.ts';
 /** Clients that wait longer may have gone before their answer comes: all work would be done, and none of it serve anybody. */
 const greatestWaitMs = 2_500;
 
-/** Leaves out the time between blocks, and what peers have yet to forward: the true wait is about twice as long. */
+/** Lower, since the forecast leaves out the time between blocks, and what peers have yet to forward. */
 const greatestForeseenMs = 1_000;
 
 /** Whether requests come faster than they are carried out, so that a new one would wait too long behind the others. */

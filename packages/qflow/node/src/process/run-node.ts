@@ -92,8 +92,11 @@ export async function runNode(configuration: NodeConfiguration, options: RunOpti
     opened.push(() => metrics.close());
     /** What the host tells goes the way of what the engine tells. */
     const trace: Trace = { emit: (event, value) => ports.trace.emit(event, value) };
-    const network = await listeningFor('p2p', configuration.p2p, () =>
-      openNetwork(configuration, trace.emit, options.rules?.network),
+    const turns = acceptTurns();
+    const network = turns.holding(
+      await listeningFor('p2p', configuration.p2p, () =>
+        openNetwork(configuration, trace.emit, options.rules?.network),
+      ),
     );
     opened.push(() => {
       network.close();
@@ -105,11 +108,10 @@ export async function runNode(configuration: NodeConfiguration, options: RunOpti
     const said = stepMessages();
     const steps = openStepPool(configuration.sandbox, trace, options.rules);
     opened.push(() => steps.close());
-    const turns = acceptTurns();
     const own: HostPorts = {
       clock: systemClock(),
       random: systemRandom(),
-      network: turns.holding(network),
+      network,
       storage: fileStorage(configuration.dataDirectory),
       crypto:
         checkpoint === undefined
