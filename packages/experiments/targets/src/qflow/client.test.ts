@@ -1,6 +1,7 @@
 import type { Result } from '@qflow/engine';
 import { expect, test, vi } from 'vitest';
 import { qflowClient } from './client.ts';
+import { retryBudget } from './retry-budget.ts';
 import type { Reply, Wire } from './wire.ts';
 
 const header = { view: 7 } as never;
@@ -18,6 +19,18 @@ type Script = (readonly (Reply | typeof silent)[])[];
 /** Nodes that reply as scripted, one after another; the last reply is repeated. Time passes as fast as it is waited for. */
 const scripted = (...nodes: Script) => scriptedFor({}, nodes);
 const rash = (...nodes: Script) => scriptedFor({ isRash: true }, nodes);
+
+const clientOn = (wire: Wire, others: object = {}) =>
+  qflowClient({
+    name: 'c',
+    first: 0,
+    wire,
+    check: null,
+    latest: { view: 0 },
+    retries: retryBudget(),
+    onClose: () => undefined,
+    ...others,
+  });
 
 function scriptedFor(manner: { readonly isRash?: boolean }, nodes: Script) {
   const asked: { readonly node: number; readonly name: string }[] = [];
@@ -38,15 +51,7 @@ function scriptedFor(manner: { readonly isRash?: boolean }, nodes: Script) {
       return () => timers.splice(timers.indexOf(timer), 1);
     },
   };
-  const client = qflowClient({
-    name: 'c',
-    first: 0,
-    wire,
-    check: null,
-    latest: { view: 0 },
-    onClose: () => undefined,
-    ...manner,
-  });
+  const client = clientOn(wire, manner);
   async function apply(f = 'write', value: unknown = 'x') {
     const outcome = client.apply({ f, key: 'k', value: value as never }, 1_000);
     let isOver = false;
@@ -108,6 +113,40 @@ test('an overloaded cluster is asked three times, with pauses between', async ()
   expect(await apply()).toMatchObject({ type: 'ok', node: 'n2' });
 });
 
+const times = <Item>(count: number, item: Item): Item[] => Array.from({ length: count }, () => item);
+
+test('after a hundred retries in vain an overloaded cluster is asked once, until ten answers pay for a retry', async () => {
+  const { apply, asked } = scripted([...times(151, overloaded), ...times(10, written), overloaded]);
+  const askingsOfNext = async () => {
+    const before = asked.length;
+    await apply();
+    return asked.length - before;
+  };
+
+  for (const _ of times(50, 0)) expect(await askingsOfNext()).toBe(3);
+  expect(await askingsOfNext()).toBe(1);
+  for (const _ of times(10, 0)) expect((await apply()).type).toBe('ok');
+  expect([await askingsOfNext(), await askingsOfNext()]).toEqual([2, 1]);
+});
+
+test('one node that is overloaded for good costs no operation its answer', async () => {
+  const { apply } = scripted([overloaded], [written]);
+
+  for (const _ of times(300, 0)) expect(await apply()).toMatchObject({ type: 'ok', node: 'n2' });
+});
+
+test('a silent node of an overloaded cluster is waited for, and is followed again once the cluster answers', async () => {
+  const { apply } = scripted(
+    [...times(100, overloaded), silent, ...times(250, written), silent],
+    [...times(50, overloaded), written],
+  );
+  for (const _ of times(50, 0)) await apply();
+
+  expect(await apply()).toMatchObject({ type: 'info', error: expect.stringContaining('no answer within 1000 ms') });
+  for (const _ of times(250, 0)) await apply();
+  expect(await apply()).toMatchObject({ type: 'ok', node: 'n2' });
+});
+
 test('when no node can have taken it, it surely did not happen', async () => {
   const { apply, nowMs } = scripted([down], [down]);
 
@@ -150,7 +189,7 @@ test('an identity that has expired surely did not happen, whatever came of earli
 test('a forged answer is told, and proves nothing', async () => {
   const wire: Wire = { nodes: 1, ask: async () => written, nowMs: () => 0, after: () => () => undefined };
   const check = vi.fn(() => 'No quorum of the cluster signed the certificate.');
-  const client = qflowClient({ name: 'c', first: 0, wire, check, latest: { view: 0 }, onClose: () => undefined });
+  const client = clientOn(wire, { check });
 
   expect(await client.apply({ f: 'write', key: 'k', value: 'x' }, 1_000)).toEqual({
     type: 'info',
@@ -166,7 +205,7 @@ test.each([
 ])('%s is refused and asked of nobody', async (_, operation, message) => {
   const ask = vi.fn();
   const wire: Wire = { nodes: 1, ask, nowMs: () => 0, after: () => () => undefined };
-  const client = qflowClient({ name: 'c', first: 0, wire, check: null, latest: { view: 0 }, onClose: () => undefined });
+  const client = clientOn(wire);
 
   expect(await client.apply(operation, 1_000)).toMatchObject({ type: 'fail', error: expect.stringContaining(message) });
   expect(ask).not.toHaveBeenCalled();
@@ -175,7 +214,7 @@ test.each([
 test('a client is closed once', () => {
   const onClose = vi.fn();
   const wire: Wire = { nodes: 1, ask: async () => written, nowMs: () => 0, after: () => () => undefined };
-  const client = qflowClient({ name: 'c', first: 0, wire, check: null, latest: { view: 0 }, onClose });
+  const client = clientOn(wire, { onClose });
   client.close();
   client.close();
 

@@ -21,6 +21,7 @@ import { launch } from './programs.ts';
 import { believing, eitherOf, isChange, ofEither } from './rash.ts';
 import { releaseSeats } from './release-seats.ts';
 import { type Operators, replaceSeat } from './replace-seat.ts';
+import type { RetryBudget } from './retry-budget.ts';
 import { type Ask, type Conclude, carryOut, planOf } from './transactions.ts';
 import { versionedOperationOf, versionedOutcomeOf } from './versions.ts';
 import type { Reply, Wire } from './wire.ts';
@@ -40,6 +41,8 @@ interface ClientOptions extends NamingOptions {
   /** Null takes nodes at their word. */
   readonly check: AnswerCheck | null;
   readonly latest: LatestView;
+  /** Shared by the clients of one cluster. */
+  readonly retries: RetryBudget;
   readonly operators: Operators;
   /** For changes it asks one node only and believes its refusal, or two nodes at once. */
   readonly isRash?: boolean;
@@ -157,7 +160,7 @@ export function qflowClient(options: ClientOptions): Client {
 }
 
 function askAround(
-  { first, wire, check, latest }: ClientOptions,
+  { first, wire, check, latest, retries }: ClientOptions,
   request: Request,
   withinMs: number,
   conclude: Conclude,
@@ -204,7 +207,9 @@ function askAround(
         isPassedOn = true;
         ask(asking + 1);
       };
-      const impatience = later(withinMs * patienceShare, passOn);
+      const impatience = later(withinMs * patienceShare, () => {
+        if (!retries.isTight()) passOn();
+      });
       void wire.ask(node, request, giving).then((reply) => {
         endings.delete(giveUp);
         if (isOver) {
@@ -229,10 +234,10 @@ function askAround(
 
     const askLater = (passOn: () => void): void => {
       const delayMs = overloadPausesMs[overloads];
-      overloads += 1;
-      if (delayMs === undefined) {
+      if (delayMs === undefined || !retries.take()) {
         end({ type: doubts > 0 ? 'info' : 'fail', error: reason });
       } else {
+        overloads += 1;
         later(delayMs, passOn);
       }
     };
@@ -246,6 +251,7 @@ function askAround(
           if (forgery !== null) {
             return { type: 'info', error: `forged answer of ${name}: ${forgery}`, node: name };
           }
+          retries.answered(overloads);
           latest.view = Math.max(latest.view, reply.proof.headers.at(-1)?.view ?? 0);
           return conclude(reply.result, name, reply.proof);
         }

@@ -36,6 +36,7 @@ import { withKnobs } from './knobs.ts';
 import { observationOf } from './observation.ts';
 import { type QflowOptions, quickBlocks, smallDocuments, smallSnapshots } from './options.ts';
 import { withKeysOf } from './renewed-keys.ts';
+import { retryBudget } from './retry-budget.ts';
 import { showing } from './showing.ts';
 import { type SimulatedOperators, simulatedOperators } from './simulated-operators.ts';
 import {
@@ -68,6 +69,7 @@ export function prepareInProcess(
 ): PreparedTarget {
   const place = { cluster: 'qflow-chaos', epoch: 0 };
   const latest = { view: 0, executions: new Map<string, string>() };
+  const retries = retryBudget();
   const operators = simulatedOperators(place.cluster, place.epoch, size);
   const shortened = horizon === undefined ? {} : withHorizon(horizon);
   const turned = withKnobs(knobs);
@@ -108,6 +110,7 @@ export function prepareInProcess(
           ? null
           : answerCheck(place.cluster, operators.known, (seats) => withKeysOf(request.verifier, seats)),
         latest,
+        retries,
         expiryViews: shortened.limits?.expiryViews,
         operators,
         onClose: () => undefined,

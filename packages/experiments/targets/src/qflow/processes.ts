@@ -18,6 +18,7 @@ import { createConnections } from './http-wire.ts';
 import { nodeProgram } from './node-program.ts';
 import { type QflowOptions, quickBlocks, smallDocuments, snapshotsFor } from './options.ts';
 import { processOperators } from './process-operators.ts';
+import { retryBudget } from './retry-budget.ts';
 import type { KnownCluster } from './strangers/petitioner.ts';
 
 /** Validators as processes: keys and configurations from the seed, clients over HTTP. */
@@ -50,6 +51,7 @@ export function prepareProcesses(
     : answerCheck(cluster.cluster, operators.known, (seats) => seatsVerifierOf(cluster.keys, seats));
   const connections = createConnections();
   const latest = { view: 0, executions: new Map<string, string>() };
+  const retries = retryBudget();
 
   return {
     command(index): CommandSpecification {
@@ -80,6 +82,7 @@ export function prepareProcesses(
         hash,
         check,
         latest,
+        retries,
         operators,
         onClose: () => connections.release(),
       }),
