@@ -15,7 +15,7 @@ export interface TimelineEntry {
         readonly orWithinMs?: number | undefined;
       };
   readonly fault: Fault;
-  /** Healed alone after this time; absent: with the rest at the end of the harm window. */
+  /** Healed alone this long after its proof; absent: with the rest at the end of the harm window. */
   readonly lastsMs?: number;
   /** Further opportunities for the same harm, each used with probability `failureRate`. */
   readonly repeats?: { readonly everyMs: number; readonly times: number };

@@ -36,7 +36,8 @@ export function packetLoss(options: PacketLossOptions): Fault {
       // With 24 links, 2 % lost are missed by all probes once in 10^8.
       count: 40,
       everyMs: 5,
-      withinMs: 20 * retransmitMs,
+      // What has not come by then has waited, too. Waiting for the last one would make the loss last seconds longer than asked.
+      withinMs: 2 * retransmitMs + 200,
       lacks(hit) {
         const stalled = hit.some(({ arrived, sent, delaysMs }) => {
           return arrived < sent || delaysMs.some((tookMs) => tookMs >= 0.9 * retransmitMs);

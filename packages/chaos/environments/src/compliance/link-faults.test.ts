@@ -41,6 +41,7 @@ describe('faults of links', () => {
     ['jitter', latency({ nodes, delayMs: 0, jitterMs: 50 })],
     ['bandwidth', bandwidth({ nodes, bytesPerSecond: 100_000 })],
     ['packet loss', packetLoss({ nodes, share: 0.1 })],
+    ['heavy packet loss', packetLoss({ nodes, share: 0.3 })],
     ['reset', resetLinks({ nodes })],
     ['stall', stallLinks({ nodes })],
     ['short connections', shortConnections({ nodes, bytes: 1_000 })],
@@ -53,8 +54,11 @@ describe('faults of links', () => {
     const healing = healingOf(cluster);
     const victims = fault.nodes === 'all' ? cluster.nodes : cluster.nodes.filter(({ name }) => isNamed(fault, name));
     const captured = await fault.inject(cluster, victims, healing);
+    const injectedNs = cluster.clock.nowNs();
     const proof = await fault.prove(cluster, victims, captured);
     expect(proof).toMatchObject({ proved: true });
+    // On virtual time. A fault lasts from its proof on, so a slow proof carries it into the next fault of a timeline.
+    expect((cluster.clock.nowNs() - injectedNs) / 1e6).toBeLessThanOrEqual(1_500);
     expect(await fault.proveHealed!(cluster, victims, captured)).toMatchObject({ proved: false });
     await healing.now();
     expect(await fault.proveHealed!(cluster, victims, captured)).toMatchObject({ proved: true });
