@@ -16,8 +16,8 @@ export const crdtConflicts = experiment({
     documents: 2,
     ratePerSecond: 50,
     mix: { add: 1, entries: 0.5, rename: 3, title: 1 },
-    // Hardly any: a client that waits for the ledger changes no document meanwhile.
-    register: { keys: 1, ratePerSecond: 1, timeoutMs: 1_000 },
+    // Hardly any: a client that waits for the ledger changes no document meanwhile, and two such waits outlast the partition.
+    register: { keys: 1, ratePerSecond: 0.1, timeoutMs: 1_000 },
   }),
   baselineMs: seconds(1),
   harmMs: seconds(6.5),
