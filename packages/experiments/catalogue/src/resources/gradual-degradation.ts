@@ -23,7 +23,7 @@ export const gradualDegradation = experiment({
   baselineMs: seconds(1),
   harmMs: seconds(8),
   timeline: [
-    at(seconds(0.2), littleMemory({ nodes: { role: 'any', count: 1 }, megabytes: 32 }), { label: 'degrading' }),
+    at(seconds(0.2), littleMemory({ nodes: { role: 'any', count: 1 }, megabytes: 30 }), { label: 'degrading' }),
     at(seconds(2.5), slow({ nodes: same, stoppedShare: [0.2, 0.4] }), { lastsMs: seconds(1) }),
     at(seconds(5), littleMemory({ nodes: same, megabytes: 12 })),
   ],

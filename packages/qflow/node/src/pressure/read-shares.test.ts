@@ -1,4 +1,5 @@
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
@@ -17,6 +18,23 @@ test.runIf(existsSync('/proc/self/limits'))('reads what this process has of all 
     expect(share).toBeLessThanOrEqual(1);
   }
   expect(shares.memory).toBeGreaterThan(0);
+});
+
+test.runIf(existsSync('/usr/bin/prlimit'))('a process that may take as much again has half of its memory', () => {
+  const bytesOf = (name: string): number =>
+    Number(new RegExp(`${name}:\\s+(\\d+)`).exec(readFileSync('/proc/self/status', 'utf8'))![1]) * 1024;
+  const limitTo = (limit: string) => execFileSync('prlimit', ['--pid', String(process.pid), `--data=${limit}:`]);
+  const before = /Max data size\s+(\S+)/.exec(readFileSync('/proc/self/limits', 'utf8'))![1]!;
+  const read = shareReader(directory, 1_000);
+  const { memory: unlimited } = read();
+
+  limitTo(String(bytesOf('VmData') + bytesOf('VmRSS')));
+  try {
+    // The machine may have less left than that.
+    expect(read().memory).toBeCloseTo(Math.max(0.5, unlimited!), 1);
+  } finally {
+    limitTo(before);
+  }
 });
 
 test('collects at once what nothing needs any more', () => {

@@ -43,13 +43,16 @@ function told(resource: keyof Shares, read: () => number): Shares {
   }
 }
 
-/** By the limit of this process, and by what its machine or its container has left. */
+/**
+ * By the limit of this process, and by what its machine or its container has left. What it has is what is resident: the limit also
+ * counts what is only set aside, and Node.js 24 sets 512 MB aside for code.
+ */
 function memoryShare(): number {
   const status = readFileSync('/proc/self/status', 'utf8');
   const kilobytes = (name: string): number => Number(new RegExp(`^${name}:\\s+(\\d+)`, 'm').exec(status)?.[1] ?? 0);
-  const limit = limitOf('Max data size');
+  const allowed = Math.max(0, limitOf('Max data size') - kilobytes('VmData') * 1024);
   const resident = kilobytes('VmRSS') * 1024;
-  return Math.max((kilobytes('VmData') * 1024) / limit, resident / (resident + process.availableMemory()));
+  return resident / (resident + Math.min(allowed, process.availableMemory()));
 }
 
 const descriptorShare = (): number => readdirSync('/proc/self/fd').length / limitOf('Max open files');

@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -311,6 +311,14 @@ describe('a worker thread that fails', () => {
       [1, 2].map(() => ({ outcome: 'host-error', message: expect.stringContaining('no such engine') })),
     );
   });
+});
+
+test.runIf(existsSync('/proc/self/status'))('a thread takes little of what a limit of memory allows', async () => {
+  const counted = (): number => Number(/VmData:\s+(\d+)/.exec(readFileSync('/proc/self/status', 'utf8'))![1]) / 1024;
+  const megabytes = counted();
+
+  expect(await submit(poolOf(), stepOf('return { output: 1 };'))).toMatchObject({ outcome: 'completed' });
+  expect(counted() - megabytes).toBeLessThan(256);
 });
 
 describe('closing the pool', () => {

@@ -40,7 +40,8 @@ export class WorkerSlot {
       workerData: start,
       env: {},
       execArgv: [],
-      resourceLimits: { maxOldGenerationSizeMb: 64, maxYoungGenerationSizeMb: 16, stackSizeMb: 4 },
+      // Node.js 24 would set 512 MB aside for the code of each thread, and end the process where a limit of memory forbids that.
+      resourceLimits: { maxOldGenerationSizeMb: 64, maxYoungGenerationSizeMb: 16, codeRangeSizeMb: 16, stackSizeMb: 4 },
     });
     let reason = 'the worker thread ended by itself';
     let wasReady = false;
