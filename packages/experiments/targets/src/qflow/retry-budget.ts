@@ -15,6 +15,7 @@ export interface RetryBudget {
 const mostRetries = 100;
 /** So many answers pay for one retry in vain. */
 const answersPerRetry = 10;
+/** Well above empty: under overload, refunds lift the budget for moments. */
 const tightShare = 0.25;
 
 export function retryBudget(): RetryBudget {
