@@ -8,7 +8,8 @@ import { canonicalJson, NotCanonical } from './canonical-json.ts';
  */
 export const greatestStackBytes = 524_288;
 
-const encode = (value: Json): Uint8Array => new TextEncoder().encode(canonicalJson(value));
+const utf8 = new TextEncoder();
+const encode = (value: Json): Uint8Array => utf8.encode(canonicalJson(value));
 
 const limitTexts: { readonly [which in StepLimit]: (limits: StepLimits) => string } = {
   memory: ({ memoryBytes }) => `the step asked for more than its ${memoryBytes} bytes of memory`,
@@ -35,8 +36,9 @@ export function failed(message: string, used: StepUsage): AttestableOutcome {
 /** Judges the text that a step handed out: JSON of `{output, effects}`. */
 export function finished(text: string, used: StepUsage): AttestableOutcome {
   try {
+    const canonical = canonicalJson({ outcome: 'completed', ...parseResult(text) });
     // Parsed from the canonical text, so that -0 and doubled keys look alike to whoever reads the value or its digest.
-    const { output, effects } = JSON.parse(canonicalJson(parseResult(text))) as {
+    const { output, effects } = JSON.parse(canonical) as {
       output: Json;
       effects: readonly Json[];
     };
@@ -46,7 +48,7 @@ export function finished(text: string, used: StepUsage): AttestableOutcome {
     if (misfit >= 0) {
       return failed(`effects[${misfit}] is not an object`, used);
     }
-    return { outcome: 'completed', output, effects, encoding: encode({ outcome: 'completed', output, effects }), used };
+    return { outcome: 'completed', output, effects, encoding: utf8.encode(canonical), used };
   } catch (error) {
     if (error instanceof NotCanonical || error instanceof SyntaxError) {
       return failed(`the step's result is not good JSON: ${error.message}`, used);
@@ -55,7 +57,7 @@ export function finished(text: string, used: StepUsage): AttestableOutcome {
   }
 }
 
-function parseResult(text: string): Json {
+function parseResult(text: string): { readonly output: Json; readonly effects: Json } {
   const value = JSON.parse(text) as Json;
   if (typeof value !== 'object' || value === null || Array.isArray(value)) {
     throw new NotCanonical('it is not an object {output, effects}');

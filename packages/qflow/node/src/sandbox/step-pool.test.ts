@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import type { AttestableOutcome, Json, StepOrder, StepRun, Unfinished } from '@qflow/ports';
 import { caught, type StepRunnerSubject, stepRunnerChecks, stepRunnerCompliance } from '@qflow/ports/compliance';
 import { createSandbox, prepareEngine } from '@qflow/sandbox';
-import { build } from 'esbuild';
+import { type BuildOptions, build } from 'esbuild';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { builtEngine } from './in-place.ts';
 import { createStepPool, type StepPool, type StepPoolSettings } from './step-pool.ts';
@@ -18,17 +18,26 @@ const workerFile = join(folder, 'worker.cjs');
 /** Started here: what the build has stored must give the same. */
 const started = prepareEngine(readFileSync(new URL('../../dist/bundle/metered-engine.wasm', import.meta.url)));
 
-beforeAll(async () => {
-  // As the product bundles it: one CommonJS file.
-  await build({
-    entryPoints: [fileURLToPath(new URL('./worker.ts', import.meta.url))],
-    outfile: workerFile,
-    bundle: true,
-    platform: 'node',
-    format: 'cjs',
-    conditions: ['source'],
-  });
-});
+/** As the product bundles it: one CommonJS file. */
+const bundling = { bundle: true, platform: 'node', format: 'cjs', conditions: ['source'] } satisfies BuildOptions;
+const here = fileURLToPath(new URL('.', import.meta.url));
+
+beforeAll(() => build({ ...bundling, entryPoints: [join(here, 'worker.ts')], outfile: workerFile }));
+
+/** A thread that runs whole rows without a sandbox. @param outputOf the text of a function of a step and its row */
+async function workerThat(name: string, outputOf: string): Promise<string> {
+  const outfile = join(folder, `${name}.cjs`);
+  const contents = `import { parentPort, workerData } from 'node:worker_threads';
+    import { OutcomeBox } from './outcome-box.ts';
+    const box = new OutcomeBox(workerData.box);
+    parentPort.on('message', ({ runs }) => runs.forEach((run, place) => {
+      const outcome = { outcome: 'completed', output: (${outputOf})(run, runs), encoding: [] };
+      place + 1 < runs.length ? box.put(outcome) : parentPort.postMessage({ kind: 'outcome', outcome });
+    }));
+    parentPort.postMessage({ kind: 'ready' });`;
+  await build({ ...bundling, stdin: { contents, resolveDir: here }, outfile });
+  return outfile;
+}
 
 afterAll(() => rmSync(folder, { recursive: true }));
 
@@ -152,14 +161,7 @@ describe('a row of steps of one owner', () => {
   const short = (output: number): StepRun => stepOf(`return { output: ${output} }`);
 
   test('goes to the thread at once, and each step is answered once, in its order', async () => {
-    const workerFile = fileWith(
-      'tells-rows.cjs',
-      `const { parentPort } = require('node:worker_threads');
-      parentPort.on('message', ({ runs }) => runs.forEach(({ step }, place) => parentPort.postMessage({
-        kind: 'outcome', outcome: { outcome: 'completed', output: [step, runs.length] }, goesOn: place + 1 < runs.length,
-      })));
-      parentPort.postMessage({ kind: 'ready' });`,
-    );
+    const workerFile = await workerThat('tells-rows', '({ step }, runs) => [step, runs.length]');
     const pool = poolOf({ workerFile });
     const steps = ['a1', 'b1', 'a2', 'b2', 'a3'];
     const answers: unknown[] = [];
@@ -189,6 +191,27 @@ describe('a row of steps of one owner', () => {
     ]);
 
     expect([outputOf(first), overrun.outcome, outputOf(last)]).toEqual([1, 'deadline', 3]);
+  });
+
+  test('keeps what was done before its thread was lost, and blames the step that ran', async () => {
+    const pool = poolOf({
+      workerFile: await workerThat('ends-in-a-row', "({ step }) => step === 'b' ? process.exit() : step"),
+    });
+    const answers = await Promise.all(['a', 'b', 'c'].map((step) => submit(pool, stepOf('', { step }))));
+
+    expect(answers.map(outputOf)).toMatchObject(['a', { outcome: 'host-error' }, 'c']);
+  });
+
+  test('answers with what the sandbox says, also where the outputs do not fit into one box', async () => {
+    const pool = poolOf();
+    const limits = { ...stepOf('').limits, outputBytes: 200_000 };
+    const runs = [1, 20_000, 20_000, 20_000, 150_000, 2].map((length) =>
+      stepOf(`return { output: 'x'.repeat(${length}) }`, { limits }),
+    );
+    const answers = await Promise.all(runs.map((run) => submit(pool, run)));
+
+    expect(answers).toEqual(runs.map(createSandbox(started).run));
+    expect(answers.map(({ outcome }) => outcome)).toEqual(runs.map(() => 'completed'));
   });
 
   test('ends after a long step: others have their turn, and what nobody waits for is not started', async () => {

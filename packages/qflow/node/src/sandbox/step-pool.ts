@@ -90,7 +90,7 @@ export function createStepPool(settings: StepPoolSettings): StepPool {
     const owed = steps === 0 ? [] : empty.filter((slot) => wrecked.has(slot));
     for (const slot of new Set([...owed, ...empty.slice(0, Math.max(0, steps - ready))])) {
       image ??= settings.engine();
-      slot.open({ image });
+      slot.open(image);
     }
   }
 

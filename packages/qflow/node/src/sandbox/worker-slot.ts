@@ -1,11 +1,16 @@
 import { Worker } from 'node:worker_threads';
 import type { AttestableOutcome, StepOrder, Unfinished } from '@qflow/ports';
+import type { EngineImage } from '@qflow/sandbox';
+import { newBoxMemory, OutcomeBox } from './outcome-box.ts';
 import type { WorkerAnswer, WorkerOrder, WorkerStart } from './worker-message.ts';
 
 export type StepAnswer = (outcome: AttestableOutcome | Unfinished) => void;
 
 /** @param goesOn the next step of the row runs now; else none of the rest has begun */
 type RowAnswer = (outcome: AttestableOutcome | Unfinished, goesOn: boolean) => void;
+
+/** So long the outcome of a short step may wait behind a long one of its row. */
+const collectsEveryMs = 20;
 
 export interface SlotEvents {
   /** The worker waits for work, its first or the next one. */
@@ -25,7 +30,9 @@ export class WorkerSlot {
   /** The step that runs, and those that may follow it. */
   private row: readonly StepOrder[] = [];
   private answer: RowAnswer | undefined;
+  private box: OutcomeBox | undefined;
   private watchdog: NodeJS.Timeout | undefined;
+  private collecting: NodeJS.Timeout | undefined;
   private readonly file: string | URL;
   private readonly events: SlotEvents;
 
@@ -34,7 +41,9 @@ export class WorkerSlot {
     this.events = events;
   }
 
-  open(start: WorkerStart): void {
+  open(image: EngineImage): void {
+    const start: WorkerStart = { image, box: newBoxMemory() };
+    this.box = new OutcomeBox(start.box);
     this.state = 'starting';
     const worker = new Worker(this.file, {
       workerData: start,
@@ -47,12 +56,8 @@ export class WorkerSlot {
     let wasReady = false;
 
     worker.on('message', (message: WorkerAnswer) => {
+      this.collect();
       if (worker !== this.worker || this.state === 'ending') {
-        return;
-      }
-      if (message.kind === 'outcome' && message.goesOn) {
-        this.watch(this.row.slice(1));
-        this.answer?.(message.outcome, true);
         return;
       }
       this.state = 'idle';
@@ -66,6 +71,7 @@ export class WorkerSlot {
       reason = `the worker thread failed: ${error.message}`;
     });
     worker.on('exit', () => {
+      this.collect();
       if (this.state === 'ending') {
         reason = 'the worker thread was ended';
       }
@@ -81,7 +87,12 @@ export class WorkerSlot {
   run(row: readonly StepOrder[], answer: RowAnswer): void {
     this.state = 'busy';
     this.answer = answer;
-    this.watch(row);
+    this.row = row;
+    this.box?.clear();
+    this.watch();
+    if (row.length > 1) {
+      this.collecting = setInterval(() => this.collect(), collectsEveryMs);
+    }
     const order: WorkerOrder = { runs: row.map(({ run }) => run) };
     this.worker?.postMessage(order);
   }
@@ -91,12 +102,24 @@ export class WorkerSlot {
     await this.worker?.terminate();
   }
 
-  private watch(row: readonly StepOrder[]): void {
-    const { deadlineMs } = row[0]!;
-    this.row = row;
+  /** Answers the steps that the thread has left behind. Whether there were any. */
+  private collect(): boolean {
+    const before = this.row;
+    while (this.state === 'busy') {
+      const outcome = this.box?.take();
+      if (outcome === undefined) break;
+      this.row = this.row.slice(1);
+      this.answer?.(outcome, true);
+    }
+    if (this.row !== before) this.watch();
+    return this.row !== before;
+  }
+
+  private watch(): void {
+    const { deadlineMs } = this.row[0]!;
     clearTimeout(this.watchdog);
     // Steps are counted by fuel; the watchdog is for what the count did not foresee, so it leaves room.
-    this.watchdog = setTimeout(() => this.end(deadlineMs), 2 * deadlineMs);
+    this.watchdog = setTimeout(() => this.collect() || this.end(deadlineMs), 2 * deadlineMs);
   }
 
   private end(deadlineMs: number): void {
@@ -110,6 +133,7 @@ export class WorkerSlot {
 
   private settle(outcome: AttestableOutcome | Unfinished): void {
     clearTimeout(this.watchdog);
+    clearInterval(this.collecting);
     const answer = this.answer;
     this.answer = undefined;
     this.row = [];

@@ -3,6 +3,7 @@ import { getPriority, setPriority } from 'node:os';
 import { parentPort, workerData } from 'node:worker_threads';
 import { createSandbox } from '@qflow/sandbox';
 import { isBlank } from './is-blank.ts';
+import { OutcomeBox } from './outcome-box.ts';
 import type { WorkerAnswer, WorkerOrder, WorkerStart } from './worker-message.ts';
 
 // Where there is too little processor time, whoever votes and answers has nine times as much. On Linux alone: elsewhere it would
@@ -15,17 +16,21 @@ if (process.platform === 'linux') {
 const rowFuel = 30_000_000;
 
 const port = parentPort!;
-const sandbox = createSandbox((workerData as WorkerStart).image, isBlank);
+const start = workerData as WorkerStart;
+const sandbox = createSandbox(start.image, isBlank);
+const box = new OutcomeBox(start.box);
 const answer = (message: WorkerAnswer): void => port.postMessage(message);
 
 port.on('message', ({ runs }: WorkerOrder) => {
   let fuel = 0;
   for (const [place, run] of runs.entries()) {
     const outcome = sandbox.run(run);
-    fuel += outcome.outcome === 'completed' ? outcome.used.fuel : rowFuel;
-    const goesOn = place + 1 < runs.length && fuel < rowFuel;
-    answer({ kind: 'outcome', outcome, goesOn });
-    if (!goesOn) return;
+    fuel += outcome.outcome === 'completed' ? outcome.used.fuel : 0;
+    const goesOn = outcome.outcome === 'completed' && place + 1 < runs.length && fuel < rowFuel && box.put(outcome);
+    if (!goesOn) {
+      answer({ kind: 'outcome', outcome });
+      return;
+    }
   }
 });
 answer({ kind: 'ready' });
