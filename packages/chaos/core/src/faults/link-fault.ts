@@ -101,7 +101,6 @@ export function linkFault(parts: LinkFaultParts): Fault {
       const lift = { undo: 'lift', harm: `links.${rule.kind}`, on: id } as const;
       await healing.register(holder === undefined ? lift : { ...lift, process: holder });
       await links.apply({ id, rule, links: all, seed: cluster.random.between(0, 2 ** 31 - 1) });
-      await goOn(cluster, victims);
       return { rule: id, hit: plain(hit), spared: plain(spared), before: before.slice(0, hit.length) as never };
     },
 
@@ -177,13 +176,6 @@ interface Captured {
 async function withoutRules<Link extends DirectedLink>(control: LinkControl, on: readonly Link[]): Promise<Link[]> {
   const present = await control.rules();
   return on.filter((link) => !present.some(({ links }) => links.some((other) => isSame(link, other))));
-}
-
-/** Nodes that stopped themselves at an event, for this fault to come exactly there, go on with it. */
-async function goOn({ processes }: Cluster, victims: readonly ClusterNode[]): Promise<void> {
-  for (const node of victims) {
-    if (processes !== undefined && (await processes.state(node)) === 'paused') await processes.resume(node);
-  }
 }
 
 function others({ nodes }: Cluster, hit: readonly DirectedLink[]): readonly DirectedLink[] {

@@ -1,6 +1,7 @@
 import { TookTooLong } from '../cluster/bounded.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { type ArmedStop, stopArmed } from '../cluster/harms/stop-armed.ts';
+import type { Healing } from '../cluster/healing.ts';
 import type { NodeSelection } from '../cluster/selection.ts';
 import { control, harmEach } from '../faults/fault-options.ts';
 import type { Injection } from './injection.ts';
@@ -36,7 +37,7 @@ export function triesOf({ nth }: ArmedStop, nodes: NodeSelection): number {
  */
 export async function armStops(
   cluster: Cluster,
-  { victims, scope }: Pick<Injection, 'victims' | 'scope'>,
+  { victims, scope }: Pick<Injection, 'victims'> & { readonly scope: Healing },
   stop: ArmedStop,
   withinMs: number,
   signal: AbortSignal,

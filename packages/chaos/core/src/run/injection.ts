@@ -1,6 +1,6 @@
 import type { Json } from '@qflow/checkers';
 import type { ClusterNode } from '../cluster/cluster.ts';
-import type { HealingScope } from '../cluster/healing.ts';
+import type { Healing, HealingScope } from '../cluster/healing.ts';
 import type { Opportunity } from '../experiment/schedule.ts';
 import { describeFault } from '../faults/describe.ts';
 import type { FaultRecord } from '../result/result.ts';
@@ -9,6 +9,8 @@ import type { FaultRecord } from '../result/result.ts';
 export interface Injection {
   readonly opportunity: Opportunity;
   readonly scope: HealingScope;
+  /** Undoes the stop of its victims at an event. They go on behind harmed links, so a fault of links has another than its scope. */
+  readonly stop: Healing;
   victims: readonly ClusterNode[];
   /** Names of those that count as harmed by it: its victims, or whom its cuts keep from every quorum. */
   harmed: readonly string[];
@@ -25,6 +27,7 @@ export interface Injection {
 export const planned = (opportunity: Opportunity, scope: HealingScope): Injection => ({
   opportunity,
   scope,
+  stop: opportunity.entry.fault.links === undefined ? scope : scope.scope(),
   victims: [],
   harmed: [],
   captured: null,

@@ -132,11 +132,17 @@ export class FailureInjector {
       try {
         if ('when' in entry.starts) {
           const withinMs = orWithinMs ?? this.#bounds.armedWithinMs / tries;
-          await armStops(cluster, injection, entry.starts.when, withinMs, signal);
+          await armStops(
+            cluster,
+            { victims: injection.victims, scope: injection.stop },
+            entry.starts.when,
+            withinMs,
+            signal,
+          );
         }
       } catch (thrown) {
         // Armed for nothing: taken back, so that it does not stop later, unwatched.
-        await injection.scope.now();
+        await injection.stop.now();
         const isLate = thrown instanceof TookTooLong && !signal.aborted;
         if (!isLate || orWithinMs === undefined) {
           this.#victims.awaits(injection, false);
@@ -168,6 +174,7 @@ export class FailureInjector {
       });
       if (history.deeds() === before) throw new Error('it asked nothing of the cluster, so nothing was done');
       injection.captured = captured;
+      await goOn(injection);
       await this.#prove(injection, captured);
     } catch (thrown) {
       injection.proof = { proved: false, reason: `it failed: ${messageOf(thrown)}` };
@@ -208,6 +215,7 @@ export class FailureInjector {
     // A node that is harmed while it starts would never be back.
     this.#victims.awaits(injection, true);
     await injection.scope.now();
+    await goOn(injection);
     this.#victims.awaits(injection, false);
     await this.#confirm(injection);
   }
@@ -260,6 +268,11 @@ export class FailureInjector {
     };
     deed?.then(again, again);
   }
+}
+
+/** Lets those go on that stopped themselves for a fault of links, and nobody whom another fault holds. */
+async function goOn({ opportunity, scope, stop }: Injection): Promise<void> {
+  if (stop !== scope && 'when' in opportunity.entry.starts) await stop.now();
 }
 
 function refuse(injection: Injection, reason: string): void {

@@ -44,6 +44,8 @@ export class Victims {
   #admitting: Promise<unknown> = Promise.resolve();
   /** Nodes that a fault is being done to, until it is proved, or that are being healed of one. */
   readonly #awaited = new Set<string>();
+  /** Nodes that are to stop themselves for a fault, until it is proved. Those of a cut count as harmed nowhere else. */
+  readonly #armed = new Map<Injection, readonly ClusterNode[]>();
   readonly #returning: Returning;
   readonly #turn = { next: 0 };
   /** Links that a running fault cuts. */
@@ -63,8 +65,9 @@ export class Victims {
   }
 
   /** Until they are seen harmed, or back, nobody else harms them: they could not get there, or not tell. */
-  awaits({ victims }: Injection, isBegun: boolean): void {
-    for (const { name } of victims) {
+  awaits(injection: Injection, isBegun: boolean): void {
+    if (!isBegun) this.#armed.delete(injection);
+    for (const { name } of injection.victims) {
       if (isBegun) this.#awaited.add(name);
       else this.#awaited.delete(name);
     }
@@ -93,6 +96,10 @@ export class Victims {
     return this.#harmed.size + this.#cuts.size > 0 || this.#returning.isAny;
   }
 
+  #isArmed(name: string): boolean {
+    return [...this.#armed.values()].flat().some((node) => node.name === name);
+  }
+
   /** Victims that fit the selection and that the gate lets through; they count as harmed from here on. */
   async #admittedNow(injection: Injection, signal: AbortSignal): Promise<readonly ClusterNode[]> {
     const { entry } = injection.opportunity;
@@ -106,7 +113,7 @@ export class Victims {
     const spared = new Set([...stopped.filter((name) => !this.#harmed.has(name)), ...protectedNodes]);
     const victims = await select(cluster, fault.nodes, {
       // Whoever is healed meanwhile may lead from then on.
-      harmed: { has: (name) => spared.has(name) || this.#harmed.has(name) },
+      harmed: { has: (name) => spared.has(name) || this.#harmed.has(name) || this.#isArmed(name) },
       hit: this.#hit,
       random,
       withinMs: this.#bounds.selectWithinMs,
@@ -116,7 +123,8 @@ export class Victims {
 
     const cuts = fault.cuts?.(cluster, victims);
     const own = cuts === undefined ? victims : [];
-    if (isByName(fault.nodes)) await this.#waitsForNobody(own, entry);
+    const isArmed = 'when' in entry.starts;
+    if (isByName(fault.nodes)) await this.#waitsForNobody(isArmed ? victims : own, entry);
     const returning = await this.#returning.names(new Set([...stopped, ...this.#harmed.keys()]), this.#cuts.size > 0);
     const isAlone = stopped.length + this.#harmed.size + returning.length + this.#cuts.size === 0;
     // No await between the count and the reservation: two entries that start together see each other.
@@ -134,20 +142,23 @@ export class Victims {
     admit({ ...limited, nodes: cluster.nodes.length, tolerance: cluster.tolerance }, down.size + apart.length);
     for (const { name } of own) this.#harmed.set(name, [...(this.#harmed.get(name) ?? []), injection]);
     if (cuts !== undefined) this.#cuts.set(injection, cuts);
+    if (isArmed) this.#armed.set(injection, victims);
     injection.harmed = cuts === undefined ? own.map(({ name }) => name) : apartBy(cuts);
     if (label !== undefined) this.#hit.set(label, victims);
     return victims;
   }
 
-  /** @throws NodeIsAwaited where a victim is just being harmed by another fault, or is gone by one and will be back */
+  /** @throws NodeIsAwaited where a victim is just being harmed by another fault, or is away by one and will be back */
   async #waitsForNobody(victims: readonly ClusterNode[], entry: TimelineEntry): Promise<void> {
     const { processes } = this.#options.cluster;
     for (const node of victims) {
       const others = this.#harmed.get(node.name) ?? [];
-      const isGone = others.length > 0 && (await processes?.state(node)) === 'gone';
+      const state = others.length > 0 ? await processes?.state(node) : undefined;
+      // A node that stands still gets to no event, and would look as if it had.
+      const isAway = state === 'gone' || (state === 'paused' && 'when' in entry.starts);
       // It comes late, and another fault has the node by now. Each would undo the other's harm.
       const isAnothers = others.some((other) => !belongTogether(other.opportunity.entry, entry));
-      if (isGone || isAnothers || this.#awaited.has(node.name)) throw new NodeIsAwaited(node.name);
+      if (isAway || isAnothers || this.#awaited.has(node.name)) throw new NodeIsAwaited(node.name);
     }
   }
 
