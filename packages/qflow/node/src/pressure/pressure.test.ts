@@ -5,6 +5,7 @@ import { pressureOf, type Shares } from './pressure.ts';
 /** A node whose resources are as the test says, and what it says of them. */
 function watched({ warns = true, garbage = 0 } = {}) {
   const told: Json[] = [];
+  const holds: boolean[] = [];
   let shares: Shares = {};
   let left = garbage;
   const pressure = pressureOf({
@@ -12,6 +13,7 @@ function watched({ warns = true, garbage = 0 } = {}) {
     collect: () => {
       left = 0;
     },
+    hold: (isHeld) => holds.push(isHeld),
     emit: (_, value) => told.push(value),
     warns,
   });
@@ -20,7 +22,7 @@ function watched({ warns = true, garbage = 0 } = {}) {
     pressure.look();
     return pressure.scarcity();
   };
-  return { told, becomes };
+  return { told, holds, becomes };
 }
 
 test('says that something is scarce before new work is refused for it, and when it no longer is', () => {
@@ -58,4 +60,14 @@ test('one that gives no warning is known by what it refuses alone', () => {
   expect(becomes({ memory: 0.8 })).toBeNull();
   expect(becomes({ memory: 0.9 })).toMatchObject({ level: 'overloaded' });
   expect(told).toMatchObject([{ level: 'low' }, { level: 'overloaded' }]);
+});
+
+test('holds the heap while memory is scarce, whatever else is scarcer', () => {
+  const { holds, becomes } = watched();
+  becomes({ memory: 0.69, processor: 1 });
+  expect(holds).toEqual([]);
+  for (const memory of [0.7, 0.9, 0.66]) becomes({ memory, processor: 1 });
+  expect(holds).toEqual([true]);
+  becomes({ memory: 0.6 });
+  expect(holds).toEqual([true, false]);
 });

@@ -45,6 +45,8 @@ export interface PressureParts {
   readonly read: () => Shares;
   /** Gives back memory that nothing needs any more: asked for when memory is scarce. */
   readonly collect: (isUrgent: boolean) => void;
+  /** Keeps the heap from growing by leaps, or lets it again: asked for when memory becomes scarce, and when that is over. */
+  readonly hold: (isHeld: boolean) => void;
   readonly emit: (event: 'pressure', value: Json) => void;
   /** Whether it says that something is scarce before it refuses anything for it. */
   readonly warns: boolean;
@@ -58,15 +60,23 @@ export interface Pressure {
 }
 
 /** Tells how it is first, and then each change, as an event `pressure` with `{level, resource, share}`. */
-export function pressureOf({ read, collect, emit, warns }: PressureParts): Pressure {
+export function pressureOf({ read, collect, hold, emit, warns }: PressureParts): Pressure {
   let found: Scarcity | null = null;
+  let isHeld = false;
   let told: string | undefined;
   const visible = (): Scarcity | null => (warns || found?.level === 'overloaded' ? found : null);
 
   return {
     scarcity: visible,
     look() {
-      found = scarcityOf(read(), found);
+      const shares = read();
+      // By the share before the collection, which lowers it for a moment only, and whatever else is scarcer.
+      const isScarce = (shares.memory ?? 0) >= (isHeld ? degradedFrom - wavers : degradedFrom);
+      if (isScarce !== isHeld) {
+        isHeld = isScarce;
+        hold(isHeld);
+      }
+      found = scarcityOf(shares, found);
       if (found?.resource === 'memory') {
         // Much of what a node holds is garbage that nobody was in a hurry to collect.
         collect(found.level === 'overloaded');

@@ -4,6 +4,7 @@ import { collectingAfterWork } from './after-work.ts';
 import { garbageCollection } from './collect-garbage.ts';
 import { type Pressure, pressureOf } from './pressure.ts';
 import { shareReader } from './read-shares.ts';
+import { holdYoungGeneration } from './young-generation.ts';
 
 const everyMs = 100;
 /** Of the room for requests that wait, what is left while the node is overloaded: enough to lead with those of others. */
@@ -22,7 +23,8 @@ export function watchPressure(
   { boundsWork, warns }: HostRules = soundRules.host,
 ): WatchedPressure {
   const collect = garbageCollection();
-  const pressure = pressureOf({ read: shareReader(dataDirectory, everyMs), collect, emit, warns });
+  const read = shareReader(dataDirectory, everyMs);
+  const pressure = pressureOf({ read, collect, hold: holdYoungGeneration, emit, warns });
   pressure.look();
   const afterWork = setInterval(collectingAfterWork(collect), 1_000).unref();
   if (!boundsWork) {
