@@ -8,6 +8,8 @@ const leastDiskBytes = 64 * 2 ** 20;
 const latestMs = 250;
 /** Descriptors and disks fill slowly, and take longer to look at. */
 const slowlyEvery = 10;
+/** With so many times its own memory left and no limit, a node does not run out between two slow looks. */
+const ampleShare = 1 / 10;
 
 /**
  * Reads what this process has and could still take. Without /proc nobody can tell of memory and descriptors.
@@ -16,6 +18,7 @@ const slowlyEvery = 10;
 export function shareReader(dataDirectory: string, everyMs: number): () => Shares {
   let asked = 0;
   let slow: Shares = {};
+  let memory: Shares = {};
   let dueMs = performance.now() + everyMs;
   let lateMs = 0;
 
@@ -26,11 +29,17 @@ export function shareReader(dataDirectory: string, everyMs: number): () => Share
       lateMs += (nowMs - dueMs - lateMs) / 8;
       dueMs = nowMs + everyMs;
     }
-    if (asked % slowlyEvery === 0) {
+    const looksAtAll = asked % slowlyEvery === 0;
+    if (looksAtAll) {
       slow = { ...told('disk', () => diskShare(dataDirectory)), ...told('descriptors', descriptorShare) };
     }
+    const { memory: before = 1 } = memory;
+    memory = told('memory', () => {
+      const limit = limitOf('Max data size');
+      return looksAtAll || before > ampleShare || Number.isFinite(limit) ? memoryShare(limit) : before;
+    });
     asked += 1;
-    return { ...slow, ...told('memory', memoryShare), processor: Math.min(1, lateMs / latestMs) };
+    return { ...slow, ...memory, processor: Math.min(1, lateMs / latestMs) };
   };
 }
 
@@ -47,10 +56,10 @@ function told(resource: keyof Shares, read: () => number): Shares {
  * By the limit of this process, and by what its machine or its container has left. What it has is what is resident: the limit also
  * counts what is only set aside, and Node.js 24 sets 512 MB aside for code.
  */
-function memoryShare(): number {
+function memoryShare(limit: number): number {
   const status = readFileSync('/proc/self/status', 'utf8');
   const kilobytes = (name: string): number => Number(new RegExp(`^${name}:\\s+(\\d+)`, 'm').exec(status)?.[1] ?? 0);
-  const allowed = Math.max(0, limitOf('Max data size') - kilobytes('VmData') * 1024);
+  const allowed = Math.max(0, limit - kilobytes('VmData') * 1024);
   const resident = kilobytes('VmRSS') * 1024;
   return resident / (resident + Math.min(allowed, process.availableMemory()));
 }
