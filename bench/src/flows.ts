@@ -8,8 +8,8 @@ const ratePerSecond = 50;
 const warmUpMs = 6_000;
 const measuredMs = 8_000;
 const patienceMs = 10_000;
-/** As many as keep the nodes busy all the time. */
-const openAtOnce = 32;
+/** Each keeps the nodes busy all the time. More clients share larger blocks, until the nodes refuse their flows. */
+const clientCounts = [32, 64];
 
 /** Five steps of JavaScript, each with an output that the next one reads and an effect on the ledger. */
 const definition = {
@@ -70,7 +70,17 @@ export async function flowRuns(): Promise<Figure[]> {
   const { latencies, endedInWindow, refused, failed, tookMs } = await openLoop(cluster, ends);
   const after = await Promise.all(pids.map(usageOf));
   client.close();
-  const most = await closedLoop(cluster, ends);
+  const carried: Figure[] = [];
+  for (const clients of clientCounts) {
+    const ended = await closedLoop(cluster, ends, clients);
+    carried.push({
+      what: `4 nodes, flows of five steps, ${clients} at a time`,
+      measured: ended / (measuredMs / 1_000),
+      unit: 'a second',
+      reach: { bound: 100, side: 'at least' },
+      samples: ended,
+    });
+  }
   const nodesMs = after.reduce((sum, { cpuMs }, index) => sum + cpuMs - before[index]!.cpuMs, 0);
   return [
     {
@@ -90,13 +100,7 @@ export async function flowRuns(): Promise<Figure[]> {
       note: `${refused} refused, ${failed} failed; p50 ${quantile(latencies, 0.5).toFixed(0)} ms, p99 ${quantile(latencies, 0.99).toFixed(0)} ms`,
     },
     { what: '4 nodes, processor time of all nodes', measured: nodesMs / tookMs, unit: 'cores', samples: 1 },
-    {
-      what: `4 nodes, flows of five steps, ${openAtOnce} at a time`,
-      measured: most / (measuredMs / 1_000),
-      unit: 'a second',
-      reach: { bound: 100, side: 'at least' },
-      samples: most,
-    },
+    ...carried,
   ];
 }
 
@@ -110,7 +114,7 @@ async function flowTime(client: Client, ends: Ends, dueNs: number): Promise<numb
 }
 
 /** Each client starts its next flow when the last one has ended. Gives back how many ended, but for a while at the beginning. */
-async function closedLoop(cluster: Cluster, ends: Ends): Promise<number> {
+async function closedLoop(cluster: Cluster, ends: Ends, openAtOnce: number): Promise<number> {
   const beginNs = cluster.clock.nowNs();
   const sinceMs = (): number => (cluster.clock.nowNs() - beginNs) / 1e6;
   let ended = 0;
