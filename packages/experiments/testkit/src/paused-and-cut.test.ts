@@ -62,8 +62,13 @@ test('a node that is armed for a cut is not paused before the cut', async () => 
   }
 });
 
-test('a node that stopped itself for a cut goes on behind it', async () => {
-  const { events } = await run([when('vote', partition(n2), { afterMs: 0, lastsMs })]);
+const { links: _links, cuts: _cuts, ...saysNoLinks } = partition(n2);
+
+test.each([
+  ['a cut', partition(n2)],
+  ['a fault that is made of one', saysNoLinks],
+])('a node that stopped itself for %s goes on behind it', async (_, fault) => {
+  const { events } = await run([when('vote', fault, { afterMs: 0, lastsMs })]);
 
   const [from, to] = events.filter(isDeed).filter(({ f }) => f === 'partition');
   const said = events

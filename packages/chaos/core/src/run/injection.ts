@@ -3,13 +3,14 @@ import type { ClusterNode } from '../cluster/cluster.ts';
 import type { Healing, HealingScope } from '../cluster/healing.ts';
 import type { Opportunity } from '../experiment/schedule.ts';
 import { describeFault } from '../faults/describe.ts';
+import type { Fault } from '../faults/fault.ts';
 import type { FaultRecord } from '../result/result.ts';
 
 /** One injection from the moment it is planned: what was asked, what was done, what was proved. */
 export interface Injection {
   readonly opportunity: Opportunity;
   readonly scope: HealingScope;
-  /** Undoes the stop of its victims at an event. They go on behind harmed links, so a fault of links has another than its scope. */
+  /** Undoes the stop of its victims at an event: `scope` itself, or another one where they go on before the fault is healed. */
   readonly stop: Healing;
   victims: readonly ClusterNode[];
   /** Names of those that count as harmed by it: its victims, or whom its cuts keep from every quorum. */
@@ -24,10 +25,14 @@ export interface Injection {
   healed: FaultRecord['healed'];
 }
 
+/** Nodes run behind harmed links. By its needs, since a user's own fault may be made of others and say no more. */
+const letsVictimsRun = ({ needs }: Fault): boolean =>
+  needs.some((need) => need.startsWith('links.')) && !needs.includes('processes.pause');
+
 export const planned = (opportunity: Opportunity, scope: HealingScope): Injection => ({
   opportunity,
   scope,
-  stop: opportunity.entry.fault.links === undefined ? scope : scope.scope(),
+  stop: letsVictimsRun(opportunity.entry.fault) ? scope.scope() : scope,
   victims: [],
   harmed: [],
   captured: null,
