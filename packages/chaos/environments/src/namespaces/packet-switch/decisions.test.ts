@@ -141,15 +141,18 @@ test('jitter keeps the order, unless the rule says that it may not', () => {
   expect(inOrder(true)).toBe(false);
 });
 
-test('corruption flips exactly one bit, in the payload of IP where it is told so', () => {
+test('corruption flips exactly one bit, however many rules strike, in the payload of IP where it is told so', () => {
   fc.assert(
     fc.property(
       fc.constantFrom('payload' as const, 'frame' as const),
       fc.string(),
       fc.integer({ min: 4, max: 100 }),
-      (where, seed, bytes) => {
+      fc.subarray(['a', 'b', 'c'], { minLength: 1 }),
+      (where, seed, bytes, ids) => {
         const world = virtualNetwork(seed);
-        world.rules(placed('c', { kind: 'packet-corruption', share: 1, where }));
+        world.rules(
+          ...ids.map((id, place) => ({ ...placed(id, { kind: 'packet-corruption', share: 1, where }), seed: place })),
+        );
         const sent = packetOf({ from: 1, to: 2, payload: numbered(0, bytes) });
         world.say(0, { bytes });
         const { packet } = world.arrivals[0]!;

@@ -89,15 +89,16 @@ export class Pair {
     let lostTo: RuleOnPair | null = null;
     let isOutOfOrder = false;
     let copies = 1;
-    const flipped: number[] = [];
+    // One at most, however many rules strike: two flips may cancel out in a checksum, and wrong bytes would reach the node.
+    let flippedBit = -1;
     const waits: { readonly rule: RuleOnPair; readonly ms: number }[] = [];
     for (const rule of this.#rules) {
       const decision = rule.decide(packet, nowMs);
       lostTo ??= decision.isLost ? rule : null;
       isOutOfOrder ||= decision.isOutOfOrder;
       copies += decision.isDoubled ? 1 : 0;
-      if (decision.flippedBit >= 0) {
-        flipped.push(decision.flippedBit);
+      if (flippedBit < 0) {
+        flippedBit = decision.flippedBit;
       }
       if (decision.waitMs > 0) {
         waits.push({ rule, ms: decision.waitMs });
@@ -109,10 +110,10 @@ export class Pair {
       counts.lost += 1;
       return;
     }
-    for (const bit of flipped) {
-      flipBit(packet, bit >> 3, bit & 7);
+    if (flippedBit >= 0) {
+      flipBit(packet, flippedBit >> 3, flippedBit & 7);
+      counts.corrupted += 1;
     }
-    counts.corrupted += flipped.length > 0 ? 1 : 0;
     counts.delayed += waits.length > 0 ? 1 : 0;
     counts.doubled += copies - 1;
     for (let copy = 0; copy < copies; copy += 1) {
