@@ -108,7 +108,12 @@ async function etcdCluster(): Promise<EtcdCluster | null> {
     ),
   );
   const areThere = await Promise.all(
-    nodes.map((node) => Promise.race([once(node, 'spawn').then(() => true), once(node, 'error').then(() => false)])),
+    nodes.map((node) =>
+      once(node, 'spawn').then(
+        () => true,
+        () => false,
+      ),
+    ),
   );
   const end = async () => {
     for (const node of nodes.filter(({ pid, exitCode }) => pid !== undefined && exitCode === null)) {
