@@ -1,18 +1,36 @@
+import { once } from 'node:events';
+import { getPriority } from 'node:os';
 import { Worker } from 'node:worker_threads';
-import { expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import { threadTimesOf, whyThreadsAreUnknown } from './thread-times.ts';
 
-test.runIf(whyThreadsAreUnknown() === null)(
-  'tells the time of threads that step back from that of others',
-  async () => {
-    const before = threadTimesOf(process.pid);
-    const burning = new Worker(`require('node:os').setPriority(5); for (;;);`, { eval: true });
-    try {
-      await expect
-        .poll(() => threadTimesOf(process.pid).steppedBackMs - before.steppedBackMs, { timeout: 30_000 })
-        .toBeGreaterThan(50);
-    } finally {
-      await burning.terminate();
-    }
-  },
-);
+/** What counts as stepped back, once a thread so far behind this one has taken 200 ms of the process. */
+async function countedBehind(steps: number): Promise<number> {
+  const before = threadTimesOf(process.pid);
+  const burning = new Worker(
+    `require('node:os').setPriority(${Math.min(19, getPriority() + steps)});
+    for (const since = process.cpuUsage(); process.cpuUsage(since).user < 200_000; );
+    require('node:worker_threads').parentPort.on('message', () => {}).postMessage('done');`,
+    { eval: true },
+  );
+  onTestFinished(async () => void (await burning.terminate()));
+  await once(burning, 'message');
+  return threadTimesOf(process.pid).steppedBackMs - before.steppedBackMs;
+}
+
+describe.runIf(whyThreadsAreUnknown() === null)('the time of threads that step back', () => {
+  test('holds that of a thread that steps far back', async () => {
+    expect(await countedBehind(10)).toBeGreaterThan(50);
+  });
+
+  test.runIf(getPriority() < 12)('holds nothing of a helper that steps back a little', async () => {
+    expect(await countedBehind(7)).toBe(0);
+  });
+
+  test('is unknown at the lowest priority, where no thread can step back', () => {
+    expect(whyThreadsAreUnknown(18)).toBeNull();
+    expect(whyThreadsAreUnknown(19)).toBe(
+      'no thread can step back at the lowest priority: run with a nice value below 19',
+    );
+  });
+});

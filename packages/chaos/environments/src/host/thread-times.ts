@@ -1,21 +1,30 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { getPriority } from 'node:os';
 import type { ThreadTimes } from '@qflow/chaos-core';
 
 /** Linux counts in hundredths of a second for programs, whatever its own ticks are (`USER_HZ`). */
 const tickMs = 10;
 
-/** Why nobody here knows what each thread has used, or null. */
-export const whyThreadsAreUnknown = (): string | null =>
-  existsSync('/proc/self/task') ? null : 'only Linux tells how much time each thread has used (/proc)';
+/** Linux knows no lower priority. */
+export const nicest = 19;
+/** A ninth of the time. The helpers of a runtime, which step back by less, say nothing about where the work is done. */
+const farBack = 10;
+
+/** Why nobody here can tell the time of threads that step back, or null. */
+export function whyThreadsAreUnknown(nice = getPriority()): string | null {
+  if (!existsSync('/proc/self/task')) return 'only Linux tells how much time each thread has used (/proc)';
+  return nice < nicest ? null : `no thread can step back at the lowest priority: run with a nice value below ${nicest}`;
+}
 
 /** What the threads that a process has now have used since they began. Throws when it is gone. */
 export function threadTimesOf(pid: number): ThreadTimes {
   const threads = readdirSync(`/proc/${pid}/task`).flatMap((id) => threadOf(pid, id) ?? []);
   const serving = threads.find(({ id }) => id === pid);
+  const steppedBack = Math.min(nicest, (serving?.nice ?? 0) + farBack);
   const sum = (all: typeof threads): number => all.reduce((ms, { usedMs }) => ms + usedMs, 0);
   return {
     servingMs: serving?.usedMs ?? 0,
-    steppedBackMs: sum(threads.filter(({ nice }) => nice > (serving?.nice ?? 0))),
+    steppedBackMs: sum(threads.filter(({ id, nice }) => id !== pid && nice >= steppedBack)),
   };
 }
 

@@ -4,7 +4,7 @@ import type { Harm } from './harm.ts';
 export interface ThreadTimes {
   /** Of the thread that it began with, which serves whoever asks. */
   readonly servingMs: number;
-  /** Of those that step back behind that one: the kernel gives them less time where there is too little. */
+  /** Of those that step far back behind that one: ten steps of `nice`, or as many as there are. */
   readonly steppedBackMs: number;
 }
 

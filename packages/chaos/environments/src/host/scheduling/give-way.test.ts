@@ -22,11 +22,18 @@ test.each([
   expect(niceOf(nodes, cores)).toBe(nice);
 });
 
-test('a node gives way to the framework', async () => {
+test.runIf(getPriority() < 19)('a node gives way to the framework', async () => {
   const { identity } = await started();
   giveWay(identity, 5);
 
-  expect(getPriority(identity.pid)).toBe(Math.min(19, getPriority() + 5));
+  expect(getPriority(identity.pid)).toBe(Math.min(18, getPriority() + 5));
+});
+
+test.runIf(getPriority() < 19)('never so far that its own threads cannot step back behind it', async () => {
+  const { identity } = await started();
+  giveWay(identity, 19);
+
+  expect(getPriority(identity.pid)).toBe(18);
 });
 
 test.runIf(existsSync('/proc/self/autogroup'))('so does its session, and no other', async () => {

@@ -2,12 +2,12 @@ import { writeFileSync } from 'node:fs';
 import { availableParallelism, getPriority, setPriority } from 'node:os';
 import type { ProcessIdentity } from '@qflow/chaos-core';
 import { identityOf } from '../identity.ts';
+import { nicest } from '../thread-times.ts';
 
 /** Each step of `nice` divides a process's claim by this (sched(7)). */
 const step = 1.25;
 /** What all nodes together may claim, in processes a core. With less, other programs would starve them. */
 const claimOfAll = 1.25;
-const nicest = 19;
 /** Linux lets all users but root together change one session in so long. */
 const againAfterMs = 110;
 const mostTries = 100;
@@ -23,7 +23,8 @@ export const niceOf = (nodes: number, cores = availableParallelism()): number =>
 export function giveWay(node: ProcessIdentity, nice: number): void {
   if (nice === 0) return;
   try {
-    setPriority(node.pid, Math.min(nicest, getPriority() + nice));
+    // The last step is left to threads of the node that step back behind its first one.
+    setPriority(node.pid, Math.max(getPriority(), Math.min(nicest - 1, getPriority() + nice)));
   } catch {
     return;
   }
