@@ -4,6 +4,7 @@ import { CannotListen } from '../process/cannot-listen.ts';
 import { DataDirectoryInUse } from '../process/data-lock.ts';
 import { watchNpmParent } from '../process/npm-parent.ts';
 import { type RunningNode, type RunOptions, runNode } from '../process/run-node.ts';
+import { letHelpersStepBack } from '../process/step-back.ts';
 import { exitCode } from './exit-code.ts';
 
 /** A node asked to stop is gone after this long, whatever still hangs. */
@@ -43,6 +44,7 @@ export async function nodeCommand({ config, exitWithParent = false }: NodeFlags,
 
   try {
     running = await runNode(readConfiguration(config), options);
+    letHelpersStepBack();
     process.stdout.write(
       `${JSON.stringify({ event: 'listening', p2p: running.p2pPort, api: running.apiPort, pid: process.pid })}\n`,
     );

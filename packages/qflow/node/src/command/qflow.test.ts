@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import { getPriority, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type Result, verifyAnswer } from '@qflow/engine';
@@ -94,6 +94,19 @@ describe('four nodes', () => {
       expect.arrayContaining(['quorum-lost', 'quorum-reached']),
     );
   });
+
+  test.runIf(process.platform === 'linux' && getPriority() < 9)(
+    "vote ahead of V8's helpers, and let no other thread step back before a flow runs",
+    async () => {
+      await using cluster = await TestCluster.make(4);
+      await cluster.startAll();
+      await cluster.write(0, 'k', 'v');
+      const pid = cluster.node(0).child.pid!;
+      const behind = readdirSync(`/proc/${pid}/task`).map((thread) => getPriority(Number(thread)) - getPriority(pid));
+
+      expect(behind.filter((steps) => steps !== 0)).toEqual([7, 7, 7, 7, 7]);
+    },
+  );
 
   test('answer with proofs that hold against the public keys alone', async () => {
     await using cluster = await TestCluster.make(4);

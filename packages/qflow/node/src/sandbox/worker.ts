@@ -1,16 +1,12 @@
 // The entry of a worker thread: runs one step after another, each in an engine of its own.
-import { getPriority, setPriority } from 'node:os';
 import { parentPort, workerData } from 'node:worker_threads';
 import { createSandbox } from '@qflow/sandbox';
+import { stepBackForSteps } from '../process/step-back.ts';
 import { isBlank } from './is-blank.ts';
 import { OutcomeBox } from './outcome-box.ts';
 import type { WorkerAnswer, WorkerOrder, WorkerStart } from './worker-message.ts';
 
-// Where there is too little processor time, whoever votes and answers has nine times as much. On Linux alone: elsewhere it would
-// hold for the whole process.
-if (process.platform === 'linux') {
-  setPriority(Math.min(19, getPriority() + 10));
-}
+stepBackForSteps();
 
 /** Some milliseconds. Then the pool chooses anew: other owners may wait, or the rest of the row may be aborted. */
 const rowFuel = 30_000_000;
