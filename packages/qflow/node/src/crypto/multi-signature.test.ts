@@ -2,14 +2,14 @@ import { aggregatePublicKeys, fastAggregateVerify, PublicKey, SecretKey } from '
 import type { Share } from '@qflow/ports';
 import { caught, cryptoChecks, cryptoCompliance } from '@qflow/ports/compliance';
 import { describe, expect, test } from 'vitest';
-import { clientSigner } from './client-key.ts';
+import { signerOf } from './ed25519.ts';
 import { seatsCrypto, seatsVerifier } from './multi-signature.ts';
 import { makeSeatKey, type SeatKey } from './seat-key.ts';
 import { thresholds } from './thresholds.ts';
 
 const seedOf = (byte: number) => new Uint8Array(32).fill(byte);
 const message = new TextEncoder().encode('finalize view 7');
-const clients = [clientSigner(seedOf(1)), clientSigner(seedOf(2))] as const;
+const clients = [signerOf(seedOf(1)), signerOf(seedOf(2))] as const;
 
 function makeCluster(validators: number) {
   const made = Array.from({ length: validators }, (_, seat) => makeSeatKey(seedOf(seat + 1)));

@@ -1,6 +1,6 @@
 import { aggregateSignatures, fastAggregateVerify, type PublicKey, SecretKey, Signature } from '@chainsafe/blst';
 import type { Crypto, GroupKey, NodeIndex, Share, Verifier } from '@qflow/ports';
-import { verifyClient } from './client-key.ts';
+import { isSigned } from './ed25519.ts';
 import { provenKey, type SeatKey, sealOf } from './seat-key.ts';
 import { sha256 } from './sha256.ts';
 import { thresholds } from './thresholds.ts';
@@ -99,7 +99,7 @@ function verifierOf(keys: readonly PublicKey[]): Verifier {
         holds(statementFor(group, message), signers, proof.subarray(signersBytes))
       );
     },
-    verifyClient,
+    verifyClient: isSigned,
   };
 }
 

@@ -4,8 +4,8 @@ import type { Share } from '@qflow/ports';
 import { caught, cryptoChecks, cryptoCompliance } from '@qflow/ports/compliance';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { clientSigner } from './client-key.ts';
 import { dealKeys } from './deal-keys.ts';
+import { signerOf } from './ed25519.ts';
 import { lagrangeScale } from './lagrange.ts';
 import { modulo, scalarFromBytes } from './scalar.ts';
 import { dealtVerifier, thresholdCrypto } from './threshold-crypto.ts';
@@ -14,7 +14,7 @@ import { thresholds } from './thresholds.ts';
 const derive = (name: string) => new Uint8Array(hkdfSync('sha256', 'seed', '', name, 48));
 const message = new TextEncoder().encode('notarize view 7');
 
-const clients = [clientSigner(new Uint8Array(32).fill(1)), clientSigner(new Uint8Array(32).fill(2))] as const;
+const clients = [signerOf(new Uint8Array(32).fill(1)), signerOf(new Uint8Array(32).fill(2))] as const;
 
 function group(validators: number) {
   const { cluster, secrets } = dealKeys(validators, derive);

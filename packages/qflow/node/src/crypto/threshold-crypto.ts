@@ -1,7 +1,7 @@
 import { aggregateSignatures, PublicKey, SecretKey, Signature, verify } from '@chainsafe/blst';
 import type { Crypto, GroupKey, NodeIndex, Share, Verifier } from '@qflow/ports';
-import { verifyClient } from './client-key.ts';
 import type { DealtClusterKeys, SecretShares } from './deal-keys.ts';
+import { isSigned } from './ed25519.ts';
 import { lagrangeCoefficients } from './lagrange.ts';
 import { sha256 } from './sha256.ts';
 
@@ -14,7 +14,7 @@ export function dealtVerifier(keys: DealtClusterKeys): Verifier {
   return {
     hash: sha256,
     verify: (key, message, proof) => holds(message, group[key], proof),
-    verifyClient,
+    verifyClient: isSigned,
   };
 }
 

@@ -1,20 +1,19 @@
-import { sign, verify } from 'node:crypto';
 import type { NodeIndex, VoterKeys } from '@qflow/ports';
 import type { NodeConfiguration } from '../configuration/configuration.ts';
-import { privateKeyOfSeed, publicKeyOfBytes, publicKeyOfPeerId, publicKeyOfSeed } from './identity.ts';
+import { isSigned, signerOf } from './ed25519.ts';
+import { publicKeyOfPeerId, publicKeyOfSeed } from './identity.ts';
 
 /**
  * Signs votes with the Ed25519 key by which the peers know this node. What libp2p signs with it begins with other words.
  * @param publicKeys of all validators, in order, 32 bytes each
  */
 export function voterKeys(self: NodeIndex, seed: Uint8Array, publicKeys: readonly Uint8Array[]): VoterKeys {
-  const own = privateKeyOfSeed(seed);
-  const keys = publicKeys.map(publicKeyOfBytes);
+  const own = signerOf(seed);
   return {
-    sign: (message) => ({ index: self, signature: sign(null, message, own) }),
+    sign: (message) => ({ index: self, signature: own.sign(message) }),
     verify(message, { index, signature }) {
-      const key = keys[index];
-      return key !== undefined && signature.length === 64 && verify(null, message, key, signature);
+      const key = publicKeys[index];
+      return key !== undefined && isSigned(key, message, signature);
     },
   };
 }
