@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import type { Client, Outcome, PlannedOperation } from '../cluster/client.ts';
 import type { Cluster, RunClock } from '../cluster/cluster.ts';
 import { recordHistory } from '../history/record.ts';
-import { startLoad } from './driver.ts';
+import { type Load, startLoad } from './driver.ts';
 import { LogicalProcesses, type LogicalProcessesOptions } from './logical-processes.ts';
 import { register } from './register.ts';
 import type { Workload } from './workload.ts';
@@ -16,6 +16,7 @@ async function drive(
   apply: (operation: PlannedOperation, clock: RunClock) => Promise<Outcome>,
   { mostOpen, ...options }: LogicalProcessesOptions & { readonly mostOpen?: number } = {},
   workload: Workload = register({ ratePerSecond: 50 }),
+  meanwhile: (load: Load, clock: RunClock) => Promise<void> = async () => undefined,
 ) {
   const clock = virtualClock();
   const history = recordHistory();
@@ -40,7 +41,7 @@ async function drive(
 
   const processes = new LogicalProcesses(cluster, history, options);
   const load = startLoad(workload, processes, clock, createRandom(1), mostOpen);
-  await clock.sleep(forMs);
+  await Promise.all([clock.sleep(forMs), meanwhile(load, clock)]);
   await load.stop();
   processes.rest();
   const closedByRest = closed;
@@ -64,6 +65,30 @@ test('operations fall due at a fixed rate, however slow the answers are', async 
   expect(invoked(operations).map(({ due }) => due! / 1e6)).toEqual(
     Array.from({ length: 50 }, (_, place) => place * 20),
   );
+});
+
+test.for([
+  { keys: 3, read: 1e-9, readsEachTime: ['r1', 'r2', 'r3'] },
+  { keys: 3, read: 0, readsEachTime: [] },
+  { keys: 17, read: 1e-9, readsEachTime: [] },
+])('of $keys keys with a share $read of reads, it reads $readsEachTime before it writes them again', async (given) => {
+  const writes = register({ keys: given.keys, mix: { read: given.read, write: 1, cas: 0 } });
+  const healingsMs = [990, 1_990];
+
+  const { operations } = await drive(3_000, ok, {}, writes, async (load, clock) => {
+    for (const atMs of healingsMs) {
+      await clock.sleep(atMs - clock.nowNs() / 1e6);
+      load.readBeforeWriting();
+    }
+  });
+
+  for (const atMs of healingsMs) {
+    const after = invoked(operations).filter(({ due }) => due! / 1e6 > atMs);
+    const firstOfEach = after.filter((one) => one === after.find(({ key }) => key === one.key));
+    const read = firstOfEach.filter(({ f }) => f === 'read').map(({ key }) => key);
+    expect(read.toSorted()).toEqual(given.readsEachTime);
+  }
+  expect(invoked(operations).filter(({ f }) => f === 'read')).toHaveLength(2 * given.readsEachTime.length);
 });
 
 test('a volley comes beside the rate, at one node if it says so, and is not counted', async () => {

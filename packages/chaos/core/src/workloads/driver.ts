@@ -17,6 +17,8 @@ export interface Load {
   readonly tally: Tally;
   /** Aborted once nothing more is asked for. */
   readonly ended: AbortSignal;
+  /** Turns the next write of each key into a read: else writes may cover what a fault has lost, before anybody sees it. */
+  readBeforeWriting(): void;
   /** Asks for nothing more, and resolves when every open operation has ended. */
   stop(): Promise<void>;
 }
@@ -38,6 +40,15 @@ export function startLoad(
   const everyNs = 1e9 / workload.ratePerSecond;
   const startNs = clock.nowNs();
   const open = new Set<Promise<void>>();
+  let readKeys: Set<string | undefined> | null = null;
+
+  const orRead = (operation: PlannedOperation): PlannedOperation => {
+    if (readKeys === null || readKeys.has(operation.key)) return operation;
+    const read = workload.readInstead?.(operation) ?? null;
+    if (read === null) return operation;
+    readKeys.add(operation.key);
+    return read;
+  };
 
   const send = (operation: PlannedOperation, dueNs: number, heels: Heels | undefined): void => {
     // A volley would outweigh all else in its second.
@@ -68,7 +79,7 @@ export function startLoad(
         }
       }
       const operation = operationOf(sequence);
-      send(operation, dueNs, heels);
+      send(orRead(operation), dueNs, heels);
       heels = operation.heels;
     }
   };
@@ -77,6 +88,9 @@ export function startLoad(
   return {
     tally,
     ended: stopped.signal,
+    readBeforeWriting() {
+      readKeys = new Set();
+    },
     async stop() {
       stopped.abort();
       await looping;

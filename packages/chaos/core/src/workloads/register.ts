@@ -25,6 +25,9 @@ export type RegisterOptions = z.input<typeof optionsSchema>;
 /** How many of a key's latest values a compare-and-set guesses among: the older ones seldom hold any more. */
 const GUESSED_AMONG = 3;
 
+/** Of more registers than this, chance reads some before it overwrites them. */
+const FEW_KEYS = 16;
+
 /**
  * Reads, writes and compare-and-sets (`cas`, value `[expected, new]`) on a few contended registers. Each written value
  * is unique in the run, so that a reader can tell whose it saw.
@@ -57,6 +60,8 @@ export function register(options: RegisterOptions = {}): Workload {
         return { f, key, value: f === 'write' ? written : [expected, written] };
       };
     },
+    readInstead: ({ f, key = '' }) =>
+      f === 'write' && mix.read > 0 && keys <= FEW_KEYS && names.includes(key) ? { f: 'read', key, value: null } : null,
     probe: (name) => ({ f: 'write', key: names[0]!, value: `probe-${name}` }),
     finalReads: (): readonly PlannedOperation[] => names.map((key) => ({ f: 'read', key, value: null })),
   };

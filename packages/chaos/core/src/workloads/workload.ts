@@ -28,6 +28,8 @@ export interface Workload {
   readonly decidesNothing?: boolean;
   /** The operations of one run, asked for in the order of `sequence`; written values are unique in a run. */
   begin(random: Random): (sequence: number) => Due;
+  /** The read that shows what an operation would overwrite unseen; null where there is no need for one. */
+  readInstead?(operation: PlannedOperation): PlannedOperation | null;
   /** Something to change, whose success shows that the node `name` serves. Unique in a run. */
   probe(name: string): PlannedOperation;
   /**
