@@ -88,6 +88,20 @@ test('a passing run: every phase in order, harm proved and healed, a result that
   expect(environment.clusters.map(({ isStopped }) => isStopped)).toEqual([true]);
 });
 
+test('after a healing, clients read each register before they write it again', async () => {
+  const writes = register({ keys: 3, mix: { read: 1e-9, write: 1, cas: 0 } });
+  const readKeys: (string | undefined)[] = [];
+  const readInstead: typeof writes.readInstead = (operation) => {
+    readKeys.push(operation.key);
+    return writes.readInstead!(operation);
+  };
+
+  const { detail } = await run({ changes: { workload: { ...writes, readInstead } } });
+
+  expect(detail.verdict).toBe('pass');
+  expect(readKeys.toSorted()).toEqual(['r1', 'r2', 'r3']);
+});
+
 test('a run that is to end on failure heals, and ends once a check has failed for good', async () => {
   const setup: Setup = { flaws: { losesWrites: true } };
   const whole = await run(setup);
