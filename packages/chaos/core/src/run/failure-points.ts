@@ -1,9 +1,9 @@
 import type { ExperimentResult, FailurePoint } from '../result/result.ts';
-import { BACK_TO_STEADY_STATE, SERVES_UNDER_HARM } from './judge.ts';
+import { BACK_TO_STEADY_STATE, SERVES_UNDER_HARM, STARTS_AGAIN } from './judge.ts';
 
 /** What failed checks are about, which decides how severe it is. Those that stand nowhere are about safety. */
 const checksAbout: Readonly<Partial<Record<FailurePoint['category'], readonly string[]>>> = {
-  recovery: [BACK_TO_STEADY_STATE, 'recovered'],
+  recovery: [BACK_TO_STEADY_STATE, STARTS_AGAIN, 'recovered'],
   durability: ['no-lost-writes', 'no-lost-elements', 'documents-merged'],
   liveness: [
     SERVES_UNDER_HARM,

@@ -1,7 +1,8 @@
+import { messageOf } from '../cluster/bounded.ts';
 import type { PlannedOperation } from '../cluster/client.ts';
 import type { ClusterNode } from '../cluster/cluster.ts';
 import { readmitLiars } from './readmit.ts';
-import type { Stage } from './stage.ts';
+import { NotStartedAgain, type Stage } from './stage.ts';
 import { tellBlocks, tellHoldings } from './tell-holdings.ts';
 
 const ATTEMPTS = 3;
@@ -45,14 +46,20 @@ export async function readAll(
   return nodes.map((_, turn) => reads.filter((_read, place) => !areServed[turn * reads.length + place]));
 }
 
-/** All at once: what a node then says of itself it can have from nowhere but its disk. */
-async function restartAll({ cluster: { nodes, processes } }: Stage): Promise<void> {
+/** All at once: what a node then says of itself it can have from nowhere but its disk. @throws NotStartedAgain */
+async function restartAll({ cluster }: Stage): Promise<void> {
+  const { nodes, processes } = cluster;
   if (processes === undefined) return;
   // One that has died by itself is for the checks: it must not cut the run short before them.
   const states = await Promise.all(nodes.map((node) => processes.state(node)));
   const living = nodes.filter((_, place) => states[place] !== 'gone');
   await Promise.all(living.map((node) => processes.terminate(node)));
-  await Promise.all(living.map((node) => processes.start(node)));
+  const starts = await Promise.allSettled(living.map((node) => processes.start(node)));
+  const refused = starts.find((start) => start.status === 'rejected');
+  if (refused === undefined) return;
+  // Without its watchdog the framework starts nobody: that is no fault of the system.
+  const isOwnFailure = (cluster.uncared?.() ?? null) !== null;
+  throw isOwnFailure ? refused.reason : new NotStartedAgain(messageOf(refused.reason));
 }
 
 async function untilRead(

@@ -6,7 +6,7 @@ import type { ChaosVerdict, CheckResult, FaultRecord, Liveness } from '../result
 import { Halted } from '../safety/lever.ts';
 import { StoppedForSafety } from '../safety/monitor.ts';
 import { Interrupted } from './interrupted.ts';
-import { NotSteady, type RecoveryOutcome } from './stage.ts';
+import { NotStartedAgain, NotSteady, type RecoveryOutcome } from './stage.ts';
 import { standstillOf } from './standstill.ts';
 
 /** The framework's own check, beside those that the experiment names. */
@@ -14,6 +14,9 @@ export const BACK_TO_STEADY_STATE = 'back-to-steady-state';
 
 /** And that it goes on while it is harmed. It stands in the result where it did not. */
 export const SERVES_UNDER_HARM = 'serves-under-harm';
+
+/** And that nodes start again over what they have stored. It stands in the result where one did not. */
+export const STARTS_AGAIN = 'starts-again';
 
 export interface Findings {
   readonly experiment: Pick<Experiment, 'checks' | 'configuration' | 'isStorm'>;
@@ -60,6 +63,7 @@ export function judge(findings: Findings): Judgement {
     ...findings.experiment.checks.map((checker) => judgedBy(checker, history)),
     ...(findings.recovery === null ? [] : [judgedRecovery(findings.recovery, findings.liveness)]),
     ...judgedStandstill(findings),
+    ...judgedRestart(findings),
   ]
     .map((check) => whereItCounts(check, findings))
     .map((check) => (check.isTimed || check.isSized === true ? inItsOwnWorld(check, findings) : check));
@@ -165,6 +169,12 @@ function judgedStandstill({ experiment, history, faults, starvation, cut }: Find
   const who = harmed.length === 0 ? 'no node was harmed' : `only ${harmed.join(', ')} had been harmed`;
   const reason = `none of ${asked} operations was served in ${Math.round(lastedMs)} ms before the healing, and ${who}`;
   return [{ name: SERVES_UNDER_HARM, isTimed: false, verdict: 'fail', reason, evidence: [{ ...found }] }];
+}
+
+/** On a starved host a sound node may miss the time that a start has. */
+function judgedRestart({ cut, starvation }: Findings): readonly Judged[] {
+  if (!(cut instanceof NotStartedAgain) || starvation !== null) return [];
+  return [{ name: STARTS_AGAIN, isTimed: false, isFinal: true, verdict: 'fail', reason: cut.message, evidence: [] }];
 }
 
 /** A bound that was missed on a starved host says nothing, nor does what a run that was cut short might still have put right. */

@@ -96,3 +96,8 @@ export class ExperimentOver extends Error {
 export class NotSteady extends Error {
   override readonly name = 'NotSteady';
 }
+
+/** A node was stopped in an orderly way, and refused to start again. */
+export class NotStartedAgain extends Error {
+  override readonly name = 'NotStartedAgain';
+}

@@ -102,6 +102,18 @@ test('after a healing, clients read each register before they write it again', a
   expect(readKeys.toSorted()).toEqual(['r1', 'r2', 'r3']);
 });
 
+test.for([
+  { flaws: {}, verdict: 'pass', reason: 'hold under 1 proved fault' },
+  { flaws: { neverStartsAgain: 'n3' }, verdict: 'fail', reason: 'starts-again: n3 cannot read its log' },
+  { flaws: { neverStartsAgain: 'n3', starvedMs: 9_000 }, verdict: 'inconclusive', reason: 'n3 cannot read its log' },
+])('where all nodes restart before their own reads, $flaws gives $verdict', async ({ flaws, verdict, reason }) => {
+  const { workload } = definition;
+
+  const { detail } = await run({ flaws, changes: { workload: { ...workload, ownReads: workload.finalReads } } });
+
+  expect(detail).toMatchObject({ verdict, reason: expect.stringContaining(reason) });
+});
+
 test('a run that is to end on failure heals, and ends once a check has failed for good', async () => {
   const setup: Setup = { flaws: { losesWrites: true } };
   const whole = await run(setup);

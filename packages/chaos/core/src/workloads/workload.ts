@@ -40,7 +40,7 @@ export interface Workload {
   finalReads(): readonly PlannedOperation[];
   /**
    * What a node answers by itself: asked once more after all have stopped in an orderly way and started again, when a node can have it
-   * from nowhere but its disk. Absent: nodes are not started again for that.
+   * from nowhere but its disk. A node that does not start again fails the run. Absent: nodes are not started again for that.
    */
   ownReads?(): readonly PlannedOperation[];
 }

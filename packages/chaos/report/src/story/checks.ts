@@ -6,4 +6,5 @@ export const meanings: Readonly<Record<string, string>> = {
   // The framework's own.
   'back-to-steady-state': 'After the harm everything is as it was before, within the bound.',
   'serves-under-harm': 'Somebody is served while harm is done that the system should survive.',
+  'starts-again': 'A node that was stopped in an orderly way starts again over what it has stored.',
 };

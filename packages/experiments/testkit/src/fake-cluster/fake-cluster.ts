@@ -131,6 +131,7 @@ export function fakeCluster(
       const started = fake(node);
       if (started.state !== 'gone') return;
       if (started.damage === 'flipped' && !flaws.acceptsDamage) throw new Error('the log is damaged in its middle');
+      if (flaws.neverStartsAgain === node.name) throw new Error(`${node.name} cannot read its log`);
       started.damage = 'none';
       started.hasTrueBlocks = true;
       started.incarnation += 1;

@@ -12,6 +12,8 @@ export interface Flaws {
   readonly neverFailsOver?: boolean;
   /** So long after its process runs again a node is ready. */
   readonly readyAfterMs?: number;
+  /** This node refuses to start again. */
+  readonly neverStartsAgain?: string;
   /** A node that is started again stays behind. */
   readonly neverCatchesUp?: boolean;
   /** A kill does nothing. */
