@@ -114,6 +114,20 @@ test.for([
   expect(detail).toMatchObject({ verdict, reason: expect.stringContaining(reason) });
 });
 
+test('a node that does not start again says nothing once the watchdog is lost', async () => {
+  const environment = fakeEnvironment({ neverStartsAgain: 'n3' });
+  const { workload } = definition;
+  // Any earlier, and the safety monitor would end the run.
+  const finalReads = () => {
+    Object.assign(environment.clusters[0]!, { uncared: () => 'the watchdog has ended' });
+    return workload.finalReads();
+  };
+
+  const { detail } = await run({ environment, changes: { workload: { ...workload, finalReads, ownReads: () => [] } } });
+
+  expect(detail).toMatchObject({ verdict: 'inconclusive', reason: 'the run was cut short: n3 cannot read its log' });
+});
+
 test('a run that is to end on failure heals, and ends once a check has failed for good', async () => {
   const setup: Setup = { flaws: { losesWrites: true } };
   const whole = await run(setup);
