@@ -106,7 +106,7 @@ export async function deploy(request: ExperimentRequest, history: RecordedHistor
       sinceStartMs: () => (cluster.clock.nowNs() - history.startNs()) / 1e6,
       onStage(description, reached) {
         onProgress({ kind: 'fault', id: experiment.name, description, stage: reached });
-        // A simulated run keeps the history that its seed stands for, and there other seeds are cheap.
+        // Not in simulation: these reads would change the history that a stored seed stands for.
         if (reached === 'healed' && cluster.fingerprint === undefined) stage.load?.readBeforeWriting();
         // What each healing leaves, for whoever looks for a trend.
         if (reached === 'healed' && experiment.checks.some(({ reads }) => reads?.includes('resources'))) {

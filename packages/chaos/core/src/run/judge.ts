@@ -171,7 +171,7 @@ function judgedStandstill({ experiment, history, faults, starvation, cut }: Find
   return [{ name: SERVES_UNDER_HARM, isTimed: false, verdict: 'fail', reason, evidence: [{ ...found }] }];
 }
 
-/** On a starved host a sound node may miss the time that a start has. */
+/** A starved host excuses the node: a sound one may start too slowly there. */
 function judgedRestart({ cut, starvation }: Findings): readonly Judged[] {
   if (!(cut instanceof NotStartedAgain) || starvation !== null) return [];
   return [{ name: STARTS_AGAIN, isTimed: false, isFinal: true, verdict: 'fail', reason: cut.message, evidence: [] }];

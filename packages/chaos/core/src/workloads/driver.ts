@@ -17,7 +17,7 @@ export interface Load {
   readonly tally: Tally;
   /** Aborted once nothing more is asked for. */
   readonly ended: AbortSignal;
-  /** Turns the next write of each key into a read: else writes may cover what a fault has lost, before anybody sees it. */
+  /** Turns the next write of each key into a read. A write could otherwise hide what a fault has lost. */
   readBeforeWriting(): void;
   /** Asks for nothing more, and resolves when every open operation has ended. */
   stop(): Promise<void>;

@@ -25,7 +25,7 @@ export type RegisterOptions = z.input<typeof optionsSchema>;
 /** How many of a key's latest values a compare-and-set guesses among: the older ones seldom hold any more. */
 const GUESSED_AMONG = 3;
 
-/** Of more registers than this, chance reads some before it overwrites them. */
+/** With more registers than this, clients read some by chance before they overwrite them. */
 const FEW_KEYS = 16;
 
 /**
