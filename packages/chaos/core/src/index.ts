@@ -47,6 +47,7 @@ export { RunHealing } from './cluster/healing.ts';
 export type { Journal, JournalEntry } from './cluster/journal.ts';
 export type { LinkRule, LinkRuleInput, PacketRule } from './cluster/link-rule.ts';
 export { isBlocking, isOfPackets, linkRuleSchema } from './cluster/link-rule.ts';
+export type { Promises, Terms } from './cluster/promises.ts';
 export type { HistoryRecorder } from './cluster/recorder.ts';
 export { describeUndo } from './cluster/released-undo.ts';
 export type { ResidueFinding } from './cluster/residue.ts';

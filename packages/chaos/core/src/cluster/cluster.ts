@@ -20,6 +20,8 @@ export type { ClusterNode } from './node.ts';
 export interface Observation {
   readonly node: ClusterNode;
   readonly answered: boolean;
+  /** Why it counts as not answering: the status or the error of the request. */
+  readonly cause?: string;
   /** Name of the node that leads, in this node's opinion. */
   readonly leader?: string;
   /** Length of what it has finalised. */

@@ -3,9 +3,10 @@ import type { ClientSigner, Ports, Sandbox, Verifier } from '@qflow/ports';
 import type { Client, PlannedOperation } from './client.ts';
 import type { ClusterNode, Observation, RunClock } from './cluster.ts';
 import type { Capability } from './harms/table.ts';
+import type { Terms } from './promises.ts';
 
 /** A system under test. */
-export interface Target {
+export interface Target extends Terms {
   readonly name: string;
   readonly version: string;
   /** Which build of it runs as processes: a SHA-256 in hex. Absent when that cannot be told. */

@@ -1,0 +1,20 @@
+/** The guarantees that a user states for a system. An absent field leaves the experiment's own default in place. */
+export interface Promises {
+  /** `eventual` allows stale reads, as long as no acknowledged write is lost and all nodes converge. */
+  readonly consistency?: 'linearizable' | 'eventual' | undefined;
+  /** Longest time without service after the leader is lost. */
+  readonly failoverMs?: number | undefined;
+  /** Longest time from the end of a fault until the system serves steadily and has converged. */
+  readonly withinMs?: number | undefined;
+}
+
+/** The terms on which a system is tested: its guarantees, and the pace that it can take. */
+export interface Terms {
+  readonly promises?: Promises | undefined;
+  /** Longest time from the start of a node until it is ready. */
+  readonly startsWithinMs?: number | undefined;
+  /** Timeout of one request. */
+  readonly timeoutMs?: number | undefined;
+  /** Requests a second, of all clients together. */
+  readonly ratePerSecond?: number | undefined;
+}
