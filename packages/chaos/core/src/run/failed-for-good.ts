@@ -1,4 +1,5 @@
 import type { Checker } from '@qflow/checkers';
+import { runCheck } from './run-check.ts';
 import type { Stage } from './stage.ts';
 
 /** A check has failed, and nothing that comes later could change that. */
@@ -39,7 +40,7 @@ export async function watchForFailure(stage: Stage, over: AbortSignal): Promise<
     const startNs = clock.nowNs();
     for (const check of decisive) {
       const lookedNs = clock.nowNs();
-      const isFailing = hasFailed(() => check.check(history.soFar()).verdict);
+      const isFailing = hasFailed(() => runCheck(check, history.soFar()).verdict);
       if (isFailing && (check.reads === undefined || failing.has(check))) {
         cut.abort(new FailedForGood(check.name));
         // Nothing is judged any more: what is left to heal comes back sooner without it.

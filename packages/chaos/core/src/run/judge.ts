@@ -6,6 +6,7 @@ import type { ChaosVerdict, CheckResult, FaultRecord, Liveness } from '../result
 import { Halted } from '../safety/lever.ts';
 import { StoppedForSafety } from '../safety/monitor.ts';
 import { Interrupted } from './interrupted.ts';
+import { runCheck } from './run-check.ts';
 import { NotStartedAgain, NotSteady, type RecoveryOutcome } from './stage.ts';
 import { standstillOf } from './standstill.ts';
 
@@ -131,7 +132,7 @@ function judgedBy(checker: Checker, history: History): Judged {
     return { ...base, isUnmet: true, verdict: 'inconclusive', reason, evidence: [] };
   }
   try {
-    const found = checker.check(history);
+    const found = runCheck(checker, history);
     switch (found.verdict) {
       case 'pass':
         return { ...base, verdict: 'pass', evidence: [...(found.measured ?? [])] };

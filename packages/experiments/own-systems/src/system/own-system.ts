@@ -1,5 +1,6 @@
 import type { Experiment, Metric, Reporter, Target } from '@qflow/chaos-core';
 import type { Checker } from '@qflow/checkers';
+import { withListsOf } from './exported-lists.ts';
 import type { NeededProgram } from './program.ts';
 
 /** A system of the user's own, with what belongs to it: what a module exports for `--target`. */
@@ -28,7 +29,7 @@ export async function exportedSystem(exported: Readonly<Record<string, unknown>>
   const main = 'default' in exported ? exported.default : exported;
   const found: unknown = typeof main === 'function' ? await main() : main;
   if (typeof found !== 'object' || found === null) throw new TypeError(wanted);
-  if (isTarget(found)) return { target: found };
+  if (isTarget(found)) return withListsOf([found, exported], { target: found });
   const system = found as Readonly<Record<string, unknown>>;
   if (!isTarget(system.target)) throw new TypeError(wanted);
   // Named exports may be for others.
@@ -36,7 +37,7 @@ export async function exportedSystem(exported: Readonly<Record<string, unknown>>
   if (strange !== undefined) throw new TypeError(`it exports "${strange}", and nobody knows that; ${wanted}`);
   const single = lists.find((name) => system[name] !== undefined && !Array.isArray(system[name]));
   if (single !== undefined) throw new TypeError(`"${single}" has to be a list`);
-  return system as unknown as OwnSystem;
+  return withListsOf([exported], system as unknown as OwnSystem);
 }
 
 const isTarget = (value: unknown): value is Target =>
