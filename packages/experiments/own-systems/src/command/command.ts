@@ -1,6 +1,7 @@
 import type { Target } from '@qflow/chaos-core';
 import { labelsOf, ownLabels } from '../labels.ts';
 import { examplePlaces } from '../place.ts';
+import { parseTerms } from '../terms.ts';
 import { type AttachOptions, attachOffers, prepareAttached } from './attached.ts';
 import { type DeployOptions, offersOf, prepareDeployed } from './deployed.ts';
 import type { SystemOptions } from './system.ts';
@@ -14,7 +15,15 @@ export interface CommandOptions extends SystemOptions {
 /** @throws RangeError when there is no node to attach to */
 export function command(options: CommandOptions): Target {
   const { name = 'command', version = 'unknown', workloads = [], reports = [], size, tolerance, nodes } = options;
-  const base = { name, version, workloads, reports, tolerance, ...(size === undefined ? {} : { size }) };
+  const base = {
+    name,
+    version,
+    workloads,
+    reports,
+    tolerance,
+    ...(size === undefined ? {} : { size }),
+    ...parseTerms(options),
+  };
   if (!('attach' in nodes)) {
     return {
       ...base,

@@ -1,8 +1,9 @@
 import type { Client, ClientRequest, ClusterNode, Observation } from '@qflow/chaos-core';
 import type { Naming } from '../naming.ts';
+import type { WrittenTerms } from '../terms.ts';
 
 /** What is to be known of a system of the user's own, however its nodes run. */
-export interface SystemOptions {
+export interface SystemOptions extends WrittenTerms {
   /** For reports. Default `command`. */
   readonly name?: string;
   readonly version?: string;

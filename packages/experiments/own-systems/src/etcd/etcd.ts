@@ -4,9 +4,10 @@ import { exchange } from '../http/exchange.ts';
 import type { NodePlace } from '../place.ts';
 import type { OwnSystem } from '../system/own-system.ts';
 import { versionOf } from '../system/program.ts';
+import type { WrittenTerms } from '../terms.ts';
 import { etcdClient, toGateway } from './client.ts';
 
-export interface EtcdOptions {
+export interface EtcdOptions extends WrittenTerms {
   /** How many nodes. Default 3. */
   readonly nodes?: number;
   /** `serializable` reads are answered by any node from what it has: quick, and maybe old. Default `linearizable`. */
@@ -14,11 +15,12 @@ export interface EtcdOptions {
 }
 
 /** etcd, as Debian's package "etcd-server" installs it, with elections in half a second. */
-export function etcd({ nodes = 3, reads = 'linearizable' }: EtcdOptions = {}): OwnSystem {
+export function etcd({ nodes = 3, reads = 'linearizable', ...terms }: EtcdOptions = {}): OwnSystem {
   const names = new Map<string, string>();
   return {
     program: { name: 'etcd', install: '"apt-get install etcd-server" (Debian) or "brew install etcd" (macOS)' },
     target: command({
+      ...terms,
       name: reads === 'linearizable' ? 'etcd' : 'etcd-serializable',
       version: versionOf('etcd'),
       size: nodes,

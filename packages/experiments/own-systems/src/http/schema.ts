@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { termsSchema } from '../terms.ts';
 import { placeholders, tellsWhereToListen, unknownIn } from './placeholders.ts';
 import { holesOf, requestTemplate } from './request-template.ts';
 import { wordsOf } from './words.ts';
@@ -113,6 +114,7 @@ export const writtenSystemSchema = z
 
     /** How many faulty nodes it promises to survive. Absent: fewer than half. */
     tolerates: z.int(atOnce).min(0, atOnce).optional(),
+    ...termsSchema.shape,
     labels: z.record(z.string(), z.string()).default({}),
   })
   .superRefine(({ nodes, start, upgrade, downgrade, env, port }, context) => {

@@ -8,6 +8,7 @@ import { command } from '../command/command.ts';
 import type { DeployOptions } from '../command/deployed.ts';
 import type { NodePlace } from '../place.ts';
 import type { OwnSystem } from '../system/own-system.ts';
+import { termsOf } from '../terms.ts';
 import { answersUnderstood } from '../understood.ts';
 import { rollingUpgrade } from '../upgrade/rolling-upgrade.ts';
 import { httpClient } from './client.ts';
@@ -39,18 +40,19 @@ export function writtenSystem(
   const directory = resolve(base, system.directory ?? '.');
   const { nodes, called, experiments } = nodesOf(system, directory);
   const elements = new Elements();
+  const target = command({
+    name,
+    version,
+    ...('attach' in nodes ? {} : { size: Number(system.nodes) }),
+    workloads: ['register', 'set'],
+    tolerance: (size) => tolerates ?? Math.floor((size - 1) / 2),
+    nodes,
+    client: (request, naming) =>
+      httpClient({ templates: { read, write, cas }, headers, naming, elements, called, nothing }, request),
+    observe: (endpoint, withinMs, node) => observeOverHttp(system, endpoint, withinMs, node, called()),
+  });
   return {
-    target: command({
-      name,
-      version,
-      ...('attach' in nodes ? {} : { size: Number(system.nodes) }),
-      workloads: ['register', 'set'],
-      tolerance: (size) => tolerates ?? Math.floor((size - 1) / 2),
-      nodes,
-      client: (request, naming) =>
-        httpClient({ templates: { read, write, cas }, headers, naming, elements, called, nothing }, request),
-      observe: (endpoint, withinMs, node) => observeOverHttp(system, endpoint, withinMs, node, called()),
-    }),
+    target: { ...target, ...termsOf(system) },
     ...(start === undefined ? {} : { program: { name: start[0]!, directory } }),
     operations: ['read', 'write', ...(cas === undefined ? [] : ['cas'])],
     checks: [answersUnderstood()],

@@ -3,10 +3,11 @@ import { command } from '../command/command.ts';
 import type { NodePlace } from '../place.ts';
 import type { OwnSystem } from '../system/own-system.ts';
 import { versionOf } from '../system/program.ts';
+import type { WrittenTerms } from '../terms.ts';
 import { redisClient } from './client.ts';
 import { connections } from './send.ts';
 
-export interface RedisOptions {
+export interface RedisOptions extends WrittenTerms {
   /** Each is a server with a sentinel beside it. Default 3. */
   readonly nodes?: number;
   /** So many replicas have to confirm a write (`WAIT`) before it counts as acknowledged. Default 0. */
@@ -14,7 +15,7 @@ export interface RedisOptions {
 }
 
 /** Redis with replicas and sentinels, as Debian's package "redis-server" installs it. */
-export function redis({ nodes = 3, confirmedBy = 0 }: RedisOptions = {}): OwnSystem {
+export function redis({ nodes = 3, confirmedBy = 0, ...terms }: RedisOptions = {}): OwnSystem {
   const whole = new Set<string>();
   return {
     program: {
@@ -22,6 +23,7 @@ export function redis({ nodes = 3, confirmedBy = 0 }: RedisOptions = {}): OwnSys
       install: '"apt-get install redis-server" (Debian) or "brew install redis" (macOS)',
     },
     target: command({
+      ...terms,
       name: confirmedBy === 0 ? 'redis' : `redis-wait-${confirmedBy}`,
       version: versionOf('redis-server'),
       size: nodes,

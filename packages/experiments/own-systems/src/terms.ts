@@ -1,0 +1,57 @@
+import { parseDuration, type Terms } from '@qflow/chaos-core';
+import * as z from 'zod';
+
+const HOUR_MS = 3_600_000;
+/** A bare number counts milliseconds, as elsewhere in the file. A smaller one was probably meant as seconds. */
+const LEAST_BARE_MS = 1_000;
+
+const timeWanted = 'must be a time with its unit, above 0 and up to 1h, such as 15s or 500ms';
+const rateWanted = 'must be the requests per second, from 1 to 10000';
+
+const time = z.union([z.string(), z.number()], timeWanted).transform((written, context) => {
+  const ms = parseDuration(String(written), 'ms') ?? 0;
+  const leastMs = Number.isNaN(Number(written)) ? 1 : LEAST_BARE_MS;
+  if (ms < leastMs || ms > HOUR_MS) context.addIssue({ code: 'custom', message: timeWanted });
+  return ms;
+});
+
+/** The guarantees and the pace of a system, with the same keys in a file and in code. */
+export const termsSchema = z.object({
+  promises: z
+    .strictObject({
+      consistency: z.enum(['linearizable', 'eventual'], 'must be linearizable or eventual').optional(),
+      /** Longest time without service after the leader is lost. */
+      failover: time.optional(),
+      /** Longest time from the end of a fault until the system serves steadily and has converged. */
+      within: time.optional(),
+    })
+    .optional(),
+  /** Longest time from the start of a node until it is ready. */
+  startsWithin: time.optional(),
+  /** Timeout of one request. */
+  timeout: time.optional(),
+  /** Requests per second, of all clients together. */
+  rate: z.number(rateWanted).min(1, rateWanted).max(10_000, rateWanted).optional(),
+});
+
+export type WrittenTerms = Readonly<z.input<typeof termsSchema>>;
+
+export function termsOf({ promises, startsWithin, timeout, rate }: z.output<typeof termsSchema>): Terms {
+  return {
+    promises: promises && {
+      consistency: promises.consistency,
+      failoverMs: promises.failover,
+      withinMs: promises.within,
+    },
+    startsWithinMs: startsWithin,
+    timeoutMs: timeout,
+    ratePerSecond: rate,
+  };
+}
+
+/** @throws TypeError that names the wrong key */
+export function parseTerms(written: WrittenTerms): Terms {
+  const { data, error } = termsSchema.safeParse(written);
+  if (data !== undefined) return termsOf(data);
+  throw new TypeError(`${error.issues[0]?.path.join('.')}: ${error.issues[0]?.message}`);
+}
