@@ -96,6 +96,7 @@ const floors = [
   ['experiment'],
   ['result'],
   ['metrics', 'safety'],
+  ['plugin'],
   ['exploration', 'run'],
 ];
 

@@ -1,9 +1,17 @@
 import type { History } from './history/history.ts';
-import type { Verdict } from './verdict.ts';
+import type { Evidence, Verdict } from './verdict.ts';
 
 /** Judges one property of a recorded history. Pure: the same history gives the same verdict. */
 export interface Checker {
   readonly name: string;
+  /** The property that holds when it passes, in one sentence for reports. */
+  readonly meaning?: string;
+  /** The kind of property. Absent: `performance` with `timing` or `sizing`; otherwise reports claim no kind. */
+  readonly category?: 'safety' | 'durability' | 'liveness' | 'recovery' | 'performance';
+  /** Absent: `critical` for safety and durability, `minor` for performance, otherwise `major`. */
+  readonly severity?: 'critical' | 'major' | 'minor';
+  /** How to fix a failure. A function returns undefined where the evidence points nowhere. */
+  readonly advice?: string | ((evidence: readonly Evidence[]) => string | undefined);
   /** Judges how long something took: says nothing where the host itself was starved. Absent: a matter of safety. */
   readonly timing?: true;
   /** Holds a size against a bound that fits the experiment's own load and links: missing it in a drawn world says nothing. */

@@ -16,7 +16,7 @@ export interface Catalogues {
   readonly worlds?: readonly Experiment[];
   /** What a first run takes: at most a minute in all on real processes. */
   readonly quickSet: readonly Experiment[];
-  readonly environments: Readonly<Partial<Record<EnvironmentName, () => Environment>>> & {
+  readonly environments: Readonly<Record<EnvironmentName, () => Environment>> & {
     readonly simulation?: (options?: Pick<SimulationOptions, 'journal'>) => Environment;
   };
   readonly targets: Readonly<Record<string, () => Target>>;

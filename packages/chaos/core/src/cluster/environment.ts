@@ -4,7 +4,8 @@ import type { Capability } from './harms/table.ts';
 import type { HistoryRecorder } from './recorder.ts';
 import type { Target } from './target.ts';
 
-export type EnvironmentName = 'simulation' | 'processes' | 'namespaces';
+/** `simulation`, `processes`, `namespaces`, or the name that a plugin gives. */
+export type EnvironmentName = string;
 
 /** What a machine has left, of what a run may take. */
 export interface Spare {

@@ -18,6 +18,9 @@ export interface Fault {
   /** Whom it harms; resolved by the injector, and shown to the gate, before anything is done. */
   readonly nodes: NodeSelection;
 
+  /** How reports tell of it: `{ nodes: 'killed' }` or `{ cluster: 'network cut' }`. Absent: they quote `describe()`. */
+  readonly wording?: { readonly nodes: string } | { readonly cluster: string };
+
   describe(): string;
 
   /** The same fault as hard as `intensity` (0 to 1) says. Absent where a fault is either done or not. */

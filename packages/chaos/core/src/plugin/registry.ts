@@ -1,0 +1,81 @@
+import type { Checker, Json } from '@qflow/checkers';
+import { messageOf } from '../cluster/bounded.ts';
+import type { Environment } from '../cluster/environment.ts';
+import type { Target } from '../cluster/target.ts';
+import type { Experiment } from '../experiment/experiment.ts';
+import type { Fault, FaultData } from '../faults/fault.ts';
+import type { Metric } from '../metrics/metric.ts';
+import type { Reporter } from '../result/reporter.ts';
+import { Misuse } from '../settings/misuse.ts';
+import type { Workload } from '../workloads/workload.ts';
+import type { Kind, Kinds, Plugin, System } from './plugin.ts';
+import { Table } from './table.ts';
+
+type Options = Readonly<Record<string, Json>>;
+
+/** Every part that a run can name. Immutable, and passed as a value. Its methods throw `Misuse`, in one line. */
+export class Registry {
+  readonly plugins: readonly Plugin[];
+  readonly faults: Table<Kind<Fault>>;
+  readonly workloads: Table<Kind<Workload>>;
+  readonly checks: Table<Kind<Checker>>;
+  readonly metrics: Table<Metric>;
+  readonly experiments: Table<Experiment>;
+  readonly targets: Table<Kind<Target | System>>;
+  readonly environments: Table<Kind<Environment>>;
+  readonly reporters: Table<Reporter>;
+
+  constructor(plugins: readonly Plugin[]) {
+    const twice = plugins.find(({ name }, index) => plugins.findIndex((other) => other.name === name) !== index);
+    if (twice !== undefined) throw new Misuse(twice.name, `two plugins are named "${twice.name}"; rename one`);
+    this.plugins = plugins;
+    this.faults = new Table('fault', plugins, ({ faults }) => kinds(faults));
+    this.workloads = new Table('workload', plugins, ({ workloads }) => kinds(workloads));
+    this.checks = new Table('check', plugins, ({ checks }) => kinds(checks));
+    this.metrics = new Table('metric', plugins, ({ metrics }) => named(metrics));
+    this.experiments = new Table('experiment', plugins, ({ experiments }) => named(experiments));
+    this.targets = new Table('target', plugins, ({ targets }) => kinds(targets));
+    this.environments = new Table('environment', plugins, ({ environments }) => kinds(environments));
+    this.reporters = new Table('reporter', plugins, ({ reporters }) => named(reporters));
+  }
+
+  /** A new registry with these plugins added. */
+  with(...plugins: readonly Plugin[]): Registry {
+    return new Registry([...this.plugins, ...plugins]);
+  }
+
+  fault(data: FaultData): Fault {
+    return made('fault', this.faults, data.kind, data);
+  }
+
+  workload(name: string, options: Options = {}): Workload {
+    return made('workload', this.workloads, name, options);
+  }
+
+  check(name: string, options: Options = {}): Checker {
+    return made('check', this.checks, name, options);
+  }
+}
+
+const kinds = <Part>(all: Kinds<Part> = {}): readonly (readonly [string, Kind<Part>])[] =>
+  Object.entries(all).map(([name, kind]) => [name, typeof kind === 'function' ? { make: kind } : kind]);
+
+const named = <Part extends { readonly name: string }>(all: readonly Part[] = []) =>
+  all.map((part) => [part.name, part] as const);
+
+function made<Part>(noun: string, table: Table<Kind<Part>>, name: string, options: unknown): Part {
+  const { make, schema } = table.get(name);
+  try {
+    return make((schema === undefined ? options : schema.parse(options)) as never);
+  } catch (thrown) {
+    throw new Misuse(name, `${noun} "${name}" of plugin "${table.pluginOf(name)}": ${causeOf(thrown)}`);
+  }
+}
+
+/** Zod's own message is JSON of many lines. A plugin may bring its own copy of Zod, so the class says nothing. */
+function causeOf(thrown: unknown): string {
+  const { issues } = (thrown ?? {}) as { readonly issues?: readonly { path?: unknown[]; message: string }[] };
+  const issue = issues?.[0];
+  if (issue === undefined) return messageOf(thrown);
+  return issue.path?.length ? `${issue.path.join('.')}: ${issue.message}` : issue.message;
+}
