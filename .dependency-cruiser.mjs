@@ -1,4 +1,4 @@
-// Who may import whom, as data. ARCHITECTURE.md gives the reasons; scripts/borders.test.ts plants a breach of every rule.
+// Who may import whom, as data. ARCHITECTURE.md gives the reasons; scripts/borders.system.test.ts plants a breach of every rule.
 
 import { Visitor } from '@swc/core/Visitor.js';
 

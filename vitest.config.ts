@@ -1,16 +1,16 @@
 import { configDefaults, defineConfig } from 'vitest/config';
-import { LongestFirst } from './scripts/tests/longest-first.ts';
+import { SkipReporter } from './scripts/tests/skip-reporter.ts';
 
-/** Tests that start no process, and wait for no real time. */
-const pure = [
-  'packages/world/*/src/**/*.test.ts',
-  'packages/qflow/engine/src/**/*.test.ts',
-  'packages/chaos/core/src/**/*.test.ts',
-  'packages/chaos/report/src/{*,!(browser)/**/*}.test.ts',
-  'packages/chaos/checkers/src/!(command)/**/*.test.ts',
-  'packages/experiments/catalogue/src/**/*.test.ts',
-  'packages/experiments/testkit/src/{*,!(detection-on-processes)/**/*}.test.ts',
-];
+/** The file name decides the tier: see "Tests" in CONTRIBUTING.md. */
+const named = (ending: string): string[] => [`packages/*/*/src/**/*${ending}`, `scripts/**/*${ending}`];
+
+/** A real cluster misses its deadlines beside other work, so these tiers run last, one file at a time. */
+const alone = (name: string, groupOrder: number) => ({
+  extends: true as const,
+  test: { name, include: named(`.${name}.test.ts`), maxWorkers: 1, sequence: { groupOrder } },
+});
+
+const report = process.env.TEST_REPORT;
 
 // A package is tested from its sources, on the compiled others, as `npm test` has built them: these load at once, and run a third
 // faster than what Vitest transforms.
@@ -22,31 +22,27 @@ export default defineConfig({
     // With a process for each file, most files spent their time on loading the same code again.
     isolate: false,
     maxWorkers: 2,
-    // Clusters of real processes side by side, in files that say so.
-    maxConcurrency: 2,
-    testTimeout: 60_000,
-    hookTimeout: 60_000,
-    sequence: { sequencer: LongestFirst },
+    // Simulated runs allocate many short-lived objects: with more room for them they take a fifth less time.
+    execArgv: ['--max-semi-space-size=64'],
+    // These timeouts only end a test that hangs. A busy machine must not reach them.
+    testTimeout: 120_000,
+    hookTimeout: 120_000,
+    expect: { poll: { timeout: 30_000 } },
+    silent: 'passed-only',
     setupFiles: ['scripts/tests/same-properties.ts'],
+    reporters: ['default', new SkipReporter(), ...(report === undefined ? [] : ['json'])],
+    ...(report === undefined ? {} : { outputFile: { json: report } }),
     projects: [
       {
         extends: true,
         test: {
-          name: 'pure',
-          include: pure,
-          setupFiles: ['scripts/tests/give-way.ts'],
-          // Simulated worlds leave much behind that lives briefly: with more room for it they take a fifth less time.
-          execArgv: ['--max-semi-space-size=64'],
+          name: 'unit',
+          include: named('.test.ts'),
+          exclude: [...configDefaults.exclude, ...named('.{system,long}.test.ts')],
         },
       },
-      {
-        extends: true,
-        test: {
-          name: 'machine',
-          include: ['packages/*/*/src/**/*.test.ts', 'scripts/**/*.test.ts'],
-          exclude: [...configDefaults.exclude, ...pure],
-        },
-      },
+      alone('system', 1),
+      alone('long', 2),
     ],
   },
 });

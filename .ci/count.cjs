@@ -1,84 +1,54 @@
-// Adds up the files that it is given: reports of the test runner, and results of experiments. What failed is named last, where
-// the end of a long output is all that is kept. With --failed it prints the test files of one report that have to run again,
-// with --inconclusive the experiments of one result that showed nothing.
-const { existsSync, readFileSync } = require('node:fs');
-const { basename, dirname, join, relative } = require('node:path');
+// Adds up the files that it is given: reports of the test runner, and results of experiments. Failures are named last, because
+// CI keeps only the end of a long output.
+const { readFileSync } = require('node:fs');
+const { relative } = require('node:path');
 
-const read = (file) => JSON.parse(readFileSync(file, 'utf8'));
-const place = (name) => relative(process.cwd(), name);
+/** CI can install programs, but cannot raise the priority that it was started with. Any other skip is a failure. */
+const expectedSkip = /^needs a nice value below/;
 
-/** Of a report of tests, each that failed. A file that could not even be loaded holds no failed test, and is a failure all the same. */
-const failedTests = ({ testResults }) =>
-  testResults
-    .filter(({ status }) => status === 'failed')
-    .flatMap(({ name, message, assertionResults }) => {
-      const failed = assertionResults.filter((test) => test.status === 'failed');
-      return failed.length === 0
-        ? [{ file: place(name), test: 'broken test file', why: message }]
-        : failed.map((test) => ({ file: place(name), test: test.fullName, why: test.failureMessages[0] }));
-    });
-
-/** What failed beside others may pass alone: a busy machine starves clusters of real processes. It is told all the same. */
-function ofTests(report, file) {
-  const again = file.replace(/\.json$/, '-again.json');
-  const first = failedTests(report);
-  const still = first.length > 0 && existsSync(again) ? failedTests(read(again)) : first;
-  const isStill = (one) => still.some(({ file, test }) => file === one.file && test === one.test);
-  for (const one of first.filter((one) => !isStill(one))) tell('passed only when it ran alone', one);
-  for (const one of still) tell('failed', one);
-  const broken = first.filter(({ test }) => test === 'broken test file').length;
-  const all = report.numPassedTests + report.numFailedTests + broken;
-  return { passed: all - still.length, failed: still.length };
+function outcomeOf({ status, failureMessages, meta }) {
+  if (status === 'passed') return { status };
+  if (status === 'failed') return { status, why: failureMessages[0] };
+  const why = meta?.skipReason ?? 'see above';
+  return expectedSkip.test(why) ? { status: 'skipped', why } : { status: 'failed', why: `unexpected skip: ${why}` };
 }
 
-const experimentsOf = (result) => Object.values(result).flatMap((part) => part?.details ?? []);
-
-/** The last run of each experiment, and those before it. The runs of `DIR/result.json` are repeated in `DIR/again/result.json`. */
-function runsOf(file) {
-  const again = join(dirname(file), 'again', basename(file));
-  const later = existsSync(again) ? runsOf(again) : { last: [], earlier: [] };
-  const isRepeated = ({ id }) => later.last.some((one) => one.id === id);
-  const own = experimentsOf(read(file));
-  return {
-    last: [...own.filter((one) => !isRepeated(one)), ...later.last],
-    earlier: [...own.filter(isRepeated), ...later.earlier],
-  };
+function ofTestFile({ name, status, message, assertionResults }) {
+  const file = relative(process.cwd(), name);
+  const tests = assertionResults.map((test) => ({ name: `${file}: ${test.fullName}`, ...outcomeOf(test) }));
+  // A file whose import or hook threw holds no failed test.
+  const isBroken = status === 'failed' && !assertionResults.some((test) => test.status === 'failed');
+  return isBroken ? [...tests, { name: file, status, why: message }] : tests;
 }
 
-/** Here every experiment has to pass: what is inconclusive failed to show anything. */
-function ofExperiments(file) {
-  const { last, earlier } = runsOf(file);
-  const failed = last.filter(({ verdict }) => verdict !== 'pass');
-  const told = ({ id, verdict, reason, seed }) => ({ file, test: `${id}, seed ${seed}`, why: `${verdict}: ${reason}` });
-  for (const one of earlier) tell('ran again', told(one));
-  for (const one of failed) tell('failed', told(one));
-  return { passed: last.length - failed.length, failed: failed.length };
-}
+/** Every experiment has to pass: an inconclusive one has shown nothing. */
+const ofExperiments = (result, file) =>
+  Object.values(result)
+    .flat()
+    .flatMap((suite) => suite?.details ?? [])
+    .map(({ id, verdict, reason, seed }) => ({
+      name: `${file}: ${id}, seed ${seed}`,
+      status: verdict === 'pass' ? 'passed' : 'failed',
+      why: `${verdict}: ${reason}`,
+    }));
 
-function tell(what, { file, test, why = '' }) {
-  console.log(`${what}: ${file}: ${test}\n    ${why.split('\n').slice(0, 5).join('\n    ').slice(0, 1_000)}`);
-}
-
-function countsOf(file) {
+function outcomesIn(file) {
   try {
-    const report = read(file);
-    return 'testResults' in report ? ofTests(report, file) : ofExperiments(file);
-  } catch {
-    console.log(`a run ended without its report, which counts as one failure: ${file}`);
-    return { passed: 0, failed: 1 };
+    const report = JSON.parse(readFileSync(file, 'utf8'));
+    const outcomes = 'testResults' in report ? report.testResults.flatMap(ofTestFile) : ofExperiments(report, file);
+    return outcomes.length > 0 ? outcomes : [{ name: file, status: 'failed', why: 'nothing ran' }];
+  } catch (error) {
+    return [{ name: file, status: 'failed', why: `the run left no readable report: ${error.message}` }];
   }
 }
 
-const [, , first, ...others] = process.argv;
-if (first === '--failed') {
-  const files = existsSync(others[0]) ? failedTests(read(others[0])).map(({ file }) => file) : [];
-  for (const file of new Set(files)) console.log(file);
-} else if (first === '--inconclusive') {
-  const all = existsSync(others[0]) ? experimentsOf(read(others[0])) : [];
-  for (const { id } of all.filter(({ verdict }) => verdict === 'inconclusive')) console.log(id);
-} else {
-  const counts = [first, ...others].map(countsOf);
-  const sum = (kind) => counts.reduce((total, count) => total + count[kind], 0);
-  console.log(`${sum('passed')} passed, ${sum('failed')} failed`);
-  process.exitCode = sum('failed') > 0 || sum('passed') === 0 ? 1 : 0;
+const outcomes = process.argv.slice(2).flatMap((word) => {
+  const [, step] = /^--failed=(.*)$/s.exec(word) ?? [];
+  return step === undefined ? outcomesIn(word) : [{ name: step, status: 'failed', why: 'its exit code was not 0' }];
+});
+const having = (wanted) => outcomes.filter(({ status }) => status === wanted);
+for (const { name, status, why = '' } of [...having('skipped'), ...having('failed')]) {
+  console.log(`${status}: ${name}\n    ${why.split('\n').slice(0, 5).join('\n    ').slice(0, 1_000)}`);
 }
+console.log(`${having('passed').length} passed, ${having('failed').length} failed`);
+process.exitCode = having('failed').length > 0 || having('passed').length === 0 ? 1 : 0;

@@ -1,41 +1,60 @@
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { expect, onTestFinished, test } from 'vitest';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { root } from './workspaces.ts';
 
-const program = fileURLToPath(new URL('../.ci/count.cjs', import.meta.url));
+let cwd: string;
+beforeEach(() => {
+  cwd = realpathSync(mkdtempSync(join(tmpdir(), 'qflow-count-')));
+});
+afterEach(() => rmSync(cwd, { recursive: true }));
 
-/** What CI says of a run of experiments and its repetitions, each given as verdicts by name. */
-function counted(runs: readonly Record<string, string>[], ...flags: string[]) {
-  const root = mkdtempSync(join(tmpdir(), 'qflow-count-'));
-  onTestFinished(() => rmSync(root, { recursive: true }));
-  runs.forEach((verdicts, place) => {
-    const directory = join(root, ...Array<string>(place).fill('again'));
-    const details = Object.entries(verdicts).map(([id, verdict]) => ({ id, verdict, reason: `of ${id}`, seed: place }));
-    mkdirSync(directory, { recursive: true });
-    writeFileSync(join(directory, 'result.json'), JSON.stringify({ exitCode: 3, nodeFailure: { details } }));
-  });
-  return spawnSync(process.execPath, [program, ...flags, 'result.json'], { cwd: root, encoding: 'utf8' });
+const node = (program: string, ...words: string[]) =>
+  spawnSync(process.execPath, [join(root, program), ...words], { cwd, encoding: 'utf8' });
+
+function countVerdicts(verdicts: Record<string, string>, ...words: string[]) {
+  const details = Object.entries(verdicts).map(([id, verdict]) => ({ id, verdict, reason: `of ${id}`, seed: 7 }));
+  writeFileSync(join(cwd, 'result.json'), JSON.stringify({ nodeFailure: { details } }));
+  return node('.ci/count.cjs', 'result.json', ...words);
 }
 
-test('names each experiment that did not pass, with its seed and its reason', () => {
-  const { stdout, status } = counted([{ a: 'pass', b: 'fail' }]);
-
-  expect(stdout).toBe('failed: result.json: b, seed 0\n    fail: of b\n1 passed, 1 failed\n');
-  expect(status).toBe(1);
+test('passed experiments make CI green', () => {
+  expect(countVerdicts({ a: 'pass' })).toMatchObject({ status: 0, stdout: '1 passed, 0 failed\n' });
 });
 
-test('counts the last run of each experiment, and tells of those before', () => {
-  const open = 'inconclusive';
-  const { stdout, status } = counted([{ a: 'pass', b: open, c: open }, { b: 'pass', c: open }, { c: 'pass' }]);
-
-  expect(stdout.match(/^ran again: .*/gm)).toHaveLength(3);
-  expect(stdout).toMatch(/\n3 passed, 0 failed\n$/);
-  expect(status).toBe(0);
+test.each(['fail', 'inconclusive', 'not-runnable'])('the verdict %s fails CI, with seed and reason', (verdict) => {
+  expect(countVerdicts({ a: 'pass', b: verdict })).toMatchObject({
+    status: 1,
+    stdout: `failed: result.json: b, seed 7\n    ${verdict}: of b\n1 passed, 1 failed\n`,
+  });
 });
 
-test('asks for another run of what was inconclusive, and of nothing else', () => {
-  expect(counted([{ a: 'pass', b: 'inconclusive', c: 'fail' }], '--inconclusive').stdout).toBe('b\n');
+test('an empty report, a missing report and a failed step each count as a failure', () => {
+  expect(countVerdicts({}, 'missing.json', '--failed=npm run check').stdout).toMatch(/\n0 passed, 3 failed\n$/);
+});
+
+test('a skip names its reason on a laptop, and fails CI unless it is expected', () => {
+  const path = (file: string): string => JSON.stringify(join(root, 'scripts/tests', file));
+  writeFileSync(
+    join(cwd, 'vitest.config.mjs'),
+    `import { SkipReporter } from ${path('skip-reporter.ts')};
+    export default { test: { globals: true, reporters: [new SkipReporter(), 'json'], outputFile: 'report.json' } };`,
+  );
+  writeFileSync(
+    join(cwd, 'some.test.mjs'),
+    `import { needs } from ${path('needs.ts')};
+    test('runs', needs(true, 'nothing'), () => {});
+    describe('suite', needs(false, 'etcd'), () => test('inner', () => {}));
+    test('priority', needs(false, 'a nice value below 9'), () => {});
+    test.skip('silent', () => {});`,
+  );
+
+  const laptop = node('node_modules/vitest/vitest.mjs', 'run');
+  const ci = node('.ci/count.cjs', 'report.json');
+
+  expect(laptop).toMatchObject({ status: 0, stdout: expect.stringContaining('1 skipped: needs etcd') });
+  expect(ci.stdout).toContain('failed: some.test.mjs: suite inner\n    unexpected skip: needs etcd');
+  expect(ci).toMatchObject({ status: 1, stdout: expect.stringMatching(/\n1 passed, 2 failed\n$/) });
 });

@@ -29,7 +29,7 @@ function isInstalled(library: string): boolean {
 /** Why pages cannot be opened here, or null. */
 export const whyNoBrowser =
   program === undefined
-    ? `none of ${names.join(', ')} is installed`
+    ? `none of ${names.join(', ')} is installed: apt-get install chromium`
     : isInstalled('playwright-core')
       ? null
       : 'playwright-core is not installed: npm ci';

@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest';
+import { seedCount } from '../../../../scripts/tests/seeds.ts';
 import { type ConsensusRun, runConsensus } from './worlds/consensus-run.ts';
 
-const seeds = 1_000;
+const seeds = seedCount(40, 1_000);
 
 describe('consensus and the register ledger', () => {
   test(`hold through ${seeds} seeds of crashes, restarts, loss, partitions, a lost disk and a lying node`, () => {

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
+import { seedCount } from '../../../../scripts/tests/seeds.ts';
 import { type FlowRun, runFlows } from './worlds/flow-run.ts';
 
-/** More of them by `FLOW_SEEDS=1000`. */
-const seeds = Number(process.env.FLOW_SEEDS ?? 60);
+const seeds = seedCount(12, 2_000);
 
 describe('flows', () => {
   test(`hold through ${seeds} seeds of crashes, restarts, loss, partitions, cut off steps and a lying executor`, () => {

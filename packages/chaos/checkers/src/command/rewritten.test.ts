@@ -1,5 +1,6 @@
 import { gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
+import { seedCount } from '../../../../../scripts/tests/seeds.ts';
 import { encodeEvent } from '../history/encode.ts';
 import { HISTORIES } from '../testing/every-model.ts';
 import { randomOf } from '../testing/random.ts';
@@ -9,7 +10,7 @@ import { checkerNames, checkerOf } from './checkers.ts';
 import { judge } from './judge.ts';
 import { readPieces } from './read.ts';
 
-const SEEDS = Number(process.env.HISTORY_SEEDS ?? 500);
+const SEEDS = seedCount(100, 10_000);
 
 const OPTIONS = {
   level: 'strict-serializable',

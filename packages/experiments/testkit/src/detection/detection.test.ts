@@ -1,5 +1,4 @@
-import { readdirSync } from 'node:fs';
-import { type ExperimentResult, suiteOf } from '@qflow/chaos-core';
+import type { ExperimentResult } from '@qflow/chaos-core';
 import { experimentCatalogue } from '@qflow/suites';
 import { expect, test } from 'vitest';
 import { brokenNodeNamed } from '../broken-nodes/named.ts';
@@ -20,14 +19,6 @@ test('every experiment that ships has a broken node to catch, and every check na
     expect(known).toEqual(expect.arrayContaining([...by]));
     expect(brokenNodeNamed(brokenNode).name).toBe(brokenNode);
   }
-});
-
-test('detection in simulation has a file for every suite', () => {
-  const files = readdirSync(new URL('../detection-in-simulation', import.meta.url));
-
-  expect(files.sort()).toEqual(
-    [...new Set(experimentCatalogue.map(suiteOf))].map((suite) => `${suite}.test.ts`).sort(),
-  );
 });
 
 /** By nothing but bounds of time, which say nothing on a machine that has other work, such as the other tests. */

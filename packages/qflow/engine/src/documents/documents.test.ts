@@ -2,6 +2,7 @@ import type { Network } from '@qflow/ports';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { applyUpdate, Doc, encodeStateAsUpdate } from 'yjs';
+import { seedCount } from '../../../../../scripts/tests/seeds.ts';
 import { decode, encode } from '../codec/codec.ts';
 import { type DocumentAnswer, documentBounds } from './document.ts';
 import { type DocumentMessage, documentMessageCodec } from './message.ts';
@@ -312,7 +313,7 @@ describe('whatever happens', () => {
           expect(cluster.said('document-refused')).toEqual([]);
         },
       ),
-      { numRuns: Number(process.env.DOCUMENT_RUNS ?? 40) },
+      { numRuns: seedCount(10, 2_000) },
     );
   }, 120_000);
 });

@@ -1,6 +1,7 @@
 import type { Network } from '@qflow/ports';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { seedCount } from '../../../../../scripts/tests/seeds.ts';
 import { decode, encode } from '../codec/codec.ts';
 import { broadcastBounds } from './event.ts';
 import { type BroadcastMessage, broadcastMessageCodec } from './message.ts';
@@ -241,7 +242,7 @@ describe('whatever happens', () => {
           expect(cluster.said('event-refused')).toEqual([]);
         },
       ),
-      { numRuns: Number(process.env.BROADCAST_RUNS ?? 40) },
+      { numRuns: seedCount(10, 2_000) },
     );
   }, 120_000);
 });

@@ -2,6 +2,7 @@ import { createHash, verify } from 'node:crypto';
 import { ED25519_TORSION_SUBGROUP, ed25519 } from '@noble/curves/ed25519.js';
 import { bytesToNumberLE, numberToBytesLE } from '@noble/curves/utils.js';
 import { describe, expect, test } from 'vitest';
+import { needs } from '../../../../../scripts/tests/needs.ts';
 import { ed25519With } from './ed25519.ts';
 import { publicKeyOfBytes } from './identity.ts';
 import { sha256 } from './sha256.ts';
@@ -15,11 +16,15 @@ const plain = ed25519With(undefined);
 const { header } = process.report.getReport() as { readonly header: { readonly glibcVersionRuntime?: string } };
 const hasAddon = ['x64', 'arm64'].includes(process.arch) && Number(header.glibcVersionRuntime) >= 2.33;
 
-test.runIf(hasAddon)('libsodium loads, and accepts an ordinary signature without help', () => {
-  const { publicKey, sign } = plain.signerOf(seedOf(0));
+test(
+  'libsodium loads, and accepts an ordinary signature without help',
+  needs(hasAddon, 'glibc 2.33 on x64 or arm64'),
+  () => {
+    const { publicKey, sign } = plain.signerOf(seedOf(0));
 
-  expect(sodium?.verify(publicKey, message, sign(message))).toBe(true);
-});
+    expect(sodium?.verify(publicKey, message, sign(message))).toBe(true);
+  },
+);
 
 test('does without an addon that is missing', () => {
   expect(loadSodium(new URL('no-such.node', import.meta.url))).toBeUndefined();

@@ -1,0 +1,123 @@
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { main } from '../packages/chaos/command/src/command.ts';
+import { root } from './workspaces.ts';
+
+vi.setConfig({ testTimeout: 120_000, hookTimeout: 240_000 });
+
+interface Ran {
+  readonly exitCode: number;
+  readonly said: string;
+}
+
+/** Where readers stand: two simulated runs lie there, and the files that the pages name. */
+let place: string;
+
+beforeAll(async () => {
+  place = mkdtempSync(join(tmpdir(), 'documented-'));
+  for (const file of ['chaos.yaml', 'mended.yaml']) {
+    cpSync(join(root, 'examples/own-service', file), join(place, file));
+  }
+  writeFileSync(join(place, 'proxies.json'), '[]');
+  for (const seed of [1, 2]) {
+    const made = await ran(['run', 'nodes/multiple-failures', '--env', 'simulation', '--seed', String(seed)]);
+    expect(made).toMatchObject({ exitCode: 0 });
+  }
+});
+afterAll(() => rmSync(place, { recursive: true, force: true }));
+
+async function ran(words: readonly string[]): Promise<Ran> {
+  let said = '';
+  let end: (signal: 'SIGINT') => void = () => undefined;
+  const write = (text: string): void => {
+    said += text;
+    // The proxy serves until somebody ends it.
+    if (text.startsWith('Speaks ')) setImmediate(() => end('SIGINT'));
+  };
+  const exitCode = await main(words, {
+    environment: { PATH: process.env.PATH, XDG_STATE_HOME: mkdtempSync(join(place, 'state-')) },
+    workingDirectory: place,
+    colors: false,
+    columns: () => undefined,
+    out: write,
+    error: write,
+    onSignal(listener) {
+      end = listener;
+      return () => undefined;
+    },
+  });
+  return { exitCode, said };
+}
+
+const pages = [
+  'README.md',
+  ...readdirSync(join(root, 'docs/testing'), { recursive: true, encoding: 'utf8' })
+    .filter((file) => file.endsWith('.md'))
+    .map((file) => join('docs/testing', file)),
+];
+
+/** Lines of shell blocks, and commands within a sentence. */
+function commandsIn(page: string): string[] {
+  const text = readFileSync(join(root, page), 'utf8');
+  const blocks = [...text.matchAll(/^```sh\n([\s\S]*?)^```/gm)].flatMap(([, block = '']) => block.trim().split('\n'));
+  const inline = [...text.matchAll(/`((?:npx |qflow-chaos |npm )[^`\n]+)`/g)].map(([, command = '']) => command);
+  return [...blocks, ...inline].flatMap((line) => line.replace(/ +#.*$/, '').split(' && '));
+}
+
+const commands = [...new Set(pages.flatMap(commandsIn))].map((command) => command.replace(/^npx /, '')).sort();
+
+const scriptsOf = (folder: string): Readonly<Record<string, string>> =>
+  JSON.parse(readFileSync(join(root, folder, 'package.json'), 'utf8')).scripts;
+
+/** What examples.system.test.ts and package.system.test.ts run as it stands. Benches take minutes: pages.test.ts looks that they are there. */
+const examples = readdirSync(join(root, 'examples'), { withFileTypes: true })
+  .filter((entry) => entry.isDirectory())
+  .flatMap(({ name }) => Object.entries(scriptsOf(join('examples', name))))
+  .flatMap(([name, script]) => [`npm run ${name}`, script]);
+const isRunElsewhere = (command: string): boolean =>
+  examples.includes(command) || /^npm (ci|test|pack|install .+|run (build|bench -- .+))$/.test(command);
+
+/** The words that `qflow-chaos` gets; npm's scripts lead to it. */
+function wordsOf(command: string): string[] {
+  const [, script = 'start', more = ''] = /^npm (?:run (\S+)|start)(?: -- (.*))?$/.exec(command) ?? [];
+  const line = command.startsWith('npm ')
+    ? `${scriptsOf('.')[script]?.replace(/^.*main\.js/, 'qflow-chaos')} ${more}`
+    : command;
+  const [program, ...words] = [...line.matchAll(/"([^"]*)"|(\S+)/g)].map(([, quoted, word = '']) => quoted ?? word);
+  expect(program, command).toBe('qflow-chaos');
+  return words;
+}
+
+/** The same words, made cheap and harmless: runs are only planned, and nothing listens beyond this machine. */
+function inPlaceOf(words: readonly string[]): string[] {
+  const [run = ''] = readdirSync(join(place, 'results')).filter((name) => name !== 'history');
+  const filled = words.map((word) =>
+    word
+      .replace(/^results\/RUN\/.*\.json$/, `results/${run}/nodes/multiple-failures/run.json`)
+      .replace('0.0.0.0', '127.0.0.1')
+      .replace('COMMAND', 'run'),
+  );
+  if (words[0] === 'proxy') return [...filled, '--port', '0'];
+  if (words[0] === 'init') return [...filled, 'another.yaml'];
+  if (words[0] === 'explore') return ['explore', 'nodes/multiple-failures', '--for', '1ms', '--no-shrink'];
+  // It runs these words in a process of its own.
+  if (words[0] === 'coverage') return ['run', ...filled.slice(1), '--dry-run'];
+  if (words.includes('--seeds')) {
+    return ['run', 'nodes/multiple-failures', '--env', 'simulation', '--seeds', '1..1'];
+  }
+  return words[0] === 'run' && !words.includes('--dry-run') && !words.includes('--help')
+    ? [...filled, '--dry-run']
+    : filled;
+}
+
+test.each(commands.filter((command) => !isRunElsewhere(command)))('%s', async (command) => {
+  const words = inPlaceOf(wordsOf(command));
+  const { exitCode, said } = await ran(words);
+
+  expect(said).not.toBe('');
+  // A run that passes has nothing to shrink, and not every machine has namespaces.
+  if (words[0] === 'shrink') expect(said).toContain('there is nothing to shrink');
+  else expect(words[0] === 'doctor' && exitCode === 3 ? 0 : exitCode, said).toBe(0);
+});
