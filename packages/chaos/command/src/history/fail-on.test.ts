@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { type ChaosTestResults, resultSchema } from '@qflow/chaos-core';
-import { recordOf } from '@qflow/report';
+import { type RunRecord, recordOf } from '@qflow/report';
 import { expect, test } from 'vitest';
 import { exitCodeUnder, failOnFrom } from './fail-on.ts';
 
@@ -29,4 +29,20 @@ test('only what was chosen fails the run; aborts, residue and signals always do'
 test('anything else is misuse', () => {
   expect(() => failOnFrom('regresion')).toThrow('--fail-on is "regresion"; did you mean "regression"?');
   expect(failOnFrom()).toBe('inconclusive');
+});
+
+test('the failure of one unnamed system does not excuse that of another', () => {
+  const of = (file: string, name = 'own-system'): ChaosTestResults => {
+    const described = JSON.parse(
+      JSON.stringify(result).replace(/"replay":"[^"]*/g, `$& --config ${file} --duration 8ms`),
+    );
+    return { ...described, exitCode: 1, run: { ...result.run, target: { ...result.run.target, name } } };
+  };
+  const after = (record: RunRecord, later: ChaosTestResults) =>
+    exitCodeUnder('regression', later, { runs: [{ record, directory: 'x' }], strange: [] }, () => undefined);
+
+  expect(after(recordOf(of('cart.yaml')), of('shop.yaml'))).toBe(1);
+  expect(after(recordOf(of('cart.yaml')), of('./cart.yaml'))).toBe(0);
+  expect(after(recordOf(of('old.yaml', 'cart')), of('new.yaml', 'cart'))).toBe(0);
+  expect(after({ ...recordOf(of('cart.yaml')), source: undefined }, of('cart.yaml'))).toBe(0);
 });

@@ -1,7 +1,7 @@
 import type { ChaosVerdict } from '@qflow/chaos-core';
 import { headlines } from '../details.ts';
 import { signedRankTest } from './rank-tests.ts';
-import { conditionsOf, type RunRecord } from './record.ts';
+import { areComparable, type RunRecord } from './record.ts';
 
 export interface VerdictChange {
   readonly id: string;
@@ -74,6 +74,6 @@ export function compared(before: RunRecord, later: RunRecord): Comparison {
     figures: figures.filter((figure) => figure.pairs > 0),
     onlyBefore: before.experiments.map(({ id }) => id).filter((id) => !paired.has(id)),
     onlyLater: later.experiments.map(({ id }) => id).filter((id) => !paired.has(id)),
-    isAlike: conditionsOf(before) === conditionsOf(later),
+    isAlike: areComparable(before, later),
   };
 }

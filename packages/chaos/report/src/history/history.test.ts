@@ -148,7 +148,11 @@ test('a regression is a failure that is new, or more of them; one that is known 
 
   expect(found('pppf')).toEqual(['fails, and it had not in 3 runs before']);
   expect(found('f')).toEqual(['fails, and there is no run before to compare with']);
-  expect(found('fppf')).toEqual([]);
+  expect(found('fppf')).toEqual(['fails, and it had not in 2 runs before']);
+  expect(found('fpf')).toEqual(['fails, and it had not in the run before']);
+  expect(found('fpif')).toHaveLength(1);
+  expect(found('pff')).toEqual([]);
+  expect(found('pfif')).toEqual([]);
   expect(found('pppppppppppfffff')).toEqual(['failures got worse (exact rank-sum test, p = 0.00023)']);
   expect(found('pppp')).toEqual([]);
 });

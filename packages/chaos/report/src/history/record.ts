@@ -13,6 +13,8 @@ export const recordSchema = z.object({
   version: z.string(),
   environment: z.string(),
   target: z.object({ name: z.string(), version: z.string(), digest: z.string().nullable() }),
+  /** The file that describes a system without a name of its own. */
+  source: z.string().optional(),
   seed: z.number(),
   settings: z.record(z.string(), z.unknown()),
   exitCode: z.number(),
@@ -35,6 +37,7 @@ export const recordOf = (result: ChaosTestResults): RunRecord => {
     format: 'qflow-chaos-record',
     formatVersion: 1,
     ...{ id, startedAt, durationMs, version: result.version, environment, target, seed, settings },
+    ...sourceOf(result),
     exitCode: result.exitCode,
     experiments: detailsOf(result).map((detail) => ({
       id: detail.id,
@@ -46,6 +49,20 @@ export const recordOf = (result: ChaosTestResults): RunRecord => {
   };
 };
 
-/** Runs are compared with those of the same system in the same place under the same settings. */
-export const conditionsOf = ({ environment, target, settings }: RunRecord): string =>
+/** The names of systems whose description gives none. */
+const defaultNames = ['own-system', 'command'];
+
+/** Read from the replay command, which the results of every release have. */
+function sourceOf(result: ChaosTestResults): Pick<RunRecord, 'source'> {
+  const [, file] = / --(?:config|target) (.+?)(?= --|$)/.exec(detailsOf(result)[0]?.replay ?? '') ?? [];
+  if (file === undefined || !defaultNames.includes(result.run.target.name)) return {};
+  return { source: file.replace(/^'(.*)'$/, '$1').replace(/^\.\//, '') };
+}
+
+/** Runs of one system in one environment under the same settings. Records of earlier releases have no source, and match any. */
+export const areComparable = (one: RunRecord, other: RunRecord): boolean =>
+  conditionsOf(one) === conditionsOf(other) &&
+  (one.source === undefined || other.source === undefined || one.source === other.source);
+
+const conditionsOf = ({ environment, target, settings }: RunRecord): string =>
   JSON.stringify([environment, target.name, Object.entries(settings).sort(([one], [other]) => (one < other ? -1 : 1))]);

@@ -1,7 +1,7 @@
 import type { ChaosVerdict } from '@qflow/chaos-core';
 import { headlines } from '../details.ts';
 import { holm, rankSumTest } from './rank-tests.ts';
-import { conditionsOf, type RunRecord } from './record.ts';
+import { areComparable, type RunRecord } from './record.ts';
 
 /** With which numbers changes are looked for. Every output that rests on them says them. */
 export const trendParameters = { recent: 5, before: 25, alpha: 0.05 } as const;
@@ -44,8 +44,7 @@ const isBetterHigh: ReadonlySet<string> = new Set(['availability']);
 export function trendOf(records: readonly RunRecord[]): readonly ExperimentTrend[] {
   const last = records.at(-1);
   if (last === undefined) return [];
-  const conditions = conditionsOf(last);
-  const comparable = records.filter((record) => conditionsOf(record) === conditions);
+  const comparable = records.filter((record) => areComparable(record, last));
   const outcomesOf = new Map<string, Outcome[]>(last.experiments.map(({ id }) => [id, []]));
   for (const run of comparable) {
     for (const experiment of run.experiments) outcomesOf.get(experiment.id)?.push({ ...experiment, run });
