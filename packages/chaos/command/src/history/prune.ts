@@ -1,6 +1,7 @@
 import { readdirSync, rmdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { Misuse } from '@qflow/chaos-core';
+import { reportFiles } from '../run/earlier-run.ts';
 import { type KeptRun, type RunHistory, recordsFolder } from './read.ts';
 
 /** @throws Misuse when it is no number of runs */
@@ -9,17 +10,6 @@ export function keepOf(text: string): number {
   if (keep > 0) return keep;
   throw new Misuse('--keep', `--keep is "${text}"; allowed is a whole number from 1 on`);
 }
-
-/** Everything that a run writes at the top of its directory. */
-const written = [
-  'result.json',
-  'report.html',
-  'report.md',
-  'junit.xml',
-  'experiments.csv',
-  'resilient-behaviors.csv',
-  'failure-points.csv',
-];
 
 /**
  * Deletes all runs but the newest `keep`: their records, and their results where no later run has taken the directory over.
@@ -36,7 +26,7 @@ export function prune({ runs }: RunHistory, keep: number): number {
 }
 
 function deleteResults({ record, directory }: KeptRun): void {
-  for (const name of written) rmSync(join(directory, name), { force: true });
+  for (const name of reportFiles) rmSync(join(directory, name), { force: true });
   for (const { id } of record.experiments) {
     // An identifier from a file names a folder of two plain words, or nothing.
     if (!/^[a-z][a-z0-9-]*\/[a-z][a-z0-9-]*$/.test(id)) continue;

@@ -1,6 +1,8 @@
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { resultSchema } from '@qflow/chaos-core';
+import { formats } from '@qflow/report';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { runDirectory } from './run-directory.ts';
 
@@ -38,7 +40,7 @@ test('takes over the directory of a finished run, and nothing else that is in it
 
   runDirectory('.', place).create();
 
-  expect(readdirSync(place).sort()).toEqual(['nodes', 'notes.txt']);
+  expect(readdirSync(place).sort()).toEqual(['nodes', 'notes.txt', 'unfinished.json']);
   expect(readdirSync(join(place, 'nodes'))).toEqual([]);
 });
 
@@ -71,4 +73,34 @@ test('refuses a place below a file', () => {
 
 test('what the system refuses at last is misuse too', () => {
   expect(() => runDirectory('/proc/nowhere/out', place).create()).toThrow(expect.objectContaining({ name: 'Misuse' }));
+});
+
+test('no report of an earlier run stays beside the new result, in any format', () => {
+  const fixture = new URL('../../../report/fixtures/result.json', import.meta.url);
+  const result = resultSchema.parse(JSON.parse(readFileSync(fixture, 'utf8')));
+  for (const { name, content } of formats.flatMap((format) => format.render(result))) {
+    writeFileSync(join(place, name), content);
+  }
+
+  runDirectory('.', place).create();
+
+  expect(readdirSync(place)).toEqual([]);
+});
+
+test('takes over the directory of a killed run, and of one that ended before its first experiment', () => {
+  writeFileSync(join(runDirectory('.', place).experiment('nodes/a'), 'history.jsonl'), '{}');
+  runDirectory('.', place).create();
+
+  const next = runDirectory('.', place);
+  next.create();
+  next.write({ name: 'result.json', content: '{}' });
+
+  expect(next.isUnfinished).toBe(true);
+  expect(readdirSync(place, { recursive: true }).sort()).toEqual(['nodes', 'result.json']);
+});
+
+test('refuses the directory of a run that still runs', () => {
+  writeFileSync(join(place, 'unfinished.json'), JSON.stringify({ pid: process.ppid }));
+
+  expect(() => runDirectory('.', place)).toThrow(`another run (pid ${process.ppid}) writes there`);
 });

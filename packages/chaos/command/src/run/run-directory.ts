@@ -1,21 +1,9 @@
-import {
-  accessSync,
-  constants,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+import { accessSync, constants, mkdirSync, readdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { Misuse } from '@qflow/chaos-core';
 import type { ReportFile } from '@qflow/report';
+import { activeWriter, finalFiles, printUnfinished, unfinishedFile, writtenBefore } from './earlier-run.ts';
 
-/** Written last: a directory that has one of them holds a whole run, of one seed or of a range of them. */
-const resultFile = 'result.json';
-const seedsFile = 'seeds.json';
 /** Records of earlier runs outlive their results, such as in a cache of CI. */
 const ofNoRun = (name: string): boolean => name !== 'history';
 
@@ -31,6 +19,8 @@ export class Unwritten extends Error {
 /** Where a run writes what it found out. Nothing is made before `create`. */
 export interface RunDirectory {
   readonly path: string;
+  /** A killed run had it, whose journals may still be needed. */
+  readonly isUnfinished: boolean;
   create(): void;
   /** Makes and names the folder of an experiment. */
   experiment(id: string): string;
@@ -56,16 +46,19 @@ export function runDirectory(asked: string, workingDirectory: string): RunDirect
   }
 
   const entries = holder === path ? readdirSync(path) : [];
-  if (entries.some(ofNoRun) && !entries.includes(resultFile) && !entries.includes(seedsFile)) {
+  const earlier = writtenBefore(path, entries);
+  if (entries.some(ofNoRun) && earlier.length === 0) {
     throw refuse('holds files that are not a finished run; name a new or an empty directory');
   }
-  const earlier = [
-    ...(entries.includes(resultFile) ? writtenBefore(path) : []),
-    ...(entries.includes(seedsFile) ? [seedsFile, 'failures'] : []),
-  ];
+  const writer = activeWriter(path);
+  if (writer !== undefined)
+    throw refuse(`another run (pid ${writer}) writes there; wait for it, or name another directory`);
+  const { write } = fileWriter(path);
+  const experiments: string[] = [];
 
   return {
     path,
+    isUnfinished: entries.includes(unfinishedFile),
 
     create() {
       try {
@@ -74,15 +67,22 @@ export function runDirectory(asked: string, workingDirectory: string): RunDirect
         throw refuse(thrown instanceof Error ? thrown.message : String(thrown));
       }
       for (const name of earlier) rmSync(join(path, name), { recursive: true, force: true });
+      // Should this run end before its first experiment, the next one must still know the directory.
+      if (readdirSync(path).some(ofNoRun)) write({ name: unfinishedFile, content: printUnfinished([]) });
     },
 
     experiment(id) {
+      experiments.push(id);
+      write({ name: unfinishedFile, content: printUnfinished(experiments) });
       const folder = join(path, id);
       makeDirectory(folder);
       return folder;
     },
 
-    write: fileWriter(path).write,
+    write(file) {
+      write(file);
+      if (finalFiles.includes(file.name)) rmSync(join(path, unfinishedFile), { force: true });
+    },
   };
 }
 
@@ -126,13 +126,6 @@ function nearestExisting(path: string): string {
     if (path === dirname(path) || !['ENOENT', 'ENOTDIR', 'EACCES'].includes(code ?? '')) throw thrown;
     return nearestExisting(dirname(path));
   }
-}
-
-/** What an earlier run says that it wrote: its result and the folders of its experiments. Reports are written over. */
-function writtenBefore(path: string): readonly string[] {
-  const text = readFileSync(join(path, resultFile), 'utf8');
-  const ids = [...text.matchAll(/"id": "([a-z][a-z0-9-]*\/[a-z][a-z0-9-]*)"/g)].map(([, id = '']) => id);
-  return [resultFile, ...ids];
 }
 
 /** A name beside it first, synced, then the real one: a reader never sees half a file. */

@@ -1,0 +1,45 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+const resultFile = 'result.json';
+const seedsFile = 'seeds.json';
+/** Written last: a directory that has one of them holds a whole run, of one seed or of a range of them. */
+export const finalFiles = [resultFile, seedsFile];
+/** Stands in for the result until that is written, so that the directory of a killed run is known as a run's. */
+export const unfinishedFile = 'unfinished.json';
+
+/** Everything that a run writes at the top of its directory. */
+export const reportFiles = [
+  'report.html',
+  'report.md',
+  'junit.xml',
+  'experiments.csv',
+  'resilient-behaviors.csv',
+  'failure-points.csv',
+  resultFile,
+];
+
+export const printUnfinished = (experiments: readonly string[]): string =>
+  `${JSON.stringify({ pid: process.pid, experiments: experiments.map((id) => ({ id })) }, undefined, 2)}\n`;
+
+/** The files and folders of the run that had a directory before; none where no run had it. */
+export function writtenBefore(path: string, entries: readonly string[]): readonly string[] {
+  const lists = [resultFile, unfinishedFile].filter((name) => entries.includes(name));
+  const experiments = lists.flatMap((name) => {
+    const text = readFileSync(join(path, name), 'utf8');
+    return [...text.matchAll(/"id": "([a-z][a-z0-9-]*\/[a-z][a-z0-9-]*)"/g)].map(([, id = '']) => id);
+  });
+  const written = [...experiments, ...(entries.includes(seedsFile) ? ['failures', seedsFile] : [])];
+  return written.length + lists.length === 0 ? [] : [...written, ...reportFiles, unfinishedFile];
+}
+
+/** The process of an unfinished run, if it still runs. */
+export function activeWriter(path: string): number | undefined {
+  try {
+    const { pid } = JSON.parse(readFileSync(join(path, unfinishedFile), 'utf8'));
+    // In a container every run may have the same pid.
+    return pid > 0 && pid !== process.pid && process.kill(pid, 0) ? pid : undefined;
+  } catch {
+    return undefined;
+  }
+}
