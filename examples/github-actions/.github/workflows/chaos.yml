@@ -15,7 +15,7 @@ jobs:
       - uses: actions/cache/restore@v4
         with:
           path: results/chaos/history
-          key: chaos-${{ github.run_id }}
+          key: chaos-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: chaos-
       # Fails when something was lost (1), and when nothing could be shown (3).
       # With "-- --fail-on regression" known failures pass, and only what got worse fails.
@@ -27,7 +27,7 @@ jobs:
         if: always()
         with:
           path: results/chaos/history
-          key: chaos-${{ github.run_id }}
+          key: chaos-${{ github.run_id }}-${{ github.run_attempt }}
       - uses: actions/upload-artifact@v4
         if: always()
         with:

@@ -53,6 +53,15 @@ test('a webhook is posted the alert as JSON, with the headers that it needs', ()
     },
   ));
 
+test('an alert has a text for Slack, in which a response of the system mentions nobody', () =>
+  listening(
+    (_, response) => response.end('ok'),
+    async ({ requests, url }) => {
+      await webhook({ url, on, ...quick }).send({ ...alert, reason: '<!channel>' });
+      expect(requests[0]?.body).toMatchObject({ text: 'Qflow Chaos: abort in nodes/a (run r1): &lt;!channel&gt;' });
+    },
+  ));
+
 test('a webhook that fails is tried again', () =>
   listening(
     (nth, response) => response.writeHead(nth < 3 ? 503 : 204).end(),

@@ -1,4 +1,4 @@
-import type { AlertChannel, AlertEvent } from '@qflow/chaos-core';
+import type { Alert, AlertChannel, AlertEvent } from '@qflow/chaos-core';
 import { type DeliveryOptions, deliver, Refused } from './attempts.ts';
 
 export interface WebhookOptions extends DeliveryOptions {
@@ -24,7 +24,7 @@ export function webhook({ url, headers = {}, on, ...delivery }: WebhookOptions):
         try {
           response = await fetch(address, {
             method: 'POST',
-            body: JSON.stringify(alert),
+            body: JSON.stringify({ ...alert, text: textOf(alert) }),
             headers: { ...headers, 'content-type': 'application/json' },
             // Headers are meant for this host and no other.
             redirect: 'error',
@@ -44,6 +44,18 @@ export function webhook({ url, headers = {}, on, ...delivery }: WebhookOptions):
           : new Refused(`it answered ${status}`);
       }, delivery),
   };
+}
+
+/** Slack refuses JSON without `text`, and takes `<…>` in it for a link or a mention. */
+function textOf({ event, experiment, run, reason, residue = [] }: Alert): string {
+  return [
+    `Qflow Chaos: ${event} in ${experiment} (run ${run}): ${reason}`,
+    ...residue.map(({ what, remedy }) => `${what}: ${remedy}`),
+  ]
+    .join('\n')
+    .replaceAll('&', '&amp;')
+    .replaceAll('<', '&lt;')
+    .replaceAll('>', '&gt;');
 }
 
 function parsed(url: string): URL {
