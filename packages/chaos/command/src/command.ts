@@ -14,6 +14,9 @@ import { addExploreFlags, addRunFlags, plainSwitch, type RunFlags } from './flag
 import type { Io } from './io.ts';
 import { suggestion } from './nearest.ts';
 import { version } from './run/version.ts';
+import { credentialsOfVariables } from './secrets/credentials.ts';
+import { maskOf } from './secrets/mask.ts';
+import { maskedIo } from './secrets/masked-io.ts';
 import { WrongValue } from './wrong-value.ts';
 
 const help = `
@@ -45,9 +48,10 @@ ${endings.map(({ code, means }) => `  ${code.padEnd(13)}  ${means}`).join('\n')}
  */
 export async function main(
   argumentsGiven: readonly string[],
-  io: Io,
+  streams: Io,
   given?: () => Promise<Catalogues>,
 ): Promise<number> {
+  const io = maskedIo(streams, maskOf(credentialsOfVariables(streams.environment)));
   const load = given ?? (async () => (await import('./catalogues.ts')).catalogues());
   const loadExperiments = given ?? (() => import('./listed.ts'));
   let exitCode: number = exitCodes.done;

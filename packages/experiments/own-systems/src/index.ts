@@ -1,10 +1,12 @@
 export type { AttachOptions } from './command/attached.ts';
 export { type CommandOptions, command } from './command/command.ts';
 export type { DeployOptions, StartedNode } from './command/deployed.ts';
+export { descriptionOf } from './description.ts';
 export { type EtcdOptions, etcd } from './etcd/etcd.ts';
 export { placeholders } from './http/placeholders.ts';
 export { type WrittenSystem, writtenSystemSchema } from './http/schema.ts';
 export { httpSystem, writtenSystem } from './http/target.ts';
+export { wordsOf } from './http/words.ts';
 export { labelsOf, ownLabels } from './labels.ts';
 export type { Naming } from './naming.ts';
 export type { NodePlace } from './place.ts';

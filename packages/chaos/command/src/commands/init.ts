@@ -3,6 +3,7 @@ import { join, resolve } from 'node:path';
 import { Misuse } from '@qflow/chaos-core';
 import { placeholders } from '@qflow/own-systems';
 import type { Io } from '../io.ts';
+import { shellWord } from '../runs/shell-word.ts';
 
 /** Writes a commented configuration for a system of the user's own. Resolves with the exit code. @throws Misuse */
 export async function init(file: string, io: Pick<Io, 'workingDirectory' | 'out'>): Promise<number> {
@@ -16,8 +17,8 @@ export async function init(file: string, io: Pick<Io, 'workingDirectory' | 'out'
     throw new Misuse(file, `${file} ${why}`);
   }
   io.out(`Wrote ${file}. Say in it how to start and ask your nodes, then:\n`);
-  io.out(`  qflow-chaos run --config ${file} --dry-run   print the plan\n`);
-  io.out(`  qflow-chaos run --config ${file} --quick     get a first verdict\n`);
+  io.out(`  qflow-chaos run --config ${shellWord(file)} --dry-run   print the plan\n`);
+  io.out(`  qflow-chaos run --config ${shellWord(file)} --quick     get a first verdict\n`);
   return 0;
 }
 

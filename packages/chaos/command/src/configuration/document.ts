@@ -20,13 +20,14 @@ export function openConfiguration(file: string, workingDirectory: string): Confi
   }
 
   const lines = new LineCounter();
-  const document = parseDocument(textOf(file, workingDirectory), { lineCounter: lines, prettyErrors: false });
+  const text = textOf(file, workingDirectory);
+  const document = parseDocument(text, { lineCounter: lines, prettyErrors: false });
   const place = (offset: number): string => {
     const { line, col } = lines.linePos(offset);
     return `${file}:${line}:${col}`;
   };
   const broken = document.errors[0];
-  if (broken !== undefined) throw new Misuse(file, `${place(broken.pos[0])}: ${inWords(broken)}`);
+  if (broken !== undefined) throw new Misuse(file, `${place(broken.pos[0])}: ${inWords(broken, text)}`);
   return {
     said: toValue(document, file),
     placeOf: (path, isKey = false) => place(offsetOf(document, { path, isKey })),
@@ -34,10 +35,13 @@ export function openConfiguration(file: string, workingDirectory: string): Confi
 }
 
 /** A request with JSON in it is the likeliest text that YAML takes for something else. */
-const inWords = ({ code, message }: YAMLParseError): string =>
-  code === 'BLOCK_AS_IMPLICIT_KEY'
+function inWords({ code, message, pos: [offset] }: YAMLParseError, text: string): string {
+  if (text.startsWith('${', offset - 1))
+    return `within { } or [ ], text with a variable must stand in quotes, as in 'Bearer \${TOKEN}'`;
+  return code === 'BLOCK_AS_IMPLICIT_KEY'
     ? `text that has ": " in it must stand in quotes, as in 'POST /{key} {"value": {value}}'`
     : message;
+}
 
 /** An empty file says nothing, which is allowed. */
 function toValue(document: Document.Parsed, file: string): unknown {
@@ -50,12 +54,19 @@ function toValue(document: Document.Parsed, file: string): unknown {
 
 function textOf(file: string, workingDirectory: string): string {
   try {
-    return readFileSync(resolve(workingDirectory, file), 'utf8');
+    return decode(readFileSync(resolve(workingDirectory, file)));
   } catch (thrown) {
     const { code } = thrown as NodeJS.ErrnoException;
     const why = { ENOENT: 'there is no such file', EACCES: 'no permission to read it', EISDIR: 'it is a directory' };
     throw new Misuse('--config', `--config ${file}: ${why[code as keyof typeof why] ?? String(thrown)}`);
   }
+}
+
+/** PowerShell saves UTF-16. YAML tells it by the byte order mark, or by the zero half of the first character. */
+function decode(bytes: Buffer): string {
+  const [first, second] = bytes;
+  if ((first === 0xff && second === 0xfe) || second === 0) return new TextDecoder('utf-16le').decode(bytes);
+  return new TextDecoder((first === 0xfe && second === 0xff) || first === 0 ? 'utf-16be' : 'utf-8').decode(bytes);
 }
 
 /** Where a value stands; for one that is missing, where it would. */

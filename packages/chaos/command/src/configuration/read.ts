@@ -1,20 +1,30 @@
 import { Misuse } from '@qflow/chaos-core';
 import { writtenSystemSchema } from '@qflow/own-systems';
+import type { Io } from '../io.ts';
 import { suggestion } from '../nearest.ts';
+import { credentialsIn } from '../secrets/credentials.ts';
+import { maskOf } from '../secrets/mask.ts';
 import { allowedAt, namesAt } from './allowed.ts';
 import { openConfiguration, type Path } from './document.ts';
 import { type Configuration, configurationSchema } from './schema.ts';
+import { withVariables } from './variables.ts';
 
 /** Reads and checks a configuration file. @throws Misuse with the file, line and column of what is wrong */
-export function readConfiguration(file: string, workingDirectory: string): Configuration {
-  const { said: value, placeOf } = openConfiguration(file, workingDirectory);
-  const said = value as Configuration;
+export function readConfiguration(
+  file: string,
+  workingDirectory: string,
+  variables: Io['environment'] = {},
+  warn: (line: string) => void = () => undefined,
+): Configuration {
+  const opened = openConfiguration(file, workingDirectory);
+  const said = withVariables(opened, variables, warn) as Configuration;
   const refused =
     wrongIn(configurationSchema, said, []) ??
     (typeof said.target === 'object' ? wrongIn(writtenSystemSchema, said.target, ['target']) : undefined);
   // What was read, not what was parsed: parsing fills in defaults, which stand under the variables.
   if (refused === undefined) return said;
-  throw new Misuse(file, `${placeOf(refused.path, refused.isKey)}: ${refused.message}`);
+  const message = maskOf(credentialsIn(said)).ownText(refused.message);
+  throw new Misuse(file, `${opened.placeOf(refused.path, refused.isKey)}: ${message}`);
 }
 
 /**

@@ -68,7 +68,10 @@ test.each([
   ['alerts: [{ on: [abort] }]', 'c.yaml:1:10: alerts.0: needs a webhook or a command'],
   ['alerts: [{ command: "rm -rf /" }]', 'alerts.0.command: '],
   ['alerts: [{ webhook: { url: "no-url-but-secret" } }]', 'c.yaml: alerts.0: the address of a webhook must begin'],
-  [`alerts: [{ webhook: { url: "\${NOWHERE}" } }]`, 'c.yaml: alerts.0: the variable NOWHERE is not set'],
+  [
+    `alerts: [{ webhook: { url: "\${NOWHERE}" } }]`,
+    'c.yaml:1:28: alerts.0.webhook.url: the variable NOWHERE is not set',
+  ],
   ['probes: { a: { url: "no-url-but-secret" } }', 'c.yaml: probes.a: the address is none'],
 ])('%s is refused in one line, without what may be a secret', async (file, words) => {
   const failure = await resolved(file).catch((error: Error) => error);

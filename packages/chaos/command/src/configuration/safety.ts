@@ -27,14 +27,8 @@ export const safetyFields = {
   probes: z.record(z.string().min(1), probeSchema).optional(),
 } as const;
 
-type Variables = Readonly<Record<string, string | undefined>>;
-
-/** The channels that a file names. `${NAME}` in an address or header stands for a variable: a file holds no secrets. @throws Misuse */
-export function alertsOf(
-  alerts: readonly z.infer<typeof alertSchema>[],
-  variables: Variables,
-  file: string,
-): readonly AlertChannel[] {
+/** The channels that a file names. @throws Misuse */
+export function alertsOf(alerts: readonly z.infer<typeof alertSchema>[], file: string): readonly AlertChannel[] {
   return alerts.map(({ on = [...alertEvents], webhook: hook, command: words, attempts, withinMs }, place) => {
     const where = `${file}: alerts.${place}`;
     const delivery = {
@@ -43,36 +37,21 @@ export function alertsOf(
       ...(withinMs === undefined ? {} : { withinMs }),
     };
     if (words !== undefined) return commandAlert({ command: words, ...delivery });
-    const headers = Object.entries(hook?.headers ?? {}).map(([name, value]) => [
-      name,
-      filledIn(value, variables, where),
-    ]);
-    const url = filledIn(hook?.url ?? '', variables, where);
-    return saying(where, () => webhook({ url, headers: Object.fromEntries(headers), ...delivery }));
+    return saying(where, () => webhook({ url: hook?.url ?? '', headers: hook?.headers ?? {}, ...delivery }));
   });
 }
 
 /** The probes that a file names. @throws Misuse */
 export function probesOf(
   probes: Readonly<Record<string, z.infer<typeof probeSchema>>>,
-  variables: Variables,
   file: string,
 ): Readonly<Record<string, Probe>> {
   const named = Object.entries(probes).map(([name, probe]) => {
     const where = `${file}: probes.${name}`;
     if ('command' in probe) return [name, commandProbe(probe.command)];
-    const url = filledIn(probe.url, variables, where);
-    return [name, saying(where, () => webProbe(url))];
+    return [name, saying(where, () => webProbe(probe.url))];
   });
   return Object.fromEntries(named);
-}
-
-function filledIn(text: string, variables: Variables, where: string): string {
-  return text.replace(/\$\{([A-Za-z_][A-Za-z0-9_]*)\}/g, (_, name: string) => {
-    const value = variables[name];
-    if (value === undefined) throw new Misuse(where, `${where}: the variable ${name} is not set`);
-    return value;
-  });
 }
 
 /** With the place in the file; never with the value, which may be a secret. */

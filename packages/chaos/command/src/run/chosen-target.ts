@@ -9,6 +9,7 @@ import type { Io } from '../io.ts';
 import { exportsOf, isModule } from '../module/load.ts';
 import { suggestion } from '../nearest.ts';
 import { targetFlags } from '../runs/replay-command.ts';
+import { shellWord } from '../runs/shell-word.ts';
 
 /** The system that a run is about, and what it can be asked. */
 export interface ChosenTarget {
@@ -39,7 +40,7 @@ export async function chosenTarget(
   const isInFile = flags.target === undefined && file.target !== undefined;
   // Paths in a file start where it lies.
   const base = isInFile ? dirname(resolve(workingDirectory, config)) : workingDirectory;
-  const byFile = [`--config ${config}`];
+  const byFile = [`--config ${shellWord(config)}`];
   const placed = (...path: readonly string[]): string => {
     const { placeOf } = openConfiguration(config, workingDirectory);
     return `${placeOf(['target', ...path])}: ${['target', ...path].join('.')}`;

@@ -9,6 +9,7 @@ import {
 } from '@qflow/chaos-core';
 import type { RunFlags } from '../flags.ts';
 import { entryOf } from '../runs/other-build.ts';
+import { shellWord } from '../runs/shell-word.ts';
 import { type SeedRange, seedRangeOf } from '../seeds/range.ts';
 import { shrinkTimeOf } from '../seeds/shrink-time.ts';
 
@@ -71,7 +72,7 @@ export function explorationOf(
     corpus: flags.corpus ?? null,
     draws,
     configuration: file === undefined ? null : configurationIn(file, workingDirectory),
-    replayFlags: file === undefined ? (draws ? ['--draw'] : []) : [`--run-configuration ${file}`],
+    replayFlags: file === undefined ? (draws ? ['--draw'] : []) : [`--run-configuration ${shellWord(file)}`],
     against: flags.against === undefined ? null : entryOf(flags.against, workingDirectory),
     jobs: flags.jobs === undefined ? null : jobsOf(flags.jobs),
     shrinkWithinMs: flags.shrink === false ? 0 : shrinkTimeOf(flags.shrinkWithin, '--shrink-within'),

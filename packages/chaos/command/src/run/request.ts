@@ -15,6 +15,7 @@ import {
   suiteOf,
   type Target,
 } from '@qflow/chaos-core';
+import { descriptionOf } from '@qflow/own-systems';
 import { formats, type ReportFormat } from '@qflow/report';
 import type { Catalogues, TargetModule } from '../catalogues.ts';
 import { fromFile, readConfiguration } from '../configuration/read.ts';
@@ -24,6 +25,9 @@ import type { RunFlags } from '../flags.ts';
 import type { Io } from '../io.ts';
 import { suggestion } from '../nearest.ts';
 import { configuredFor } from '../runs/one-run.ts';
+import { shellWord } from '../runs/shell-word.ts';
+import { credentialsIn, credentialsOfVariables } from '../secrets/credentials.ts';
+import { type Mask, maskOf } from '../secrets/mask.ts';
 import { greatestSeed, type SeedRange } from '../seeds/range.ts';
 import { type ChosenTarget, chosenTarget } from './chosen-target.ts';
 import { explorationOf } from './exploration.ts';
@@ -49,6 +53,10 @@ export interface RunRequest {
   readonly rules: SafetyRules;
   readonly alerts: readonly AlertChannel[];
   readonly probes: Readonly<Record<string, Probe>>;
+  /** Masks the credentials of the file, the target and the environment. */
+  readonly mask: Mask;
+  /** About the configuration file. */
+  readonly warnings: readonly string[];
   readonly seed: number;
   /** Null: the one seed. */
   readonly seeds: SeedRange | null;
@@ -84,7 +92,11 @@ export async function resolveRequest(
   if (flags.quick === true && names.length > 0) {
     throw new Misuse('--quick', '--quick chooses the experiments itself; leave out the flag or the names');
   }
-  const file = flags.config === undefined ? {} : readConfiguration(flags.config, io.workingDirectory);
+  const warnings: string[] = [];
+  const file =
+    flags.config === undefined
+      ? {}
+      : readConfiguration(flags.config, io.workingDirectory, io.environment, (line) => warnings.push(line));
   const out = flags.out ?? file.out;
   if (out === '') throw new Misuse('--out', '--out needs the name of a directory');
 
@@ -116,6 +128,7 @@ export async function resolveRequest(
   if (endsOnFailure && seeds !== null) {
     throw new Misuse('--end-on-failure', '--end-on-failure ends single runs; leave it out with --seeds');
   }
+  const configFlag = `--config ${shellWord(flags.config ?? '')}`;
   const how = configuration ?? (draws ? ('drawn' as const) : ('own' as const));
   return {
     ...exploration,
@@ -137,17 +150,17 @@ export async function resolveRequest(
     wantsAll: named.length === 0,
     settings,
     rules: safetyRulesSchema.parse(file.safety ?? {}),
-    alerts: alertsOf(file.alerts ?? [], io.environment, flags.config ?? '--config'),
-    probes: probesOf(file.probes ?? {}, io.environment, flags.config ?? '--config'),
+    alerts: alertsOf(file.alerts ?? [], flags.config ?? '--config'),
+    probes: probesOf(file.probes ?? {}, flags.config ?? '--config'),
+    mask: maskOf([...credentialsIn([file, descriptionOf(target)]), ...credentialsOfVariables(io.environment)]),
+    warnings,
     seed,
     replayFlags: [
       ...chosenOne.replayFlags,
       ...exploration.replayFlags,
       ...(endsOnFailure ? ['--end-on-failure'] : []),
       // Flags say all that a file may say, but for its rules of safety.
-      ...(file.safety === undefined || chosenOne.replayFlags.includes(`--config ${flags.config}`)
-        ? []
-        : [`--config ${flags.config}`]),
+      ...(file.safety === undefined || chosenOne.replayFlags.includes(configFlag) ? [] : [configFlag]),
     ],
     formats: told('report', flags.report !== undefined, () =>
       formatsOf(flags.report?.split(',') ?? file.report ?? ['html']),

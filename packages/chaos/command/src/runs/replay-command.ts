@@ -1,4 +1,5 @@
 import { flagsOf, type RunFile } from '@qflow/chaos-core';
+import { shellWord } from './shell-word.ts';
 
 /** The one command that has a run again, exactly. `draws`: its configuration was drawn from the seed. */
 export function replayCommand(
@@ -14,4 +15,5 @@ export function replayCommand(
 }
 
 /** The target that is taken when none is named needs no flag. */
-export const targetFlags = (name: string): readonly string[] => (name === 'qflow' ? [] : [`--target ${name}`]);
+export const targetFlags = (name: string): readonly string[] =>
+  name === 'qflow' ? [] : [`--target ${shellWord(name)}`];

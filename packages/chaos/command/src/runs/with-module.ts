@@ -4,6 +4,7 @@ import type { Catalogues, TargetModule } from '../catalogues.ts';
 import { isModule } from '../module/load.ts';
 import { chosenTarget } from '../run/chosen-target.ts';
 import { shownPath } from '../run/run-directory.ts';
+import { shellWord } from './shell-word.ts';
 
 /** Catalogues with the target and the experiments of a user's module, for runs that ask for both by name. @throws Misuse */
 export async function withModule(catalogues: Catalogues, module: TargetModule | null): Promise<Catalogues> {
@@ -31,6 +32,6 @@ export function moduleFor({ target: { name } }: RunFile, said: string | undefine
 
 /** The command that repeats the run in this journal. */
 export function replayOf(journal: string, { module }: Catalogues, workingDirectory: string): string {
-  const flag = module === undefined ? '' : ` --target ${shownPath(module.path, workingDirectory)}`;
-  return `qflow-chaos replay ${shownPath(journal, workingDirectory)}${flag}`;
+  const flag = module === undefined ? '' : ` --target ${shellWord(shownPath(module.path, workingDirectory))}`;
+  return `qflow-chaos replay ${shellWord(shownPath(journal, workingDirectory))}${flag}`;
 }

@@ -6,6 +6,7 @@ import type { z } from 'zod';
 import type { AttachOptions } from '../command/attached.ts';
 import { command } from '../command/command.ts';
 import type { DeployOptions } from '../command/deployed.ts';
+import { withDescription } from '../description.ts';
 import type { NodePlace } from '../place.ts';
 import type { OwnSystem } from '../system/own-system.ts';
 import { termsOf } from '../terms.ts';
@@ -27,7 +28,10 @@ export function httpSystem(
 ): OwnSystem & { readonly checks: readonly Checker[] } {
   const { data, error } = writtenSystemSchema.safeParse(description);
   const issue = error?.issues[0];
-  if (data !== undefined) return writtenSystem(data, '.');
+  if (data !== undefined) {
+    const system = writtenSystem(data, '.');
+    return { ...system, target: withDescription(description, system.target) };
+  }
   throw new TypeError(`${issue?.path.join('.') || 'the system'}: ${issue?.message}`);
 }
 

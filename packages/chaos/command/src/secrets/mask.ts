@@ -1,0 +1,107 @@
+import { decoded, isCredentialName, isWord } from './credentials.ts';
+
+/** Replaces credentials by `***`. Masking happens on the way out: checks always judge the unmasked history. */
+export interface Mask {
+  /** For text that the system under test may have written: errors, reasons, logs. */
+  text(text: string): string;
+  /** For the tool's own text. A password that is a plain word stays, so that `pass` or `redis.yaml` is never masked. */
+  ownText(text: string): string;
+  /** A masked copy of plain data, with the same shape. */
+  data<Value>(value: Value): Value;
+}
+
+const MASKED = '***';
+/** Shorter credentials are masked only together with their context, as in `token=1`. */
+const MIN_LENGTH = 4;
+/** An excerpt that ends within a credential is recognised by so many of its first characters. */
+const MIN_PREFIX = 6;
+
+/** Credentials that no configuration names, recognised by their syntax. The first group stays. */
+const patterns = [
+  /(:\/\/[^\s/:@"'\\]*:)[^\s/"'\\]+(?=@)/g,
+  /([?&](?:[\w-]{0,30}(?:token|secret|password|signature|api[-_]?key)|auth|sig)=)[^\s&"'\\{<]+/gi,
+  /(\b(?:Bearer|Basic) )(?=[\w.~+/-]*[\d=])[\w.~+/=-]{8,}/g,
+];
+
+/** Fields that programs look up, compare or run, and text that an experiment's author wrote. */
+const ownFields: ReadonlySet<string> = new Set([
+  ...['id', 'experiment', 'name', 'fault', 'node', 'nodes', 'components', 'run', 'version', 'artefacts', 'replay'],
+  ...['verdict', 'type', 'f', 'key', 'process', 'phase', 'event', 'kind', 'stage', 'category', 'severity', 'by'],
+  ...['at', 'startedAt', 'settings', 'configuration', 'unit', 'definition', 'question', 'expectation', 'marks'],
+]);
+
+export function maskOf(credentials: readonly string[]): Mask {
+  const all = [...new Set(credentials.flatMap(spellings))]
+    .filter(({ length }) => length >= MIN_LENGTH)
+    .sort((one, other) => other.length - one.length);
+  const distinctive = all.filter((one) => !isWord(one) || /[ =]/.test(one));
+  const long = all.filter(({ length }) => length >= 2 * MIN_PREFIX);
+  const [maskAll, ownText] = [replacing(all), replacing(distinctive)];
+  const text = (given: string): string => long.reduce(withoutPrefix, maskAll(given));
+
+  function data(value: unknown, isOwn: boolean): unknown {
+    if (typeof value === 'string') return isOwn ? ownText(value) : text(value);
+    if (typeof value !== 'object' || value === null) return value;
+    if (Array.isArray(value)) return value.map((part) => data(part, isOwn));
+    if ('toJSON' in value && typeof value.toJSON === 'function') return data(value.toJSON(), isOwn);
+    // The values of operations must stay distinct, or the stored history would be judged differently.
+    const isOperation = 'process' in value && typeof value.process === 'number';
+    return Object.fromEntries(
+      Object.entries(value).map(([name, part]) => [
+        ownText(name),
+        data(part, isOwn || ownFields.has(name) || (isOperation && name === 'value')),
+      ]),
+    );
+  }
+  return { text, ownText, data: <Value>(value: Value) => data(value, false) as Value };
+}
+
+/** A server echoes a credential as it came, or as its URL or JSON library writes it. Logs are read byte by byte, line by line. */
+function spellings(credential: string): readonly string[] {
+  return [credential, decoded(credential), ...credential.split(/\r?\n/)].flatMap((plain) => {
+    const inJson = JSON.stringify(plain).slice(1, -1);
+    const bytes = Buffer.from(plain);
+    const inForm = new URLSearchParams([['', plain]]).toString().slice(1);
+    const inUrl = encodeURIComponent(bytes.toString());
+    return [plain, inJson, inJson.replaceAll('/', '\\/'), inUrl, inForm, bytes.toString('latin1')];
+  });
+}
+
+function replacing(credentials: readonly string[]): (text: string) => string {
+  const sources = credentials.map((one) => {
+    const literal = one.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
+    return one.length < 8 ? `(?<![A-Za-z0-9])${literal}(?![A-Za-z0-9])` : literal;
+  });
+  const known = new RegExp(sources.join('|') || '(?!)', 'g');
+  // The name stays, so that a reader can tell which credential was there.
+  const masked = (found: string): string => {
+    const [label = '', name = ''] = /^([A-Za-z_.-]+)[ =](?=[^=])/.exec(found) ?? [];
+    return /^(Bearer|Basic)$/.test(name) || isCredentialName(name) ? label + MASKED : MASKED;
+  };
+  return (text) =>
+    patterns.reduce((rest, pattern) => rest.replace(pattern, `$1${MASKED}`), text.replace(known, masked));
+}
+
+/** Masks the start of a credential at the end of an excerpt, which was cut before any masking. */
+function withoutPrefix(text: string, credential: string): string {
+  const head = credential.slice(0, MIN_PREFIX);
+  let rest = text;
+  for (let start = rest.indexOf(head); start >= 0; start = rest.indexOf(head, start + 1)) {
+    let end = start;
+    while (end < rest.length && rest[end] === credential[end - start]) end += 1;
+    const isCut = rest[end] === '…' || (!isWord(rest.slice(start, end)) && /^["\n]?$/.test(rest[end] ?? ''));
+    if (isCut) rest = rest.slice(0, start) + MASKED + rest.slice(end);
+  }
+  return rest;
+}
+
+/** Masks an error in place, so that its class still decides the exit code. */
+export function maskedError(thrown: unknown, mask: Mask): unknown {
+  if (!(thrown instanceof Error)) return thrown;
+  // A usage error names files and settings, which a password may resemble.
+  const masked = thrown.name === 'Misuse' ? mask.ownText : mask.text;
+  return Object.defineProperties(thrown, {
+    message: { value: masked(thrown.message) },
+    stack: { value: masked(thrown.stack ?? thrown.message) },
+  });
+}
