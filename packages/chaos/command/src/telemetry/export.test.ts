@@ -1,6 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { createServer, type IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { buffer } from 'node:stream/consumers';
+import { gunzipSync } from 'node:zlib';
 import { resultSchema } from '@qflow/chaos-core';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { exportTelemetry } from './export.ts';
@@ -23,8 +25,8 @@ beforeEach(async () => {
   received = [];
   status = 200;
   server = createServer(async (request, response) => {
-    let body = '';
-    for await (const part of request) body += part;
+    const bytes = await buffer(request);
+    const body = String(request.headers['content-encoding'] === 'gzip' ? gunzipSync(bytes) : bytes);
     received.push({ path: request.url, headers: request.headers, body });
     response.writeHead(status).end(status === 200 ? '{}' : 'no such tenant');
   });
@@ -42,7 +44,7 @@ const spansIn = (body: string) => JSON.parse(body).resourceSpans[0].scopeSpans[0
 
 test('sends nothing where nobody configured it', async () => {
   expect(await sent({})).toEqual([]);
-  expect(await sent({ OTEL_EXPORTER_OTLP_ENDPOINT: endpoint, OTEL_SDK_DISABLED: 'true' })).toEqual([]);
+  expect(await sent({ OTEL_EXPORTER_OTLP_ENDPOINT: endpoint, OTEL_SDK_DISABLED: 'TRUE' })).toEqual([]);
   expect(received).toEqual([]);
 });
 
@@ -84,4 +86,33 @@ test('says in a line what did not arrive and why, without address, headers or an
   expect(await sent({ OTEL_EXPORTER_OTLP_METRICS_ENDPOINT: 'nowhere' })).toEqual([
     'Warning: metrics were not sent to an address that is none: ERR_INVALID_URL',
   ]);
+});
+
+test.each([
+  ['shop', { OTEL_RESOURCE_ATTRIBUTES: 'team=a, service.name=shop', OTEL_SERVICE_NAME: '' }],
+  ['cart', { OTEL_RESOURCE_ATTRIBUTES: 'service.name=shop', OTEL_SERVICE_NAME: 'cart' }],
+  ['qflow-chaos', {}],
+])('the service is %s with %o', async (name, variables) => {
+  await sent({ OTEL_EXPORTER_OTLP_TRACES_ENDPOINT: endpoint, ...variables });
+
+  expect(received[0]?.body).toContain(`"service.name","value":{"stringValue":"${name}"}`);
+});
+
+test("a signal's own options win, and the query of the endpoint stays", async () => {
+  await sent({
+    OTEL_EXPORTER_OTLP_ENDPOINT: `${endpoint}/otlp/?tenant=a`,
+    OTEL_METRICS_EXPORTER: 'None',
+    OTEL_EXPORTER_OTLP_COMPRESSION: 'none',
+    OTEL_EXPORTER_OTLP_TRACES_COMPRESSION: 'gzip',
+  });
+
+  expect(received).toMatchObject([{ path: '/otlp/v1/traces?tenant=a', headers: { 'content-encoding': 'gzip' } }]);
+  expect(spansIn(received[0]!.body)[0].name).toBe('chaos run');
+});
+
+test('a failure under another protocol says which one is sent', async () => {
+  status = 415;
+  const [note] = await sent({ OTEL_EXPORTER_OTLP_ENDPOINT: endpoint, OTEL_EXPORTER_OTLP_PROTOCOL: 'grpc' });
+
+  expect(note).toContain('it answered 415; the tool sends http/json, not grpc');
 });
