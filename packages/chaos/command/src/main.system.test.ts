@@ -46,7 +46,7 @@ function start(...words: readonly string[]) {
   const ended = new Promise<{ exitCode: number | null; out: string; error: string }>((resolve) => {
     child.on('close', (exitCode) => resolve({ exitCode, ...texts }));
   });
-  return { child, ended };
+  return { child, ended, texts };
 }
 
 test('prints its help', async () => {
@@ -104,21 +104,27 @@ const livingBelow = (directory: string): readonly { readonly pid: number; readon
     }
   });
 
-/** A run whose harm is proved. One that ends before, as on a machine that others keep busy, is followed by another. */
-async function startHarmed(attempt = 1): Promise<ReturnType<typeof start> & { readonly directory: string }> {
-  const directory = `out-${attempt}`;
-  const words = ['--env', 'processes', '--duration', '20s', '--seed', '1', '--out', directory];
-  const started = start('run', 'nodes/multiple-failures', ...words);
-  const history = join(place, directory, 'nodes/multiple-failures/history.jsonl');
-  const isOver = (): boolean => started.child.exitCode !== null || started.child.signalCode !== null;
-  const isProved = (): boolean => existsSync(history) && readFileSync(history, 'utf8').includes('"phase":"proved"');
-  await expect.poll(() => isProved() || isOver(), { timeout: 100_000 }).toBe(true);
-  if (!isOver()) return { ...started, directory };
-  const { out } = await started.ended;
-  // Other tests may starve the host for minutes: then only the time of the test ends the attempts.
-  if (!out.includes('the host was starved')) expect(attempt, out).toBeLessThan(5);
-  return startHarmed(attempt + 1);
-}
+/** Qflow with a crash that lasts until a signal comes. Its healing is verified only once the file `go-on` exists. */
+const heldCrash = `import { existsSync } from 'node:fs';
+import { at, checkers, crash, experiment, qflow, register } from 'qflow-chaos';
+const fault = {
+  ...crash({ nodes: { names: ['n2'] } }),
+  async inject(...given) {
+    await crash(this).inject(...given);
+    return {};
+  },
+  async proveHealed({ clock, processes }, [node]) {
+    while (!existsSync('go-on')) await clock.sleep(10);
+    const state = await processes.state(node);
+    return state === 'running' ? { proved: true, evidence: { state } } : { proved: false, reason: state };
+  },
+};
+const held = experiment({
+  name: 'nodes/held', question: '?', expectation: '!', cluster: { nodes: 4 }, stopConditions: [],
+  workload: register({ ratePerSecond: 15 }), baselineMs: 1000, harmMs: 600_000, recovery: { withinMs: 5000 },
+  timeline: [at(0, fault)], checks: [checkers.linearizable()],
+});
+export default { target: qflow(), experiments: [held] };`;
 
 test.each([
   ['SIGINT', 130],
@@ -127,30 +133,32 @@ test.each([
 ] as const)(
   '%s while a fault harms real processes heals them first, and a second one skips nothing',
   async (signal, code) => {
-    const { child, ended, directory } = await startHarmed();
-    child.stdout.on('data', (bytes: Buffer) => {
-      if (String(bytes).includes('healing first')) child.kill(signal === 'SIGINT' ? 'SIGTERM' : 'SIGINT');
-    });
+    writeFileSync(join(place, 'held.mjs'), heldCrash);
+    const { child, ended, texts } = start('run', 'nodes/held', '--target', 'held.mjs', '--seed', '1', '--out', 'out');
+    const history = join(place, 'out/nodes/held/history.jsonl');
+    const isVerified = (): boolean => existsSync(history) && readFileSync(history, 'utf8').includes('"phase":"proved"');
+    await expect.poll(() => isVerified() || child.exitCode !== null, { timeout: 100_000 }).toBe(true);
+    expect(child.exitCode, texts.out + texts.error).toBeNull();
+
     child.kill(signal);
+    await expect.poll(() => texts.out).toContain('healing first');
+    child.kill(signal === 'SIGINT' ? 'SIGTERM' : 'SIGINT');
+    await expect.poll(() => texts.out).toContain('still healing');
+    writeFileSync(join(place, 'go-on'), '');
 
-    const { exitCode, out } = await ended;
-
-    expect(exitCode).toBe(code);
-    expect(out).toContain('still healing');
-    const result = resultSchema.parse(JSON.parse(readFileSync(join(place, directory, 'result.json'), 'utf8')));
-    const [detail] = result.nodeFailure.details;
-    expect(detail).toMatchObject({ verdict: 'aborted', residue: [], abort: { harmRemovedMs: expect.any(Number) } });
-    expect(out).toContain('harm removed');
-    const { harmRemovedMs, readyMs } = detail!.abort!;
-    console.log(
-      `${signal}: harm removed ${Math.round(harmRemovedMs)} ms after it, all ready after ${Math.round(readyMs)} ms`,
-    );
-    const healed = detail!.faults.filter(({ effective }) => effective !== null).map((fault) => fault.healed);
-    expect(healed, `${JSON.stringify(healed)}\n${out}`).toMatchObject([{ proved: true }]);
+    expect(await ended).toMatchObject({ exitCode: code, out: expect.stringContaining('harm removed') });
+    const result = resultSchema.parse(JSON.parse(readFileSync(join(place, 'out/result.json'), 'utf8')));
+    expect(result.nodeFailure.details).toMatchObject([
+      {
+        verdict: 'aborted',
+        residue: [],
+        abort: { harmRemovedMs: expect.any(Number) },
+        faults: [{ healed: { proved: true } }],
+      },
+    ]);
     expect(livingBelow(place)).toEqual([]);
     expect(await start('recover', '--check').ended).toMatchObject({ exitCode: 0 });
   },
-  300_000,
 );
 
 test('a range of seeds gives the same runs, however many threads they are spread over', async () => {

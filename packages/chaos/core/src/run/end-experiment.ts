@@ -25,9 +25,9 @@ export async function putAway(stage: Stage): Promise<readonly ResidueFinding[]> 
     // Cut short before the phase of healing: it takes place here.
     if (!healing.isClosed) stage.history.phase('heal');
     await injector.healAll();
-    if (cutAtNs !== null) tellAbort(stage, cutAtNs);
     // Faults that are under way end within their own bounds, and are undone once more when they do.
     await attempt('waiting for the faults to end', recover, 60_000, () => stage.injecting);
+    if (cutAtNs !== null && found.length === 0) tellAbort(stage, cutAtNs);
     found.push(...healing.residue());
     await attempt('the scan for residue', recover, 30_000, async () => found.push(...(await cluster.residue())));
   }

@@ -50,6 +50,8 @@ export class FailureInjector {
   readonly #options: InjectorOptions;
   readonly #bounds: InjectorBounds;
   readonly #injections: Injection[] = [];
+  /** These may still take effect after their undo has run, so each confirms its own removal. */
+  readonly #underWay = new Set<Injection>();
   readonly #victims: Victims;
   #over = false;
 
@@ -84,7 +86,11 @@ export class FailureInjector {
   async healAll(): Promise<void> {
     this.#options.healing.close();
     await this.#options.healing.now();
-    await Promise.all(this.#injections.filter(({ state }) => state === 'injected').map((one) => this.#confirm(one)));
+    await Promise.all(
+      this.#injections
+        .filter((one) => one.state === 'injected' && !this.#underWay.has(one))
+        .map((one) => this.#confirm(one)),
+    );
   }
 
   /** The run is over: what a fault that hung does from now on is not followed any more. */
@@ -162,6 +168,7 @@ export class FailureInjector {
     const { cluster, healing, history, sinceStartMs, onStage } = this.#options;
     const { fault } = injection.opportunity.entry;
     injection.state = 'injected';
+    this.#underWay.add(injection);
     injection.injectedAtMs = sinceStartMs();
     onStage?.(describeFault(fault), 'injected');
 
@@ -183,8 +190,12 @@ export class FailureInjector {
       // One that hangs may do its harm later still, after its undo has run.
       if (thrown instanceof TookTooLong) this.#healWhenLate(injection, deed);
     }
-    // Harm that was under way while the run was healed for good is undone once more.
-    if (healing.isClosed) await injection.scope.again();
+    if (healing.isClosed) {
+      // Harm that was under way while the run was healed for good is undone once more.
+      await injection.scope.again();
+      await this.#confirm(injection);
+    }
+    this.#underWay.delete(injection);
   }
 
   async #prove(injection: Injection, captured: Json): Promise<void> {

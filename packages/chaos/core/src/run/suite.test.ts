@@ -305,6 +305,34 @@ test('an abort takes harm away at once, and a restart may take its time', async 
   ]);
 });
 
+test('an abort between the journal entry and the kill reports the removal after the kill, and verifies it', async () => {
+  const interruption = new AbortController();
+  const late: Fault = {
+    ...crash({ nodes: { names: ['n2'] } }),
+    async inject({ clock, processes }, [node], healing) {
+      await healing.register({ undo: 'processes.start', node: 'n2' });
+      interruption.abort(new Interrupted('SIGINT'));
+      await clock.sleep(150);
+      await processes!.kill(node!);
+      return null;
+    },
+  };
+  const environment = fakeEnvironment();
+  // As on a busy disk: the first undo finds nothing to do, and the kill lands while the journal records that.
+  const write = async (): Promise<void> => environment.clusters[0]!.clock.sleep(200);
+  const place = memoryPlace();
+  const open: typeof place.open = async (name) => ({ ...(await place.open(name)), journal: { write } });
+
+  const { detail } = await run({
+    environment,
+    changes: { timeline: [at(0, late)] },
+    more: { signal: interruption.signal, place: { ...place, open } },
+  });
+
+  expect(detail).toMatchObject({ verdict: 'aborted', residue: [], faults: [{ healed: { proved: true } }] });
+  expect(detail.abort!.harmRemovedMs).toBeGreaterThan(150);
+});
+
 test('a failure and what is left are told to whoever asked, and what is left opens the breaker', async () => {
   const sent: Alert[] = [];
   const { results, environment, exitCode } = await run({
