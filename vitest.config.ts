@@ -28,7 +28,6 @@ export default defineConfig({
     testTimeout: 120_000,
     hookTimeout: 120_000,
     expect: { poll: { timeout: 30_000 } },
-    silent: 'passed-only',
     setupFiles: ['scripts/tests/same-properties.ts'],
     reporters: ['default', new SkipReporter(), ...(report === undefined ? [] : ['json'])],
     ...(report === undefined ? {} : { outputFile: { json: report } }),

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { seedCount } from '../../../../../scripts/tests/seeds.ts';
 import type { History, Json, OperationEvent } from '../history/history.ts';
 import { type Random, randomOf } from '../testing/random.ts';
 import { storeHistory } from '../testing/stores.ts';
@@ -39,7 +40,7 @@ function careless(workload: 'list-append' | 'rw-register', random: Random): Hist
 
 const checkers = { 'list-append': listAppend, 'rw-register': rwRegister };
 
-const OF = 4000;
+const OF = seedCount(500, 4_000);
 
 describe.each(['list-append', 'rw-register'] as const)('%s', (workload) => {
   const cases = Array.from({ length: OF }, (_, seed) => {

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { seedCount } from '../../../../../scripts/tests/seeds.ts';
 import { defaultSnapshots } from '../configuration.ts';
 import { consensusLogName } from '../consensus/vote-log.ts';
 import type { Operation } from '../ledger/request.ts';
@@ -228,7 +229,7 @@ test('a node tells of a damaged log of the epoch before, in which its state stil
 
 test('in many worlds with crashes and lost messages, no write is lost and nobody disagrees', () => {
   const problems: string[] = [];
-  for (let seed = 1; seed <= 8; seed += 1) {
+  for (let seed = 1; seed <= seedCount(3, 8); seed += 1) {
     const cluster = new SeatedCluster({ seed, link: { loss: seed % 2 === 0 ? 0.1 : 0 } }, [3, 1]);
     const written = new Map<string, string>();
     let next = 0;

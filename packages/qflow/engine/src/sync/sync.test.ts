@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { seedCount } from '../../../../../scripts/tests/seeds.ts';
 import type { Message } from '../consensus/messages.ts';
 import { contradictions } from '../consensus/testing/small-cluster.ts';
 import { consensusLogName } from '../consensus/vote-log.ts';
@@ -121,12 +122,12 @@ describe('a node that is further behind than its peers keep blocks', () => {
         expect(cluster.until(() => hasSynced(cluster)() || votes(), 60_000)).toBe(true);
         isWhole(cluster);
       }),
-      { numRuns: 8, examples: [[4265, false]] },
+      { numRuns: seedCount(3, 8), examples: [[4265, false]] },
     );
   }, 600_000);
 
   test('does not give up a snapshot that its peers have, though a third of all messages is lost', () => {
-    for (let seed = 1; seed <= 8; seed += 1) {
+    for (let seed = 1; seed <= seedCount(2, 8); seed += 1) {
       const link = { delayMs: 5, jitterMs: 10, loss: 0.3 };
       const cluster = leftBehind({ seed, link, snapshots: { everyBlocks: 30 } });
       cluster.restart(3);
@@ -300,7 +301,7 @@ describe('a node that dies while it takes, writes or fetches a snapshot', () => 
         expect(cluster.of('log-set-aside')).toEqual([]);
         isWhole(cluster);
       }),
-      { numRuns: 40 },
+      { numRuns: seedCount(8, 40) },
     );
   }, 600_000);
 

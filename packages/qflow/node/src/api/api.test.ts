@@ -12,7 +12,7 @@ import {
   type PublishAnswer,
 } from '@qflow/engine';
 import { Hono } from 'hono';
-import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { type NodeMetrics, nodeMetrics } from '../metrics/node-metrics.ts';
 import type { Scarcity } from '../pressure/pressure.ts';
 import { proofFromJson } from './answer-json.ts';
@@ -767,7 +767,7 @@ describe('documents', () => {
   test('an update that waits when the node stops may have happened; a later one surely has not', async () => {
     node.documentAnswer = 'never';
     const waiting = put({ value: '2' });
-    await vi.waitFor(() => expect(node.updates.length).toBe(1));
+    await expect.poll(() => node.updates.length).toBe(1);
     refusing.abort();
     givingUp.abort();
     expect(await (await waiting).json()).toMatchObject({ error: { code: 'stopping', outcome: 'info' } });

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { seedCount } from '../../../../../../scripts/tests/seeds.ts';
 import { spendingOf } from '../../budget/budget.ts';
 import type { Json } from '../../history/history.ts';
 import { operations } from '../../history/operations.ts';
@@ -61,7 +62,8 @@ test.each<[string, string, Script<Json>]>([
   const model = models.get(name)!({});
   let bad = 0;
   let decided = 0;
-  for (let seed = 0; seed < 1500; seed += 1) {
+  const seeds = seedCount(300, 1_500);
+  for (let seed = 0; seed < seeds; seed += 1) {
     const random = randomOf(seed);
     const shape = {
       operations: 8 + random.below(28),
@@ -78,6 +80,6 @@ test.each<[string, string, Script<Json>]>([
     if (!linearizable) bad += 1;
     expect({ seed, linearizable: decision.linearizable }).toEqual({ seed, linearizable });
   }
-  expect(bad).toBeGreaterThan(300);
-  expect(decided).toBeGreaterThan(1000);
+  expect(bad).toBeGreaterThan(seeds / 5);
+  expect(decided).toBeGreaterThan((2 * seeds) / 3);
 });
