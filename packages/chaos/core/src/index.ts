@@ -1,6 +1,14 @@
 export type { Client, Outcome, PlannedOperation } from './cluster/client.ts';
 export { MISMATCH } from './cluster/client.ts';
 export type { Cluster, ClusterNode, Holdings, HostReading, Observation, RunClock } from './cluster/cluster.ts';
+export {
+  type Command,
+  type CommandHost,
+  type CommandUndo,
+  DEFAULT_COMMAND_TIMEOUT_MS,
+  MAX_COMMAND_TIMEOUT_MS,
+  type ProgramExit,
+} from './cluster/commands.ts';
 export type { Conditions } from './cluster/conditions.ts';
 export type {
   AppliedRule,
@@ -108,12 +116,14 @@ export type { Shrunk } from './exploration/shrink/shrink.ts';
 export { shrink } from './exploration/shrink/shrink.ts';
 export { simplerValues } from './exploration/shrink/simpler-values.ts';
 export * from './faults/catalogue.ts';
+export { type CommandFaultOptions, commandFault } from './faults/command-fault.ts';
 export { describeFault } from './faults/describe.ts';
 export type { Fault, FaultData, Proof } from './faults/fault.ts';
 export type { FloodOptions } from './faults/flood.ts';
 export type { LieOptions } from './faults/lie.ts';
 export type { MessageFaultOptions } from './faults/message-fault.ts';
 export type { RunawayStepsOptions } from './faults/runaway-steps.ts';
+export { whyNotFillable } from './faults/victim-placeholders.ts';
 export { recordHistory } from './history/record.ts';
 export { markCatalogue, marksOf } from './marks/catalogue.ts';
 export type { Mark } from './marks/mark.ts';

@@ -3,6 +3,7 @@ export type { DeploymentOptions } from './deployment/safety-net.ts';
 export { type CommandAlertOptions, commandAlert } from './host/alerts/command.ts';
 export { type WebhookOptions, webhook } from './host/alerts/webhook.ts';
 export { hostClock } from './host/clock.ts';
+export { hostCommands } from './host/commands/host-commands.ts';
 export { compileSparingly } from './host/compile-sparingly.ts';
 export { programOf, stateOf } from './host/identity.ts';
 export { commandProbe, webProbe } from './host/probes.ts';

@@ -107,7 +107,7 @@ export async function run(names: readonly string[], flags: RunFlags, io: Io, cat
       runId,
       version: version(),
       lever,
-      place: runPlace({ directory, hasProcesses: environment.name !== 'simulation' }),
+      place: runPlace({ directory, runId, hasProcesses: environment.name !== 'simulation' }),
       reporters: [
         console,
         ...(request.own === null ? [] : [dropData(directory.path), ...(request.own.reporters ?? [])]),

@@ -100,17 +100,20 @@ function demands({ rules, alerts }: RunRequest): readonly string[] {
 /** The commands that would run: how nodes are started, and what is done to them. */
 function commandPlan(experiment: Experiment, { environment, target }: RunRequest): readonly string[] {
   const { commands } = environment;
-  if (commands === undefined) return [];
-  const start = target.commandLine?.(0);
+  const start = commands && target.commandLine?.(0);
   const lines = [
     ...(start === undefined ? [] : [`start: ${start}`]),
-    ...needsOf(experiment).flatMap((need) => {
-      const command = commands[need] ?? harmNamed(need)?.command ?? null;
+    ...new Set(experiment.timeline.flatMap(ownCommands)),
+    ...(commands === undefined ? [] : needsOf(experiment)).flatMap((need) => {
+      const command = commands?.[need] ?? harmNamed(need)?.command ?? null;
       return command === null ? [] : [`${need}: ${command}`];
     }),
   ];
   return lines.map((line, place) => `  ${place === 0 ? 'commands' : '        '}  ${line}`);
 }
+
+const ownCommands = ({ fault: { name, commands } }: TimelineEntry): readonly string[] =>
+  commands === undefined ? [] : [`${name}: ${commands.inject}`, `${name}, verify: ${commands.verify}`];
 
 function conditionsPlan(experiment: Experiment, { rules, settings }: RunRequest): readonly string[] {
   if (!settings.safetyChecks) return ['  stops at  nothing: safetyChecks is off'];
@@ -138,6 +141,7 @@ function undoPlan(experiment: Experiment, { settings, environment }: RunRequest)
       const needs = [...('when' in starts ? [stopArmed.name] : []), ...fault.needs];
       // Last in, first out.
       const how = needs.reverse().flatMap((need) => harmNamed(need)?.undone ?? []);
+      if (fault.commands !== undefined) how.unshift(fault.commands.undo);
       return `${fault.name}: ${[...new Set(how)].join(', then ')}; at the latest after ${seconds(greatestDurationMs(opportunity, harmMs))}`;
     });
   if (plans.length === 0) return [];

@@ -7,10 +7,11 @@ export interface RunPlaceOptions {
   readonly directory: RunDirectory;
   /** Whether nodes are processes, which leave data and logs and outlive a framework that dies. */
   readonly hasProcesses: boolean;
+  readonly runId: string;
 }
 
 /** Where a run leaves what it finds: a folder an experiment, each line written as it happens. */
-export function runPlace({ directory, hasProcesses }: RunPlaceOptions): RunPlace {
+export function runPlace({ directory, hasProcesses, runId }: RunPlaceOptions): RunPlace {
   return {
     calendar: () => new Date().toISOString(),
     monotonicMs: () => performance.now(),
@@ -22,13 +23,17 @@ export function runPlace({ directory, hasProcesses }: RunPlaceOptions): RunPlace
         ? await syncedJournal(join(folder, 'undo.jsonl'))
         : plainJournal(join(folder, 'undo.jsonl'));
       const deployment = join(folder, 'deployment');
+      const { hostCommands } = await import('@qflow/environments');
+      const commands = hostCommands({ runId, directory: folder });
 
       return {
         ...(hasProcesses ? { directory: deployment } : {}),
         journal,
+        commands,
         historyLine: history.write,
 
         async close() {
+          await commands.close();
           await journal.close();
           history.close();
           const written = {

@@ -1,6 +1,7 @@
 import type { Json } from '@qflow/checkers';
 import type { Random } from '@qflow/ports';
 import type { Client, PlannedOperation } from './client.ts';
+import type { CommandControl } from './commands.ts';
 import type {
   DiskControl,
   HarmControl,
@@ -45,6 +46,8 @@ export interface RunClock {
   nowNs(): number;
   /** Resolves after `delayMs`; rejects with the signal's reason when aborted first. */
   sleep(delayMs: number, signal?: AbortSignal): Promise<void>;
+  /** Stops virtual time until this real work is done. Absent where time is real. */
+  holdDuring?(work: Promise<void>): Promise<void>;
 }
 
 /**
@@ -58,6 +61,8 @@ export interface Cluster {
   readonly clock: RunClock;
   readonly random: Random;
 
+  /** Added by the run, in every environment. */
+  readonly commands?: CommandControl;
   readonly processes?: ProcessControl;
   readonly disks?: DiskControl;
   readonly harms?: HarmControl;
@@ -68,6 +73,9 @@ export interface Cluster {
 
   /** A client that asks `node` first. Each has a name of its own, so that its requests are its own. */
   client(node: ClusterNode): Client;
+
+  /** Where a program on this machine finds the node, for the placeholders of commands. */
+  locate?(node: ClusterNode): { readonly url: string | null; readonly dataDirectory?: string };
 
   /** Asks every node for its state, in parallel; a node that does not answer within `withinMs` has `answered: false`. */
   observe(withinMs: number): Promise<readonly Observation[]>;

@@ -1,8 +1,9 @@
 import { bounded, messageOf } from './bounded.ts';
 import type { RunClock } from './cluster.ts';
+import type { CommandHost } from './commands.ts';
 import type { Journal } from './journal.ts';
 import type { ResidueFinding } from './residue.ts';
-import { type Lifted, type Undo, undoSchema } from './undo.ts';
+import { type Lifted, parsedUndo, type Undo } from './undo.ts';
 
 /** What must be undone, last in, first out. Every entry is in the journal, synced, before its harm is done. */
 export interface Healing {
@@ -29,6 +30,8 @@ export interface HealingOptions {
    * all is as it was: a node that runs again, and is not ready yet.
    */
   undo(undo: Undo, lifted: Lifted): Promise<void>;
+  /** Journals and runs the undos of kind `command`. Absent: they are refused. */
+  readonly commands?: Pick<CommandHost, 'register' | 'undo'>;
   /** How long one undo may take before it counts as failed. Default 20 seconds. */
   readonly undoWithinMs?: number;
   /** The greatest duration of harm whose scope names none, in milliseconds. Default one hour. */
@@ -83,6 +86,16 @@ export class RunHealing implements Healing {
     };
   }
 
+  get hasCommands(): boolean {
+    return this.#entries.some(({ undo }) => undo.undo === 'command');
+  }
+
+  /** Undoes only the faults that the end of the cluster would leave in effect. Resolves with the failures. */
+  async undoCommands(): Promise<readonly ResidueFinding[]> {
+    await this.#heal(this.#entries.filter(({ undo }) => undo.undo === 'command'));
+    return this.residue().filter(({ kind }) => kind === 'command');
+  }
+
   /** From now on nothing can be registered, so no harm can begin. */
   close(): void {
     this.#closed = true;
@@ -110,13 +123,16 @@ export class RunHealing implements Healing {
   async #register(wanted: Undo, scope: Entry[], notAfterMs: number): Promise<void> {
     if (this.#closed) throw new HealingClosed(`${wanted.undo} comes too late: the run is being healed for good`);
     // What cannot be read from the journal could not be undone by anyone else, so its harm is not done.
-    const undo = undoSchema.parse(wanted);
+    const undo = parsedUndo(wanted);
+    const { journal, commands } = this.#options;
+    if (undo.undo === 'command' && commands === undefined) throw new Error('the place of this run cannot run commands');
     this.#registered += 1;
     const entry: Entry = { id: this.#registered, undo, scope, state: 'registered', liftedAtNs: null };
     // On the stack before it is durable: a healing that begins meanwhile finds it, and an undo without harm does nothing.
     this.#entries.push(entry);
     scope.push(entry);
-    await this.#options.journal.write({ entry: 'registered', id: entry.id, undo, notAfterMs });
+    if (undo.undo === 'command') await commands!.register(undo, notAfterMs);
+    else await journal.write({ entry: 'registered', id: entry.id, undo, notAfterMs });
     if (this.#closed) throw new HealingClosed(`${undo.undo} comes too late: the run is being healed for good`);
   }
 
@@ -135,13 +151,14 @@ export class RunHealing implements Healing {
   }
 
   async #undo(entry: Entry, beganNs: number): Promise<void> {
-    const { clock, journal, undo, undoWithinMs = 20_000 } = this.#options;
+    const { clock, journal, commands, undo, undoWithinMs = 20_000 } = this.#options;
     try {
       let liftedAtNs: number | null = null;
       const lifted: Lifted = (when) => {
         liftedAtNs ??= when === 'before' ? beganNs : clock.nowNs();
       };
-      await bounded(clock, undoWithinMs, entry.undo.undo, () => undo(entry.undo, lifted));
+      if (entry.undo.undo === 'command') await commands!.undo(entry.undo);
+      else await bounded(clock, undoWithinMs, entry.undo.undo, () => undo(entry.undo, lifted));
       lifted();
       entry.liftedAtNs = liftedAtNs;
       entry.state = 'undone';
@@ -150,6 +167,7 @@ export class RunHealing implements Healing {
       entry.state = 'failed';
       this.#report(entry, messageOf(thrown));
     }
+    if (entry.undo.undo === 'command') return;
     try {
       await journal.write(
         entry.state === 'undone'
@@ -163,9 +181,10 @@ export class RunHealing implements Healing {
   }
 
   #report(entry: Entry, reason: string): void {
+    const action = entry.undo.undo === 'command' ? `removing ${kindOf(entry.undo)} from` : `${entry.undo.undo} of`;
     this.#residue.set(entry.id, {
       kind: entry.undo.undo,
-      what: `${entry.undo.undo} of ${ownerOf(entry.undo)} failed: ${reason}`,
+      what: `${action} ${ownerOf(entry.undo)} failed: ${reason}`,
       remedy: 'run "qflow-chaos recover"',
     });
   }
@@ -213,10 +232,14 @@ function batches(entries: readonly Entry[]): readonly (readonly Entry[])[] {
   return found;
 }
 
-const kindOf = (undo: Undo): string => (undo.undo === 'lift' ? undo.harm : undefined) ?? undo.undo;
+const kindOf = (undo: Undo): string => {
+  if (undo.undo === 'command') return undo.fault ?? 'a fault';
+  return (undo.undo === 'lift' ? undo.harm : undefined) ?? undo.undo;
+};
 
 const ownerOf = (undo: Undo): string => {
   if (undo.undo === 'lift') return undo.on;
+  if (undo.undo === 'command') return undo.on ?? 'the system';
   return 'node' in undo ? undo.node : `process ${undo.process.pid}`;
 };
 

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { commandUndoSchema } from './commands.ts';
 import { processIdentitySchema as process } from './process-identity.ts';
 import { releasedUndoSchema } from './released-undo.ts';
 
@@ -38,7 +39,10 @@ const presentUndoSchema = z.discriminatedUnion('undo', [
     descriptors: z.int().positive().optional(),
     /** The limit of memory that it had, in bytes, null for none, for the same. */
     dataBytes: z.int().positive().nullable().optional(),
+    /** The fault cannot outlive the cluster's processes. Without this or `process`, the entry stays open until it is verified. */
+    endsWithCluster: z.literal(true).optional(),
   }),
+  commandUndoSchema,
 ]);
 
 /**
@@ -46,6 +50,18 @@ const presentUndoSchema = z.discriminatedUnion('undo', [
  * another process can carry it out. Keyed on what was captured at that time; never looked up again.
  */
 export const undoSchema = z.union([presentUndoSchema, releasedUndoSchema]);
+
+/** @throws TypeError in one line, for the author of a fault */
+export function parsedUndo(wanted: Undo): Undo {
+  const { data } = undoSchema.safeParse(wanted);
+  if (data !== undefined) return data;
+  const [issue] = presentUndoSchema.safeParse(wanted).error?.issues ?? [];
+  const why =
+    issue === undefined || issue.path[0] === 'undo'
+      ? `no watchdog knows this kind; use { undo: 'command', run, verify }`
+      : [issue.path.join('.'), issue.message].filter((part) => part !== '').join(': ');
+  throw new TypeError(`the undo "${wanted.undo}" is not valid: ${why}`);
+}
 
 export type Undo = z.infer<typeof presentUndoSchema>;
 export type Lift = Extract<Undo, { readonly undo: 'lift' }>;

@@ -22,6 +22,10 @@ export function whyNotOffered(
   experiment: Pick<Experiment, 'timeline'>,
   { environment, target, elsewhere = [] }: Place,
 ): string | null {
+  const external = experiment.timeline.find(({ fault }) => fault.commands !== undefined)?.fault.name;
+  if (external !== undefined && environment.name === 'simulation') {
+    return `Fault "${external}" runs commands, which cannot reach simulated nodes. Run it with --env processes.`;
+  }
   const needs = needsOf(experiment);
   const withheld = needs.find((need) => target.offers?.includes(need) === false);
   if (withheld !== undefined) {

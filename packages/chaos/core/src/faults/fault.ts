@@ -17,6 +17,10 @@ export interface Fault {
   readonly undoes?: readonly string[];
   /** Whom it harms; resolved by the injector, and shown to the gate, before anything is done. */
   readonly nodes: NodeSelection;
+  /** Added to the time that `inject` and `prove` may each take. */
+  readonly timeoutMs?: number;
+  /** Its command lines, for a dry run. They may hold secrets, and are in no result. */
+  readonly commands?: { readonly inject: string; readonly verify: string; readonly undo: string };
 
   /** How reports tell of it: `{ nodes: 'killed' }` or `{ cluster: 'network cut' }`. Absent: they quote `describe()`. */
   readonly wording?: { readonly nodes: string } | { readonly cluster: string };

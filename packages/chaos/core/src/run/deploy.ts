@@ -18,6 +18,7 @@ import type { ExperimentPlace } from './place.ts';
 import { whileItRuns } from './run-clock.ts';
 import { ExperimentOver, type PhaseName, type Stage } from './stage.ts';
 import { tellHoldings } from './tell-holdings.ts';
+import { withCommands } from './with-commands.ts';
 
 export interface ExperimentRequest {
   readonly experiment: Experiment;
@@ -61,7 +62,8 @@ export async function deploy(request: ExperimentRequest, history: RecordedHistor
     ...(place.journal.path === undefined ? {} : { undoJournal: place.journal.path }),
     ...(signal === undefined ? {} : { signal }),
   });
-  const { cluster, end } = whileItRuns(deployed);
+  const added = withCommands(deployed, place.commands, history);
+  const { cluster, end } = whileItRuns(deployed, added.cluster);
   // For environments that have no clock before their cluster runs.
   history.startClock(cluster.clock);
 
@@ -79,6 +81,7 @@ export async function deploy(request: ExperimentRequest, history: RecordedHistor
   });
 
   const healing = new RunHealing({
+    ...added.healing,
     journal: place.journal,
     clock: cluster.clock,
     undo: (undo, lifted) => cluster.undo(undo, lifted),

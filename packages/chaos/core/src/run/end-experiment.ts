@@ -30,6 +30,9 @@ export async function putAway(stage: Stage): Promise<readonly ResidueFinding[]> 
     if (cutAtNs !== null && found.length === 0) tellAbort(stage, cutAtNs);
     found.push(...healing.residue());
     await attempt('the scan for residue', recover, 30_000, async () => found.push(...(await cluster.residue())));
+  } else if (healing.hasCommands) {
+    healing.close();
+    found.push(...(await healing.undoCommands()));
   }
   await stage.host.readWithin(clock, 5_000).catch((thrown) => failed('reading the host', 'none is needed', thrown));
   injector.end();

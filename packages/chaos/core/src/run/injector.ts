@@ -175,7 +175,8 @@ export class FailureInjector {
     const before = history.deeds();
     let deed: Promise<Json> | undefined;
     try {
-      const captured = await bounded(cluster.clock, this.#bounds.injectWithinMs, `injecting "${fault.name}"`, () => {
+      const withinMs = this.#bounds.injectWithinMs + (fault.timeoutMs ?? 0);
+      const captured = await bounded(cluster.clock, withinMs, `injecting "${fault.name}"`, () => {
         deed = fault.inject(this.#clusterFor(fault), injection.victims, injection.scope);
         return deed;
       });
@@ -201,7 +202,8 @@ export class FailureInjector {
   async #prove(injection: Injection, captured: Json): Promise<void> {
     const { cluster, history, onStage } = this.#options;
     const { fault } = injection.opportunity.entry;
-    const found = await bounded(cluster.clock, this.#bounds.proveWithinMs, `proving "${fault.name}"`, () =>
+    const withinMs = this.#bounds.proveWithinMs + (fault.timeoutMs ?? 0);
+    const found = await bounded(cluster.clock, withinMs, `proving "${fault.name}"`, () =>
       fault.prove(this.#clusterFor(fault), injection.victims, captured),
     ).catch((thrown): Proof => ({ proved: false, reason: messageOf(thrown) }));
 

@@ -1,4 +1,5 @@
 import type { HistoryEvent } from '@qflow/checkers';
+import type { CommandHost } from '../cluster/commands.ts';
 import type { Journal } from '../cluster/journal.ts';
 
 /** Where a run leaves what it finds, and what it knows of the world outside the clusters: a port of the framework. */
@@ -16,6 +17,8 @@ export interface ExperimentPlace {
   /** For node data and logs; absent where nodes leave nothing on a real disk. */
   readonly directory?: string;
   readonly journal: Journal;
+  /** Absent: faults that need commands are refused. */
+  readonly commands?: CommandHost;
   /** One event of the history as JSON, without a line break. Never throws: what cannot be written, `close` says. Absent: nobody reads it. */
   historyLine?(line: string): void;
   /** The same event as it is in memory: writing it as JSON and reading it again takes longer than most of what is done with it. */

@@ -4,7 +4,10 @@ import type { Cluster } from '../cluster/cluster.ts';
  * The cluster by a clock that stands still once the run is over: whoever sleeps by it then never wakes. A fault that looks again and
  * again for what never comes would go on for ever, and in virtual time without a pause.
  */
-export function whileItRuns(cluster: Cluster): { readonly cluster: Cluster; end(): void } {
+export function whileItRuns(
+  cluster: Cluster,
+  added: Partial<Cluster> = {},
+): { readonly cluster: Cluster; end(): void } {
   let isOver = false;
   const goOn = (): Promise<void> | undefined => (isOver ? new Promise(() => undefined) : undefined);
   const clock: Cluster['clock'] = {
@@ -14,8 +17,9 @@ export function whileItRuns(cluster: Cluster): { readonly cluster: Cluster; end(
       await goOn();
     },
   };
+  const replaced = { ...added, clock };
   const member = (name: PropertyKey): unknown => {
-    const value = name === 'clock' ? clock : Reflect.get(cluster, name, cluster);
+    const value = Reflect.get(Object.hasOwn(replaced, name) ? replaced : cluster, name);
     return typeof value === 'function' ? value.bind(cluster) : value;
   };
   return {

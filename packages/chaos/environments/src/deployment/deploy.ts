@@ -329,6 +329,7 @@ function assemble(request: DeployRequest, grounds: Grounds, closing: Closing): C
 
     observe: (withinMs) =>
       Promise.all(nodes.map((found) => observeAt(found.node, lastEndpointOf(found), prepared, withinMs))),
+    locate: (node) => ({ url: lastEndpointOf(nodeOf(node)), dataDirectory: nodeOf(node).specification.dataDirectory }),
     undo: (undo, lifted) => undoOn(undo, byName, harmed, lifted),
     uncared: () => (isStopped ? null : watchdog.lost()),
     residue: async () => (isStopped ? leftBehind(nodes, mark, network) : harmed.residue()),

@@ -2,10 +2,11 @@ import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { DeployRequest } from '@qflow/chaos-core';
 import { identityOf } from '../host/identity.ts';
+import { closeEntries, openEntries } from '../host/journal-lines.ts';
 import { markOf } from '../host/marks.ts';
 import { removeRunRecord, writeRunRecord } from '../host/run-records.ts';
 import { stateDirectory } from '../host/state-directory.ts';
-import { finishJournal } from '../host/watchdog/reap.ts';
+import { endsWithCluster } from '../host/undo-lifetime.ts';
 import { startWatchdog, type Watchdog } from '../host/watchdog/watchdog.ts';
 import type { Closing } from './close-in-reverse.ts';
 import { type DeploymentJournal, openDeploymentJournal } from './journal.ts';
@@ -65,8 +66,9 @@ export async function spreadSafetyNet(
   closing.add('the record of the run', async () => {
     // What is not known to be undone stays recorded, for a later recovery.
     if (isRestored) {
-      await Promise.all(journals.map(finishJournal));
-      await removeRunRecord(record);
+      const open = journals.flatMap(openEntries);
+      await closeEntries(open.filter(endsWithCluster));
+      if (open.every(endsWithCluster)) await removeRunRecord(record);
     }
   });
   closing.add('the processes', async () => {

@@ -1,11 +1,13 @@
 import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import type { ProcessIdentity } from '@qflow/chaos-core';
+import { isCommandJournal } from './commands/trust.ts';
 import { stateOf } from './identity.ts';
+import { closeEntries, labelOf, openEntries, unfinishedIds, unreadableIn } from './journal-lines.ts';
 import { markedProcesses } from './marked-processes.ts';
 import { partsOf } from './marks.ts';
-import { type FoundRecord, type RunRecord, readRunRecords, removeRunRecord } from './run-records.ts';
-import { finishJournal, type Reaped, reap, unfinishedIds, unfinishedUndos, unreadableIn } from './watchdog/reap.ts';
+import { type FoundRecord, type RunRecord, readRunRecords, removeRunRecord, stateOfRecord } from './run-records.ts';
+import { type Reaped, reap } from './watchdog/reap.ts';
 
 /** What a run that is over, or dead, left on this machine. */
 export interface Leftover {
@@ -49,7 +51,11 @@ export function findLeftovers(state: string, directories: readonly string[] = []
   const asked = directories.map((directory) => realpathSync(directory));
   const counts = (directory: string): boolean => asked.length === 0 || asked.some((one) => isWithin(one, directory));
 
-  const recorded = records.flatMap((found) => ofRecord(found, lives, counts, living));
+  const hasCommands = ({ journals }: Leftover): boolean => journals.some((path) => isCommandJournal(path, state));
+  // Undo commands first: they may need the nodes.
+  const recorded = records
+    .flatMap((found) => ofRecord(found, lives, counts, living))
+    .sort((one, other) => Number(hasCommands(other)) - Number(hasCommands(one)));
   const known = new Set(readable.flatMap(({ journals }) => journals).map(real));
   const unrecorded = asked.flatMap((directory) =>
     ofJournals(
@@ -137,7 +143,7 @@ const looked = (
   marks,
   journals,
   unfinished: journals.reduce((sum, path) => sum + unfinishedIds(path).length, 0),
-  undos: journals.flatMap(unfinishedUndos),
+  undos: journals.flatMap(openEntries).map(labelOf),
   living: living.filter(({ mark }) => marks.includes(mark)).map(({ process }) => process),
   unreadable: journals.flatMap(unreadableIn),
 });
@@ -163,12 +169,15 @@ export async function recover(leftover: Leftover, force = false): Promise<Recove
   const { marks, journals, record, unreadable, watchdog } = leftover;
   await untilGone(watchdog);
   const did: Reaped[] = [];
-  const reaped = await reap({ marks, journals }, async (one) => void did.push(one));
+  const state = record === null ? undefined : stateOfRecord(record);
+  const reaped = await reap({ marks, journals, state }, async (one) => void did.push(one));
   const left = [...new Set([...unreadable, ...reaped])];
   if (left.length > 0 && !force) {
     return { did, left };
   }
-  await Promise.all(journals.map((path) => finishJournal(path)));
+  if (force) {
+    await closeEntries(journals.flatMap(openEntries), { givenUp: true });
+  }
   if (record !== null) {
     await removeRunRecord(record);
   }

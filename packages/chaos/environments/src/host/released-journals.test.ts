@@ -8,6 +8,7 @@ import { stateOf } from './identity.ts';
 import { processesWith } from './marked-processes.ts';
 import { limitOpenFiles, openFilesOf } from './open-files.ts';
 import { findLeftovers, recover } from './recovery.ts';
+import { writeRunRecord } from './run-records.ts';
 import { signal, untilState } from './signals.ts';
 import { spawnProcess } from './spawned-process.ts';
 import { readUndoJournal, unfinished } from './undo-journal.ts';
@@ -73,6 +74,17 @@ const kinds: Readonly<Record<string, (undo: string) => Promise<Left>>> = {
   'processes.start': async (undo) => ({ undo: { undo, node: 'n1' } }),
   async 'processes.launch'(undo) {
     const command = { executable: '/bin/sleep', arguments: ['600'], environment: {}, directory: '/' };
+    // That version recorded its runs too. Without the record, no program is started from a journal.
+    const [gone, journals] = [await killed(), [join(place, 'undo.jsonl')]];
+    await writeRunRecord(state, {
+      runId: 'r',
+      startedAt: 'then',
+      directory: place,
+      mark: place,
+      journals,
+      framework: gone,
+      watchdog: gone,
+    });
     return {
       with: { undo: 'processes.start', node: 'n1' },
       undo: { undo, node: 'n1', process: await killed(), key: place, command },
@@ -113,7 +125,7 @@ test.each(Object.keys(kinds))('%s', async (kind) => {
   const undos = [...(left.with === undefined ? [] : [left.with]), left.undo];
   const lines = undos.map((undo, place) => ({ entry: 'registered', id: place + 1, undo, notAfterMs: 3_600_000 }));
   const journal = join(place, 'undo.jsonl');
-  writeFileSync(journal, lines.map((line) => `${JSON.stringify(line)}\n`).join(''));
+  writeFileSync(journal, lines.map((line) => `${JSON.stringify(line)}\n`).join(''), { mode: 0o600 });
   expect(readUndoJournal(journal).unreadable).toEqual([]);
   expect(unfinished(readUndoJournal(journal).entries)).toHaveLength(undos.length);
   expect(describeUndo[kind]).toMatch(/ /);

@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import type { ProcessIdentity } from '@qflow/chaos-core';
 import { identityOf } from './identity.ts';
 import { removeWholeFile, writeWholeFile } from './whole-file.ts';
@@ -24,6 +24,9 @@ export interface FoundRecord {
   readonly record: RunRecord | null;
 }
 
+/** Below the state directory: a private folder for each journal of command undos. */
+export const commandsFolder = 'commands';
+
 const folder = 'runs';
 const suffix = '.json';
 let written = 0;
@@ -38,7 +41,16 @@ export async function writeRunRecord(state: string, record: RunRecord): Promise<
   return path;
 }
 
-export const removeRunRecord = (path: string): Promise<boolean> => removeWholeFile(path);
+export const stateOfRecord = (path: string): string => dirname(dirname(path));
+
+/** Removes its private journals too, which may hold secrets. */
+export function removeRunRecord(path: string): Promise<boolean> {
+  for (const journal of recordOf(textOf(path) ?? '')?.journals ?? []) {
+    const own = dirname(resolve(journal));
+    if (dirname(own) === resolve(stateOfRecord(path), commandsFolder)) rmSync(own, { recursive: true, force: true });
+  }
+  return removeWholeFile(path);
+}
 
 /** Every record of this user on this machine. */
 export function readRunRecords(state: string): readonly FoundRecord[] {

@@ -16,11 +16,17 @@ export interface VirtualClock extends RunClock {
 export function virtualClock(world: World): VirtualClock {
   /** How to tell each sleeper that its time will not come. */
   const waiting = new Set<(thrown: unknown) => void>();
+  const held = new Set<Promise<void>>();
   let isTurning = false;
   let hasSettled = false;
 
   /** A turn of the platform's loop: every promise that hangs on what has happened has gone on when it is over. */
-  const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
+  const turn = (): Promise<void> => new Promise((resolve) => setImmediate(unlessHeld, resolve));
+
+  function unlessHeld(resolve: () => void): void {
+    if (held.size === 0) resolve();
+    else void Promise.allSettled(held).then(() => setImmediate(unlessHeld, resolve));
+  }
 
   // Only when something was settled: a turn costs more than most events.
   function pump(): Promise<void> | undefined {
@@ -54,6 +60,12 @@ export function virtualClock(world: World): VirtualClock {
 
   return {
     nowNs: () => Math.round(world.clock.monotonicMs() * 1e6),
+
+    holdDuring(work) {
+      held.add(work);
+      hasSettled = true;
+      return work.finally(() => held.delete(work));
+    },
 
     settled() {
       hasSettled = true;

@@ -1,4 +1,6 @@
+import { isCommandJournal } from '../commands/trust.ts';
 import { readRunRecords, removeRunRecord } from '../run-records.ts';
+import { untilState } from '../signals.ts';
 import { openSyncedLines, type SyncedLines } from '../synced-lines.ts';
 import { undoProcess } from '../undo-executors.ts';
 import { goodbye, ready, tookOver, type WatchdogOrders } from './orders.ts';
@@ -21,7 +23,20 @@ for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
 let opening: Promise<SyncedLines> | undefined;
 async function report(said: object): Promise<void> {
   opening ??= openSyncedLines(orders.report);
-  await (await opening).append({ at: new Date().toISOString(), ...said });
+  // A full disk or a deleted directory must not keep the undos from running.
+  await opening.then((lines) => lines.append({ at: new Date().toISOString(), ...said })).catch(() => undefined);
+}
+
+/** Undo commands may need the nodes, so their watchdog gets this head start. */
+const commandsFirstMs = 10_000;
+
+async function untilCommandsAreUndone({ state, journals, mark }: WatchdogOrders): Promise<void> {
+  const hasCommands = (paths: readonly string[]): boolean => paths.some((path) => isCommandJournal(path, state));
+  if (state === undefined || hasCommands(journals)) return;
+  const records = readRunRecords(state).flatMap(({ record }) => record ?? []);
+  const pid = records.find((record) => record.mark === mark)?.framework.pid;
+  const siblings = records.filter((record) => record.framework.pid === pid && hasCommands(record.journals));
+  await Promise.all(siblings.map(({ watchdog }) => untilState(watchdog, ['gone'], commandsFirstMs)));
 }
 
 let isOver = false;
@@ -32,7 +47,8 @@ async function takeOver(why: string): Promise<void> {
   isOver = true;
   clearInterval(ticking);
   await report({ did: tookOver, why, mark: orders.mark });
-  const left = await reap({ marks: [orders.mark], journals: orders.journals }, report);
+  await untilCommandsAreUndone(orders).catch(() => undefined);
+  const left = await reap({ marks: [orders.mark], journals: orders.journals, state: orders.state }, report);
   if (left.length === 0 && orders.state !== undefined) {
     const own = readRunRecords(orders.state).filter(({ record }) => record?.mark === orders.mark);
     await Promise.all(own.map(({ path }) => removeRunRecord(path)));

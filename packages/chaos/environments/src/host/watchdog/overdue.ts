@@ -1,6 +1,7 @@
+import { entryOf } from '../journal-lines.ts';
 import { readLines } from '../synced-lines.ts';
 import type { ProcessUndo } from '../undo-executors.ts';
-import { entryOf, processUndoOf } from './reap.ts';
+import { processUndoOf } from './reap.ts';
 
 /** Harm that is still there after its greatest duration. */
 export interface Overdue {

@@ -1,12 +1,16 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { dirname, isAbsolute, relative, resolve } from 'node:path';
 import type { ProcessIdentity } from '@qflow/chaos-core';
+import { isCommandJournal, whyUntrusted } from '../commands/trust.ts';
+import { type CommandEntry, isCommandUndo, undoCommands } from '../commands/undo.ts';
 import { readHarmFile } from '../harm-file.ts';
 import { isAnyStopped, isOfThisBoot, stateOf } from '../identity.ts';
+import { closeEntries, entryOf, labelOf, type OpenEntry, openEntries, unreadableIn } from '../journal-lines.ts';
 import { type Launch, standingFor } from '../launch.ts';
 import { processesMarked } from '../marked-processes.ts';
-import { openSyncedLines, readLines } from '../synced-lines.ts';
+import { readLines } from '../synced-lines.ts';
 import { type ProcessUndo, processUndoIn, undoProcess } from '../undo-executors.ts';
+import { endsWithCluster } from '../undo-lifetime.ts';
 
 /** What was done about one process. */
 export interface Reaped {
@@ -21,17 +25,62 @@ export interface ReapOrders {
   /** Every living process that carries one of these marks is ended. */
   readonly marks: readonly string[];
   readonly journals: readonly string[];
+  /** The user's state directory. Programs are started only from journals that a record there names. */
+  readonly state?: string | undefined;
 }
 
 /**
- * Ends every process of the run, stopped ones too, and resumes the stopped ones that the run only attached to.
- * Goes on whatever fails; reports each deed. When nothing is left, which it verifies, the journals say so too.
+ * Runs the command undos, ends every process of the run, stopped ones too, and restores those that the run only attached to.
+ * Goes on whatever fails; reports each deed. The journals call an entry undone only once that is verified.
  * Resolves with what it could not undo or not verify, in words.
  */
 export async function reap(orders: ReapOrders, report: (reaped: Reaped) => Promise<void>): Promise<readonly string[]> {
-  const journalled = orders.journals.flatMap((path) =>
-    readLines(path).values.flatMap((line) => processUndoOf(line, path)),
-  );
+  const { journals, state } = orders;
+  const unreadable = journals.flatMap(unreadableIn);
+  const openCommands = await reapCommands(orders);
+  const left = [...(await reapProcesses(orders, report)), ...unreadable];
+
+  const open = journals.flatMap(openEntries).filter((entry) => !isOwnCommand(entry, state));
+  const isKnown = (entry: OpenEntry): boolean =>
+    endsWithCluster(entry) || (entry.undo.undo === 'lift' && processUndoOf(entry, entry.journal).length > 0);
+  if (left.length === 0) {
+    await closeEntries(open.filter(isKnown));
+  }
+  const unknown = open.filter((entry) => !isKnown(entry)).map((entry) => stillOpen(entry, whyNotRun(entry, state)));
+  return [...new Set([...openCommands, ...left, ...unknown])];
+}
+
+const stillOpen = (entry: OpenEntry, reason: string): string => `"${labelOf(entry)}" is not undone (${reason})`;
+
+const isOwnCommand = ({ journal, undo }: OpenEntry, state: string | undefined): boolean =>
+  isCommandUndo(undo) && isCommandJournal(journal, state) && whyUntrusted(journal, state) === null;
+
+const whyNotRun = ({ journal, undo }: OpenEntry, state: string | undefined): string =>
+  undo.undo === 'command'
+    ? `not run, because ${whyUntrusted(journal, state) ?? 'no run of this user wrote this entry'}`
+    : 'this version does not know how; undo it by hand';
+
+async function reapCommands({ journals, state }: ReapOrders): Promise<readonly string[]> {
+  const own = journals.flatMap(openEntries).filter((entry): entry is CommandEntry => isOwnCommand(entry, state));
+  const lastFirst = own.toReversed();
+  const reasons = await undoCommands(lastFirst);
+  return reasons.flatMap((reason, index) => (reason === null ? [] : [stillOpen(lastFirst[index]!, reason)]));
+}
+
+async function reapProcesses(
+  orders: ReapOrders,
+  report: (reaped: Reaped) => Promise<void>,
+): Promise<readonly string[]> {
+  /** Why an undo failed, or may not be tried. */
+  const failures = new Map<ProcessUndo, string>();
+  const journalled = orders.journals.flatMap((path) => {
+    const undos = readLines(path).values.flatMap((line) => processUndoOf(line, path));
+    for (const launch of undos.filter(isLaunch)) {
+      const untrusted = whyUntrusted(path, orders.state);
+      if (untrusted !== null) failures.set(launch, `not started, because ${untrusted}`);
+    }
+    return undos;
+  });
   const ends = journalled.filter(({ undo }) => undo === 'processes.end');
   const resumes = journalled.filter(({ undo }) => undo === 'processes.resume');
   const lifts = journalled.filter(isLift);
@@ -47,7 +96,7 @@ export async function reap(orders: ReapOrders, report: (reaped: Reaped) => Promi
     await carryOut([lift]);
   }
   await carryOut(resumes);
-  await carryOut(launches);
+  await carryOut(launches.filter((launch) => !failures.has(launch)));
 
   const left = [
     ...[...ends, ...unnamed()].filter(({ process }) => stateOf(process) !== 'gone'),
@@ -57,13 +106,16 @@ export async function reap(orders: ReapOrders, report: (reaped: Reaped) => Promi
   left.push(
     ...launches
       .filter((launch) => isOfThisBoot(launch.process) && standingFor(launch) === null)
-      .map(({ node, command }) => `${node} (${command.executable}) does not run`),
+      .map((launch) => `${launch.node} (${launch.command.executable}) does not run${causeOf(launch)}`),
+    ...lifts
+      .filter((lift) => lift.file === undefined && failures.has(lift))
+      .map((lift) => `${lift.on} does not have its limit back${causeOf(lift)}`),
   );
-  left.push(...orders.journals.flatMap(unreadableIn));
-  if (left.length === 0) {
-    await Promise.all(orders.journals.map(finishJournal));
+  return left;
+
+  function causeOf(undo: ProcessUndo): string {
+    return failures.has(undo) ? ` (${failures.get(undo)})` : '';
   }
-  return [...new Set(left)];
 
   function unnamed(): readonly ProcessUndo[] {
     return orders.marks.flatMap(processesMarked).map((process) => ({ undo: 'processes.end', process }));
@@ -78,6 +130,7 @@ export async function reap(orders: ReapOrders, report: (reaped: Reaped) => Promi
             await report(done);
           }
         } catch (error) {
+          failures.set(undo, (error as Error).message);
           await report({ ...done, failed: (error as Error).message });
         }
       }),
@@ -92,65 +145,10 @@ const isThere = ({ file, harm }: Extract<ProcessUndo, { readonly undo: 'lift' }>
 const isLaunch = (undo: ProcessUndo): undo is Launch => undo.undo === 'processes.launch';
 
 /** The nodes that a journal says were to be started again, and not that they were. */
-export function nodesToStart(path: string): readonly string[] {
-  const lines = readLines(path).values.map(entryOf);
-  const open = new Set(unfinishedIds(path));
-  return lines.flatMap(({ entry, id, undo }) => {
-    const { undo: kind, node } = (undo ?? {}) as { readonly undo?: unknown; readonly node?: unknown };
-    const isOpen = entry === 'registered' && id !== undefined && open.has(id);
-    return isOpen && kind === 'processes.start' && typeof node === 'string' ? [node] : [];
-  });
-}
-
-/** Writes down that everything that this journal names is undone. For a deployment of which nothing is left. */
-export async function finishJournal(path: string): Promise<void> {
-  const ids = unfinishedIds(path);
-  if (ids.length === 0) {
-    return;
-  }
-  const journal = await openSyncedLines(path);
-  await Promise.all(ids.map((id) => journal.append({ entry: 'undone', id })));
-  await journal.close();
-}
-
-/** What was registered and never undone, whatever it is. */
-export function unfinishedIds(path: string): readonly number[] {
-  const open = new Set<number>();
-  for (const { entry, id } of readLines(path).values.map(entryOf)) {
-    if (id !== undefined && entry === 'registered') {
-      open.add(id);
-    }
-    if (id !== undefined && entry === 'undone') {
-      open.delete(id);
-    }
-  }
-  return [...open];
-}
-
-/** What would undo each entry that is not undone: its kind, and whom it names. */
-export function unfinishedUndos(path: string): readonly string[] {
-  const open = new Set(unfinishedIds(path));
-  return readLines(path)
-    .values.map(entryOf)
-    .flatMap(({ entry, id, undo }) => {
-      if (entry !== 'registered' || id === undefined || !open.has(id)) {
-        return [];
-      }
-      const { undo: kind, harm, on, node, process, rule, owner } = (undo ?? {}) as Readonly<Record<string, unknown>>;
-      const { pid } = (process ?? {}) as { readonly pid?: unknown };
-      const whom = [harm, on, node, rule, owner, pid === undefined ? undefined : `process ${pid}`].filter(
-        (one) => one !== undefined,
-      );
-      return [[kind ?? 'unknown', ...whom].join(' ')];
-    });
-}
-
-/** Lines that may have named something to undo. The half line that a crash leaves was never relied on. */
-export const unreadableIn = (path: string): readonly string[] => {
-  const { values, unreadable } = readLines(path);
-  const lost = unreadable.length + values.filter((value) => entryOf(value).id === undefined).length;
-  return lost === 0 ? [] : [`${lost} lines of ${path} cannot be read`];
-};
+export const nodesToStart = (path: string): readonly string[] =>
+  openEntries(path).flatMap(({ undo: { undo, node } }) =>
+    undo === 'processes.start' && typeof node === 'string' ? [node] : [],
+  );
 
 /**
  * The process undo that a line of this journal registers, if it does. No file is touched but below the directory that the
@@ -173,25 +171,4 @@ function real(path: string): string {
   } catch {
     return resolve(path);
   }
-}
-
-interface Line {
-  readonly entry?: unknown;
-  readonly id?: number;
-  readonly undo?: object;
-  readonly notAfterMs?: number;
-}
-
-/** A line of a journal as far as it is one. Checked by hand: the watchdog has to be small and quick, and loads no library. */
-export function entryOf(line: unknown): Line {
-  const { entry, id, undo, notAfterMs } = (line ?? {}) as { readonly [name in keyof Line]: unknown };
-  if (!Number.isSafeInteger(id)) {
-    return {};
-  }
-  return {
-    entry,
-    id: id as number,
-    ...(typeof undo === 'object' && undo !== null ? { undo } : {}),
-    ...(typeof notAfterMs === 'number' ? { notAfterMs } : {}),
-  };
 }

@@ -6,13 +6,13 @@ import type { ProcessIdentity } from '@qflow/chaos-core';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { entryFile } from '../entry-file.ts';
 import { identityOf, stateOf } from '../identity.ts';
+import { unfinishedIds } from '../journal-lines.ts';
 import { processesMarked } from '../marked-processes.ts';
 import { processTable } from '../process-tables/of-this-machine.ts';
 import { signal, untilState } from '../signals.ts';
 import { type SpawnedProcess, spawnProcess } from '../spawned-process.ts';
 import { openSyncedLines, readLines } from '../synced-lines.ts';
 import { followHarm } from './overdue.ts';
-import { unfinishedIds } from './reap.ts';
 import { startWatchdog } from './watchdog.ts';
 
 const mark = `watchdog-test-${process.pid}`;

@@ -100,6 +100,7 @@ async function attached(request: DeployRequest, options: DeploymentOptions, clos
     },
 
     observe: (withinMs) => Promise.all(nodes.map((node) => observe(node, prepared, withinMs))),
+    locate: (node) => ({ url: nodeOf(node).address }),
     undo: (undo, lifted) => undoOn(undo, byName, harmed, lifted),
     uncared: () => (isStopped ? null : net.watchdog.lost()),
     residue: async () => nodes.flatMap(residueOf),
