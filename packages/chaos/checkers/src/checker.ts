@@ -32,6 +32,16 @@ export interface Checker {
   /** The same check for a system that survives so many faulty nodes. Absent: it is the same for all. */
   tolerating?(tolerance: number): Checker;
 
+  /** The promise that it holds a system to. `consistency`: it forbids stale reads. `failover`: it bounds an outage. */
+  readonly promise?: 'consistency' | 'failover';
+  /** The same check with bounds that allow for a slower system; they never become stricter. */
+  relaxedTo?(terms: {
+    readonly failoverMs?: number | undefined;
+    readonly withinMs?: number | undefined;
+    /** Share of the experiment's own request rate that is sent, at most 1. */
+    readonly loadShare: number;
+  }): Checker;
+
   /** Never throws for a well-formed history; silence (nothing to judge) is `inconclusive`, not `pass`. */
   check(history: History): Verdict;
 }

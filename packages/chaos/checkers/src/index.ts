@@ -4,6 +4,7 @@ export { consistentVotes } from './agreement/consistent-votes.ts';
 export type { Budget } from './budget/budget.ts';
 export type { Checker } from './checker.ts';
 export { convergence } from './convergence/convergence.ts';
+export { eventuallyConsistent } from './convergence/eventually-consistent.ts';
 export type { MergeLaws } from './convergence/merge-laws.ts';
 export { mergeLaws } from './convergence/merge-laws.ts';
 export type { DeliveredToAllOptions } from './delivery/causal-order.ts';

@@ -34,6 +34,7 @@ export function linearizable({ model, budget = {}, startingWith, ...options }: L
   return {
     name: 'linearizable',
     isFinalOnceFailed: true,
+    promise: 'consistency',
 
     check(history) {
       const spending = spendingOf(budget);

@@ -9,9 +9,11 @@ export interface CompletedOperationsOptions {
 }
 
 /** Enough operations succeeded for the other checks to mean something; else the run is inconclusive. */
-export function completedOperations({ atLeast, phase }: CompletedOperationsOptions): Checker {
+export function completedOperations(options: CompletedOperationsOptions): Checker {
+  const { atLeast, phase } = options;
   return {
     name: 'completed-operations',
+    relaxedTo: ({ loadShare }) => completedOperations({ ...options, atLeast: Math.ceil(atLeast * loadShare) }),
 
     check(history) {
       const completed = operations(history).filter(

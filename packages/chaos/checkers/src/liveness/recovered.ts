@@ -6,6 +6,8 @@ import { type Evidence, fail, inconclusive, pass } from '../verdict.ts';
 export interface RecoveredOptions {
   /** From the moment of the deed to the completion of the first successful operation that was invoked after it. */
   readonly withinMs: number;
+  /** The bound after a healing, where it differs. */
+  readonly healedWithinMs?: number;
   /** Which moments of a deed are followed by a recovery. By default both: proved harm, and the healing of it. */
   readonly after?: readonly ('proved' | 'healed')[];
   /** With more nodes harmed than this nobody can be served. By default any harm can be recovered from while it lasts. */
@@ -19,15 +21,20 @@ export interface RecoveredOptions {
  * next harm cuts short, and that is more than is tolerated, says nothing either: what counts is the one after it. A
  * pass says the times in `measured`.
  */
-export function recovered({
-  withinMs,
-  after = ['proved', 'healed'],
-  tolerance = Number.POSITIVE_INFINITY,
-}: RecoveredOptions): Checker {
+export function recovered(options: RecoveredOptions): Checker {
+  const { healedWithinMs = options.withinMs, after = ['proved', 'healed'], tolerance = Infinity } = options;
+  const boundOf = ({ phase }: DeedEvent): number => (phase === 'healed' ? healedWithinMs : options.withinMs);
   return {
     name: 'recovered',
     timing: true,
-    tolerating: (nodes) => recovered({ withinMs, after, tolerance: Math.min(tolerance, nodes) }),
+    tolerating: (nodes) => recovered({ ...options, tolerance: Math.min(tolerance, nodes) }),
+    promise: 'failover',
+    relaxedTo: ({ failoverMs = 0, withinMs = 0 }) =>
+      recovered({
+        ...options,
+        withinMs: Math.max(options.withinMs, failoverMs),
+        healedWithinMs: Math.max(healedWithinMs, failoverMs, withinMs),
+      }),
 
     check(history) {
       const done = history.events.filter(isDeed);
@@ -42,6 +49,7 @@ export function recovered({
       const unjudged: DeedEvent[] = [];
 
       for (const deed of deeds) {
+        const withinMs = boundOf(deed);
         const first = answered.find(({ invocation }) => invocation.index > deed.index);
         const tookMs = (time: number) => (time - deed.time) / 1e6;
         const what = `"${deed.f}" ${deed.phase}`;
@@ -74,7 +82,9 @@ export function recovered({
       if (silent === undefined) {
         return measured.length > 0 ? pass(measured) : inconclusive('the next harm cut each recovery short');
       }
-      return inconclusive(`no load for ${withinMs} ms after "${silent.f}" ${silent.phase} (event ${silent.index})`);
+      return inconclusive(
+        `no load for ${boundOf(silent)} ms after "${silent.f}" ${silent.phase} (event ${silent.index})`,
+      );
     },
   };
 }

@@ -4,6 +4,7 @@ import {
   describeFault,
   describeStop,
   type Experiment,
+  failoverWaitMs,
   fitted,
   greatestDurationMs,
   greatestHarm,
@@ -42,10 +43,14 @@ function planOf(experiment: Experiment, request: RunRequest, obstacle: string | 
   const { nodes } = experiment.cluster;
   // What is unknown stands in the obstacle.
   const tolerance = toleranceOf(target, nodes) ?? 0;
-  const harmMs = settings.duration ?? experiment.harmMs;
-  const stretch = harmMs / experiment.harmMs;
   // Every draw uses its opportunity: the worst that any seed could choose.
-  const worst = greatestHarm(scheduleOf(experiment, settings, { unit: () => 0 }), tolerance, nodes);
+  const schedule = scheduleOf(experiment, settings, { unit: () => 0 });
+  const worst = greatestHarm(schedule, tolerance, nodes);
+  const harmMs = settings.duration ?? experiment.harmMs;
+  const stretch = schedule.harmMs / experiment.harmMs;
+  // The entries as the run injects them: at its intensity.
+  const entries = [...new Set(schedule.opportunities.map(({ entry }) => entry))];
+  const promises = tolerance === 0 ? undefined : experiment.terms?.promises;
   const limit = limitOf({ nodes, tolerance, experiment, ceiling: settings.blastRadius });
 
   return [
@@ -53,8 +58,11 @@ function planOf(experiment: Experiment, request: RunRequest, obstacle: string | 
     `  question  ${experiment.question}`,
     `  cluster   ${nodes} nodes, survives ${tolerance}; ${experiment.workload.ratePerSecond} operations a second of the workload "${experiment.workload.name}"`,
     `  harm      ${seconds(harmMs)} long${settings.failureRate === 0 ? ', but a control run: failureRate is 0' : ''}`,
+    ...(harmMs > schedule.harmMs
+      ? [`            in rounds of ${seconds(schedule.harmMs)}; the system recovers after each`]
+      : []),
     ...(experiment.order === 'drawn' ? ['            one after the other; the seed draws their order, such as'] : []),
-    ...experiment.timeline.map((entry) => `            ${entryOf(entry, stretch, settings.failureRate)}`),
+    ...entries.map((entry) => `            ${entryOf(entry, stretch, settings.failureRate)}${holdOf(entry, promises)}`),
     `  victims   ${whomPlan(nodes, request.rules.protectedNodes)}`,
     ...commandPlan(experiment, request),
     ...undoPlan(experiment, request),
@@ -83,6 +91,11 @@ function entryOf({ starts, fault, lastsMs, repeats }: TimelineEntry, stretch: nu
       ? ''
       : `; up to ${repeats.times} times more, every ${seconds(repeats.everyMs * stretch)}, each with probability ${failureRate}`;
   return `${moment}: ${describeFault(fault)}, ${end}${again}`;
+}
+
+function holdOf({ awaitsFailover }: TimelineEntry, promises: RunRequest['target']['promises']): string {
+  if (awaitsFailover !== true || promises === undefined) return '';
+  return `; the timeline waits up to ${seconds(failoverWaitMs(promises))} for a failover`;
 }
 
 /** What the user demands of every run, and who is told. */

@@ -10,6 +10,7 @@ export interface Promises {
 
 /** The terms on which a system is tested: its guarantees, and the pace that it can take. */
 export interface Terms {
+  /** With promises, even empty ones, the timeline waits for the system, and recovery means seconds of steady service. */
   readonly promises?: Promises | undefined;
   /** Longest time from the start of a node until it is ready. */
   readonly startsWithinMs?: number | undefined;

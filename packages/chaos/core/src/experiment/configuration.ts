@@ -41,6 +41,8 @@ export const runConfigurationSchema = z.strictObject({
   timeline: z.array(entryDataSchema),
   /** As in the experiment; absent: as the timeline is written. */
   order: z.literal('drawn').optional(),
+  /** A longer `duration` repeats the timeline. Absent: it stretches the timeline, as stored runs expect. */
+  hasRounds: z.literal(true).optional(),
   /** Clients ask nothing more once the harm is over: no later request wakes whoever forgot to go on. Absent: they go on asking. */
   endsQuietly: z.literal(true).optional(),
   /** Clients stop asking at `harmMs`, though some nodes stay dead for longer. Meanwhile the others are looked at. */

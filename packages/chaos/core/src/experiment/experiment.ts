@@ -1,5 +1,6 @@
 import type { Checker } from '@qflow/checkers';
 import type { Conditions } from '../cluster/conditions.ts';
+import type { Terms } from '../cluster/promises.ts';
 import type { Workload } from '../workloads/workload.ts';
 import type { RunConfiguration } from './configuration.ts';
 import type { StopCondition } from './stop-condition.ts';
@@ -31,6 +32,8 @@ export interface Experiment {
 
   /** Greatest share of nodes harmed at once, all running faults together. Default: the target's tolerance. */
   readonly blastRadius?: number;
+  /** Its question has no answer with fewer victims, so a small blast radius does not reduce them. */
+  readonly needsAllVictims?: true;
   /** Declares harm past what is survivable, on purpose; the gate refuses it otherwise. */
   readonly beyondTolerance?: {
     readonly nodes: number;
@@ -42,7 +45,7 @@ export interface Experiment {
   /** Before any harm: the least share of due operations that succeed. Default 0.95. */
   readonly steadyState?: { readonly successShare: number };
   readonly baselineMs: number;
-  /** Length of the harm window; `--duration` replaces it. */
+  /** Length of the harm window; `--duration` stretches it, or repeats it. */
   readonly harmMs: number;
   readonly timeline: readonly TimelineEntry[];
   /**
@@ -75,6 +78,9 @@ export interface Experiment {
 
   /** What was left out of it for the target that it is run with. */
   readonly leftOut?: readonly LeftOut[];
+
+  /** The terms of the target that it was fitted to. */
+  readonly terms?: Pick<Terms, 'promises' | 'startsWithinMs'>;
 
   /** What it was configured with, where that was not its own. */
   readonly configuration?: RunConfiguration;

@@ -4,7 +4,9 @@ import { describeFault } from '../faults/describe.ts';
 import { whyBlind, whyUnknown } from './evidence.ts';
 import type { Experiment, LeftOut } from './experiment.ts';
 import { type Offer, type Place, whyNotOffered } from './offer.ts';
+import { withinRadius } from './radius.ts';
 import { apart, whyNotAmong } from './resize.ts';
+import { withTerms } from './terms.ts';
 import { startOf, type TimelineEntry } from './timeline.ts';
 
 /** Why the experiment cannot run here, and where it would, or null when it can. Compared as data; nothing is started. */
@@ -29,9 +31,35 @@ export function fitted(experiment: Experiment, place: Place): Experiment | strin
     return `The workload "${workload.name}" is not one that target "${target.name}" serves (it serves ${target.workloads.join(', ')}).`;
   }
   const timed = withMoments(experiment, place);
-  const harmed = typeof timed === 'string' ? timed : withHarm(timed, place);
-  return typeof harmed === 'string' ? harmed : withEvidence(harmed, place);
+  const harmed = typeof timed === 'string' ? timed : withSize(timed, place);
+  const judged = typeof harmed === 'string' ? harmed : withEvidence(harmed, place);
+  return typeof judged === 'string' ? judged : withTerms(judged, target, place.settings?.duration ?? judged.harmMs);
 }
+
+/** A cluster grows up to this size to fit a blast radius. */
+const MOST_NODES = 10;
+
+/** In the smallest size that fits the user's blast radius. Where none does, in its usual size: the gate then says why not. */
+function withSize(experiment: Experiment, place: Place): Experiment | string {
+  const { target, settings } = place;
+  const given = target.attached?.nodes ?? target.size;
+  const least = given ?? experiment.cluster.nodes;
+  const usual = withHarm(experiment, place, least);
+  const radius = settings?.blastRadius;
+  // A configuration is replayed as it stands.
+  if (radius === undefined || typeof usual === 'string' || experiment.configuration !== undefined) return usual;
+
+  const most = given !== undefined || experiment.cluster.isFixed === true ? least : Math.max(least, MOST_NODES);
+  for (let size = least; size <= most; size++) {
+    const sized = withHarm(experiment, place, size);
+    const fit = typeof sized === 'string' ? null : withinRadius(sized, radius, toleranceIn(place, size) ?? 0);
+    if (fit !== null) return fit;
+  }
+  return usual;
+}
+
+const toleranceIn = ({ target }: Place, size: number): number | null =>
+  toleranceOf({ tolerance: (nodes) => target.tolerance?.(nodes) ?? Number.NaN }, size);
 
 /** Where nobody tells of a moment, the harm that was to come at it comes at its time, if it may. */
 function withMoments(experiment: Experiment, { environment, target }: Place): Experiment | string {
@@ -53,12 +81,11 @@ function withMoments(experiment: Experiment, { environment, target }: Place): Ex
   return without(leftOut, { ...experiment, timeline });
 }
 
-/** In the target's own size, with as much of the harm as it can suffer here. */
-function withHarm(experiment: Experiment, place: Place): Experiment | string {
+/** In this size, with as much of the harm as the target can suffer here. */
+function withHarm(experiment: Experiment, place: Place, size: number): Experiment | string {
   const { target } = place;
   const written = experiment.cluster.nodes;
-  const size = target.attached?.nodes ?? target.size ?? written;
-  const known = toleranceOf({ tolerance: (nodes) => target.tolerance?.(nodes) ?? Number.NaN }, size);
+  const known = toleranceIn(place, size);
   const tolerance = known ?? 0;
 
   const leftOut: LeftOut[] = [];

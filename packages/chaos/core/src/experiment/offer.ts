@@ -1,6 +1,8 @@
 import type { Environment } from '../cluster/environment.ts';
 import type { Capability } from '../cluster/harms/table.ts';
+import type { Terms } from '../cluster/promises.ts';
 import type { Target } from '../cluster/target.ts';
+import type { ChaosTestConfig } from '../settings/settings.ts';
 import { needsOf } from './define.ts';
 import type { Experiment } from './experiment.ts';
 
@@ -11,8 +13,9 @@ export type Offer = Pick<Environment, 'name' | 'offers' | 'lacks' | 'hasProxies'
 export interface Place {
   readonly environment: Offer;
   /** What it says of itself before anything of it is started. */
-  readonly target: Pick<Target, 'name' | 'workloads'> &
+  readonly target: Pick<Target, 'name' | 'workloads' | keyof Terms> &
     Partial<Pick<Target, 'offers' | 'attached' | 'size' | 'tolerance' | 'dialsDirectly' | 'reports'>>;
+  readonly settings?: Pick<ChaosTestConfig, 'duration' | 'blastRadius'>;
   /** The other environments, to say where something would run that does not run here. */
   readonly elsewhere?: readonly Offer[];
 }

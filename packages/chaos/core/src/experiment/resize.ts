@@ -40,12 +40,17 @@ function leavesQuorum(cut: readonly DirectedLink[], nodes: readonly ClusterNode[
   return cutOff({ names, cut, down: new Set(), quorum: nodes.length - tolerance }).length < nodes.length;
 }
 
-/** In a cluster that does not bear all of it at once, what was to last until the end is healed half-way to the next harm. */
-export function apart(experiment: Experiment, tolerance: number): readonly TimelineEntry[] {
-  const { timeline, cluster, beyondTolerance } = experiment;
+/** The most nodes under fault at once, whichever repetitions a seed picks. */
+export function mostVictims(experiment: Experiment, tolerance: number): number {
   const schedule = scheduleOf(experiment, settingsSchema.parse({ failureRate: 1 }), { unit: () => 0 });
-  const bears = beyondTolerance?.nodes ?? tolerance;
-  if (greatestHarm(schedule, tolerance, cluster.nodes) <= bears) return timeline;
+  return greatestHarm(schedule, tolerance, experiment.cluster.nodes);
+}
+
+/** In a cluster that does not bear all of it at once, what was to last until the end is healed half-way to the next harm. */
+export function apart(experiment: Experiment, tolerance: number, most = Infinity): readonly TimelineEntry[] {
+  const { timeline, beyondTolerance } = experiment;
+  const bears = beyondTolerance?.nodes ?? Math.min(tolerance, most);
+  if (mostVictims(experiment, tolerance) <= bears) return timeline;
   return timeline.map((entry, place) => {
     const next = timeline[place + 1];
     return entry.lastsMs !== undefined || next === undefined

@@ -6,6 +6,7 @@ import type { ChaosTestConfig } from '../settings/settings.ts';
 import { cutOff } from './cut-off-nodes.ts';
 import type { Experiment } from './experiment.ts';
 import { inOrder } from './order.ts';
+import { longestHoldMs } from './terms.ts';
 import { startOf, type TimelineEntry } from './timeline.ts';
 
 /** One opportunity for harm, with its time as the settings stretch it, and whether it is used. */
@@ -14,12 +15,14 @@ export interface Opportunity {
   /** Milliseconds from the start of the harm window. */
   readonly atMs: number;
   readonly lastsMs: number | null;
+  /** Longest time by which waiting for the system may prolong it. */
+  readonly holdMs?: number;
   /** Why it is left out, or null when it is used. */
   readonly leftOut: string | null;
 }
 
 export interface Schedule {
-  /** Length of the harm window in milliseconds. */
+  /** Length of the harm window in milliseconds; in a long run, of one round. */
   readonly harmMs: number;
   readonly opportunities: readonly Opportunity[];
   /** Each waits until the one before is healed, however long that takes. */
@@ -28,13 +31,24 @@ export interface Schedule {
   readonly isControlRun: boolean;
 }
 
+/** Whether a run is long enough to repeat its timeline. Stretched that far, outages would outlast the stop conditions. */
+export function hasRounds(
+  { harmMs, configuration, isStorm }: Experiment,
+  { duration = 0 }: Pick<ChaosTestConfig, 'duration'>,
+): boolean {
+  if (configuration !== undefined) return configuration.hasRounds === true && duration > harmMs;
+  return isStorm !== true && duration >= 2 * harmMs;
+}
+
 /**
  * What a run will do, from the experiment, the settings and the seed alone.
  * The first opportunity of each entry is always used; repetitions with probability `failureRate`; none at rate 0.
- * A fault with a range is as hard as `intensity` says. Another `duration` stretches or shrinks the whole timeline with the window.
+ * A fault with a range is as hard as `intensity` says. Another `duration` stretches or shrinks the whole timeline with the window,
+ * unless the run has rounds: then this is the schedule of one round.
  */
 export function scheduleOf(experiment: Experiment, settings: ChaosTestConfig, random: Pick<Random, 'unit'>): Schedule {
-  const harmMs = settings.duration ?? experiment.harmMs;
+  const harmMs = hasRounds(experiment, settings) ? experiment.harmMs : (settings.duration ?? experiment.harmMs);
+  const holdMs = longestHoldMs(experiment.terms ?? {});
   const stretch = harmMs / experiment.harmMs;
   const isControlRun = settings.failureRate === 0;
 
@@ -47,6 +61,7 @@ export function scheduleOf(experiment: Experiment, settings: ChaosTestConfig, ra
         entry,
         atMs: (startOf(entry) + everyMs * repetition) * stretch,
         lastsMs: entry.lastsMs === undefined ? null : entry.lastsMs * stretch,
+        holdMs: entry.lastsMs === undefined ? holdMs * timeline.length : entry.awaitsFailover === true ? holdMs : 0,
         leftOut: isControlRun ? 'control run: failureRate is 0' : used ? null : 'failureRate left this repetition out',
       };
     });
@@ -62,8 +77,8 @@ const asHardAs = (entry: TimelineEntry, intensity: number): TimelineEntry =>
 const OVERTIME_MS = 120_000;
 
 /** The greatest duration of a fault's harm, in milliseconds from its registration: written to the journal with each undo. */
-export const greatestDurationMs = ({ atMs, lastsMs }: Opportunity, harmMs: number): number =>
-  (lastsMs ?? Math.max(0, harmMs - atMs)) + OVERTIME_MS;
+export const greatestDurationMs = ({ atMs, lastsMs, holdMs = 0 }: Opportunity, harmMs: number): number =>
+  (lastsMs ?? Math.max(0, harmMs - atMs)) + holdMs + OVERTIME_MS;
 
 /** The most nodes that may be harmed at one time, if every fault does what its selection says. */
 export function greatestHarm({ opportunities, harmMs }: Schedule, tolerance: number, size: number): number {
@@ -72,11 +87,8 @@ export function greatestHarm({ opportunities, harmMs }: Schedule, tolerance: num
     const running = used.filter(
       ({ atMs, lastsMs }) => atMs <= timeMs && timeMs < (lastsMs === null ? harmMs : atMs + lastsMs),
     );
-    return harmedTogether(
-      running.map(({ entry: { fault, label } }) => ({ nodes: fault.nodes, cuts: fault.cuts, label })),
-      tolerance,
-      size,
-    );
+    const faults = running.map(({ entry: { fault, label } }) => ({ nodes: fault.nodes, cuts: fault.cuts, label }));
+    return harmedTogether(faults, tolerance, size);
   };
   return used.reduce((most, { atMs }) => Math.max(most, harmedAt(atMs)), 0);
 }
@@ -94,8 +106,12 @@ interface Harm extends Pick<Fault, 'nodes'> {
 export function harmedTogether(faults: readonly Harm[], tolerance: number, size: number): number {
   const nodes = Array.from({ length: size }, (_, index) => ({ name: `n${index + 1}`, index }));
   const own = faults.filter(({ cuts }) => cuts === undefined);
-  const victims = own.reduce((sum, fault) => sum + countOf(fault.nodes, tolerance, size), 0);
   const down = new Set(own.flatMap(({ nodes: chosen }) => (isNamed(chosen) ? chosen.names : [])));
+  // A node that several faults name counts once; a role never picks a node that another fault holds.
+  const picked = own.filter(({ nodes: chosen }) => !isNamed(chosen));
+  const victims = picked.some(({ nodes: chosen }) => chosen === 'all')
+    ? size
+    : picked.reduce((sum, fault) => sum + countOf(fault.nodes, tolerance, size), down.size);
   // Links are cut from the first ones on: victims that have no names are others, where there are any.
   const others = nodes.filter(({ name }) => !down.has(name)).reverse();
   const hit = new Map<string, readonly ClusterNode[]>();

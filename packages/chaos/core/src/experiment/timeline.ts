@@ -17,6 +17,8 @@ export interface TimelineEntry {
   readonly fault: Fault;
   /** Healed alone this long after its proof; absent: with the rest at the end of the harm window. */
   readonly lastsMs?: number;
+  /** On a target with promises, `lastsMs` and the rest of the timeline wait until other nodes have taken over. */
+  readonly awaitsFailover?: true;
   /** Further opportunities for the same harm, each used with probability `failureRate`. */
   readonly repeats?: { readonly everyMs: number; readonly times: number };
   /** Left out, and said to be, where it cannot be done to the target; else the experiment cannot be run there. */
@@ -27,7 +29,7 @@ export interface TimelineEntry {
   readonly orAtOnce?: true;
 }
 
-type EntryOptions = Pick<TimelineEntry, 'label' | 'lastsMs' | 'repeats' | 'ifPossible' | 'judgedBy'>;
+type EntryOptions = Pick<TimelineEntry, 'label' | 'lastsMs' | 'awaitsFailover' | 'repeats' | 'ifPossible' | 'judgedBy'>;
 
 /** The fault, `atMs` after the harm window has begun. */
 export const at = (atMs: number, fault: Fault, options: EntryOptions = {}): TimelineEntry => ({

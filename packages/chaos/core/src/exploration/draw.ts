@@ -5,6 +5,7 @@ import type { Capability } from '../cluster/harms/table.ts';
 import type { EntryData, RunConfiguration } from '../experiment/configuration.ts';
 import type { Experiment } from '../experiment/experiment.ts';
 import { inOrder } from '../experiment/order.ts';
+import { hasRounds } from '../experiment/schedule.ts';
 import type { ChaosTestConfig } from '../settings/settings.ts';
 import { harmsNoMoreThanAllowed } from './allowed.ts';
 import { configured, plainConfiguration, startMsOf } from './configured.ts';
@@ -59,7 +60,7 @@ export function draw(request: DrawRequest): RunConfiguration {
   };
   const damage = drawFurther(experiment, drawn, target, random.stream('damage'));
   const whole = { ...drawn, timeline: [...drawn.timeline, ...damage], isTimed: false };
-  if (!isStorm) return whole;
+  if (!isStorm) return hasRounds(experiment, settings) ? { ...whole, hasRounds: true } : whole;
   return drawBareQuorum({ ...request, random: random.stream('bare') }, drawEnd(whole, random.stream('end')));
 }
 

@@ -12,6 +12,8 @@ export function explicitTimeline(
   faults: readonly Pick<FaultRecord, 'effective' | 'nodes' | 'asked'>[],
   harmMs = configuration.harmMs,
 ): RunConfiguration {
+  // Each round has victims of its own.
+  if (configuration.hasRounds === true) return configuration;
   const stretch = harmMs / configuration.harmMs;
   let record = 0;
   const timeline = configuration.timeline.flatMap((entry) => {

@@ -26,9 +26,9 @@ export function fewDescriptors({ nodes }: FaultOptions): Fault {
     describe: () => `use up the open files of ${describeSelection(nodes)}`,
 
     async inject(cluster, victims, healing) {
-      const limits = await Promise.all(victims.map(async (node) => (await descriptorsOf(cluster, node)).limit));
+      const before = await Promise.all(victims.map((node) => descriptorsOf(cluster, node)));
       await harmEach(cluster, victims, healing, descriptorsExhausted, () => ({}));
-      return limits;
+      return before.map(({ limit, original = limit }) => original);
     },
 
     /** By the kernel's word, and by what becomes of someone new: he is turned away, or finds nothing left for him. */

@@ -130,6 +130,8 @@ export async function deploy(request: ExperimentRequest, history: RecordedHistor
     load: null,
     hasLeaders: true,
     baselineShare: null,
+    readable: [],
+    failovers: [],
     recovery: null,
     liveness: null,
     phaseEndsAtMs: null,

@@ -57,6 +57,7 @@ export function closing(
     faults: stage.injector.usedRecords(),
     recovery: stage.recovery,
     liveness: stage.liveness,
+    failovers: stage.failovers,
     residue,
     starvation: stage.host.starvation(),
     cut,
@@ -168,7 +169,7 @@ function withoutRecovery(judgement: Judgement, { autoRecovery }: ChaosTestConfig
 /** What the settings came to for this experiment. */
 const resolved = ({ settings, schedule, experiment, cluster, baselineShare }: Stage) => ({
   ...settings,
-  duration: schedule.harmMs,
+  duration: settings.duration ?? schedule.harmMs,
   blastRadius: settings.blastRadius ?? experiment.blastRadius ?? cluster.tolerance / cluster.nodes.length,
   baselineShare,
 });

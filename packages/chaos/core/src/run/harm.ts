@@ -1,6 +1,8 @@
 import { conditionsOf } from '../safety/conditions.ts';
 import { monitor } from '../safety/monitor.ts';
 import { watchBareEnd } from './bare-end.ts';
+import { paceOf } from './failover.ts';
+import { runRounds } from './rounds.ts';
 import { endLoadOfSiege, holdOut } from './siege.ts';
 import type { Stage } from './stage.ts';
 import { tellLinks } from './tell-links.ts';
@@ -8,7 +10,8 @@ import { tellLinks } from './tell-links.ts';
 /** The harm window: workload, timeline and monitor side by side. Ends early when the run is cut short. */
 export async function harm(stage: Stage): Promise<void> {
   const { cluster, schedule, experiment, settings, rules, probes, injector, cut } = stage;
-  stage.enter('harm', schedule.harmMs);
+  const harmMs = settings.duration ?? schedule.harmMs;
+  stage.enter('harm', harmMs);
   const watching = new AbortController();
   const watched = monitor(
     {
@@ -18,7 +21,7 @@ export async function harm(stage: Stage): Promise<void> {
       probes,
       tally: stage.load!.tally,
       host: stage.host,
-      harmMs: schedule.harmMs,
+      harmMs,
       onStop: (reason) => cut.abort(reason),
     },
     watching.signal,
@@ -27,7 +30,10 @@ export async function harm(stage: Stage): Promise<void> {
   const told = tellLinks(stage, watching.signal);
   const bare = watchBareEnd(stage, watching.signal);
   const siege = endLoadOfSiege(stage, watching.signal);
-  stage.injecting = injector.run(schedule, cut.signal);
+  const promises = experiment.terms?.promises;
+  const pace = promises && paceOf(stage, promises);
+  stage.injecting =
+    harmMs > schedule.harmMs ? runRounds(stage, harmMs, pace) : injector.run(schedule, cut.signal, pace);
   try {
     await Promise.race([
       Promise.all([stage.injecting, cluster.clock.sleep(schedule.harmMs, cut.signal)]),

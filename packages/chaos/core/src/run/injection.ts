@@ -18,6 +18,8 @@ export interface Injection {
   /** What the fault captured when it was injected. */
   captured: Json;
   state: 'planned' | 'refused' | 'injected' | 'healed';
+  /** Its removal has begun. */
+  isEnding?: true;
   reason?: string;
   injectedAtMs: number | null;
   healedAtMs: number | null;
@@ -42,6 +44,20 @@ export const planned = (opportunity: Opportunity, scope: HealingScope): Injectio
   proof: { proved: false, reason: 'it was not injected' },
   healed: { proved: false, reason: 'it was not injected' },
 });
+
+const limits: readonly string[] = ['resources.memory', 'resources.descriptors'];
+
+/** Whether a fault in force does nothing but set a limit that another fault has set on one of its nodes too. */
+export function sharesLimit({ state, isEnding, proof, opportunity, victims }: Injection, other: Injection): boolean {
+  const { needs } = opportunity.entry.fault;
+  const isInForce = state === 'injected' && proof.proved && isEnding !== true;
+  return (
+    isInForce &&
+    needs.length > 0 &&
+    needs.every((need) => limits.includes(need) && other.opportunity.entry.fault.needs.includes(need)) &&
+    victims.some((node) => other.victims.includes(node))
+  );
+}
 
 /** As it stands in the result. */
 export function recordOf(injection: Injection): FaultRecord {

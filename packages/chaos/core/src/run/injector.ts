@@ -11,7 +11,8 @@ import type { Fault, Proof } from '../faults/fault.ts';
 import type { Progress } from '../result/reporter.ts';
 import type { FaultRecord } from '../result/result.ts';
 import { armStops, triesOf } from './armed-stop.ts';
-import { type Injection, planned, recordOf } from './injection.ts';
+import { type Injection, planned, recordOf, sharesLimit } from './injection.ts';
+import { type Pace, PacedClock } from './pace.ts';
 import { seenRunning } from './seen-running.ts';
 import { soundProof } from './sound-proof.ts';
 import { Victims, type VictimsBounds, type VictimsOptions } from './victims.ts';
@@ -62,7 +63,7 @@ export class FailureInjector {
   }
 
   /** Runs a whole schedule; resolves when every entry is injected or given up. Those that last are healed on their own. */
-  async run(schedule: Schedule, signal: AbortSignal): Promise<void> {
+  async run(schedule: Schedule, signal: AbortSignal, pace?: Pace): Promise<void> {
     const injections = schedule.opportunities.map((opportunity) => {
       return planned(opportunity, this.#options.healing.scope(greatestDurationMs(opportunity, schedule.harmMs)));
     });
@@ -70,21 +71,30 @@ export class FailureInjector {
     const { clock } = this.#options.cluster;
     const startMs = clock.nowNs() / 1e6;
     const following: Promise<void>[] = [];
+    const paced = pace && new PacedClock(clock, pace);
     // One waits at a time: each that waits listens for the end of the run.
     for (const injection of injections.toSorted((one, other) => one.opportunity.atMs - other.opportunity.atMs)) {
       const earlyMs = startMs + injection.opportunity.atMs - clock.nowNs() / 1e6;
       // Cut short: each that is left says so by itself.
-      if (earlyMs > 0) await clock.sleep(earlyMs, signal).catch(() => undefined);
-      const followed = this.#follow(injection, signal);
+      if (paced !== undefined) await paced.reach(injection.opportunity.atMs, signal).catch(() => undefined);
+      else if (earlyMs > 0) await clock.sleep(earlyMs, signal).catch(() => undefined);
+      const followed =
+        paced?.follow(injection, (hold) => this.#follow(injection, signal, hold)) ?? this.#follow(injection, signal);
       following.push(followed);
       if (schedule.isOneByOne) await followed;
     }
     await Promise.all(following);
+    if (paced !== undefined) await paced.reach(schedule.harmMs, signal).catch(() => undefined);
   }
 
   /** Heals whatever is not healed yet, for good: nothing can be injected afterwards. Never throws. */
-  async healAll(): Promise<void> {
+  healAll(): Promise<void> {
     this.#options.healing.close();
+    return this.healRound();
+  }
+
+  /** Removes all faults that are in force; further ones may follow. Never throws. */
+  async healRound(): Promise<void> {
     await this.#options.healing.now();
     await Promise.all(
       this.#injections
@@ -108,12 +118,13 @@ export class FailureInjector {
     return this.#injections.filter(({ opportunity }) => opportunity.leftOut === null).map(recordOf);
   }
 
-  async #follow(injection: Injection, signal: AbortSignal): Promise<void> {
+  async #follow(injection: Injection, signal: AbortSignal, hold?: () => Promise<void>): Promise<void> {
     const { lastsMs, leftOut } = injection.opportunity;
     if (leftOut !== null) return;
     try {
       signal.throwIfAborted();
       await this.#attempt(injection, signal);
+      if (hold !== undefined) await hold();
       if (injection.state === 'injected' && lastsMs !== null) {
         await this.#options.cluster.clock.sleep(lastsMs, signal);
         await this.#heal(injection);
@@ -225,12 +236,30 @@ export class FailureInjector {
   }
 
   async #heal(injection: Injection): Promise<void> {
+    injection.isEnding = true;
     // A node that is harmed while it starts would never be back.
     this.#victims.awaits(injection, true);
     await injection.scope.now();
     await goOn(injection);
     this.#victims.awaits(injection, false);
     await this.#confirm(injection);
+    for (const other of this.#injections.filter((one) => sharesLimit(one, injection)))
+      await this.#renew(other, injection);
+  }
+
+  /** A node has one limit of each kind. The end of one fault has restored it, so the fault that lasts longer sets it again. */
+  async #renew(injection: Injection, ended: Injection): Promise<void> {
+    const { cluster, healing } = this.#options;
+    const { fault } = injection.opportunity.entry;
+    const shared = injection.victims.filter((node) => ended.victims.includes(node));
+    try {
+      await bounded(cluster.clock, this.#bounds.injectWithinMs, `injecting "${fault.name}"`, () =>
+        fault.inject(this.#clusterFor(fault), shared, injection.scope),
+      );
+    } catch (thrown) {
+      if (!healing.isClosed) injection.proof = { proved: false, reason: `it ended early: ${messageOf(thrown)}` };
+    }
+    if (healing.isClosed || injection.isEnding) await injection.scope.again();
   }
 
   /** Says that an injection is healed, if nothing failed and the kernel sees every victim running. */

@@ -2,12 +2,13 @@ import { type Checker, FINAL_READS, type History, isNodeEvent, isPhase } from '@
 import { messageOf } from '../cluster/bounded.ts';
 import type { ResidueFinding } from '../cluster/residue.ts';
 import type { Experiment } from '../experiment/experiment.ts';
+import { failoverWaitMs, withHint } from '../experiment/terms.ts';
 import type { ChaosVerdict, CheckResult, FaultRecord, Liveness } from '../result/result.ts';
 import { Halted } from '../safety/lever.ts';
 import { StoppedForSafety } from '../safety/monitor.ts';
 import { Interrupted } from './interrupted.ts';
 import { runCheck } from './run-check.ts';
-import { NotStartedAgain, NotSteady, type RecoveryOutcome } from './stage.ts';
+import { type Failover, NotStartedAgain, NotSteady, type RecoveryOutcome } from './stage.ts';
 import { standstillOf } from './standstill.ts';
 
 /** The framework's own check, beside those that the experiment names. */
@@ -19,8 +20,11 @@ export const SERVES_UNDER_HARM = 'serves-under-harm';
 /** And that nodes start again over what they have stored. It stands in the result where one did not. */
 export const STARTS_AGAIN = 'starts-again';
 
+/** And that other nodes take over, where a fault waits for that. */
+const FAILS_OVER = 'fails-over';
+
 export interface Findings {
-  readonly experiment: Pick<Experiment, 'checks' | 'configuration' | 'isStorm'>;
+  readonly experiment: Pick<Experiment, 'checks' | 'terms' | 'configuration' | 'isStorm'>;
   readonly history: History;
   readonly isControlRun: boolean;
   /** Those that were to be injected; what `failureRate` left out is not among them. */
@@ -29,6 +33,7 @@ export interface Findings {
   readonly recovery: RecoveryOutcome | null;
   /** Null when the run did not get that far. */
   readonly liveness: Liveness | null;
+  readonly failovers?: readonly Failover[];
   readonly residue: readonly ResidueFinding[];
   /** In what way the host was starved, or null when it was not. */
   readonly starvation: string | null;
@@ -62,7 +67,8 @@ export function judge(findings: Findings): Judgement {
   const history = findings.cut === undefined ? findings.history : untilFinalReads(findings.history);
   const judged = [
     ...findings.experiment.checks.map((checker) => judgedBy(checker, history)),
-    ...(findings.recovery === null ? [] : [judgedRecovery(findings.recovery, findings.liveness)]),
+    ...(findings.recovery === null ? [] : [judgedRecovery(findings.recovery, findings)]),
+    ...judgedFailovers(findings),
     ...judgedStandstill(findings),
     ...judgedRestart(findings),
   ]
@@ -147,7 +153,7 @@ function judgedBy(checker: Checker, history: History): Judged {
   }
 }
 
-function judgedRecovery(recovery: RecoveryOutcome, liveness: Liveness | null): Judged {
+function judgedRecovery(recovery: RecoveryOutcome, { liveness, experiment }: Findings): Judged {
   const base = { name: BACK_TO_STEADY_STATE, isTimed: true };
   if (recovery.isRecovered) return { ...base, verdict: 'pass', evidence: [{ ...recovery }] };
   if (recovery.forGood !== undefined) {
@@ -157,19 +163,58 @@ function judgedRecovery(recovery: RecoveryOutcome, liveness: Liveness | null): J
   const stalled = liveness === null || liveness.madeProgress ? '' : `; the system ${liveness.summary}`;
   const reason = `${recovery.withinMs} ms after the healing ${recovery.missing}${stalled}`;
   const evidence = [{ ...recovery }, ...(liveness === null ? [] : [{ ...liveness }])];
-  return { ...base, verdict: 'fail', reason, evidence };
+  return { ...base, verdict: 'fail', reason: withHint(reason, 'within', experiment.terms?.promises), evidence };
+}
+
+/** A failover that never came fails only against a stated promise. Otherwise the question stays open. */
+function judgedFailovers({ failovers = [], experiment }: Findings): readonly Judged[] {
+  if (failovers.length === 0) return [];
+  const base = { name: FAILS_OVER, isTimed: true, evidence: failovers.map((one) => ({ ...one })) };
+  const missed = failovers.find(({ missing }) => missing !== null);
+  if (missed === undefined) return [{ ...base, verdict: 'pass' }];
+
+  const promises = experiment.terms?.promises ?? {};
+  const what = missed.missing === 'leader' ? 'no other node took over' : 'no write was acknowledged';
+  const found = `${what} within ${failoverWaitMs(promises)} ms of the ${missed.fault} of ${missed.nodes.join(', ')}`;
+  return missed.missing === 'service' && promises.failoverMs !== undefined
+    ? [{ ...base, verdict: 'fail', reason: `${found}, against promises.failover` }]
+    : [
+        {
+          ...base,
+          verdict: 'inconclusive',
+          reason: `${found}, so no failover was tested (promises.failover sets this wait)`,
+        },
+      ];
 }
 
 /** A system that serves nobody any more, though it could have, has failed, be it that further harm never found its moment. */
-function judgedStandstill({ experiment, history, faults, starvation, cut }: Findings): readonly Judged[] {
+function judgedStandstill({
+  failovers = [],
+  experiment,
+  history,
+  faults,
+  starvation,
+  cut,
+}: Findings): readonly Judged[] {
   // In a siege a node that lost its disk may stay without a vote for as long as another one is away.
   const isOwed = experiment.configuration?.siege === undefined;
   const found = isOwed && starvation === null && cut === undefined ? standstillOf(history, faults) : null;
-  if (found === null) return [];
+  const promises = experiment.terms?.promises;
+  if (found === null || found.lastedMs <= (promises?.failoverMs ?? 0)) return [];
+  // The wait for a failover has a verdict of its own.
+  if (failovers.some(({ missing }) => missing !== null)) return [];
   const { lastedMs, asked, harmed } = found;
   const who = harmed.length === 0 ? 'no node was harmed' : `only ${harmed.join(', ')} had been harmed`;
   const reason = `none of ${asked} operations was served in ${Math.round(lastedMs)} ms before the healing, and ${who}`;
-  return [{ name: SERVES_UNDER_HARM, isTimed: false, verdict: 'fail', reason, evidence: [{ ...found }] }];
+  return [
+    {
+      name: SERVES_UNDER_HARM,
+      isTimed: false,
+      verdict: 'fail',
+      reason: withHint(reason, 'failover', promises),
+      evidence: [{ ...found }],
+    },
+  ];
 }
 
 /** A starved host excuses the node: a sound one may start too slowly there. */

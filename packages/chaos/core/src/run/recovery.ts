@@ -1,8 +1,10 @@
 import type { Observation } from '../cluster/cluster.ts';
 import { SUCCESS_TOLERANCE } from '../metrics/outages.ts';
+import { notConverged } from './convergence.ts';
 import { livenessOf } from './liveness.ts';
 import { readmitLiars } from './readmit.ts';
 import type { RecoveryOutcome, Stage } from './stage.ts';
+import { steadyService } from './steady-service.ts';
 
 const POLL_MS = 50;
 /** To look costs the nodes work: whatever takes long is looked at less often, to within this share of the time that it takes. */
@@ -31,7 +33,10 @@ export async function recovery(stage: Stage): Promise<void> {
   };
   stage.enter('recovery', withinMs);
   const startMs = cluster.clock.nowNs() / 1e6;
-  const tookMs = (): number => cluster.clock.nowNs() / 1e6 - startMs;
+  const promises = experiment.terms?.promises;
+  /** Time spent on confirming a step that had been reached: it does not count against the system. */
+  let confirmingMs = 0;
+  const tookMs = (): number => cluster.clock.nowNs() / 1e6 - startMs - confirmingMs;
   const pause = (): Promise<void> => cluster.clock.sleep(Math.max(POLL_MS, tookMs() * LOOKED_AT_WITHIN), cut.signal);
   stage.load!.tally.expectProgressFrom(startMs);
 
@@ -40,8 +45,10 @@ export async function recovery(stage: Stage): Promise<void> {
   /** Waits for one step, unless an earlier one was missed. */
   const reach = async (step: string, lacks: () => string | null | Promise<string | null>): Promise<void> => {
     while (missing === null) {
+      const lookedAtMs = tookMs();
       const what = await lacks();
       if (what === null) {
+        if (promises !== undefined) confirmingMs += tookMs() - lookedAtMs;
         reachedAfterMs[step] = tookMs();
         return;
       }
@@ -51,12 +58,22 @@ export async function recovery(stage: Stage): Promise<void> {
   };
 
   if (isQuiet) await stage.load!.stop();
-  else await reach('served', () => servedAgain(stage, startMs));
+  else if (promises === undefined) await reach('served', () => servedAgain(stage, startMs));
+  else {
+    const steady = await steadyService(stage);
+    if ('missing' in steady) missing = steady.missing;
+    else {
+      confirmingMs = tookMs() - steady.afterMs;
+      reachedAfterMs.served = steady.afterMs;
+    }
+  }
   await reach('answering', async () => answering(await observed()));
   await stage.load!.stop();
   await stage.host.read();
   await reach('caughtUp', async () => caughtUp(await observed()));
-  stage.recovery = outcomeOf(missing, tookMs(), withinMs, reachedAfterMs);
+  if (promises?.consistency === 'eventual') await reach('converged', () => notConverged(stage));
+  // A round that was not recovered from stands, whatever came later.
+  stage.recovery ??= outcomeOf(missing, tookMs(), withinMs, reachedAfterMs);
   // Late or not, what is read in the end says what is lost, and not what is still on its way.
   const isVirtual = experiment.isStorm === true && cluster.fingerprint !== undefined;
   const settledByMs = tookMs() + (isVirtual ? FOR_GOOD_MS : SETTLED_WITHIN_MS);
@@ -70,6 +87,25 @@ export async function recovery(stage: Stage): Promise<void> {
   const servedAtMs = stage.load!.tally.firstServedAtMs;
   const firstServedAfterMs = servedAtMs === null ? null : servedAtMs - startMs;
   stage.liveness = livenessOf({ firstServedAfterMs, withinMs }, cluster, await cluster.observe(OBSERVE_WITHIN_MS));
+}
+
+/** Whether the system serves again in time after a round, with every node back. A failure is recorded in the stage. */
+export async function recoversBetweenRounds(stage: Stage): Promise<boolean> {
+  const { cluster, experiment, cut } = stage;
+  const { withinMs } = experiment.recovery;
+  const startMs = cluster.clock.nowNs() / 1e6;
+  for (;;) {
+    await cluster.clock.sleep(5 * POLL_MS, cut.signal);
+    const seen = await cluster.observe(OBSERVE_WITHIN_MS);
+    const missing =
+      servedAgain(stage, startMs) ??
+      answering(experiment.workload.decidesNothing === true ? seen.map(withoutVotes) : seen);
+    if (missing === null) return true;
+    if (cluster.clock.nowNs() / 1e6 - startMs > withinMs + servedWindowMs(stage)) {
+      stage.recovery = { isRecovered: false, missing, withinMs, reachedAfterMs: {} };
+      return false;
+    }
+  }
 }
 
 /** A node that fails is not well, whatever it is asked for; whether it votes matters where there is something to vote on. */
@@ -87,9 +123,12 @@ function outcomeOf(
   return { isRecovered: false, missing: missing ?? late, withinMs, reachedAfterMs };
 }
 
+const servedWindowMs = ({ experiment }: Pick<Stage, 'experiment'>): number =>
+  Math.max(500, (10 / experiment.workload.ratePerSecond) * 1_000);
+
 /** Whether as many operations end served as fall due: what is under way for a while is not lost, and does not count as such. */
 function servedAgain({ load, cluster, experiment, baselineShare }: Stage, startMs: number): string | null {
-  const windowMs = Math.max(500, (10 / experiment.workload.ratePerSecond) * 1_000);
+  const windowMs = servedWindowMs({ experiment });
   const toMs = cluster.clock.nowNs() / 1e6;
   const fromMs = toMs - windowMs;
   // Only what happens after the healing says that the system has recovered from it.
@@ -107,7 +146,8 @@ const percent = (share: number): string => `${(share * 100).toFixed(0)} %`;
 /** Every node answers, and all are in one condition, as far as the target knows it. */
 function answering(observations: readonly Observation[]): string | null {
   const silent = observations.find(({ answered }) => !answered);
-  if (silent !== undefined) return `${silent.node.name} does not answer`;
+  if (silent !== undefined)
+    return `${silent.node.name} does not answer${silent.cause === undefined ? '' : `: ${silent.cause}`}`;
   return unlike(observations, ({ condition }, first) => condition !== first.condition);
 }
 

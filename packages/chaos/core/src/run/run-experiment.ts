@@ -9,6 +9,7 @@ import { finalReads } from './final-reads.ts';
 import { harm, heal } from './harm.ts';
 import { recovery } from './recovery.ts';
 import type { Stage } from './stage.ts';
+import { readableNodes } from './steady-service.ts';
 import { steadyState } from './steady-state.ts';
 import { watch } from './watch.ts';
 
@@ -32,6 +33,7 @@ export async function runExperiment(request: ExperimentRequest): Promise<Experim
   try {
     if (request.endsOnFailure === true) void watchForFailure(stage, decisive.signal);
     await steadyState(stage);
+    if (stage.experiment.terms !== undefined) stage.readable = await readableNodes(stage, request.target.workloads);
     const endWatching = watch(stage);
     await baseline(stage);
     await harm(stage);

@@ -1,4 +1,4 @@
-import type { Cluster } from '../cluster/cluster.ts';
+import type { Cluster, ClusterNode } from '../cluster/cluster.ts';
 import type { RunHealing } from '../cluster/healing.ts';
 import type { Experiment } from '../experiment/experiment.ts';
 import type { Schedule } from '../experiment/schedule.ts';
@@ -52,6 +52,9 @@ export interface Stage {
   hasLeaders: boolean;
   /** Share of due operations that were served before any harm. */
   baselineShare: number | null;
+  /** Nodes at which recovery probes reads, since the workload has none. */
+  readable: readonly ClusterNode[];
+  readonly failovers: Failover[];
   recovery: RecoveryOutcome | null;
   liveness: Liveness | null;
   /** When the phase in progress ends at the latest, on the run's clock in milliseconds; null when nobody knows. */
@@ -74,6 +77,15 @@ export type RecoveryOutcome = { readonly reachedAfterMs: Readonly<Record<string,
       readonly forGood?: string;
     }
 );
+
+/** One wait for other nodes to take over from the victims of a fault. */
+export interface Failover {
+  readonly fault: string;
+  readonly nodes: readonly string[];
+  readonly waitedMs: number;
+  /** Null if they did. `leader`: writes were acknowledged, but by no new leader. `service`: none was. */
+  readonly missing: 'leader' | 'service' | null;
+}
 
 /** From the cut, in milliseconds. */
 export interface AbortLatency {

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { admit, allowedNodes, BlastRadiusExceeded, besideOthers, limitOf, shareFor } from './gate.ts';
+import { allowedNodes } from '../experiment/radius.ts';
+import { admit, BlastRadiusExceeded, besideOthers, limitOf, shareFor } from './gate.ts';
 
 const experiment = { name: 'nodes/x' };
 

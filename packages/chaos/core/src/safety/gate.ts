@@ -1,4 +1,5 @@
 import type { Experiment } from '../experiment/experiment.ts';
+import { allowedNodes } from '../experiment/radius.ts';
 
 /** More nodes would be harmed at once than is allowed. */
 export class BlastRadiusExceeded extends Error {
@@ -20,9 +21,6 @@ export interface Radius {
   /** The user's ceiling on the share of nodes; absent: the experiment's own. */
   readonly ceiling?: number | undefined;
 }
-
-/** How many nodes a share of them is, rounded down; the tiny addition forgives 0.28999… of what was meant as 0.29. */
-export const allowedNodes = (share: number, nodes: number): number => Math.floor(share * nodes + 1e-9);
 
 /** How many nodes may be harmed at once: what the experiment asks for, never past the tolerance undeclared, never past the ceiling. */
 export function limitOf({ nodes, tolerance, experiment, ceiling }: Radius): number {

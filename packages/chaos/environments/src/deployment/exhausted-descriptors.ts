@@ -22,6 +22,12 @@ export function exhaustedDescriptors(
     exhausted.get(name)?.crowd.leave();
     exhausted.delete(name);
   };
+  /** The limit from before the first of several overlapping faults. */
+  const originalOf = (node: ClusterNode): number => {
+    const earlier = exhausted.get(node.name);
+    const isOn = earlier !== undefined && stateOf(earlier.process) !== 'gone';
+    return isOn ? earlier.descriptors : openFilesOf(nodeOf(node).identity().pid).limit;
+  };
 
   return {
     async apply(node) {
@@ -30,13 +36,14 @@ export function exhaustedDescriptors(
       if (endpoint === null) {
         throw new NodeIsDown(node, 'exhaust');
       }
-      leave(node.name);
-      const { limit: before, highest } = openFilesOf(process.pid);
+      const before = originalOf(node);
+      const { highest } = openFilesOf(process.pid);
       // Not below numbers that are in use: Node.js 20 has one in reserve, by which it turns newcomers away, and leaves them
       // waiting when that one is above the limit.
       const limit = highest + 1;
       await limitOpenFiles(process, limit);
       const room = (): number => (stateOf(process) === 'gone' ? 0 : openFilesOf(process.pid).free);
+      leave(node.name);
       exhausted.set(node.name, { process, descriptors: before, crowd: crowdAt(endpoint, room) });
       return { limit };
     },
@@ -51,11 +58,11 @@ export function exhaustedDescriptors(
     on: async () => [...exhausted].filter(([, { process }]) => stateOf(process) !== 'gone').map(([name]) => name),
     traces(node) {
       const process = nodeOf(node).identity();
-      return { process, descriptors: openFilesOf(process.pid).limit };
+      return { process, descriptors: originalOf(node) };
     },
     async account(node) {
       const { limit, free } = openFilesOf(nodeOf(node).identity().pid);
-      return { limit, free, turnedAway: exhausted.get(node.name)?.crowd.turnedAway() ?? 0 };
+      return { limit, original: originalOf(node), free, turnedAway: exhausted.get(node.name)?.crowd.turnedAway() ?? 0 };
     },
     remedy: (name) => {
       const { process, descriptors } = exhausted.get(name)!;

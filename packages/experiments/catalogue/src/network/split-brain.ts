@@ -26,9 +26,11 @@ export const splitBrain = experiment({
   harmMs: seconds(14),
   timeline: [
     at(seconds(0.5), partition({ nodes: { role: 'any', count: 'tolerance' }, shape: 'aside' }), {
+      awaitsFailover: true,
       lastsMs: seconds(3),
     }),
     at(seconds(4.5), partition({ nodes: { role: 'leader', count: 'tolerance' }, shape: 'aside' }), {
+      awaitsFailover: true,
       lastsMs: seconds(3),
     }),
     // Longer than a silence is before nodes notice that their quorum is gone: what they do then is the question.

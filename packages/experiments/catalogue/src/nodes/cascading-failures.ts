@@ -21,7 +21,7 @@ export const cascadingFailures = experiment({
   baselineMs: seconds(1),
   harmMs: seconds(5),
   timeline: [
-    at(seconds(0.3), crash({ nodes: { role: 'any', count: 1 } }), { label: 'first' }),
+    at(seconds(0.3), crash({ nodes: { role: 'any', count: 1 } }), { label: 'first', awaitsFailover: true }),
     // Clients turn to the next node: its load is twice, then three times what it was.
     at(seconds(1.5), crash({ nodes: { nextTo: 'first' } }), { label: 'second' }),
     at(seconds(2.7), crash({ nodes: { nextTo: 'second' } }), { label: 'third' }),

@@ -23,11 +23,13 @@ export const leaderFailure = experiment({
     when('proposal-half-sent', crash({ nodes: 'leader' }), {
       afterMs: seconds(0.5),
       label: 'first leader',
+      awaitsFailover: true,
       orAtOnce: true,
     }),
     when('proposal-half-sent', crash({ nodes: 'leader' }), {
       afterMs: seconds(2.5),
       label: 'next leader',
+      awaitsFailover: true,
       orAtOnce: true,
     }),
   ],

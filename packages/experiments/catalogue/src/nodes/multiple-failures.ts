@@ -17,7 +17,7 @@ export const multipleFailures = experiment({
   workload: register({ keys: 3, ratePerSecond: 50 }),
   baselineMs: seconds(1),
   harmMs: seconds(3.6),
-  timeline: [at(seconds(0.5), crash({ nodes: { role: 'any', count: 'tolerance' } }))],
+  timeline: [at(seconds(0.5), crash({ nodes: { role: 'any', count: 'tolerance' } }), { awaitsFailover: true })],
   recovery: { withinMs: seconds(10) },
   checks: [
     // Bounded, so that hundreds of unknown outcomes end in a verdict: undecided, if no other check decides.

@@ -15,6 +15,7 @@ export interface CommandOptions extends SystemOptions {
 /** @throws RangeError when there is no node to attach to */
 export function command(options: CommandOptions): Target {
   const { name = 'command', version = 'unknown', workloads = [], reports = [], size, tolerance, nodes } = options;
+  const { promises = {}, ...terms } = parseTerms(options);
   const base = {
     name,
     version,
@@ -22,7 +23,8 @@ export function command(options: CommandOptions): Target {
     reports,
     tolerance,
     ...(size === undefined ? {} : { size }),
-    ...parseTerms(options),
+    ...terms,
+    promises,
   };
   if (!('attach' in nodes)) {
     return {

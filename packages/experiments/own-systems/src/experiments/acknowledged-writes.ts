@@ -17,8 +17,8 @@ export const writesAndNodes = experiment({
   question: 'Does the system keep every acknowledged write when its leader is killed, and the next one is paused?',
   harmMs: seconds(8),
   timeline: [
-    at(seconds(0.5), crash({ nodes: 'leader' }), { lastsMs: seconds(2) }),
-    at(seconds(4), pause({ nodes: 'leader' }), { lastsMs: seconds(3) }),
+    at(seconds(0.5), crash({ nodes: 'leader' }), { lastsMs: seconds(2), awaitsFailover: true }),
+    at(seconds(4), pause({ nodes: 'leader' }), { lastsMs: seconds(3), awaitsFailover: true }),
   ],
 });
 
@@ -27,5 +27,7 @@ export const writesAndLinks = experiment({
   name: 'network/acknowledged-writes',
   question: 'Does the system keep the writes of a leader that clients can reach and its peers cannot?',
   harmMs: seconds(6),
-  timeline: [at(seconds(0.5), partition({ nodes: 'leader', shape: 'aside' }), { lastsMs: seconds(5) })],
+  timeline: [
+    at(seconds(0.5), partition({ nodes: 'leader', shape: 'aside' }), { lastsMs: seconds(5), awaitsFailover: true }),
+  ],
 });

@@ -5,6 +5,8 @@ import type { LastingHarm } from './harm.ts';
 export interface Descriptors {
   /** Numbers from this one on are given to nothing. */
   readonly limit: number;
+  /** The limit from before any fault that is in force. */
+  readonly original?: number;
   /** How many below it are given to nothing now. */
   readonly free: number;
   /** How many connections to the node's API were closed as soon as they were opened, since its descriptors ran out. */

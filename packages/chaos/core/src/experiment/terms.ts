@@ -1,0 +1,76 @@
+import type { Checker } from '@qflow/checkers';
+import type { Promises, Terms } from '../cluster/promises.ts';
+import { asEventual } from './eventual.ts';
+import type { Experiment } from './experiment.ts';
+import { defaultStopConditions, type StopCondition } from './stop-condition.ts';
+
+/** Longest wait for a failover where none is promised. MongoDB, as it ships, takes about 20 s after a partition. */
+const DEFAULT_FAILOVER_WAIT_MS = 30_000;
+/** A baseline with fewer requests gives no success rate and no latency to compare with. */
+const BASELINE_REQUESTS = 25;
+
+export const failoverWaitMs = ({ failoverMs }: Promises): number => failoverMs ?? DEFAULT_FAILOVER_WAIT_MS;
+
+/** Longest time for which one fault can hold up the timeline: its failover, a restart, and the return of service. */
+export const longestHoldMs = ({ promises, startsWithinMs = 0 }: Terms): number =>
+  startsWithinMs + (promises === undefined ? 0 : 2 * failoverWaitMs(promises));
+
+const hints = {
+  consistency: ['consistency', 'if stale reads are allowed, set promises.consistency: eventual'],
+  failover: ['failoverMs', 'this bound is a default: promises.failover changes it'],
+  within: ['withinMs', 'this bound is a default: promises.within changes it'],
+} as const;
+
+/** The reason of a failure, with the key that changes the default behind it. A stated promise needs no hint. */
+export function withHint(reason: string, key: keyof typeof hints, promises: Promises | undefined): string {
+  const [field, hint] = hints[key];
+  return promises === undefined || promises[field] !== undefined ? reason : `${reason} (${hint})`;
+}
+
+/**
+ * The experiment with the load, bounds and stop conditions that follow from a target's terms.
+ * @param windowMs length of the fault window in this run
+ */
+export function withTerms(experiment: Experiment, target: Terms, windowMs: number): Experiment {
+  const { promises, startsWithinMs, timeoutMs, ratePerSecond } = target;
+  if ((promises ?? startsWithinMs ?? timeoutMs ?? ratePerSecond) === undefined) return experiment;
+
+  const terms = { promises, startsWithinMs };
+  const { workload, baselineMs, recovery, checks, stopConditions } = experiment;
+  const rate = ratePerSecond ?? workload.ratePerSecond;
+  const loadShare = Math.min(1, rate / workload.ratePerSecond);
+  const adapted: Experiment = {
+    ...experiment,
+    terms,
+    workload: { ...workload, ratePerSecond: rate, timeoutMs: timeoutMs ?? workload.timeoutMs },
+    baselineMs: loadShare < 1 ? Math.max(baselineMs, (BASELINE_REQUESTS / rate) * 1_000) : baselineMs,
+    // An election may still be under way when the last fault ends.
+    recovery: { withinMs: promises?.withinMs ?? recovery.withinMs + (promises?.failoverMs ?? 0) },
+    checks: checks.map((check) => hinted(check.relaxedTo?.({ ...promises, loadShare }) ?? check, promises)),
+    stopConditions: stopConditions ?? defaultStopConditions.map((one) => relaxed(one, experiment, terms, windowMs)),
+  };
+  return promises?.consistency === 'eventual' ? asEventual(adapted, windowMs) : adapted;
+}
+
+function hinted(checker: Checker, promises: Promises | undefined): Checker {
+  const { promise } = checker;
+  if (promise === undefined) return checker;
+  return {
+    ...checker,
+    check(history) {
+      const found = checker.check(history);
+      return found.verdict === 'fail' ? { ...found, reason: withHint(found.reason, promise, promises) } : found;
+    },
+  };
+}
+
+/** An outage that the terms allow must not abort the run. */
+function relaxed(condition: StopCondition, { timeline }: Experiment, terms: Terms, windowMs: number): StopCondition {
+  if (condition.stop === 'availability-below') {
+    const { failoverMs = 0, withinMs = 0 } = terms.promises ?? {};
+    return { ...condition, forMs: condition.forMs + Math.max(failoverMs, withinMs) + (terms.startsWithinMs ?? 0) };
+  }
+  if (condition.stop !== 'deadline') return condition;
+  const faults = timeline.reduce((sum, { repeats }) => sum + 1 + (repeats?.times ?? 0), 0);
+  return { ...condition, windows: condition.windows + Math.ceil((faults * longestHoldMs(terms)) / windowMs) };
+}

@@ -1,0 +1,33 @@
+import { scheduleOf } from '../experiment/schedule.ts';
+import type { Pace } from './pace.ts';
+import { recoversBetweenRounds } from './recovery.ts';
+import type { Stage } from './stage.ts';
+
+/**
+ * Repeats the timeline for as long as another round fits, and at least twice. Each round draws its own victims and
+ * repetitions, and begins on a system that has recovered. Resolves early when the run is cut short.
+ */
+export async function runRounds(stage: Stage, forMs: number, pace: Pace | undefined): Promise<void> {
+  const { cluster, experiment, settings, injector, history } = stage;
+  const { clock } = cluster;
+  const { signal } = stage.cut;
+  const random = cluster.random.stream('rounds');
+  const endNs = clock.nowNs() + forMs * 1e6;
+  try {
+    for (let round = 1; round <= 2 || clock.nowNs() + stage.schedule.harmMs * 1e6 <= endNs; round++) {
+      const schedule = round === 1 ? stage.schedule : scheduleOf(experiment, settings, random);
+      await Promise.all([
+        injector.run(schedule, signal, pace),
+        clock.sleep(schedule.harmMs, signal).catch(() => undefined),
+      ]);
+      if (signal.aborted || !settings.autoRecovery) return;
+      history.deed({ f: 'round.end', phase: 'invoked', value: { round } });
+      await injector.healRound();
+      if (!(await recoversBetweenRounds(stage))) return;
+      await clock.sleep(experiment.baselineMs, signal);
+    }
+    await clock.sleep(Math.max(0, (endNs - clock.nowNs()) / 1e6), signal);
+  } catch (thrown) {
+    if (!signal.aborted) throw thrown;
+  }
+}
