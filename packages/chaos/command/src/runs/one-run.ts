@@ -10,8 +10,10 @@ import {
   failedChecks,
   failsAlike,
   failureOf,
+  hasRounds,
   Misuse,
   memoryPlace,
+  plainConfiguration,
   type RunConfiguration,
   type RunFile,
   type RunPlace,
@@ -39,6 +41,8 @@ export interface RunOrder {
   readonly rules: SafetyRules;
   /** `own`: as the experiment is written; `drawn`: drawn from the seed; or given. */
   readonly configuration: 'own' | 'drawn' | RunConfiguration;
+  /** A long `duration` stretches the experiment's own timeline, as it did when the run was stored. */
+  readonly isStretched?: boolean;
   /** The report tells what the run came through: by its events, or by the system's code as well. */
   readonly watched?: 'events' | 'code';
   /** Whether the run fails in this way is told beside what came of it. */
@@ -122,11 +126,20 @@ function watchedPlace(behaviour: Behaviour): RunPlace {
 
 /** The experiment as an order wants it. @throws Misuse when it cannot be had so */
 export function configuredFor(
-  { configuration, settings, seed }: Pick<RunOrder, 'configuration' | 'settings' | 'seed'>,
+  {
+    configuration,
+    isStretched = false,
+    settings,
+    seed,
+  }: Pick<RunOrder, 'isStretched' | 'configuration' | 'settings' | 'seed'>,
   experiment: Experiment,
   target: Pick<Target, 'tolerance'>,
 ): Experiment {
-  if (configuration === 'own') return experiment;
+  if (configuration === 'own') {
+    return isStretched && hasRounds(experiment, settings)
+      ? configured(experiment, plainConfiguration(experiment))
+      : experiment;
+  }
   if (configuration !== 'drawn') return configured(experiment, configuration);
   return configured(experiment, draw({ experiment, target, settings, random: createRandom(seed) }));
 }
@@ -134,7 +147,7 @@ export function configuredFor(
 /** All that decides a run, and what came of it. */
 export function fileOf(
   { program, settings, rules, seed, target: targetName }: Omit<RunOrder, 'experiment' | 'configuration'>,
-  experiment: Pick<Experiment, 'name' | 'configuration'>,
+  experiment: Experiment,
   target: Pick<Target, 'version'>,
   result: Pick<ExperimentResult, 'faults' | 'verdict' | 'reason' | 'checks' | 'fingerprint'>,
 ): RunFile {
@@ -150,6 +163,7 @@ export function fileOf(
     settings: { ...settings },
     rules,
     configuration: experiment.configuration ?? null,
+    ...(hasRounds(experiment, settings) ? { hasRounds: true } : {}),
     timeline: result.faults.map(({ fault, description, nodes, asked, injectedAtMs, healedAtMs }) => {
       return { fault, description, nodes, asked, injectedAtMs, healedAtMs };
     }),

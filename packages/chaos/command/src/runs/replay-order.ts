@@ -11,6 +11,7 @@ export const orderOf = (file: RunFile, program: Program): RunOrder => ({
   settings: file.settings,
   rules: file.rules,
   configuration: file.configuration ?? 'own',
+  isStretched: file.hasRounds !== true,
 });
 
 export interface Comparison {

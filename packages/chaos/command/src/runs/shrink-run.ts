@@ -1,7 +1,9 @@
 import {
   configured,
+  type Experiment,
   explicitTimeline,
   type FailureKind,
+  fitted,
   Misuse,
   plainConfiguration,
   type RunConfiguration,
@@ -11,7 +13,7 @@ import {
 } from '@qflow/chaos-core';
 import type { Catalogues } from '../catalogues.ts';
 import type { Program } from './build.ts';
-import type { RunReport } from './one-run.ts';
+import { type RunReport, targetNamed } from './one-run.ts';
 import type { Runs } from './runs.ts';
 import { RunLost } from './threads.ts';
 
@@ -33,7 +35,7 @@ export async function shrinkRun(
   const experiment = [...experiments, ...worlds].find(({ name }) => name === original.experiment);
   if (experiment === undefined)
     throw new Misuse(original.experiment, `there is no experiment "${original.experiment}" here`);
-  const given = original.configuration ?? plainConfiguration(experiment);
+  const given = original.configuration ?? configurationOf(experiment, original, catalogues);
   /** What came of the runs that failed alike. */
   const files = new Map<string, RunFile>();
 
@@ -59,6 +61,18 @@ export async function shrinkRun(
   const shrunk = await shrink({ configuration: start, fails, isOver, atOnce: runs.width });
   const file = files.get(JSON.stringify(shrunk.configuration)) ?? { ...original, configuration: given };
   return { ...shrunk, before: given, file };
+}
+
+/** The experiment's own configuration as the run had it: fitted to its blast radius, and in rounds. */
+function configurationOf(
+  experiment: Experiment,
+  { settings, target, hasRounds }: RunFile,
+  catalogues: Catalogues,
+): RunConfiguration {
+  const environment = settings.blastRadius === undefined ? undefined : catalogues.environments.simulation?.();
+  const fit =
+    environment && fitted(experiment, { environment, target: targetNamed(target.name, catalogues), settings });
+  return { ...plainConfiguration(typeof fit === 'object' ? fit : experiment), ...(hasRounds && { hasRounds }) };
 }
 
 /** What a configuration consists of, in a few words. */

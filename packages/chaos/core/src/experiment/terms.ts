@@ -13,7 +13,8 @@ export const failoverWaitMs = ({ failoverMs }: Promises): number => failoverMs ?
 
 /** Longest time for which one fault can hold up the timeline: its failover, a restart, and the return of service. */
 export const longestHoldMs = ({ promises, startsWithinMs = 0 }: Terms): number =>
-  startsWithinMs + (promises === undefined ? 0 : 2 * failoverWaitMs(promises));
+  startsWithinMs +
+  (promises === undefined ? 0 : failoverWaitMs(promises) + (promises.withinMs ?? failoverWaitMs(promises)));
 
 const hints = {
   consistency: ['consistency', 'if stale reads are allowed, set promises.consistency: eventual'],

@@ -25,6 +25,8 @@ export const runFileSchema = z.strictObject({
   rules: safetyRulesSchema,
   /** Null: the experiment's own. */
   configuration: runConfigurationSchema.nullable(),
+  /** `duration` repeated the experiment's own timeline. Earlier versions stretched it, however far. */
+  hasRounds: z.literal(true).optional(),
   /** The faults as they resolved: whom they hit, and when. A record, not an order: replay draws them again. */
   timeline: z.array(
     faultRecordSchema.pick({

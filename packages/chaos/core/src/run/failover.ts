@@ -24,8 +24,10 @@ export function paceOf(stage: Stage, promises: Promises): Pace {
     async service() {
       if (isStuck) return;
       const requests = requestsFromNow(stage.history);
-      const withinMs = Math.min(waitMs, stage.experiment.recovery.withinMs);
+      const { withinMs } = stage.experiment.recovery;
       isStuck = !(await until(stage, nowMs(stage) + withinMs, () => requests().some(isAcknowledgedWrite)));
+      const missing = 'no write was acknowledged';
+      if (isStuck) stage.recovery ??= { isRecovered: false, missing, withinMs, reachedAfterMs: {} };
     },
   };
 }

@@ -72,7 +72,7 @@ export async function recovery(stage: Stage): Promise<void> {
   await stage.host.read();
   await reach('caughtUp', async () => caughtUp(await observed()));
   if (promises?.consistency === 'eventual') await reach('converged', () => notConverged(stage));
-  // A round that was not recovered from stands, whatever came later.
+  // An earlier recovery that was missed stands, whatever came later.
   stage.recovery ??= outcomeOf(missing, tookMs(), withinMs, reachedAfterMs);
   // Late or not, what is read in the end says what is lost, and not what is still on its way.
   const isVirtual = experiment.isStorm === true && cluster.fingerprint !== undefined;

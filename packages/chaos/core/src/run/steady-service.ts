@@ -3,11 +3,13 @@ import { isServed } from '../workloads/driver.ts';
 import { requestsFromNow } from './requests.ts';
 import type { Stage } from './stage.ts';
 import { type Sample, steadiness } from './steadiness.ts';
+import { tellHoldings } from './tell-holdings.ts';
 
 /** Service has to last so long to count as steady. A shorter fault window shortens it. */
 const STEADY_MS = 5_000;
 const LEAST_REQUESTS = 10;
 const POLL_MS = 100;
+const POLLS_PER_RESOURCE_SAMPLE = 10;
 
 /** The `set` workload only writes until its final read, so a register that nobody wrote is read beside it. */
 const read = { f: 'read', key: 'r1', value: null };
@@ -36,7 +38,9 @@ export async function steadyService(
   };
   const requests = requestsFromNow(stage.history);
   const probes: Sample[] = [];
-  for (;;) {
+  const watchesResources = experiment.checks.some(({ reads }) => reads?.includes('resources'));
+  for (let poll = 0; ; poll++) {
+    if (watchesResources && poll % POLLS_PER_RESOURCE_SAMPLE === 0) await tellHoldings(stage);
     const node = readable[probes.length % readable.length];
     if (node !== undefined && probes.length <= (sinceStartMs() / 1_000) * (ratePerSecond / 2)) {
       const probe: Sample = { kind: 'reads', atMs: sinceStartMs(), isServed: null };

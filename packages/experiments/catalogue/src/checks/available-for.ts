@@ -1,10 +1,13 @@
 import { MISMATCH } from '@qflow/chaos-core';
-import { type Checker, fail, inconclusive, operations, pass } from '@qflow/checkers';
+import { type Checker, fail, inconclusive, pass } from '@qflow/checkers';
+import { outsideFailovers } from './failovers.ts';
 
 export interface AvailableForOptions {
   /** The least share of the operations that fell due in the phase and were served at last; unknown outcomes are not. */
   readonly share: number;
   readonly phase: string;
+  /** The promised time of a failover: requests that meet one are left out. */
+  readonly failoverMs?: number | undefined;
 }
 
 /**
@@ -12,13 +15,15 @@ export interface AvailableForOptions {
  *
  * An answer that an expectation did not hold counts as served.
  */
-export function availableFor({ share, phase }: AvailableForOptions): Checker {
+export function availableFor({ share, phase, failoverMs }: AvailableForOptions): Checker {
   return {
     name: 'available',
     timing: true,
+    promise: 'failover',
+    relaxedTo: (terms) => availableFor({ share, phase, failoverMs: terms.failoverMs ?? failoverMs }),
 
     check(history) {
-      const due = operations(history).filter((operation) => operation.phase === phase);
+      const due = outsideFailovers(history, failoverMs).filter((operation) => operation.phase === phase);
       if (due.length === 0) return inconclusive(`nothing was asked in phase "${phase}"`);
 
       const unserved = due.filter(({ outcome, completion }) => outcome !== 'ok' && completion?.error !== MISMATCH);

@@ -6,9 +6,9 @@ import {
   isDeed,
   nodesOf,
   type OperationEvent,
-  operations,
   pass,
 } from '@qflow/checkers';
+import { outsideFailovers } from './failovers.ts';
 import { harmWindows, type Window } from './windows.ts';
 
 export interface DegradesAtMostOptions {
@@ -16,6 +16,10 @@ export interface DegradesAtMostOptions {
   readonly factor: number;
   /** … where a baseline that was quicker than this counts as this: milliseconds more or less say nothing. */
   readonly baselineAtLeastMs: number;
+  /** The promised time of a failover: requests that meet one are left out. */
+  readonly failoverMs?: number | undefined;
+  /** Fewer operations under faults are inconclusive. Default 100. */
+  readonly atLeast?: number;
 }
 
 /**
@@ -24,10 +28,14 @@ export interface DegradesAtMostOptions {
  * What was sent to a victim itself is as slow as that one, and left out. Latency counts from the intended start; an
  * operation that was not served is as late as its client waited.
  */
-export function degradesAtMost({ factor, baselineAtLeastMs }: DegradesAtMostOptions): Checker {
+export function degradesAtMost(options: DegradesAtMostOptions): Checker {
+  const { factor, baselineAtLeastMs, failoverMs, atLeast = 100 } = options;
   return {
     name: 'degrades-at-most',
     timing: true,
+    promise: 'failover',
+    relaxedTo: (terms) =>
+      degradesAtMost({ ...options, failoverMs: terms.failoverMs ?? failoverMs, atLeast: atLeast * terms.loadShare }),
 
     check(history) {
       const windows = harmWindows(history);
@@ -36,7 +44,7 @@ export function degradesAtMost({ factor, baselineAtLeastMs }: DegradesAtMostOpti
         windows.some(({ harmed, toNs }, place) => harmed.has(node) && time >= startsNs[place]! && time <= toNs);
 
       const latencies = (phase: string): readonly number[] =>
-        operations(history)
+        outsideFailovers(history, failoverMs)
           .filter((operation) => operation.phase === phase && operation.invocation.due !== undefined)
           .filter(({ invocation }) => phase === 'baseline' || !isSentToVictim(invocation))
           .map(({ invocation, completion }) =>
@@ -45,7 +53,7 @@ export function degradesAtMost({ factor, baselineAtLeastMs }: DegradesAtMostOpti
           .sort((one, other) => one - other);
       const [before, under] = [latencies('baseline'), latencies('harm')];
       // The 99th percentile of fewer is their slowest.
-      if (before.length < 20 || under.length < 100) {
+      if (before.length < 20 || under.length < atLeast) {
         return inconclusive(
           `${before.length} operations in the baseline and ${under.length} under harm say too little`,
         );

@@ -13,6 +13,8 @@ import {
 export interface NoLeakOptions {
   /** By resource: how much more of it a node may hold at the end than before any harm. */
   readonly allowed?: Readonly<Record<string, number>>;
+  /** The system may fill pools of connections and threads, and keep them: only growth that goes on is a leak. */
+  readonly hasPools?: boolean;
 }
 
 /**
@@ -32,11 +34,11 @@ const usuallyAllowed: Readonly<Record<string, number>> = {
  * Reads node events `resources` with numbers by name, which the environment takes at the end of the baseline and after
  * recovery.
  */
-export function noLeak({ allowed = usuallyAllowed }: NoLeakOptions = {}): Checker {
+export function noLeak({ allowed = usuallyAllowed, hasPools = false }: NoLeakOptions = {}): Checker {
   return {
     name: 'no-leak',
-    // Systems whose nodes hold about the same at rest say so: others keep connections and files for later.
     reads: ['resources'],
+    relaxedTo: () => noLeak({ allowed, hasPools: true }),
 
     check(history) {
       const before = lastByNode(history, 'baseline');
@@ -49,7 +51,10 @@ export function noLeak({ allowed = usuallyAllowed }: NoLeakOptions = {}): Checke
           const [had, has] = [numberOf(first, name), numberOf(last, name)];
           if (had === undefined || has === undefined) continue;
           measured.push({ node, resource: name, before: had, after: has });
-          if (has - had > most) {
+          if (
+            has - had > most &&
+            (!hasPools || seriesOf(history, first, name).some((held) => keepsGrowing(held, most)))
+          ) {
             return fail(
               `${node} held ${had} ${name} before the harm and holds ${has} after it, ${most} more are allowed`,
               [{ ...first }, { ...last }],
@@ -60,6 +65,32 @@ export function noLeak({ allowed = usuallyAllowed }: NoLeakOptions = {}): Checke
       return measured.length > 0 ? pass(measured) : inconclusive('no node told what it holds');
     },
   };
+}
+
+/** One or two steps up are a pool that fills. */
+const LEAST_NEW_HIGHS = 3;
+
+/** Whether the samples reach one new high after another, and still grow by more than is allowed in their second half. */
+function keepsGrowing(held: readonly number[], most: number): boolean {
+  const highs = held.filter((one, place) => place > 0 && one > Math.max(...held.slice(0, place)));
+  const firstHalf = held.slice(0, Math.ceil(held.length / 2));
+  return highs.length >= Math.min(LEAST_NEW_HIGHS, held.length - 1) && held.at(-1)! - Math.max(...firstHalf) > most;
+}
+
+/** Two series of one node: from fault to fault, and under the load after the last one, since a restart resets the first. */
+function seriesOf({ events }: History, first: NodeEvent, name: string): readonly (readonly number[])[] {
+  const byFault: number[] = [];
+  const byLoad: number[] = [];
+  let phase = '';
+  for (const event of events.slice(events.indexOf(first))) {
+    if (isPhase(event)) phase = event.phase;
+    const isOwn = isNodeEvent(event) && event.event === 'resources' && event.node === first.node;
+    const held = isOwn ? numberOf(event, name) : undefined;
+    if (held === undefined) continue;
+    if (phase !== 'recovery') byFault.push(held);
+    if (phase === 'recovery' || phase === 'final-reads') byLoad.push(held);
+  }
+  return [byFault, byLoad];
 }
 
 /** The last report of each node in a phase. */

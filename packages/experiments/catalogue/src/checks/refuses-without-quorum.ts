@@ -15,6 +15,7 @@ export interface RefusesWithoutQuorumOptions {
 export function refusesWithoutQuorum({ tolerance }: RefusesWithoutQuorumOptions): Checker {
   return {
     name: 'refuses-without-quorum',
+    promise: 'consistency',
     tolerating: (nodes) => refusesWithoutQuorum({ tolerance: nodes }),
 
     check(history) {

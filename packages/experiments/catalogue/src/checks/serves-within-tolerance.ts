@@ -18,6 +18,8 @@ export function servesWithinTolerance({ tolerance, withinMs }: ServesWithinToler
   return {
     name: 'serves-within-tolerance',
     timing: true,
+    promise: 'failover',
+    relaxedTo: ({ failoverMs = 0 }) => servesWithinTolerance({ tolerance, withinMs: Math.max(withinMs, failoverMs) }),
     tolerating: (nodes) => servesWithinTolerance({ tolerance: nodes, withinMs }),
 
     check(history) {

@@ -35,7 +35,8 @@ export function harmWindows({ events }: History): readonly Window[] {
     if (isPhase(event) && event.phase === 'heal') close(event);
     if (!isDeed(event)) continue;
     if (event.phase === 'invoked') {
-      if (event.f !== 'links.remove') rules.set(ruleOf(event), event.f);
+      if (event.f === 'round.end') close(event);
+      else if (event.f !== 'links.remove') rules.set(ruleOf(event), event.f);
       else if ((rules.get(ruleOf(event)) ?? 'links.cut') === 'links.cut') {
         // From here on held messages go on, before the healing is proved.
         close(event);

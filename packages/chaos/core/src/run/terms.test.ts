@@ -1,0 +1,218 @@
+import { completedOperations, type Json, linearizable, noLostWrites, recovered } from '@qflow/checkers';
+import { fakeEnvironment, fakeTarget } from '@qflow/testkit';
+import { describe, expect, test } from 'vitest';
+import type { Outcome, PlannedOperation } from '../cluster/client.ts';
+import type { Environment } from '../cluster/environment.ts';
+import type { Terms } from '../cluster/promises.ts';
+import { type ExperimentDefinition, experiment } from '../experiment/define.ts';
+import { at } from '../experiment/timeline.ts';
+import { crash } from '../faults/crash.ts';
+import { settingsSchema } from '../settings/settings.ts';
+import { register } from '../workloads/register.ts';
+import { set } from '../workloads/set.ts';
+import { memoryPlace } from './place.ts';
+import { ChaosTestRunner } from './runner.ts';
+
+interface Moment extends PlannedOperation {
+  readonly node: string;
+  readonly nowMs: number;
+  /** Time for which a node has been down; 0 while all run. */
+  readonly downMs: number;
+  readonly wasRestarted: boolean;
+  /** Every acknowledged write, oldest first. */
+  readonly log: { readonly key: string | undefined; readonly value: Json; readonly atMs: number }[];
+}
+
+/** A habit of a store: its own outcome of a request, or nothing for the sound one. */
+type Habit = (moment: Moment) => Outcome | false | undefined;
+
+const refused: Outcome = { type: 'fail', error: '503' };
+const readAsOf = ({ log, key }: Moment, ms: number): Outcome => ({
+  type: 'ok',
+  value: log.findLast((write) => write.key === key && write.atMs <= ms)?.value ?? null,
+});
+
+function storeWith(habit: Habit): Environment {
+  const fake = fakeEnvironment();
+  const log: Moment['log'] = [];
+  let wholeAtMs = 0;
+  async function apply(node: string, operation: PlannedOperation): Promise<Outcome> {
+    const { nodes } = fake.clusters[0]!.system;
+    const nowMs = fake.clock.nowNs() / 1e6;
+    if (nodes.every(({ state }) => state === 'running')) wholeAtMs = nowMs;
+    const wasRestarted = nodes.some(({ incarnation }) => incarnation > 1);
+    const moment = { ...operation, node, nowMs, downMs: nowMs - wholeAtMs, wasRestarted, log };
+    const outcome = habit(moment) || (operation.f === 'read' && readAsOf(moment, nowMs));
+    if (outcome) return outcome;
+    log.push({ key: operation.key, value: operation.value, atMs: nowMs });
+    return { type: 'ok', value: operation.value };
+  }
+  return {
+    ...fake,
+    deploy: async (request) => ({
+      ...(await fake.deploy(request)),
+      client: ({ name }) => ({ apply: (operation) => apply(name, operation), close: () => undefined }),
+    }),
+  };
+}
+
+async function run(habit: Habit, terms: Terms = {}, changes: Partial<ExperimentDefinition> = {}, settings = {}) {
+  const runner = new ChaosTestRunner({
+    environment: storeWith(habit),
+    target: { ...fakeTarget, workloads: ['register', 'set'], promises: {}, ...terms },
+    settings: settingsSchema.parse(settings),
+    seed: 7,
+    runId: 'r1',
+  });
+  const written = experiment({
+    name: 'nodes/leader-failure',
+    question: 'Does the store survive its leader?',
+    expectation: 'It does.',
+    cluster: { nodes: 4 },
+    workload: register({ ratePerSecond: 20, mix: { read: 1, write: 1, cas: 0 } }),
+    timeline: [at(500, crash({ nodes: 'leader' }), { lastsMs: 3_000, awaitsFailover: true })],
+    harmMs: 5_000,
+    recovery: { withinMs: 10_000 },
+    checks: [
+      linearizable(),
+      noLostWrites(),
+      recovered({ withinMs: 2_000 }),
+      completedOperations({ atLeast: 50, phase: 'harm' }),
+    ],
+    ...changes,
+  });
+  return (await runner.run(written, await memoryPlace().open(written.name))).detail;
+}
+
+const sound: Habit = () => undefined;
+const passed = { verdict: 'pass' };
+const failed = (words: string) => ({ verdict: 'fail', reason: expect.stringContaining(words) });
+const untimed = { checks: [completedOperations({ atLeast: 1 })] };
+
+describe('recovery', () => {
+  const flaps =
+    (kind: string, goodMs: number): Habit =>
+    ({ f, wasRestarted, nowMs }) =>
+      wasRestarted && f === kind && nowMs % 5_000 > goodMs && refused;
+
+  test.each([
+    ['write', 1_000],
+    ['write', 4_000],
+    ['read', 1_000],
+    ['read', 4_000],
+  ])('fails where each %s is served for only %i ms of five seconds', async (kind, goodMs) => {
+    expect(await run(flaps(kind, goodMs), {}, untimed)).toMatchObject(failed(`${kind}s are not served steadily`));
+  });
+
+  test('probes reads where the workload only writes', async () => {
+    const onlyWrites = { ...untimed, workload: set({ ratePerSecond: 20 }) };
+
+    expect(await run(flaps('read', 1_000), {}, onlyWrites)).toMatchObject(failed('reads are not served steadily'));
+    expect(await run(sound, {}, onlyWrites)).toMatchObject(passed);
+  });
+
+  test('passes with a rare error, and fails with a frequent one', async () => {
+    let count = 0;
+    const oneIn =
+      (every: number): Habit =>
+      ({ wasRestarted }) =>
+        wasRestarted && ++count % every === 0 && refused;
+
+    expect(await run(oneIn(40))).toMatchObject(passed);
+    expect(await run(oneIn(4))).toMatchObject(failed('not served steadily'));
+  });
+
+  test('takes as long as promised, and the time to confirm it does not count', async () => {
+    const warmsUp: Habit = ({ wasRestarted, nowMs }) => wasRestarted && nowMs < 20_000 && refused;
+
+    expect(await run(warmsUp, {}, untimed)).toMatchObject(failed('promises.within changes it'));
+    expect(await run(warmsUp, { promises: { withinMs: 20_000 } })).toMatchObject(passed);
+    expect(await run(sound, { promises: { withinMs: 1_000 } })).toMatchObject(passed);
+  });
+});
+
+describe('failover', () => {
+  const electsIn =
+    (ms: number): Habit =>
+    ({ downMs }) =>
+      downMs > 0 && downMs < ms && refused;
+
+  test('a slow election fails the default, names its key, and passes once promised', async () => {
+    expect(await run(electsIn(11_000))).toMatchObject(failed('promises.failover changes it'));
+    expect(await run(electsIn(11_000), { promises: { failoverMs: 15_000 } })).toMatchObject(passed);
+    expect(await run(electsIn(1_500), { promises: { failoverMs: 1_000 } })).toMatchObject(failed('fails-over'));
+  });
+
+  test('a promised outage trips no stop condition', async () => {
+    expect(await run(electsIn(80_000), { promises: { failoverMs: 90_000 }, ratePerSecond: 2 })).toMatchObject(passed);
+  });
+
+  test('the fault outlasts the election, so a new leader that forgets is found', async () => {
+    const forgets: Habit = (moment) => {
+      if (moment.downMs >= 11_000) moment.log.length = 0;
+      return electsIn(11_000)(moment);
+    };
+
+    expect(await run(forgets, {}, { checks: [linearizable()] })).toMatchObject(failed('linearizable'));
+  });
+
+  test('without a failover and without a promise the run is inconclusive', async () => {
+    expect(await run(electsIn(Infinity), {}, untimed)).toMatchObject({
+      verdict: 'inconclusive',
+      reason: expect.stringContaining('no failover was tested'),
+    });
+  });
+});
+
+describe('eventual consistency', () => {
+  const eventual: Terms = { promises: { consistency: 'eventual' } };
+  const lagsBy =
+    (ms: number): Habit =>
+    (moment) =>
+      moment.f === 'read' && moment.node === 'n2' && moment.wasRestarted && readAsOf(moment, moment.nowMs - ms);
+
+  test('stale reads fail the default, name its key, and pass once allowed', async () => {
+    expect(await run(lagsBy(3_000))).toMatchObject(failed('promises.consistency: eventual'));
+    expect(await run(lagsBy(3_000), eventual)).toMatchObject(passed);
+  });
+
+  test('a node that never catches up fails', async () => {
+    expect(await run(lagsBy(Infinity), eventual)).toMatchObject({ verdict: 'fail' });
+  });
+
+  test('later writes do not hide a loss', async () => {
+    const forgets: Habit = ({ downMs, log }) => void (downMs > 0 && log.splice(0));
+
+    expect(await run(forgets, eventual)).toMatchObject(failed('no-lost-writes'));
+  });
+
+  test('a value that no client wrote fails', async () => {
+    const invents: Habit = ({ f, downMs }) => f === 'read' && downMs > 0 && { type: 'ok', value: 'other' };
+
+    expect(await run(invents, eventual)).toMatchObject(failed('no client had written'));
+  });
+});
+
+describe('a long run', () => {
+  const outage = {
+    ...untimed,
+    beyondTolerance: { nodes: 4, why: 'it is the question' },
+    timeline: [at(500, crash({ nodes: 'all' }))],
+  };
+
+  test('repeats its faults at their own length', async () => {
+    const result = await run(({ downMs }) => downMs > 0 && refused, { ratePerSecond: 5 }, outage, {
+      duration: 120_000,
+    });
+
+    expect(result).toMatchObject({ verdict: 'pass', settings: { duration: 120_000 } });
+    expect(result.faults.length).toBeGreaterThan(8);
+    for (const { injectedAtMs, healedAtMs } of result.faults) expect(healedAtMs! - injectedAtMs!).toBeLessThan(5_000);
+  });
+
+  test('ends with a failure at the first round that the system does not recover from', async () => {
+    const result = await run(({ wasRestarted }) => wasRestarted && refused, {}, outage, { duration: 120_000 });
+
+    expect(result).toMatchObject({ ...failed('promises.within'), faults: [{ fault: 'crash' }] });
+  });
+});
