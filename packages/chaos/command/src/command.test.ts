@@ -242,14 +242,14 @@ test('lists the experiments with their questions', async () => {
 });
 
 test('a dry run tells harm, victims, limits and needs, and starts and makes nothing', async () => {
-  const { exitCode, out } = await ran('run nodes/leader-failure --dry-run --duration 6 --seed 7');
+  const { exitCode, out } = await ran('run nodes/leader-failure --dry-run --duration 4.5 --seed 7');
 
   expect(exitCode).toBe(0);
   expect(out).toContain('Would run 1 experiment with qflow 0.1.0 on processes, seed 7. Nothing is started.');
-  expect(out).toMatch(/at 1 s: .*the leader/);
+  expect(out).toMatch(/at 0.75 s: .*the leader/);
   expect(out).toContain('1 of 4 nodes harmed at once; allowed 1');
   expect(out).toContain('processes.kill');
-  expect(out).toContain('crash: start the dead nodes again, over their disks; at the latest after 125 s');
+  expect(out).toContain('crash: start the dead nodes again, over their disks; at the latest after 123.75 s');
   expect(out).toContain('its watchdog ends the cluster; if both die, run qflow-chaos recover');
   expect(out).toContain('stops at  uncared: the watchdog is lost\n            quorum-lost: more nodes are down than ');
   expect(out).toContain('victims   n1, n2, n3, n4; the seed picks among them');
@@ -260,7 +260,7 @@ test('a dry run tells harm, victims, limits and needs, and starts and makes noth
 });
 
 test('a dry run says what would not run, and why', async () => {
-  const { out } = await ran('run nodes/leader-failure --dry-run --blast-radius 0.1');
+  const { out } = await ran('run nodes/leader-failure --dry-run --blast-radius 0.05');
 
   expect(out).toContain('not runnable: "nodes/leader-failure" harms 1 of 4 nodes at once');
   expect(out).toContain('--blast-radius 0.25');

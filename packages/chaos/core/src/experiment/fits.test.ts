@@ -9,6 +9,7 @@ import { register } from '../workloads/register.ts';
 import { type ExperimentDefinition, experiment } from './define.ts';
 import type { Experiment } from './experiment.ts';
 import { fitted, misfit } from './fits.ts';
+import { mostVictims } from './resize.ts';
 import { at, seconds, when } from './timeline.ts';
 
 const check = (name: string, ...reads: string[]): Checker => ({ name, reads, check: () => pass() });
@@ -156,4 +157,31 @@ test('checks are told how many faulty nodes the target survives', () => {
   const { checks } = onEtcd({ checks: [{ ...check('survives 2'), tolerating }], answeredBy: ['survives 2'] });
 
   expect(checks.map(({ name }) => name)).toEqual(['survives 1']);
+});
+
+const inRadius = (blastRadius: number, changes: Partial<ExperimentDefinition>, target: object = { size: undefined }) =>
+  fitted(defined(changes), { environment, target: { ...etcd, ...target }, settings: { blastRadius } }) as Experiment;
+
+test('a cluster grows up to ten nodes to fit a blast radius, unless its size is given', () => {
+  expect([0.2, 0.125, 0.1, 0.09].map((radius) => inRadius(radius, {}).cluster.nodes)).toEqual([7, 8, 10, 7]);
+  expect(inRadius(0.1, {}, { size: 3 }).cluster.nodes).toBe(3);
+  expect(inRadius(0.1, { cluster: { nodes: 7, isFixed: true } }).cluster.nodes).toBe(7);
+});
+
+test('a blast radius reduces the victims, and the result says so', () => {
+  const { timeline, leftOut } = inRadius(0.2, { timeline: [at(0, crash({ nodes: any(3) }))] });
+
+  expect(timeline[0]!.fault.describe()).toBe('kill 1 node with SIGKILL');
+  expect(leftOut).toContainEqual({
+    what: 'further victims of "crash"',
+    why: 'a blast radius of 0.2 allows 1 of 7 nodes',
+  });
+});
+
+test('a node counts once, however many faults name it', () => {
+  const on = (...names: string[]) => at(0, pause({ nodes: { names } }));
+
+  expect(mostVictims(defined({ timeline: [on('n1'), on('n1')] }), 2)).toBe(1);
+  expect(mostVictims(defined({ timeline: [on('n1', 'n2'), on('n2', 'n3')] }), 2)).toBe(3);
+  expect(mostVictims(defined({ timeline: [on('n1'), at(0, pause({ nodes: 'all' }))] }), 2)).toBe(7);
 });

@@ -193,7 +193,7 @@ test.each<[string, Setup, string, number, string]>([
     'the host was starved',
   ],
   ['a control run', { settings: { failureRate: 0 } }, 'pass', 0, 'control run'],
-  ['a ceiling too low', { settings: { blastRadius: 0.2 } }, 'not-runnable', 3, '--blast-radius 0.25'],
+  ['a ceiling too low', { settings: { blastRadius: 0.05 } }, 'not-runnable', 3, '--blast-radius 0.25'],
   ['no automatic recovery', { settings: { autoRecovery: false } }, 'inconclusive', 3, 'autoRecovery is off'],
 ])('%s', async (_, setup, verdict, code, reason) => {
   const { detail, results, exitCode, environment } = await run(setup);
@@ -465,11 +465,11 @@ test('repetitions are thinned by the failure rate, and those left out stand in t
 });
 
 test('another duration stretches the whole timeline', async () => {
-  const { detail } = await run({ settings: { duration: seconds(6) } });
+  const { detail } = await run({ settings: { duration: seconds(4.5) } });
 
   const harm = detail.phases.find(({ phase }) => phase === 'harm')!;
-  expect(detail.faults[0]!.injectedAtMs! - harm.startedAtMs).toBeCloseTo(2_000, -2);
-  expect(harm.endedAtMs - harm.startedAtMs).toBeGreaterThanOrEqual(6_000);
+  expect(detail.faults[0]!.injectedAtMs! - harm.startedAtMs).toBeCloseTo(1_500, -2);
+  expect(harm.endedAtMs - harm.startedAtMs).toBeGreaterThanOrEqual(4_500);
 });
 
 test('reporters hear of each phase and fault, of the load, and of the end', async () => {

@@ -22,6 +22,28 @@ describe('no-leak', () => {
     });
   });
 
+  test.each([
+    ['pass', 'a pool that fills once', [29, 37, 34, 34], [34, 34, 34, 34]],
+    ['pass', 'a pool that fills slowly', [29, 31, 33, 34], [34, 34, 34, 34]],
+    ['pass', 'a pool that the last fault fills', [29, 29, 29, 38], [38, 38, 38, 38]],
+    ['fail', 'growth with each fault', [29, 34, 39, 44], [44, 44, 44, 44]],
+    ['fail', 'growth under load, which restarts reset', [60, 20, 90, 20], [30, 50, 70, 90]],
+  ])('where pools are allowed, says %s of %s', (verdict, _, [before, ...byFault], byLoad) => {
+    const events = [
+      phase('baseline'),
+      held(before!),
+      phase('harm'),
+      ...byFault.map(held),
+      phase('recovery'),
+      ...byLoad.map(held),
+      phase('final-reads'),
+      held(byLoad.at(-1)!),
+    ];
+    const history = historyAt(...events.map((event, atMs): At => [atMs, event]));
+
+    expect(noLeak().relaxedTo!({ loadShare: 1 }).check(history).verdict).toBe(verdict);
+  });
+
   test('is inconclusive when a node does not tell, or nobody does', () => {
     expect(noLeak().check(historyAt([0, phase('baseline')], [1, held(3)])).verdict).toBe('inconclusive');
     expect(noLeak().check(historyAt([0, phase('baseline')])).verdict).toBe('inconclusive');
