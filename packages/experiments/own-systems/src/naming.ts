@@ -19,11 +19,28 @@ export interface Naming {
 export function namingFor(runId = 'run', mark = randomBytes(2).toString('hex')): Naming {
   const prefix = `${runId.replace(/[^A-Za-z0-9-]+/g, '-')}-${mark}`;
   const written = new RegExp(`${prefix}\\.[A-Za-z0-9.-]*`, 'g');
+  /** The length of each value that was named, by the value without its padding of dots. */
+  const lengths = new Map<string, number>();
+
+  /** Drops punctuation that follows a known value, such as a full stop. An unknown value stays whole, for the checks to see. */
+  function trimmed(found: string): string {
+    if (found.includes(prefix, 1)) return found;
+    for (const { 0: word, index } of [...found.matchAll(/[A-Za-z0-9]+/g)].reverse()) {
+      const length = lengths.get(found.slice(0, index + word.length));
+      if (length !== undefined) return found.slice(0, length);
+    }
+    return found;
+  }
+
   return {
     key: (plain) => `${prefix}-${plain}`,
-    value: (plain) => `${prefix}.${plain}`,
+    value(plain) {
+      const value = `${prefix}.${plain}`;
+      lengths.set(`${prefix}.${plain.replace(/\.+$/, '')}`, value.length);
+      return value;
+    },
     plain: (value) => (value.startsWith(`${prefix}.`) ? value.slice(prefix.length + 1) : null),
-    valuesIn: (text) => [...new Set([...text.matchAll(written)].map(([value]) => value))],
+    valuesIn: (text) => [...new Set([...text.matchAll(written)].map(([value]) => trimmed(value)))],
   };
 }
 

@@ -46,7 +46,8 @@ async function checkFixed(port: number, places: readonly NodePlace[]): Promise<v
     throw new Error(`${places.length} nodes cannot all have port ${port} here; with --env namespaces they can`);
   }
   // Somebody else's server would be taken for the node.
-  if (places.some(({ host }) => host === '127.0.0.1') && !(await isFree(port))) {
+  const local = places.find(({ host }) => host === '127.0.0.1' || host === '::1');
+  if (local !== undefined && !(await isFree(port, local.host))) {
     throw new Error(`port ${port} is taken by another program`);
   }
 }
@@ -78,7 +79,7 @@ function placesAt(
   for (let index = 0; index < size; index++) {
     const host = hostOf(index);
     const port = (use = 'clients'): number => portAt(index, slotOf(use));
-    const address = (use?: string): string => `${host}:${port(use)}`;
+    const address = (use?: string): string => `${host.includes(':') ? `[${host}]` : host}:${port(use)}`;
     const ports = Array.from({ length: PORTS }, (_, slot) => portAt(index, slot));
     nodes.push({ index, name: `n${index + 1}`, host, data: dataOf(index), nodes, port, ports, address });
   }

@@ -21,9 +21,9 @@ export async function freePorts(
   throw new Error(`found no ${count} free ports in a row between ${range.from} and ${range.to}`);
 }
 
-export const isFree = (port: number): Promise<boolean> =>
+export const isFree = (port: number, host = '127.0.0.1'): Promise<boolean> =>
   new Promise((resolve) => {
     const server = createServer();
     server.once('error', () => resolve(false));
-    server.listen({ port, host: '127.0.0.1', exclusive: true }, () => server.close(() => resolve(true)));
+    server.listen({ port, host, exclusive: true }, () => server.close(() => resolve(true)));
   });

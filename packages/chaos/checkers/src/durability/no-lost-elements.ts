@@ -23,7 +23,10 @@ export function noLostElements(): Checker {
         const reads = ofKey.filter(
           ({ f, outcome, phase }) => f === 'read' && outcome === 'ok' && phase === FINAL_READS,
         );
-        if (reads.length === 0) return inconclusive('no final read of the set completed');
+        if (reads.length === 0) {
+          const error = ofKey.findLast(({ f, phase }) => f === 'read' && phase === FINAL_READS)?.completion?.error;
+          return inconclusive(`no final read of the set completed${error === undefined ? '' : `: ${error}`}`);
+        }
 
         const contents = reads.map(({ result }) => namesIn(result));
         const lost = added.filter(({ value }) => !contents.some((names) => names.has(JSON.stringify(value))));

@@ -72,7 +72,8 @@ function described(said: object, base: string, placed: (...path: readonly string
     const { program } = system;
     return program === undefined ? system : { ...system, program: { ...program, saidIn: placed('start') } };
   } catch (thrown) {
-    throw new Misuse('--config', `${placed('nodes')}: ${(thrown as Error).message}`);
+    const { message } = thrown as Error;
+    throw new Misuse('--config', `${placed(message.startsWith('tls.') ? 'tls' : 'nodes')}: ${message}`);
   }
 }
 

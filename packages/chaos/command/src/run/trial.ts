@@ -16,7 +16,7 @@ import { NOT_UNDERSTOOD } from '@qflow/own-systems';
 import type { RunRequest } from './request.ts';
 
 /** How long a system may take until it serves through every node, and then until all nodes say the same. */
-const bounds = { servesWithinMs: 15_000, agreesWithinMs: 2_000, answersWithinMs: 2_000 };
+const bounds = { servesWithinMs: 15_000, agreesWithinMs: 2_000 };
 /** An answer that makes no sense at first, while nodes find each other, still makes none after so many times. */
 const STRANGE_ANSWERS = 5;
 
@@ -39,13 +39,16 @@ export interface Trial {
  */
 export async function trial(
   { environment, target, seed }: Pick<RunRequest, 'environment' | 'target' | 'seed'>,
-  { workload, cluster: { nodes } }: Pick<Experiment, 'workload' | 'cluster'>,
+  { workload: written, cluster: { nodes } }: Pick<Experiment, 'workload' | 'cluster'>,
   runId: string,
   signal: AbortSignal,
 ): Promise<Trial> {
   const directory = mkdtempSync(join(tmpdir(), 'qflow-chaos-trial-'));
   const startMs = performance.now();
   const size = target.attached?.nodes ?? target.size ?? nodes;
+  const { promises, startsWithinMs = 0, timeoutMs = written.timeoutMs } = target;
+  const workload = { ...written, timeoutMs };
+  const withinMs = Math.max(bounds.servesWithinMs, startsWithinMs) + (promises?.failoverMs ?? 0);
   const history = recordHistory(() => undefined);
   const cluster = await environment
     .deploy({ target, size, seed, runId, directory, history, signal })
@@ -53,9 +56,13 @@ export async function trial(
       throw new NotAsDescribed(thrown instanceof Error ? thrown.message : String(thrown));
     });
   try {
-    await Promise.all(cluster.nodes.map((node) => serves(cluster, node, workload, signal)));
+    await Promise.all(cluster.nodes.map((node) => serves(cluster, node, workload, withinMs, signal)));
     const readyAfterMs = performance.now() - startMs;
-    return { nodes: size, readyAfterMs, remark: await disagreement(cluster, workload, signal) };
+    const problem = await target.preflight?.({ cluster, workload, promises, scope: 'run', withinMs, signal });
+    if (typeof problem === 'string') throw new NotAsDescribed(problem);
+    // Replicas that may lag are compared by the experiments, within the promised time.
+    const remark = promises?.consistency === 'eventual' ? null : await disagreement(cluster, workload, signal);
+    return { nodes: size, readyAfterMs, remark };
   } finally {
     await cluster.stop();
     // Logs of a system that failed are looked at; these are not.
@@ -63,21 +70,32 @@ export async function trial(
   }
 }
 
-async function serves(cluster: Cluster, node: ClusterNode, workload: Workload, signal: AbortSignal): Promise<void> {
-  const endMs = performance.now() + bounds.servesWithinMs;
+async function serves(
+  cluster: Cluster,
+  node: ClusterNode,
+  workload: Workload,
+  withinMs: number,
+  signal: AbortSignal,
+): Promise<void> {
+  const endMs = performance.now() + withinMs;
   const read = workload.finalReads()[0];
   let strange = 0;
   for (let attempt = 1; ; attempt++) {
     const probe = workload.probe(`${node.name}-${attempt}`);
     // Also what it says where there is nothing.
-    const outcome = await firstRefused(cluster, node, read === undefined ? [probe] : [read, probe, read]);
+    const outcome = await firstRefused(
+      cluster,
+      node,
+      read === undefined ? [probe] : [read, probe, read],
+      workload.timeoutMs,
+    );
     if (outcome === null) return;
     signal.throwIfAborted();
     const isStrange = outcome.error.startsWith(NOT_UNDERSTOOD);
     strange += isStrange ? 1 : 0;
     if (strange >= STRANGE_ANSWERS) throw new NotAsDescribed(outcome.error);
     if (performance.now() > endMs) {
-      throw new NotAsDescribed(`${node.name} did not serve within ${bounds.servesWithinMs / 1000} s: ${outcome.error}`);
+      throw new NotAsDescribed(`${node.name} did not serve within ${withinMs / 1000} s: ${outcome.error}`);
     }
     await cluster.clock.sleep(100, signal);
   }
@@ -88,9 +106,10 @@ async function firstRefused(
   cluster: Cluster,
   node: ClusterNode,
   operations: readonly PlannedOperation[],
+  timeoutMs: number,
 ): Promise<Exclude<Outcome, { readonly type: 'ok' }> | null> {
   for (const operation of operations) {
-    const outcome = await askAt(cluster, node, operation);
+    const outcome = await askAt(cluster, node, operation, timeoutMs);
     if (outcome.type !== 'ok') return outcome;
   }
   return null;
@@ -102,7 +121,7 @@ async function disagreement(cluster: Cluster, workload: Workload, signal: AbortS
   if (read === undefined) return null;
   const endMs = performance.now() + bounds.agreesWithinMs;
   for (;;) {
-    const said = await Promise.all(cluster.nodes.map((node) => askAt(cluster, node, read)));
+    const said = await Promise.all(cluster.nodes.map((node) => askAt(cluster, node, read, workload.timeoutMs)));
     const values = said.map((outcome) => (outcome.type === 'ok' ? contentOf(outcome.value) : null));
     const other = values.findIndex((value) => value !== values[0]);
     if (other < 0) return null;
@@ -117,10 +136,15 @@ async function disagreement(cluster: Cluster, workload: Workload, signal: AbortS
 export const contentOf = (value: Json): string =>
   JSON.stringify(Array.isArray(value) ? value.map((one) => JSON.stringify(one)).sort() : value);
 
-async function askAt(cluster: Cluster, node: ClusterNode, operation: PlannedOperation): Promise<Outcome> {
+async function askAt(
+  cluster: Cluster,
+  node: ClusterNode,
+  operation: PlannedOperation,
+  timeoutMs: number,
+): Promise<Outcome> {
   const client: Client = cluster.client(node);
   try {
-    return await client.apply(operation, bounds.answersWithinMs);
+    return await client.apply(operation, timeoutMs);
   } catch (thrown) {
     return { type: 'info', error: thrown instanceof Error ? thrown.message : String(thrown) };
   } finally {

@@ -1,7 +1,7 @@
 import type { Json } from '@qflow/checkers';
 import type { ClientSigner, Ports, Sandbox, Verifier } from '@qflow/ports';
 import type { Client, PlannedOperation } from './client.ts';
-import type { ClusterNode, Observation, RunClock } from './cluster.ts';
+import type { Cluster, ClusterNode, Observation, RunClock } from './cluster.ts';
 import type { Capability } from './harms/table.ts';
 import type { Terms } from './promises.ts';
 
@@ -37,8 +37,26 @@ export interface Target extends Terms {
   /** The command that starts node `index`, as a person would type it, or whom it attaches to: for a plan. */
   commandLine?(index: number): string;
 
+  /** Verifies before any fault that the system works as it is described. Resolves with the reason why it does not, or null. */
+  preflight?(request: PreflightRequest): Promise<string | null>;
+
   /** Makes the keys and configurations of a new cluster. */
   prepare(request: PrepareRequest): Promise<PreparedTarget>;
+}
+
+interface PreflightRequest extends Pick<Terms, 'promises'> {
+  readonly cluster: Cluster;
+  readonly workload: {
+    readonly name: string;
+    readonly options?: Readonly<Record<string, Json>>;
+    readonly timeoutMs: number;
+    probe(name: string): PlannedOperation;
+  };
+  /** `run` verifies the needs that all experiments share; `experiment` all needs of this workload. */
+  readonly scope: 'run' | 'experiment';
+  /** Longest wait for a fresh cluster to serve. */
+  readonly withinMs: number;
+  readonly signal: AbortSignal;
 }
 
 export interface PrepareRequest {

@@ -1,3 +1,5 @@
+import { isOperation } from '@qflow/checkers';
+import { MISMATCH } from '../cluster/client.ts';
 import { startLoad } from '../workloads/driver.ts';
 import { NotSteady, type Stage } from './stage.ts';
 import { tellHoldings } from './tell-holdings.ts';
@@ -28,7 +30,14 @@ export async function baseline(stage: Stage): Promise<void> {
     stage.baselineShare = served / due;
     if (stage.baselineShare >= needed) return;
     if (cluster.clock.nowNs() / 1e6 >= endMs + experiment.workload.timeoutMs) {
-      throw new NotSteady(`${served} of ${due} operations were served before any harm, needed is a share of ${needed}`);
+      const failed = stage.history
+        .soFar()
+        .events.filter(isOperation)
+        .findLast(({ error = MISMATCH }) => error !== MISMATCH);
+      const cause = failed === undefined ? '' : `; last error: ${failed.error}`;
+      throw new NotSteady(
+        `${served} of ${due} operations were served before any harm, needed is a share of ${needed}${cause}`,
+      );
     }
     await cluster.clock.sleep(50, cut.signal);
   }

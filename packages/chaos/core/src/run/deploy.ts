@@ -128,6 +128,7 @@ export async function deploy(request: ExperimentRequest, history: RecordedHistor
     abort: null,
     injecting: Promise.resolve(),
     load: null,
+    target: request.target,
     hasLeaders: true,
     baselineShare: null,
     readable: [],

@@ -42,7 +42,11 @@ export async function readAll(
   reads: readonly PlannedOperation[],
   nodes = stage.cluster.nodes,
 ): Promise<readonly (readonly PlannedOperation[])[]> {
+  // A real client may take minutes over a large set; closing it ends the read.
+  const cancel = (): void => stage.processes.close();
+  if (stage.cluster.fingerprint === undefined) stage.cut.signal.addEventListener('abort', cancel, { once: true });
   const areServed = await Promise.all(nodes.flatMap((node) => reads.map((read) => untilRead(stage, node, read))));
+  stage.cut.signal.removeEventListener('abort', cancel);
   return nodes.map((_, turn) => reads.filter((_read, place) => !areServed[turn * reads.length + place]));
 }
 

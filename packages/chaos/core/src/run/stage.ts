@@ -1,5 +1,6 @@
 import type { Cluster, ClusterNode } from '../cluster/cluster.ts';
 import type { RunHealing } from '../cluster/healing.ts';
+import type { Target } from '../cluster/target.ts';
 import type { Experiment } from '../experiment/experiment.ts';
 import type { Schedule } from '../experiment/schedule.ts';
 import type { Probe } from '../experiment/stop-condition.ts';
@@ -33,6 +34,7 @@ export interface Stage {
   readonly rules: SafetyRules;
   readonly probes: Readonly<Record<string, Probe>>;
   readonly schedule: Schedule;
+  readonly target: Target;
   readonly cluster: Cluster;
   readonly history: RecordedHistory;
   readonly healing: RunHealing;

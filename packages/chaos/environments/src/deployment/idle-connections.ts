@@ -21,7 +21,8 @@ const atMost = 1_000;
  * @param isPatient counts those as turned away, too, whom the server had taken before
  */
 export function crowdAt(endpoint: string, room: () => number, isPatient = false): Crowd {
-  const { hostname: host, port } = new URL(endpoint);
+  const { hostname, port } = new URL(endpoint);
+  const host = hostname.replace(/^\[|\]$/g, '');
   const inside = new Set<Socket>();
   let turnedAway = 0;
 

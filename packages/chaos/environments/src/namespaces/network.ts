@@ -53,7 +53,7 @@ export const openNamespacedNetwork: OpenNetwork = async ({ size, mark, history }
         control: await serve(index, 'control'),
       })),
     );
-    const base = (port: number): string => `http://127.0.0.1:${port}`;
+    const base = (port: number): string => `127.0.0.1:${port}`;
     return {
       links: linkControl(ask, identity, places, history),
       linkAddress(from, to) {
@@ -99,8 +99,8 @@ function moved(endpoint: string, base: string): string {
   if (addressOf(endpoint) === null) {
     return endpoint;
   }
-  const { pathname } = new URL(endpoint);
-  return pathname === '/' ? base : `${base}${pathname}`;
+  const { protocol, pathname } = new URL(endpoint);
+  return `${protocol}//${base}${pathname === '/' ? '' : pathname}`;
 }
 
 /** Processes in one of these network namespaces: each keeps it, with its devices and rules. */

@@ -4,6 +4,7 @@ export const meaningsOfChecks: Readonly<Record<string, string>> = {
   "consistent-certificates": "No two certificates of one view contradict each other.",
   "consistent-votes": "No honest node votes against its own vote in the same view, also not after a restart.",
   "convergence": "Nodes that took in the same updates are in the same state, and in the end all have taken in the same.",
+  "eventually-consistent": "Reads return only values that were written to their key, and all nodes return the same in the end.",
   "causal-order": "Every node delivers each event once, and after everything that its publisher had seen.",
   "delivered-to-all": "Every honest node delivers each event that an honest node published, exactly once.",
   "counter-bounds": "Every `read` of a counter lies between the sums that were possible while it was asked.",
@@ -96,6 +97,7 @@ export const meaningsOfChecks: Readonly<Record<string, string>> = {
   "versions-answer": "Every change gives a register its next version. A change whose condition fails says what is there.",
   "votes-again": "Every harmed node votes again after it was healed.",
   "warns-first": "A node that runs out of something reports that it is degraded before it refuses work.",
+  "no-misplaced-values": "No node returns, for the key of a set's element, a value that was never written to that key.",
   "answers-understood": "Every answer of the system said what became of the operation: where one did not, the run shows nothing.",
   "builds-start": "Every node started with every build that it was given, over the data of the other.",
 };

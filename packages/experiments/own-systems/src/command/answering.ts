@@ -1,4 +1,4 @@
-import type { PreparedTarget, PrepareRequest } from '@qflow/chaos-core';
+import type { Observation, PreparedTarget, PrepareRequest } from '@qflow/chaos-core';
 import { named, namingFor } from '../naming.ts';
 import type { SystemOptions } from './system.ts';
 
@@ -17,15 +17,16 @@ export function answering(
   };
 }
 
-async function answersAtAll(endpoint: string, withinMs: number): Promise<{ readonly answered: boolean }> {
+async function answersAtAll(endpoint: string, withinMs: number): Promise<Omit<Observation, 'node'>> {
   const over = new AbortController();
-  const limit = setTimeout(() => over.abort(), withinMs);
+  const limit = setTimeout(() => over.abort(new Error(`no answer within ${withinMs} ms`)), withinMs);
   try {
     const response = await fetch(endpoint, { signal: over.signal, redirect: 'manual' });
     await response.body?.cancel();
     return { answered: true };
-  } catch {
-    return { answered: false };
+  } catch (thrown) {
+    const { cause, message } = thrown as Error;
+    return { answered: false, cause: (cause instanceof Error && cause.message) || message };
   } finally {
     clearTimeout(limit);
   }

@@ -1,6 +1,7 @@
 import type { Target } from '@qflow/chaos-core';
 import { labelsOf, ownLabels } from '../labels.ts';
 import { examplePlaces } from '../place.ts';
+import { readBack } from '../read-back.ts';
 import { parseTerms } from '../terms.ts';
 import { type AttachOptions, attachOffers, prepareAttached } from './attached.ts';
 import { type DeployOptions, offersOf, prepareDeployed } from './deployed.ts';
@@ -23,6 +24,7 @@ export function command(options: CommandOptions): Target {
     reports,
     tolerance,
     ...(size === undefined ? {} : { size }),
+    ...(options.client === undefined ? {} : { preflight: readBack }),
     ...terms,
     promises,
   };

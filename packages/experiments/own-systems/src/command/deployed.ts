@@ -117,5 +117,5 @@ const firstAddress = (line: string): string | null => /http:\/\/127\.0\.0\.1:\d+
 
 function listeningAt(endpoint: string): Listening {
   const { hostname, port } = new URL(endpoint);
-  return { link: { host: hostname, port: Number(port) }, endpoint };
+  return { link: { host: hostname.replace(/^\[|\]$/g, ''), port: Number(port) }, endpoint };
 }

@@ -1,8 +1,8 @@
-import { Agent } from 'node:http';
 import { type Client, type ClientRequest, MISMATCH, type Outcome } from '@qflow/chaos-core';
 import type { Json } from '@qflow/checkers';
-import type { Exchange } from '../http/exchange.ts';
+import { ConnectionPool, type Exchange } from '../http/exchange.ts';
 import { askInTurn } from '../http/in-turn.ts';
+import { elementOrMisplaced } from '../misplaced.ts';
 
 export interface EtcdClientOptions {
   /** Answered by the node that is asked from what it has, be it old. */
@@ -21,7 +21,7 @@ export const toGateway = (path: string, body: object) => ({
 
 /** Speaks to etcd over its JSON gateway, where keys and values are in base64. Elements of a set are keys below that of the set. */
 export function etcdClient({ readsAreSerializable }: EtcdClientOptions, request: Omit<ClientRequest, 'name'>): Client {
-  const agent = new Agent({ keepAlive: true });
+  const pool = new ConnectionPool();
 
   async function ask(
     path: string,
@@ -30,7 +30,7 @@ export function etcdClient({ readsAreSerializable }: EtcdClientOptions, request:
     understand: (said: Said) => Outcome,
     isRead = false,
   ) {
-    const { answer, node } = await askInTurn(request, toGateway(path, body), withinMs, { agent });
+    const { answer, node } = await askInTurn(request, toGateway(path, body), withinMs, { pool });
     return { ...outcomeOf(answer, understand, isRead), node };
   }
 
@@ -68,7 +68,7 @@ export function etcdClient({ readsAreSerializable }: EtcdClientOptions, request:
           return Promise.resolve({ type: 'fail', error: `this client knows no "${f}"` });
       }
     },
-    close: () => agent.destroy(),
+    close: () => pool.close(),
   };
 }
 
@@ -80,7 +80,7 @@ interface Said {
 function readOf({ kvs = [] }: Said, key: string): Outcome {
   const own = kvs.find((one) => decoded(one.key) === key);
   if (own !== undefined) return { type: 'ok', value: decoded(own.value) };
-  const elements = kvs.map((one) => decoded(one.value));
+  const elements = kvs.map((one) => elementOrMisplaced(decoded(one.key).slice(key.length + 1), decoded(one.value)));
   return { type: 'ok', value: elements.length === 0 ? null : elements };
 }
 
@@ -102,7 +102,9 @@ function outcomeOf(answer: Exchange, understand: (said: Said) => Outcome, isRead
 
 function errorIn(text: string): string | undefined {
   try {
-    return (JSON.parse(text) as { readonly error?: string }).error;
+    // Since etcd 3.6 an error has only a message.
+    const { error, message } = JSON.parse(text) as { readonly error?: string; readonly message?: string };
+    return error ?? message;
   } catch {
     return undefined;
   }

@@ -1,6 +1,8 @@
 import type { Observation } from '@qflow/chaos-core';
 import { command } from '../command/command.ts';
+import { transcriptOf } from '../http/answers.ts';
 import { exchange } from '../http/exchange.ts';
+import { noMisplacedValues } from '../misplaced.ts';
 import type { NodePlace } from '../place.ts';
 import type { OwnSystem } from '../system/own-system.ts';
 import { versionOf } from '../system/program.ts';
@@ -19,8 +21,11 @@ export function etcd({ nodes = 3, reads = 'linearizable', ...terms }: EtcdOption
   const names = new Map<string, string>();
   return {
     program: { name: 'etcd', install: '"apt-get install etcd-server" (Debian) or "brew install etcd" (macOS)' },
+    checks: [noMisplacedValues()],
     target: command({
       ...terms,
+      // An election takes up to a second, and a split vote repeats it.
+      promises: { failover: '5s', ...terms.promises },
       name: reads === 'linearizable' ? 'etcd' : 'etcd-serializable',
       version: versionOf('etcd'),
       size: nodes,
@@ -72,8 +77,10 @@ async function observe(
   name: string,
   names: Map<string, string>,
 ): Promise<Omit<Observation, 'node'>> {
-  const answer = await exchange(endpoint, toGateway('maintenance/status', {}), withinMs);
-  if (answer.came !== 'answer' || answer.status !== 200) return { answered: false };
+  const request = toGateway('maintenance/status', {});
+  const answer = await exchange(endpoint, request, withinMs);
+  if (answer.came !== 'answer' || answer.status !== 200)
+    return { answered: false, cause: transcriptOf(answer, request) };
   const { header, leader = '0', raftAppliedIndex = '0' } = JSON.parse(answer.text) as Status;
   names.set(header.member_id, name);
   const leading = names.get(leader);

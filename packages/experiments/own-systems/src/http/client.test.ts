@@ -51,11 +51,11 @@ function clientNamed(naming: Naming, ...endpoints: (string | null)[]) {
 test('writes and reads registers, and sets where the system has none', async () => {
   const ask = clientOf(await serving(store()));
 
-  expect(await ask('read', 'r1')).toEqual({ type: 'ok', value: null, node: 'n1' });
-  expect(await ask('write', 'r1', 'v1')).toEqual({ type: 'ok', value: 'v1', node: 'n1' });
-  expect(await ask('read', 'r1')).toEqual({ type: 'ok', value: 'v1', node: 'n1' });
+  expect(await ask('read', 'r1')).toMatchObject({ type: 'ok', value: null, node: 'n1' });
+  expect(await ask('write', 'r1', 'v1')).toMatchObject({ type: 'ok', value: 'v1', node: 'n1' });
+  expect(await ask('read', 'r1')).toMatchObject({ type: 'ok', value: 'v1', node: 'n1' });
   for (const element of ['e1', 'e2', 'e3']) await ask('add', 'all', element);
-  expect(await ask('read', 'all')).toEqual({ type: 'ok', value: ['e1', 'e2', 'e3'], node: 'n1' });
+  expect(await ask('read', 'all')).toMatchObject({ type: 'ok', value: ['e1', 'e2', 'e3'], node: 'n1' });
   expect(await ask('cas', 'r1', ['v1', 'v2'])).toMatchObject({
     type: 'fail',
     error: 'the target does not say how to cas',
@@ -72,7 +72,7 @@ test('turns to the next node only where nobody took the connection', async () =>
   });
   const sound = await serving(store());
 
-  expect(await clientOf(gone, null, sound)('write', 'r1', 'v1')).toEqual({ type: 'ok', value: 'v1', node: 'n3' });
+  expect(await clientOf(gone, null, sound)('write', 'r1', 'v1')).toMatchObject({ type: 'ok', value: 'v1', node: 'n3' });
   expect(await clientOf(rude, sound)('write', 'r1', 'v1')).toMatchObject({ type: 'info', node: 'n1' });
   expect(asked).toBe(1);
   expect(await clientOf(null, gone)('write', 'r1', 'v1')).toMatchObject({ type: 'fail' });
@@ -86,8 +86,8 @@ test('asks the leader that a follower names, and fails surely where that is down
 
   const ask = clientOf(follower, leader);
 
-  expect(await ask('write', 'r1', 'v1')).toEqual({ type: 'ok', value: 'v1', node: 'n2' });
-  expect(await ask('read', 'r1')).toEqual({ type: 'ok', value: 'v1', node: 'n2' });
+  expect(await ask('write', 'r1', 'v1')).toMatchObject({ type: 'ok', value: 'v1', node: 'n2' });
+  expect(await ask('read', 'r1')).toMatchObject({ type: 'ok', value: 'v1', node: 'n2' });
   servers[0]!.closeAllConnections();
   await new Promise((resolve) => servers[0]!.close(resolve));
   expect(await ask('write', 'r1', 'v2')).toMatchObject({ type: 'fail', node: 'n2' });
@@ -108,6 +108,6 @@ test('what an earlier run has left in a system that runs on is no evidence', asy
   const runs = ['run-1', 'run-2'].map((runId) => clientNamed(namingFor(runId), endpoint));
 
   expect(await runs[0]!('write', 'r1', 'v1')).toMatchObject({ type: 'ok' });
-  expect(await runs[1]!('read', 'r1')).toEqual({ type: 'ok', value: null, node: 'n1' });
-  expect(await runs[0]!('read', 'r1')).toEqual({ type: 'ok', value: 'v1', node: 'n1' });
+  expect(await runs[1]!('read', 'r1')).toMatchObject({ type: 'ok', value: null, node: 'n1' });
+  expect(await runs[0]!('read', 'r1')).toMatchObject({ type: 'ok', value: 'v1', node: 'n1' });
 });

@@ -1,13 +1,14 @@
-import { Agent } from 'node:http';
-import type { Client, ClientRequest, Outcome, PlannedOperation } from '@qflow/chaos-core';
+import type { Client, ClientRequest, PlannedOperation } from '@qflow/chaos-core';
 import type { Naming } from '../naming.ts';
-import { outcomeOfRead, outcomeOfWrite } from './answers.ts';
+import type { Transcribed } from '../read-back.ts';
+import { outcomeOfCas, outcomeOfRead, outcomeOfWrite, transcriptOf } from './answers.ts';
 import type { Elements } from './elements.ts';
-import { type Exchange, exchange } from './exchange.ts';
+import { ConnectionPool, type Exchange, exchange } from './exchange.ts';
 import { type Asked, askInTurn } from './in-turn.ts';
 import type { Called } from './leader.ts';
 import { redirectOf } from './redirect.ts';
 import { type PlainRequest, type RequestTemplate, requestFor } from './request-template.ts';
+import type { Tls } from './tls.ts';
 
 /** How a system is asked, by the names of operations. */
 export interface HttpTemplates {
@@ -23,6 +24,9 @@ export interface HttpClientOptions {
   readonly elements: Elements;
   /** What stands in an answer where there is nothing. */
   readonly nothing?: string | undefined;
+  /** Part of the response to a cas where another value is there. */
+  readonly mismatch?: string | undefined;
+  readonly tls?: Tls | undefined;
   /** How nodes are called where one sends a client to another. */
   called(): readonly Called[];
 }
@@ -32,14 +36,16 @@ const MOST_REDIRECTS = 3;
 
 /** Speaks HTTP by templates. */
 export function httpClient(
-  { templates, headers, naming, elements, called, nothing }: HttpClientOptions,
+  { templates, headers, naming, elements, called, nothing, mismatch, tls }: HttpClientOptions,
   request: Omit<ClientRequest, 'name'>,
 ): Client {
-  const agent = new Agent({ keepAlive: true });
+  const pool = new ConnectionPool();
+  const options = { headers, tls, pool };
+  const closing = new AbortController();
 
   async function ask(plain: PlainRequest, withinMs: number): Promise<Asked> {
     const endMs = performance.now() + withinMs;
-    let asked = await askInTurn(request, plain, withinMs, { headers, agent });
+    let asked = await askInTurn(request, plain, withinMs, options);
     for (let time = 0; time < MOST_REDIRECTS; time++) {
       const redirect = redirectOf(asked, plain, called());
       if (redirect === null) break;
@@ -48,37 +54,50 @@ export function httpClient(
       const answer: Exchange =
         base === null || base === undefined
           ? { came: 'refusal', why: `${node} is down, and was named as the one to ask` }
-          : await exchange(base, redirect.request, Math.max(1, endMs - performance.now()), { headers, agent });
+          : await exchange(new URL(base).origin, redirect.request, Math.max(1, endMs - performance.now()), options);
       asked = { answer, node };
     }
     return asked;
   }
 
-  async function read(key: string, withinMs: number): Promise<Outcome> {
+  async function read(key: string, withinMs: number): Promise<Transcribed> {
     const plain = requestFor(templates.read, { key });
     const { answer, node } = await ask(plain, withinMs);
-    return { ...outcomeOfRead(answer, plain, naming.valuesIn, nothing), node };
+    return { ...outcomeOfRead(answer, plain, naming.valuesIn, nothing), node, transcript: transcriptOf(answer, plain) };
   }
 
-  async function write({ f, key = '', value }: PlannedOperation, withinMs: number): Promise<Outcome> {
+  async function readSet(set: string, withinMs: number): Promise<Transcribed> {
+    let last: Transcribed | undefined;
+    const readOne = async (key: string): Promise<Transcribed> => {
+      last = await read(key, withinMs);
+      return last;
+    };
+    const whole = await elements.read(set, readOne, withinMs, closing.signal);
+    return { node: `n${request.first + 1}`, transcript: last?.transcript ?? '', ...whole };
+  }
+
+  async function write({ f, key = '', value }: PlannedOperation, withinMs: number): Promise<Transcribed> {
     const isGuarded = f === 'cas';
     const template = isGuarded ? templates.cas : templates.write;
     if (template === undefined) return { type: 'fail', error: `the target does not say how to ${f}` };
     const [expected, written] = (Array.isArray(value) ? value : [null, value]) as readonly (string | null)[];
     const plain = requestFor(template, { key, value: written ?? null, expected: expected ?? null });
     const { answer, node } = await ask(plain, withinMs);
-    return { ...outcomeOfWrite(answer, plain, value, isGuarded), node };
+    const outcome = isGuarded
+      ? outcomeOfCas(answer, plain, [expected ?? null, written ?? null], mismatch)
+      : outcomeOfWrite(answer, plain, value);
+    return { ...outcome, node, transcript: transcriptOf(answer, plain) };
   }
 
   return {
     async apply({ f, key = '', value }, withinMs) {
       if (f === 'add') return write({ f: 'write', key: elements.add(key, String(value)), value }, withinMs);
       if (f !== 'read') return write({ f, key, value }, withinMs);
-      if (!elements.has(key)) return read(key, withinMs);
-      const endMs = performance.now() + withinMs;
-      const whole = await elements.read(key, (one) => read(one, Math.max(1, endMs - performance.now())));
-      return { node: `n${request.first + 1}`, ...whole };
+      return elements.has(key) ? readSet(key, withinMs) : read(key, withinMs);
     },
-    close: () => agent.destroy(),
+    close() {
+      closing.abort();
+      pool.close();
+    },
   };
 }

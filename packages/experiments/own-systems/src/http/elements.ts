@@ -1,7 +1,12 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Outcome } from '@qflow/chaos-core';
+import type { Json } from '@qflow/checkers';
+import { elementOrMisplaced } from '../misplaced.ts';
+import { NOT_UNDERSTOOD } from '../understood.ts';
 
 /** How many elements are read at a time. */
 const WIDTH = 16;
+const backoff = { firstMs: 25, longestMs: 1_000 };
 
 /** Sets in a system that knows only single values: each element is written under a key of its own. Shared by all clients. */
 export class Elements {
@@ -19,18 +24,39 @@ export class Elements {
     return this.#added.has(set);
   }
 
-  /** All that is there of what anybody ever added. One element that cannot be read leaves the whole unknown. */
-  async read(set: string, readOne: (key: string) => Promise<Outcome>): Promise<Outcome> {
-    const all = [...(this.#added.get(set) ?? [])];
-    const found: string[] = [];
+  /**
+   * Reads every element that was ever added. That takes thousands of requests, so a failed one is repeated, and the timeout
+   * bounds the time without progress. One element that stays unreadable leaves the whole set unknown.
+   */
+  async read(
+    set: string,
+    readOne: (key: string) => Promise<Outcome>,
+    timeoutMs: number,
+    closed: AbortSignal,
+  ): Promise<Outcome> {
+    const unread = [...(this.#added.get(set) ?? [])];
+    const found: Json[] = [];
     let failure: Outcome | undefined;
-    const lane = async (): Promise<void> => {
-      for (let element = all.pop(); element !== undefined && failure === undefined; element = all.pop()) {
-        const outcome = await readOne(keyOf(set, element));
-        if (outcome.type !== 'ok') failure = outcome;
-        else if (outcome.value !== null) found.push(String(outcome.value));
+    let progressAtMs = performance.now();
+
+    async function readElement(element: string): Promise<void> {
+      for (let waitMs = backoff.firstMs; failure === undefined; waitMs = Math.min(2 * waitMs, backoff.longestMs)) {
+        const outcome: Outcome = closed.aborted
+          ? { type: 'fail', error: 'the client was closed' }
+          : await readOne(keyOf(set, element));
+        if (outcome.type === 'ok') {
+          progressAtMs = performance.now();
+          if (outcome.value !== null) found.push(elementOrMisplaced(element, String(outcome.value)));
+          return;
+        }
+        const isStalled = performance.now() + waitMs > progressAtMs + timeoutMs;
+        if (isStalled || closed.aborted || outcome.error.startsWith(NOT_UNDERSTOOD)) failure ??= outcome;
+        else await sleep(waitMs);
       }
-    };
+    }
+    async function lane(): Promise<void> {
+      while (unread.length > 0 && failure === undefined) await readElement(unread.pop()!);
+    }
     await Promise.all(Array.from({ length: WIDTH }, lane));
     return failure ?? { type: 'ok', value: found.sort() };
   }

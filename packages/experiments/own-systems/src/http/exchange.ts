@@ -1,6 +1,8 @@
-import { type Agent, type IncomingMessage, request } from 'node:http';
-import { request as secureRequest } from 'node:https';
+import { Agent, type IncomingMessage, request } from 'node:http';
+import { Agent as SecureAgent, request as secureRequest } from 'node:https';
+import { brotliDecompressSync, inflateRawSync, unzipSync } from 'node:zlib';
 import type { PlainRequest } from './request-template.ts';
+import { type Tls, tlsAdvice } from './tls.ts';
 
 /** What came of one request, which was sent at most once. */
 export type Exchange =
@@ -22,9 +24,21 @@ const refusals = ['ECONNREFUSED', 'EHOSTUNREACH', 'ENETUNREACH', 'EADDRNOTAVAIL'
 /** An answer longer than this is none that a value stands in alone. */
 const MOST_BYTES = 8 * 1024 * 1024;
 
+/** The connections of one client, kept alive between its requests. */
+export class ConnectionPool {
+  readonly plain = new Agent({ keepAlive: true });
+  readonly secure = new SecureAgent({ keepAlive: true });
+
+  close(): void {
+    this.plain.destroy();
+    this.secure.destroy();
+  }
+}
+
 export interface ExchangeOptions {
   readonly headers?: Readonly<Record<string, string>>;
-  readonly agent?: Agent;
+  readonly tls?: Tls | undefined;
+  readonly pool?: ConnectionPool;
 }
 
 /** Sends a request to the system at a base address, once, whatever becomes of it. Never rejects. */
@@ -32,16 +46,18 @@ export function exchange(
   endpoint: string,
   { method, path, body }: PlainRequest,
   withinMs: number,
-  { headers: own = {}, agent }: ExchangeOptions = {},
+  { headers: own = {}, tls, pool }: ExchangeOptions = {},
 ): Promise<Exchange> {
   const url = `${endpoint.replace(/\/$/, '')}${path}`;
   const length =
     body === undefined ? {} : { 'content-type': body.type, 'content-length': Buffer.byteLength(body.text) };
   return new Promise((resolve) => {
-    const send = url.startsWith('https:') ? secureRequest : request;
-    const asked = send(url, { method, headers: { ...length, ...own }, ...(agent === undefined ? {} : { agent }) });
+    const options = { method, headers: { 'accept-encoding': 'identity', ...length, ...own } };
+    const asked = /^https:/i.test(url)
+      ? secureRequest(url, { ...options, ...tls, agent: pool?.secure })
+      : request(url, { ...options, agent: pool?.plain });
     const limit = setTimeout(() => {
-      resolve({ came: 'silence', why: `no answer within ${withinMs} ms` });
+      resolve({ came: 'silence', why: `no answer within ${Math.round(withinMs)} ms` });
       asked.destroy();
     }, withinMs);
     const over = (came: Exchange): void => {
@@ -49,8 +65,12 @@ export function exchange(
       resolve(came);
     };
     asked.on('error', (error: NodeJS.ErrnoException) => {
-      const why = error.code ?? error.message;
-      over({ came: refusals.includes(why) ? 'refusal' : 'silence', why });
+      const code = error.code ?? error.message;
+      const advice = tlsAdvice(code);
+      over({
+        came: refusals.includes(code) ? 'refusal' : 'silence',
+        why: advice === undefined ? code : `${code} (${advice})`,
+      });
     });
     asked.on('response', (response) => {
       textOf(response).then(
@@ -67,11 +87,24 @@ export function exchange(
 }
 
 async function textOf(response: IncomingMessage): Promise<string> {
-  response.setEncoding('utf8');
-  let text = '';
+  const parts: Buffer[] = [];
+  let bytes = 0;
   for await (const part of response) {
-    text += part;
-    if (text.length > MOST_BYTES) throw new Error('it is too long');
+    parts.push(part);
+    bytes += part.length;
+    if (bytes > MOST_BYTES) throw new Error('it is too long');
   }
-  return text;
+  if (bytes === 0) return '';
+  const codings = response.headers['content-encoding']?.toLowerCase().split(/\s*,\s*/) ?? [];
+  // TextDecoder drops a byte order mark, which JSON.parse would refuse.
+  return new TextDecoder().decode(codings.reduceRight(decompressed, Buffer.concat(parts)));
+}
+
+/** Requests ask for no compression, but some servers compress regardless. */
+function decompressed(body: Buffer, coding: string): Buffer {
+  const bound = { maxOutputLength: MOST_BYTES };
+  if (coding === 'br') return brotliDecompressSync(body, bound);
+  // Some servers leave out zlib's header, whose first byte names method 8.
+  if (coding === 'deflate' && body[0]! % 16 !== 8) return inflateRawSync(body, bound);
+  return ['gzip', 'x-gzip', 'deflate'].includes(coding) ? unzipSync(body, bound) : body;
 }

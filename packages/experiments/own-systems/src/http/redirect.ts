@@ -1,5 +1,5 @@
 import type { Asked } from './in-turn.ts';
-import { type Called, leaderIn } from './leader.ts';
+import { type Called, nodesIn } from './leader.ts';
 import type { PlainRequest } from './request-template.ts';
 
 /** Where a node sends whoever asked it. */
@@ -23,6 +23,6 @@ export function redirectOf({ answer, node }: Asked, asked: PlainRequest, nodes: 
   const base = 'http://same.invalid';
   if (!URL.canParse(answer.location, base)) return null;
   const { origin, host, pathname, search } = new URL(answer.location, base);
-  const to = origin === base ? node : leaderIn(host, '', nodes);
-  return to === undefined || to === '' ? null : { to, request: { ...asked, path: `${pathname}${search}` } };
+  const [to, ...others] = origin === base ? [node] : nodesIn(host, nodes);
+  return to === undefined || others.length > 0 ? null : { to, request: { ...asked, path: `${pathname}${search}` } };
 }

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { requestFor, requestTemplate } from './request-template.ts';
+import { httpSystem } from './target.ts';
 
 const made = (text: string, filling: Parameters<typeof requestFor>[1]) =>
   requestFor(requestTemplate(text, ''), filling);
@@ -34,4 +35,26 @@ test.each([
   ['', /is no method/],
 ])('refuses "%s" with an example', (text, message) => {
   expect(() => requestTemplate(text, 'PUT /')).toThrow(message);
+});
+
+test('a placeholder in the middle of a JSON string leaves the body JSON', () => {
+  const { body } = made(String.raw`POST / {"id": "a \" user:{key}", "v": {value}}`, { key: 'k', value: 'v' });
+
+  expect(JSON.parse(body!.text)).toEqual({ id: 'a " user:k', v: 'v' });
+});
+
+test('a body of fields is sent as a form', () => {
+  expect(made('POST / id={key}&item[text]={value}', { key: 'k', value: 'a&b' }).body).toEqual({
+    type: 'application/x-www-form-urlencoded',
+    text: 'id=k&item[text]=a%26b',
+  });
+});
+
+test('a placeholder that a request cannot fill is refused, and a GraphQL selection is not', () => {
+  const reading = (read: string) => () =>
+    httpSystem({ nodes: 1, start: 'a {port}', write: 'PUT /{key} {value}', read });
+
+  expect(reading('GET /{name}/{key}')).toThrow('read: {name} stands for nothing here; this request takes {key}');
+  expect(reading('POST /{key} {value}')).toThrow('{value} stands for nothing');
+  expect(reading(String.raw`POST /api {"query": "{item(id: \"{key}\") {text}}"}`)).not.toThrow();
 });

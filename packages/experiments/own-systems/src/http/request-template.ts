@@ -35,22 +35,33 @@ export function requestTemplate(text: string, example: string): RequestTemplate 
   return { method, path, ...(body === undefined ? {} : { body }) };
 }
 
-/** The placeholders that a template has, such as `key`. */
-export const holesOf = ({ path, body = '' }: RequestTemplate): readonly string[] =>
-  [...`${path} ${body}`.matchAll(pattern)].map(([, name]) => name!);
+/** The placeholders that a template has, such as `key`, known or not. Other braces in GraphQL select fields. */
+export function holesOf({ path, body = '' }: RequestTemplate): readonly string[] {
+  const text = `${path} ${body}`;
+  const isGraphQl = /graphql|"query"\s*:|\b(query|mutation)\b[\w\s]*[({]/i.test(text);
+  return [...text.matchAll(isGraphQl ? pattern : /\{([A-Za-z][\w.:-]*)\}/g)].map(([, name]) => name!);
+}
 
-/** Text in the path is encoded; in a body that looks like JSON, so that it stays JSON; in any other body it stands as it is. */
+/** Fills a template in. The look of its body decides on content type and escaping: JSON, a form, or plain text. */
 export function requestFor({ method, path, body }: RequestTemplate, filling: Filling): PlainRequest {
   const textOf = (name: string): string | null => filling[name as keyof Filling] ?? null;
-  const request = { method, path: path.replace(pattern, (_, name) => encodeURIComponent(textOf(name) ?? '')) };
+  const urlEncoded = (text: string): string =>
+    text.replace(pattern, (_, name) => encodeURIComponent(textOf(name) ?? ''));
+  const request = { method, path: urlEncoded(path) };
   if (body === undefined) return request;
-  if (!/^\s*[[{"]/.test(body.replace(pattern, '0'))) {
-    return { ...request, body: { type: 'text/plain', text: body.replace(pattern, (_, name) => textOf(name) ?? '') } };
+
+  const shape = body.replace(pattern, '0');
+  if (/^\s*[[{"]/.test(shape)) {
+    const text = body.replace(pattern, (_, name, offset) => {
+      const json = JSON.stringify(textOf(name));
+      return endsInsideString(body.slice(0, offset)) && textOf(name) !== null ? json.slice(1, -1) : json;
+    });
+    return { ...request, body: { type: 'application/json', text } };
   }
-  const text = body.replace(pattern, (_, name, offset) => {
-    const json = JSON.stringify(textOf(name));
-    // Within quotes of the template, only what stands between those of the value.
-    return body[offset - 1] === '"' && textOf(name) !== null ? json.slice(1, -1) : json;
-  });
-  return { ...request, body: { type: 'application/json', text } };
+  if (shape.split('&').every((field) => /^[\w.%[\]-]+=\S*$/.test(field))) {
+    return { ...request, body: { type: 'application/x-www-form-urlencoded', text: urlEncoded(body) } };
+  }
+  return { ...request, body: { type: 'text/plain', text: body.replace(pattern, (_, name) => textOf(name) ?? '') } };
 }
+
+const endsInsideString = (json: string): boolean => json.replace(/\\./g, '').split('"').length % 2 === 0;

@@ -2,6 +2,7 @@ import * as z from 'zod';
 import { termsSchema } from '../terms.ts';
 import { placeholders, tellsWhereToListen, unknownIn } from './placeholders.ts';
 import { holesOf, requestTemplate } from './request-template.ts';
+import { tlsSchema } from './tls.ts';
 import { wordsOf } from './words.ts';
 
 /** Text that `read` makes something of; what it throws is told at the place of the text. */
@@ -55,8 +56,11 @@ const asking = (example: string, ...needed: readonly string[]) =>
   readBy((text) => {
     const request = requestTemplate(text, example);
     const missing = needed.find((name) => !holesOf(request).includes(name));
-    if (missing === undefined) return request;
-    throw new SyntaxError(`must have {${missing}} in it, as in "${example}"`);
+    if (missing !== undefined) throw new SyntaxError(`must have {${missing}} in it, as in "${example}"`);
+    const unknown = holesOf(request).find((name) => !needed.includes(name));
+    if (unknown === undefined) return request;
+    const known = needed.map((name) => `{${name}}`).join(' ') || 'no placeholders';
+    throw new SyntaxError(`{${unknown}} stands for nothing here; this request takes ${known}`);
   }, `must be a request such as "${example}"`);
 
 const atOnce = 'must be how many nodes may be lost at once';
@@ -104,6 +108,12 @@ export const writtenSystemSchema = z
     cas: asking('POST /{key}?from={expected} {value}', 'key', 'value', 'expected').optional(),
     /** What stands in the answer to a read where there is nothing, beside 404. */
     nothing: z.string().min(1).optional(),
+    /** Part of the response to a cas where another value is there, beside 409 and 412. */
+    mismatch: z.string().min(1).optional(),
+    /** For HTTPS. With it, nodes that the run starts are reached over HTTPS. */
+    tls: tlsSchema.optional(),
+    /** Nodes that the run starts listen on ::1. */
+    ipv6: z.boolean('must be true or false').optional(),
     headers: z
       .record(z.string(), z.string(), 'must be names with values, as in { authorization: Bearer test }')
       .default({}),
@@ -117,12 +127,13 @@ export const writtenSystemSchema = z
     ...termsSchema.shape,
     labels: z.record(z.string(), z.string()).default({}),
   })
-  .superRefine(({ nodes, start, upgrade, downgrade, env, port }, context) => {
+  .superRefine(({ nodes, start, upgrade, downgrade, env, port, ipv6 }, context) => {
     const refuse = (path: string, message: string): void => context.addIssue({ code: 'custom', path: [path], message });
     if (downgrade !== undefined && upgrade === undefined)
       refuse('downgrade', 'says whether nodes change back after "upgrade", which is not there');
     if (Array.isArray(nodes)) {
       if (start !== undefined) refuse('start', 'these nodes run already; say it at each node, where it may be killed');
+      if (ipv6 !== undefined) refuse('ipv6', 'these nodes run already; write their "url" as http://[::1]:8080');
       if (upgrade !== undefined)
         refuse('upgrade', 'these nodes run already, and only those that a run starts are upgraded');
       return;

@@ -1,6 +1,7 @@
 /** What a shell would do, and nobody does here. */
 const ofShells: readonly (readonly [RegExp, string])[] = [
-  [/^(&&|\|\||[|;&]|\d?[<>]+(&\d)?)$/, 'nothing but a shell knows what it means'],
+  // An option's value, such as --dsn=a;b; or --route=a->b, may hold these signs.
+  [/^(\d?<|[|;&])|^[^=]*((?<!-)>|&&|\|\||[;&]$)|>&\d$/, 'nothing but a shell knows what it means'],
   [/^[A-Za-z_][A-Za-z0-9_]*=/, 'put variables under "env"'],
 ];
 
@@ -11,28 +12,14 @@ export class NeedsShell extends Error {
 
 /** The words of a command line, split at spaces outside of quotes. Nothing else is special. @throws NeedsShell */
 export function wordsOf(line: string): readonly string[] {
-  const words: string[] = [];
-  let word: string | undefined;
-  let quote: string | undefined;
-  for (const character of line) {
-    if (quote !== undefined) {
-      if (character === quote) quote = undefined;
-      else word += character;
-    } else if (character === '"' || character === "'") {
-      quote = character;
-      word ??= '';
-    } else if (/\s/.test(character)) {
-      if (word !== undefined) words.push(word);
-      word = undefined;
-    } else {
-      word = (word ?? '') + character;
-    }
-  }
-  if (quote !== undefined) throw new NeedsShell(`a quote ${quote} has no end`);
-  if (word !== undefined) words.push(word);
-  words.forEach((one, place) => {
-    const found = ofShells.find(([sign], kind) => sign.test(one) && (kind === 0 || place === 0));
-    if (found !== undefined) throw new NeedsShell(`it runs without a shell, and "${one}" stands in it: ${found[1]}`);
+  const quoted = /"[^"]*"|'[^']*'/g;
+  const [open] = /["']/.exec(line.replace(quoted, '')) ?? [];
+  if (open !== undefined) throw new NeedsShell(`a quote ${open} has no end`);
+  return (line.match(/("[^"]*"|'[^']*'|\S)+/g) ?? []).map((written, place) => {
+    const word = written.replace(quoted, (part) => part.slice(1, -1));
+    const unquoted = written.replace(quoted, '.');
+    const found = ofShells.find(([sign], kind) => sign.test(unquoted) && (kind === 0 || place === 0));
+    if (found !== undefined) throw new NeedsShell(`it runs without a shell, and "${word}" stands in it: ${found[1]}`);
+    return word;
   });
-  return words;
 }

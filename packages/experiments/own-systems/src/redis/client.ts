@@ -8,6 +8,11 @@ export interface RedisClientOptions {
   readonly confirmedBy: number;
 }
 
+/** A node did nothing, and the next one may be the master. */
+interface Refusal {
+  readonly refused: string;
+}
+
 const swap = `local now = redis.call('GET', KEYS[1])
 if (now or '') ~= ARGV[1] then return 0 end
 redis.call('SET', KEYS[1], ARGV[2])
@@ -25,12 +30,16 @@ export function redisClient(
     endpoint: string,
     operation: PlannedOperation,
     withinMs: number,
-  ): Promise<Outcome | 'refused'> {
+  ): Promise<Outcome | Refusal> {
     const isRead = operation.f === 'read';
     const waits = !isRead && confirmedBy > 0;
     const confirmation = ['WAIT', String(confirmedBy), String(Math.round(withinMs / 2))];
-    const sent = await send(endpoint, [commandOf(operation), ...(waits ? [confirmation] : [])], withinMs);
-    if (sent.came === 'refusal') return 'refused';
+    const sent = await send(
+      endpoint,
+      [commandOf(operation), ...(waits ? [confirmation] : []), ...(isRead ? [['ROLE']] : [])],
+      withinMs,
+    );
+    if (sent.came === 'refusal') return { refused: sent.why };
     if (sent.came === 'silence') return { type: isRead ? 'fail' : 'info', error: sent.why };
     return outcomeOf(operation, sent, waits ? confirmedBy : 0);
   }
@@ -39,16 +48,22 @@ export function redisClient(
     async apply(operation, withinMs) {
       const endMs = performance.now() + withinMs;
       const all = endpoints();
+      const causes = new Set<string>();
       for (let turn = 0; turn < all.length; turn++) {
         const endpoint = all[known % all.length];
         const outcome =
           endpoint === null || endpoint === undefined
-            ? 'refused'
+            ? { refused: 'down' }
             : await outcomeAt(endpoint, operation, Math.max(1, endMs - performance.now()));
-        if (outcome !== 'refused') return { ...outcome, node: `n${(known % all.length) + 1}` };
+        if ('type' in outcome) return { ...outcome, node: `n${(known % all.length) + 1}` };
+        causes.add(outcome.refused);
         known += 1;
       }
-      return { type: 'fail', error: 'no node is a master', node: `n${first + 1}` };
+      return {
+        type: 'fail',
+        error: `no node serves as master: ${[...causes].sort().join('; ')}`,
+        node: `n${first + 1}`,
+      };
     },
     close,
   };
@@ -73,17 +88,18 @@ function commandOf({ f, key = '', value }: PlannedOperation): readonly string[] 
 const readAny = `if redis.call('TYPE', KEYS[1]).ok == 'set' then return redis.call('SMEMBERS', KEYS[1]) end
 return redis.call('GET', KEYS[1])`;
 
-/** A refusal did nothing, and the next node may be the master; so is one of a replica that does not serve now. */
 function outcomeOf(
   { f, value }: PlannedOperation,
   { replies }: Extract<Sent, { readonly came: 'answer' }>,
   confirmedBy: number,
-): Outcome | 'refused' {
-  const [reply, confirmations] = replies;
-  if (reply instanceof RefusedByRedis) return 'refused';
+): Outcome | Refusal {
+  const [reply, second] = replies;
+  if (reply instanceof RefusedByRedis) return { refused: reply.text };
+  // A replica's data may be stale by design.
+  if (f === 'read' && !(Array.isArray(second) && second[0] === 'master')) return { refused: 'a replica' };
   if (f === 'cas' && reply === 0) return { type: 'fail', error: MISMATCH };
-  if (confirmedBy > 0 && !(Number(confirmations) >= confirmedBy)) {
-    return { type: 'info', error: `confirmed by ${Number(confirmations)} replicas of ${confirmedBy}` };
+  if (confirmedBy > 0 && !(Number(second) >= confirmedBy)) {
+    return { type: 'info', error: `confirmed by ${Number(second)} replicas of ${confirmedBy}` };
   }
   return { type: 'ok', value: f === 'read' ? jsonOf(reply) : value };
 }

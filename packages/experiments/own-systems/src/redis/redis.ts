@@ -5,6 +5,7 @@ import type { OwnSystem } from '../system/own-system.ts';
 import { versionOf } from '../system/program.ts';
 import type { WrittenTerms } from '../terms.ts';
 import { redisClient } from './client.ts';
+import { RefusedByRedis } from './replies.ts';
 import { connections } from './send.ts';
 
 export interface RedisOptions extends WrittenTerms {
@@ -17,6 +18,7 @@ export interface RedisOptions extends WrittenTerms {
 /** Redis with replicas and sentinels, as Debian's package "redis-server" installs it. */
 export function redis({ nodes = 3, confirmedBy = 0, ...terms }: RedisOptions = {}): OwnSystem {
   const whole = new Set<string>();
+  const version = versionOf('redis-server');
   return {
     program: {
       name: 'redis-server',
@@ -25,14 +27,14 @@ export function redis({ nodes = 3, confirmedBy = 0, ...terms }: RedisOptions = {
     target: command({
       ...terms,
       name: confirmedBy === 0 ? 'redis' : `redis-wait-${confirmedBy}`,
-      version: versionOf('redis-server'),
+      version,
       size: nodes,
       workloads: ['register', 'set'],
       tolerance: (size) => Math.floor((size - 1) / 2),
       nodes: {
         start: (_, place) => ({
           executable: 'sh',
-          arguments: ['-c', script, 'redis', place.data, serverOf(place), sentinelOf(place)],
+          arguments: ['-c', script, 'redis', place.data, serverOf(place, version), sentinelOf(place, version)],
         }),
         listensAt: (place) => `redis://${place.address()}`,
         mayLoseDisk: false,
@@ -50,12 +52,17 @@ const script = `cd "$1" || exit
 redis-server server.conf &
 exec redis-server sentinel.conf --sentinel`;
 
-function serverOf(place: NodePlace): string {
+/** Before 7.0, Redis refuses bind-source-addr, and connects from the address that it is bound to. */
+const bindings = ({ host }: NodePlace, version: string): readonly string[] => [
+  `bind ${host}`,
+  ...(Number.parseInt(version, 10) < 7 ? [] : [`bind-source-addr ${host}`]),
+];
+
+function serverOf(place: NodePlace, version: string): string {
   const [first] = place.nodes;
   return [
     `port ${place.port()}`,
-    `bind ${place.host}`,
-    `bind-source-addr ${place.host}`,
+    ...bindings(place, version),
     'protected-mode no',
     'save ""',
     'appendonly no',
@@ -68,13 +75,12 @@ function serverOf(place: NodePlace): string {
 }
 
 /** Those who watch have to be more than half to agree that a master is gone. */
-function sentinelOf(place: NodePlace): string {
+function sentinelOf(place: NodePlace, version: string): string {
   const [first] = place.nodes;
   const quorum = Math.floor(place.nodes.length / 2) + 1;
   return [
     `port ${place.port('sentinel')}`,
-    `bind ${place.host}`,
-    `bind-source-addr ${place.host}`,
+    ...bindings(place, version),
     'protected-mode no',
     `sentinel monitor chaos ${first!.host} ${first!.port()} ${quorum}`,
     'sentinel down-after-milliseconds chaos 500',
@@ -95,7 +101,9 @@ async function observe(
   const own = connections();
   const sent = await own.send(endpoint, [['INFO'], ['PUBSUB', 'NUMSUB', '__sentinel__:hello']], withinMs);
   own.close();
-  if (sent.came !== 'answer') return { answered: false };
+  if (sent.came !== 'answer') return { answered: false, cause: sent.why };
+  const refusal = sent.replies.find((reply) => reply instanceof RefusedByRedis);
+  if (refusal !== undefined) return { answered: false, cause: refusal.text };
   const [said, [, watching] = []] = sent.replies as [string, readonly unknown[]];
   const field = (wanted: string): string | undefined => new RegExp(`^${wanted}:(.*)\r$`, 'm').exec(said)?.[1];
   const isMaster = field('role') === 'master';
@@ -103,6 +111,9 @@ async function observe(
   if (isInSync && watching === size) whole.add(endpoint);
   return {
     answered: whole.has(endpoint),
+    ...(whole.has(endpoint)
+      ? {}
+      : { cause: isInSync ? `${watching} of ${size} sentinels watch it` : 'replication is not in sync' }),
     // Those that are not in sync are in no condition that others share.
     condition: isInSync ? 'in sync' : `${name} alone`,
     height: Number(field(isMaster ? 'master_repl_offset' : 'slave_repl_offset')),

@@ -1,0 +1,46 @@
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { createServer as createSecureServer } from 'node:https';
+import { networkInterfaces, tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { register } from '@qflow/chaos-core';
+import { afterAll, expect, test } from 'vitest';
+import { needs } from '../../../../../scripts/tests/needs.ts';
+import { plainHabits, requestsOf } from '../testing/habits.ts';
+import { listening, systemAt } from '../testing/served.ts';
+import { store } from '../testing/store.ts';
+
+const directory = mkdtempSync(join(tmpdir(), 'transport-'));
+afterAll(() => rmSync(directory, { recursive: true }));
+
+const selfSigned = 'req -x509 -newkey rsa:2048 -nodes -keyout key.pem -out cert.pem -days 1 -subj /CN=store.test';
+const hasCertificate = spawnSync('openssl', selfSigned.split(' '), { cwd: directory }).status === 0;
+const hasIpv6 = Object.values(networkInterfaces()).some((found) => found?.some(({ address }) => address === '::1'));
+
+async function problemAt(url: string, description = {}): Promise<string | null> {
+  const system = await systemAt([url], { ...requestsOf(plainHabits), directory, ...description });
+  return system.preflight(register());
+}
+
+test(
+  'mutual TLS works with an own CA, and each missing setting is named',
+  needs(hasCertificate, 'openssl: apt-get install openssl'),
+  async () => {
+    const [key, cert] = ['key.pem', 'cert.pem'].map((file) => readFileSync(join(directory, file)));
+    const server = createSecureServer({ key, cert, ca: cert, requestCert: true }, store(plainHabits));
+    const url = `https://127.0.0.1:${await listening(server)}`;
+    const tls = { ca: 'cert.pem', servername: 'store.test', cert: 'cert.pem', key: 'key.pem' };
+
+    expect(await problemAt(url, { tls })).toBeNull();
+    expect(await problemAt(url)).toMatch(/SELF_SIGNED.*tls: \{ ca: FILE \}/);
+    expect(await problemAt(url, { tls: { ca: 'cert.pem' } })).toMatch(/tls: \{ servername: NAME \}/);
+    await expect(problemAt(url, { tls: { ca: 'gone.pem' } })).rejects.toThrow(/^tls\.ca: \S+gone\.pem cannot be read/);
+  },
+);
+
+test('a node is reached over IPv6', needs(hasIpv6, 'the loopback address ::1'), async () => {
+  const port = await listening(createServer(store(plainHabits)), '::1');
+
+  expect(await problemAt(`http://[::1]:${port}`)).toBeNull();
+});
