@@ -11,6 +11,7 @@ import type { Level } from '../transactions/levels.ts';
 import { listAppend } from '../transactions/list-append.ts';
 import { longFork } from '../transactions/long-fork.ts';
 import { rwRegister } from '../transactions/rw-register.ts';
+import { counterChecker } from './counter.ts';
 import { type Filling, fillable, filled } from './filled.ts';
 
 export interface CheckerOptions {
@@ -25,9 +26,10 @@ type Make = (options: CheckerOptions, history: History) => Checker;
 
 /** What the command calls a model: sequential objects, and checkers of whole workloads. */
 const CHECKERS: ReadonlyMap<string, Make> = new Map<string, Make>([
-  ...['register', 'cas-register', 'kv', 'counter', 'set', 'queue', 'stack', 'priority-queue', 'mutex', 'list'].map(
+  ...['register', 'cas-register', 'kv', 'set', 'queue', 'stack', 'priority-queue', 'mutex', 'list'].map(
     (name): [string, Make] => [name, (options, history) => ofModel(variantOf(name, history), options)],
   ),
+  ['counter', ({ initial, budget }) => counterChecker(initial, budget)],
   ['list-append', ({ level, budget }) => listAppend({ level, budget })],
   [
     'rw-register',
@@ -48,7 +50,7 @@ export function checkerOf(name: string, options: CheckerOptions, history: Histor
 }
 
 /** What these hold at first is mostly not in the history, and easily forgotten. */
-const WITH_INITIAL = ['register', 'cas-register', 'kv', 'counter'];
+const WITH_INITIAL = ['register', 'cas-register', 'kv'];
 
 function ofModel(name: string, { budget, ...options }: CheckerOptions): Checker {
   const make = models.get(name)!;

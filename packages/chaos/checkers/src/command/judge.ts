@@ -3,7 +3,13 @@ import { type History, type HistoryEvent, isOperation, type Note, type Operation
 import { type Evidence, inconclusive, type Verdict } from '../verdict.ts';
 import { mayBeKeyed } from '../vocabulary/keyed.ts';
 import { quotesKeys, withoutQuotes } from '../vocabulary/quotes.ts';
-import { type Doubt, readingOf, type UnderstandingOptions, understood } from '../vocabulary/understood.ts';
+import {
+  type Doubt,
+  readingOf,
+  type UnderstandingOptions,
+  understood,
+  withKeysApart,
+} from '../vocabulary/understood.ts';
 
 export interface Judgement {
   readonly verdict: Verdict;
@@ -18,6 +24,12 @@ type CheckerOf = (history: History) => Checker;
  * been meant: a sound system is not to fail for the habits of its recorder.
  */
 export function judge(told: History, model: string, options: UnderstandingOptions, checkerOf: CheckerOf): Judgement {
+  const history = withKeysApart(told, model, options);
+  const { verdict, notes } = inAnyReading(history, model, options, checkerOf);
+  return { verdict: asTold(verdict, told, history), notes };
+}
+
+function inAnyReading(told: History, model: string, options: UnderstandingOptions, checkerOf: CheckerOf): Judgement {
   const judgement = judgedAs(told, model, options, checkerOf);
   if (judgement.verdict.verdict === 'pass' && !quotesKeys(told.events)) return judgement;
 

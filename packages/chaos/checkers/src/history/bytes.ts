@@ -103,7 +103,7 @@ export function objectsOf(found: Recording, decode: (bytes: Uint8Array) => strin
       if (code === BRACE) {
         const event = operations.read(bytes, at);
         if (event !== undefined) {
-          found.event(event, line);
+          found.event(event, line, operations.hasNumberKey());
           at = operations.end();
           continue;
         }

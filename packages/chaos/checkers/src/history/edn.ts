@@ -1,5 +1,6 @@
 import type { Fields } from './fields.ts';
 import type { History, HistoryEvent, Json } from './history.ts';
+import { keysOfSteps, twoKeys } from './key-types.ts';
 import { MalformedHistory } from './malformed.ts';
 import { numberOf } from './numbers.ts';
 import { NOT_CLOSED, type Recording, recording, tornAt } from './recording.ts';
@@ -29,8 +30,12 @@ const inSet = (one: Json, other: Json): number => {
  * Reads the values of a text in EDN (https://github.com/edn-format/edn) as JSON: keywords and symbols become texts, nil
  * null, sets and lists arrays, tags are dropped but for Jepsen's tuples of a key and a value. A vector or list around them
  * all is left out, so that each has its own line. JSON is read too, since only its colons differ. Throws `MalformedHistory`.
+ * @param kept keywords that keep their colon, except as the keys of a map
  */
-export function ednReader(text: string): {
+export function ednReader(
+  text: string,
+  kept?: ReadonlySet<string>,
+): {
   next(): { readonly value: Json; readonly line: number } | undefined;
   /** The line at which the last value began. */
   line(): number;
@@ -119,13 +124,25 @@ export function ednReader(text: string): {
       CHARACTER.lastIndex = at;
       const character = CHARACTER.exec(text)?.[0] ?? endsEarly('a character is missing at the end');
       at += character.length;
-      if (character.length === 6) return String.fromCharCode(Number.parseInt(character.slice(2), 16));
+      if (character.length === 6 && character[1] === 'u')
+        return String.fromCharCode(Number.parseInt(character.slice(2), 16));
       return CHARACTERS.get(character) ?? character.slice(1);
     }
     if (char === '#') {
       if (text[at + 1] === '{') {
         at += 1;
         return sequence('}').sort(inSet);
+      }
+      // Clojure prints more than EDN: regular expressions, vars and objects, mostly in errors. They are kept as text.
+      if (text[at + 1] === '"' || text[at + 1] === "'") {
+        at += text[at + 1] === '"' ? 1 : 2;
+        return value();
+      }
+      if (text[at + 1] === '<') {
+        const object = unreadableAt(text, at) ?? endsEarly('a ">" is missing at the end');
+        at += object.length;
+        line += object.split('\n').length - 1;
+        return object;
       }
       // ##NaN, ##Inf and ##-Inf are no values that JSON has.
       if (text[at + 1] === '#') {
@@ -141,7 +158,7 @@ export function ednReader(text: string): {
     ATOM.lastIndex = end;
     const token = ATOM.exec(text)?.[0] ?? refuse(`"${char}" is not expected here`);
     at += token.length;
-    return atomOf(token);
+    return kept?.has(token) ? token : atomOf(token);
   };
 
   const mapOf = (items: readonly Json[]): Json => {
@@ -149,7 +166,8 @@ export function ednReader(text: string): {
     const fields: [string, Json][] = [];
     for (let place = 0; place < items.length; place += 2) {
       const key = items[place]!;
-      fields.push([typeof key === 'string' ? key : JSON.stringify(key), items[place + 1]!]);
+      const name = typeof key === 'string' ? key : JSON.stringify(key);
+      fields.push([kept?.has(name) ? name.slice(1) : name, items[place + 1]!]);
     }
     return Object.fromEntries(fields);
   };
@@ -178,6 +196,20 @@ export function ednReader(text: string): {
   };
 }
 
+/** `#<Class any text>`, which may hold others of its kind. A `>` ends it unless it is an arrow or a comparison. */
+function unreadableAt(text: string, start: number): string | undefined {
+  const rest = text.slice(start, start + LONGEST_OBJECT);
+  // Never into the next event, which would vanish unnoticed.
+  const [own = ''] = rest.split(/\}\s*(?:#[\w./]+)?\{|:(?:type|process|f|value|index|time) (?![^>\n]*\}>)/, 1);
+  let depth = 0;
+  for (const { 0: sign, index } of own.matchAll(/#?<(?![\s=-])|(?<![-=])>(?<! >(?= \w))/g)) {
+    depth += sign === '>' ? -1 : 1;
+    if (depth === 0) return own.slice(0, index + 1);
+  }
+  return own.slice(0, own.lastIndexOf('>') + 1) || undefined;
+}
+
+const LONGEST_OBJECT = 10_000;
 /** Nothing that a history holds is nested so deeply, and the stack is not endless. */
 const DEEPEST = 500;
 const ATOM = /[^\s,;"[\](){}]+/y;
@@ -203,12 +235,48 @@ function atomOf(token: string): Json {
 /** Reads a whole history in EDN, with the lines of the text in what it says of a bad one. Throws `MalformedHistory`. */
 export const ednHistory = (text: string): History => recorded(text).end();
 
+/** Keywords are read as strings. Where invocations name both `:a` and `"a"` as keys, a second reading keeps the colon. */
 function recorded(text: string): Recording {
+  if (!text.includes('"')) return read(text);
+  const keys = new Set<Json>();
+  const plain = read(text, keys);
+  if (keys.size === 0) return plain;
+  const namesBy = (pattern: RegExp): ReadonlySet<string> => {
+    const names = new Set<string>();
+    for (const [, name = ''] of text.matchAll(pattern)) if (keys.has(name)) names.add(`:${name}`);
+    return names;
+  };
+  const strings = namesBy(/"([^\s"]+)"/g);
+  const kept = strings.size === 0 ? [] : [...namesBy(/:([^\s,;"[\](){}]+)/g)].filter((name) => strings.has(name));
+  if (kept.length === 0) return plain;
+  const keysApart = new Set<Json>();
+  const apart = read(text, keysApart, new Set(kept));
+  const example = kept.find((name) => keysApart.has(name) && keysApart.has(name.slice(1)));
+  if (example === undefined) return plain;
+  apart.note('keys', twoKeys(example, `"${example.slice(1)}"`).text);
+  return apart;
+}
+
+function collectKeys({ type, f, key, value = null }: Fields, keys: Set<Json>): void {
+  if (type !== 'invoke') return;
+  const collect = (one: Json): Json => {
+    if (typeof one === 'string') keys.add(one);
+    return one;
+  };
+  if (key != null) collect(key);
+  if (!Array.isArray(value)) return;
+  if (Array.isArray(value[0])) keysOfSteps(value, collect, true);
+  else if (key == null && (f !== 'cas' || Array.isArray(value[1]))) collect(value[0] ?? null);
+}
+
+function read(text: string, keys?: Set<Json>, kept?: ReadonlySet<string>): Recording {
   const found = recording();
-  const reader = ednReader(text);
+  const reader = ednReader(text, kept);
   try {
     for (let item = reader.next(); item !== undefined; item = reader.next()) {
-      found.fields(fieldsOf(item.value, item.line), item.line);
+      const fields = fieldsOf(item.value, item.line);
+      if (keys !== undefined) collectKeys(fields, keys);
+      found.fields(fields, item.line);
     }
     if (reader.isOpen()) found.note('torn', NOT_CLOSED);
   } catch (problem) {
@@ -246,5 +314,5 @@ function fieldsOf(operation: Json, line: number): Fields {
   const { value } = fields;
   if (!(value instanceof Tagged) || !Array.isArray(value.value)) return fields;
   const [name, rest] = value.value as unknown as readonly [Json, Json];
-  return { ...fields, key: typeof name === 'string' ? name : JSON.stringify(name), value: rest };
+  return { ...fields, key: name ?? 'null', value: rest };
 }

@@ -12,6 +12,8 @@ export interface OperationLines {
   read(bytes: Uint8Array, from: number): OperationEvent | undefined;
   /** Behind the object that was read. */
   end(): number;
+  /** Whether the key of the operation that was read was a number. */
+  hasNumberKey(): boolean;
 }
 
 /** What a part of a line gives that is not as usual. */
@@ -68,6 +70,7 @@ export function operationLines(): OperationLines {
   const remembered = new Array<string>(REMEMBERED).fill('');
   const items: Json[] = [];
   let waiting = 0;
+  let hasNumberKey = false;
 
   /** From behind the opening quote. */
   const quoted = (bytes: Uint8Array, start: number): string | typeof UNUSUAL => {
@@ -296,7 +299,9 @@ export function operationLines(): OperationLines {
         time = timeAt(bytes, end);
         if (time === -1) return undefined;
       } else if (field === 'key' && key === undefined) {
+        const isQuoted = bytes[end] === QUOTE;
         key = nameAt(bytes, end);
+        hasNumberKey = !isQuoted && key !== null;
         if (key === undefined) return undefined;
       } else if (field === 'node' && node === undefined) {
         node = nameAt(bytes, end);
@@ -335,6 +340,7 @@ export function operationLines(): OperationLines {
   return {
     read(bytes, from) {
       waiting = 0;
+      hasNumberKey = false;
       if (bytes !== lastBytes) {
         lastBytes = bytes;
         view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
@@ -342,5 +348,6 @@ export function operationLines(): OperationLines {
       return read(bytes, view, from);
     },
     end: () => end,
+    hasNumberKey: () => hasNumberKey,
   };
 }

@@ -1,14 +1,15 @@
 import { numbered, shared, singled } from './clients.ts';
 import { eventOf, type Fields, UNTIMED, UNTOLD } from './fields.ts';
 import { type History, type HistoryEvent, isOperation, type Note } from './history.ts';
+import { separateKeyFields } from './key-types.ts';
 import type { Lines, Notice } from './lines.ts';
 import { byIndex, inTime } from './order.ts';
 import { paired, withInvocations } from './pairing.ts';
 
 /** Puts together what was read of a file in whatever form: what one of them may hold, all may. */
 export interface Recording {
-  /** An event in its usual form. */
-  event(event: HistoryEvent, line: number): void;
+  /** An event in its usual form. `isKeyConverted`: its key was no string in the file. */
+  event(event: HistoryEvent, line: number, isKeyConverted?: boolean): void;
   /** Any object that stands for an event. Throws `MalformedHistory`. */
   fields(fields: Fields, line: number): void;
   readonly note: Notice;
@@ -28,9 +29,11 @@ export function recording(): Recording {
   const lines: number[] = [];
   const taken: Note[] = [];
   const count = { invocations: 0, unnumbered: 0, timed: 0, untimed: 0, named: 0, unnamed: 0 };
+  const convertedKeys: number[] = [];
   let latest = 0;
 
-  const add = (event: HistoryEvent, line: number) => {
+  const add = (event: HistoryEvent, line: number, isKeyConverted = false) => {
+    if (isKeyConverted) convertedKeys.push(events.length);
     // Made by the readers a moment ago, so that nobody else knows it.
     const own = event as { index: number; time: number };
     if (event.index === UNTOLD) {
@@ -54,7 +57,9 @@ export function recording(): Recording {
   const settled = () => {
     const notes = [...taken];
     const note: Notice = (about, text) => void notes.push({ about, text });
-    let found: Lines = { events, lines };
+    const separated = separateKeyFields(events, convertedKeys);
+    if (separated !== undefined) notes.push(separated.note);
+    let found: Lines = { events: separated?.events ?? events, lines };
     if (count.unnamed > 0) found = singled(found, count.unnamed, note);
     if (count.named > 0) found = numbered(found);
     if (count.unnumbered === 0) found = byIndex(found, note);
@@ -66,7 +71,7 @@ export function recording(): Recording {
 
   return {
     event: add,
-    fields: (fields, line) => add(eventOf(fields, line), line),
+    fields: (fields, line) => add(eventOf(fields, line), line, fields.key != null && typeof fields.key !== 'string'),
     note: (about, text) => void taken.push({ about, text }),
     length: () => events.length,
     settled,

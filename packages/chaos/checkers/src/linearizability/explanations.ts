@@ -3,6 +3,7 @@ import type { Json } from '../history/history.ts';
 import { clientOf, givenBy, type Operation } from '../history/operations.ts';
 import { keyOf, type ValueKey } from '../history/value-key.ts';
 import { isGiving } from '../vocabulary/words.ts';
+import { countBefore } from './models/counter.ts';
 import { type Call, callsOf, type Model } from './models/model.ts';
 import { problemOf } from './search/problem.ts';
 import { search } from './search/search.ts';
@@ -14,7 +15,7 @@ const TRIED = 16;
 
 /**
  * The initial value that explains the operations of an object, where that of the model does not: one that was seen
- * before anything had surely changed it. Undefined when none does.
+ * before anything had surely changed it, and before any operation could have written it. Undefined when none does.
  */
 export function initialBehind(
   kept: readonly Operation[],
@@ -28,10 +29,17 @@ export function initialBehind(
     Number.POSITIVE_INFINITY,
   );
   const seen = new Map<ValueKey, Json>();
-  for (const [at, { invokedAt, outcome }] of kept.entries()) {
+  const firstWrittenAt = new Map<ValueKey, number>();
+  for (const operation of kept) {
+    // A swap is no source by itself: it needs an earlier value.
+    const [written] = operation.f === 'write' || operation.f === 'append' ? partsGiven(operation) : [];
+    if (written !== undefined && !firstWrittenAt.has(written)) firstWrittenAt.set(written, operation.invokedAt);
+  }
+  for (const [at, { invokedAt, completedAt, outcome }] of kept.entries()) {
     if (invokedAt > changedBy || outcome !== 'ok') continue;
     const told = expectedBy(calls[at]!);
-    if (told !== undefined) seen.set(keyOf(told), told);
+    if (told === undefined) continue;
+    if ((firstWrittenAt.get(keyOf(told)) ?? Number.POSITIVE_INFINITY) > completedAt) seen.set(keyOf(told), told);
   }
   return [...seen.values()].slice(0, TRIED).find((initial) => {
     const model = startingWith(initial);
@@ -45,7 +53,7 @@ export function initialBehind(
 /** What a call says that an object held. */
 function expectedBy({ f, value, result }: Call): Json | undefined {
   if (f === 'read') return result;
-  return f === 'cas' && Array.isArray(value) && result !== false ? value[0] : undefined;
+  return f === 'cas' && Array.isArray(value) && result !== false ? value[0] : countBefore({ f, value, result });
 }
 
 /**

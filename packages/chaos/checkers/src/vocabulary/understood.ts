@@ -6,9 +6,11 @@ import {
   type Note,
   type OperationEvent,
 } from '../history/history.ts';
+import { keysOfPair, keysOfSteps, separateKeysInValues } from '../history/key-types.ts';
 import { givenBy, type Operation, operations } from '../history/operations.ts';
 import { isSteps } from '../transactions/transaction.ts';
 import { isKeyed, keyed, type Reading } from './keyed.ts';
+import { quotesKeys } from './quotes.ts';
 import { inSteps, meantBy } from './values.ts';
 import { isGiving, isHarmless, wordOf } from './words.ts';
 
@@ -99,6 +101,15 @@ export function understood(told: History, model: string, options: UnderstandingO
     notes,
     doubts: strange.filter((doubt) => !isElsewhere(doubt)),
   };
+}
+
+/** The history with keys such as 1 and "1" kept apart, where they stand within values. */
+export function withKeysApart(history: History, model: string, options: UnderstandingOptions): History {
+  const { events, notes = [] } = history;
+  const isOfPairs = options.isKeyed ?? isKeyed(events, readingOf(model));
+  if (!isOfPairs && !(OF_STEPS.includes(model) && quotesKeys(events))) return history;
+  const separated = separateKeysInValues(events, isOfPairs ? keysOfPair : keysOfSteps);
+  return separated === undefined ? history : { events: separated.events, notes: [...notes, separated.note] };
 }
 
 /** What a model makes of values that may hold keys. */
