@@ -37,6 +37,9 @@ import { version } from '../run/version.ts';
 import { thisProgram } from '../runs/build.ts';
 import { fileOf } from '../runs/one-run.ts';
 import { sizeOf } from '../runs/shrink-run.ts';
+import { maskedError } from '../secrets/mask.ts';
+import { maskedIo } from '../secrets/masked-io.ts';
+import { maskedOutputs } from '../secrets/masked-outputs.ts';
 import { exportTelemetry } from '../telemetry/export.ts';
 
 /** More than any test of the history looks at. */
@@ -45,6 +48,15 @@ const runsCompared = 60;
 /** Runs the experiments and writes what came of them. Resolves with the exit code. @throws Misuse before anything is started */
 export async function run(names: readonly string[], flags: RunFlags, io: Io, catalogues: Catalogues): Promise<number> {
   const asked = await requestFor(names, flags, io, catalogues);
+  try {
+    return await runRequest(asked, flags, maskedIo(io, asked.mask), catalogues);
+  } catch (thrown) {
+    throw maskedError(thrown, asked.mask);
+  }
+}
+
+async function runRequest(asked: RunRequest, flags: RunFlags, io: Io, catalogues: Catalogues): Promise<number> {
+  for (const warning of asked.warnings) io.error(`${warning}\n`);
   const runId = newRunId();
   const directory = runDirectory(asked.out ?? join('results', runId), io.workingDirectory);
   if (flags.dryRun === true) {
@@ -55,7 +67,7 @@ export async function run(names: readonly string[], flags: RunFlags, io: Io, cat
   const failOn = failOnFrom(flags.failOn);
   const root = asked.out === undefined ? dirname(directory.path) : directory.path;
   const { request, remarks, first } = await asOwnSystemAllows(asked);
-  const { experiments, environment, target, seed } = request;
+  const { experiments, environment, target, seed, mask } = request;
 
   const { compileSparingly, fileLever, stateDirectory } = await import('@qflow/environments');
   const lever = fileLever(stateDirectory(io.environment));
@@ -65,6 +77,12 @@ export async function run(names: readonly string[], flags: RunFlags, io: Io, cat
       `qflow-chaos: halted since ${halt.at}: ${halt.reason}. Nothing was started; "qflow-chaos resume" lifts it\n`,
     );
     return 4;
+  }
+  if (directory.isUnfinished && environment.name === 'simulation' && (await leftoversOf(io)).length > 0) {
+    throw new Misuse(
+      '--out',
+      `--out ${asked.out}: holds the undo journals of a killed run; run "qflow-chaos recover" first`,
+    );
   }
   if (request.seeds !== null || request.searchMs !== null) {
     const { seeds } = await import('./seeds.ts');
@@ -100,7 +118,7 @@ export async function run(names: readonly string[], flags: RunFlags, io: Io, cat
     }
     for (const warning of warningsOf(request.settings)) console.note(warning);
 
-    const suite = new ChaosTestSuite({
+    const options = {
       ...request,
       catalogue: experiments,
       names: [],
@@ -114,8 +132,9 @@ export async function run(names: readonly string[], flags: RunFlags, io: Io, cat
       ],
       metrics: request.own?.metrics ?? [],
       signal: interruption.signal,
-    });
-    const result = await suite.run();
+    };
+    const suite = new ChaosTestSuite({ ...options, ...maskedOutputs(options, request) });
+    const result = mask.data(await suite.run());
 
     for (const detail of detailsOf(result).filter(({ verdict }) => verdict === 'fail' || verdict === 'aborted')) {
       console.note(`${detail.id} ${environment.name === 'simulation' ? 'replay' : 'again'}: ${detail.replay}`);
@@ -130,7 +149,7 @@ export async function run(names: readonly string[], flags: RunFlags, io: Io, cat
       return exitCodeOf({ verdicts: [], hasResidue: false, interruption: reason.signal, strict: false });
     }
     if (!(thrown instanceof NotAsDescribed)) throw thrown;
-    io.error(`qflow-chaos: nothing was harmed, since the system does not serve: ${thrown.message}\n`);
+    io.error(`qflow-chaos: nothing was harmed, since the system does not serve: ${mask.text(thrown.message)}\n`);
     return 3;
   } finally {
     interruption.stopListening();

@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { resultSchema } from '@qflow/chaos-core';
+import { memoryPlace, resultSchema } from '@qflow/chaos-core';
 import { descriptionOf, httpSystem } from '@qflow/own-systems';
 import { recordOf } from '@qflow/report';
 import { expect, onTestFinished, test } from 'vitest';
@@ -9,7 +9,7 @@ import type { Io } from '../io.ts';
 import { credentialsIn, credentialsOfVariables } from './credentials.ts';
 import { maskOf } from './mask.ts';
 import { maskedIo } from './masked-io.ts';
-import { maskLogs } from './masked-outputs.ts';
+import { maskedOutputs, maskLogs } from './masked-outputs.ts';
 
 const secret = 'made-up-7';
 const maskFor = (configuration: unknown) => maskOf(credentialsIn(configuration));
@@ -104,4 +104,22 @@ test.each([
   maskedIo(io, maskOf([]))[stream]('\u001b[31mno\u001b[2J\rok\n');
 
   expect(written).toEqual([shown]);
+});
+
+test('alerts and reporters get masked copies', async () => {
+  const received: unknown[] = [];
+  const receive = async (value: unknown) => void received.push(value);
+  const { alerts, reporters } = maskedOutputs(
+    {
+      alerts: [{ name: 'a', on: ['abort'], send: receive }],
+      reporters: [{ name: 'r', onProgress: receive }],
+      place: memoryPlace(),
+    },
+    { mask: maskOf([secret]), own: null },
+  );
+
+  await alerts[0]?.send({ event: 'abort', run: 'r', experiment: 'nodes/a', at: '', reason: secret });
+  reporters[0]?.onProgress?.({ kind: 'cut', id: 'nodes/a', reason: secret });
+
+  expect(received).toMatchObject([{ reason: '***' }, { reason: '***' }]);
 });

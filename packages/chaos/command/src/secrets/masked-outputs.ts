@@ -4,28 +4,49 @@ import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import type { AlertChannel, Reporter, RunPlace } from '@qflow/chaos-core';
 import { namesIn } from '../history/read.ts';
+import type { RunRequest } from '../run/request.ts';
 import type { Mask } from './mask.ts';
 
-export const maskedReporter = (reporter: Reporter, mask: Mask): Reporter => ({
+interface Outputs {
+  readonly reporters: readonly Reporter[];
+  readonly alerts: readonly AlertChannel[];
+  readonly place: RunPlace;
+}
+
+/** Every way out of a running suite, masked. */
+export const maskedOutputs = (
+  { reporters, alerts, place }: Outputs,
+  { mask, own }: Pick<RunRequest, 'mask' | 'own'>,
+): Outputs => ({
+  reporters: reporters.map((reporter) => maskedReporter(reporter, mask)),
+  alerts: alerts.map((channel) => maskedChannel(channel, mask)),
+  place: maskedPlace(place, mask, own !== null),
+});
+
+const maskedReporter = (reporter: Reporter, mask: Mask): Reporter => ({
   name: reporter.name,
   onProgress: (progress) => reporter.onProgress?.(mask.data(progress)),
   onExperimentEnd: (result) => reporter.onExperimentEnd?.(mask.data(result)),
   onRunEnd: (result) => reporter.onRunEnd?.(mask.data(result)),
 });
 
-export const maskedChannel = (channel: AlertChannel, mask: Mask): AlertChannel => ({
+const maskedChannel = (channel: AlertChannel, mask: Mask): AlertChannel => ({
   ...channel,
   send: (alert) => channel.send(mask.data(alert)),
 });
 
 /** Masks the history as it is written. Nodes write their logs themselves, so these are masked once the nodes have ended. */
-export const maskedPlace = (place: RunPlace, mask: Mask): RunPlace => ({
+const maskedPlace = (place: RunPlace, mask: Mask, isForeign: boolean): RunPlace => ({
   ...place,
   async open(experiment) {
     const opened = await place.open(experiment);
     return {
       ...opened,
-      historyLine: (line) => opened.historyLine?.(JSON.stringify(mask.data(JSON.parse(line)))),
+      historyLine(line) {
+        // Qflow's histories are large, and hold foreign text only in the events of faults.
+        const mayHoldSecrets = isForeign || line.includes('"nemesis"');
+        opened.historyLine?.(mayHoldSecrets ? JSON.stringify(mask.data(JSON.parse(line))) : line);
+      },
       close: () => opened.close().finally(() => opened.directory && maskLogs(opened.directory, mask)),
     };
   },
