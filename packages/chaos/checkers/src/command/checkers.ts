@@ -26,10 +26,9 @@ type Make = (options: CheckerOptions, history: History) => Checker;
 
 /** What the command calls a model: sequential objects, and checkers of whole workloads. */
 const CHECKERS: ReadonlyMap<string, Make> = new Map<string, Make>([
-  ...['register', 'cas-register', 'kv', 'set', 'queue', 'stack', 'priority-queue', 'mutex', 'list'].map(
+  ...['register', 'cas-register', 'kv', 'counter', 'set', 'queue', 'stack', 'priority-queue', 'mutex', 'list'].map(
     (name): [string, Make] => [name, (options, history) => ofModel(variantOf(name, history), options)],
   ),
-  ['counter', ({ initial, budget }) => counterChecker(initial, budget)],
   ['list-append', ({ level, budget }) => listAppend({ level, budget })],
   [
     'rw-register',
@@ -53,6 +52,7 @@ export function checkerOf(name: string, options: CheckerOptions, history: Histor
 const WITH_INITIAL = ['register', 'cas-register', 'kv'];
 
 function ofModel(name: string, { budget, ...options }: CheckerOptions): Checker {
+  if (name === 'counter') return counterChecker(options.initial, budget);
   const make = models.get(name)!;
   const isOpen = WITH_INITIAL.includes(name) && options.initial === undefined;
   return linearizable({

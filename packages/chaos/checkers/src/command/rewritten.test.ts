@@ -10,7 +10,7 @@ import { checkerNames, checkerOf } from './checkers.ts';
 import { judge } from './judge.ts';
 import { readPieces } from './read.ts';
 
-const SEEDS = seedCount(100, 10_000);
+const SEEDS = seedCount(500, 10_000);
 
 const OPTIONS = {
   level: 'strict-serializable',

@@ -200,13 +200,13 @@ export function ednReader(
 function unreadableAt(text: string, start: number): string | undefined {
   const rest = text.slice(start, start + LONGEST_OBJECT);
   // Never into the next event, which would vanish unnoticed.
-  const [own = ''] = rest.split(/\}\s*(?:#[\w./]+)?\{|:(?:type|process|f|value|index|time) (?![^>\n]*\}>)/, 1);
+  const [own = ''] = rest.split(/\}\s*(?:#[\w./]+)?\{/, 1);
   let depth = 0;
   for (const { 0: sign, index } of own.matchAll(/#?<(?![\s=-])|(?<![-=])>(?<! >(?= \w))/g)) {
     depth += sign === '>' ? -1 : 1;
     if (depth === 0) return own.slice(0, index + 1);
   }
-  return own.slice(0, own.lastIndexOf('>') + 1) || undefined;
+  return own.slice(0, own.indexOf('>') + 1) || undefined;
 }
 
 const LONGEST_OBJECT = 10_000;

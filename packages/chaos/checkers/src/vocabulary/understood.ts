@@ -107,10 +107,18 @@ export function understood(told: History, model: string, options: UnderstandingO
 export function withKeysApart(history: History, model: string, options: UnderstandingOptions): History {
   const { events, notes = [] } = history;
   const isOfPairs = options.isKeyed ?? isKeyed(events, readingOf(model));
-  if (!isOfPairs && !(OF_STEPS.includes(model) && quotesKeys(events))) return history;
+  if (!isOfPairs && !(OF_STEPS.includes(model) && quotesKeys(events) && keepsKeyTypes(history))) return history;
   const separated = separateKeysInValues(events, isOfPairs ? keysOfPair : keysOfSteps);
   return separated === undefined ? history : { events: separated.events, notes: [...notes, separated.note] };
 }
+
+/** A recorder that changes the type of a key within one transaction means nothing by its quotes. */
+const keepsKeyTypes = (history: History): boolean =>
+  operations(history).every(({ value, completion }) => {
+    const returned = completion?.value;
+    if (!Array.isArray(value) || !Array.isArray(returned) || returned.length !== value.length) return true;
+    return value.every((step, at) => typeof step?.[1] === typeof returned[at]?.[1]);
+  });
 
 /** What a model makes of values that may hold keys. */
 export const readingOf = (model: string, wordFor = (f: string) => wordOf(model, f)): Reading => ({
