@@ -3,12 +3,14 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { createNode, type Node, type Operation, type Result } from '@qflow/engine';
+import { createMember, type Member, type Operation, type Result } from '@qflow/engine';
 import { createWorld, type World } from '@qflow/simulation';
 import { afterEach, describe, expect, test } from 'vitest';
 import { engineConfiguration } from './configuration/engine-configuration.ts';
 import { readConfiguration } from './configuration/read-configuration.ts';
-import { clusterCrypto } from './crypto/cluster-crypto.ts';
+import { configuredCrypto } from './crypto/configured-crypto.ts';
+import { trustedCheckpoint } from './seats/kept-checkpoint.ts';
+import { hostSeating } from './seats/seating.ts';
 import { fileStorage } from './storage/file-storage.ts';
 
 /** Clusters as releases left them on disk, by the commit of the release, and what they answered then. */
@@ -18,7 +20,10 @@ let directory = '';
 afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 /** Its nodes on virtual time, over the files and with the keys that it had. */
-function open(version: string): { readonly world: World; readonly nodes: readonly Node[]; troubles: unknown[] } {
+function open(
+  version: string,
+  names = ['node-0', 'node-1', 'node-2', 'node-3'],
+): { readonly world: World; readonly nodes: readonly Member[]; troubles: unknown[] } {
   directory = mkdtempSync(join(tmpdir(), 'qflow-released-'));
   execFileSync('tar', ['-xzf', join(released, version, 'cluster.tar.gz'), '-C', directory]);
   const world = createWorld({ seed: 1, nodes: 4 });
@@ -28,12 +33,13 @@ function open(version: string): { readonly world: World; readonly nodes: readonl
       troubles.push(traced);
     }
   });
-  const nodes = Array.from({ length: 4 }, (_, self) => {
-    const configuration = readConfiguration(join(directory, 'cluster', `node-${self}`, 'configuration.json'));
-    const { keys, dataDirectory } = configuration;
-    const crypto = clusterCrypto(keys.cluster, self, keys.secret);
-    const ports = { ...world.node(self), crypto, storage: fileStorage(dataDirectory) };
-    return createNode(ports, engineConfiguration(configuration));
+  const nodes = names.map((name, self) => {
+    const configuration = readConfiguration(join(directory, 'cluster', name, 'configuration.json'));
+    const seating = hostSeating(configuration, { seat: () => undefined });
+    const checkpoint = trustedCheckpoint(configuration);
+    const crypto = checkpoint === undefined ? configuredCrypto(configuration) : seating.sit(checkpoint.seats)!;
+    const ports = { ...world.node(self), crypto, storage: fileStorage(configuration.dataDirectory) };
+    return createMember(ports, engineConfiguration(configuration), { seating, checkpoint });
   });
   world.run({ untilMs: 1_000 });
   return { world, nodes, troubles };
@@ -43,7 +49,7 @@ describe.each(readdirSync(released))('a cluster that release %s made', (version)
   const expected = JSON.parse(readFileSync(join(released, version, 'expected.json'), 'utf8'));
 
   test('opens, answers as it did then, and goes on', () => {
-    const { world, nodes, troubles } = open(version);
+    const { world, nodes, troubles } = open(version, expected.nodes);
     let sequence = 0;
     const ask = (operation: Operation): Result => {
       sequence += 1;
@@ -63,6 +69,7 @@ describe.each(readdirSync(released))('a cluster that release %s made', (version)
         expect(ask({ kind: 'read', key }), path).toEqual(value);
       }
     }
+    for (const node of nodes) expect(node.checkpoint().epoch).toBe(expected.epoch ?? 0);
     const view = nodes[2]!;
     expect(view.documents.read('notes')).toEqual(expected['documents/notes']);
     expect(view.broadcast.delivered(0, 100).events).toMatchObject(expected.broadcast);
