@@ -20,9 +20,11 @@ const mayImport = {
   'chaos/checkers': [],
   'chaos/core': ['world/ports', 'world/links', 'chaos/checkers'],
   'chaos/environments': ['world/ports', 'world/links', 'world/simulation', 'chaos/core', 'chaos/checkers'],
+  'qflow/plugin': ['world/ports', 'chaos/core', 'chaos/checkers'],
   'chaos/report': ['chaos/core'],
-  'chaos/facade': ['chaos/core'],
+  'chaos/facade': ['qflow/plugin', 'chaos/core'],
   'chaos/command': [
+    'qflow/plugin',
     'world/ports',
     'world/simulation',
     'qflow/engine',
@@ -37,6 +39,7 @@ const mayImport = {
   ],
   'experiments/own-systems': ['chaos/core', 'chaos/checkers'],
   'experiments/targets': [
+    'qflow/plugin',
     'world/ports',
     'world/links',
     'qflow/engine',
@@ -45,8 +48,9 @@ const mayImport = {
     'chaos/checkers',
     'experiments/own-systems',
   ],
-  'experiments/catalogue': ['chaos/core', 'chaos/checkers'],
+  'experiments/catalogue': ['qflow/plugin', 'chaos/core', 'chaos/checkers'],
   'experiments/testkit': [
+    'qflow/plugin',
     'world/ports',
     'world/simulation',
     'qflow/engine',
@@ -67,6 +71,7 @@ const pureLibraries = {
   'qflow/engine': ['yaml', 'yjs', 'multiformats'],
   'chaos/checkers': [],
   'chaos/core': ['zod', 'fastest-levenshtein'],
+  'qflow/plugin': ['zod'],
   'experiments/catalogue': [],
 };
 

@@ -5,9 +5,10 @@ import { type Made, makersIn } from './summaries.ts';
 /** Every check that a report may name. */
 export function checksPage(): string {
   const library = makersIn('chaos/checkers/src', 'Checker');
-  const ofQflow = makersIn('experiments/catalogue/src/checks', 'Checker');
+  const general = makersIn('experiments/catalogue/src/checks', 'Checker');
+  const ofQflow = makersIn('qflow/plugin/src/checks', 'Checker');
   const ofOwnSystems = makersIn('experiments/own-systems/src', 'Checker');
-  const known = [...library, ...ofQflow].map(({ name }) => name);
+  const known = [...library, ...general, ...ofQflow].map(({ name }) => name);
   const unknown = experimentCatalogue.flatMap(({ checks }) => checks).find(({ name }) => !known.includes(name));
   if (unknown !== undefined) throw new Error(`there is no comment above what makes the check "${unknown.name}"`);
 
@@ -17,6 +18,8 @@ export function checksPage(): string {
     '## For every system',
     "Experiments of your own take these from `checkers`: `import { checkers } from 'qflow-chaos'`.",
     listed(library),
+    "These come from the package itself: `import { noLeak } from 'qflow-chaos'`.",
+    listed(general),
     'For systems that are described in a file, or exported by a module:',
     listed(ofOwnSystems),
     '## For Qflow',

@@ -1,6 +1,11 @@
 import { makersIn } from './summaries.ts';
 
-const folders = ['chaos/checkers/src', 'experiments/catalogue/src/checks', 'experiments/own-systems/src'];
+const folders = [
+  'chaos/checkers/src',
+  'experiments/catalogue/src/checks',
+  'qflow/plugin/src/checks',
+  'experiments/own-systems/src',
+];
 
 /** What each check holds, as a module: reports say it beside the name. */
 export function meaningsModule(): string {

@@ -10,10 +10,7 @@ import { multipleFailures } from './nodes/multiple-failures.ts';
 import { resources } from './resources/index.ts';
 import { storageExhaustion } from './resources/storage-exhaustion.ts';
 
-export { neverUsesDamage } from './checks/never-uses-damage.ts';
-export { resumesSync } from './checks/resumes-sync.ts';
-export { syncsBySnapshot } from './checks/syncs-by-snapshot.ts';
-export { votesAgain } from './checks/votes-again.ts';
+export { neverUsesDamage, resumesSync, syncsBySnapshot, votesAgain } from '@qflow/plugin';
 
 export { anythingAtOnce } from './worlds/everything.ts';
 
@@ -34,3 +31,4 @@ export const quickSet: readonly Experiment[] = [
   transactionsExperiment,
   equivocation,
 ];
+export * from './checks/index.ts';

@@ -1,13 +1,15 @@
 import { at, experiment, falseResults, flood, flows, seconds } from '@qflow/chaos-core';
 import { agreement, completedOperations, consistentVotes, recovered } from '@qflow/checkers';
-import { accusesOnlyLiars } from '../checks/accuses-only-liars.ts';
+import {
+  accusesOnlyLiars,
+  effectsOnce,
+  findsLiarsOut,
+  flowsComplete,
+  quarantinedWithin,
+  quarantineHolds,
+  trueResults,
+} from '@qflow/plugin';
 import { degradesAtMost } from '../checks/degrades-at-most.ts';
-import { effectsOnce } from '../checks/effects-once.ts';
-import { findsLiarsOut } from '../checks/finds-liars-out.ts';
-import { flowsComplete } from '../checks/flows-complete.ts';
-import { quarantineHolds } from '../checks/quarantine-holds.ts';
-import { quarantinedWithin } from '../checks/quarantined-within.ts';
-import { trueResults } from '../checks/true-results.ts';
 
 export const containment = experiment({
   name: 'byzantine/containment',

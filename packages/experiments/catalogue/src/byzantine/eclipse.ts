@@ -7,11 +7,7 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
-import { accusesOnlyLiars } from '../checks/accuses-only-liars.ts';
-import { findsTheOthers } from '../checks/finds-the-others.ts';
-import { knowsWhenAlone } from '../checks/knows-when-alone.ts';
-import { ledgerNeedsQuorum } from '../checks/ledger-needs-quorum.ts';
-import { refusesTampered } from '../checks/refuses-tampered.ts';
+import { accusesOnlyLiars, findsTheOthers, knowsWhenAlone, ledgerNeedsQuorum, refusesTampered } from '@qflow/plugin';
 
 const [returning, liar] = ['n1', 'n2'];
 const all = { names: [returning, liar, 'n3', 'n4'] };

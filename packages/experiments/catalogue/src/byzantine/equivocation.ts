@@ -7,10 +7,7 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
-import { accusesOnlyLiars } from '../checks/accuses-only-liars.ts';
-import { findsLiarsOut } from '../checks/finds-liars-out.ts';
-import { quarantineHolds } from '../checks/quarantine-holds.ts';
-import { quarantinedWithin } from '../checks/quarantined-within.ts';
+import { accusesOnlyLiars, findsLiarsOut, quarantinedWithin, quarantineHolds } from '@qflow/plugin';
 
 /** Of the views, in each of which a third of the others hears one thing, a third another, and a third both. */
 const twoFaced = { equivocate: 0.6 };

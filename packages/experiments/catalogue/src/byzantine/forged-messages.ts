@@ -7,8 +7,7 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
-import { accusesOnlyLiars } from '../checks/accuses-only-liars.ts';
-import { refusesTampered } from '../checks/refuses-tampered.ts';
+import { accusesOnlyLiars, refusesTampered } from '@qflow/plugin';
 
 /** Shares of the messages of a forger. */
 const forgeries = { tamper: 0.25, replay: 0.25, impersonate: 0.1 };

@@ -7,9 +7,7 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
-import { accusesOnlyLiars } from '../checks/accuses-only-liars.ts';
-import { oneHistory } from '../checks/one-history.ts';
-import { refusesTampered } from '../checks/refuses-tampered.ts';
+import { accusesOnlyLiars, oneHistory, refusesTampered } from '@qflow/plugin';
 
 export const historyRewriting = experiment({
   name: 'byzantine/history-rewriting',

@@ -1,11 +1,13 @@
 import { at, experiment, falseResults, flows, seconds } from '@qflow/chaos-core';
 import { agreement, completedOperations, consistentVotes, exactlyOnce, recovered } from '@qflow/checkers';
-import { accusesOnlyLiars } from '../checks/accuses-only-liars.ts';
-import { effectsOnce } from '../checks/effects-once.ts';
-import { findsLiarsOut } from '../checks/finds-liars-out.ts';
-import { flowsComplete } from '../checks/flows-complete.ts';
-import { quarantinedWithin } from '../checks/quarantined-within.ts';
-import { trueResults } from '../checks/true-results.ts';
+import {
+  accusesOnlyLiars,
+  effectsOnce,
+  findsLiarsOut,
+  flowsComplete,
+  quarantinedWithin,
+  trueResults,
+} from '@qflow/plugin';
 
 export const incorrectResults = experiment({
   name: 'byzantine/incorrect-results',

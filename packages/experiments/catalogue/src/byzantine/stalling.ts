@@ -7,9 +7,7 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
-import { accusesOnlyLiars } from '../checks/accuses-only-liars.ts';
-import { certifiesWithoutStallers } from '../checks/certifies-without-stallers.ts';
-import { routedAround } from '../checks/routed-around.ts';
+import { accusesOnlyLiars, certifiesWithoutStallers, routedAround } from '@qflow/plugin';
 import { servesWithinTolerance } from '../checks/serves-within-tolerance.ts';
 
 /** It tells some what it keeps from others, its proposals too, and half of the rest in drips. */

@@ -7,8 +7,7 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
-import { onlySeatsCount } from '../checks/only-seats-count.ts';
-import { peersComeBack } from '../checks/peers-come-back.ts';
+import { onlySeatsCount, peersComeBack } from '@qflow/plugin';
 
 export const sybil = experiment({
   name: 'byzantine/sybil',

@@ -7,9 +7,7 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
-import { accusesOnlyLiars } from '../checks/accuses-only-liars.ts';
-import { certifiedByQuorum } from '../checks/certified-by-quorum.ts';
-import { findsLiarsOut } from '../checks/finds-liars-out.ts';
+import { accusesOnlyLiars, certifiedByQuorum, findsLiarsOut } from '@qflow/plugin';
 import { refusesWithoutQuorum } from '../checks/refuses-without-quorum.ts';
 
 /** Of four nodes. */

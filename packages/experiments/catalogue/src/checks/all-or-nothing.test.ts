@@ -1,7 +1,7 @@
 import { FINAL_READS, type Json } from '@qflow/checkers';
+import { type At, end, historyAt, invoke, phase } from '@qflow/testkit';
 import { expect, test } from 'vitest';
 import { allOrNothing } from './all-or-nothing.ts';
-import { type At, end, historyAt, invoke, phase } from './testing/events.ts';
 
 const check = allOrNothing();
 

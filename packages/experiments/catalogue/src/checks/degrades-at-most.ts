@@ -1,3 +1,4 @@
+import { harmWindows, type Window } from '@qflow/chaos-core';
 import {
   type Checker,
   fail,
@@ -9,7 +10,6 @@ import {
   pass,
 } from '@qflow/checkers';
 import { outsideFailovers } from './failovers.ts';
-import { harmWindows, type Window } from './windows.ts';
 
 export interface DegradesAtMostOptions {
   /** The 99th percentile under harm is at most so many times that of the baseline … */

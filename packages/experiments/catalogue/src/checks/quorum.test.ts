@@ -1,7 +1,7 @@
+import { type At, deed, end, historyAt, invoke, phase } from '@qflow/testkit';
 import { describe, expect, test } from 'vitest';
 import { refusesWithoutQuorum } from './refuses-without-quorum.ts';
 import { servesWithinTolerance } from './serves-within-tolerance.ts';
-import { type At, deed, end, historyAt, invoke, phase } from './testing/events.ts';
 
 const twoDown: readonly At[] = [
   [0, phase('harm')],

@@ -1,7 +1,7 @@
+import { type At, end, historyAt, invoke, phase, said } from '@qflow/testkit';
 import { describe, expect, test } from 'vitest';
 import { availableFor } from './available-for.ts';
 import { noLeak } from './no-leak.ts';
-import { type At, end, historyAt, invoke, phase, said } from './testing/events.ts';
 
 describe('no-leak', () => {
   const held = (descriptors: number) => said('n1', 'resources', { descriptors, threads: 4 });

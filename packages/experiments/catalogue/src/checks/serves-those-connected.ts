@@ -1,6 +1,5 @@
-import { MISMATCH } from '@qflow/chaos-core';
+import { deedWindows, isWithin, MISMATCH } from '@qflow/chaos-core';
 import { type Checker, fail, inconclusive, type OperationEvent, operations, pass } from '@qflow/checkers';
-import { deedWindows, isWithin } from './deed-windows.ts';
 
 export interface ServesThoseConnectedOptions {
   /**

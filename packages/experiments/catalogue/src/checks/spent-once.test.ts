@@ -1,6 +1,6 @@
+import { type At, end, historyAt, invoke } from '@qflow/testkit';
 import { expect, test } from 'vitest';
 import { spentOnce } from './spent-once.ts';
-import { type At, end, historyAt, invoke } from './testing/events.ts';
 
 const check = spentOnce();
 const value = { from: 'p1', to: 's1', amount: 100, opening: 100 };

@@ -7,7 +7,7 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
-import { decidesOnce } from '../checks/decides-once.ts';
+import { decidesOnce } from '@qflow/plugin';
 
 const anyNode = { nodes: { role: 'any', count: 1 } } as const;
 const repeats = every(seconds(2.4), 2);

@@ -1,8 +1,6 @@
 import { at, broadcast, experiment, inTurn, messageFault, restart, seconds } from '@qflow/chaos-core';
 import { causalOrder, completedOperations, deliveredToAll, recovered } from '@qflow/checkers';
-import { carriesLittle } from '../checks/carries-little.ts';
-import { deliveredInTime } from '../checks/delivered-in-time.ts';
-import { asRead } from '../checks/deliveries.ts';
+import { asRead, carriesLittle, deliveredInTime } from '@qflow/plugin';
 
 export const gossipReliability = experiment({
   name: 'distributed/gossip-reliability',

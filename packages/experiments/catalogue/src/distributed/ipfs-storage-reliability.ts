@@ -7,7 +7,7 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
-import { blocksTrue } from '../checks/blocks-true.ts';
+import { blocksTrue } from '@qflow/plugin';
 
 const asManyAsMayFail = { nodes: { role: 'any', count: 'tolerance' } } as const;
 

@@ -7,8 +7,8 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
+import { noticesDeadPeers } from '@qflow/plugin';
 import { noLeak } from '../checks/no-leak.ts';
-import { noticesDeadPeers } from '../checks/notices-dead-peers.ts';
 
 const anyNode = { nodes: { role: 'any', count: 1 } } as const;
 

@@ -1,8 +1,6 @@
 import { at, experiment, locks, partition, pause, seconds, skewClock } from '@qflow/chaos-core';
 import { agreement, completedOperations, consistentVotes, fencing, linearizable, recovered } from '@qflow/checkers';
-import { guardedRegister } from '../checks/guarded-register.ts';
-import { locksAnswer } from '../checks/locks-answer.ts';
-import { locksComeFree } from '../checks/locks-come-free.ts';
+import { guardedRegister, locksAnswer, locksComeFree } from '@qflow/plugin';
 
 const anyNode = { nodes: { role: 'any', count: 1 } } as const;
 

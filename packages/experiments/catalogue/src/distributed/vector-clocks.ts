@@ -1,7 +1,6 @@
 import { at, broadcast, crash, experiment, seconds } from '@qflow/chaos-core';
 import { causalOrder, completedOperations, deliveredToAll, recovered } from '@qflow/checkers';
-import { clocksMatchCauses } from '../checks/clocks-match-causes.ts';
-import { asRead } from '../checks/deliveries.ts';
+import { asRead, clocksMatchCauses } from '@qflow/plugin';
 
 const anyNode = { nodes: { role: 'any', count: 1 } } as const;
 

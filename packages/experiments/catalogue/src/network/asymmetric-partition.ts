@@ -7,7 +7,7 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
-import { givesUpSilentLeaders } from '../checks/gives-up-silent-leaders.ts';
+import { givesUpSilentLeaders } from '@qflow/plugin';
 import { servesWithinTolerance } from '../checks/serves-within-tolerance.ts';
 
 /** How long a leader may be silent before others give it up: what ships. */

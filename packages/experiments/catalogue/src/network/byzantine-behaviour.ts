@@ -7,8 +7,7 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
-import { accusesOnlyLiars } from '../checks/accuses-only-liars.ts';
-import { refusesTampered } from '../checks/refuses-tampered.ts';
+import { accusesOnlyLiars, refusesTampered } from '@qflow/plugin';
 
 /** Shares of the messages of a liar. */
 const lies = { tamper: 0.2, replay: 0.2, reorder: 0.2, withhold: 0.05 };

@@ -7,9 +7,7 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
-import { consensusNotStarved } from '../checks/consensus-not-starved.ts';
-import { queuesBounded } from '../checks/queues-bounded.ts';
-import { syncsBySnapshot } from '../checks/syncs-by-snapshot.ts';
+import { consensusNotStarved, queuesBounded, syncsBySnapshot } from '@qflow/plugin';
 
 /** 32 KiB of bulk in flight take an eighth of a second, and a block takes four messages one after the other. */
 const capBytesPerSecond = 256_000;

@@ -1,8 +1,6 @@
 import { at, documents, experiment, partition, seconds } from '@qflow/chaos-core';
 import { agreement, completedOperations, convergence, linearizable, noLostWrites, recovered } from '@qflow/checkers';
-import { documentsMerged } from '../checks/documents-merged.ts';
-import { ledgerNeedsQuorum } from '../checks/ledger-needs-quorum.ts';
-import { servesDocumentsApart } from '../checks/serves-documents-apart.ts';
+import { documentsMerged, ledgerNeedsQuorum, servesDocumentsApart } from '@qflow/plugin';
 
 export const healingAndReconciliation = experiment({
   name: 'network/healing-and-reconciliation',

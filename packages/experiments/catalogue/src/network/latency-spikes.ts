@@ -7,7 +7,7 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
-import { patienceGrows } from '../checks/patience-grows.ts';
+import { patienceGrows } from '@qflow/plugin';
 import { servesWithinTolerance } from '../checks/serves-within-tolerance.ts';
 
 export const latencySpikes = experiment({

@@ -7,8 +7,7 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
-import { suspectsLostLeaders } from '../checks/suspects-lost-leaders.ts';
-import { votesAgain } from '../checks/votes-again.ts';
+import { suspectsLostLeaders, votesAgain } from '@qflow/plugin';
 
 const proposer = restart({ nodes: 'leader' });
 const voter = restart({ nodes: { role: 'follower', count: 1 } });

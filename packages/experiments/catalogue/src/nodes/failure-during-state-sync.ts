@@ -7,8 +7,7 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
-import { resumesSync } from '../checks/resumes-sync.ts';
-import { votesAgain } from '../checks/votes-again.ts';
+import { resumesSync, votesAgain } from '@qflow/plugin';
 
 const anyNode = { role: 'any', count: 1 } as const;
 

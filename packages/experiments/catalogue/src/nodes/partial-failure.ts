@@ -7,9 +7,8 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
+import { givesUpSilentLeaders, routedAround } from '@qflow/plugin';
 import { degradesAtMost } from '../checks/degrades-at-most.ts';
-import { givesUpSilentLeaders } from '../checks/gives-up-silent-leaders.ts';
-import { routedAround } from '../checks/routed-around.ts';
 
 /** How long a leader may be silent before others give it up: what ships. */
 const viewTimeoutMs = 400;

@@ -7,9 +7,7 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
-import { neverUsesDamage } from '../checks/never-uses-damage.ts';
-import { syncsBySnapshot } from '../checks/syncs-by-snapshot.ts';
-import { votesAgain } from '../checks/votes-again.ts';
+import { neverUsesDamage, syncsBySnapshot, votesAgain } from '@qflow/plugin';
 
 const anyNode = { role: 'any', count: 1 } as const;
 

@@ -8,8 +8,7 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
-import { recoveryTimes } from '../checks/recovery-times.ts';
-import { suspectsLostLeaders } from '../checks/suspects-lost-leaders.ts';
+import { recoveryTimes, suspectsLostLeaders } from '@qflow/plugin';
 
 /**
  * When each kind of failure comes in a round, in milliseconds: a start takes half a second. On a slower machine each waits

@@ -1,9 +1,6 @@
 import { crash, experiment, flows, seconds, when } from '@qflow/chaos-core';
 import { agreement, completedOperations, consistentVotes, exactlyOnce, recovered } from '@qflow/checkers';
-import { effectsOnce } from '../checks/effects-once.ts';
-import { flowsComplete } from '../checks/flows-complete.ts';
-import { flowsEnd } from '../checks/flows-end.ts';
-import { reassigned } from '../checks/reassigned.ts';
+import { effectsOnce, flowsComplete, flowsEnd, reassigned } from '@qflow/plugin';
 
 const anyNode = { role: 'any', count: 1 } as const;
 const killed = crash({ nodes: anyNode });

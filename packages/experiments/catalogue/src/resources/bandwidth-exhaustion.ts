@@ -7,9 +7,7 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
-import { blocksTrue } from '../checks/blocks-true.ts';
-import { consensusNotStarved } from '../checks/consensus-not-starved.ts';
-import { queuesBounded } from '../checks/queues-bounded.ts';
+import { blocksTrue, consensusNotStarved, queuesBounded } from '@qflow/plugin';
 
 /** A block of content takes more than a second. */
 const capBytesPerSecond = 400_000;

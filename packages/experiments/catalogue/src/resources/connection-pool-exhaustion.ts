@@ -7,7 +7,7 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
-import { peersComeBack } from '../checks/peers-come-back.ts';
+import { peersComeBack } from '@qflow/plugin';
 import { servesThoseConnected } from '../checks/serves-those-connected.ts';
 
 export const connectionPoolExhaustion = experiment({

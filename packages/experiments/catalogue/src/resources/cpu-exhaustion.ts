@@ -1,8 +1,7 @@
 import { at, busySteps, experiment, register, seconds } from '@qflow/chaos-core';
 import { agreement, completedOperations, consistentVotes, linearizable, recovered } from '@qflow/checkers';
-import { consensusNotStarved } from '../checks/consensus-not-starved.ts';
+import { consensusNotStarved, stepsStepBack } from '@qflow/plugin';
 import { degradesAtMost } from '../checks/degrades-at-most.ts';
-import { stepsStepBack } from '../checks/steps-step-back.ts';
 
 export const cpuExhaustion = experiment({
   name: 'resources/cpu-exhaustion',

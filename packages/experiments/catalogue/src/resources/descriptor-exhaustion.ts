@@ -7,9 +7,9 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
+import { votesAgain } from '@qflow/plugin';
 import { nodesSurvive } from '../checks/nodes-survive.ts';
 import { servesThoseConnected } from '../checks/serves-those-connected.ts';
-import { votesAgain } from '../checks/votes-again.ts';
 
 export const descriptorExhaustion = experiment({
   name: 'resources/descriptor-exhaustion',

@@ -7,8 +7,8 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
+import { warnsFirst } from '@qflow/plugin';
 import { nodesSurvive } from '../checks/nodes-survive.ts';
-import { warnsFirst } from '../checks/warns-first.ts';
 
 const same = { sameAs: 'degrading' } as const;
 

@@ -7,8 +7,8 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
+import { shedsInTime } from '@qflow/plugin';
 import { nodesSurvive } from '../checks/nodes-survive.ts';
-import { shedsInTime } from '../checks/sheds-in-time.ts';
 
 export const memoryExhaustion = experiment({
   name: 'resources/memory-exhaustion',

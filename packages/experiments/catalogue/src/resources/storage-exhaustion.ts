@@ -7,8 +7,7 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
-import { silentWhileFull } from '../checks/silent-while-full.ts';
-import { votesAgain } from '../checks/votes-again.ts';
+import { silentWhileFull, votesAgain } from '@qflow/plugin';
 
 export const storageExhaustion = experiment({
   name: 'resources/storage-exhaustion',

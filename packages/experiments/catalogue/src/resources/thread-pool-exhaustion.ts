@@ -1,10 +1,6 @@
 import { at, experiment, flows, runawaySteps, seconds } from '@qflow/chaos-core';
 import { agreement, completedOperations, consistentVotes, exactlyOnce, recovered } from '@qflow/checkers';
-import { effectsOnce } from '../checks/effects-once.ts';
-import { endsAtLimits } from '../checks/ends-at-limits.ts';
-import { flowsComplete } from '../checks/flows-complete.ts';
-import { flowsEnd } from '../checks/flows-end.ts';
-import { stepsBounded } from '../checks/steps-bounded.ts';
+import { effectsOnce, endsAtLimits, flowsComplete, flowsEnd, stepsBounded } from '@qflow/plugin';
 import { slowSandbox } from '../conditions/slow-sandbox.ts';
 
 export const threadPoolExhaustion = experiment({

@@ -1,8 +1,7 @@
 import { at, experiment, mixed, runawaySteps, seconds } from '@qflow/chaos-core';
 import { agreement, completedOperations, consistentVotes, exactlyOnce, recovered } from '@qflow/checkers';
+import { endsAtLimits, flowsComplete } from '@qflow/plugin';
 import { degradesAtMost } from '../checks/degrades-at-most.ts';
-import { endsAtLimits } from '../checks/ends-at-limits.ts';
-import { flowsComplete } from '../checks/flows-complete.ts';
 import { noLeak } from '../checks/no-leak.ts';
 import { slowSandbox } from '../conditions/slow-sandbox.ts';
 

@@ -13,44 +13,47 @@ import {
   listAppend,
   noLostWrites,
 } from '@qflow/checkers';
-import { about, ifAny } from '../checks/about.ts';
-import { accusesOnlyLiars } from '../checks/accuses-only-liars.ts';
+import {
+  about,
+  accusesOnlyLiars,
+  answersProved,
+  approvalsCounted,
+  asRead,
+  blocksTrue,
+  clocksMatchCauses,
+  copiesAsPinned,
+  decidesOnce,
+  disksKeepPace,
+  documentsMerged,
+  effectsOnce,
+  executionsAnswer,
+  guardedRegister,
+  holdsOut,
+  ifAny,
+  keepsSoundBlocks,
+  knowsWhoIsGone,
+  livingAgree,
+  locksAnswer,
+  neverUsesDamage,
+  nobodyWaits,
+  nothingLeftUndone,
+  onPresentDisks,
+  programsKeepTime,
+  programsRunTrue,
+  readsGoForward,
+  readsOwnWrites,
+  replacedForGood,
+  runsLatestVersion,
+  silentWhileFull,
+  suspectsLostLeaders,
+  takesNoForgery,
+  trueResults,
+  versionsAnswer,
+} from '@qflow/plugin';
 import { allOrNothing } from '../checks/all-or-nothing.ts';
-import { answersProved } from '../checks/answers-proved.ts';
-import { approvalsCounted } from '../checks/approvals-counted.ts';
-import { blocksTrue } from '../checks/blocks-true.ts';
-import { clocksMatchCauses } from '../checks/clocks-match-causes.ts';
-import { copiesAsPinned } from '../checks/copies-as-pinned.ts';
-import { decidesOnce } from '../checks/decides-once.ts';
-import { asRead } from '../checks/deliveries.ts';
-import { disksKeepPace } from '../checks/disks-keep-pace.ts';
-import { documentsMerged } from '../checks/documents-merged.ts';
-import { effectsOnce } from '../checks/effects-once.ts';
-import { onPresentDisks } from '../checks/emptied-disks.ts';
-import { executionsAnswer } from '../checks/executions-answer.ts';
-import { guardedRegister } from '../checks/guarded-register.ts';
-import { holdsOut } from '../checks/holds-out.ts';
-import { keepsSoundBlocks } from '../checks/keeps-sound-blocks.ts';
-import { knowsWhoIsGone } from '../checks/knows-who-is-gone.ts';
-import { livingAgree } from '../checks/living-agree.ts';
-import { locksAnswer } from '../checks/locks-answer.ts';
-import { neverUsesDamage } from '../checks/never-uses-damage.ts';
 import { noLeak } from '../checks/no-leak.ts';
-import { nobodyWaits } from '../checks/nobody-waits.ts';
 import { nodesSurvive } from '../checks/nodes-survive.ts';
-import { nothingLeftUndone } from '../checks/nothing-left-undone.ts';
 import { nothingPilesUp } from '../checks/nothing-piles-up.ts';
-import { programsKeepTime } from '../checks/programs-keep-time.ts';
-import { programsRunTrue } from '../checks/programs-run-true.ts';
-import { readsGoForward } from '../checks/reads-go-forward.ts';
-import { readsOwnWrites } from '../checks/reads-own-writes.ts';
-import { replacedForGood } from '../checks/replaced-for-good.ts';
-import { runsLatestVersion } from '../checks/runs-latest-version.ts';
-import { silentWhileFull } from '../checks/silent-while-full.ts';
-import { suspectsLostLeaders } from '../checks/suspects-lost-leaders.ts';
-import { takesNoForgery } from '../checks/takes-no-forgery.ts';
-import { trueResults } from '../checks/true-results.ts';
-import { versionsAnswer } from '../checks/versions-answer.ts';
 
 const one = { nodes: { role: 'any', count: 1 } } as const;
 const budget = { steps: 2e6 };

@@ -1,0 +1,44 @@
+import { type Checker, fail, inconclusive, isNodeEvent, type NodeEvent, pass } from '@qflow/checkers';
+import { field } from '../field.ts';
+
+/** The block that puts a seat into quarantine takes its turns from so many views later on. */
+const noticeViews = 2;
+
+/**
+ * Who is in quarantine leads no more.
+ *
+ * Each honest node is held to what it has said itself, since another may know less of the chain. Reads node events `seat-quarantined`
+ * `{seat, view}`, `seat-released` `{seat}` and `view-entered` `{view, leader}`.
+ */
+export function quarantineHolds(): Checker {
+  return {
+    name: 'quarantine-holds',
+    isFinalOnceFailed: true,
+    reads: ['seat-quarantined', 'view-entered'],
+
+    check({ events }) {
+      const since = new Map<string, NodeEvent>();
+      let judged = 0;
+      for (const event of events.filter(isNodeEvent)) {
+        if (!event.honest) continue;
+        if (event.event === 'seat-quarantined') since.set(`${event.node} ${field(event, 'seat')}`, event);
+        if (event.event === 'seat-released') since.delete(`${event.node} ${field(event, 'seat')}`);
+        if (event.event !== 'view-entered' || since.size === 0) continue;
+        judged += 1;
+        const leader = field(event, 'leader');
+        const quarantine = since.get(`${event.node} ${leader}`);
+        if (
+          quarantine !== undefined &&
+          Number(field(event, 'view')) >= Number(field(quarantine, 'view')) + noticeViews
+        ) {
+          const view = field(event, 'view');
+          return fail(`n${Number(leader) + 1} leads view ${view} for ${event.node}, and is in quarantine`, [
+            { ...quarantine },
+            { ...event },
+          ]);
+        }
+      }
+      return judged > 0 ? pass([{ viewsWithSomebodyInQuarantine: judged }]) : inconclusive('nobody was in quarantine');
+    },
+  };
+}

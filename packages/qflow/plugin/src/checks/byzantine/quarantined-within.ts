@@ -1,0 +1,50 @@
+import { type Checker, type Evidence, fail, inconclusive, isNodeEvent, type NodeEvent, pass } from '@qflow/checkers';
+import { field } from '../field.ts';
+
+export interface QuarantinedWithinOptions {
+  /** From the first lie of a node that shows when what it says is compared. */
+  readonly withinMs: number;
+}
+
+/**
+ * Each node that contradicts itself, or gives a false result, comes into quarantine in time.
+ *
+ * A pass says how many liars there were, how many of them came into quarantine, and how many honest nodes did. Reads node events
+ * `lied` `{shows}` of liars, where `shows` is `when-compared`, and `seat-quarantined` `{seat}` of honest nodes.
+ */
+export function quarantinedWithin({ withinMs }: QuarantinedWithinOptions): Checker {
+  return {
+    name: 'quarantined-within',
+    timing: true,
+    reads: ['lied', 'seat-quarantined'],
+
+    check({ events }) {
+      const said = events.filter(isNodeEvent);
+      const lies = new Map<string, NodeEvent>();
+      const quarantined = new Map<string, NodeEvent>();
+      for (const event of said) {
+        if (event.event === 'lied' && field(event, 'shows') === 'when-compared' && !lies.has(event.node)) {
+          lies.set(event.node, event);
+        }
+        const seat = `n${Number(field(event, 'seat')) + 1}`;
+        if (event.event === 'seat-quarantined' && event.honest && !quarantined.has(seat)) quarantined.set(seat, event);
+      }
+      if (lies.size === 0) return inconclusive('nobody contradicted itself');
+
+      const evidence: Evidence[] = [];
+      const endNs = said.at(-1)?.time ?? 0;
+      for (const [liar, lie] of lies) {
+        const found = quarantined.get(liar);
+        const tookMs = ((found?.time ?? endNs) - lie.time) / 1e6;
+        if (tookMs > withinMs) {
+          const what = found === undefined ? `was not in quarantine after` : 'came into quarantine after';
+          return fail(`${liar} ${what} ${tookMs.toFixed(0)} ms, allowed are ${withinMs} ms`, [{ ...lie }]);
+        }
+        if (found === undefined) return inconclusive(`${liar} lied for the first time at the very end`);
+        evidence.push({ liar, tookMs });
+      }
+      const honest = [...quarantined.keys()].filter((node) => !lies.has(node)).length;
+      return pass([{ liars: lies.size, quarantined: evidence.length, honestInQuarantine: honest }, ...evidence]);
+    },
+  };
+}

@@ -1,0 +1,52 @@
+import type { Program } from '@qflow/chaos-core';
+import {
+  type Checker,
+  FINAL_READS,
+  fail,
+  inconclusive,
+  isNodeEvent,
+  isPhase,
+  linesOf,
+  type NodeEvent,
+  operations,
+  pass,
+} from '@qflow/checkers';
+import { field } from '../field.ts';
+
+/** Clocks may be a twentieth fast or slow. */
+const DRIFT = 1.06;
+
+/**
+ * A drawn flow takes as long as its waits and backoffs say: never less, and not much more once the cluster has recovered.
+ *
+ * Reads operations `launch`, node events `execution-ended` and the phase `final-reads`.
+ * @param spareMs for all that is not waiting
+ */
+export function programsKeepTime({ spareMs }: { readonly spareMs: number }): Checker {
+  return {
+    name: 'programs-keep-time',
+
+    check(history) {
+      const wellNs = history.events.find((one) => isPhase(one) && one.phase === FINAL_READS)?.time ?? Infinity;
+      const ends = new Map<unknown, NodeEvent>();
+      for (const said of history.events.filter(isNodeEvent).toReversed()) {
+        if (said.event === 'execution-ended') ends.set(field(said, 'execution'), said);
+      }
+      let judged = 0;
+      for (const launch of operations(history).filter(({ f, outcome }) => f === 'launch' && outcome === 'ok')) {
+        const [end, { takes }] = [ends.get(launch.result), launch.value as Program];
+        if (end === undefined || takes === undefined) continue;
+        judged += 1;
+        const [tookMs, wellMs] = [(end.time - launch.invocation.time) / 1e6, (end.time - wellNs) / 1e6];
+        const flaw =
+          tookMs < takes.leastMs / DRIFT
+            ? `has to wait for ${takes.leastMs} ms, and ended after ${Math.round(tookMs)} ms`
+            : wellMs > takes.mostMs * DRIFT + spareMs
+              ? `waits for ${takes.mostMs} ms at most, and ended ${Math.round(wellMs)} ms after the recovery`
+              : null;
+        if (flaw !== null) return fail(`${launch.key} ${flaw}`, [...linesOf(launch), { ...end }]);
+      }
+      return judged > 0 ? pass([{ judged }]) : inconclusive('no drawn flow was seen to end');
+    },
+  };
+}

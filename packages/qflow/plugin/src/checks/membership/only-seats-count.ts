@@ -1,0 +1,41 @@
+import { deedWindows } from '@qflow/chaos-core';
+import { type Checker, fail, inconclusive, isDeed, isNodeEvent, pass } from '@qflow/checkers';
+import { field } from '../field.ts';
+
+/**
+ * Strangers count for nothing: they get no seat, no approval of theirs is taken for that of a seat, and no node talks to them as to a peer.
+ *
+ * Whoever sits approves nothing while they are there. Reads the deeds `strangers` (proved), `byzantine.strangers` and
+ * `byzantine.strangers-gone` `{node, knocked, letIn, asked, counted}`, and node events `epoch-closed` `{seat}` and `change-approved`
+ * `{seat, by}`.
+ */
+export function onlySeatsCount(): Checker {
+  return {
+    name: 'only-seats-count',
+    isFinalOnceFailed: true,
+    reads: ['strangers-refused'],
+
+    check(history) {
+      const deeds = history.events.filter(isDeed);
+      const comeNs = deeds.find(({ f }) => f === 'byzantine.strangers')?.time ?? Number.POSITIVE_INFINITY;
+      const said = history.events.filter(isNodeEvent).filter(({ time, honest }) => honest && time > comeNs);
+      const taken = said.find(({ event }) => event === 'epoch-closed');
+      if (taken !== undefined) {
+        return fail(`for ${taken.node}, seat ${field(taken, 'seat')} went to a stranger`, [{ ...taken }]);
+      }
+      const approved = said.find(({ event }) => event === 'change-approved');
+      if (approved !== undefined) {
+        const reason = `${approved.node} counted an approval of seat ${field(approved, 'by')}, which gave none`;
+        return fail(reason, [{ ...approved }]);
+      }
+      const gone = deeds.filter(({ f }) => f === 'byzantine.strangers-gone');
+      const heard = gone.find((deed) => Number(field(deed, 'letIn')) > 0);
+      if (heard !== undefined) {
+        return fail(`${field(heard, 'node')} talked to a stranger as to a peer`, [{ ...heard }]);
+      }
+      return deedWindows(history, 'strangers', 'byzantine.strangers-gone').length > 0
+        ? pass(gone.map(({ value }) => value as Record<string, never>))
+        : inconclusive('no node refused a stranger');
+    },
+  };
+}
