@@ -1,6 +1,9 @@
-import type { Environment, EnvironmentName, Experiment, Target } from '@qflow/chaos-core';
-import type { SimulationOptions } from '@qflow/environments';
-import type { OwnSystem } from '@qflow/own-systems';
+import { corePlugin, type Experiment, type Plugin, Registry } from '@qflow/chaos-core';
+import { namespaces, processes, simulation } from '@qflow/environments';
+import { etcd, redis } from '@qflow/own-systems';
+import { anythingAtOnce, quickSet } from '@qflow/suites';
+import { qflow } from '@qflow/targets/qflow';
+import { suitesPlugin } from './plugins/suites.ts';
 
 /** A module of the user's that exports a target. */
 export interface TargetModule {
@@ -9,41 +12,29 @@ export interface TargetModule {
   readonly path: string;
 }
 
-/** All that can be chosen from. The only place that knows every part. */
-export interface Catalogues {
-  readonly experiments: readonly Experiment[];
+/** The user's files that extend the registry. Plain data: each thread loads them for itself. */
+export interface Sources {
+  /** Absolute path of a configuration file that adds plugins. */
+  readonly config?: string | undefined;
+  readonly module?: TargetModule | undefined;
+}
+
+/** The registry, and the selections of experiments that the command offers. */
+export interface Catalogues extends Sources {
+  readonly registry: Registry;
   /** Those that only simulated worlds are asked. */
   readonly worlds?: readonly Experiment[];
   /** What a first run takes: at most a minute in all on real processes. */
   readonly quickSet: readonly Experiment[];
-  readonly environments: Readonly<Record<EnvironmentName, () => Environment>> & {
-    readonly simulation?: (options?: Pick<SimulationOptions, 'journal'>) => Environment;
-  };
-  readonly targets: Readonly<Record<string, () => Target>>;
-  /** Those that others made, with what belongs to them. */
-  readonly systems?: Readonly<Record<string, () => OwnSystem>>;
-  /** Where the target and the experiments come from, if not from this program. */
-  readonly module?: TargetModule;
 }
 
-export async function catalogues(): Promise<Catalogues> {
-  const [
-    { anythingAtOnce, experimentCatalogue, quickSet },
-    { namespaces, processes, simulation },
-    { qflow },
-    { etcd, redis },
-  ] = await Promise.all([
-    import('@qflow/suites'),
-    import('@qflow/environments'),
-    import('@qflow/targets/qflow'),
-    import('@qflow/own-systems'),
-  ]);
-  return {
-    experiments: experimentCatalogue,
-    worlds: [anythingAtOnce],
-    quickSet,
-    environments: { processes, namespaces, simulation },
-    targets: { qflow },
-    systems: { etcd, redis },
-  };
-}
+const builtIn: readonly Plugin[] = [
+  corePlugin,
+  { name: 'environments', environments: { processes, namespaces, simulation } },
+  suitesPlugin,
+  { name: 'qflow', targets: { qflow } },
+  { name: 'etcd', targets: { etcd } },
+  { name: 'redis', targets: { redis } },
+];
+
+export const catalogues = (): Catalogues => ({ registry: new Registry(builtIn), worlds: [anythingAtOnce], quickSet });

@@ -1,9 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { type ChaosTestResults, categoryNames, type EnvironmentName, type Experiment } from '@qflow/chaos-core';
+import { type ChaosTestResults, categoriesOf, type EnvironmentName, type Experiment } from '@qflow/chaos-core';
 import { exportedSystem, type OwnSystem } from '@qflow/own-systems';
 import { catalogues } from './catalogues.ts';
 import type { Io } from './io.ts';
+import { overridden } from './plugins/overridden.ts';
 
 export interface ChaosTestOptions {
   /** A configuration file (`chaos.yaml`), a module, the name of a target, or the system itself. */
@@ -44,7 +45,7 @@ export function chaosTest(options: ChaosTestOptions): (context?: TestContext) =>
 
     const results = resultsIn(out);
     if (results === undefined) throw new Error(said.join('').trim() || `the run ended with exit code ${code}`);
-    const details = categoryNames.flatMap((category) => results[category].details);
+    const details = categoriesOf(results).flatMap(({ details }) => details);
     const [first] = details;
     if (details.every(({ verdict }) => verdict === 'not-runnable') && context?.skip !== undefined) {
       context.skip(first?.reason);
@@ -67,14 +68,11 @@ async function targetFlagsOf(
 }
 
 async function cataloguesWith({ target, experiments = [] }: ChaosTestOptions) {
-  const known = await catalogues();
+  const known = catalogues();
   const given = experiments.filter((one) => typeof one !== 'string');
   const system = typeof target === 'string' ? undefined : await exportedSystem({ default: target });
-  return {
-    ...known,
-    experiments: [...known.experiments, ...given],
-    systems: { ...known.systems, ...(system === undefined ? {} : { [own]: () => system }) },
-  };
+  const targets = system === undefined ? {} : { [own]: () => system };
+  return { ...known, registry: overridden(known.registry, { name: 'chaosTest', experiments: given, targets }) };
 }
 
 const collecting = (said: string[]): Io => ({

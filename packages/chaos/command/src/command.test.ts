@@ -10,7 +10,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { at, crash, experiment, register, resultSchema } from '@qflow/chaos-core';
+import { at, corePlugin, crash, experiment, type Plugin, Registry, register, resultSchema } from '@qflow/chaos-core';
 import { agreement } from '@qflow/checkers';
 import { processes, simulation } from '@qflow/environments';
 import { qflow } from '@qflow/targets';
@@ -46,9 +46,9 @@ afterEach(() => {
 });
 
 function catalogues(): Catalogues {
-  return {
+  const plugin: Plugin = {
+    name: 'test',
     experiments: [one, other],
-    quickSet: [one],
     environments: {
       processes: () => ({
         ...simulation(),
@@ -61,6 +61,7 @@ function catalogues(): Catalogues {
     },
     targets: { qflow },
   };
+  return { registry: new Registry([corePlugin, plugin]), quickSet: [one] };
 }
 const notDeployed = async () => {
   throw new Error('something was started');

@@ -4,6 +4,7 @@ import type { CompareFlags } from './commands/compare.ts';
 import type { DoctorFlags } from './commands/doctor.ts';
 import type { HaltFlags } from './commands/halt.ts';
 import type { HistoryFlags } from './commands/history.ts';
+import type { ListFlags } from './commands/list.ts';
 import type { ProxyFlags } from './commands/proxy.ts';
 import type { RecoverFlags } from './commands/recover.ts';
 import type { ReplayFlags } from './commands/replay.ts';
@@ -53,7 +54,6 @@ export async function main(
 ): Promise<number> {
   const io = maskedIo(streams, maskOf(credentialsOfVariables(streams.environment)));
   const load = given ?? (async () => (await import('./catalogues.ts')).catalogues());
-  const loadExperiments = given ?? (() => import('./listed.ts'));
   let exitCode: number = exitCodes.done;
   const program = programOf(io, {
     run: async (names, flags) => {
@@ -96,9 +96,10 @@ export async function main(
     history: async (directory, flags) => (await import('./commands/history.ts')).history(directory, flags, io),
     compare: async (names, flags) => (await import('./commands/compare.ts')).compare(names, flags, io),
     trend: async (names, flags) => (await import('./commands/trend.ts')).trend(names, flags, io),
-    list: async () => {
-      const { list } = await import('./commands/list.ts');
-      list((await loadExperiments()).experiments, io);
+    list: async (flags) => {
+      const { list, experimentsFor } = await import('./commands/list.ts');
+      const isBuiltIn = given === undefined && flags.config === undefined && flags.target === undefined;
+      list(isBuiltIn ? (await import('./listed.ts')).experiments : await experimentsFor(flags, io, await load()), io);
     },
   });
 
@@ -132,7 +133,7 @@ interface Actions {
   history(directory: string, flags: HistoryFlags): Promise<void>;
   compare(names: readonly [string, string], flags: CompareFlags): Promise<void>;
   trend(names: readonly string[], flags: TrendFlags): Promise<void>;
-  list(): Promise<void>;
+  list(flags: ListFlags): Promise<void>;
 }
 
 function programOf(io: Io, actions: Actions): Command {
@@ -164,6 +165,7 @@ function programOf(io: Io, actions: Actions): Command {
     .description('repeat a simulated run from its journal, and compare the two')
     .argument('<file>', 'a failing run of a range (failures/*.json), or run.json of a single run')
     .option('--target <file>', 'the module of your own with which the run was made')
+    .option('--config <file>', 'the file that names the plugins with which the run was made')
     .action((file: string, flags: ReplayFlags) => actions.replay(file, flags));
   program
     .command('shrink')
@@ -171,6 +173,7 @@ function programOf(io: Io, actions: Actions): Command {
     .argument('<file>', 'a journal, as for replay; the smallest run is written beside it')
     .option('--within <time>', 'how long to look for a smaller run: 60s, 5m; a bare number is seconds (60s)')
     .option('--target <file>', 'the module of your own with which the run was made')
+    .option('--config <file>', 'the file that names the plugins with which the run was made')
     .action((file: string, flags: ShrinkFlags) => actions.shrink(file, flags));
 
   const explore = program
@@ -259,7 +262,9 @@ function programOf(io: Io, actions: Actions): Command {
   program
     .command('list')
     .description('list all experiments with their questions')
-    .action(() => actions.list());
+    .option('--config <file>', "with the experiments of this file's plugins and target")
+    .option('--target <name or file>', 'with the experiments of this target')
+    .action((flags: ListFlags) => actions.list(flags));
 
   const known = version();
   for (const command of [program, ...program.commands]) command.version(known, '--version, -v', 'print the version');

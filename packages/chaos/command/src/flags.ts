@@ -50,7 +50,7 @@ export function addRunFlags(run: Command): void {
   option('--quick', 'run a short set with one experiment of every suite, in at most a minute');
   option(
     '--env <name>',
-    'where the cluster runs: processes (the default), namespaces (real packets) or simulation (virtual time)',
+    'where the cluster runs: processes (the default), namespaces (real packets), simulation (virtual time), or one of a plugin',
   );
   option(
     '--target <name or file>',
@@ -119,6 +119,7 @@ export function addExploreFlags(explore: Command): void {
       '--corpus <file>',
       'begin with the worlds in this file, watch which code runs, and keep the best ones there',
     )
+    .option('--config <file>', 'read plugins and settings from YAML or JSON')
     .option('--no-corpus', 'do not begin with the worlds that come with the target')
     .option('--seed <number>', 'decides every random choice of the search (default: drawn)')
     .option('--jobs <number>', 'how many worlds run at once (default: one a core)')

@@ -1,29 +1,120 @@
-/** What an experiment of one's own needs: the framework, its judges, places to run in, systems to test, formats to report in. */
-export * from '@qflow/chaos-core';
+// The public API. Every name is a promise to users: index.test.ts pins the list, and the reference is printed from it.
+
+// Running experiments
+
+export { ChaosTestRunner, ChaosTestSuite, Misuse, memoryPlace, settingsSchema } from '@qflow/chaos-core';
+export { experimentCatalogue, quickSet } from '@qflow/suites';
+export { type ChaosTestOptions, chaosTest } from './chaos-test.ts';
+
+// Writing an experiment
+
+export { at, every, experiment, inTurn, seconds, when } from '@qflow/chaos-core';
+export { rollingUpgrade } from '@qflow/own-systems';
+
+// Faults
+
+export {
+  bandwidth,
+  busySteps,
+  commandFault,
+  crash,
+  crashLoop,
+  damageBlocks,
+  damageLog,
+  describeSelection,
+  falseResults,
+  fewDescriptors,
+  flood,
+  fullDisk,
+  holdConnections,
+  latency,
+  lie,
+  littleMemory,
+  messageFault,
+  misguide,
+  oldHistory,
+  packetFault,
+  packetLoss,
+  partition,
+  pause,
+  relapse,
+  replace,
+  resetLinks,
+  restart,
+  runawaySteps,
+  shortConnections,
+  skewClock,
+  slow,
+  slowDisk,
+  stallLinks,
+  strangers,
+  terminate,
+  wipe,
+} from '@qflow/chaos-core';
+
+// Workloads
+
+export {
+  blocks,
+  broadcast,
+  documents,
+  everything,
+  flows,
+  locks,
+  mixed,
+  register,
+  set,
+  spending,
+  transactions,
+} from '@qflow/chaos-core';
+
+// Checks
+
 export * as checkers from '@qflow/checkers';
-/** Beside the places: who is told, the lever that stops every run, and what runs have left. `fileLever().halt(reason)` is an API. */
+export {
+  allOrNothing,
+  availableFor,
+  degradesAtMost,
+  nodesSurvive,
+  noLeak,
+  noTrend,
+  nothingPilesUp,
+  refusesWithoutQuorum,
+  servesThoseConnected,
+  servesWithinTolerance,
+  spentOnce,
+} from '@qflow/suites';
+
+// Targets
+
+export { ConnectionLost, MISMATCH } from '@qflow/chaos-core';
+export { command, etcd, httpSystem, type NodePlace, type OwnSystem, redis } from '@qflow/own-systems';
+export { qflow } from '@qflow/targets';
+
+// Environments
+
+export { processes, simulation } from '@qflow/environments';
+
+// Safety
+
+export { safetyRulesSchema } from '@qflow/chaos-core';
 export {
   commandAlert,
   commandProbe,
   fileLever,
   findLeftovers,
-  processes,
   recover,
-  simulation,
   stateDirectory,
   webhook,
   webProbe,
 } from '@qflow/environments';
-export {
-  command,
-  etcd,
-  httpSystem,
-  type NodePlace,
-  type OwnSystem,
-  redis,
-  rollingUpgrade,
-} from '@qflow/own-systems';
-export * from '@qflow/report';
-export { experimentCatalogue, quickSet } from '@qflow/suites';
-export { qflow } from '@qflow/targets';
-export { type ChaosTestOptions, chaosTest } from './chaos-test.ts';
+
+// Results and metrics
+
+export { categoriesOf, meanOf, quantileOf, resultSchema } from '@qflow/chaos-core';
+export { consoleReporter, formats, resultJsonSchema } from '@qflow/report';
+
+// Types, and names that are kept for programs of earlier releases
+
+export * from './deprecated.ts';
+export type * from './public-types.ts';

@@ -139,6 +139,7 @@ export { detections } from './metrics/time-to-detect.ts';
 export { corePlugin } from './plugin/core-plugin.ts';
 export type { Factory, Kind, Kinds, Plugin, System } from './plugin/plugin.ts';
 export { Registry } from './plugin/registry.ts';
+export { categoriesOf } from './result/categories-of.ts';
 export type { Progress, Reporter } from './result/reporter.ts';
 export * from './result/result.ts';
 export { armStops } from './run/armed-stop.ts';

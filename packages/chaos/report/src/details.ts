@@ -6,11 +6,11 @@ import type {
   MeasuredMetric,
   ResilientBehavior,
 } from '@qflow/chaos-core';
-import { categoryNames } from '@qflow/chaos-core';
+import { categoriesOf } from '@qflow/chaos-core';
 
 /** All experiments of a run, in the order of the categories. */
 export const detailsOf = (result: ChaosTestResults): readonly ExperimentResult[] =>
-  categoryNames.flatMap((name) => result[name].details);
+  categoriesOf(result).flatMap(({ details }) => details);
 
 const urgency = ['fail', 'aborted', 'inconclusive', 'pass', 'not-runnable'] as const;
 
@@ -19,7 +19,7 @@ export const worstFirst = (details: readonly ExperimentResult[]): readonly Exper
   urgency.flatMap((verdict) => details.filter((detail) => detail.verdict === verdict));
 
 export const resilientBehaviorsOf = (result: ChaosTestResults): readonly ResilientBehavior[] =>
-  categoryNames.flatMap((name) => result[name].resilientBehaviors);
+  categoriesOf(result).flatMap(({ resilientBehaviors }) => resilientBehaviors);
 
 /** One way in which the system held, with all experiments that saw it. */
 export interface SeenBehavior {
@@ -61,7 +61,7 @@ function eachOnce<Thing extends object>(
 }
 
 export const failurePointsOf = (result: ChaosTestResults): readonly FailurePoint[] =>
-  categoryNames.flatMap((name) => result[name].failurePoints);
+  categoriesOf(result).flatMap(({ failurePoints }) => failurePoints);
 
 /** The three figures that stand in every overview, by their names in `metrics`. */
 export const headlines = [

@@ -1,5 +1,18 @@
 import type { Experiment } from '@qflow/chaos-core';
+import type { Catalogues } from '../catalogues.ts';
+import type { RunFlags } from '../flags.ts';
 import type { Io } from '../io.ts';
+
+export type ListFlags = Pick<RunFlags, 'config' | 'target'>;
+
+/** The experiments that `run` can name with these flags. Imports late: a plain `list` loads none of this. @throws Misuse */
+export async function experimentsFor(flags: ListFlags, io: Io, known: Catalogues): Promise<readonly Experiment[]> {
+  const { readConfiguration } = await import('../configuration/read.ts');
+  const { withPlugins } = await import('../plugins/configured.ts');
+  const { chosenTarget } = await import('../run/chosen-target.ts');
+  const file = flags.config === undefined ? {} : readConfiguration(flags.config, io.workingDirectory, io.environment);
+  return (await chosenTarget(flags, file, io, await withPlugins(known, flags.config, io))).experiments;
+}
 
 /** Every experiment with its question. */
 export function list(experiments: readonly Pick<Experiment, 'name' | 'question'>[], io: Io): void {

@@ -3,6 +3,7 @@ import { resolve } from 'node:path';
 import { exitCodeOf, Interrupted, Misuse, parseRunFile, type RunFile } from '@qflow/chaos-core';
 import type { Catalogues } from '../catalogues.ts';
 import type { Io } from '../io.ts';
+import { withPlugins } from '../plugins/configured.ts';
 import { listen } from '../run/interruption.ts';
 import { breachOf } from '../runs/breach.ts';
 import { thisProgram } from '../runs/build.ts';
@@ -12,12 +13,14 @@ import { moduleFor, withModule } from '../runs/with-module.ts';
 
 export interface ReplayFlags {
   readonly target?: string;
+  readonly config?: string;
 }
 
 /** Runs what a file says once more, and tells whether the same came out. Resolves with the exit code of that run. @throws Misuse */
 export async function replay(file: string, flags: ReplayFlags, io: Io, known: Catalogues): Promise<number> {
   const recorded = readRunFile(file, io);
-  const catalogues = await withModule(known, moduleFor(recorded, flags.target, io.workingDirectory));
+  const extended = await withPlugins(known, flags.config, io);
+  const catalogues = await withModule(extended, moduleFor(recorded, flags.target, io.workingDirectory));
   const program = thisProgram();
   const interruption = listen(io, (line) => io.error(`${line}\n`));
   try {

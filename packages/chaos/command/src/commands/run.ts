@@ -4,7 +4,7 @@ import {
   type ChaosTestConfig,
   type ChaosTestResults,
   ChaosTestSuite,
-  categoryNames,
+  categoriesOf,
   type Experiment,
   type ExperimentResult,
   exitCodeOf,
@@ -49,13 +49,13 @@ const runsCompared = 60;
 export async function run(names: readonly string[], flags: RunFlags, io: Io, catalogues: Catalogues): Promise<number> {
   const asked = await requestFor(names, flags, io, catalogues);
   try {
-    return await runRequest(asked, flags, maskedIo(io, asked.mask), catalogues);
+    return await runRequest(asked, flags, maskedIo(io, asked.mask));
   } catch (thrown) {
     throw maskedError(thrown, asked.mask);
   }
 }
 
-async function runRequest(asked: RunRequest, flags: RunFlags, io: Io, catalogues: Catalogues): Promise<number> {
+async function runRequest(asked: RunRequest, flags: RunFlags, io: Io): Promise<number> {
   for (const warning of asked.warnings) io.error(`${warning}\n`);
   const runId = newRunId();
   const directory = runDirectory(asked.out ?? join('results', runId), io.workingDirectory);
@@ -86,7 +86,7 @@ async function runRequest(asked: RunRequest, flags: RunFlags, io: Io, catalogues
   }
   if (request.seeds !== null || request.searchMs !== null) {
     const { seeds } = await import('./seeds.ts');
-    return seeds(request, directory, lever, io, catalogues);
+    return seeds(request, directory, lever, io);
   }
   const leftovers = environment.name === 'simulation' ? [] : await leftoversOf(io);
   if (leftovers.length > 0 && flags.recover !== true) {
@@ -118,6 +118,7 @@ async function runRequest(asked: RunRequest, flags: RunFlags, io: Io, catalogues
     }
     for (const warning of warningsOf(request.settings)) console.note(warning);
 
+    const { registry } = request.catalogues;
     const options = {
       ...request,
       catalogue: experiments,
@@ -128,9 +129,10 @@ async function runRequest(asked: RunRequest, flags: RunFlags, io: Io, catalogues
       place: runPlace({ directory, runId, hasProcesses: environment.name !== 'simulation' }),
       reporters: [
         console,
+        ...registry.reporters.all,
         ...(request.own === null ? [] : [dropData(directory.path), ...(request.own.reporters ?? [])]),
       ],
-      metrics: request.own?.metrics ?? [],
+      metrics: [...registry.metrics.all, ...(request.own?.metrics ?? [])],
       signal: interruption.signal,
     };
     const suite = new ChaosTestSuite({ ...options, ...maskedOutputs(options, request) });
@@ -199,7 +201,7 @@ function writtenDown(
 }
 
 const detailsOf = (result: ChaosTestResults): readonly ExperimentResult[] =>
-  categoryNames.flatMap((category) => result[category].details);
+  categoriesOf(result).flatMap(({ details }) => details);
 
 /** All that decides each run, for `qflow-chaos replay`. */
 function writeRunFiles(results: readonly ExperimentResult[], request: RunRequest, directory: RunDirectory): void {

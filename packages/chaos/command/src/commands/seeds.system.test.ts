@@ -4,11 +4,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import {
   at,
+  corePlugin,
   crash,
   experiment,
+  type Plugin,
   parseRunFile,
   plainConfiguration,
   printCorpus,
+  Registry,
   register,
   resultSchema,
 } from '@qflow/chaos-core';
@@ -46,14 +49,18 @@ const small = experiment({
 });
 const other = experiment({ ...small, name: 'nodes/leader-failure' });
 
-const catalogues = async (): Promise<Catalogues> => ({
+const plugin: Plugin = {
+  name: 'test',
   experiments: [small, other],
-  quickSet: [],
   environments: { simulation, processes: () => ({ ...simulation(), name: 'processes' }) },
   targets: {
     qflow,
     broken: () => brokenQflow('parent-certificate-ignored', { timing: { blockIntervalMs: 0 } }),
   },
+};
+const catalogues = async (changes: Partial<Plugin> = {}): Promise<Catalogues> => ({
+  registry: new Registry([corePlugin, { ...plugin, ...changes }]),
+  quickSet: [],
 });
 
 /** The same engine with classes of its own, as another build has them. */
@@ -279,12 +286,12 @@ test('a replay says so when another verdict comes out, and whether the program i
 test('a replay of a run that is not deterministic names the first event that differs', async () => {
   let runs = 0;
   // As if the nodes' keys came from the machine, and not from the seed.
-  const drifting: Catalogues['environments']['simulation'] = (options) => {
+  const drifting: typeof simulation = (options) => {
     const sound = simulation(options);
     runs += 1;
     return { ...sound, deploy: (request) => sound.deploy({ ...request, seed: request.seed + runs }) };
   };
-  const drifts = async () => ({ ...(await catalogues()), environments: { simulation: drifting } });
+  const drifts = () => catalogues({ environments: { simulation: drifting } });
   await ran('run nodes/multiple-failures --env simulation --seed 7 --duration 1100ms --out out', undefined, drifts);
   const { exitCode, out } = await ran('replay out/nodes/multiple-failures/run.json', undefined, drifts);
 

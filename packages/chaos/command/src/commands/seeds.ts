@@ -1,6 +1,14 @@
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
-import { exitCodeOf, Halted, Interrupted, misfit, printRunFile, type SafetyLever } from '@qflow/chaos-core';
+import {
+  exitCodeOf,
+  Halted,
+  Interrupted,
+  misfit,
+  printRunFile,
+  type RunFile,
+  type SafetyLever,
+} from '@qflow/chaos-core';
 import type { Catalogues } from '../catalogues.ts';
 import type { Io } from '../io.ts';
 import { listen } from '../run/interruption.ts';
@@ -12,7 +20,7 @@ import type { RunOrder, RunReport } from '../runs/one-run.ts';
 import { replayCommand } from '../runs/replay-command.ts';
 import { type Runs, runsInPlace } from '../runs/runs.ts';
 import { runsInThreads } from '../runs/threads.ts';
-import { replayOf, withModule } from '../runs/with-module.ts';
+import { configFlag, replayOf, withModule } from '../runs/with-module.ts';
 import { documentOf } from '../seeds/document.ts';
 import { lostReport } from '../seeds/lost-report.ts';
 import { printed, printedRegressions, verdictsOf } from '../seeds/print.ts';
@@ -25,17 +33,12 @@ import { type Group, Tally } from '../seeds/tally.ts';
 import { type Worlds, worldsOfSeeds } from '../seeds/worlds.ts';
 
 /** Runs many simulated worlds side by side, those of a range of seeds or those that search chooses, and sums up. Resolves with the exit code. */
-export async function seeds(
-  asked: RunRequest,
-  directory: RunDirectory,
-  lever: SafetyLever,
-  io: Io,
-  known: Catalogues,
-): Promise<number> {
-  const catalogues = await withModule(known, asked.module);
-  const request = asked.seeds === null ? whatRuns(asked, catalogues) : asked;
+export async function seeds(asked: RunRequest, directory: RunDirectory, lever: SafetyLever, io: Io): Promise<number> {
+  const catalogues = await withModule(asked.catalogues, asked.module);
+  const request = asked.seeds === null ? whatRuns(asked) : asked;
   const { experiments, target, targetName, seeds: range, draws } = request;
   const say = (line: string): void => io.error(`${line}\n`);
+  const commandOf = (file: RunFile): string => replayCommand(file, draws) + configFlag(catalogues, io.workingDirectory);
   const program = thisProgram();
   const worlds =
     range === null
@@ -55,7 +58,7 @@ export async function seeds(
     let written = 0;
     const save = (report: RunReport): Saved => {
       written += 1;
-      const replay = worlds.areSeeds ? replayCommand(report.file, draws) : null;
+      const replay = worlds.areSeeds ? commandOf(report.file) : null;
       return keep(report, replay, written, { directory, catalogues, workingDirectory: io.workingDirectory, say });
     };
     const regressions: Regression[] = [];
@@ -64,7 +67,7 @@ export async function seeds(
     await each(worlds, request.against, runs, ending.signal, (report, before) => {
       tally.add(report);
       if (before?.isLost === true) uncompared.push(before);
-      else if (before !== null) regressions.push(...regressionsOf(before, report, replayCommand(report.file, draws)));
+      else if (before !== null) regressions.push(...regressionsOf(before, report, commandOf(report.file)));
       if (report.failure !== null) {
         const saved = save(report);
         kept.set(report, saved);
@@ -81,8 +84,7 @@ export async function seeds(
         .groups()
         .map((group) => [
           group,
-          kept.get(group.first) ??
-            (worlds.areSeeds ? { replay: replayCommand(group.first.file, draws) } : save(group.first)),
+          kept.get(group.first) ?? (worlds.areSeeds ? { replay: commandOf(group.first.file) } : save(group.first)),
         ]),
     );
     if (request.shrinkWithinMs > 0) {
@@ -114,11 +116,8 @@ export async function seeds(
 }
 
 /** Search learns nothing from what cannot run in simulation. Where nothing else was asked for, each says why it cannot. */
-function whatRuns(request: RunRequest, { environments }: Catalogues): RunRequest {
-  const simulation = environments.simulation?.();
-  const experiments = request.experiments.filter(
-    (one) => simulation !== undefined && misfit(one, simulation, request.target) === null,
-  );
+function whatRuns(request: RunRequest): RunRequest {
+  const experiments = request.experiments.filter((one) => misfit(one, request.environment, request.target) === null);
   return experiments.length === 0 ? request : { ...request, experiments };
 }
 
@@ -153,7 +152,10 @@ export function openRuns(
 ): Runs {
   return threadProgram === undefined || isInPlace === true
     ? runsInPlace(catalogues)
-    : runsInThreads(threadProgram, jobs ?? availableParallelism(), catalogues.module ?? null);
+    : runsInThreads(threadProgram, jobs ?? availableParallelism(), {
+        config: catalogues.config,
+        module: catalogues.module,
+      });
 }
 
 /** As many at a time as there is room for, each started when one before it has ended: a long range takes no memory. */

@@ -2,6 +2,7 @@ import { basename, dirname, resolve } from 'node:path';
 import { Misuse } from '@qflow/chaos-core';
 import type { Catalogues } from '../catalogues.ts';
 import type { Io } from '../io.ts';
+import { withPlugins } from '../plugins/configured.ts';
 import { fileWriter } from '../run/run-directory.ts';
 import { thisProgram } from '../runs/build.ts';
 import { oneRun } from '../runs/one-run.ts';
@@ -19,7 +20,8 @@ export interface ShrinkFlags extends ReplayFlags {
 /** Reduces a failing run that was written down. Resolves with 0 when a smaller one was found, 1 when there is none. @throws Misuse */
 export async function shrink(file: string, flags: ShrinkFlags, io: Io, known: Catalogues): Promise<number> {
   const recorded = readRunFile(file, io);
-  const catalogues = await withModule(known, moduleFor(recorded, flags.target, io.workingDirectory));
+  const extended = await withPlugins(known, flags.config, io);
+  const catalogues = await withModule(extended, moduleFor(recorded, flags.target, io.workingDirectory));
   const withinMs = shrinkTimeOf(flags.within, '--within');
   const program = thisProgram();
   const { fileLever, stateDirectory } = await import('@qflow/environments');

@@ -14,7 +14,7 @@ afterEach(() => rmSync(place, { recursive: true }));
 async function resolved(file: string, environment: Record<string, string> = {}) {
   writeFileSync(join(place, 'c.yaml'), file);
   const io = { environment, workingDirectory: place };
-  return resolveRequest([], { config: 'c.yaml' }, io, await catalogues());
+  return resolveRequest([], { config: 'c.yaml' }, io, catalogues());
 }
 
 const whole = `

@@ -9,6 +9,8 @@ const settings = z.strictObject({ ...settingsSchema.partial().shape, duration: d
 /** What a configuration file may say: the flags of `run`, by their names. */
 export const configurationSchema = z.strictObject({
   ...settings.shape,
+  /** Files, from this file's directory, or packages. */
+  plugins: z.array(z.string().min(1)).optional(),
   experiments: z.array(z.string()).optional(),
   environment: z.string().optional(),
   /** The name of a target, a file that exports one, or a description; what a description says is checked by its own schema. */

@@ -15,13 +15,17 @@ const typed = /\.m?ts$/;
 
 /**
  * Finds what TypeScript finds: `./client.js` and `./client` may be client.ts. And whoever imports this package gets the one that
- * runs, wherever theirs is.
+ * runs, wherever theirs is. `qflow-package:?name=…&from=…` finds a package from a directory of the user's.
  */
 export function resolve<Result extends Resolved | Promise<Resolved>>(
   specifier: string,
   context: Context,
   next: Next<Result>,
 ): Result {
+  if (specifier.startsWith('qflow-package:')) {
+    const { searchParams } = new URL(specifier);
+    return next(searchParams.get('name')!, { ...context, parentURL: searchParams.get('from')! });
+  }
   if (/^qflow-chaos(\/|$)/.test(specifier)) return next(specifier, { ...context, parentURL: import.meta.url });
   return next(sourceOf(specifier, context.parentURL) ?? specifier, context);
 }

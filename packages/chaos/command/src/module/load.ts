@@ -22,10 +22,23 @@ export const isModule = (name: string): boolean => /\.[cm]?[jt]s$/.test(name);
 /** What a module of the user's exports. @throws Error that says where it fails, in one line */
 export async function exportsOf(path: string): Promise<Readonly<Record<string, unknown>>> {
   if (!existsSync(path)) throw new Error('there is no such file');
+  return imported(pathToFileURL(path).href, path);
+}
+
+/** The same of a package, as a module in `directory` would find it. */
+export async function exportsOfPackage(name: string, directory: string): Promise<Readonly<Record<string, unknown>>> {
+  const query = new URLSearchParams({ name, from: pathToFileURL(`${directory}/`).href });
+  return imported(`qflow-package:?${query}`, `node_modules/${name}`).catch((thrown: Error) => {
+    if (!thrown.message.includes(`Cannot find package '${name}'`)) throw thrown;
+    throw new Error(`there is no such package; install it, or write ./${name} for a file`);
+  });
+}
+
+async function imported(url: string, path: string): Promise<Readonly<Record<string, unknown>>> {
   areHooked ??= hook();
   await areHooked;
   try {
-    return (await import(pathToFileURL(path).href)) as Readonly<Record<string, unknown>>;
+    return (await import(url)) as Readonly<Record<string, unknown>>;
   } catch (thrown) {
     throw new Error(whyOf(thrown, path));
   }

@@ -25,9 +25,9 @@ const askedOfEtcd = [
 ];
 
 test('a system that tells nothing but who leads is asked most of what Qflow is asked about nodes and network', async () => {
-  const known = await catalogues();
+  const known = catalogues();
   const { experiments, target } = await chosenTarget({ target: 'etcd' }, {}, { workingDirectory: '.' }, known);
-  const environment = known.environments.namespaces!();
+  const environment = known.registry.environment('namespaces');
   const asked = experiments.map((one) => fitted(one, { environment, target })).filter((one) => typeof one !== 'string');
 
   expect(asked.map(({ name }) => name)).toEqual(expect.arrayContaining(askedOfEtcd));

@@ -34,7 +34,7 @@ export async function chosenTarget(
   { workingDirectory }: Pick<Io, 'workingDirectory'>,
   catalogues: Catalogues,
 ): Promise<ChosenTarget> {
-  const { experiments, quickSet, targets, systems = {} } = catalogues;
+  const { targets } = catalogues.registry;
   const said = flags.target ?? file.target ?? 'qflow';
   const { config = '' } = flags;
   const isInFile = flags.target === undefined && file.target !== undefined;
@@ -47,12 +47,7 @@ export async function chosenTarget(
   };
   if (typeof said !== 'string') return own(said.name, described(said, base, placed), byFile, catalogues);
 
-  const make = Object.hasOwn(targets, said) ? targets[said] : undefined;
-  if (make !== undefined) {
-    return { target: make(), name: said, experiments, quickSet, replayFlags: targetFlags(said), own: null };
-  }
-  const ready = Object.hasOwn(systems, said) ? systems[said] : undefined;
-  if (ready !== undefined) return own(said, ready(), targetFlags(said), catalogues);
+  if (targets.has(said)) return registeredTarget(said, catalogues);
   if (isModule(said)) {
     const where = isInFile ? `${placed()}: ${said}` : `--target ${said}`;
     const chosen = own(said, await exportedBy(said, base, where), isInFile ? byFile : targetFlags(said), catalogues);
@@ -61,9 +56,18 @@ export async function chosenTarget(
   if (/\.(ya?ml|json)$/.test(said)) {
     throw new Misuse(said, `--target ${said}: that file says what the system is, and more; take --config ${said}`);
   }
-  const known = [...Object.keys(targets), ...Object.keys(systems)];
+  const known = targets.names;
   const others = `; known are ${known.join(', ')}, and "qflow-chaos init" describes a system of your own (docs/testing/your-own-system.md)`;
   throw new Misuse(said, `there is no target "${said}"${suggestion(said, known) || others}`);
+}
+
+/** A target of a plugin. A bare target runs the experiments as they are written. @throws Misuse */
+export function registeredTarget(name: string, catalogues: Catalogues): ChosenTarget {
+  const { registry, quickSet } = catalogues;
+  const made = registry.target(name);
+  const replayFlags = targetFlags(name);
+  if ('target' in made) return own(name, made, replayFlags, catalogues);
+  return { target: made, name, experiments: registry.experiments.all, quickSet, replayFlags, own: null };
 }
 
 function described(said: object, base: string, placed: (...path: readonly string[]) => string): OwnSystem {
@@ -89,10 +93,10 @@ function own(
   name: unknown,
   system: OwnSystem,
   replayFlags: readonly string[],
-  { experiments: everybodys, quickSet }: Catalogues,
+  { registry, quickSet }: Catalogues,
 ): ChosenTarget {
   const { target } = system;
-  const experiments = experimentsOf(system, everybodys);
+  const experiments = experimentsOf(system, registry.experiments.all);
   const quick = [...quickSet.map((one) => one.name), 'nodes/acknowledged-writes'];
   return {
     target,

@@ -24,6 +24,7 @@ import { type Configuration, settingNames } from '../configuration/schema.ts';
 import type { RunFlags } from '../flags.ts';
 import type { Io } from '../io.ts';
 import { suggestion } from '../nearest.ts';
+import { withPlugins } from '../plugins/configured.ts';
 import { configuredFor } from '../runs/one-run.ts';
 import { shellWord } from '../runs/shell-word.ts';
 import { credentialsIn, credentialsOfVariables } from '../secrets/credentials.ts';
@@ -34,6 +35,8 @@ import { explorationOf } from './exploration.ts';
 
 /** What is to be run, all of it resolved and known to exist. */
 export interface RunRequest {
+  /** With the plugins of the configuration file. */
+  readonly catalogues: Catalogues;
   readonly experiments: readonly Experiment[];
   readonly environment: Environment;
   /** Whether anybody has named it. */
@@ -87,7 +90,7 @@ export async function resolveRequest(
   names: readonly string[],
   flags: RunFlags,
   io: Pick<Io, 'environment' | 'workingDirectory'>,
-  catalogues: Catalogues,
+  known: Catalogues,
 ): Promise<RunRequest> {
   if (flags.quick === true && names.length > 0) {
     throw new Misuse('--quick', '--quick chooses the experiments itself; leave out the flag or the names');
@@ -101,7 +104,8 @@ export async function resolveRequest(
   if (out === '') throw new Misuse('--out', '--out needs the name of a directory');
 
   const environment = flags.env ?? file.environment ?? 'processes';
-  const { environments } = catalogues;
+  const catalogues = await withPlugins(known, flags.config, io);
+  const { registry } = catalogues;
   const chosenOne = await chosenTarget(flags, file, io, catalogues);
   const { target, name: targetName } = chosenOne;
   const settings = settingsOf(flags, io.environment, file);
@@ -132,16 +136,17 @@ export async function resolveRequest(
   const how = configuration ?? (draws ? ('drawn' as const) : ('own' as const));
   return {
     ...exploration,
+    catalogues,
     // A range configures each of its runs on its own.
     experiments:
       seeds === null
         ? experiments.map((own) => configuredFor({ configuration: how, settings, seed }, own, target))
         : experiments,
-    environment: told('environment', flags.env !== undefined, () => oneOf('environment', environment, environments)),
+    environment: told('environment', flags.env !== undefined, () => registry.environment(environment)),
     isEnvironmentNamed: (flags.env ?? file.environment) !== undefined,
     // Programs of others run nowhere but on real machines.
-    elsewhere: Object.entries(environments).flatMap(([name, make]) =>
-      name === environment || (chosenOne.own !== null && name === 'simulation') ? [] : [make()],
+    elsewhere: registry.environments.names.flatMap((name) =>
+      name === environment || (chosenOne.own !== null && name === 'simulation') ? [] : [registry.environment(name)],
     ),
     target,
     targetName,
@@ -159,8 +164,10 @@ export async function resolveRequest(
       ...chosenOne.replayFlags,
       ...exploration.replayFlags,
       ...(endsOnFailure ? ['--end-on-failure'] : []),
-      // Flags say all that a file may say, but for its rules of safety.
-      ...(file.safety === undefined || chosenOne.replayFlags.includes(configFlag) ? [] : [configFlag]),
+      // Flags say all that a file may say, but for its rules of safety and its plugins.
+      ...((file.safety === undefined && catalogues.config === undefined) || chosenOne.replayFlags.includes(configFlag)
+        ? []
+        : [configFlag]),
     ],
     formats: told('report', flags.report !== undefined, () =>
       formatsOf(flags.report?.split(',') ?? file.report ?? ['html']),
@@ -176,20 +183,6 @@ function chosen(experiments: readonly Experiment[], names: readonly string[]): r
   const empty = names.find((name) => Object.hasOwn(categoryOfSuite, name) && !suites.includes(name));
   if (empty === undefined) return choose(experiments, names);
   throw new Misuse(empty, `there is no experiment in the suite "${empty}" yet; see qflow-chaos list`);
-}
-
-function oneOf<Value>(
-  kind: string,
-  name: string,
-  catalogue: Readonly<Record<string, (() => Value) | undefined>>,
-): Value {
-  const make = Object.hasOwn(catalogue, name) ? catalogue[name] : undefined;
-  if (make !== undefined) return make();
-  const known = Object.keys(catalogue);
-  throw new Misuse(
-    name,
-    `there is no ${kind} "${name}"${suggestion(name, known) || `; known are ${known.join(', ')}`}`,
-  );
 }
 
 function settingsOf(flags: RunFlags, variables: Io['environment'], file: Configuration): ChaosTestConfig {

@@ -2,6 +2,7 @@ import {
   Behaviour,
   type ChaosTestConfig,
   ChaosTestSuite,
+  categoriesOf,
   configured,
   draw,
   type Experiment,
@@ -25,6 +26,7 @@ import {
 } from '@qflow/chaos-core';
 import { createRandom } from '@qflow/environments';
 import type { Catalogues } from '../catalogues.ts';
+import { registeredTarget } from '../run/chosen-target.ts';
 import type { Program } from './build.ts';
 import { otherBuild } from './other-build.ts';
 
@@ -73,12 +75,10 @@ export interface RunReport {
 /** @throws Misuse when experiment, target or configuration cannot be had */
 export async function oneRun(order: RunOrder, catalogues: Catalogues, signal?: AbortSignal): Promise<RunReport> {
   const { program, seed, settings, rules, alike } = order;
-  const { experiments, worlds = [] } = catalogues;
-  const own = [...experiments, ...worlds].find(({ name }) => name === order.experiment);
-  if (own === undefined) throw new Misuse(order.experiment, `there is no experiment "${order.experiment}" here`);
-  const target = order.build === undefined ? targetNamed(order.target, catalogues) : await otherBuild(order.build);
-  const environment = catalogues.environments.simulation?.();
-  if (environment === undefined) throw new Misuse('--env', 'there is no simulation here');
+  const { registry } = catalogues;
+  const { experiment: own, target: named } = partsOf(order, catalogues);
+  const target = order.build === undefined ? named : await otherBuild(order.build);
+  const environment = registry.environment('simulation');
   const experiment = configuredFor(order, own, target);
   const behaviour = order.watched === undefined ? null : new Behaviour();
 
@@ -96,7 +96,7 @@ export async function oneRun(order: RunOrder, catalogues: Catalogues, signal?: A
     reporters: [],
     ...(signal === undefined ? {} : { signal }),
   });
-  const result = onlyOneOf(await suite.run());
+  const result = categoriesOf(await suite.run()).flatMap(({ details }) => details)[0]!;
   return {
     file: fileOf(order, experiment, target, result),
     failure: failureOf(result),
@@ -171,17 +171,18 @@ export function fileOf(
   };
 }
 
-/** @throws Misuse with the targets that there are */
-export function targetNamed(name: string, { targets }: Catalogues): Target {
-  const make = Object.hasOwn(targets, name) ? targets[name] : undefined;
-  if (make !== undefined) return make();
-  throw new Misuse(name, `there is no target "${name}" in this program; known are ${Object.keys(targets).join(', ')}`);
+/** The experiment and the target that an order names. @throws Misuse */
+export function partsOf(order: Pick<RunOrder, 'experiment' | 'target'>, catalogues: Catalogues) {
+  const { registry, worlds = [] } = catalogues;
+  if (!registry.targets.has(order.target)) throw unknown('target', order.target);
+  const { target, experiments } = registeredTarget(order.target, catalogues);
+  const experiment = [...experiments, ...worlds].find(({ name }) => name === order.experiment);
+  if (experiment === undefined) throw unknown('experiment', order.experiment);
+  return { experiment, target };
 }
 
-type Results = Awaited<ReturnType<ChaosTestSuite['run']>>;
-
-function onlyOneOf(results: Results): ExperimentResult {
-  const { nodeFailure, networkPartition, resourceExhaustion, distributedSystem, byzantineNode } = results;
-  const categories = [nodeFailure, networkPartition, resourceExhaustion, distributedSystem, byzantineNode];
-  return categories.flatMap(({ details }) => details)[0]!;
-}
+const unknown = (noun: string, name: string): Misuse =>
+  new Misuse(
+    name,
+    `there is no ${noun} "${name}" here; if a plugin has it, add --config with the file that names the plugin`,
+  );

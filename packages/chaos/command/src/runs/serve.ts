@@ -1,7 +1,8 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { Misuse } from '@qflow/chaos-core';
-import { catalogues, type TargetModule } from '../catalogues.ts';
+import { catalogues, type Sources } from '../catalogues.ts';
 import { type CodeCounter, countCode } from '../coverage/counter.ts';
+import { withPlugins } from '../plugins/configured.ts';
 import type { FromThread, ToThread } from './messages.ts';
 import { oneRun, type RunReport } from './one-run.ts';
 import { withModule } from './with-module.ts';
@@ -9,7 +10,9 @@ import { withModule } from './with-module.ts';
 /** A thread's whole life: takes an order, runs it, answers, takes the next. Ended from outside. */
 export async function serve(): Promise<void> {
   const port = parentPort!;
-  const known = await withModule(await catalogues(), workerData as TargetModule | null);
+  const { config, module = null } = workerData as Sources;
+  const io = { environment: process.env, workingDirectory: process.cwd() };
+  const known = await withModule(await withPlugins(catalogues(), config, io), module);
   const answer = (message: FromThread): void => port.postMessage(message);
 
   let counter: CodeCounter | null = null;

@@ -12,8 +12,9 @@ import {
   shrink,
 } from '@qflow/chaos-core';
 import type { Catalogues } from '../catalogues.ts';
+import { registeredTarget } from '../run/chosen-target.ts';
 import type { Program } from './build.ts';
-import { type RunReport, targetNamed } from './one-run.ts';
+import { partsOf, type RunReport } from './one-run.ts';
 import type { Runs } from './runs.ts';
 import { RunLost } from './threads.ts';
 
@@ -31,10 +32,7 @@ export async function shrinkRun(
   catalogues: Catalogues,
   isOver: () => boolean,
 ): Promise<ShrunkRun> {
-  const { experiments, worlds = [] } = catalogues;
-  const experiment = [...experiments, ...worlds].find(({ name }) => name === original.experiment);
-  if (experiment === undefined)
-    throw new Misuse(original.experiment, `there is no experiment "${original.experiment}" here`);
+  const { experiment } = partsOf({ experiment: original.experiment, target: original.target.name }, catalogues);
   const given = original.configuration ?? configurationOf(experiment, original, catalogues);
   /** What came of the runs that failed alike. */
   const files = new Map<string, RunFile>();
@@ -69,9 +67,10 @@ function configurationOf(
   { settings, target, hasRounds }: RunFile,
   catalogues: Catalogues,
 ): RunConfiguration {
-  const environment = settings.blastRadius === undefined ? undefined : catalogues.environments.simulation?.();
+  const environment = settings.blastRadius === undefined ? undefined : catalogues.registry.environment('simulation');
   const fit =
-    environment && fitted(experiment, { environment, target: targetNamed(target.name, catalogues), settings });
+    environment &&
+    fitted(experiment, { environment, target: registeredTarget(target.name, catalogues).target, settings });
   return { ...plainConfiguration(typeof fit === 'object' ? fit : experiment), ...(hasRounds && { hasRounds }) };
 }
 

@@ -3,7 +3,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { runsInThreads } from './threads.ts';
 
 test('a thread tells which code of the system each run went through, and none of the framework', async () => {
-  const runs = runsInThreads(new URL('../../dist/main.js', import.meta.url), 1, null);
+  const runs = runsInThreads(new URL('../../dist/main.js', import.meta.url), 1, {});
   onTestFinished(() => runs.close());
   const filesRunBy = async (experiment: string): Promise<string> => {
     const { code = new Map() } = await runs.run({

@@ -1,6 +1,6 @@
 import { Worker } from 'node:worker_threads';
 import { Misuse } from '@qflow/chaos-core';
-import type { TargetModule } from '../catalogues.ts';
+import type { Sources } from '../catalogues.ts';
 import type { FromThread } from './messages.ts';
 import type { RunOrder, RunReport } from './one-run.ts';
 import type { Runs } from './runs.ts';
@@ -26,9 +26,8 @@ interface Turn {
  * Runs in threads of their own, which start faster than processes do and share nothing but the code on disk. At most
  * `width` at a time (bulkhead). A thread that dies takes only its own run with it.
  * @param program what a thread executes
- * @param module each thread loads it for itself
  */
-export function runsInThreads(program: URL, width: number, module: TargetModule | null): Runs {
+export function runsInThreads(program: URL, width: number, sources: Sources): Runs {
   const waiting: Turn[] = [];
   const idle: Worker[] = [];
   const all = new Map<Worker, Turn | null>();
@@ -63,7 +62,7 @@ export function runsInThreads(program: URL, width: number, module: TargetModule 
   }
 
   function start(): Worker {
-    const worker = new Worker(program, { workerData: module, resourceLimits: { maxYoungGenerationSizeMb: YOUNG_MB } });
+    const worker = new Worker(program, { workerData: sources, resourceLimits: { maxYoungGenerationSizeMb: YOUNG_MB } });
     all.set(worker, null);
     worker.on('message', (message: FromThread) => {
       const turn = all.get(worker);

@@ -2,6 +2,7 @@ import { resolve } from 'node:path';
 import { Misuse, type RunFile } from '@qflow/chaos-core';
 import type { Catalogues, TargetModule } from '../catalogues.ts';
 import { isModule } from '../module/load.ts';
+import { overridden } from '../plugins/overridden.ts';
 import { chosenTarget } from '../run/chosen-target.ts';
 import { shownPath } from '../run/run-directory.ts';
 import { shellWord } from './shell-word.ts';
@@ -9,13 +10,9 @@ import { shellWord } from './shell-word.ts';
 /** Catalogues with the target and the experiments of a user's module, for runs that ask for both by name. @throws Misuse */
 export async function withModule(catalogues: Catalogues, module: TargetModule | null): Promise<Catalogues> {
   if (module === null) return catalogues;
-  const { target, experiments } = await chosenTarget(
-    { target: module.path },
-    {},
-    { workingDirectory: '.' },
-    catalogues,
-  );
-  return { ...catalogues, experiments, targets: { [module.name]: () => target }, module };
+  const { target, own } = await chosenTarget({ target: module.path }, {}, { workingDirectory: '.' }, catalogues);
+  const plugin = { name: module.path, targets: { [module.name]: () => own ?? target } };
+  return { ...catalogues, registry: overridden(catalogues.registry, plugin), module };
 }
 
 /**
@@ -31,7 +28,12 @@ export function moduleFor({ target: { name } }: RunFile, said: string | undefine
 }
 
 /** The command that repeats the run in this journal. */
-export function replayOf(journal: string, { module }: Catalogues, workingDirectory: string): string {
+export function replayOf(journal: string, catalogues: Catalogues, workingDirectory: string): string {
+  const { module } = catalogues;
   const flag = module === undefined ? '' : ` --target ${shellWord(shownPath(module.path, workingDirectory))}`;
-  return `qflow-chaos replay ${shellWord(shownPath(journal, workingDirectory))}${flag}`;
+  return `qflow-chaos replay ${shellWord(shownPath(journal, workingDirectory))}${flag}${configFlag(catalogues, workingDirectory)}`;
 }
+
+/** The flag that loads the same plugins again, after a space; empty without plugins. */
+export const configFlag = ({ config }: Catalogues, workingDirectory: string): string =>
+  config === undefined ? '' : ` --config ${shellWord(shownPath(config, workingDirectory))}`;

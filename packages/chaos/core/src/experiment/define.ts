@@ -1,7 +1,6 @@
 import * as z from 'zod';
 import { type Capability, capabilities } from '../cluster/harms/table.ts';
 import { Misuse } from '../settings/misuse.ts';
-import { categoryOfSuite } from './categories.ts';
 import type { Experiment } from './experiment.ts';
 import { whyFixed } from './order.ts';
 import { likely } from './schedule.ts';
@@ -14,7 +13,12 @@ export type ExperimentDefinition = Omit<Experiment, 'baselineMs' | 'harmMs'> &
 const share = z.number().min(0).max(1);
 const positiveMs = z.number().positive();
 const definitionSchema = z.object({
-  name: z.string().regex(/^[a-z][a-z0-9-]*\/[a-z][a-z0-9-]*$/, 'must look like suite/experiment'),
+  name: z
+    .string()
+    .regex(
+      /^[a-z][a-z0-9-]*\/[a-z][a-z0-9-]*$/,
+      'must look like suite/experiment, in lower-case letters, digits and dashes',
+    ),
   question: z.string().min(1),
   expectation: z.string().min(1),
   cluster: z.object({ nodes: z.int().min(1).max(64) }),
@@ -46,9 +50,6 @@ export function experiment(definition: ExperimentDefinition): Experiment {
   const issue = checked.error?.issues[0];
   if (issue !== undefined) throw wrong(complete, `${issue.path.join('.')}: ${issue.message}`);
 
-  if (!(suiteOf(complete) in categoryOfSuite)) {
-    throw wrong(complete, `the suite must be one of ${Object.keys(categoryOfSuite).join(', ')}`);
-  }
   checkNames(complete);
   checkTimeline(complete);
   return freeze(complete);

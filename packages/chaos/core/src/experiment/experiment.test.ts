@@ -36,7 +36,6 @@ test('fills in what is left out, and lets nobody change it', () => {
 
 test.each<[string, Partial<ExperimentDefinition>, string]>([
   ['a name without suite', { name: 'leader-failure' }, 'name: must look like suite/experiment'],
-  ['an unknown suite', { name: 'node/leader' }, 'the suite must be one of nodes, network,'],
   ['no check', { checks: [] }, 'checks: an experiment without a check'],
   ['a check twice', { checks: [definition.checks[0]!, definition.checks[0]!] }, '"holds" stands twice'],
   [

@@ -1,8 +1,10 @@
-import type { MeasuredMetric } from '../result/result.ts';
+import * as z from 'zod';
+import { messageOf } from '../cluster/bounded.ts';
+import { type MeasuredMetric, metricSchema } from '../result/result.ts';
 import { availability, timeAvailability } from './availability.ts';
 import { degradation, latencyMetrics, throughputMetrics } from './latency.ts';
 import type { Measured } from './measured.ts';
-import type { Measurement, Metric } from './metric.ts';
+import { type Measurement, type Metric, nothing } from './metric.ts';
 import { mtbf } from './mtbf.ts';
 import { harmToRecovery, healToRecovery, mttr } from './mttr.ts';
 import { timeToDetect, timeToFirstSuccess } from './time-to-detect.ts';
@@ -25,8 +27,18 @@ export const metricCatalogue: readonly Metric[] = [
 /** All metrics of a run, by name, and those of the user's own. */
 export const measureAll = (run: Measured, own: readonly Metric[] = []): Record<string, MeasuredMetric> =>
   Object.fromEntries(
-    [...metricCatalogue, ...own].map((metric) => [metric.name, resultOf(metric, metric.measure(run))]),
+    [...new Set([...metricCatalogue, ...own])].map((metric) => [metric.name, measuredBy(metric, run)]),
   );
+
+/** A metric that throws must not cost the run its verdict. */
+function measuredBy(metric: Metric, run: Measured): MeasuredMetric {
+  try {
+    return metricSchema.parse(resultOf(metric, metric.measure(run)));
+  } catch (thrown) {
+    const cause = thrown instanceof z.ZodError ? 'it must return { value, n, interval }' : messageOf(thrown);
+    return resultOf(metric, nothing(`the metric failed: ${cause}`));
+  }
+}
 
 /** A measurement as it stands in the result. A number that is not finite is none. */
 export function resultOf(

@@ -1,6 +1,14 @@
 import { faultCatalogue } from '../faults/catalogue.ts';
+import { metricCatalogue } from '../metrics/catalogue.ts';
 import { workloadCatalogue } from '../workloads/catalogue.ts';
+import { generalChecks } from './general-checks.ts';
 import type { Plugin } from './plugin.ts';
 
 /** The parts that fit any system. */
-export const corePlugin: Plugin = { name: 'core', faults: faultCatalogue, workloads: workloadCatalogue };
+export const corePlugin: Plugin = {
+  name: 'core',
+  faults: faultCatalogue,
+  workloads: workloadCatalogue,
+  checks: generalChecks,
+  metrics: metricCatalogue,
+};

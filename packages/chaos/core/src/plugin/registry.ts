@@ -45,15 +45,29 @@ export class Registry {
   }
 
   fault(data: FaultData): Fault {
-    return made('fault', this.faults, data.kind, data);
+    return made('fault', this.faults, data.kind, data, having('name', 'data', 'needs', 'nodes', 'inject', 'prove'));
   }
 
   workload(name: string, options: Options = {}): Workload {
-    return made('workload', this.workloads, name, options);
+    return made('workload', this.workloads, name, options, having('name', 'begin', 'probe', 'finalReads'));
   }
 
   check(name: string, options: Options = {}): Checker {
-    return made('check', this.checks, name, options);
+    return made('check', this.checks, name, options, having('name', 'check'));
+  }
+
+  target(name: string): Target | System {
+    return made('target', this.targets, name, undefined, (part) =>
+      having('name', 'prepare', 'tolerance')((part as System | undefined)?.target ?? part),
+    );
+  }
+
+  environment(name: string, options?: object): Environment {
+    return made('environment', this.environments, name, options, (part) => {
+      having('name', 'offers', 'unfit', 'deploy')(part);
+      // Results and replay commands use the environment's own name.
+      if (part.name !== name) throw new Error(`it is named "${part.name}"; set its name to "${name}"`);
+    });
   }
 }
 
@@ -63,10 +77,30 @@ const kinds = <Part>(all: Kinds<Part> = {}): readonly (readonly [string, Kind<Pa
 const named = <Part extends { readonly name: string }>(all: readonly Part[] = []) =>
   all.map((part) => [part.name, part] as const);
 
-function made<Part>(noun: string, table: Table<Kind<Part>>, name: string, options: unknown): Part {
+/** Plugins may be untyped, and a missing member would otherwise show in mid-run. */
+const having =
+  (...members: readonly string[]) =>
+  (part: unknown): void => {
+    if (part instanceof Promise) {
+      part.catch(() => undefined);
+      throw new Error('its function must not be async');
+    }
+    const missing = members.filter((member) => (part as Record<string, unknown> | undefined)?.[member] === undefined);
+    if (missing.length > 0) throw new Error(`its function returned a value without ${missing.join(', ')}`);
+  };
+
+function made<Part>(
+  noun: string,
+  table: Table<Kind<Part>>,
+  name: string,
+  options: unknown,
+  validate: (part: Part) => void,
+): Part {
   const { make, schema } = table.get(name);
   try {
-    return make((schema === undefined ? options : schema.parse(options)) as never);
+    const part = make((schema === undefined ? options : schema.parse(options)) as never);
+    validate(part);
+    return part;
   } catch (thrown) {
     throw new Misuse(name, `${noun} "${name}" of plugin "${table.pluginOf(name)}": ${causeOf(thrown)}`);
   }

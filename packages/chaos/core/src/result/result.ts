@@ -1,5 +1,4 @@
 import * as z from 'zod';
-import { categoryNames } from '../experiment/categories.ts';
 import { runConfigurationSchema } from '../experiment/configuration.ts';
 
 /** Everything a run found out, as one JSON document: `result.json`. Reports are functions of it and recompute nothing. */
@@ -161,7 +160,8 @@ export const detailSchema = z.strictObject({
 });
 
 export const categorySchema = z.strictObject({
-  category: z.enum(categoryNames),
+  /** The key of a built-in suite, such as `nodeFailure`, or the name of a further suite. */
+  category: z.string(),
   totalTests: z.int(),
   passed: z.int(),
   failed: z.int(),
@@ -221,6 +221,8 @@ export const resultSchema = z.strictObject({
   resourceExhaustion: categorySchema,
   distributedSystem: categorySchema,
   byzantineNode: categorySchema,
+  /** Suites beyond these five, in the order in which they began. Absent: none. */
+  suites: z.array(categorySchema).optional(),
   summary: summarySchema,
   analysis: analysisSchema.optional(),
   exitCode: z.int(),

@@ -50,6 +50,14 @@ export function assemble(
       ),
     ]),
   ) as Record<(typeof categoryNames)[number], ChaosTestCategoryResults>;
+  const suites = [...new Set(finished.map(({ suite }) => suite))]
+    .filter((name) => !Object.hasOwn(categoryOfSuite, name))
+    .map((name) =>
+      categoryOf(
+        name,
+        finished.filter(({ suite }) => suite === name),
+      ),
+    );
 
   return {
     schemaVersion: 1,
@@ -65,6 +73,7 @@ export function assemble(
       settings: { ...options.settings },
     },
     ...categories,
+    ...(suites.length === 0 ? {} : { suites }),
     summary: summaryOf(finished),
     exitCode: exitCodeOf({
       verdicts: finished.map(({ result }) => result.verdict),

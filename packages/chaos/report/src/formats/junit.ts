@@ -1,5 +1,5 @@
 import type { ChaosTestResults, ExperimentResult } from '@qflow/chaos-core';
-import { categoryNames } from '@qflow/chaos-core';
+import { categoriesOf } from '@qflow/chaos-core';
 import { escapeMarkup, withoutControls } from '../markup.ts';
 import type { ReportFormat } from './format.ts';
 
@@ -13,7 +13,7 @@ export const junit: ReportFormat = {
 };
 
 function document(result: ChaosTestResults): string {
-  const suites = categoryNames.map((name) => result[name]).filter((category) => category.totalTests > 0);
+  const suites = categoriesOf(result).filter((category) => category.totalTests > 0);
   const { totalTests, failed, aborted } = result.summary;
 
   return [

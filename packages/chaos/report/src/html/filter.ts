@@ -1,21 +1,26 @@
-import { type ChaosVerdict, categoryOfSuite, type ExperimentResult } from '@qflow/chaos-core';
+import type { ChaosVerdict, ExperimentResult } from '@qflow/chaos-core';
 import { type Markup, markup } from '../markup.ts';
 
 const verdicts: readonly ChaosVerdict[] = ['fail', 'aborted', 'inconclusive', 'pass', 'not-runnable'];
-const suites = Object.keys(categoryOfSuite);
 
 const suiteOf = ({ id }: Pick<ExperimentResult, 'id'>): string => id.split('/')[0] ?? id;
 
-/** What the filter knows of an experiment, as classes. Only words of ours: an identifier may be anything. */
+/** Names go into classes and selectors, and an identifier in a stored result may be anything. */
+const suitesOf = (details: readonly ExperimentResult[]): readonly string[] =>
+  [...new Set(details.map(suiteOf))].filter((suite) => /^[a-z][a-z0-9-]*$/.test(suite));
+
+/** What the filter knows of an experiment, as classes. */
 export const filterClasses = (detail: ExperimentResult): string =>
-  [detail.verdict, ...suites.filter((suite) => suite === suiteOf(detail)).map((suite) => `in-${suite}`)].join(' ');
+  [detail.verdict, ...suitesOf([detail]).map((suite) => `in-${suite}`)].join(' ');
 
 /** Switches that leave out experiments, without a script. None where there is nothing to choose. */
 export function filter(details: readonly ExperimentResult[]): Markup {
   const byVerdict = verdicts.map(
     (verdict) => [verdict, details.filter((one) => one.verdict === verdict).length] as const,
   );
-  const bySuite = suites.map((suite) => [suite, details.filter((one) => suiteOf(one) === suite).length] as const);
+  const bySuite = suitesOf(details).map(
+    (suite) => [suite, details.filter((one) => suiteOf(one) === suite).length] as const,
+  );
   if (details.length < 2) return markup``;
   return markup`<nav class="filter" aria-label="Filter">${choice('verdict', byVerdict, details.length)}${choice('suite', bySuite, details.length)}</nav>`;
 }
@@ -27,9 +32,10 @@ function choice(name: string, options: readonly (readonly [string, number])[], a
 }
 
 /** For each switch, what it hides. */
-export const filterStyle = [
-  ...verdicts.map((verdict) => [`only-${verdict}`, verdict]),
-  ...suites.map((suite) => [`only-${suite}`, `in-${suite}`]),
-]
-  .map(([id, shown]) => `body:has(#${id}:checked) article:not(.${shown}) { display: none; }`)
-  .join('\n');
+export const filterStyle = (details: readonly ExperimentResult[]): string =>
+  [
+    ...verdicts.map((verdict) => [`only-${verdict}`, verdict]),
+    ...suitesOf(details).map((suite) => [`only-${suite}`, `in-${suite}`]),
+  ]
+    .map(([id, shown]) => `body:has(#${id}:checked) article:not(.${shown}) { display: none; }`)
+    .join('\n');

@@ -7,24 +7,26 @@ import { trendOf } from '../history/trend.ts';
 import { Markup, markup } from '../markup.ts';
 import { duration, measured } from '../quantities.ts';
 import { experiment } from './experiment.ts';
-import { filter } from './filter.ts';
+import { filter, filterStyle } from './filter.ts';
 import { firstLook } from './first-look.ts';
 import { style } from './style.ts';
 
 /** Nothing is loaded and nothing is run: the one style is allowed by its digest. */
-const policy = `default-src 'none'; style-src 'sha256-${createHash('sha256').update(style).digest('base64')}'; base-uri 'none'; form-action 'none'`;
+const policyOf = (style: string): string =>
+  `default-src 'none'; style-src 'sha256-${createHash('sha256').update(style).digest('base64')}'; base-uri 'none'; form-action 'none'`;
 
 export function page(result: ChaosTestResults, earlier: readonly RunRecord[]): string {
   const trends = trendOf([...earlier, recordOf(result)]);
   const details = worstFirst(detailsOf(result));
+  const styles = `${style}${filterStyle(detailsOf(result))}\n`;
   return markup`<!doctype html>
 <html lang="en">
 <head>
 <meta charset="utf-8">
-<meta http-equiv="Content-Security-Policy" content="${policy}">
+<meta http-equiv="Content-Security-Policy" content="${policyOf(styles)}">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <title>${headline(result)} - Qflow Chaos</title>
-<style>${new Markup(style)}</style>
+<style>${new Markup(styles)}</style>
 </head>
 <body>
 ${firstLook(result)}

@@ -1,5 +1,3 @@
-import { filterStyle } from './filter.ts';
-
 /** The page's only style; its digest stands in the content security policy. */
 export const style = `
 :root { color-scheme: light dark; --ink: #1c2430; --quiet: #566172; --paper: #fff; --card: #f4f6f9; --rule: #d8dee7;
@@ -49,5 +47,4 @@ tspan.ok, tspan.p50, tspan.p99 { fill: var(--blue); } tspan.failed { fill: var(-
 footer { border-top: 1px solid var(--rule); margin-top: 24px; }
 @media (max-width: 560px) { body { padding: 12px 12px 48px; } header { padding-left: 10px; border-left-width: 6px; } h1 { font-size: 24px; } dl { display: block; } dt { font-size: 13px; } dd { margin-bottom: 6px; } }
 @media print { body { max-width: none; padding: 0; } .filter { display: none; } article { break-inside: auto; } h2, h3, summary { break-after: avoid; } svg, .story { break-inside: avoid; } }
-${filterStyle}
 `;

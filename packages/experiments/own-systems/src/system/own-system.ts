@@ -1,23 +1,11 @@
-import type { Experiment, Metric, Reporter, Target } from '@qflow/chaos-core';
-import type { Checker } from '@qflow/checkers';
+import type { System, Target } from '@qflow/chaos-core';
 import { withListsOf } from './exported-lists.ts';
 import type { NeededProgram } from './program.ts';
 
 /** A system of the user's own, with what belongs to it: what a module exports for `--target`. */
-export interface OwnSystem {
-  readonly target: Target;
+export interface OwnSystem extends System {
   /** What starts its nodes, so that its lack is told before anything is started. */
   readonly program?: NeededProgram;
-  /** Kinds of operations that its clients serve. Absent: all that its workloads have. */
-  readonly operations?: readonly string[];
-  /** Questions of its own, beside those that every system is asked. */
-  readonly experiments?: readonly Experiment[];
-  /** Judge every experiment with it, beside the experiment's own checks. */
-  readonly checks?: readonly Checker[];
-  /** Figures beside those that every run has. */
-  readonly metrics?: readonly Metric[];
-  /** Are told of the run as it goes, beside the console. */
-  readonly reporters?: readonly Reporter[];
 }
 
 const lists = ['operations', 'experiments', 'checks', 'metrics', 'reporters'] as const satisfies (keyof OwnSystem)[];

@@ -1,0 +1,18 @@
+import { type Plugin, Registry } from '@qflow/chaos-core';
+
+type Override = Pick<Plugin, 'name' | 'experiments' | 'targets' | 'environments'>;
+
+/** A registry in which these parts replace those of the same name: for values that a caller hands over on purpose. */
+export function overridden({ plugins }: Registry, override: Override): Registry {
+  const replaced = new Set(override.experiments?.map(({ name }) => name));
+  const others = plugins.map((plugin) => ({
+    ...plugin,
+    experiments: (plugin.experiments ?? []).filter(({ name }) => !replaced.has(name)),
+    targets: without(plugin.targets, override.targets),
+    environments: without(plugin.environments, override.environments),
+  }));
+  return new Registry([...others, override]);
+}
+
+const without = <Part>(parts: Readonly<Record<string, Part>> = {}, replaced: object = {}) =>
+  Object.fromEntries(Object.entries(parts).filter(([name]) => !Object.hasOwn(replaced, name)));
