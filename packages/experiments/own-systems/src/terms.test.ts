@@ -36,3 +36,7 @@ test.each([
   expect(() => targets.httpSystem(terms as WrittenTerms)).toThrow(message);
   expect(() => targets.command(terms as WrittenTerms)).toThrow(message);
 });
+
+test.each(Object.entries(targets))('%s() has promises, even where none is stated', (_, targetWith) => {
+  expect(targetWith({}).promises).toBeDefined();
+});

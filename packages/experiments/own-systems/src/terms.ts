@@ -36,9 +36,9 @@ export const termsSchema = z.object({
 
 export type WrittenTerms = Readonly<z.input<typeof termsSchema>>;
 
-export function termsOf({ promises, startsWithin, timeout, rate }: z.output<typeof termsSchema>): Terms {
+export function termsOf({ promises = {}, startsWithin, timeout, rate }: z.output<typeof termsSchema>): Terms {
   return {
-    promises: promises && {
+    promises: {
       consistency: promises.consistency,
       failoverMs: promises.failover,
       withinMs: promises.within,

@@ -32,8 +32,6 @@ export interface Experiment {
 
   /** Greatest share of nodes harmed at once, all running faults together. Default: the target's tolerance. */
   readonly blastRadius?: number;
-  /** Its question has no answer with fewer victims, so a small blast radius does not reduce them. */
-  readonly needsAllVictims?: true;
   /** Declares harm past what is survivable, on purpose; the gate refuses it otherwise. */
   readonly beyondTolerance?: {
     readonly nodes: number;

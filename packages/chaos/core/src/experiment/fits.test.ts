@@ -164,6 +164,7 @@ const inRadius = (blastRadius: number, changes: Partial<ExperimentDefinition>, t
 
 test('a cluster grows up to ten nodes to fit a blast radius, unless its size is given', () => {
   expect([0.2, 0.125, 0.1, 0.09].map((radius) => inRadius(radius, {}).cluster.nodes)).toEqual([7, 8, 10, 7]);
+  expect(inRadius(0.1, { beyondTolerance: { nodes: 7, why: 'it is the question' } }).cluster.nodes).toBe(7);
   expect(inRadius(0.1, {}, { size: 3 }).cluster.nodes).toBe(3);
   expect(inRadius(0.1, { cluster: { nodes: 7, isFixed: true } }).cluster.nodes).toBe(7);
 });

@@ -46,8 +46,9 @@ function withSize(experiment: Experiment, place: Place): Experiment | string {
   const least = given ?? experiment.cluster.nodes;
   const usual = withHarm(experiment, place, least);
   const radius = settings?.blastRadius;
-  // A configuration is replayed as it stands.
-  if (radius === undefined || typeof usual === 'string' || experiment.configuration !== undefined) return usual;
+  if (radius === undefined || typeof usual === 'string') return usual;
+  // A configuration is replayed as it stands. A question about too many faults has no answer with fewer.
+  if (experiment.configuration !== undefined || experiment.beyondTolerance !== undefined) return usual;
 
   const most = given !== undefined || experiment.cluster.isFixed === true ? least : Math.max(least, MOST_NODES);
   for (let size = least; size <= most; size++) {

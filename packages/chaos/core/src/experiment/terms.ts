@@ -4,8 +4,8 @@ import { asEventual } from './eventual.ts';
 import type { Experiment } from './experiment.ts';
 import { defaultStopConditions, type StopCondition } from './stop-condition.ts';
 
-/** Longest wait for a failover where none is promised. MongoDB, as it ships, takes about 20 s after a partition. */
-const DEFAULT_FAILOVER_WAIT_MS = 30_000;
+/** Longest wait for a failover where none is promised. MongoDB, as it ships, can take half of it after a partition. */
+const DEFAULT_FAILOVER_WAIT_MS = 60_000;
 /** A baseline with fewer requests gives no success rate and no latency to compare with. */
 const BASELINE_REQUESTS = 25;
 
@@ -68,8 +68,9 @@ function hinted(checker: Checker, promises: Promises | undefined): Checker {
 /** An outage that the terms allow must not abort the run. */
 function relaxed(condition: StopCondition, { timeline }: Experiment, terms: Terms, windowMs: number): StopCondition {
   if (condition.stop === 'availability-below') {
-    const { failoverMs = 0, withinMs = 0 } = terms.promises ?? {};
-    return { ...condition, forMs: condition.forMs + Math.max(failoverMs, withinMs) + (terms.startsWithinMs ?? 0) };
+    const { promises, startsWithinMs = 0 } = terms;
+    const outageMs = promises === undefined ? 0 : Math.max(failoverWaitMs(promises), promises.withinMs ?? 0);
+    return { ...condition, forMs: condition.forMs + outageMs + startsWithinMs };
   }
   if (condition.stop !== 'deadline') return condition;
   const faults = timeline.reduce((sum, { repeats }) => sum + 1 + (repeats?.times ?? 0), 0);

@@ -15,7 +15,7 @@ interface Begun {
   readonly over: Promise<void>;
 }
 
-/** Longest time that a late system gets to serve between two faults, beyond its first write. */
+/** So much of the planned gap between two faults is kept for serving, however late the system is back. */
 const LONGEST_GAP_MS = 1_000;
 
 /**
@@ -64,8 +64,7 @@ export class PacedClock {
       await Promise.all(ended.map(({ over }) => over));
       await this.#pace.service();
       const gapMs = Math.min(LONGEST_GAP_MS, ...ended.map(({ endsAtMs }) => atMs - endsAtMs));
-      const lateMs = this.#nowMs - (this.#startMs + atMs);
-      if (lateMs > 0) this.#startMs += lateMs + gapMs;
+      this.#startMs = Math.max(this.#startMs, this.#nowMs + gapMs - atMs);
     }
     const earlyMs = this.#startMs + atMs - this.#nowMs;
     if (earlyMs > 0) await this.#clock.sleep(earlyMs, signal);

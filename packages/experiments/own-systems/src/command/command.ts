@@ -16,7 +16,6 @@ export interface CommandOptions extends SystemOptions {
 /** @throws RangeError when there is no node to attach to */
 export function command(options: CommandOptions): Target {
   const { name = 'command', version = 'unknown', workloads = [], reports = [], size, tolerance, nodes } = options;
-  const { promises = {}, ...terms } = parseTerms(options);
   const base = {
     name,
     version,
@@ -25,8 +24,7 @@ export function command(options: CommandOptions): Target {
     tolerance,
     ...(size === undefined ? {} : { size }),
     ...(options.client === undefined ? {} : { preflight: readBack }),
-    ...terms,
-    promises,
+    ...parseTerms(options),
   };
   if (!('attach' in nodes)) {
     return {
