@@ -54,7 +54,7 @@ export function httpClient(
       const answer: Exchange =
         base === null || base === undefined
           ? { came: 'refusal', why: `${node} is down, and was named as the one to ask` }
-          : await exchange(new URL(base).origin, redirect.request, Math.max(1, endMs - performance.now()), options);
+          : await exchange(new URL('/', base).href, redirect.request, Math.max(1, endMs - performance.now()), options);
       asked = { answer, node };
     }
     return asked;

@@ -58,3 +58,9 @@ test('a placeholder that a request cannot fill is refused, and a GraphQL selecti
   expect(reading('POST /{key} {value}')).toThrow('{value} stands for nothing');
   expect(reading(String.raw`POST /api {"query": "{item(id: \"{key}\") {text}}"}`)).not.toThrow();
 });
+
+test.each([{ 'x token': 'a' }, { token: 'a\n' }])('the headers %j, which HTTP cannot carry, are refused', (headers) => {
+  expect(() =>
+    httpSystem({ nodes: 1, start: 'a {port}', read: 'GET /{key}', write: 'PUT /{key} {value}', headers }),
+  ).toThrow(/^headers\.(x )?token: must be/);
+});

@@ -63,6 +63,9 @@ const asking = (example: string, ...needed: readonly string[]) =>
     throw new SyntaxError(`{${unknown}} stands for nothing here; this request takes ${known}`);
   }, `must be a request such as "${example}"`);
 
+const headerName = z.string().regex(/^[\w!#$%&'*+.^`|~-]+$/);
+const headerValue = z.string().regex(/^[\t -~\x80-\xff]*$/, 'must be one line of Latin-1 text');
+
 const atOnce = 'must be how many nodes may be lost at once';
 
 const portWanted = 'must be the number of a port';
@@ -115,7 +118,7 @@ export const writtenSystemSchema = z
     /** Nodes that the run starts listen on ::1. */
     ipv6: z.boolean('must be true or false').optional(),
     headers: z
-      .record(z.string(), z.string(), 'must be names with values, as in { authorization: Bearer test }')
+      .record(headerName, headerValue, 'must be names with values, as in { authorization: Bearer test }')
       .default({}),
     /** Answered by a node that is ready. Absent: by any answer at all. */
     ready: asking('GET /health').optional(),

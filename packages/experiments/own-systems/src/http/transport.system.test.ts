@@ -7,9 +7,13 @@ import { join } from 'node:path';
 import { register } from '@qflow/chaos-core';
 import { afterAll, expect, test } from 'vitest';
 import { needs } from '../../../../../scripts/tests/needs.ts';
+import { writesAndNodes } from '../experiments/acknowledged-writes.ts';
+import { experimentsOf } from '../system/experiments-of.ts';
 import { plainHabits, requestsOf } from '../testing/habits.ts';
-import { listening, systemAt } from '../testing/served.ts';
+import { listening, serve, systemAt } from '../testing/served.ts';
 import { store } from '../testing/store.ts';
+import { verdictOf } from '../testing/verdict.ts';
+import { httpSystem } from './target.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'transport-'));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -43,4 +47,31 @@ test('a node is reached over IPv6', needs(hasIpv6, 'the loopback address ::1'), 
   const port = await listening(createServer(store(plainHabits)), '::1');
 
   expect(await problemAt(`http://[::1]:${port}`)).toBeNull();
+});
+
+test(
+  'a run reaches a node that it starts on ::1, and gives no verdict without a read-back',
+  needs(hasIpv6, 'the loopback address ::1'),
+  async () => {
+    const program = `http.createServer((_, response) => response.end()).listen({port}, '::1')`;
+    const system = httpSystem({
+      nodes: 1,
+      ipv6: true,
+      start: [process.execPath, '-e', program],
+      ...requestsOf(plainHabits),
+    });
+
+    expect(await verdictOf(system, experimentsOf(system, [writesAndNodes])[0]!)).toMatchObject({
+      verdict: 'inconclusive',
+      reason: expect.stringMatching(/not read back: PUT .* 200 OK, then GET .* 200 OK/),
+    });
+  },
+);
+
+test('the read of a large set may outlast the timeout of one request', async () => {
+  const system = await systemAt([await serve(store({ ...plainHabits, readDelayMs: 80 }))], requestsOf(plainHabits));
+  const elements = Array.from({ length: 500 }, (_, index) => `e${index}`).sort();
+  for (const element of elements) await system.apply('add', 'all', element);
+
+  expect(await system.apply('read', 'all', null, 2_000)).toMatchObject({ type: 'ok', value: elements });
 });

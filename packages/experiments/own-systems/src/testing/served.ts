@@ -39,7 +39,8 @@ export async function systemAt(urls: readonly string[], description: Omit<Parame
   return {
     nowMs: () => nowNs / 1e6,
     observe: () => cluster.observe(timeoutMs),
-    apply: (f: string, key: string, value: string | null = null) => client.apply({ f, key, value }, timeoutMs),
+    apply: (f: string, key: string, value: string | null = null, withinMs = timeoutMs) =>
+      client.apply({ f, key, value }, withinMs),
     close: () => client.close(),
     preflight: (workload: Workload) =>
       target.preflight!({
