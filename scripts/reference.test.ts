@@ -4,7 +4,6 @@ import { checksPage } from './reference/checks.ts';
 import { exitCodesPage } from './reference/exit-codes.ts';
 import { experimentsPage } from './reference/experiments.ts';
 import { faultsPage } from './reference/faults.ts';
-import { meaningsModule } from './reference/meanings.ts';
 import { settingsPage } from './reference/settings.ts';
 import { root } from './workspaces.ts';
 
@@ -22,7 +21,3 @@ test.each(Object.entries(pages))(
     await expect(print()).toMatchFileSnapshot(join(root, 'docs/testing/reference', `${name}.md`));
   },
 );
-
-test('reports explain each check as its page does; renewed alike', async () => {
-  await expect(meaningsModule()).toMatchFileSnapshot(join(root, 'packages/chaos/report/src/story/checks.golden.ts'));
-});

@@ -1,16 +1,16 @@
 import { experimentCatalogue } from '@qflow/suites';
 import { code, page, table } from './markdown.ts';
-import { type Made, makersIn } from './summaries.ts';
+import { checksIn } from './summaries.ts';
 
 /** Every check that a report may name. */
 export function checksPage(): string {
-  const library = makersIn('chaos/checkers/src', 'Checker');
-  const general = makersIn('experiments/catalogue/src/checks', 'Checker');
-  const ofQflow = makersIn('qflow/plugin/src/checks', 'Checker');
-  const ofOwnSystems = makersIn('experiments/own-systems/src', 'Checker');
+  const library = checksIn('chaos/checkers/src');
+  const general = checksIn('experiments/catalogue/src/checks');
+  const ofQflow = checksIn('qflow/plugin/src/checks');
+  const ofOwnSystems = checksIn('experiments/own-systems/src');
   const known = [...library, ...general, ...ofQflow].map(({ name }) => name);
   const unknown = experimentCatalogue.flatMap(({ checks }) => checks).find(({ name }) => !known.includes(name));
-  if (unknown !== undefined) throw new Error(`there is no comment above what makes the check "${unknown.name}"`);
+  if (unknown !== undefined) throw new Error(`the check "${unknown.name}" has no meaning below its name`);
 
   return page(
     '# Checks',
@@ -28,8 +28,8 @@ export function checksPage(): string {
   );
 }
 
-const listed = (made: readonly Made[]): string =>
+const listed = (made: ReturnType<typeof checksIn>): string =>
   table(
     ['check', 'passes when this holds'],
-    made.flatMap(({ name, summary }) => (name === undefined ? [] : [[code(name), summary]])),
+    made.map(({ name, meaning }) => [code(name), meaning]),
   );

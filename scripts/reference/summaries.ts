@@ -4,8 +4,6 @@ import { root } from '../workspaces.ts';
 
 /** An exported function that makes a part of a catalogue. */
 export interface Made {
-  /** The name that the part has in reports, where its source says it. */
-  readonly name: string | undefined;
   readonly maker: string;
   /** The first paragraph of the comment above the function. */
   readonly summary: string;
@@ -15,24 +13,28 @@ const commented = /\/\*\*((?:(?!\*\/)[\s\S])*)\*\/\nexport function (\w+)\((?:(?
 
 /** Every exported function below a folder that returns a `type`, in the order of its files. */
 export function makersIn(folder: string, type: string): readonly Made[] {
-  const directory = join(root, 'packages', folder);
-  const files = readdirSync(directory, { recursive: true, encoding: 'utf8' }).filter(
-    (file) => file.endsWith('.ts') && !file.endsWith('.test.ts'),
+  return sourcesIn(folder).flatMap((text) =>
+    [...text.matchAll(commented)].flatMap(([, comment = '', maker = '', made]) =>
+      made === type ? [{ maker, summary: firstParagraph(comment) }] : [],
+    ),
   );
-  return files.sort().flatMap((file) => {
-    const text = readFileSync(join(directory, file), 'utf8');
-    return [...text.matchAll(commented)].flatMap(({ 0: whole, 1: comment = '', 2: maker = '', 3: made, index }) =>
-      made === type
-        ? [
-            {
-              maker,
-              summary: firstParagraph(comment),
-              name: /name: '([\w-]+)'/.exec(text.slice(index + whole.length))?.[1],
-            },
-          ]
-        : [],
-    );
-  });
+}
+
+/** Every check below a folder. Read from the source, since many checks cannot be made without options. */
+export const checksIn = (folder: string) =>
+  sourcesIn(folder).flatMap((text) =>
+    [...text.matchAll(/name: '([\w-]+)',\s+meaning:\s+['"](.*)['"],\n/g)].map(([, name = '', meaning = '']) => ({
+      name,
+      meaning,
+    })),
+  );
+
+function sourcesIn(folder: string): readonly string[] {
+  const directory = join(root, 'packages', folder);
+  return readdirSync(directory, { recursive: true, encoding: 'utf8' })
+    .filter((file) => file.endsWith('.ts') && !file.endsWith('.test.ts'))
+    .sort()
+    .map((file) => readFileSync(join(directory, file), 'utf8'));
 }
 
 const firstParagraph = (comment: string): string =>

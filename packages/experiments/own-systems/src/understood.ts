@@ -7,6 +7,8 @@ export const NOT_UNDERSTOOD = 'answer not understood';
 export function answersUnderstood(): Checker {
   return {
     name: 'answers-understood',
+    meaning: 'Every answer of the system said what became of the operation: where one did not, the run shows nothing.',
+    category: 'safety',
     check({ events }) {
       const strange = events.find((event) => isOperation(event) && event.error?.startsWith(NOT_UNDERSTOOD));
       if (strange === undefined || !isOperation(strange)) return pass();

@@ -13,6 +13,10 @@ import { honestReports, numberOf, textOf } from './reports.ts';
 export function agreement(): Checker {
   return {
     name: 'agreement',
+    meaning: 'No two honest nodes make different blocks final at one height, or reach different states from one block.',
+    category: 'safety',
+    advice:
+      'Compare the certificates that the nodes had seen when they decided: the events before the evidence show them.',
     isFinalOnceFailed: true,
     reads: ['finalized'],
 

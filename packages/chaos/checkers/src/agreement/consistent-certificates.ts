@@ -11,6 +11,8 @@ import { honestReports } from './reports.ts';
 export function consistentCertificates(): Checker {
   return {
     name: 'consistent-certificates',
+    meaning: 'No two certificates of one view contradict each other.',
+    category: 'safety',
     isFinalOnceFailed: true,
     reads: ['certificate'],
     check: (history) =>

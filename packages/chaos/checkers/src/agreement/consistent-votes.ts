@@ -11,6 +11,9 @@ import { honestReports } from './reports.ts';
 export function consistentVotes(): Checker {
   return {
     name: 'consistent-votes',
+    meaning: 'No honest node votes against its own vote in the same view, also not after a restart.',
+    category: 'safety',
+    advice: 'Have each vote on disk before it is sent, and read it back at a start.',
     isFinalOnceFailed: true,
     reads: ['vote'],
     check: (history) =>

@@ -13,6 +13,8 @@ import { fail, inconclusive, pass } from '../verdict.ts';
 export function convergence(): Checker {
   return {
     name: 'convergence',
+    meaning: 'Nodes that took in the same updates are in the same state, and in the end all have taken in the same.',
+    category: 'safety',
     reads: ['replica'],
 
     check(history) {

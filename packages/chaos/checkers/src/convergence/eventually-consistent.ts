@@ -12,6 +12,8 @@ import { fail, inconclusive, pass } from '../verdict.ts';
 export function eventuallyConsistent(): Checker {
   return {
     name: 'eventually-consistent',
+    meaning: 'Reads return only values that were written to their key, and all nodes return the same in the end.',
+    category: 'safety',
 
     check(history) {
       let keys = 0;

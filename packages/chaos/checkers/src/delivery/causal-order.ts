@@ -13,6 +13,8 @@ import { fail, inconclusive, pass } from '../verdict.ts';
 export function causalOrder(): Checker {
   return {
     name: 'causal-order',
+    meaning: 'Every node delivers each event once, and after everything that its publisher had seen.',
+    category: 'safety',
     isFinalOnceFailed: true,
     reads: ['delivered'],
 
@@ -72,6 +74,8 @@ export interface DeliveredToAllOptions {
 export function deliveredToAll({ except = [] }: DeliveredToAllOptions = {}): Checker {
   return {
     name: 'delivered-to-all',
+    meaning: 'Every honest node delivers each event that an honest node published, exactly once.',
+    category: 'safety',
     reads: ['broadcast', 'delivered'],
 
     check(history) {

@@ -13,6 +13,8 @@ import { fail, inconclusive, pass } from '../verdict.ts';
 export function counterBounds(): Checker {
   return {
     name: 'counter-bounds',
+    meaning: 'Every `read` of a counter lies between the sums that were possible while it was asked.',
+    category: 'safety',
 
     check(history) {
       const changes = operations(history).filter(({ f, outcome, value }) => {

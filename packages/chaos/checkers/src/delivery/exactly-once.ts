@@ -17,6 +17,10 @@ export interface ExactlyOnceOptions {
 export function exactlyOnce({ event = 'applied' }: ExactlyOnceOptions = {}): Checker {
   return {
     name: 'exactly-once',
+    meaning: 'No effect takes place twice.',
+    category: 'safety',
+    advice:
+      'Give each request an identifier, and store it durably with the effect: a repeated request must get the first response.',
     isFinalOnceFailed: true,
     reads: [event],
 

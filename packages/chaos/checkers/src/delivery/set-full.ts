@@ -22,6 +22,8 @@ export interface SetFullOptions {
 export function setFull({ linearizable = true, budget }: SetFullOptions = {}): Checker {
   return {
     name: 'set-full',
+    meaning: 'No element of a set is lost, invented or read twice.',
+    category: 'safety',
     check(history) {
       const patience = patienceOf(budget);
       return judgedApart(history, (all) => judge(all, linearizable, patience));

@@ -20,6 +20,8 @@ export interface TotalQueueOptions {
 export function totalQueue({ mayDuplicate = false, budget }: TotalQueueOptions = {}): Checker {
   return {
     name: 'total-queue',
+    meaning: 'A queue hands out every item that was put in, and each only once. Their order is not judged.',
+    category: 'safety',
     check(history) {
       const patience = patienceOf(budget);
       return judgedApart(history, (all) => judge(all, mayDuplicate, patience));

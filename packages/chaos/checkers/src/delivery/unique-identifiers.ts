@@ -10,6 +10,8 @@ import { fail, inconclusive, pass } from '../verdict.ts';
 export function uniqueIdentifiers(): Checker {
   return {
     name: 'unique-identifiers',
+    meaning: 'The system gives no identifier out twice.',
+    category: 'safety',
 
     check(history) {
       const given = new Map<string, Operation>();

@@ -1,6 +1,7 @@
 import type { Checker } from '../checker.ts';
 import { byKey, linesOf, type Operation, operations } from '../history/operations.ts';
 import { fail, inconclusive, pass, type Verdict } from '../verdict.ts';
+import { lostWriteAdvice } from './advice.ts';
 import { sizeOfLoss } from './loss.ts';
 import { FINAL_READS } from './no-lost-writes.ts';
 
@@ -13,6 +14,9 @@ import { FINAL_READS } from './no-lost-writes.ts';
 export function noLostElements(): Checker {
   return {
     name: 'no-lost-elements',
+    meaning: 'Every element whose addition was acknowledged is in the set when all is over.',
+    category: 'durability',
+    advice: lostWriteAdvice,
 
     check(history) {
       let judged = 0;

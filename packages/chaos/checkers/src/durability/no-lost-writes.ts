@@ -2,6 +2,7 @@ import type { Checker } from '../checker.ts';
 import { type History, isDeed } from '../history/history.ts';
 import { byKey, linesOf, type Operation, operations } from '../history/operations.ts';
 import { fail, inconclusive, pass, type Verdict } from '../verdict.ts';
+import { lostWriteAdvice } from './advice.ts';
 import { sizeOfLoss } from './loss.ts';
 
 /** The phase whose reads count as final: it comes after all harm is healed and all other operations are over. */
@@ -15,6 +16,9 @@ export const FINAL_READS = 'final-reads';
 export function noLostWrites(): Checker {
   return {
     name: 'no-lost-writes',
+    meaning: 'The final read of each key returns the last acknowledged write, or a write that may follow it.',
+    category: 'durability',
+    advice: lostWriteAdvice,
 
     check(history) {
       const all = operations(history);

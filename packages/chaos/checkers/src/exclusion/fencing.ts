@@ -18,6 +18,9 @@ export interface FencingOptions {
 export function fencing({ f = 'guarded-write' }: FencingOptions = {}): Checker {
   return {
     name: 'fencing',
+    meaning: 'A resource accepts no write from a former lock holder once it has accepted one from a later holder.',
+    category: 'safety',
+    advice: 'Have the guarded resource keep the highest token that it has seen, and refuse every lower one.',
     isFinalOnceFailed: true,
 
     check(history) {

@@ -4,6 +4,7 @@ import { short } from '../evidence/short.ts';
 import type { Json } from '../history/history.ts';
 import { clientOf, linesOf, type Operation, operations } from '../history/operations.ts';
 import { type DecidedPrefix, fail, inconclusive, pass, type Verdict } from '../verdict.ts';
+import { staleReadAdvice } from './advice.ts';
 import { initialBehind, refusedSources, saidToHaveFailed } from './explanations.ts';
 import { type Core, minimal, upTo } from './minimal.ts';
 import { type Call, callsOf, type Decision, type Model } from './models/model.ts';
@@ -33,6 +34,9 @@ export function linearizable({ model, budget = {}, startingWith, ...options }: L
   const judged = model ?? (register(options) as Model);
   return {
     name: 'linearizable',
+    meaning: 'Every operation seems to take effect at one instant between its call and its answer.',
+    category: 'safety',
+    advice: staleReadAdvice,
     isFinalOnceFailed: true,
     promise: 'consistency',
 

@@ -13,6 +13,8 @@ export function completedOperations(options: CompletedOperationsOptions): Checke
   const { atLeast, phase } = options;
   return {
     name: 'completed-operations',
+    meaning: 'Enough operations succeeded for the other checks to mean something; else the run is inconclusive.',
+    category: 'liveness',
     relaxedTo: ({ loadShare }) => completedOperations({ ...options, atLeast: Math.ceil(atLeast * loadShare) }),
 
     check(history) {

@@ -26,6 +26,8 @@ export function recovered(options: RecoveredOptions): Checker {
   const boundOf = ({ phase }: DeedEvent): number => (phase === 'healed' ? healedWithinMs : options.withinMs);
   return {
     name: 'recovered',
+    meaning: 'The system serves again within the bound after each harm and after each heal.',
+    category: 'recovery',
     timing: true,
     tolerating: (nodes) => recovered({ ...options, tolerance: Math.min(tolerance, nodes) }),
     promise: 'failover',

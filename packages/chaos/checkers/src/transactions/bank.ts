@@ -25,6 +25,9 @@ type Amount = number | bigint;
 export function bank({ total, mayBeNegative = false, budget }: BankOptions = {}): Checker {
   return {
     name: 'bank',
+    meaning: 'Transfers only move money: every read of all balances adds up to the same sum.',
+    category: 'safety',
+    advice: 'When a transaction commits, check that nothing that it read has changed since, and refuse it if so.',
     isFinalOnceFailed: true,
 
     check(history) {

@@ -40,6 +40,9 @@ export interface TransactionOptions {
 export function listAppend({ level = 'strict-serializable', budget }: TransactionOptions = {}): Checker {
   return {
     name: 'list-append',
+    meaning: 'Transactions on lists show no anomaly that the asked consistency level forbids.',
+    category: 'safety',
+    advice: 'When a transaction commits, check that nothing that it read has changed since, and refuse it if so.',
     isFinalOnceFailed: true,
 
     check(history) {

@@ -21,6 +21,8 @@ export interface LongForkOptions {
 export function longFork({ budget }: LongForkOptions = {}): Checker {
   return {
     name: 'long-fork',
+    meaning: 'No two readers disagree on which of two writes came first.',
+    category: 'safety',
 
     check(history) {
       const patience = patienceOf(budget);

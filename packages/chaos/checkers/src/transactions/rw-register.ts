@@ -38,6 +38,8 @@ export function rwRegister({
 }: RwRegisterOptions = {}): Checker {
   return {
     name: 'rw-register',
+    meaning: 'Transactions on registers show no anomaly that the asked consistency level forbids.',
+    category: 'safety',
     isFinalOnceFailed: true,
 
     check(history) {

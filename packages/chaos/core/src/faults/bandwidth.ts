@@ -31,6 +31,7 @@ export function bandwidth(options: BandwidthOptions): Fault {
   const beyond = Math.ceil((bytesPerSecond * PROBED_MS) / 1_000);
   return linkFault({
     name: 'bandwidth',
+    wording: { cluster: 'network narrowed' },
     data: { ...checked, shape: shape as never },
     nodes,
     shape,

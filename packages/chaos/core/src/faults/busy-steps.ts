@@ -34,6 +34,7 @@ export function busySteps(options: BusyStepsOptions): Fault {
   return {
     ...steps,
     name: 'busy-steps',
+    wording: { cluster: 'processors kept busy' },
     data,
     needs: [...steps.needs, processorTaken.name],
     describe: () => `keep the processors of ${describeSelection(nodes)} busy with steps that only compute`,

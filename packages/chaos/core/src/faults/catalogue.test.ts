@@ -24,6 +24,7 @@ test('every fault comes back from its data, through JSON too', () => {
         expect(again.data).toEqual(fault.data);
         expect(again.describe()).toBe(fault.describe());
         expect(fault.needs.length).toBeGreaterThan(0);
+        expect(fault.wording).toBeDefined();
       }
     }),
   );

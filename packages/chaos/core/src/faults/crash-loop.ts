@@ -32,6 +32,7 @@ export function crashLoop({ nodes, event, nth, where, forMs }: CrashLoopOptions)
   const fields = Object.entries(where ?? {}).map(([field, value]) => ` with ${field} ${value}`);
   return {
     name: 'crash-loop',
+    wording: { nodes: 'killed again and again' },
     data: { kind: 'crash-loop', nodes, ...stop, forMs },
     needs: ['processes.kill', 'processes.restart', 'trace.arm'],
     nodes,

@@ -9,6 +9,7 @@ export const crashSchema = faultDataSchema('crash', {});
 export function crash({ nodes }: FaultOptions): Fault {
   return {
     name: 'crash',
+    wording: { nodes: 'killed' },
     data: { kind: 'crash', nodes },
     needs: ['processes.kill', 'processes.restart'],
     nodes,

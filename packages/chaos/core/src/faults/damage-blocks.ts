@@ -25,6 +25,7 @@ const POLL_MS = 50;
 export function damageBlocks({ nodes, amidOthers = false }: DamageBlocksOptions): Fault {
   const fault: Fault = {
     name: 'damage-blocks',
+    wording: { nodes: 'killed and their blocks removed or swapped' },
     data: { kind: 'damage-blocks', nodes, ...(amidOthers ? { amidOthers } : {}) },
     needs: ['processes.kill', 'processes.restart', blocksDamaged.name],
     nodes,

@@ -29,6 +29,7 @@ export function damageLog({ nodes, how, log }: DamageLogOptions): Fault {
   const which = log === undefined ? 'the log' : 'one of the logs';
   return {
     name: 'damage-log',
+    wording: { nodes: 'killed and their logs damaged' },
     data: { kind: 'damage-log', nodes, how, ...(log === undefined ? {} : { log }) },
     needs: [
       'processes.kill',

@@ -34,6 +34,7 @@ export function falseResults(options: FalseResultsOptions): Fault {
   return {
     ...lie({ nodes, tamper: 1 }),
     name: 'false-results',
+    wording: { nodes: 'made to give out false results' },
     data: checked,
     describe: () =>
       `make ${describeSelection(nodes)} give out the same false results of ${(results * 100).toFixed(1)} % of the steps${also}`,

@@ -20,6 +20,7 @@ const ANSWERS_WITHIN_MS = 1_000;
 export function fewDescriptors({ nodes }: FaultOptions): Fault {
   return {
     name: 'few-descriptors',
+    wording: { nodes: 'left without file descriptors' },
     data: { kind: 'few-descriptors', nodes },
     needs: [descriptorsExhausted.name],
     nodes,

@@ -42,6 +42,7 @@ export function flood(options: FloodOptions): Fault {
   const least = Math.min(LEAST_BYTES, (bytesPerSecond * LOOKED_MS) / 2_000);
   const ruled = linkFault({
     name: 'flood',
+    wording: { cluster: 'network flooded' },
     data: { ...checked, shape: shape as never },
     nodes,
     shape,

@@ -30,6 +30,7 @@ const SAYS_WITHIN_MS = 300;
 export function fullDisk({ nodes, provedWithinMs }: FullDiskOptions): Fault {
   return {
     name: 'full-disk',
+    wording: { nodes: 'left without disk space' },
     data: { kind: 'full-disk', nodes, ...(provedWithinMs === undefined ? {} : { provedWithinMs }) },
     needs: [diskFull.name],
     nodes,

@@ -20,6 +20,7 @@ const MANY = 900;
 export function holdConnections({ nodes }: FaultOptions): Fault {
   return {
     name: 'hold-connections',
+    wording: { nodes: 'crowded by strangers' },
     data: { kind: 'hold-connections', nodes },
     needs: [connectionsHeld.name],
     nodes,

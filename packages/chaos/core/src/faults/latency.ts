@@ -29,6 +29,7 @@ export function latency(options: LatencyOptions): Fault {
   const spread = jitterMs === 0 ? '' : ` (${distribution} jitter of ${tell(jitterMs)})`;
   return linkFault({
     name: 'latency',
+    wording: { cluster: 'network slowed down' },
     data: { ...checked, shape: shape as never },
     nodes,
     shape,

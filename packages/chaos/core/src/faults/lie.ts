@@ -67,6 +67,7 @@ export function lie(options: LieOptions): Fault {
   const noticed = (cluster: Cluster, node: ClusterNode): number => sumOf(noticedBy(cluster, node));
   return {
     name: 'lie',
+    wording: { nodes: 'made to lie' },
     data: checked,
     needs: [lying.name],
     nodes,

@@ -25,6 +25,7 @@ export const hardness = (intensity: number): number => 4 ** (2 * intensity - 1);
 
 interface LinkFaultParts {
   readonly name: string;
+  readonly wording: { readonly cluster: string };
   readonly data: FaultData;
   readonly nodes: NodeSelection;
   readonly shape: LinkShape;
@@ -71,6 +72,7 @@ export function linkFault(parts: LinkFaultParts): Fault {
 
   return {
     name,
+    wording: parts.wording,
     data,
     needs: [`links.${rule.kind}`],
     nodes,

@@ -30,6 +30,7 @@ export function littleMemory(asked: LittleMemoryOptions): Fault {
 
   return {
     name: 'little-memory',
+    wording: { nodes: 'left short of memory' },
     data: { kind: 'little-memory', nodes, megabytes },
     needs: endsThem ? [memoryLimited.name, 'processes.restart'] : [memoryLimited.name],
     nodes,

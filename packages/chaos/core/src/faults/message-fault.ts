@@ -46,6 +46,7 @@ export function messageFault(options: MessageFaultOptions): Fault {
       : { kind: `message-${kind}`, share, ...chosen };
   return linkFault({
     name: `message-${kind}`,
+    wording: { cluster: `messages ${participles[kind]}` },
     data: { ...plain, ...chosen, shape: shape as never },
     nodes,
     shape,
@@ -63,6 +64,7 @@ export function messageFault(options: MessageFaultOptions): Fault {
   });
 }
 
+const participles = { loss: 'lost', duplication: 'doubled', reordering: 'reordered', corruption: 'corrupted' } as const;
 const verbs = { loss: 'lose', duplication: 'double', reordering: 'reorder', corruption: 'corrupt' } as const;
 const seen = { loss: 'lost', duplication: 'doubled', reordering: 'overtaken', corruption: 'garbled' } as const;
 

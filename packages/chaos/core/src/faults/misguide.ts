@@ -20,6 +20,7 @@ export function misguide(options: MisguideOptions): Fault {
   const data = misguideSchema.parse({ kind: 'misguide', ...options });
   const { nodes, peers } = data;
   return oneLie({
+    wording: { nodes: 'made to give out false addresses' },
     data,
     nodes,
     describe: () => `make ${describeSelection(nodes)} tell ${peers.join(', ')} nothing but false addresses`,

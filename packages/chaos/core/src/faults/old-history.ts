@@ -12,6 +12,7 @@ export const oldHistorySchema = faultDataSchema('old-history', {});
  */
 export function oldHistory({ nodes }: FaultOptions): Fault {
   return oneLie({
+    wording: { nodes: 'made to tell another history' },
     data: { kind: 'old-history', nodes },
     nodes,
     describe: () => `make ${describeSelection(nodes)} tell another history, signed with old keys`,

@@ -5,16 +5,17 @@ import type { Fault } from './fault.ts';
 import { harmEach } from './fault-options.ts';
 import { lie, refusalsOf } from './lie.ts';
 
-type OneLie = Pick<Fault, 'data' | 'nodes' | 'describe'> & {
+type OneLie = Pick<Required<Fault>, 'wording' | 'data' | 'nodes' | 'describe'> & {
   lies(cluster: Pick<Cluster, 'nodes'>): Partial<z.input<typeof liesSchema>>;
 };
 
 /** A fault of nodes that tell one lie, and tell it whole: it is proved by what the others refuse. */
-export function oneLie({ data, nodes, describe, lies }: OneLie): Fault {
+export function oneLie({ wording, data, nodes, describe, lies }: OneLie): Fault {
   const { atIntensity: _, ...proofs } = lie({ nodes, tamper: 1 });
   return {
     ...proofs,
     name: data.kind,
+    wording,
     data,
     describe,
 

@@ -34,6 +34,7 @@ export function packetFault(options: PacketFaultOptions): Fault {
     kind === 'reordering' ? { kind: 'packet-reordering', share, byMs } : { kind: `packet-${kind}`, share };
   return linkFault({
     name: `packet-${kind}`,
+    wording: { cluster: `packets ${participles[kind]}` },
     data: { ...checked, shape: shape as never },
     nodes,
     shape,
@@ -51,6 +52,7 @@ export function packetFault(options: PacketFaultOptions): Fault {
   });
 }
 
+const participles = { duplication: 'doubled', reordering: 'reordered', corruption: 'corrupted' } as const;
 const verbs = { duplication: 'double', reordering: 'reorder', corruption: 'corrupt' } as const;
 const seen = { duplication: 'doubled', reordering: 'overtaken', corruption: 'garbled' } as const;
 

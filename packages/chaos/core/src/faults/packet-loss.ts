@@ -25,6 +25,7 @@ export function packetLoss(options: PacketLossOptions): Fault {
   const share = Math.min(MOST, checked.share * hardness(intensity));
   return linkFault({
     name: 'packet-loss',
+    wording: { cluster: 'packets lost' },
     data: { ...checked, shape: shape as never },
     nodes,
     shape,

@@ -25,6 +25,7 @@ export function partition(options: PartitionOptions): Fault {
     flapping === undefined ? '' : `, for ${flapping.cutMs} ms at a time and whole for ${flapping.wholeMs} ms,`;
   return linkFault({
     name: 'partition',
+    wording: { cluster: 'network cut' },
     data: { kind, nodes, shape: shape as never, way, ...turns },
     nodes,
     shape,

@@ -9,6 +9,7 @@ export const pauseSchema = faultDataSchema('pause', {});
 export function pause({ nodes }: FaultOptions): Fault {
   return {
     name: 'pause',
+    wording: { nodes: 'paused' },
     data: { kind: 'pause', nodes },
     needs: ['processes.pause'],
     nodes,

@@ -31,6 +31,7 @@ const withinMs = 12_000;
 export function relapse({ nodes, event, nth, times }: RelapseOptions): Fault {
   return {
     name: 'relapse',
+    wording: { nodes: 'killed again and again on their way back' },
     data: { kind: 'relapse', nodes, event, nth, times },
     needs: ['processes.kill', 'processes.restart', 'disks.wipe', 'trace.arm'],
     nodes,

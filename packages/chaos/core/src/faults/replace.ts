@@ -24,6 +24,7 @@ export function replace({ nodes, keepsDisk = false }: ReplaceOptions): Fault {
   return {
     ...death,
     name: 'replace',
+    wording: { nodes: 'replaced' },
     data: { kind: 'replace', nodes, ...(keepsDisk ? { keepsDisk } : {}) },
     needs: [...death.needs, seatsReplaced.name],
     describe: () =>

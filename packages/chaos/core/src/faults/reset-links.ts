@@ -9,6 +9,7 @@ export function resetLinks(options: LinkFaultOptions): Fault {
   const { kind, nodes, shape, way } = resetLinksSchema.parse({ kind: 'reset-links', ...options });
   return linkFault({
     name: 'reset-links',
+    wording: { cluster: 'connections reset' },
     data: { kind, nodes, shape: shape as never, way },
     nodes,
     shape,

@@ -8,6 +8,7 @@ export const restartSchema = faultDataSchema('restart', {});
 export function restart({ nodes }: FaultOptions): Fault {
   return {
     name: 'restart',
+    wording: { nodes: 'restarted' },
     data: { kind: 'restart', nodes },
     needs: ['processes.kill', 'processes.restart'],
     nodes,

@@ -40,6 +40,7 @@ export function runawaySteps(options: RunawayStepsOptions): Fault {
 
   return {
     name: 'runaway-steps',
+    wording: { cluster: 'cluster given steps that never end' },
     data: checked,
     needs: [stepsRunAway.name],
     nodes,

@@ -18,6 +18,7 @@ export function shortConnections(options: ShortConnectionsOptions): Fault {
   const { nodes, shape, way, bytes } = checked;
   return linkFault({
     name: 'short-connections',
+    wording: { cluster: 'connections ended early' },
     data: { ...checked, shape: shape as never },
     nodes,
     shape,

@@ -39,6 +39,7 @@ export function skewClock(asked: SkewClockOptions): Fault {
 
   return {
     name: 'skew-clock',
+    wording: { nodes: 'given a wrong clock' },
     data: { kind: 'skew-clock', nodes, aheadMs, rate },
     needs: [clockSkewed.name],
     nodes,

@@ -41,6 +41,7 @@ export function slowDisk(asked: SlowDiskOptions): Fault {
 
   return {
     name: 'slow-disk',
+    wording: { nodes: 'given slow disks' },
     data: { kind: 'slow-disk', nodes, syncMs: range, intensity },
     needs: [diskSlowed.name],
     nodes,

@@ -43,6 +43,7 @@ export function slow(asked: SlowOptions): Fault {
 
   return {
     name: 'slow',
+    wording: { nodes: 'slowed down' },
     data: { kind: 'slow', nodes, everyMs, stoppedShare, intensity },
     needs: [slowed.name],
     nodes,

@@ -10,6 +10,7 @@ export function stallLinks(options: LinkFaultOptions): Fault {
   const { kind, nodes, shape, way } = stallLinksSchema.parse({ kind: 'stall-links', ...options });
   return linkFault({
     name: 'stall-links',
+    wording: { cluster: 'connections stalled' },
     data: { kind, nodes, shape: shape as never, way },
     nodes,
     shape,

@@ -25,6 +25,7 @@ export function strangers(options: StrangersOptions): Fault {
   const { nodes, identities } = checked;
   return {
     name: 'strangers',
+    wording: { cluster: 'cluster asked for seats by strangers' },
     data: checked,
     needs: [strangersKnocking.name],
     nodes,

@@ -9,6 +9,7 @@ export const terminateSchema = faultDataSchema('terminate', {});
 export function terminate({ nodes }: FaultOptions): Fault {
   return {
     name: 'terminate',
+    wording: { nodes: 'shut down' },
     data: { kind: 'terminate', nodes },
     needs: ['processes.terminate', 'processes.restart'],
     nodes,

@@ -9,6 +9,7 @@ export const wipeSchema = faultDataSchema('wipe', {});
 export function wipe({ nodes }: FaultOptions): Fault {
   return {
     name: 'wipe',
+    wording: { nodes: 'killed and emptied' },
     data: { kind: 'wipe', nodes },
     needs: ['processes.kill', 'processes.restart', 'disks.wipe'],
     nodes,

@@ -29,6 +29,8 @@ export const proofSchema = z.strictObject({
 
 export const faultRecordSchema = z.strictObject({
   fault: z.string(),
+  /** As the fault states it. Absent: reports quote the description. */
+  wording: z.union([z.strictObject({ nodes: z.string() }), z.strictObject({ cluster: z.string() })]).optional(),
   description: z.string(),
   nodes: z.array(z.string()),
   /** As the experiment and the settings asked for it. */
@@ -43,8 +45,18 @@ export const faultRecordSchema = z.strictObject({
   healed: proofSchema,
 });
 
+/** `other`: the check does not state its category. */
+const failureCategory = z.enum(['safety', 'liveness', 'durability', 'recovery', 'residue', 'performance', 'other']);
+const severity = z.enum(['critical', 'major', 'minor']);
+
 export const checkResultSchema = z.strictObject({
   name: z.string(),
+  /** The property that holds when it passes. */
+  meaning: z.string().optional(),
+  /** These three only where it failed, and as far as the check states them. */
+  category: failureCategory.optional(),
+  severity: severity.optional(),
+  advice: z.string().optional(),
   verdict: z.enum(['pass', 'fail', 'inconclusive']),
   reason: z.string().optional(),
   evidence: z.array(json),
@@ -108,8 +120,8 @@ export const resilientBehaviorSchema = z.strictObject({
 
 export const failurePointSchema = z.strictObject({
   experiment: z.string(),
-  category: z.enum(['safety', 'liveness', 'durability', 'recovery', 'residue', 'performance']),
-  severity: z.enum(['critical', 'major', 'minor']),
+  category: failureCategory,
+  severity,
   components: z.array(z.string()),
   description: z.string(),
   evidence: z.array(json),

@@ -14,7 +14,9 @@ import { seriesOf, seriesParts } from '../metrics/series.ts';
 import type { ExperimentResult, FailurePoint, ResilientBehavior } from '../result/result.ts';
 import type { ChaosTestConfig } from '../settings/settings.ts';
 import type { ExperimentRequest } from './deploy.ts';
+import { explained } from './explain.ts';
 import { failurePointsOf } from './failure-points.ts';
+import { frameworkChecks } from './framework-checks.ts';
 import { type Judgement, judge } from './judge.ts';
 import { resilientBehaviorsOf } from './resilient-behaviors.ts';
 import type { Stage } from './stage.ts';
@@ -62,10 +64,11 @@ export function closing(
     starvation: stage.host.starvation(),
     cut,
   });
+  const checks = explained(judgement.checks, [...experiment.checks, ...frameworkChecks(stage.liveness)]);
 
   const detail: ExperimentOutcome['detail'] = {
     ...identity(request),
-    ...withoutRecovery(judgement, settings),
+    ...withoutRecovery({ ...judgement, checks }, settings),
     fingerprint: stage.cluster.fingerprint?.() ?? null,
     settings: resolved(stage),
     durationMs: run.endMs,

@@ -1,21 +1,35 @@
+import { linearizable, noLostElements } from '@qflow/checkers';
 import { expect, test } from 'vitest';
+import { type Explanation, explained } from './explain.ts';
 import { failurePointsOf } from './failure-points.ts';
+import { frameworkChecks } from './framework-checks.ts';
 
-const found = (name: string) =>
-  failurePointsOf({
-    id: 'nodes/x',
-    checks: [{ name, verdict: 'fail', reason: 'no', evidence: [] }],
-    residue: [],
-    faults: [],
-  })[0];
+const failed = (check: Explanation, evidence: object[] = []) =>
+  explained([{ name: check.name, verdict: 'fail', reason: 'no', evidence }], [check]);
 
-test.each([
-  ['linearizable', 'safety', 'critical'],
-  ['a-check-of-my-own', 'safety', 'critical'],
-  ['no-lost-elements', 'durability', 'critical'],
-  ['flows-end', 'liveness', 'major'],
-  ['back-to-steady-state', 'recovery', 'major'],
-  ['degrades-at-most', 'performance', 'minor'],
-])('a failed %s is about %s, and %s', (name, category, severity) => {
-  expect(found(name)).toMatchObject({ category, severity });
+test.each<[string, Explanation, string, string]>([
+  ['linearizability', linearizable(), 'safety', 'critical'],
+  ['lost elements', noLostElements(), 'durability', 'critical'],
+  ['recovery', frameworkChecks(null)[0]!, 'recovery', 'major'],
+  ['no stated kind', { name: 'p99' }, 'other', 'major'],
+  ['timing', { name: 'p99', timing: true }, 'performance', 'minor'],
+  ['a stated severity', { name: 'p99', category: 'performance', severity: 'critical' }, 'performance', 'critical'],
+  ['an unknown severity', { name: 'p99', severity: 'high' as never }, 'other', 'major'],
+])('a failed check of %s has its category and severity', (_, check, category, severity) => {
+  const points = failurePointsOf({ id: 'nodes/x', checks: failed(check), residue: [], faults: [] });
+
+  expect(points).toMatchObject([{ category, severity }]);
+});
+
+test('advice follows from the evidence, and is left out where that points nowhere', () => {
+  const write = { type: 'ok', f: 'write', node: 'n7', time: 1 };
+  const adviceAfterReadAt = (node: string) =>
+    failed(linearizable(), [write, { type: 'ok', f: 'read', node, time: 2 }])[0]?.advice;
+
+  expect(adviceAfterReadAt('n6')).toMatch(/^Have n6 confirm a read .* n7 /);
+  expect(adviceAfterReadAt('n7')).toBeUndefined();
+});
+
+test('advice that throws leaves the failure as it is', () => {
+  expect(failed({ name: 'p99', advice: () => JSON.parse('') })).toEqual(failed({ name: 'p99' }));
 });

@@ -4,7 +4,7 @@ import type { Healing, HealingScope } from '../cluster/healing.ts';
 import type { Opportunity } from '../experiment/schedule.ts';
 import { describeFault } from '../faults/describe.ts';
 import type { Fault } from '../faults/fault.ts';
-import type { FaultRecord } from '../result/result.ts';
+import { type FaultRecord, faultRecordSchema } from '../result/result.ts';
 
 /** One injection from the moment it is planned: what was asked, what was done, what was proved. */
 export interface Injection {
@@ -64,11 +64,14 @@ export function recordOf(injection: Injection): FaultRecord {
   const { opportunity, victims, state, injectedAtMs, healedAtMs, proof, healed } = injection;
   const { entry, atMs, lastsMs } = opportunity;
   const reason = injection.reason ?? opportunity.leftOut ?? undefined;
+  // Malformed wording of an untyped fault must not keep the result from being written.
+  const wording = faultRecordSchema.shape.wording.safeParse(entry.fault.wording).data;
   const wasDone = state === 'injected' || state === 'healed';
   const when: Json = 'when' in entry.starts ? { ...entry.starts.when, where: entry.starts.when.where ?? {} } : null;
 
   return {
     fault: entry.fault.name,
+    ...(wording === undefined ? {} : { wording }),
     description: describeFault(entry.fault),
     nodes: victims.map(({ name }) => name),
     asked: { fault: entry.fault.data, atMs, lastsMs, when },

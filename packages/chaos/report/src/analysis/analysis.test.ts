@@ -71,12 +71,12 @@ test('a recommendation names who, what to do, and the lines that it follows from
         'linearizable: n6 answered "v194" for r1 23.4 ms after n7 had confirmed "v198" (network/split-brain/history.jsonl, events 4860 to 4895)',
     },
     expect.objectContaining({
-      what: 'Have n4 refuse, or wait, while it does not reach a majority: it told a client that something succeeded.',
+      what: 'Have each node refuse, or wait, while it does not reach a majority.',
     }),
   ]);
 });
 
-test('nothing is recommended for a pass, nor for a check that nobody here knows', () => {
+test('nothing is recommended for a pass, nor for a check without advice', () => {
   expect(recommendationsOf(passed!)).toEqual([]);
   const own = {
     ...passed!,

@@ -6,5 +6,7 @@ import { resilienceScore } from './score.ts';
 /** What follows from a result. It stands in `result.json` too, so that every reader has the same. */
 export const analysisOf = (result: ChaosTestResults): Analysis => ({
   resilienceScore: resilienceScore(result),
-  recommendations: detailsOf(result).flatMap((detail) => [...recommendationsOf(detail)]),
+  // Results of earlier releases have their advice only here, not in their checks.
+  recommendations:
+    result.analysis?.recommendations ?? detailsOf(result).flatMap((detail) => [...recommendationsOf(detail)]),
 });

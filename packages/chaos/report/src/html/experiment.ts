@@ -7,7 +7,6 @@ import { type Markup, markup } from '../markup.ts';
 import { duration, interval, measured } from '../quantities.ts';
 import { boundsOf } from '../story/bounds.ts';
 import type { Breach } from '../story/breach.ts';
-import { meanings } from '../story/checks.ts';
 import { storyOf } from '../story/story.ts';
 import { capital, readable } from '../story/wording.ts';
 import { anchorOf } from './anchor.ts';
@@ -73,7 +72,7 @@ ${after === '' ? '' : markup`<li><b>After</b> ${after}</li>`}
 
 /** The first one is what the story tells of already. */
 const breachFound = ({ check, sentence, steps }: Breach, at: number, all: readonly FaultRecord[]): Markup =>
-  markup`<section class="breach"><h3>${check.name} <small>${meanings[check.name] ?? ''}</small></h3>
+  markup`<section class="breach"><h3>${check.name} <small>${check.meaning ?? ''}</small></h3>
 ${at === 0 ? '' : markup`<p>${capital(sentence)}</p>`}
 ${proof(steps, all)}
 ${raw(check)}</section>`;
@@ -98,7 +97,7 @@ function checks(all: readonly CheckResult[]): Markup {
   if (others.length === 0) return markup``;
   return markup`<h3>${others.length === all.length ? 'Checks' : 'Other checks'}</h3>
 <ul class="checks">
-${others.map((check) => markup`<li>${verdictOf(check.verdict)} <b>${check.name}</b> <small>${meanings[check.name] ?? ''}</small>${check.reason === undefined ? '' : markup` <span>${capital(readable(check.reason))}</span>`}</li>\n`)}</ul>`;
+${others.map((check) => markup`<li>${verdictOf(check.verdict)} <b>${check.name}</b> <small>${check.meaning ?? ''}</small>${check.reason === undefined ? '' : markup` <span>${capital(readable(check.reason))}</span>`}</li>\n`)}</ul>`;
 }
 
 const leftOut = ({ leftOut: parts = [] }: ExperimentResult): Markup =>

@@ -7,7 +7,6 @@ import { type Markup, markup } from '../markup.ts';
 import { duration, measured } from '../quantities.ts';
 import { tightestOf } from '../story/bounds.ts';
 import { affectedBy } from '../story/breach.ts';
-import { meanings } from '../story/checks.ts';
 import { harmIn, harmInAll } from '../story/harm.ts';
 import { storyOf } from '../story/story.ts';
 import { capital, listed, readable } from '../story/wording.ts';
@@ -61,7 +60,8 @@ const consequences: Readonly<Record<FailurePoint['category'], string>> = {
   liveness: 'work stopped or was stalled',
   recovery: 'no recovery in time',
   residue: 'something left behind',
-  performance: 'too slow',
+  performance: 'too slow, or too many resources used',
+  other: 'a check failed',
 };
 const severities = ['critical', 'major', 'minor'] as const;
 
@@ -80,7 +80,7 @@ function badly(result: ChaosTestResults, broken: ExperimentResult): Markup {
 
 /** What should have held, for those who do not know the check. */
 function promise(broken: ExperimentResult): Markup {
-  const meaning = meanings[storyOf(broken).breaches[0]?.check.name ?? ''];
+  const meaning = storyOf(broken).breaches[0]?.check.meaning;
   return meaning === undefined ? markup`` : markup` <span class="quiet">Should hold: ${meaning}</span>`;
 }
 

@@ -22,7 +22,7 @@ export function breachesOf(detail: ExperimentResult): readonly Breach[] {
       const steps = stepsIn(check, detail);
       const ends = steps.map(({ fromMs, toMs }) => toMs ?? fromMs);
       const atMs = ends.length === 0 ? null : Math.max(...ends);
-      return { check, sentence: sentenceOf(check, steps), steps, atMs };
+      return { check, sentence: sentenceOf(check, steps, detail), steps, atMs };
     })
     .sort((one, other) => (one.atMs ?? Number.MAX_VALUE) - (other.atMs ?? Number.MAX_VALUE));
 }
@@ -33,7 +33,7 @@ export function affectedBy(breaches: readonly Breach[]): readonly string[] {
   return [...new Set([...steps.map(({ node }) => node), ...steps.flatMap(({ operation }) => operation?.key ?? [])])];
 }
 
-function sentenceOf({ reason, evidence }: CheckResult, steps: readonly Step[]): string {
+function sentenceOf({ reason, evidence }: CheckResult, steps: readonly Step[], { faults }: ExperimentResult): string {
   if (reason === undefined) return 'it does not hold, and no reason was given';
   const told = reason.startsWith('no order of the operations') ? contradiction(steps) : undefined;
   if (told !== undefined) return told;
@@ -41,7 +41,8 @@ function sentenceOf({ reason, evidence }: CheckResult, steps: readonly Step[]): 
     // What became of the system afterwards is told by itself.
     .replace(/; the system made no progress.*$/, '')
     .replace(/^after "([^"]+)" (proved|healed)/, (_, fault, phase) => {
-      const harm = harmDone({ fault, nodes: nodesIn(evidence), description: fault });
+      const wording = faults.find((record) => record.fault === fault)?.wording;
+      const harm = harmDone({ wording, nodes: nodesIn(evidence), description: fault });
       return phase === 'proved' ? `after ${harm}` : `after it was healed that ${harm}`;
     });
   return readable(inWords);

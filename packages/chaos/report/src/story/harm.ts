@@ -2,58 +2,6 @@ import type { ExperimentResult, FaultRecord } from '@qflow/chaos-core';
 import { duration } from '../quantities.ts';
 import { listed, times } from './wording.ts';
 
-/** What becomes of nodes, by the name of the fault. */
-const ofNodes: Readonly<Record<string, string>> = {
-  crash: 'killed',
-  terminate: 'shut down',
-  pause: 'paused',
-  slow: 'slowed down',
-  'slow-disk': 'given slow disks',
-  'skew-clock': 'given a wrong clock',
-  'full-disk': 'left without disk space',
-  'few-descriptors': 'left without file descriptors',
-  'little-memory': 'left short of memory',
-  'hold-connections': 'crowded by strangers',
-  restart: 'restarted',
-  upgrade: 'given the next build',
-  downgrade: 'given the former build',
-  wipe: 'killed and emptied',
-  replace: 'replaced',
-  'crash-loop': 'killed again and again',
-  relapse: 'killed again and again on their way back',
-  'damage-log': 'killed and their logs damaged',
-  'damage-blocks': 'killed and their blocks removed or swapped',
-  lie: 'made to lie',
-  'false-results': 'made to give out false results',
-  'old-history': 'made to tell another history',
-  misguide: 'made to give out false addresses',
-};
-
-/** What becomes of what lies between them, or of the cluster as a whole. */
-const ofWhole: Readonly<Record<string, string>> = {
-  partition: 'network cut',
-  latency: 'network slowed down',
-  bandwidth: 'network narrowed',
-  flood: 'network flooded',
-  'packet-loss': 'packets lost',
-  'packet-duplication': 'packets doubled',
-  'packet-reordering': 'packets reordered',
-  'packet-corruption': 'packets corrupted',
-  'message-loss': 'messages lost',
-  'message-duplication': 'messages doubled',
-  'message-reordering': 'messages reordered',
-  'message-corruption': 'messages corrupted',
-  'reset-links': 'connections reset',
-  'short-connections': 'connections ended early',
-  'stall-links': 'connections stalled',
-  'runaway-steps': 'cluster given steps that never end',
-  'busy-steps': 'processors kept busy',
-  strangers: 'cluster asked for seats by strangers',
-};
-
-/** Whether there are words for a fault of this name. */
-export const hasWords = (fault: string): boolean => Object.hasOwn(ofNodes, fault) || Object.hasOwn(ofWhole, fault);
-
 const isDone = ({ injectedAtMs, proof }: FaultRecord): boolean => injectedAtMs !== null && proof.proved;
 
 /** What was surely done to the system of one experiment: `2 of 7 nodes killed`, `network cut twice`. */
@@ -76,12 +24,12 @@ const inWords = (
   faults: readonly FaultRecord[],
   counted: (hits: readonly string[]) => readonly [many: string, again: string],
 ): readonly string[] =>
-  byFault(faults).map(([fault, records]) => {
-    const participle = ofNodes[fault];
-    if (participle === undefined)
-      return ofWhole[fault] === undefined ? described(records) : `${ofWhole[fault]}${times(records.length)}`;
+  byFault(faults).map(([, records]) => {
+    const { wording } = records[0]!;
+    if (wording === undefined) return described(records);
+    if ('cluster' in wording) return `${wording.cluster}${times(records.length)}`;
     const [many, again] = counted(records.flatMap(({ nodes }) => nodes));
-    return `${many} ${participle}${again}`;
+    return `${many} ${wording.nodes}${again}`;
   });
 
 /** Harm that only its own description tells of: `overheat n1 twice`, or `overheat n1, and 3 more like it`. */
@@ -103,14 +51,18 @@ function byFault(faults: readonly FaultRecord[]): readonly (readonly [string, re
 }
 
 /** The state that a fault leaves a node or the cluster in: `killed`, `network cut`. */
-export const stateOf = ({ fault }: Pick<FaultRecord, 'fault'>): string => ofNodes[fault] ?? ofWhole[fault] ?? fault;
+export const stateOf = ({ fault, wording }: Pick<FaultRecord, 'fault' | 'wording'>): string =>
+  wording === undefined ? fault : 'nodes' in wording ? wording.nodes : wording.cluster;
 
 /** One fault as an event: `n3 and n7 were killed`, `the network was cut`. */
-export function harmDone({ fault, nodes, description }: Pick<FaultRecord, 'fault' | 'nodes' | 'description'>): string {
-  const participle = ofNodes[fault];
-  if (participle !== undefined) return `${listed(nodes)} ${nodes.length === 1 ? 'was' : 'were'} ${participle}`;
-  const [subject = '', ...done] = (ofWhole[fault] ?? '').split(' ');
-  if (subject === '') return `"${description}"`;
+export function harmDone({
+  wording,
+  nodes,
+  description,
+}: Pick<FaultRecord, 'wording' | 'nodes' | 'description'>): string {
+  if (wording === undefined) return `"${description}"`;
+  if ('nodes' in wording) return `${listed(nodes)} ${nodes.length === 1 ? 'was' : 'were'} ${wording.nodes}`;
+  const [subject = '', ...done] = wording.cluster.split(' ');
   return `the ${subject} ${subject.endsWith('s') ? 'were' : 'was'} ${done.join(' ')}`;
 }
 

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
-import { type ExperimentResult, type FaultData, faultCatalogue, faultFrom, resultSchema } from '@qflow/chaos-core';
+import { type ExperimentResult, resultSchema } from '@qflow/chaos-core';
 import { expect, test } from 'vitest';
 import { detailsOf } from '../details.ts';
-import { harmIn, harmInAll, hasWords, sinceHarm } from './harm.ts';
+import { harmIn, harmInAll, sinceHarm } from './harm.ts';
 import { stepsIn } from './steps.ts';
 import { storyOf } from './story.ts';
 
@@ -38,6 +38,7 @@ test('a system that never came back says so, with who was missing', () => {
     ...breaking('recovered', 'after "crash" proved nothing was served in 30000.0 ms, allowed are 3000 ms', [
       { process: 'nemesis', f: 'crash', phase: 'proved', value: { nodes: ['n7'] }, time: 3e9 },
     ]),
+    faults: [{ ...cut!, fault: 'crash', wording: { nodes: 'killed' } }],
     liveness: {
       ...staleRead.liveness!,
       madeProgress: false,
@@ -66,7 +67,7 @@ test('times of a result that does not say when its clock began are told by nobod
 });
 
 test('harm is counted by nodes or by times, and only where it was proved', () => {
-  const killed = (...nodes: string[]) => ({ ...cut!, fault: 'crash', nodes });
+  const killed = (...nodes: string[]) => ({ ...cut!, fault: 'crash', wording: { nodes: 'killed' }, nodes });
   const unproved = { ...killed('n5'), proof: { proved: false, reason: 'it ran' } };
 
   expect(harmIn({ clusterSize: 7, faults: [killed('n1', 'n2'), killed('n2'), unproved, cut!] })).toEqual([
@@ -88,11 +89,9 @@ test('a moment is told by the harm before it, and never as unharmed where a node
   expect(sinceHarm(6_000, [cut!])).toBe('3.92 s after the network was cut, and healed since');
 });
 
-test('there are words for every fault that the framework has; a new one gets its own in harm.ts', () => {
-  const faults = Object.entries(faultCatalogue).flatMap(([kind, entry]) => {
-    const examples: readonly object[] = 'examples' in entry ? entry.examples : [{}];
-    return examples.map((example) => faultFrom({ kind, nodes: 'leader', ...example } as FaultData).name);
-  });
+test('a stored result without wording is told by its descriptions', () => {
+  const { wording, ...stored } = cut!;
 
-  expect(faults.filter((name) => !hasWords(name))).toEqual([]);
+  expect(harmIn({ clusterSize: 7, faults: [stored] })).toEqual([stored.description]);
+  expect(sinceHarm(3_000, [stored])).toContain(`after "${stored.description}"`);
 });

@@ -19,6 +19,8 @@ type Step = readonly [f: string, list: string, value: Json];
 export function allOrNothing(): Checker {
   return {
     name: 'all-or-nothing',
+    meaning: 'The final reads show every change of an acknowledged transaction, and none of a refused one.',
+    category: 'safety',
 
     check(history) {
       const all = operations(history).filter(({ f }) => f === 'txn');

@@ -18,6 +18,8 @@ export interface AvailableForOptions {
 export function availableFor({ share, phase, failoverMs }: AvailableForOptions): Checker {
   return {
     name: 'available',
+    meaning: 'The system serves at least the given share of the operations that fall due in a phase.',
+    category: 'liveness',
     timing: true,
     promise: 'failover',
     relaxedTo: (terms) => availableFor({ share, phase, failoverMs: terms.failoverMs ?? failoverMs }),

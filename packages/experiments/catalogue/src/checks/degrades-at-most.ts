@@ -32,6 +32,8 @@ export function degradesAtMost(options: DegradesAtMostOptions): Checker {
   const { factor, baselineAtLeastMs, failoverMs, atLeast = 100 } = options;
   return {
     name: 'degrades-at-most',
+    meaning: "Harm to some nodes slows the slowest hundredth of the others' operations by at most the given factor.",
+    category: 'performance',
     timing: true,
     promise: 'failover',
     relaxedTo: (terms) =>

@@ -37,6 +37,8 @@ const usuallyAllowed: Readonly<Record<string, number>> = {
 export function noLeak({ allowed = usuallyAllowed, hasPools = false }: NoLeakOptions = {}): Checker {
   return {
     name: 'no-leak',
+    meaning: 'After all harm a node holds about as much memory, descriptors and other resources as before it.',
+    category: 'performance',
     reads: ['resources'],
     relaxedTo: () => noLeak({ allowed, hasPools: true }),
 

@@ -29,6 +29,8 @@ function trendOf(held: readonly number[]): number {
 export function noTrend({ allowed }: NoTrendOptions): Checker {
   return {
     name: 'no-trend',
+    meaning: 'What a node holds after each heal does not rise from one to the next.',
+    category: 'performance',
     reads: ['resources'],
 
     check({ events }) {

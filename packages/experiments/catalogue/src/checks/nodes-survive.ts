@@ -21,6 +21,8 @@ const sent: ReadonlySet<unknown> = new Set(['SIGKILL', 'SIGTERM']);
 export function nodesSurvive(): Checker {
   return {
     name: 'nodes-survive',
+    meaning: 'No node ends by itself, whatever it runs out of, unless it has no memory left at all.',
+    category: 'liveness',
 
     check({ events }) {
       const ended = events

@@ -14,6 +14,8 @@ interface Renewed {
 export function nothingPilesUp(): Checker {
   return {
     name: 'nothing-piles-up',
+    meaning: 'Nodes keep nothing of each link that broke, and of each peer that started anew.',
+    category: 'performance',
 
     check({ events }) {
       const deed = events.find((event): event is DeedEvent => isDeed(event) && event.f === 'links.renew');

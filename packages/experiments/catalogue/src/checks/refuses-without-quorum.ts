@@ -15,6 +15,9 @@ export interface RefusesWithoutQuorumOptions {
 export function refusesWithoutQuorum({ tolerance }: RefusesWithoutQuorumOptions): Checker {
   return {
     name: 'refuses-without-quorum',
+    meaning: 'While more nodes are harmed than the system tolerates, no new operation succeeds.',
+    category: 'safety',
+    advice: 'Have each node refuse, or wait, while it does not reach a majority.',
     promise: 'consistency',
     tolerating: (nodes) => refusesWithoutQuorum({ tolerance: nodes }),
 

@@ -25,6 +25,8 @@ const leastAsked = 10;
 export function servesThoseConnected({ share, under = 'few-descriptors' }: ServesThoseConnectedOptions): Checker {
   return {
     name: 'serves-those-connected',
+    meaning: 'A node that can take nobody new still serves the clients that are connected.',
+    category: 'liveness',
 
     check(history) {
       const all = operations(history);

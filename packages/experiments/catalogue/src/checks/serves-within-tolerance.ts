@@ -17,6 +17,8 @@ export interface ServesWithinToleranceOptions {
 export function servesWithinTolerance({ tolerance, withinMs }: ServesWithinToleranceOptions): Checker {
   return {
     name: 'serves-within-tolerance',
+    meaning: 'After each harm that the system tolerates, the other nodes serve again within the bound.',
+    category: 'liveness',
     timing: true,
     promise: 'failover',
     relaxedTo: ({ failoverMs = 0 }) => servesWithinTolerance({ tolerance, withinMs: Math.max(withinMs, failoverMs) }),

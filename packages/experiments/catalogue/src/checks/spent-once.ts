@@ -15,6 +15,9 @@ interface Spending {
 export function spentOnce(): Checker {
   return {
     name: 'spent-once',
+    meaning: 'Of all transfers that spend the same money at once, at most one succeeds, and the money stays spent.',
+    category: 'safety',
+    advice: 'When a transaction commits, check that nothing that it read has changed since, and refuse it if so.',
     isFinalOnceFailed: true,
 
     check(history) {

@@ -4,6 +4,8 @@ import { type Checker, fail, inconclusive, isDeed, pass } from '@qflow/checkers'
 export function buildsStart(): Checker {
   return {
     name: 'builds-start',
+    meaning: 'Every node started with every build that it was given, over the data of the other.',
+    category: 'liveness',
     check({ events }) {
       const changes = events
         .filter(isDeed)

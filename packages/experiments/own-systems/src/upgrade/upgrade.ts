@@ -10,6 +10,7 @@ export function changeBuild(node: string, to: 'next' | 'former', builds: Builds)
   const nodes = { names: [node] };
   return {
     name: to === 'next' ? 'upgrade' : 'downgrade',
+    wording: { nodes: `given the ${to === 'next' ? 'next' : 'former'} build` },
     data: { kind: 'upgrade', nodes, to },
     needs: ['processes.terminate', 'processes.restart'],
     nodes,

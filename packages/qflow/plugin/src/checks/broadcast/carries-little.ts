@@ -15,14 +15,12 @@ export interface CarriesLittleOptions {
   readonly copies: number;
 }
 
-/**
- * The links carry each published event a few times for each receiver, and no more.
- *
- * Reads operations `publish`, and node events `traffic` with `{sentBytes}`, as the environment counts them before harm and in the end.
- */
+/** Reads operations `publish`, and node events `traffic` with `{sentBytes}`, as the environment counts them before harm and in the end. */
 export function carriesLittle({ copies }: CarriesLittleOptions): Checker {
   return {
     name: 'carries-little',
+    meaning: 'The links carry each published event a few times for each receiver, and no more.',
+    category: 'performance',
     reads: ['traffic'],
 
     check(history) {

@@ -12,14 +12,14 @@ import {
 import { type Delivery, deliveryLogsOf, nodeOf, unreadNodes } from './deliveries.ts';
 
 /**
- * The vector clock of an event counts exactly the events that its publisher had delivered before it.
- *
  * A node's clock never goes back, also not over a restart. One whose disk was emptied begins anew. Reads operations
  * `publish` and `deliveries`, and the deed `disks.wipe`.
  */
 export function clocksMatchCauses(): Checker {
   return {
     name: 'clocks-match-causes',
+    meaning: 'The vector clock of an event counts exactly the events that its publisher had delivered before it.',
+    category: 'safety',
 
     check(history) {
       const all = operations(history);

@@ -24,8 +24,6 @@ const awakeMs = 100;
 const fewestPairs = 100;
 
 /**
- * Nearly every event that nodes publish under harm reaches the other running nodes in time.
- *
  * A node that something is done to meanwhile is not judged, nor is what it publishes. Time counts only while the node is heard
  * of, so that a busy machine decides nothing. Reads operations
  * `publish` and `deliveries` of the workload `broadcast`.
@@ -33,6 +31,8 @@ const fewestPairs = 100;
 export function deliveredInTime({ withinMs, share }: DeliveredInTimeOptions): Checker {
   return {
     name: 'delivered-in-time',
+    meaning: 'Nearly every event that nodes publish under harm reaches the other running nodes in time.',
+    category: 'performance',
     // Its bound is meant for the links and the harm of its experiment.
     sizing: true,
 

@@ -30,14 +30,12 @@ export function accusedBy(event: NodeEvent): string | null {
   return name === undefined ? null : `n${Number(field(event, name)) + 1}`;
 }
 
-/**
- * Honest nodes accuse only nodes that lie, or that have lied before.
- *
- * Reads deeds `byzantine.lie` `{node}`, and node events `bad-message`, `evidence`, `bad-chunk`, `bad-block` and `seat-quarantined`.
- */
+/** Reads deeds `byzantine.lie` `{node}`, and node events `bad-message`, `evidence`, `bad-chunk`, `bad-block` and `seat-quarantined`. */
 export function accusesOnlyLiars({ isQuiet = false }: AccusesOnlyLiarsOptions = {}): Checker {
   return {
     name: 'no-false-accusation',
+    meaning: 'Honest nodes accuse only nodes that lie, or that have lied before.',
+    category: 'safety',
     // One that votes and accuses nobody has accused nobody: one that says nothing at all may have.
     reads: ['vote', ...Object.keys(accusing)],
 

@@ -1,13 +1,11 @@
 import { type Checker, fail, inconclusive, linesOf, operations, pass } from '@qflow/checkers';
 
-/**
- * Every answer comes with a proof that holds.
- *
- * Reads all operations. A client that finds a proof wrong leaves the outcome open, with an error that begins with `forged answer`.
- */
+/** Reads all operations. A client that finds a proof wrong leaves the outcome open, with an error that begins with `forged answer`. */
 export function answersProved(): Checker {
   return {
     name: 'answers-proved',
+    meaning: 'Every answer comes with a proof that holds.',
+    category: 'safety',
     isFinalOnceFailed: true,
 
     check(history) {

@@ -6,14 +6,12 @@ export interface CertifiedByQuorumOptions {
   readonly quorum: number;
 }
 
-/**
- * No honest node holds a certificate before a quorum of nodes has signed what it says.
- *
- * Reads node events `vote` and `certificate` `{kind, view, digest}`: a node reports a vote before it sends it.
- */
+/** Reads node events `vote` and `certificate` `{kind, view, digest}`: a node reports a vote before it sends it. */
 export function certifiedByQuorum({ quorum }: CertifiedByQuorumOptions): Checker {
   return {
     name: 'certified-by-quorum',
+    meaning: 'No honest node holds a certificate before a quorum of nodes has signed what it says.',
+    category: 'safety',
     reads: ['vote', 'certificate'],
 
     check({ events }) {

@@ -16,8 +16,6 @@ export interface CertifiesWithoutStallersOptions {
 }
 
 /**
- * While one node stays silent, the others still form certificates.
- *
  * It fails where they signed the same and not one had a certificate before the silence was over. One certificate
  * passes, however late it came, so that a busy machine decides nothing. Reads deeds `byzantine.lie` `{node, lies}` and
  * `byzantine.relent` `{node}`, and node events `vote` and `certificate` `{kind, view, digest}`.
@@ -25,6 +23,8 @@ export interface CertifiesWithoutStallersOptions {
 export function certifiesWithoutStallers({ quorum }: CertifiesWithoutStallersOptions): Checker {
   return {
     name: 'certifies-without-stallers',
+    meaning: 'While one node stays silent, the others still form certificates.',
+    category: 'liveness',
     reads: ['vote', 'certificate'],
 
     check(history) {

@@ -6,14 +6,14 @@ import { accusedBy, accusing } from './accuses-only-liars.ts';
 const leastTold = 30;
 
 /**
- * Some honest node accuses each node that contradicts itself or spoils signatures.
- *
  * Reads node events `lied` `{to, shows}` of liars, where `shows` is `when-compared` or `when-combined`; and what
  * honest nodes say of them: `evidence` and `bad-message`.
  */
 export function findsLiarsOut(): Checker {
   return {
     name: 'liars-found-out',
+    meaning: 'Some honest node accuses each node that contradicts itself or spoils signatures.',
+    category: 'safety',
     reads: ['lied', ...Object.keys(accusing)],
 
     check({ events }) {

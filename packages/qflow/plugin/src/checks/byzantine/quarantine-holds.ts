@@ -5,14 +5,14 @@ import { field } from '../field.ts';
 const noticeViews = 2;
 
 /**
- * Who is in quarantine leads no more.
- *
  * Each honest node is held to what it has said itself, since another may know less of the chain. Reads node events `seat-quarantined`
  * `{seat, view}`, `seat-released` `{seat}` and `view-entered` `{view, leader}`.
  */
 export function quarantineHolds(): Checker {
   return {
     name: 'quarantine-holds',
+    meaning: 'Who is in quarantine leads no more.',
+    category: 'safety',
     isFinalOnceFailed: true,
     reads: ['seat-quarantined', 'view-entered'],
 

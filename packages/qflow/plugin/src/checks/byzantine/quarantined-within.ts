@@ -7,14 +7,14 @@ export interface QuarantinedWithinOptions {
 }
 
 /**
- * Each node that contradicts itself, or gives a false result, comes into quarantine in time.
- *
  * A pass says how many liars there were, how many of them came into quarantine, and how many honest nodes did. Reads node events
  * `lied` `{shows}` of liars, where `shows` is `when-compared`, and `seat-quarantined` `{seat}` of honest nodes.
  */
 export function quarantinedWithin({ withinMs }: QuarantinedWithinOptions): Checker {
   return {
     name: 'quarantined-within',
+    meaning: 'Each node that contradicts itself, or gives a false result, comes into quarantine in time.',
+    category: 'liveness',
     timing: true,
     reads: ['lied', 'seat-quarantined'],
 

@@ -8,8 +8,6 @@ const arrivesWithinMs = 3_000;
 const leastMissed = 5;
 
 /**
- * Every node refuses the messages that a lying node altered, and names their sender.
- *
  * Reads node events `lied` `{to, message, shows, claims?}` of liars; of honest nodes `bad-message` `{from, message?}`,
  * `certificate` `{kind, view, digest}`, `peer-connected` and `peer-disconnected` `{peer}`. Altered shares are left
  * out: nobody looks at one that is not needed. What neither was refused nor can have been lost with its link leaves it
@@ -18,6 +16,8 @@ const leastMissed = 5;
 export function refusesTampered(): Checker {
   return {
     name: 'tampered-messages-refused',
+    meaning: 'Every node refuses the messages that a lying node altered, and names their sender.',
+    category: 'safety',
     reads: ['lied', 'bad-message', 'certificate', 'peer-connected', 'peer-disconnected'],
 
     check({ events }) {

@@ -1,14 +1,12 @@
 import { type Checker, fail, inconclusive, isNodeEvent, type NodeEvent, pass, type Verdict } from '@qflow/checkers';
 import { field } from '../field.ts';
 
-/**
- * No honest node takes up a certificate that a liar made up.
- *
- * Reads node events `lied` `{claims}` of liars, and `certificate` `{kind, view, digest}` of honest nodes.
- */
+/** Reads node events `lied` `{claims}` of liars, and `certificate` `{kind, view, digest}` of honest nodes. */
 export function takesNoForgery(): Checker {
   return {
     name: 'takes-no-forgery',
+    meaning: 'No honest node takes up a certificate that a liar made up.',
+    category: 'safety',
     isFinalOnceFailed: true,
     reads: ['lied', 'certificate'],
 

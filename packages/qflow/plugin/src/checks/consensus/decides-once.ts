@@ -1,14 +1,14 @@
 import { type Checker, fail, inconclusive, isNodeEvent, type Json, type NodeEvent, pass } from '@qflow/checkers';
 
 /**
- * Nodes make final only what was proposed, each height once, and never go back.
- *
  * Once a node has lied, it may have proposed anything. Reads node events `{event: 'proposed', value: {digest}}`,
  * `{event: 'finalized', value: {height, digest}}`, and `started`, with which a life begins.
  */
 export function decidesOnce(): Checker {
   return {
     name: 'decides-once',
+    meaning: 'Nodes make final only what was proposed, each height once, and never go back.',
+    category: 'safety',
     reads: ['proposed', 'finalized', 'started'],
 
     check(history) {

@@ -12,8 +12,6 @@ export interface GivesUpSilentLeadersOptions {
 const MUCH_LONGER = 1.5;
 
 /**
- * Some node gives up a leader that stays silent over a working link.
- *
  * It fails when others waited for one for much longer than their patience, and in the whole run not one of them ever
  * gave one up for its time being over. A single one that did passes, however late it was, so that a busy machine
  * decides nothing. Needs work at all times. Reads the deeds of the fault, and what `staysOf` does.
@@ -21,6 +19,8 @@ const MUCH_LONGER = 1.5;
 export function givesUpSilentLeaders({ fault, viewTimeoutMs }: GivesUpSilentLeadersOptions): Checker {
   return {
     name: 'gives-up-silent-leaders',
+    meaning: 'Some node gives up a leader that stays silent over a working link.',
+    category: 'performance',
     reads: readsOfStays,
 
     check(history) {

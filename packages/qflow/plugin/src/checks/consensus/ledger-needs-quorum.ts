@@ -5,14 +5,14 @@ import { type Checker, fail, inconclusive, operations, pass } from '@qflow/check
 const ledger: ReadonlySet<string> = new Set(['read', 'write', 'cas']);
 
 /**
- * A node that is cut off from every quorum answers nothing about the ledger.
- *
  * What is asked of it is refused, goes to another node, or stays open. Reads the operations of registers, and the
  * deeds that prove and heal a partition, which name the nodes that are cut off.
  */
 export function ledgerNeedsQuorum(): Checker {
   return {
     name: 'ledger-needs-quorum',
+    meaning: 'A node that is cut off from every quorum answers nothing about the ledger.',
+    category: 'safety',
 
     check(history) {
       const windows = partitionsOf(history);

@@ -16,14 +16,14 @@ export interface PatienceGrowsOptions {
 }
 
 /**
- * A node that gave up a leader after a time-out waits twice as long for the next one.
- *
  * That holds until leaders are quick again. Judged by least times: timers never fire early, so a time-out that came
  * too soon is a fault on any machine, and a slow machine can only hide one. Reads what `staysOf` does.
  */
 export function patienceGrows({ viewTimeoutMs, tolerance }: PatienceGrowsOptions): Checker {
   return {
     name: 'patience-grows',
+    meaning: 'A node that gave up a leader after a time-out waits twice as long for the next one.',
+    category: 'performance',
     reads: readsOfStays,
 
     check(history) {

@@ -21,14 +21,14 @@ export interface RoutedAroundOptions {
 }
 
 /**
- * The other nodes skip each victim as a leader before its harm is healed.
- *
  * The victim is alive. Reads the deeds `proved` and `healed` of that fault, and node events `leader-skipped` with
  * `{leader}` (an index).
  */
 export function routedAround({ fault, atLeast = Number.POSITIVE_INFINITY }: RoutedAroundOptions): Checker {
   return {
     name: 'routed-around',
+    meaning: 'The other nodes skip each victim as a leader before its harm is healed.',
+    category: 'performance',
     timing: true,
     // Where there are no views, nobody can be passed over.
     reads: ['view-entered', 'leader-skipped'],

@@ -3,8 +3,6 @@ import { field } from '../field.ts';
 import { readsOfStays, type Stay, staysOf } from './views.ts';
 
 /**
- * A node that loses its link to the leader gives that leader up at once, without waiting for a time-out.
- *
  * Judged of leaders that stopped themselves at `proposed`: nobody has their proposal, so a lost link alone is reason
  * enough. What decides is the order in which a node says things, however fast it is: one that is idle while the link
  * is lost gives up at the first request, and whoever has its time-out come first does so before the link is lost,
@@ -13,6 +11,8 @@ import { readsOfStays, type Stay, staysOf } from './views.ts';
 export function suspectsLostLeaders(): Checker {
   return {
     name: 'suspects-lost-leaders',
+    meaning: 'A node that loses its link to the leader gives that leader up at once, without waiting for a time-out.',
+    category: 'performance',
     reads: [...readsOfStays, 'armed-stop', 'proposed'],
 
     check(history) {

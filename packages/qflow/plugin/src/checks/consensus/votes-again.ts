@@ -1,13 +1,11 @@
 import { type Checker, type DeedEvent, fail, inconclusive, isDeed, isNodeEvent, pass } from '@qflow/checkers';
 
-/**
- * Every harmed node votes again after it was healed.
- *
- * It is a validator once more, not only a process. Reads deeds `healed` with `{nodes}`, and node events `vote`.
- */
+/** It is a validator once more, not only a process. Reads deeds `healed` with `{nodes}`, and node events `vote`. */
 export function votesAgain(): Checker {
   return {
     name: 'votes-again',
+    meaning: 'Every harmed node votes again after it was healed.',
+    category: 'liveness',
     reads: ['vote'],
 
     check({ events }) {

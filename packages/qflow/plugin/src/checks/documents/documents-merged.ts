@@ -10,14 +10,13 @@ import {
 } from '@qflow/checkers';
 import { isKilledSince, mayBeGone } from '../emptied-disks.ts';
 
-/**
- * In the end every node shows every acknowledged change of every document, and nothing else.
- *
- * Reads operations `add` with one new entry, `remove` with one that is there, and `entries`, answered by a list of them, in the last phase.
- */
+/** Reads operations `add` with one new entry, `remove` with one that is there, and `entries`, answered by a list of them, in the last phase. */
 export function documentsMerged(): Checker {
   return {
     name: 'documents-merged',
+    meaning: 'In the end every node shows every acknowledged change of every document, and nothing else.',
+    category: 'durability',
+    advice: 'Have the nodes exchange missing changes after a partition, and keep the changes of both sides.',
 
     check(history) {
       const all = operations(history);

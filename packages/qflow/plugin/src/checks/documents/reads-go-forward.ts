@@ -10,14 +10,14 @@ import {
 } from '@qflow/checkers';
 
 /**
- * A node goes on showing what it has shown of a document, until somebody removes or replaces that.
- *
  * These are monotonic reads. A node that was stopped in between may have lost what it had not synced. Reads operations `entries`, `remove` and `title`, and the
  * node events `started`.
  */
 export function readsGoForward(): Checker {
   return {
     name: 'reads-go-forward',
+    meaning: 'A node goes on showing what it has shown of a document, until somebody removes or replaces that.',
+    category: 'safety',
     isFinalOnceFailed: true,
     reads: ['started'],
 

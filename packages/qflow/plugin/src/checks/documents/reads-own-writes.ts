@@ -1,14 +1,13 @@
 import { type Checker, fail, inconclusive, linesOf, operations, pass } from '@qflow/checkers';
 import { mayBeGone } from '../emptied-disks.ts';
 
-/**
- * A node shows the changes of documents that it has acknowledged, also after a crash and before any peer could remind it.
- *
- * Reads operations `add`, `remove` and `entries`, and the deeds that empty a disk.
- */
+/** Reads operations `add`, `remove` and `entries`, and the deeds that empty a disk. */
 export function readsOwnWrites(): Checker {
   return {
     name: 'reads-own-writes',
+    meaning:
+      'A node shows the changes of documents that it has acknowledged, also after a crash and before any peer could remind it.',
+    category: 'safety',
 
     check(history) {
       const all = operations(history);

@@ -13,8 +13,6 @@ import {
 import { mayBeGone } from '../emptied-disks.ts';
 
 /**
- * A value that an acknowledged change has replaced never comes back.
- *
  * Of titles that nodes gave a document at the same time any may stay. Whoever renames a document at a node replaces
  * every title that was acknowledged there before, whatever its clock says. Reads operations `rename`, each with one
  * new title, and `title`, and the deeds of a `partition`, on both sides of which one document has to have been
@@ -23,6 +21,8 @@ import { mayBeGone } from '../emptied-disks.ts';
 export function replacedForGood(): Checker {
   return {
     name: 'replaced-for-good',
+    meaning: 'A value that an acknowledged change has replaced never comes back.',
+    category: 'safety',
 
     check(history) {
       const all = operations(history);

@@ -6,14 +6,12 @@ export interface ServesDocumentsApartOptions {
   readonly atLeast: number;
 }
 
-/**
- * While the cluster is cut in two, nodes on both sides accept changes to documents.
- *
- * Reads operations `add`, and the deeds that prove and heal a partition, which name the nodes that are cut off.
- */
+/** Reads operations `add`, and the deeds that prove and heal a partition, which name the nodes that are cut off. */
 export function servesDocumentsApart({ atLeast }: ServesDocumentsApartOptions): Checker {
   return {
     name: 'serves-documents-apart',
+    meaning: 'While the cluster is cut in two, nodes on both sides accept changes to documents.',
+    category: 'liveness',
 
     check(history) {
       const adds = operations(history).filter(({ f }) => f === 'add');

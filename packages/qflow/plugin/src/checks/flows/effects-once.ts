@@ -12,14 +12,16 @@ import {
 import { wrongEvents } from './received-events.ts';
 
 /**
- * Each effect of a completed flow stands in its log exactly once, and no effect stands there twice.
- *
  * Of flows that wait for events, each receives those published since it began, once and in their order.
  * Reads operations `start` with `{mark, log}` and `read` of the workload `flows`, and node events `execution-ended`.
  */
 export function effectsOnce(): Checker {
   return {
     name: 'effects-once',
+    meaning: 'Each effect of a completed flow stands in its log exactly once, and no effect stands there twice.',
+    category: 'safety',
+    advice:
+      'Give each request an identifier, and store it durably with the effect: a repeated request must get the first response.',
     isFinalOnceFailed: true,
     reads: ['execution-ended'],
 

@@ -3,14 +3,14 @@ import { field } from '../field.ts';
 import { runawaysIn, type ToldRunaway } from './runaways.ts';
 
 /**
- * Nodes end every runaway step at the limit that it was made to reach, and its execution fails.
- *
  * Reads the deed `steps.run-away`, and node events `step-finished` with `{outcome, which, used}`, `execution-started`
  * and `execution-ended`.
  */
 export function endsAtLimits(): Checker {
   return {
     name: 'ends-at-limits',
+    meaning: 'Nodes end every runaway step at the limit that it was made to reach, and its execution fails.',
+    category: 'safety',
     isFinalOnceFailed: true,
     reads: ['execution-started', 'execution-ended', 'step-finished'],
 

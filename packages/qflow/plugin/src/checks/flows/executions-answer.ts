@@ -5,14 +5,15 @@ type State = 'open' | 'paused' | 'over' | 'completed' | 'failed' | 'aborted';
 
 const ended: ReadonlySet<unknown> = new Set<State>(['over', 'completed', 'failed', 'aborted']);
 
-/**
- * What is said of an execution fits what was done to it: one that is paused stands still until somebody resumes it, and one that has ended
- * stays as it is.
- *
- * Reads operations `pause`, `resume`, `abort` and `inspect` of the workload `flows`.
- */
+/** Reads operations `pause`, `resume`, `abort` and `inspect` of the workload `flows`. */
 export function executionsAnswer(): Checker {
-  return { ...linearizable({ model: execution() as Model }), name: 'executions-answer' };
+  return {
+    ...linearizable({ model: execution() as Model }),
+    name: 'executions-answer',
+    meaning:
+      'What is said of an execution fits what was done to it: one that is paused stands still until somebody resumes it, and one that has ended stays as it is.',
+    category: 'safety',
+  };
 }
 
 const execution = (): Model<State> => ({

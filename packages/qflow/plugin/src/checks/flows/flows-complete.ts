@@ -7,14 +7,14 @@ export interface FlowsCompleteOptions {
 }
 
 /**
- * Every flow completes within the bound, and all nodes report the same ending.
- *
  * What was started too late to be judged is left out, and so is what was to run away. Reads node events
  * `execution-started` with `{execution}`, and `execution-ended` with `{execution, status, height}`.
  */
 export function flowsComplete({ withinMs }: FlowsCompleteOptions): Checker {
   return {
     name: 'flows-complete',
+    meaning: 'Every flow completes within the bound, and all nodes report the same ending.',
+    category: 'liveness',
     timing: true,
     reads: ['execution-started', 'execution-ended'],
 

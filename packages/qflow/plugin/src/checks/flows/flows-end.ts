@@ -10,8 +10,6 @@ export interface FlowsEndOptions {
 }
 
 /**
- * Most flows have ended when the run ends, and none stays behind while many later ones end.
- *
  * It asks for no time, and leaves room for those that are still under way on a busy machine, which makes all of them
  * late. Runaways are left out. Reads node events `execution-started` and `execution-ended` with `{execution}`, and the
  * phase `recovery`.
@@ -19,6 +17,8 @@ export interface FlowsEndOptions {
 export function flowsEnd({ share, overtakenBy }: FlowsEndOptions): Checker {
   return {
     name: 'flows-end',
+    meaning: 'Most flows have ended when the run ends, and none stays behind while many later ones end.',
+    category: 'liveness',
     reads: ['execution-started', 'execution-ended'],
 
     check(history) {

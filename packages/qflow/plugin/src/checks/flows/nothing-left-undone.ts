@@ -1,14 +1,12 @@
 import { flowSteps } from '@qflow/chaos-core';
 import { type Checker, FINAL_READS, fail, inconclusive, isPhase, linesOf, operations, pass } from '@qflow/checkers';
 
-/**
- * After a long idle time, every execution that nobody paused or aborted has ended, and listens no more.
- *
- * Reads operations `start`, `pause`, `abort`, `signal` and `read` of the workload `flows`, and the phase `final-reads`.
- */
+/** Reads operations `start`, `pause`, `abort`, `signal` and `read` of the workload `flows`, and the phase `final-reads`. */
 export function nothingLeftUndone({ afterMs }: { readonly afterMs: number }): Checker {
   return {
     name: 'nothing-left-undone',
+    meaning: 'After a long idle time, every execution that nobody paused or aborted has ended, and listens no more.',
+    category: 'liveness',
 
     check(history) {
       const all = operations(history);

@@ -17,14 +17,15 @@ import { field } from '../field.ts';
 const DRIFT = 1.06;
 
 /**
- * A drawn flow takes as long as its waits and backoffs say: never less, and not much more once the cluster has recovered.
- *
  * Reads operations `launch`, node events `execution-ended` and the phase `final-reads`.
  * @param spareMs for all that is not waiting
  */
 export function programsKeepTime({ spareMs }: { readonly spareMs: number }): Checker {
   return {
     name: 'programs-keep-time',
+    meaning:
+      'A drawn flow takes as long as its waits and backoffs say: never less, and not much more once the cluster has recovered.',
+    category: 'safety',
 
     check(history) {
       const wellNs = history.events.find((one) => isPhase(one) && one.phase === FINAL_READS)?.time ?? Infinity;

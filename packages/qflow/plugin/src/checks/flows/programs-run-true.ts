@@ -1,14 +1,13 @@
 import type { Program } from '@qflow/chaos-core';
 import { type Checker, FINAL_READS, fail, inconclusive, linesOf, operations, pass } from '@qflow/checkers';
 
-/**
- * Each drawn flow takes the way that its steps, retries, conditions and branches say, and comes to its end.
- *
- * Reads operations `launch`, whose value lists the marks that the flow has to leave, and `read` of these marks.
- */
+/** Reads operations `launch`, whose value lists the marks that the flow has to leave, and `read` of these marks. */
 export function programsRunTrue(): Checker {
   return {
     name: 'programs-run-true',
+    meaning:
+      'Each drawn flow takes the way that its steps, retries, conditions and branches say, and comes to its end.',
+    category: 'safety',
 
     check(history) {
       const all = operations(history);

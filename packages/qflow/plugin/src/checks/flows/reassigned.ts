@@ -7,14 +7,13 @@ export interface ReassignedOptions {
   readonly withinMs: number;
 }
 
-/**
- * When an executor stops, another node takes up its step within the bound, unless the flow ends without it.
- *
- * Reads node events `armed-stop` at a `step-started`, `step-reassigned` and `execution-ended` with `{execution}`.
- */
+/** Reads node events `armed-stop` at a `step-started`, `step-reassigned` and `execution-ended` with `{execution}`. */
 export function reassigned({ withinMs }: ReassignedOptions): Checker {
   return {
     name: 'reassigned',
+    meaning:
+      'When an executor stops, another node takes up its step within the bound, unless the flow ends without it.',
+    category: 'liveness',
     timing: true,
     reads: ['armed-stop', 'step-started', 'step-reassigned', 'execution-ended'],
 

@@ -1,14 +1,12 @@
 import { type Checker, fail, inconclusive, isNodeEvent, linesOf, operations, pass } from '@qflow/checkers';
 import { field } from '../field.ts';
 
-/**
- * No execution runs a version of its flow that another had replaced before it was asked for.
- *
- * Reads operations `create` and `start` of the workload `flows`, and node events `execution-started` with `{execution, version}`.
- */
+/** Reads operations `create` and `start` of the workload `flows`, and node events `execution-started` with `{execution, version}`. */
 export function runsLatestVersion(): Checker {
   return {
     name: 'runs-latest-version',
+    meaning: 'No execution runs a version of its flow that another had replaced before it was asked for.',
+    category: 'safety',
     isFinalOnceFailed: true,
     reads: ['execution-started'],
 

@@ -7,14 +7,14 @@ export interface StepsBoundedOptions {
 }
 
 /**
- * Nodes refuse further flows once more steps wait than the bound allows.
- *
  * Reads node events `steps-waiting` with `{steps}`, by which honest nodes tell that they have twice as many as ever
  * before, and the deed `steps.abort` with `{refused}`.
  */
 export function stepsBounded({ within }: StepsBoundedOptions): Checker {
   return {
     name: 'steps-bounded',
+    meaning: 'Nodes refuse further flows once more steps wait than the bound allows.',
+    category: 'performance',
     isFinalOnceFailed: true,
     reads: ['steps-waiting'],
 

@@ -6,14 +6,12 @@ interface Times extends Evidence {
   readonly steppedBackMs: number;
 }
 
-/**
- * The kernel gives threads that run steps less time than the thread that votes and answers.
- *
- * Reads the proof of the fault `busy-steps`, with the time of each node's threads.
- */
+/** Reads the proof of the fault `busy-steps`, with the time of each node's threads. */
 export function stepsStepBack(): Checker {
   return {
     name: 'steps-step-back',
+    meaning: 'The kernel gives threads that run steps less time than the thread that votes and answers.',
+    category: 'performance',
 
     check({ events }) {
       const proofs = events.filter(isDeed).filter(({ f, phase }) => f === 'busy-steps' && phase === 'proved');

@@ -2,14 +2,14 @@ import { flowSteps } from '@qflow/chaos-core';
 import { type Checker, fail, inconclusive, operations, pass } from '@qflow/checkers';
 
 /**
- * The logs hold what the steps of flows truly come to.
- *
  * Each step adds the mark of its execution and its own name, which
  * the check works out again from what was asked for. Reads operations `start` with `{mark, log}` and `read` of the workload `flows`.
  */
 export function trueResults(): Checker {
   return {
     name: 'true-results',
+    meaning: 'The logs hold what the steps of flows truly come to.',
+    category: 'safety',
     isFinalOnceFailed: true,
 
     check(history) {

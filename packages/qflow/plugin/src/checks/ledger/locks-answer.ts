@@ -9,15 +9,16 @@ interface Lock {
   readonly renewals: number;
 }
 
-/**
- * Every answer about a lock is the one that a single lock would give: a new holder has a greater token, renewals count, and whoever
- * holds the lock no more can neither renew nor release it, nor write under it.
- *
- * Reads operations `acquire`, `renew`, `release` and `write-under` of the workload `locks`.
- */
+/** Reads operations `acquire`, `renew`, `release` and `write-under` of the workload `locks`. */
 export function locksAnswer(): Checker {
   const model = answering<Lock>('lock', { held: null, token: 0, renewals: 0 }, answers);
-  return { ...linearizable({ model: model as Model }), name: 'locks-answer' };
+  return {
+    ...linearizable({ model: model as Model }),
+    name: 'locks-answer',
+    meaning:
+      'Every answer about a lock is the one that a single lock would give: a new holder has a greater token, renewals count, and whoever holds the lock no more can neither renew nor release it, nor write under it.',
+    category: 'safety',
+  };
 }
 
 const underToken =

@@ -2,14 +2,14 @@ import { MISMATCH } from '@qflow/chaos-core';
 import { type Checker, fail, inconclusive, operations, pass } from '@qflow/checkers';
 
 /**
- * Whatever becomes of a lock's holder, another client writes under the lock within the bound.
- *
  * Reads operations `guarded-write`, refused as a mismatch where another took the lock before its holder wrote: without
  * one such, no lock was ever left behind.
  */
 export function locksComeFree({ withinMs }: { readonly withinMs: number }): Checker {
   return {
     name: 'locks-come-free',
+    meaning: "Whatever becomes of a lock's holder, another client writes under the lock within the bound.",
+    category: 'liveness',
     timing: true,
 
     check(history) {

@@ -6,14 +6,15 @@ interface Register {
   readonly version: number;
 }
 
-/**
- * Every change gives a register its next version. A change whose condition fails says what is there.
- *
- * Reads operations `look`, `put`, `put-if-value` and `put-if-version` of the workload `everything`.
- */
+/** Reads operations `look`, `put`, `put-if-value` and `put-if-version` of the workload `everything`. */
 export function versionsAnswer(): Checker {
   const model = answering<Register>('versioned-register', { value: null, version: 0 }, answers);
-  return { ...linearizable({ model: model as Model }), name: 'versions-answer' };
+  return {
+    ...linearizable({ model: model as Model }),
+    name: 'versions-answer',
+    meaning: 'Every change gives a register its next version. A change whose condition fails says what is there.',
+    category: 'safety',
+  };
 }
 
 function put(before: Register, { value }: Pick<Register, 'value'>): readonly [Register, unknown] {

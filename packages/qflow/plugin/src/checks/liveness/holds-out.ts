@@ -19,14 +19,15 @@ const quietNs = 5e9;
 const spoiling: ReadonlySet<string> = new Set(['disks.wipe', 'disks.flip', 'disks.damage-blocks']);
 
 /**
- * While a fault lasts that the system promises to survive, the healthy nodes catch up, agree, and answer every read.
- *
  * Reads the deeds, node events `document-received`, and `besieged` with `{height, reached, waitedMs, sick, tolerated}`, and the reads that follow them under harm.
  * Where sick nodes and lost disks are too many together, only the documents have to agree.
  */
 export function holdsOut(): Checker {
   return {
     name: 'holds-out',
+    meaning:
+      'While a fault lasts that the system promises to survive, the healthy nodes catch up, agree, and answer every read.',
+    category: 'liveness',
 
     check(history) {
       const looks = history.events.filter(isNodeEvent).filter(({ event }) => event === 'besieged');

@@ -12,14 +12,15 @@ import { field } from '../field.ts';
 import { withBareQuorum } from './bare-quorum.ts';
 
 /**
- * While some nodes stay dead, the others come to the same documents and events, and make up for the copies of blocks.
- *
  * Reads the deeds, all operations, and node events `standing` with `{documents, delivered, blocks, of}`. It judges those that were
  * written `withinMs` after the last deed and the last request.
  */
 export function livingAgree({ withinMs }: { readonly withinMs: number }): Checker {
   return {
     name: 'living-agree',
+    meaning:
+      'While some nodes stay dead, the others come to the same documents and events, and make up for the copies of blocks.',
+    category: 'safety',
 
     check(history) {
       const all = operations(history);

@@ -19,14 +19,15 @@ export interface NobodyWaitsOptions {
 }
 
 /**
- * While nothing is harmed, nobody waits for an answer for long, also for that to what was asked under harm.
- *
  * Reads all operations, the deeds, and the phases `steady-state` and `recovery`: nothing is harmed from the first to the first deed, and from
  * the second on. Nor does it count as harm that as many nodes are dead as may be, while nothing else is done.
  */
 export function nobodyWaits({ withinMs, inLine = [] }: NobodyWaitsOptions): Checker {
   return {
     name: 'nobody-waits',
+    meaning:
+      'While nothing is harmed, nobody waits for an answer for long, also for that to what was asked under harm.',
+    category: 'liveness',
 
     check(history) {
       const endNs = history.events.at(-1)?.time ?? 0;

@@ -45,8 +45,6 @@ interface Sample {
 }
 
 /**
- * For each kind of failure, the median time to notice it and to serve again is within its budget.
- *
  * Of an executor: until the execution that it was at goes on or ends elsewhere. A pass tells the distributions in
  * `measured`. Reads the deeds `processes.*` and `proved`, and what nodes say: `armed-stop`, lost peers, changed views,
  * and of flows `step-started`, `step-reassigned`, `leg-committed` and `execution-ended`.
@@ -54,6 +52,8 @@ interface Sample {
 export function recoveryTimes({ budgets, samplesAtLeast }: RecoveryTimesOptions): Checker {
   return {
     name: 'recovery-times',
+    meaning: 'For each kind of failure, the median time to notice it and to serve again is within its budget.',
+    category: 'performance',
     timing: true,
     reads: ['armed-stop', ...detections, 'step-started', 'step-reassigned', 'leg-committed', 'execution-ended'],
 

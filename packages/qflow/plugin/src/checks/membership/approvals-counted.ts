@@ -2,14 +2,12 @@ import { type Checker, fail, inconclusive, linesOf, type Operation, operations, 
 
 type Counted = { readonly epoch: number; readonly approvals: number };
 
-/**
- * Each seat that approves a change counts once, and only in the epoch in which it did.
- *
- * Reads operations `approve` of a seat, answered by `{epoch, approvals}`.
- */
+/** Reads operations `approve` of a seat, answered by `{epoch, approvals}`. */
 export function approvalsCounted(): Checker {
   return {
     name: 'approvals-counted',
+    meaning: 'Each seat that approves a change counts once, and only in the epoch in which it did.',
+    category: 'safety',
     isFinalOnceFailed: true,
 
     check(history) {

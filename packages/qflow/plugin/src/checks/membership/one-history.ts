@@ -1,14 +1,12 @@
 import { type Checker, type Evidence, fail, inconclusive, isNodeEvent, type NodeEvent, pass } from '@qflow/checkers';
 import { field } from '../field.ts';
 
-/**
- * Honest nodes go from epoch to epoch by the same blocks, and none is stopped by another history.
- *
- * Reads node events `epoch-begun` `{epoch, digest}` and `halted` `{reason}`.
- */
+/** Reads node events `epoch-begun` `{epoch, digest}` and `halted` `{reason}`. */
 export function oneHistory(): Checker {
   return {
     name: 'one-history',
+    meaning: 'Honest nodes go from epoch to epoch by the same blocks, and none is stopped by another history.',
+    category: 'safety',
     isFinalOnceFailed: true,
     reads: ['epoch-begun', 'halted'],
 

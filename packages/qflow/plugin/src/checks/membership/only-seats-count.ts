@@ -3,8 +3,6 @@ import { type Checker, fail, inconclusive, isDeed, isNodeEvent, pass } from '@qf
 import { field } from '../field.ts';
 
 /**
- * Strangers count for nothing: they get no seat, no approval of theirs is taken for that of a seat, and no node talks to them as to a peer.
- *
  * Whoever sits approves nothing while they are there. Reads the deeds `strangers` (proved), `byzantine.strangers` and
  * `byzantine.strangers-gone` `{node, knocked, letIn, asked, counted}`, and node events `epoch-closed` `{seat}` and `change-approved`
  * `{seat, by}`.
@@ -12,6 +10,9 @@ import { field } from '../field.ts';
 export function onlySeatsCount(): Checker {
   return {
     name: 'only-seats-count',
+    meaning:
+      'Strangers count for nothing: they get no seat, no approval of theirs is taken for that of a seat, and no node talks to them as to a peer.',
+    category: 'safety',
     isFinalOnceFailed: true,
     reads: ['strangers-refused'],
 

@@ -28,14 +28,13 @@ const harms = {
   'busy steps': { begins: 'steps.run-away', ends: 'steps.abort', names: 'owner' },
 } as const;
 
-/**
- * While links are flooded or narrow, or steps take all processor time, no operation waits longer than the bound for the next final block.
- *
- * Reads the deeds that begin and end that harm, and node events `finalized`.
- */
+/** Reads the deeds that begin and end that harm, and node events `finalized`. */
 export function consensusNotStarved({ withinMs, under = 'a flood of the links' }: ConsensusNotStarvedOptions): Checker {
   return {
     name: 'consensus-not-starved',
+    meaning:
+      'While links are flooded or narrow, or steps take all processor time, no operation waits longer than the bound for the next final block.',
+    category: 'liveness',
     timing: true,
     reads: ['finalized'],
 

@@ -6,14 +6,14 @@ export interface QueuesBoundedOptions {
 }
 
 /**
- * What a node has to send never waits in a queue longer than the bound.
- *
  * Reads node events `queue-depth` with `{peer, traffic, bytes}`, by which honest nodes tell that a queue is twice as
  * long as ever before.
  */
 export function queuesBounded({ withinBytes }: QueuesBoundedOptions): Checker {
   return {
     name: 'queues-bounded',
+    meaning: 'What a node has to send never waits in a queue longer than the bound.',
+    category: 'performance',
     isFinalOnceFailed: true,
     sizing: true,
     reads: ['queue-depth'],

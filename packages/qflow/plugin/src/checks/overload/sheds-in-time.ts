@@ -5,14 +5,14 @@ import { type Checker, type Evidence, fail, inconclusive, isNodeEvent, pass } fr
 const shortFrom = 0.7;
 
 /**
- * A node that runs short of memory refuses new work before it has none left.
- *
  * Reads the deeds `little-memory` (proved) and `resources.give-back`, and the node events `pressure` with `{level,
  * resource}`.
  */
 export function shedsInTime(): Checker {
   return {
     name: 'sheds-in-time',
+    meaning: 'A node that runs short of memory refuses new work before it has none left.',
+    category: 'safety',
     reads: ['pressure'],
 
     check(history) {

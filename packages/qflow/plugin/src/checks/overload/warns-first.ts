@@ -1,13 +1,11 @@
 import { type Checker, type Evidence, fail, inconclusive, isDeed, isNodeEvent, pass } from '@qflow/checkers';
 
-/**
- * A node that runs out of something reports that it is degraded before it refuses work.
- *
- * Reads the node events `pressure` with `{level, resource}`; and that harm was proved.
- */
+/** Reads the node events `pressure` with `{level, resource}`; and that harm was proved. */
 export function warnsFirst(): Checker {
   return {
     name: 'warns-first',
+    meaning: 'A node that runs out of something reports that it is degraded before it refuses work.',
+    category: 'safety',
     reads: ['pressure'],
 
     check({ events }) {

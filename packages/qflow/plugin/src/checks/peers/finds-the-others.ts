@@ -7,14 +7,12 @@ export interface FindsTheOthersOptions {
   readonly withinMs: number;
 }
 
-/**
- * A node that was cut off from every quorum links to all its peers again, whoever spoke to it meanwhile.
- *
- * Reads the deeds that prove and undo a partition, and node events `started`, `peer-connected` and `peer-disconnected` `{peer}`.
- */
+/** Reads the deeds that prove and undo a partition, and node events `started`, `peer-connected` and `peer-disconnected` `{peer}`. */
 export function findsTheOthers({ withinMs }: FindsTheOthersOptions): Checker {
   return {
     name: 'finds-the-others',
+    meaning: 'A node that was cut off from every quorum links to all its peers again, whoever spoke to it meanwhile.',
+    category: 'recovery',
     timing: true,
     reads: ['started', 'peer-connected', 'peer-disconnected'],
 

@@ -2,14 +2,14 @@ import { partitionsOf } from '@qflow/chaos-core';
 import { type Checker, type Evidence, fail, inconclusive, isNodeEvent, pass } from '@qflow/checkers';
 
 /**
- * A node that starts while it is cut off from every quorum does not say that it reaches one.
- *
  * Until it does, its health is `degraded`. Reads node events `started` and `quorum-reached`, and the deeds that prove and heal a
  * partition, which name the nodes that are cut off.
  */
 export function knowsWhenAlone(): Checker {
   return {
     name: 'knows-when-alone',
+    meaning: 'A node that starts while it is cut off from every quorum does not say that it reaches one.',
+    category: 'safety',
     reads: ['started', 'quorum-reached'],
 
     check(history) {

@@ -18,14 +18,14 @@ export interface KnowsWhoIsGoneOptions {
 }
 
 /**
- * No node goes on counting a peer among those that it is linked to when that is gone.
- *
  * A node that may have been held up meanwhile is not judged, nor one that says that it fails. Reads the deeds, and node events
  * `started`, and `links` `{to}`, which the framework asks for twice a second.
  */
 export function knowsWhoIsGone({ withinMs }: KnowsWhoIsGoneOptions): Checker {
   return {
     name: 'knows-who-is-gone',
+    meaning: 'No node goes on counting a peer among those that it is linked to when that is gone.',
+    category: 'safety',
     reads: ['links', 'started'],
 
     check(history) {

@@ -21,14 +21,14 @@ export interface NoticesDeadPeersOptions {
 const awakeMs = 250;
 
 /**
- * Both ends of a connection that stays open and carries nothing report within the bound that they lost it.
- *
  * Time counts only while an end is heard of, so that a busy machine decides nothing. Reads the deeds `links.stall` and
  * `links.remove`, and node events `peer-connected` and `peer-disconnected` `{peer}`, the index of a node.
  */
 export function noticesDeadPeers({ withinMs }: NoticesDeadPeersOptions): Checker {
   return {
     name: 'notices-dead-peers',
+    meaning: 'Both ends of a connection that stays open and carries nothing report within the bound that they lost it.',
+    category: 'performance',
     reads: ['peer-connected', 'peer-disconnected'],
 
     check(history) {

@@ -13,14 +13,14 @@ export interface PeersComeBackOptions {
 const undoneBy = { 'hold-connections': 'resources.let-go', strangers: 'byzantine.strangers-gone' } as const;
 
 /**
- * Peers that lose a node link to it again, also while strangers crowd around it.
- *
  * Reads the deeds of the fault (proved) and of its undo, `links.reset` and `links.remove`, and what the node says of its links:
  * `peer-connected` and `peer-disconnected` with `{peer}`.
  */
 export function peersComeBack({ withinMs, under = 'hold-connections' }: PeersComeBackOptions): Checker {
   return {
     name: 'peers-come-back',
+    meaning: 'Peers that lose a node link to it again, also while strangers crowd around it.',
+    category: 'recovery',
     timing: true,
     reads: ['peer-connected', 'peer-disconnected'],
 

@@ -1,14 +1,15 @@
 import { type Checker, FINAL_READS, fail, inconclusive, type Operation, operations, pass } from '@qflow/checkers';
 
 /**
- * Whoever gets a block gets its right bytes. In the end every node gives every block that was acknowledged.
- *
  * Reads operations `keep`, and `fetch`, answered by `right`, `wrong`, or null where there is no such block. Meanwhile a
  * node may say that it reaches no holder. It may not say that a block is lost: no harm here takes all copies of one.
  */
 export function blocksTrue(): Checker {
   return {
     name: 'blocks-true',
+    meaning:
+      'Whoever gets a block gets its right bytes. In the end every node gives every block that was acknowledged.',
+    category: 'safety',
     isFinalOnceFailed: true,
 
     check(history) {

@@ -1,13 +1,11 @@
 import { type Checker, fail, inconclusive, isNodeEvent, linesOf, operations, pass } from '@qflow/checkers';
 
-/**
- * After a long idle time, pinned blocks lie on more disks than may fail, and unpinned ones on none.
- *
- * Reads operations `keep`, `pin` and `unpin`, answered by the name of the block, and node events `blocks-on-disk` with a list of names.
- */
+/** Reads operations `keep`, `pin` and `unpin`, answered by the name of the block, and node events `blocks-on-disk` with a list of names. */
 export function copiesAsPinned(): Checker {
   return {
     name: 'copies-as-pinned',
+    meaning: 'After a long idle time, pinned blocks lie on more disks than may fail, and unpinned ones on none.',
+    category: 'safety',
 
     check(history) {
       const disks = history.events.filter(isNodeEvent).filter(({ event }) => event === 'blocks-on-disk');

@@ -18,14 +18,14 @@ interface Disk {
 }
 
 /**
- * What a node wrote down outlives its death, and it goes on writing snapshots as its peers do.
- *
  * Reads node events `started`, `finalized`, `epoch-begun`, `snapshot-begun`, `snapshot-taken` and `snapshot-failed` with `{height}`,
  * and the deeds.
  */
 export function disksKeepPace(): Checker {
   return {
     name: 'disks-keep-pace',
+    meaning: 'What a node wrote down outlives its death, and it goes on writing snapshots as its peers do.',
+    category: 'safety',
     reads: ['snapshot-taken', 'started'],
 
     check({ events }) {

@@ -18,14 +18,13 @@ const spoiling: ReadonlySet<string> = new Set(['disks.wipe', 'damage-blocks', 'b
 const isScarce = (copies: NodeEvent): boolean =>
   (field(copies, 'at') as readonly string[]).length < Math.ceil(Number(field(copies, 'of')) / 3);
 
-/**
- * While every disk has what it was given, no node calls a block damaged, acknowledges one with too few copies, or denies it later.
- *
- * Reads operations `keep`, `pin`, `unpin` and `fetch`, node events `block-damaged`, `copies` and `started`, and the deeds.
- */
+/** Reads operations `keep`, `pin`, `unpin` and `fetch`, node events `block-damaged`, `copies` and `started`, and the deeds. */
 export function keepsSoundBlocks(): Checker {
   return {
     name: 'keeps-sound-blocks',
+    meaning:
+      'While every disk has what it was given, no node calls a block damaged, acknowledges one with too few copies, or denies it later.',
+    category: 'safety',
 
     check(history) {
       const untilIndex = history.events.find((one) => isDeed(one) && spoiling.has(one.f))?.index ?? Infinity;

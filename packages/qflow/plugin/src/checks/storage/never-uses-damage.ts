@@ -1,14 +1,15 @@
 import { type Checker, type DeedEvent, fail, inconclusive, isDeed, isNodeEvent, pass } from '@qflow/checkers';
 
 /**
- * A node never goes on over a damaged log without a word: it refuses to start, or reports the damage first.
- *
  * What it had acknowledged may be gone. Reads the deeds `disks.flip`, `disks.wipe` and `processes.restart` (a start
  * that succeeded) with `{node}`, and the node events `log-set-aside`, `started`, `finalized` and `vote`.
  */
 export function neverUsesDamage(): Checker {
   return {
     name: 'never-uses-damage',
+    meaning:
+      'A node never goes on over a damaged log without a word: it refuses to start, or reports the damage first.',
+    category: 'safety',
     reads: ['log-set-aside', 'started', 'finalized', 'vote'],
 
     check({ events }) {

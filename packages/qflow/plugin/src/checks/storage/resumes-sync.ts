@@ -10,8 +10,6 @@ import {
 } from '@qflow/checkers';
 
 /**
- * A node that dies while it fetches the state goes on with the pieces that it has, and finishes.
- *
  * To give a sync up and to say so is no fault: its peers may have dropped that snapshot. Reads the deed `disks.wipe`
  * and the node events `sync-started`, `chunk` `{index}`, `sync-resumed` `{have}`, `sync-abandoned` and
  * `sync-finished`.
@@ -19,6 +17,8 @@ import {
 export function resumesSync(): Checker {
   return {
     name: 'resumes-sync',
+    meaning: 'A node that dies while it fetches the state goes on with the pieces that it has, and finishes.',
+    category: 'liveness',
     reads: ['sync-started', 'chunk', 'sync-resumed', 'sync-abandoned', 'sync-finished'],
 
     check({ events }) {

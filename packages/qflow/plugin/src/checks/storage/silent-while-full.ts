@@ -23,14 +23,15 @@ export interface SilentWhileFullOptions {
 }
 
 /**
- * A node whose disk is full neither votes, proposes nor answers, and reports that it is full.
- *
  * Reads the deeds `full-disk` (proved, with `{evidence: {says}}`), `disks.free`, `processes.kill` and `processes.terminate`, the node
  * events `vote`, `proposed` and `storage-failed`, and which node answered what was asked for meanwhile.
  */
 export function silentWhileFull({ isBusy = true }: SilentWhileFullOptions = {}): Checker {
   return {
     name: 'silent-while-full',
+    meaning: 'A node whose disk is full neither votes, proposes nor answers, and reports that it is full.',
+    category: 'safety',
+    advice: 'Have a node stop voting and answering as soon as a write to its disk fails.',
     reads: ['vote', 'proposed', 'storage-failed'],
 
     check(history) {

@@ -1,14 +1,14 @@
 import { type Checker, inconclusive, isNodeEvent, pass } from '@qflow/checkers';
 
 /**
- * At least one node came back by fetching a snapshot, since its peers had dropped the older blocks.
- *
  * A run in which none did says nothing about that way back. Reads the node events `snapshot-taken` and `sync-finished`
  * with `{height}`.
  */
 export function syncsBySnapshot(): Checker {
   return {
     name: 'syncs-by-snapshot',
+    meaning: 'At least one node came back by fetching a snapshot, since its peers had dropped the older blocks.',
+    category: 'recovery',
     reads: ['snapshot-taken', 'sync-finished'],
 
     check({ events }) {

@@ -1,0 +1,32 @@
+import type { Liveness } from '../result/result.ts';
+import type { Explanation } from './explain.ts';
+import { BACK_TO_STEADY_STATE, SERVES_UNDER_HARM, STARTS_AGAIN } from './judge.ts';
+
+/** The checks that the framework adds to every experiment. */
+export const frameworkChecks = (liveness: Liveness | null): readonly Explanation[] => [
+  {
+    name: BACK_TO_STEADY_STATE,
+    meaning: 'After the faults the system returns to its steady state, within the bound.',
+    category: 'recovery',
+    advice: () => (liveness === null || liveness.madeProgress ? undefined : standstillAdvice(liveness)),
+  },
+  {
+    name: SERVES_UNDER_HARM,
+    meaning: 'Some requests succeed during faults that the system should survive.',
+    category: 'liveness',
+  },
+  {
+    name: STARTS_AGAIN,
+    meaning: 'A node that was stopped starts again with its stored data.',
+    category: 'recovery',
+  },
+];
+
+function standstillAdvice({ could, alive, able, needed }: Liveness): string {
+  if (could)
+    return 'Find out what the nodes waited for: enough of them were alive and connected, and they decided nothing.';
+  const idle = alive.filter((node) => !able.includes(node));
+  return idle.length > 0
+    ? `Read in the node logs why ${idle.join(', ')} ran and took no part: ${needed} nodes are needed, and ${able.length} were left.`
+    : `Read in the node logs why only ${alive.length} of the ${needed} needed nodes came back.`;
+}
