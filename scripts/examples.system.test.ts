@@ -50,6 +50,7 @@ test('the service of 15 lines is found to lose acknowledged writes, and the mend
 
 test.each([
   ['own-fault', 'test'],
+  ['own-plugin', 'test'],
   ['own-check', 'test'],
   ['own-protocol', 'test'],
   ['github-actions', 'chaos'],

@@ -1,5 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import {
+  cpSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -13,6 +14,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { isSupported } from './node-version.cjs';
+import { expectUndoneAfterKill, steps } from './tests/killed-example.ts';
 import { root } from './workspaces.ts';
 
 /** A user's own program: their experiment, run on virtual time. */
@@ -58,8 +60,9 @@ const settings = {
     module: 'nodenext',
     target: 'es2023',
     types: ['node'],
+    rewriteRelativeImportExtensions: true,
   },
-  files: ['program.ts'],
+  files: ['program.ts', 'own-plugin/plugin.ts'],
 };
 
 /** An empty project outside this checkout, where the one packed file is installed. */
@@ -139,6 +142,7 @@ test('a strict TypeScript program compiles against it, and runs an experiment of
     mkdirSync(join(project, 'node_modules/@types'), { recursive: true });
     symlinkSync(join(root, 'node_modules', types), join(project, 'node_modules', types));
   }
+  cpSync(join(root, 'examples/own-plugin'), join(project, 'own-plugin'), { recursive: true });
   writeFileSync(join(project, 'program.ts'), program);
   writeFileSync(join(project, 'tsconfig.json'), JSON.stringify(settings));
 
@@ -146,6 +150,20 @@ test('a strict TypeScript program compiles against it, and runs an experiment of
 
   expect(run(process.execPath, ['program.js'])).toBe('nodes/mine pass\nprocesses\n');
 });
+
+test('init names the JSON Schema in the package', () => {
+  run('npx', ['qflow-chaos', 'init']);
+
+  expect(readFileSync(join(project, 'chaos.yaml'), 'utf8')).toContain('$schema=./node_modules/qflow-chaos/dist/');
+});
+
+test.for(steps)("the watchdog undoes a plugin's fault after SIGKILL %s", (step) =>
+  expectUndoneAfterKill(project, step, 'watchdog'),
+);
+
+test.for(['after the injection', 'before undo'] as const)('recover undoes it after SIGKILL of both %s', (step) =>
+  expectUndoneAfterKill(project, step, 'recover'),
+);
 
 test('its search begins with the corpus of Qflow', () => {
   const search = ['explore', 'distributed/everything', '--for', '1ms', '--corpus', 'corpus.json'];

@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
@@ -31,6 +31,18 @@ test('takes over how the package of the folder is started', async () => {
   await init('chaos.yaml', io());
 
   expect(written()).toContain('start: node dist/main.js --port {port}');
+});
+
+test('names the schema of the installed package for editors, or writes one', async () => {
+  await init('chaos.yaml', io());
+  expect(written()).toContain('# yaml-language-server: $schema=./chaos.schema.json\n');
+  expect(JSON.parse(readFileSync(join(directory, 'chaos.schema.json'), 'utf8'))).toHaveProperty('properties.faults');
+
+  mkdirSync(join(directory, 'node_modules/qflow-chaos/dist'), { recursive: true });
+  writeFileSync(join(directory, 'node_modules/qflow-chaos/dist/chaos.schema.json'), '{}');
+  rmSync(join(directory, 'chaos.yaml'));
+  await init('chaos.yaml', io());
+  expect(written()).toContain('$schema=./node_modules/qflow-chaos/dist/chaos.schema.json\n');
 });
 
 test('changes no file that is there', async () => {

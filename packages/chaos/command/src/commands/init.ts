@@ -1,7 +1,8 @@
-import { readFileSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join, relative, resolve } from 'node:path';
 import { Misuse } from '@qflow/chaos-core';
 import { placeholders } from '@qflow/own-systems';
+import { installedSchema, schemaFileName, schemaText } from '../configuration/json-schema.ts';
 import type { Io } from '../io.ts';
 import { shellWord } from '../runs/shell-word.ts';
 
@@ -9,12 +10,18 @@ import { shellWord } from '../runs/shell-word.ts';
 export async function init(file: string, io: Pick<Io, 'workingDirectory' | 'out'>): Promise<number> {
   const path = resolve(io.workingDirectory, file);
   if (!/\.ya?ml$/.test(file)) throw new Misuse(file, `${file}: must be a .yaml file`);
+  const schema = installedSchema(dirname(path)) ?? join(dirname(path), schemaFileName);
+  const forEditors = `# yaml-language-server: $schema=./${relative(dirname(path), schema)}\n`;
   try {
-    writeFileSync(path, template(startIn(io.workingDirectory)), { flag: 'wx' });
+    writeFileSync(path, forEditors + template(startIn(io.workingDirectory)), { flag: 'wx' });
   } catch (thrown) {
     const { code, message } = thrown as NodeJS.ErrnoException;
     const why = code === 'EEXIST' ? 'is there already, and stays as it is; give another name' : message;
     throw new Misuse(file, `${file} ${why}`);
+  }
+  if (!existsSync(schema)) {
+    writeFileSync(schema, schemaText(), { flag: 'wx' });
+    io.out(`Wrote ${schemaFileName}, with which editors complete and check the file.\n`);
   }
   io.out(`Wrote ${file}. Say in it how to start and ask your nodes, then:\n`);
   io.out(`  qflow-chaos run --config ${shellWord(file)} --dry-run   print the plan\n`);
@@ -65,4 +72,7 @@ ${Object.entries(placeholders)
 # Suites (nodes, network) or single experiments; without them, all that fit. qflow-chaos list shows them.
 # experiments: [nodes]
 # environment: namespaces     # on Linux, also cuts, delays and loses packets between the nodes
+
+# Any tool is a fault; see docs/testing/faults-and-experiments.md.
+# faults: { hot-cpu: { inject: stress-ng --cpu 1, verify: pgrep -x stress-ng-cpu, undo: SIGTERM } }
 `;

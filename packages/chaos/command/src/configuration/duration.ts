@@ -6,13 +6,20 @@ const LEAST_BARE_MS = 1_000;
 
 const examples = 'such as 90s, 5m or 1500ms';
 
-/** A duration in a file: milliseconds, or a number with its unit. */
-export const duration = z
-  .union([z.number(), z.string()], `must be a time, ${examples}`)
-  .superRefine((said, context) => {
-    const message = whyNone(String(said).trim());
+const time = (why: (text: string) => string | null) =>
+  z.union([z.number(), z.string()], `must be a time, ${examples}`).superRefine((said, context) => {
+    const message = why(String(said).trim());
     if (message !== null) context.addIssue({ code: 'custom', message });
   });
+
+/** A duration in a file: milliseconds, or a number with its unit. */
+export const duration = time(whyNone);
+
+/** A duration that may be 0. */
+export const offset = time((text) => (millisecondsOf(text) === 0 ? null : whyNone(text)));
+
+/** NaN for a value that the schemas refuse. */
+export const millisecondsOf = (said: string | number): number => parseDuration(String(said), 'ms') ?? Number.NaN;
 
 function whyNone(text: string): string | null {
   const lastsMs = parseDuration(text, 'ms');

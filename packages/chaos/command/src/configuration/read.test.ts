@@ -49,7 +49,7 @@ test.each([
   [
     'a wrong entry of a list',
     'experiments:\n  - nodes\n  - 7\n',
-    'chaos.yaml:3:5: experiments.1: must be a text, and is 7',
+    'chaos.yaml:3:5: experiments.1: must be a text, or settings by name, of name, ',
   ],
   ['a duration that is none', 'duration: [1]\n', 'chaos.yaml:1:11: duration: must be a time, such as 90s'],
   [

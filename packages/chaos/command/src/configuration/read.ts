@@ -1,5 +1,6 @@
 import { Misuse } from '@qflow/chaos-core';
 import { writtenSystemSchema } from '@qflow/own-systems';
+import type * as z from 'zod';
 import type { Io } from '../io.ts';
 import { suggestion } from '../nearest.ts';
 import { credentialsIn } from '../secrets/credentials.ts';
@@ -63,7 +64,7 @@ function wrongIn(
   said: unknown,
   within: Path,
 ): Wrong | undefined {
-  const issues = schema.safeParse(said, { error: () => UNSAID }).error?.issues ?? [];
+  const issues = schema.safeParse(said, { error: () => UNSAID }).error?.issues.flatMap(withinUnion) ?? [];
   // A name that is misspelt is missing as well: that it is there tells more.
   const issue = issues.find(({ code }) => code === 'unrecognized_keys') ?? issues[0];
   if (issue === undefined) return undefined;
@@ -86,6 +87,16 @@ function wrongIn(
   return { path, isKey: false, message: `${path.length > 0 ? path.join('.') : 'the configuration'}: ${message}` };
 }
 
+/** Where one alternative has the type of the value, its issues say more than the union's. */
+function withinUnion(issue: z.core.$ZodIssue): readonly z.core.$ZodIssue[] {
+  if (issue.code !== 'invalid_union' || issue.message !== UNSAID) return [issue];
+  const [only, ...others] = issue.errors.filter(
+    (all) => !all.some(({ code, path }) => code === 'invalid_type' && path.length === 0),
+  );
+  if (only === undefined || others.length > 0) return [issue];
+  return only.flatMap((inner) => withinUnion({ ...inner, path: [...issue.path, ...inner.path] }));
+}
+
 /** In place of what the schema's library would say, where the schema has no words of its own. */
 const UNSAID = '(unsaid)';
 
@@ -93,7 +104,7 @@ const valueAt = (said: unknown, path: Path): unknown =>
   path.reduce((value, part) => (value as Readonly<Record<string | number, unknown>> | null | undefined)?.[part], said);
 
 /** Where people keep what nobody else may read. */
-const secretive: ReadonlySet<string | number> = new Set(['alerts', 'probes', 'target']);
+const secretive: ReadonlySet<string | number> = new Set(['alerts', 'faults', 'probes', 'target']);
 
 /** A value that stands in one line tells what is wrong with it. */
 function whatIs(value: unknown, [first = '']: Path): string {

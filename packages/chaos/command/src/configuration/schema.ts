@@ -1,6 +1,8 @@
 import { settingsSchema } from '@qflow/chaos-core';
 import * as z from 'zod';
 import { duration } from './duration.ts';
+import { experimentSchema } from './experiments.ts';
+import { faultsSchema } from './faults.ts';
 import { safetyFields } from './safety.ts';
 
 /** The settings of `ChaosTestConfig`. What is absent is left to variables and defaults, so nothing is filled in. */
@@ -11,7 +13,10 @@ export const configurationSchema = z.strictObject({
   ...settings.shape,
   /** Files, from this file's directory, or packages. */
   plugins: z.array(z.string().min(1)).optional(),
-  experiments: z.array(z.string()).optional(),
+  /** For editors of JSON files. */
+  $schema: z.string().optional(),
+  faults: faultsSchema.optional(),
+  experiments: z.array(z.union([z.string(), experimentSchema])).optional(),
   environment: z.string().optional(),
   /** The name of a target, a file that exports one, or a description; what a description says is checked by its own schema. */
   target: z.union([z.string(), z.looseObject({})], 'must name a target, or describe one').optional(),

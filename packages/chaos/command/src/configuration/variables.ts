@@ -50,9 +50,11 @@ export function withVariables(
     return expanded.some((word, at) => word !== words[at]) ? expanded : command;
   }
 
-  /** Nodes inherit almost no variables: a script gets those that it names, and expands them itself. */
-  function forScripts({ start, upgrade }: Fields): Fields {
-    const scripts = [start, upgrade].map(argumentsOf).flatMap((words) => words.filter((_, at) => isScript(words, at)));
+  /** Programs inherit almost no variables: a script gets those that it names, and expands them itself. */
+  function forScripts({ start, upgrade, inject, verify, undo }: Fields): Fields {
+    const scripts = [start, upgrade, inject, verify, undo]
+      .map(argumentsOf)
+      .flatMap((words) => words.filter((_, at) => isScript(words, at)));
     const names = scripts.flatMap(namesIn).filter((name) => Object.hasOwn(variables, name));
     return Object.fromEntries(names.map((name) => [name, variables[name]]));
   }
@@ -71,7 +73,7 @@ export function withVariables(
     const fields = Object.fromEntries(
       Object.entries(value).map(([key, part]) => [key, inValue(part, [...path, key], scope)]),
     );
-    const passed = path.join('.') === 'target' ? forScripts(value) : {};
+    const passed = path.join('.') === 'target' || (path[0] === 'faults' && path.length === 2) ? forScripts(value) : {};
     const { env: own = {} } = fields;
     return Object.keys(passed).length > 0 && isFields(own) ? { ...fields, env: { ...passed, ...own } } : fields;
   }
@@ -84,7 +86,7 @@ const MAX_DEPTH = 12;
 
 /** No words for a malformed command: the schema reports it. */
 function argumentsOf(command: unknown): readonly string[] {
-  if (Array.isArray(command)) return command.every((word) => typeof word === 'string') ? command : [];
+  if (Array.isArray(command)) return command.every((word) => typeof word !== 'object') ? command.map(String) : [];
   try {
     return typeof command === 'string' ? wordsOf(command) : [];
   } catch {

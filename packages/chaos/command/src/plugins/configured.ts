@@ -2,6 +2,7 @@ import { dirname, resolve } from 'node:path';
 import { Misuse } from '@qflow/chaos-core';
 import type { Catalogues } from '../catalogues.ts';
 import { openConfiguration } from '../configuration/document.ts';
+import { withFilePlugin } from '../configuration/file-plugin.ts';
 import { readConfiguration } from '../configuration/read.ts';
 import type { Io } from '../io.ts';
 import { loadPlugin } from './load.ts';
@@ -15,14 +16,16 @@ export async function withPlugins(
   if (config === undefined) return known;
   const file = readConfiguration(config, io.workingDirectory, io.environment);
   const path = resolve(io.workingDirectory, config);
+  const { placeOf } = openConfiguration(config, io.workingDirectory);
   let { registry } = known;
   for (const [index, specifier] of (file.plugins ?? []).entries()) {
-    const where = `${openConfiguration(config, io.workingDirectory).placeOf(['plugins', index])}: plugins: ${specifier}`;
+    const where = `${placeOf(['plugins', index])}: plugins: ${specifier}`;
     try {
       registry = registry.with(await loadPlugin(specifier, dirname(path), where));
     } catch (thrown) {
       throw new Misuse(specifier, `${where}: ${thrown instanceof Error ? thrown.message : String(thrown)}`);
     }
   }
+  registry = withFilePlugin(registry, file, dirname(path), placeOf);
   return registry === known.registry ? known : { ...known, registry, config: path };
 }

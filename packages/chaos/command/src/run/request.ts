@@ -110,7 +110,8 @@ export async function resolveRequest(
   const { target, name: targetName } = chosenOne;
   const settings = settingsOf(flags, io.environment, file);
   const seed = flags.seed === undefined ? (file.seed ?? randomInt(greatestSeed + 1)) : seedOf(flags.seed);
-  const named = names.length > 0 ? names : (file.experiments ?? []);
+  const named =
+    names.length > 0 ? names : (file.experiments ?? []).map((one) => (typeof one === 'string' ? one : one.name));
   /** What a flag or an argument says is not from the file. */
   const told = <Value>(setting: keyof Configuration, isSaidElsewhere: boolean, use: () => Value): Value =>
     fromFile(isSaidElsewhere ? undefined : flags.config, io.workingDirectory, [setting], use);

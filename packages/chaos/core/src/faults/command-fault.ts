@@ -62,6 +62,7 @@ export function commandFault(options: CommandFaultOptions): Fault {
       verify: line(verify),
       undo: undo === 'SIGTERM' ? 'SIGTERM to inject' : line(undo),
     },
+    wording: { nodes: `hit by ${name}` },
     describe: () => `inject ${name} into ${describeSelection(nodes)}`,
 
     async inject(cluster, victims, healing) {

@@ -22,12 +22,20 @@ function either<One, Other, InOne, InOther>(
   one: z.ZodType<One, InOne>,
   other: z.ZodType<Other, InOther>,
 ): z.ZodType<One | Other, InOne | InOther> {
-  const read = z.unknown().transform((said, context): One | Other => {
-    const found = (isOne(said) ? one : other).safeParse(said);
-    if (found.success) return found.data;
-    context.issues.push(...found.error.issues.map((issue) => ({ ...issue, input: said }) as never));
-    return z.NEVER;
-  });
+  const forEditors = {
+    get anyOf() {
+      return z.toJSONSchema(z.union([one, other]), { target: 'draft-7', io: 'input', unrepresentable: 'any' }).anyOf;
+    },
+  };
+  const read = z
+    .unknown()
+    .meta(forEditors)
+    .transform((said, context): One | Other => {
+      const found = (isOne(said) ? one : other).safeParse(said);
+      if (found.success) return found.data;
+      context.issues.push(...found.error.issues.map((issue) => ({ ...issue, input: said }) as never));
+      return z.NEVER;
+    });
   return read as z.ZodType<One | Other> as z.ZodType<One | Other, InOne | InOther>;
 }
 
