@@ -9,7 +9,10 @@ export async function seenRunning(
   withinMs: number,
 ): Promise<FaultRecord['healed']> {
   if (processes === undefined) {
-    return { proved: false, reason: 'the environment does not show the state of processes' };
+    return {
+      proved: false,
+      reason: 'the environment does not show the state of processes, so the fault needs a proveHealed',
+    };
   }
   try {
     const states = await bounded(clock, withinMs, 'looking at the processes', () =>

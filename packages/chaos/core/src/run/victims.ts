@@ -166,9 +166,10 @@ export class Victims {
   async #nodesDown(): Promise<readonly string[]> {
     const { processes, nodes } = this.#options.cluster;
     if (processes === undefined) {
-      throw new HarmForbidden(
-        'this cluster does not show the state of its nodes, so nobody can tell how many are harmed',
-      );
+      // Without processes to look at, only a response shows that a node runs.
+      const seen = await this.#options.cluster.observe(this.#bounds.selectWithinMs);
+      const answering = seen.filter(({ answered }) => answered).map(({ node }) => node.name);
+      return nodes.map(({ name }) => name).filter((name) => !answering.includes(name));
     }
     const running = await Promise.all(
       nodes.map((node) =>
