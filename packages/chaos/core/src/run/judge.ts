@@ -163,7 +163,13 @@ function judgedRecovery(recovery: RecoveryOutcome, { liveness, experiment }: Fin
   const stalled = liveness === null || liveness.madeProgress ? '' : `; the system ${liveness.summary}`;
   const reason = `${recovery.withinMs} ms after the healing ${recovery.missing}${stalled}`;
   const evidence = [{ ...recovery }, ...(liveness === null ? [] : [{ ...liveness }])];
-  return { ...base, verdict: 'fail', reason: withHint(reason, 'within', experiment.terms?.promises), evidence };
+  return {
+    ...base,
+    isTimed: recovery.isRefusal !== true,
+    verdict: 'fail',
+    reason: withHint(reason, 'within', experiment.terms?.promises),
+    evidence,
+  };
 }
 
 /** A failover that never came fails only against a stated promise. Otherwise the question stays open. */

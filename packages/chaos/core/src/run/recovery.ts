@@ -61,8 +61,13 @@ export async function recovery(stage: Stage): Promise<void> {
   else if (promises === undefined) await reach('served', () => servedAgain(stage, startMs));
   else {
     const steady = await steadyService(stage);
-    if ('missing' in steady) missing = steady.missing;
-    else {
+    if ('missing' in steady) {
+      missing = steady.missing;
+      // Several nodes on a starved host may lose their leader again and again, and refuse for that reason.
+      if (steady.isRefusal && cluster.nodes.length === 1) {
+        stage.recovery = { isRecovered: false, missing, withinMs, reachedAfterMs, isRefusal: true };
+      }
+    } else {
       confirmingMs = tookMs() - steady.afterMs;
       reachedAfterMs.served = steady.afterMs;
     }

@@ -77,6 +77,8 @@ export type RecoveryOutcome = { readonly reachedAfterMs: Readonly<Record<string,
       readonly withinMs: number;
       /** What was still missing after a time in which every system comes to rest, wherever it runs. */
       readonly forGood?: string;
+      /** The system refused requests and was not merely late, so a starved host is no excuse. */
+      readonly isRefusal?: true;
     }
 );
 

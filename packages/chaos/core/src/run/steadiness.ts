@@ -7,6 +7,8 @@ export interface Sample {
   readonly atMs: number;
   /** Null while it is open. */
   readonly isServed: boolean | null;
+  /** Its response came long before the timeout. */
+  readonly isPrompt?: boolean;
 }
 
 interface Demand {
@@ -16,6 +18,11 @@ interface Demand {
   readonly withinMs: number;
   readonly baselineShare: number;
 }
+
+export type Steadiness =
+  | { readonly afterMs: number }
+  /** `isRefusal`: the system had served again, and then went back to prompt errors. */
+  | { readonly missing: string; readonly isRefusal: boolean };
 
 const SLICE_MS = 500;
 const kinds = ['writes', 'reads'] as const;
@@ -28,7 +35,7 @@ export function steadiness(
   samples: readonly Sample[],
   nowMs: number,
   { forMs, withinMs, baselineShare }: Demand,
-): { readonly afterMs: number } | { readonly missing: string } | null {
+): Steadiness | null {
   const knownMs = samples.reduce(
     (least, { atMs, isServed }) => (isServed === null ? Math.min(least, atMs) : least),
     nowMs,
@@ -39,7 +46,8 @@ export function steadiness(
   const outages = slices.map((slice) => kindBelow(baselineShare / 2, slice));
   const lastOutage = outages.findLastIndex((kind) => kind !== undefined);
   const firstGood = slices.findIndex((slice) => slice.length > 0 && slice.every(({ isServed }) => isServed));
-  const needed = Math.ceil(forMs / SLICE_MS) * (firstGood >= 0 && firstGood < lastOutage ? 2 : 1);
+  const hasRelapsed = firstGood >= 0 && firstGood < lastOutage;
+  const needed = Math.ceil(forMs / SLICE_MS) * (hasRelapsed ? 2 : 1);
 
   let lacking = outages[lastOutage];
   for (let first = lastOutage + 1; first * SLICE_MS <= withinMs; first++) {
@@ -52,6 +60,7 @@ export function steadiness(
   const lastMs = Math.round(failed.at(-1)?.atMs ?? 0);
   return {
     missing: `${lacking} are not served steadily: ${failed.length} of ${sent.length} failed, the last after ${lastMs} ms`,
+    isRefusal: hasRelapsed && failed.every(({ isPrompt }) => isPrompt),
   };
 }
 

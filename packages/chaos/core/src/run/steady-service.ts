@@ -2,7 +2,7 @@ import type { ClusterNode } from '../cluster/cluster.ts';
 import { isServed } from '../workloads/driver.ts';
 import { requestsFromNow } from './requests.ts';
 import type { Stage } from './stage.ts';
-import { type Sample, steadiness } from './steadiness.ts';
+import { type Sample, type Steadiness, steadiness } from './steadiness.ts';
 import { tellHoldings } from './tell-holdings.ts';
 
 /** Service has to last so long to count as steady. A shorter fault window shortens it. */
@@ -24,11 +24,9 @@ export async function readableNodes(stage: Stage, workloads: readonly string[]):
 }
 
 /** Waits until reads and writes are each served steadily. Resolves with the time at which that began, or with its lack. */
-export async function steadyService(
-  stage: Stage,
-): Promise<{ readonly afterMs: number } | { readonly missing: string }> {
+export async function steadyService(stage: Stage): Promise<Steadiness> {
   const { cluster, experiment, schedule, readable, cut } = stage;
-  const { ratePerSecond } = experiment.workload;
+  const { ratePerSecond, timeoutMs } = experiment.workload;
   const startNs = cluster.clock.nowNs();
   const sinceStartMs = (timeNs = cluster.clock.nowNs()): number => (timeNs - startNs) / 1e6;
   const demand = {
@@ -45,7 +43,9 @@ export async function steadyService(
     if (node !== undefined && probes.length <= (sinceStartMs() / 1_000) * (ratePerSecond / 2)) {
       const probe: Sample = { kind: 'reads', atMs: sinceStartMs(), isServed: null };
       probes.push(probe);
-      void reads(stage, node).then((isServed) => Object.assign(probe, { isServed }));
+      void reads(stage, node).then((isServed) =>
+        Object.assign(probe, { isServed, isPrompt: sinceStartMs() - probe.atMs < timeoutMs / 2 }),
+      );
     }
     await cluster.clock.sleep(POLL_MS, cut.signal);
 
@@ -53,11 +53,12 @@ export async function steadyService(
       ({ invocation, completion }): Sample => ({
         kind: invocation.f === 'read' ? 'reads' : 'writes',
         atMs: sinceStartMs(invocation.time),
+        isPrompt: completion !== undefined && (completion.time - invocation.time) / 1e6 < timeoutMs / 2,
         isServed: completion === undefined ? null : isServed(completion as Parameters<typeof isServed>[0]),
       }),
     );
     // A client that ignores its timeout must not hold up the verdict.
-    const overdueMs = sinceStartMs() - 2 * experiment.workload.timeoutMs;
+    const overdueMs = sinceStartMs() - 2 * timeoutMs;
     const samples = [...sent, ...probes].map((one) =>
       one.isServed === null && one.atMs < overdueMs ? { ...one, isServed: false } : one,
     );
