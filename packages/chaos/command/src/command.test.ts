@@ -260,6 +260,12 @@ test('a dry run tells harm, victims, limits and needs, and starts and makes noth
   expect(readdirSync(place)).toEqual([]);
 });
 
+test('the last line says how many experiments did not run, and why', async () => {
+  const { out } = await ran('run nodes/leader-failure --env simulation --blast-radius 0.05 --out out');
+
+  expect(out.trimEnd().split('\n').at(-1)).toContain('1 of 1 did not run: 1 too large for the blast radius');
+});
+
 test('a dry run says what would not run, and why', async () => {
   const { out } = await ran('run nodes/leader-failure --dry-run --blast-radius 0.05');
 

@@ -27,6 +27,7 @@ import { requestFor } from '../run/first-look.ts';
 import { fitting } from '../run/fitting.ts';
 import { listen } from '../run/interruption.ts';
 import { describeLeftover, leftoversOf, undoLeftovers } from '../run/leftovers.ts';
+import { notRunLine } from '../run/not-run.ts';
 import { plan } from '../run/plan.ts';
 import type { RunRequest } from '../run/request.ts';
 import { type RunDirectory, runDirectory, shownPath } from '../run/run-directory.ts';
@@ -66,7 +67,7 @@ async function runRequest(asked: RunRequest, flags: RunFlags, io: Io): Promise<n
   const keep = flags.keep === undefined ? null : keepOf(flags.keep);
   const failOn = failOnFrom(flags.failOn);
   const root = asked.out === undefined ? dirname(directory.path) : directory.path;
-  const { request, remarks, first } = await asOwnSystemAllows(asked);
+  const { request, remarks, first, obstacles = [] } = await asOwnSystemAllows(asked);
   const { experiments, environment, target, seed, mask } = request;
 
   const { compileSparingly, fileLever, stateDirectory } = await import('@qflow/environments');
@@ -144,7 +145,11 @@ async function runRequest(asked: RunRequest, flags: RunFlags, io: Io): Promise<n
     const exitCode = writtenDown(result, earlier, request, directory, io);
     await exportTelemetry(result, io.environment, console.note);
     if (keep !== null) prune(readHistory(root), keep);
-    return exitCode === result.exitCode ? exitCodeUnder(failOn, result, earlier, console.note) : exitCode;
+    const code = exitCode === result.exitCode ? exitCodeUnder(failOn, result, earlier, console.note) : exitCode;
+    const reasons = detailsOf(result).flatMap(({ verdict, reason }) => (verdict === 'not-runnable' ? [reason] : []));
+    const notRun = notRunLine([...obstacles, ...reasons], asked.experiments.length);
+    if (notRun !== null) console.note(notRun);
+    return code;
   } catch (thrown) {
     const { aborted, reason } = interruption.signal;
     if (aborted && reason instanceof Interrupted) {
@@ -161,6 +166,8 @@ async function runRequest(asked: RunRequest, flags: RunFlags, io: Io): Promise<n
 interface Allowed {
   readonly request: RunRequest;
   readonly remarks: readonly string[];
+  /** Why each experiment that was taken from the request cannot be run. */
+  readonly obstacles?: readonly string[];
   /** The first that can be run with a system that others made. */
   readonly first?: Experiment | undefined;
 }
@@ -171,12 +178,13 @@ async function asOwnSystemAllows(request: RunRequest): Promise<Allowed> {
   if (own === null) return { request, remarks: [] };
   const missing = own.program === undefined ? null : whyMissing(own.program);
   if (missing !== null) throw new Misuse('--target', `${own.program?.saidIn ?? targetName}: ${missing}`);
-  const { experiments, others, obstacle } = await fitting(request);
+  const { experiments, obstacles } = await fitting(request);
+  const others = obstacles.length;
   const [first] = experiments;
   if (!wantsAll || strict) return { request, remarks: [], first };
-  if (first === undefined) throw new Misuse('--target', `no experiment can be run with ${targetName}: ${obstacle}`);
+  if (first === undefined) throw new Misuse('--target', `no experiment can be run with ${targetName}: ${obstacles[0]}`);
   const remark = `Of ${experiments.length + others} experiments ${experiments.length} can be run with ${targetName}; --dry-run says why the others cannot`;
-  return { request: { ...request, experiments }, remarks: others === 0 ? [] : [remark], first };
+  return { request: { ...request, experiments }, remarks: others === 0 ? [] : [remark], first, obstacles };
 }
 
 /** Writes what was found out. Returns the exit code. */

@@ -1,16 +1,15 @@
 import { ChaosTestRunner, type Experiment } from '@qflow/chaos-core';
 import type { RunRequest } from './request.ts';
 
-/** Those of the experiments that can be run with this system here, how many cannot, and why the first of them. */
+/** Those of the experiments that can be run with this system here, and why each of the others cannot. */
 export async function fitting(
   request: Pick<
     RunRequest,
     'experiments' | 'environment' | 'target' | 'settings' | 'seed' | 'rules' | 'probes' | 'elsewhere'
   >,
-): Promise<{ readonly experiments: readonly Experiment[]; readonly others: number; readonly obstacle: string | null }> {
+): Promise<{ readonly experiments: readonly Experiment[]; readonly obstacles: readonly string[] }> {
   const runner = new ChaosTestRunner({ ...request, runId: 'fitting' });
   const obstacles = await Promise.all(request.experiments.map((experiment) => runner.unrunnable(experiment)));
   const experiments = request.experiments.filter((_, place) => obstacles[place] === null);
-  const obstacle = obstacles.find((one) => one !== null) ?? null;
-  return { experiments, others: request.experiments.length - experiments.length, obstacle };
+  return { experiments, obstacles: obstacles.filter((one) => one !== null) };
 }
