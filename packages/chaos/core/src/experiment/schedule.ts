@@ -33,11 +33,11 @@ export interface Schedule {
 
 /** Whether a run is long enough to repeat its timeline. Stretched that far, outages would outlast the stop conditions. */
 export function hasRounds(
-  { harmMs, configuration, isStorm }: Experiment,
+  { harmMs, configuration }: Experiment,
   { duration = 0 }: Pick<ChaosTestConfig, 'duration'>,
 ): boolean {
   if (configuration !== undefined) return configuration.hasRounds === true && duration > harmMs;
-  return isStorm !== true && duration >= 2 * harmMs;
+  return duration >= 2 * harmMs;
 }
 
 /**
