@@ -1,3 +1,4 @@
+export { NodeDidNotStart, startTimeoutMs } from './cluster/starting.ts';
 export type { Client, Outcome, PlannedOperation } from './cluster/client.ts';
 export { MISMATCH } from './cluster/client.ts';
 export type { Cluster, ClusterNode, Holdings, HostReading, Observation, RunClock } from './cluster/cluster.ts';

@@ -15,10 +15,12 @@ export interface ProcessIdentity {
   readonly startTime: string;
   readonly bootId: string;
   /**
-   * Whom it stands for besides itself, so that they are harmed and healed with it: all of the process group that began
-   * with it, as of a node that the run started; or those that it has started, and theirs. Absent: nobody.
+   * The processes that are signalled with it: its descendants, and with `group` also the process group that it leads, as a node
+   * that the run started does. Absent: none.
    */
   readonly reach?: 'group' | 'descendants';
+  /** A number that its descendants inherit. It finds daemons, which have left their parent. */
+  readonly tag?: string;
 }
 
 /** As the kernel (or the simulated world) sees it, never as the node says. */

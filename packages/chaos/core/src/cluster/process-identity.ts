@@ -6,4 +6,5 @@ export const processIdentitySchema = z.strictObject({
   startTime: z.string(),
   bootId: z.string(),
   reach: z.enum(['group', 'descendants']).exactOptional(),
+  tag: z.string().exactOptional(),
 });

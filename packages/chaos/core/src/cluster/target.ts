@@ -227,6 +227,8 @@ export interface AttachedCommand {
   readonly endpoint: string;
   /** How it is started again once it was killed. Absent: nothing may end it. */
   readonly start?: StartCommand;
+  /** The file that holds its pid. A restart brings it up to date. */
+  readonly pidFile?: string;
   /** Told of the process that has taken its place: the next run means that one. */
   onStart?(pid: number): void;
 }

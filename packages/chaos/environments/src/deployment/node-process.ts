@@ -1,17 +1,25 @@
-import { closeSync, createWriteStream, openSync } from 'node:fs';
-import type { ClusterNode, CommandSpecification, Listening, ProcessIdentity, ProcessState } from '@qflow/chaos-core';
-import { stateOf } from '../host/identity.ts';
-import { lastWords } from '../host/last-words.ts';
-import { NodeDidNotStart, NodeIsUp } from '../host/refusals.ts';
-import { giveWay } from '../host/scheduling/give-way.ts';
-import { signal } from '../host/signals.ts';
-import { type ProcessExit, type SpawnedProcess, spawnProcess } from '../host/spawned-process.ts';
+import {
+  type ClusterNode,
+  type CommandSpecification,
+  type Listening,
+  NodeDidNotStart,
+  type Observation,
+  type ProcessIdentity,
+  type ProcessState,
+} from '@qflow/chaos-core';
+import { followOutput } from '../host/last-words.ts';
+import { NodeIsUp } from '../host/refusals.ts';
+import { describeExit, type ProcessExit } from '../host/spawned-process.ts';
 import type { Program } from './network.ts';
+import { type NodeStart, untilStarted } from './node-start.ts';
+import type { Instance, Runtime, StartedInstance } from './runtime.ts';
 
 /** One node of the cluster, in as many lives as it is started. */
 export interface NodeProcess {
   readonly node: ClusterNode;
   readonly specification: CommandSpecification;
+  /** Its latest incarnation. @throws when it was never started */
+  instance(): Instance;
   /** Who its latest process is. @throws when it was never started */
   identity(): ProcessIdentity;
   state(): ProcessState;
@@ -28,13 +36,12 @@ export interface NodeProcess {
 export interface NodeProcessOptions {
   readonly node: ClusterNode;
   readonly specification: CommandSpecification;
-  readonly mark: string;
-  /** How far it gives way to other processes. */
-  readonly nice: number;
+  readonly runtime: Pick<Runtime, 'start'>;
+  readonly startsWithinMs: number;
   /** Its standard output and error go to `PATH.out` and `PATH.err`, of all its lives. */
   readonly logPath: string;
-  /** Takes the identity of every process before `start` resolves. */
-  registerEnd(process: ProcessIdentity): Promise<void>;
+  /** Takes every incarnation before `start` resolves. */
+  registerEnd(instance: StartedInstance): Promise<void>;
   /** Why nobody would end a process that is started now, or null. */
   uncared(): string | null;
   /** How its program is started where its network is. */
@@ -42,20 +49,22 @@ export interface NodeProcessOptions {
   /** Resolves with the base address at which this process reaches its API. */
   onListening(listening: Listening): Promise<string>;
   /** Whether it answers there: asked only of a node that does not say where it listens. */
-  answers(endpoint: string): Promise<boolean>;
+  observe(endpoint: string): Promise<Observation>;
   /** Its next life waits for what this does. */
-  onExit(exit: ProcessExit): Promise<void>;
+  onExit(exit: NodeExit): Promise<void>;
 }
 
-const listensWithinMs = 20_000;
-/** Between two looks at a group that has outlived its first process. */
-const longestWaitMs = 100;
+/** The value of the event `process-exited`. */
+interface NodeExit extends ProcessExit {
+  /** Exit code and end of output, where a node that was ready has exited by itself. */
+  readonly unexpected?: string;
+}
 
 export function nodeProcess(options: NodeProcessOptions): NodeProcess {
-  const { node, specification, logPath } = options;
-  let latest: ProcessIdentity | null = null;
+  const { node, specification, runtime, logPath, startsWithinMs } = options;
+  let latest: Instance | null = null;
   let ended: Promise<ProcessExit> | null = null;
-  let isOver = true;
+  let exit: ProcessExit | undefined;
   let lastEndpoint: string | null = null;
 
   async function start(runs: () => void = () => undefined): Promise<void> {
@@ -63,139 +72,90 @@ export function nodeProcess(options: NodeProcessOptions): NodeProcess {
       throw new NodeIsUp(node, state());
     }
     await ended;
-    const spawned = await spawn();
-    giveWay(spawned.identity, options.nice);
-    const identity: ProcessIdentity = { ...spawned.identity, reach: 'group' };
-    const over = untilAllHaveEnded(identity, spawned);
+    const output = followOutput([`${logPath}.err`, `${logPath}.out`]);
+    const address = addressIn(specification);
+    const started = await runtime.start({ node, command: commandOf(options), logPath, onOutput: address.read });
     // Asked once the process is there: whoever undoes everything from now on finds it.
     const uncared = options.uncared();
     if (uncared !== null) {
-      signal(identity, 'SIGKILL');
-      await over;
+      await started.signal('SIGKILL');
+      await started.exited;
       throw new NodeDidNotStart(node, uncared);
     }
-    latest = identity;
-    isOver = false;
+    latest = started;
+    exit = undefined;
     lastEndpoint = null;
     runs();
-    ended = over.then(async (exit) => {
-      isOver = true;
-      await options.onExit(exit);
-      return exit;
-    });
+    ended = reportExit(started, output);
     try {
-      const [listening] = await Promise.all([firstListening(spawned, over), options.registerEnd(identity)]);
-      const reached = await options.onListening(listening);
-      if (specification.listening !== undefined) await untilItAnswers(over, reached);
-      lastEndpoint = reached;
+      await options.registerEnd(started);
+      const attempt = { node, beganMs: performance.now(), startsWithinMs, exit: () => exit, output };
+      lastEndpoint = await readyEndpoint(attempt, address.found);
     } catch (error) {
-      signal(identity, 'SIGKILL');
-      await ended;
-      throw error;
+      // A start that the run itself has ended is no failure of the node.
+      const isInterrupted = started.isEndRequested();
+      await started.signal('SIGKILL');
+      const how = describeExit(await ended);
+      throw isInterrupted ? new NodeDidNotStart(node, how) : error;
     }
   }
 
-  async function spawn(): Promise<SpawnedProcess> {
-    const errors = openSync(`${logPath}.err`, 'a', 0o600);
-    try {
-      return await spawnProcess({
-        ...options.wrap(specification),
-        environment: specification.environment,
-        ...(specification.directory === undefined ? {} : { directory: specification.directory }),
-        mark: options.mark,
-        // The pipe on its input closes with the framework: a node may take that as the sign to end.
-        stdio: ['pipe', 'pipe', errors],
-      });
-    } finally {
-      closeSync(errors);
+  async function readyEndpoint(attempt: NodeStart, found: () => Listening | null): Promise<string> {
+    await untilStarted(attempt, 'say where it listens', async () => ({ answered: found() !== null }));
+    const endpoint = await options.onListening(found()!);
+    if (specification.listening !== undefined) {
+      await untilStarted(attempt, `answer at ${specification.listening.endpoint}`, () => options.observe(endpoint));
     }
+    return endpoint;
   }
 
-  function firstListening({ child }: SpawnedProcess, over: Promise<ProcessExit>): Promise<Listening> {
-    child.stdin?.on('error', () => undefined);
-    const output = createWriteStream(`${logPath}.out`, { flags: 'a', mode: 0o600 });
-    // A full disk costs what a node says, not the run.
-    output.on('error', () => undefined);
-    return new Promise((resolve, reject) => {
-      const silent = setTimeout(
-        () => reject(didNotStart(`it did not say within ${listensWithinMs} ms where it listens`)),
-        listensWithinMs,
-      );
-      let isListening = specification.listening !== undefined;
-      if (specification.listening !== undefined) {
-        clearTimeout(silent);
-        resolve(specification.listening);
-      }
-      let line = '';
-      child.stdout?.setEncoding('utf8');
-      child.stdout?.on('data', (text: string) => {
-        output.write(text);
-        if (isListening) {
-          return;
-        }
-        const lines = (line + text).split('\n');
-        line = lines.pop() ?? '';
-        for (const whole of lines) {
-          const listening = specification.listens(whole);
-          if (listening !== null) {
-            isListening = true;
-            clearTimeout(silent);
-            resolve(listening);
-            break;
-          }
-        }
-      });
-      child.stdout?.once('close', () => output.end());
-      void over.then((exit) => {
-        clearTimeout(silent);
-        reject(didNotStart(endOf(exit)));
-      });
-    });
+  async function reportExit(started: StartedInstance, output: () => string): Promise<ProcessExit> {
+    const how = await started.exited;
+    exit = how;
+    const isUnexpected = lastEndpoint !== null && !started.isEndRequested() && options.uncared() === null;
+    await options.onExit(isUnexpected ? { ...how, unexpected: describeExit(how) + output() } : how);
+    return how;
   }
 
-  /** @throws NodeDidNotStart */
-  async function untilItAnswers(over: Promise<ProcessExit>, reached: string): Promise<void> {
-    const limitMs = performance.now() + listensWithinMs;
-    let exit: ProcessExit | undefined;
-    void over.then((one) => {
-      exit = one;
-    });
-    while (!(await options.answers(reached))) {
-      if (exit !== undefined) throw didNotStart(endOf(exit));
-      if (performance.now() > limitMs) {
-        throw didNotStart(`it did not answer at ${specification.listening!.endpoint} within ${listensWithinMs} ms`);
-      }
-      await new Promise((resolve) => setTimeout(resolve, 20));
+  function instance(): Instance {
+    if (latest === null) {
+      throw new Error(`${node.name} was never started`);
     }
+    return latest;
   }
 
-  const didNotStart = (why: string) => new NodeDidNotStart(node, `${why}${lastWords(logPath)}`);
-  const state = (): ProcessState => (latest === null || isOver ? 'gone' : stateOf(latest));
+  const state = (): ProcessState => (latest === null || exit !== undefined ? 'gone' : latest.state());
 
   return {
     node,
     specification,
-    identity() {
-      if (latest === null) {
-        throw new Error(`${node.name} was never started`);
-      }
-      return latest;
-    },
+    instance,
+    identity: () => instance().identity,
     state,
-    endpoint: () => (isOver ? null : lastEndpoint),
+    endpoint: () => (exit === undefined ? lastEndpoint : null),
     lastEndpoint: () => lastEndpoint,
     start,
     exited: () => ended ?? Promise.resolve({ exitCode: null, signal: null }),
   };
 }
 
-const endOf = ({ exitCode, signal }: ProcessExit): string => `it ended with ${signal ?? `exit code ${exitCode}`}`;
+function commandOf({ specification, wrap }: NodeProcessOptions) {
+  const { executable, arguments: words } = wrap(specification);
+  const { environment, directory } = specification;
+  return { executable, arguments: words, environment, ...(directory === undefined ? {} : { directory }) };
+}
 
-/** Resolves once nobody of its group is left, with how its own process has ended. */
-async function untilAllHaveEnded(identity: ProcessIdentity, { exited }: SpawnedProcess): Promise<ProcessExit> {
-  const exit = await exited;
-  for (let waitMs = 1; stateOf(identity) !== 'gone'; waitMs = Math.min(2 * waitMs, longestWaitMs)) {
-    await new Promise((resolve) => setTimeout(resolve, waitMs));
-  }
-  return exit;
+/** The address that a node was given, or else the first one that its output names. */
+function addressIn(specification: CommandSpecification) {
+  let listening = specification.listening ?? null;
+  let partial = '';
+  return {
+    found: () => listening,
+    read(text: string): void {
+      if (listening !== null) return;
+      const lines = (partial + text).split('\n');
+      partial = lines.pop() ?? '';
+      for (const line of lines) listening ??= specification.listens(line);
+    },
+  };
 }

@@ -1,24 +1,21 @@
-import type { ClusterNode, HistoryRecorder, ProcessControl, ProcessIdentity } from '@qflow/chaos-core';
+import type { ClusterNode, HistoryRecorder, ProcessControl, ProcessIdentity, ProcessState } from '@qflow/chaos-core';
 import type { Json } from '@qflow/ports';
 import { NodeIsDown } from '../host/refusals.ts';
-import { type ProcessSignal, resume, signal, untilState } from '../host/signals.ts';
-import type { SlowedProcess } from '../turns.ts';
+import type { ProcessSignal } from '../host/signals.ts';
 import type { NodeProcess } from './node-process.ts';
 
-const withinMs = 10_000;
-
-/** Signals to real processes. Each deed is in the history as soon as the kernel has taken the signal. */
+/** Signals to nodes, in whichever runtime. Each is in the history as soon as it is sent. */
 export function processControl(
-  nodeOf: (node: ClusterNode) => Pick<NodeProcess, 'identity' | 'state' | 'exited' | 'start'>,
+  nodeOf: (node: ClusterNode) => Pick<NodeProcess, 'instance' | 'identity' | 'state' | 'exited' | 'start'>,
   history: Pick<HistoryRecorder, 'deed'>,
 ): ProcessControl {
-  function send(node: ClusterNode, name: ProcessSignal, deed: string): ProcessIdentity {
-    const identity = nodeOf(node).identity();
-    if (!signal(identity, name)) {
+  async function send(node: ClusterNode, name: ProcessSignal, deed: string, leadsTo: ProcessState): Promise<void> {
+    const instance = nodeOf(node).instance();
+    if (!(await instance.signal(name))) {
       throw new NodeIsDown(node, deed);
     }
-    record(`processes.${deed}`, node, identity);
-    return identity;
+    record(`processes.${deed}`, node, instance.identity);
+    await instance.until(leadsTo);
   }
 
   function record(f: string, node: ClusterNode, process: ProcessIdentity): void {
@@ -30,49 +27,24 @@ export function processControl(
     state: async (node) => nodeOf(node).state(),
 
     async kill(node) {
-      const identity = send(node, 'SIGKILL', 'kill');
-      await untilState(identity, ['gone'], withinMs);
+      await send(node, 'SIGKILL', 'kill', 'gone');
       await nodeOf(node).exited();
     },
 
     async terminate(node) {
       const startedMs = performance.now();
-      const identity = send(node, 'SIGTERM', 'terminate');
-      await untilState(identity, ['gone'], withinMs);
+      await send(node, 'SIGTERM', 'terminate', 'gone');
       const tookMs = performance.now() - startedMs;
       const { exitCode } = await nodeOf(node).exited();
       return { exitCode, tookMs };
     },
 
-    async pause(node) {
-      await untilState(send(node, 'SIGSTOP', 'pause'), ['paused'], withinMs);
-    },
-
-    async resume(node) {
-      await resume(send(node, 'SIGCONT', 'resume'), withinMs);
-    },
+    pause: (node) => send(node, 'SIGSTOP', 'pause', 'paused'),
+    resume: (node) => send(node, 'SIGCONT', 'resume', 'running'),
 
     async start(node) {
       await nodeOf(node).start();
       record('processes.restart', node, nodeOf(node).identity());
-    },
-  };
-}
-
-/** Stops the present process of a node by signals, and lets it go on. */
-export function signalledTurns({ identity }: Pick<NodeProcess, 'identity'>): SlowedProcess {
-  const process = identity();
-  return {
-    stop: () => signal(process, 'SIGSTOP'),
-    goOn: () => signal(process, 'SIGCONT'),
-    after(delayMs, action) {
-      const timer = setTimeout(action, delayMs);
-      return { cancel: () => clearTimeout(timer) };
-    },
-    async resume() {
-      // A stop may be on its way still, and nobody look stopped.
-      signal(process, 'SIGCONT');
-      await resume(process, withinMs);
     },
   };
 }

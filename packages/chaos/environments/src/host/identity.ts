@@ -1,5 +1,5 @@
 import type { ProcessIdentity, ProcessState } from '@qflow/chaos-core';
-import { markVariable } from './marks.ts';
+import { knownMembers, scanTree } from './process-tree.ts';
 import type { KernelView } from './process-table.ts';
 import { processTable } from './process-tables/of-this-machine.ts';
 
@@ -10,18 +10,19 @@ export function identityOf(pid: number): ProcessIdentity | null {
 }
 
 /**
- * The state of exactly this process: `gone` too when its pid belongs to another by now, or only its corpse is left. One
- * that stands for its group is gone with the last of that; until then, whoever is left says how it is.
+ * The state of exactly this process: `gone` too when its pid belongs to another by now, or only its corpse is left. A process
+ * that stands for its descendants is paused only with all of them, and gone with the last.
  */
 export function stateOf(identity: ProcessIdentity): ProcessState {
-  const view = isOfThisBoot(identity) ? processTable.view(identity.pid) : null;
-  const state = view?.startTime === identity.startTime ? stateOfLetter(view.letter) : 'gone';
-  if (state !== 'gone' || identity.reach !== 'group') {
-    return state;
-  }
-  const left = membersOf(identity);
-  return left.length === 0 ? 'gone' : left.every(isStopped) ? 'paused' : 'running';
+  if (!isOfThisBoot(identity)) return 'gone';
+  if (knownMembers(identity).some(isAwake)) return 'running';
+  const members = membersOf(identity);
+  if (members.length === 0) return 'gone';
+  return members.some(isStopped) && !members.some(isAwake) ? 'paused' : 'running';
 }
+
+/** A process in uninterruptible sleep (D) runs no code before it takes a pending stop. A parent in `vfork` waits there for its child. */
+const isAwake = (view: KernelView): boolean => !isStopped(view) && view.letter !== 'D';
 
 /** Whether this process, or one that it stands for, is stopped. */
 export const isAnyStopped = (identity: ProcessIdentity): boolean => membersOf(identity).some(isStopped);
@@ -33,40 +34,8 @@ const isStopped = ({ letter }: KernelView): boolean => stateOfLetter(letter) ===
  * @param given all processes, where many identities are looked up at once
  */
 export function membersOf(identity: ProcessIdentity, given?: readonly KernelView[]): readonly KernelView[] {
-  const { pid, startTime, reach } = identity;
-  if (!isOfThisBoot(identity)) {
-    return [];
-  }
-  if (reach !== 'group' && reach !== 'descendants') {
-    const view = processTable.view(pid);
-    return view?.startTime === startTime && isLiving(view) ? [view] : [];
-  }
-  const all = given ?? processTable.all();
-  const first = all.find((view) => view.pid === pid);
-  if (first !== undefined && first.startTime !== startTime) {
-    // No pid is given again while a group is called by it (POSIX): this one has ended.
-    return [];
-  }
-  if (reach === 'descendants') {
-    return first === undefined ? [] : familyOf(first, all).filter(isLiving);
-  }
-  const group = all.filter((view) => view.group === pid && isLiving(view));
-  // Without its first process, another group may be called so by now. One member that carries a mark vouches for all.
-  return first !== undefined || group.some((view) => processTable.variableOf(view.pid, markVariable) !== undefined)
-    ? group
-    : [];
-}
-
-const isLiving = ({ letter }: KernelView): boolean => stateOfLetter(letter) !== 'gone';
-
-/** A process, those that it has started, and so on. */
-function familyOf(first: KernelView, all: readonly KernelView[]): readonly KernelView[] {
-  const family = [first];
-  // Grows while it is gone through.
-  for (const { pid } of family) {
-    family.push(...all.filter((view) => view.parent === pid && !family.includes(view)));
-  }
-  return family;
+  if (!isOfThisBoot(identity)) return [];
+  return identity.reach === undefined ? knownMembers(identity) : scanTree(identity, given ?? processTable.all());
 }
 
 /** An identity in one line, and back; null when the line holds none. */

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { tellingLine } from './last-words.ts';
+import { endOfOutput } from './last-words.ts';
 
 test('an uncaught exception is named, not the version of Node.js that follows it', () => {
   const said = `loading
@@ -15,10 +15,10 @@ Error: listen EADDRINUSE: address already in use :::8080
 Node.js v20.20.2
 `;
 
-  expect(tellingLine(said)).toBe('Error: listen EADDRINUSE: address already in use :::8080');
+  expect(endOfOutput(said)).toBe('Error: listen EADDRINUSE: address already in use :::8080');
 });
 
 test('of a log, the last line that is not empty', () => {
-  expect(tellingLine('starting\nno such configuration file\n\n')).toBe('no such configuration file');
-  expect(tellingLine('\n')).toBeUndefined();
+  expect(endOfOutput('starting\nno such configuration file\n\n')).toBe('starting | no such configuration file');
+  expect(endOfOutput('\n')).toBe('');
 });

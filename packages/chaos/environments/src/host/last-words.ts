@@ -1,28 +1,53 @@
-import { readFileSync } from 'node:fs';
+import { closeSync, openSync, readSync, statSync } from 'node:fs';
 
-/** What a program said last, and where the rest is: `; it said "…" (PATH.err)`. Empty where it said nothing. */
-export function lastWords(logPath: string): string {
-  for (const path of [`${logPath}.err`, `${logPath}.out`]) {
-    const words = tellingLine(textOf(path));
-    if (words !== undefined) return `; it said "${words}" (${path})`;
-  }
-  return '';
+const tailBytes = 20_000;
+const tailLines = 3;
+
+/**
+ * Follows log files from their present end. The returned function quotes the end of the output since then, for a message:
+ * `; it said "…" (PATH)`. Empty where there is none.
+ */
+export function followOutput(paths: readonly string[]): () => string {
+  const logs = [...new Set(paths)].map((path) => ({ path, fromByte: sizeOf(path) }));
+  return () => {
+    const quotes = logs.flatMap(({ path, fromByte }) => {
+      const words = endOfOutput(tailOf(path, fromByte));
+      return words === '' ? [] : [`"${words}" (${path})`];
+    });
+    return quotes.length === 0 ? '' : `; it said ${quotes.join(' and ')}`;
+  };
 }
 
-/** An uncaught exception ends with a stack and the version of Node.js: the line that names it tells more than the last. */
-export function tellingLine(text: string): string | undefined {
+/** The last lines in one. Stack frames are left out, and an exception before those lines is kept. */
+export function endOfOutput(text: string): string {
   const lines = text
     .split('\n')
-    .map((line) => line.trim())
-    .filter((line) => line !== '');
-  const last = lines.slice(-40);
-  const error = last.findLast((line) => /^(Uncaught )?[A-Za-z.]*(Error|Exception)\b.*: /.test(line));
-  return (error ?? last.at(-1))?.slice(0, 300);
+    .slice(-60)
+    .filter((line) => !/^\s+at |^Node\.js v\d|^[\s^{}]*$/.test(line));
+  const error = lines.findLastIndex((line) => /^(Uncaught )?([\w.]*(Error|Exception)\b.*|panic): /.test(line));
+  const after = lines.slice(error + 1).filter((line) => error < 0 || !/^\s/.test(line));
+  return [...(error < 0 ? [] : [lines[error]!]), ...after.slice(-tailLines)]
+    .map((line) => line.trim().slice(0, 300))
+    .join(' | ');
 }
 
-function textOf(path: string): string {
+function sizeOf(path: string): number {
   try {
-    return readFileSync(path, 'utf8').slice(-20_000);
+    return statSync(path).size;
+  } catch {
+    return 0;
+  }
+}
+
+function tailOf(path: string, fromByte: number): string {
+  const size = sizeOf(path);
+  if (size <= fromByte) return '';
+  const tail = Buffer.alloc(Math.min(tailBytes, size - fromByte));
+  try {
+    const file = openSync(path, 'r');
+    readSync(file, tail, 0, tail.length, size - tail.length);
+    closeSync(file);
+    return tail.toString();
   } catch {
     return '';
   }

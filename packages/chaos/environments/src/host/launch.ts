@@ -1,43 +1,97 @@
+import { closeSync } from 'node:fs';
+import { setPriority } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ProcessIdentity, Undo } from '@qflow/chaos-core';
-import { isOfThisBoot, stateOf } from './identity.ts';
-import { processesWith } from './marked-processes.ts';
-import { spawnProcess } from './spawned-process.ts';
+import { identityOf, isOfThisBoot, membersOf, stateOf } from './identity.ts';
+import { processesOwnedBy } from './marked-processes.ts';
+import { processTable } from './process-tables/of-this-machine.ts';
+import { type Recipe, readRecipe, wrappedCommand } from './restart/recipe.ts';
+import { openOutputs, readPidFile, writePidFile } from './restart/service-files.ts';
+import { listenerAmong } from './sockets.ts';
+import { describeExit, inherited, type SpawnedProcess, spawnProcess } from './spawned-process.ts';
+import { tagFor } from './tags.ts';
 
 export type Launch = Extract<Undo, { readonly undo: 'processes.launch' }>;
 
 /** Carried by a process that was started again in place of one that a run killed. */
 const keyVariable = 'QFLOW_CHAOS_RESTORES';
-const showsWithinMs = 2_000;
+/** A main process counts once two looks this far apart agree: a daemon may fork after it has opened its port. */
+const settlesMs = 100;
 
 /** The process that stands for the node now: the one that was there, or the one that was started in its place; null when none lives. */
 export function standingFor({ process, key }: Pick<Launch, 'process' | 'key'>): ProcessIdentity | null {
-  return stateOf(process) !== 'gone' ? process : (processesWith(keyVariable, key)[0] ?? null);
+  if (stateOf(process) !== 'gone') return process;
+  const [oldest] = processesOwnedBy(key, keyVariable);
+  return oldest === undefined ? null : treeOf(oldest, key);
 }
 
+const treeOf = (root: ProcessIdentity, key: string): ProcessIdentity => ({ ...root, reach: 'descendants', tag: tagFor(key) });
+
 /**
- * Starts the node again by its own command, unless a process stands for it. It belongs to no run: it outlives whoever
- * starts it, its output goes nowhere. False when there was nothing to do, as after a restart of the machine, which ends
- * processes by itself.
- * @throws SpawnFailed
+ * Restarts the node as it ran, unless a process stands for it, and waits until it listens. False when there was nothing to start,
+ * as after a restart of the machine, which ends processes by itself.
+ * @throws when it cannot be started, or exits
  */
 export async function launchAgain(launch: Launch): Promise<boolean> {
-  const { process, key, command } = launch;
-  if (!isOfThisBoot(process) || standingFor(launch) !== null) {
+  if (!isOfThisBoot(launch.process) || stateOf(launch.process) !== 'gone') return false;
+  const recipe = recipeOf(launch);
+  const standing = standingFor(launch);
+  if (standing !== null) {
+    // The framework may have died between the start and the pid file.
+    await settle(standing, recipe);
     return false;
   }
-  const { child, identity } = await spawnProcess({
-    executable: command.executable,
-    arguments: command.arguments,
-    environment: { ...command.environment, [keyVariable]: key },
-    directory: command.directory,
-    stdio: 'ignore',
-  });
-  child.unref();
-  // Amid its `exec` a process shows no variables: whoever looked now would take it for gone, or start another.
-  const deadline = performance.now() + showsWithinMs;
-  while (standingFor(launch) === null && stateOf(identity) !== 'gone' && performance.now() < deadline) {
-    await sleep(5);
+  const { identity, child, exited } = await startService(recipe, launch.key);
+  if ((await settle(identity, recipe)) !== null) return true;
+  child.ref();
+  throw new Error(`${launch.node} did not start: ${describeExit(await exited)}`);
+}
+
+/** Journals of earlier versions hold the whole command, and name no recipe. */
+const recipeOf = ({ recipe, command }: Launch): Recipe =>
+  recipe === undefined
+    ? { command: { ...command, environment: { ...inherited(), ...command.environment } } }
+    : readRecipe(recipe);
+
+/** Starts a service that belongs to no run: it outlives this process. @throws SpawnFailed */
+export async function startService(recipe: Recipe, key: string): Promise<SpawnedProcess> {
+  const environment = { ...recipe.command.environment, [keyVariable]: key };
+  const command = wrappedCommand({ ...recipe, command: { ...recipe.command, environment } });
+  const outputs = openOutputs(recipe);
+  const ownUmask = recipe.umask === undefined ? undefined : process.umask(recipe.umask);
+  const spawning = spawnProcess({ ...command, inherits: false, tag: tagFor(key), stdio: ['ignore', ...outputs] });
+  if (ownUmask !== undefined) process.umask(ownUmask);
+  for (const output of outputs) closeSync(output);
+  const spawned = await spawning;
+  spawned.child.unref();
+  try {
+    if (recipe.nice !== undefined) setPriority(spawned.identity.pid, recipe.nice);
+  } catch {
+    // Only root may raise a priority.
   }
-  return true;
+  return { ...spawned, identity: treeOf(spawned.identity, key) };
+}
+
+/** Waits for the main process of a restarted service, and brings its pid file up to date. Null when the service has exited. */
+export async function settle(tree: ProcessIdentity, recipe: Recipe): Promise<ProcessIdentity | null> {
+  const { port, pidFile, startsWithinMs = 0 } = recipe;
+  const deadlineMs = performance.now() + startsWithinMs;
+  for (let before = mainOf(tree, recipe); ; ) {
+    const listens = port === undefined || listenerAmong(tree, port) !== undefined;
+    await sleep(settlesMs);
+    const main = mainOf(tree, recipe);
+    if (main === undefined && before === undefined) return null;
+    if (main !== undefined && ((listens && main === before) || performance.now() > deadlineMs)) {
+      if (pidFile !== undefined && readPidFile(pidFile.path) !== main) writePidFile(pidFile, main);
+      return identityOf(main);
+    }
+    before = main;
+  }
+}
+
+/** The process that the service names in its pid file, or else the oldest with the former program: a launcher may still be there. */
+function mainOf(tree: ProcessIdentity, { pidFile, program = '' }: Recipe): number | undefined {
+  const pids = membersOf(tree).map(({ pid }) => pid);
+  const written = pidFile === undefined ? undefined : readPidFile(pidFile.path);
+  return pids.find((pid) => pid === written) ?? pids.find((pid) => processTable.namesOf(pid).includes(program)) ?? pids[0];
 }

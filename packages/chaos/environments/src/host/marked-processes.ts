@@ -1,14 +1,26 @@
 import type { ProcessIdentity } from '@qflow/chaos-core';
 import { identityIn, identityOf, stateOf } from './identity.ts';
 import { frameworkVariable, markVariable } from './marks.ts';
+import { isLiving, oldestFirst } from './process-tree.ts';
+import { limitTagOf, tagPrefixOf } from './tags.ts';
 import { processTable } from './process-tables/of-this-machine.ts';
 
 /**
- * The living processes that carry this mark in their environment. Finds those too that no journal names: started just
- * before the framework died, or started by a node. Processes of other users are passed over.
+ * The living processes that carry this mark, in their environment or as a tag. Finds those too that no journal names: started just
+ * before the framework died, or started by a node.
  */
-export const processesMarked = (mark: string): readonly ProcessIdentity[] =>
-  markedProcesses().flatMap((found) => (found.mark === mark ? [found.process] : []));
+export const processesMarked = (mark: string): readonly ProcessIdentity[] => processesOwnedBy(mark, markVariable);
+
+/** The living processes that have a tag of `owner`, or name it in `variable`, oldest first. */
+export function processesOwnedBy(owner: string, variable: string): readonly ProcessIdentity[] {
+  const named = new Set(processesWith(variable, owner).map(({ pid }) => pid));
+  const prefix = tagPrefixOf(owner);
+  return processTable
+    .all()
+    .filter((view) => isLiving(view) && (named.has(view.pid) || limitTagOf(view.pid)?.startsWith(prefix)))
+    .sort(oldestFirst)
+    .flatMap(({ pid }) => identityOf(pid) ?? []);
+}
 
 /** The living processes of this user that carry this value in this variable of their environment. */
 export const processesWith = (variable: string, value: string): readonly ProcessIdentity[] =>

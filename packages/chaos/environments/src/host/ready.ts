@@ -1,4 +1,4 @@
-import type { Cluster, ClusterNode, Observation } from '@qflow/chaos-core';
+import { type Cluster, type ClusterNode, type Observation, startTimeoutMs } from '@qflow/chaos-core';
 
 /** A cluster that did not become whole. */
 export class ClusterNotReady extends Error {
@@ -12,7 +12,8 @@ export class ClusterNotReady extends Error {
   }
 }
 
-const withinMs = 20_000;
+export const startsWithinHint = 'if it needs longer, raise the setting "startsWithin" of the target';
+
 const pollMs = 25;
 
 /**
@@ -23,6 +24,7 @@ const pollMs = 25;
 export async function untilReady(
   { clock, nodes, observe }: Pick<Cluster, 'clock' | 'nodes' | 'observe'>,
   ended: () => ClusterNode | undefined,
+  withinMs = startTimeoutMs({}),
 ): Promise<void> {
   const deadlineNs = clock.nowNs() + withinMs * 1e6;
   for (;;) {
@@ -35,7 +37,7 @@ export async function untilReady(
       throw new ClusterNotReady(`${lost.name} ended`, observations);
     }
     if (clock.nowNs() > deadlineNs) {
-      throw new ClusterNotReady(`${withinMs} ms have passed`, observations);
+      throw new ClusterNotReady(`${withinMs} ms have passed (${startsWithinHint})`, observations);
     }
     await clock.sleep(pollMs);
   }
@@ -44,8 +46,8 @@ export async function untilReady(
 const isWhole = ({ answered, connected }: Observation, size: number): boolean =>
   answered && (connected === undefined || connected.length === size - 1);
 
-function describe({ node, answered, connected = [] }: Observation, size: number): string {
+function describe({ node, answered, cause, connected = [] }: Observation, size: number): string {
   return answered
     ? `${node.name} is connected to ${connected.length} of ${size - 1} others`
-    : `${node.name} does not answer`;
+    : `${node.name} does not answer${cause === undefined ? '' : `: ${cause}`}`;
 }

@@ -1,5 +1,7 @@
 import type { ClusterNode, ProcessState } from '@qflow/chaos-core';
 
+export { NodeDidNotStart } from '@qflow/chaos-core';
+
 /** A node was to be harmed that does not run. */
 export class NodeIsDown extends Error {
   override readonly name = 'NodeIsDown';
@@ -15,17 +17,6 @@ export class NodeIsUp extends Error {
 
   constructor(node: ClusterNode, state: ProcessState) {
     super(`${node.name} is ${state} already`);
-  }
-}
-
-/** A node that ended, kept silent, or refused, instead of starting. */
-export class NodeDidNotStart extends Error {
-  override readonly name = 'NodeDidNotStart';
-  readonly node: string;
-
-  constructor(node: ClusterNode, why: string) {
-    super(`${node.name} did not start: ${why}`);
-    this.node = node.name;
   }
 }
 

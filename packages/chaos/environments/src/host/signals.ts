@@ -1,5 +1,7 @@
 import type { ProcessIdentity, ProcessState } from '@qflow/chaos-core';
-import { isAnyStopped, membersOf, stateOf } from './identity.ts';
+import { isAnyStopped, isOfThisBoot, membersOf, stateOf } from './identity.ts';
+import type { KernelView } from './process-table.ts';
+import { knownMembers } from './process-tree.ts';
 
 export type ProcessSignal = 'SIGKILL' | 'SIGTERM' | 'SIGSTOP' | 'SIGCONT';
 
@@ -15,55 +17,45 @@ export class ProcessStuck extends Error {
 /**
  * Sends a signal to exactly this process, and to those that it stands for. False when it is gone, also when its pid belongs
  * to another by now.
- * @throws the system's error when it may not be signalled
  */
 export function signal(identity: ProcessIdentity, name: ProcessSignal): boolean {
-  if (stateOf(identity) === 'gone') {
-    return false;
-  }
-  switch (identity.reach) {
-    case 'group':
-      // All at the same instant: none can start another meanwhile.
-      return send(-identity.pid, name);
-    case 'descendants':
-      return signalFamily(identity, name);
-    default:
-      return send(identity.pid, name);
-  }
+  if (identity.reach === undefined) return signalKnown(identity, name);
+  if (name === 'SIGSTOP') return stopTree(identity);
+  // Stopped first, so that no process forks or loses its parent between the scan and the kill.
+  const exists = name === 'SIGKILL' ? stopTree(identity) : membersOf(identity).length > 0;
+  return exists && signalKnown(identity, name);
 }
 
-/** Whoever is to end is stopped first: nobody is started any more, and nobody left without the parent that tells whose it is. */
-function signalFamily(identity: ProcessIdentity, name: ProcessSignal): boolean {
-  if (name === 'SIGKILL') {
-    signalFamily(identity, 'SIGSTOP');
-    const pids = membersOf(identity).map(({ pid }) => pid);
-    return pids
-      .reverse()
-      .map((pid) => send(pid, name))
-      .some(Boolean);
-  }
-  const told = new Set<number>();
-  for (;;) {
-    const next = membersOf(identity).filter(({ pid }) => !told.has(pid));
-    for (const { pid } of next) {
-      told.add(pid);
-      send(pid, name);
-    }
-    // Those that were started while it was looked; one that goes on may start others for ever.
-    if (next.length === 0 || name !== 'SIGSTOP') {
-      return told.size > 0;
-    }
-  }
+/** Signals the members of the last scan, within microseconds. A stopped tree has no others. */
+export function signalKnown(identity: ProcessIdentity, name: ProcessSignal): boolean {
+  const members = isOfThisBoot(identity) ? knownMembers(identity) : [];
+  // Children resume first: `su` and `sudo` stop themselves when they see a stopped child.
+  return sendAll(name === 'SIGCONT' ? members.toReversed() : members, name);
 }
+
+/** Scans until no new member turns up, since a process may fork just before it stops. */
+function stopTree(identity: ProcessIdentity): boolean {
+  const stopped = new Set<number>();
+  let next = isOfThisBoot(identity) ? knownMembers(identity) : [];
+  do {
+    sendAll(next, 'SIGSTOP');
+    for (const { pid } of next) stopped.add(pid);
+    next = membersOf(identity).filter(({ pid }) => !stopped.has(pid));
+  } while (next.length > 0);
+  return stopped.size > 0;
+}
+
+const sendAll = (members: readonly KernelView[], name: ProcessSignal): boolean =>
+  members.map(({ pid }) => send(pid, name)).includes(true);
 
 function send(pid: number, name: ProcessSignal): boolean {
   try {
     process.kill(pid, name);
     return true;
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ESRCH') {
-      return false;
-    }
+    const { code } = error as NodeJS.ErrnoException;
+    // A member of another user must not keep the signal from the rest. The wait for the state reports it.
+    if (code === 'ESRCH' || code === 'EPERM') return code === 'EPERM';
     throw error;
   }
 }

@@ -35,10 +35,14 @@ const linesOf = (pid: number, table: string): string[] => readFileSync(`/proc/${
  * npm, and what is taken from these harms nobody. Where none has one, it is the process itself.
  */
 export function serverAmong(identity: ProcessIdentity, port: number): ProcessIdentity {
-  const members = membersOf(identity);
+  const pid = membersOf(identity).some((one) => one.pid !== identity.pid) ? listenerAmong(identity, port) : undefined;
+  return (pid === undefined ? null : identityOf(pid)) ?? identity;
+}
+
+/** The pid of the oldest member with a socket on this local port. */
+export function listenerAmong(identity: ProcessIdentity, port: number): number | undefined {
   const socketsOnPort = socketsNow();
-  const server = members.length > 1 ? members.find(({ pid }) => hasSocketOn(socketsOnPort, pid, port)) : undefined;
-  return (server && identityOf(server.pid)) ?? identity;
+  return membersOf(identity).find(({ pid }) => hasSocketOn(socketsOnPort, pid, port))?.pid;
 }
 
 function hasSocketOn(socketsOnPort: SocketsOnPort, pid: number, port: number): boolean {

@@ -1,5 +1,7 @@
 import { type ChildProcess, type SpawnOptions, spawn } from 'node:child_process';
 import type { ProcessIdentity } from '@qflow/chaos-core';
+import { findProgram } from './find-program.ts';
+import { tagVariable, tagWrapper } from './tags.ts';
 import { identityOf, identityText } from './identity.ts';
 import { frameworkVariable, markVariable } from './marks.ts';
 
@@ -16,15 +18,23 @@ export interface ProcessExit {
   readonly signal: NodeJS.Signals | null;
 }
 
+/** Only the parent of a process learns its exit code, and a daemon has left its parent. */
+export const describeExit = ({ exitCode, signal }: ProcessExit): string =>
+  `it ended with ${signal ?? (exitCode === null ? 'an unknown exit code' : `exit code ${exitCode}`)}`;
+
 export interface SpawnRequest {
   readonly executable: string;
   readonly arguments: readonly string[];
   /** Added to the few variables that every program may expect; nothing else of ours is inherited. */
   readonly environment: Readonly<Record<string, string>>;
+  /** False: not even those few. */
+  readonly inherits?: boolean;
   /** Where it is started; absent: where this process runs. */
   readonly directory?: string;
   /** The deployment that the process belongs to and ends with; absent for one that has to outlive it. */
   readonly mark?: string;
+  /** A number that its descendants inherit, by which they are found. */
+  readonly tag?: string;
   readonly stdio: NonNullable<SpawnOptions['stdio']>;
 }
 
@@ -48,13 +58,15 @@ export const coverageOptions = 'QFLOW_CHAOS_COVERAGE_OPTIONS';
  * @throws SpawnFailed
  */
 export async function spawnProcess(request: SpawnRequest): Promise<SpawnedProcess> {
-  const child = spawn(request.executable, request.arguments, {
+  const [executable = '', ...words] = [...wrapperOf(request), request.executable, ...request.arguments];
+  const child = spawn(executable, words, {
     stdio: request.stdio,
     detached: true,
     ...(request.directory === undefined ? {} : { cwd: request.directory }),
     env: {
-      ...inherited(),
+      ...(request.inherits === false ? {} : inherited()),
       ...request.environment,
+      ...(request.tag === undefined ? {} : { [tagVariable]: request.tag }),
       ...(request.mark === undefined
         ? {}
         : {
@@ -80,12 +92,19 @@ export async function spawnProcess(request: SpawnRequest): Promise<SpawnedProces
   return { identity, child, exited };
 }
 
+/** A missing program gets no wrapper, so that the system's own error names it. */
+function wrapperOf({ tag, executable, environment, directory }: SpawnRequest): readonly string[] {
+  const path = environment.PATH ?? process.env.PATH;
+  return tag === undefined || findProgram(executable, path, directory) === undefined ? [] : tagWrapper(tag);
+}
+
 function ownIdentity(): string {
   const own = identityOf(process.pid);
   return own === null ? '' : identityText(own);
 }
 
-function inherited(): Record<string, string> {
+/** The few variables that every program may expect. */
+export function inherited(): Record<string, string> {
   const kept = ['PATH', 'HOME', 'TMPDIR', 'LANG', 'NODE_V8_COVERAGE'];
   const { [coverageOptions]: options } = process.env;
   return Object.fromEntries([

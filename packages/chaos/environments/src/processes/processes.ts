@@ -4,7 +4,7 @@ import { whyNotDeployable } from '../deployment/fitness.ts';
 import { deployedLacks, deployedOffers } from '../deployment/offers.ts';
 import type { DeploymentOptions } from '../deployment/safety-net.ts';
 import { spareOfHost } from '../host/spare.ts';
-import { attach } from './attach/attach.ts';
+import { attach, describeRestarts } from './attach/attach.ts';
 import { openProxiedNetwork } from './proxied-network.ts';
 
 const told = 'a message to the process of the proxies';
@@ -38,6 +38,7 @@ export function processes(options: DeploymentOptions = {}): Environment {
     hasProxies: true,
     lacks: deployedLacks(),
     commands: linkCommands,
+    notes: (target) => describeRestarts(target, options),
     spare: spareOfHost,
     unfit: async () => whyNotDeployable(['processes/links/main.js', 'processes/links/probe-worker.js'], options),
     deploy: (request) =>

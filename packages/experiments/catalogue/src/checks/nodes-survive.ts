@@ -42,8 +42,11 @@ export function nodesSurvive(): Checker {
 }
 
 function isCrash({ event, value }: NodeEvent): boolean {
-  const { exitCode, signal } = (value ?? {}) as { readonly exitCode?: unknown; readonly signal?: unknown };
-  return event === 'process-exited' && exitCode !== 0 && !sent.has(signal);
+  if (event !== 'process-exited') return false;
+  const { exitCode, signal, unexpected } = (value ?? {}) as Readonly<Record<string, unknown>>;
+  // The exit of a daemon has neither code nor signal.
+  const isKnown = exitCode !== null || signal !== null;
+  return unexpected !== undefined || (isKnown && exitCode !== 0 && !sent.has(signal));
 }
 
 /** It was refused all memory before it ended, and by then had it not back. */

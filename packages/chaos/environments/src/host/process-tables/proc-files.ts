@@ -75,9 +75,11 @@ function contents(name: string): string | undefined {
   }
 }
 
-/** Reads /proc/PID/stat (proc(5)). Field 3 is the state, 4 the parent, 5 the group, and 22 the start time in clock ticks since boot. */
+/** Reads /proc/PID/stat (proc(5)). Field 3 is the state, 4 the parent, 5 the group, 20 the threads, and 22 the start time in clock ticks since boot. */
 export function parseStat(text: string): KernelView | null {
-  const [letter, parent, group, startTime] = fieldsOf(text, [3, 4, 5, 22]);
+  const [state, parent, group, threads, startTime] = fieldsOf(text, [3, 4, 5, 20, 22]);
+  // The first thread shows as a zombie while the others still hold the process's ports and locks.
+  const letter = state === 'Z' && Number(threads) > 1 ? 'D' : state;
   if (letter === undefined || startTime === undefined) {
     return null;
   }

@@ -8,21 +8,25 @@ import {
   type PreparedTarget,
   type ProcessControl,
   slowed,
+  startTimeoutMs,
+  type Target,
 } from '@qflow/chaos-core';
 import { createRandom } from '@qflow/simulation';
 import { type Closing, createClosing } from '../../deployment/close-in-reverse.ts';
-import { processControl, signalledTurns } from '../../deployment/process-control.ts';
+import { processControl } from '../../deployment/process-control.ts';
 import { type DeploymentOptions, spreadSafetyNet } from '../../deployment/safety-net.ts';
 import { undoOn } from '../../deployment/undo.ts';
 import { hostClock } from '../../host/clock.ts';
-import { isAnyStopped, membersOf, stateOf } from '../../host/identity.ts';
+import { identityOf, isAnyStopped, membersOf, stateOf } from '../../host/identity.ts';
 import { readHost } from '../../host/reading.ts';
 import { untilReady } from '../../host/ready.ts';
 import { startSchedulingProbe } from '../../host/scheduling/probe.ts';
 import { undoProcess } from '../../host/undo-executors.ts';
 import { nodesToStart } from '../../host/watchdog/reap.ts';
 import { slowing } from '../../turns.ts';
-import { type AttachedNode, attachedNode } from './attached-node.ts';
+import { stateDirectory } from '../../host/state-directory.ts';
+import { planRestart } from './restart-plan.ts';
+import { type AttachedNode, type AttachedNodeOptions, attachedNode } from './attached-node.ts';
 import { AttachRefused, identified } from './validate.ts';
 
 /** Attaches to processes that run already: they are harmed and restored, never ended. */
@@ -32,7 +36,7 @@ export async function attach(request: DeployRequest, options: DeploymentOptions 
   try {
     const cluster = await attached(request, options, closing);
     request.signal?.throwIfAborted();
-    await untilReady(cluster, () => undefined);
+    await untilReady(cluster, () => undefined, startTimeoutMs(request.target));
     return cluster;
   } catch (error) {
     await closing.now().catch((left: Error) => {
@@ -42,19 +46,38 @@ export async function attach(request: DeployRequest, options: DeploymentOptions 
   }
 }
 
+/** For a plan: the way in which each running node would be restarted after a kill. */
+export function describeRestarts({ attached }: Target, { state = stateDirectory() }: DeploymentOptions): readonly string[] {
+  return (attached?.processes ?? []).flatMap((meant, index) => {
+    const identity = identityOf(meant.pid);
+    if (identity === null || meant.start === undefined) return [];
+    const plan = planRestart({ ...identity, reach: 'descendants' }, meant, state);
+    return [`n${index + 1} ${'refusal' in plan ? `is not killed: ${plan.refusal}` : `is restarted ${plan.summary}`}`];
+  });
+}
+
 async function attached(request: DeployRequest, options: DeploymentOptions, closing: Closing): Promise<Cluster> {
   const { target, size, seed, history, undoJournal } = request;
   const nodes: AttachedNode[] = [];
+  const releases: (() => void)[] = [];
+  closing.add('the pipes of output', async () => {
+    for (const release of releases) release();
+  });
   const net = await spreadSafetyNet(request, options, closing, () => restore(nodes, undoJournal));
   await net.watchdog.watching;
   const probe = await closing.hold('the scheduling probe', startSchedulingProbe(), (started) => started.stop());
   const prepared = await target.prepare({ size, seed, directory: net.directory, runId: request.runId });
-  for (const node of await identifiedNodes(prepared, target.name, size, net.journal)) {
-    nodes.push(node);
-  }
+  const shared = {
+    net,
+    state: options.state ?? stateDirectory(),
+    startsWithinMs: startTimeoutMs(target),
+    atEnd: (release: () => void) => releases.push(release),
+  };
+  nodes.push(...(await identifiedNodes(prepared, target.name, size, shared)));
+  closing.add('the watch for exits', watchExits(nodes, prepared, history));
   const nodeOf = ({ index }: ClusterNode): AttachedNode => nodes[index]!;
   const control = processControl(nodeOf, history);
-  const turns = slowing((node) => signalledTurns(nodeOf(node)));
+  const turns = slowing((node) => nodeOf(node).instance().turns());
   closing.add('the turns', async () => turns.close());
   const harmed = harming({
     means: { [slowed.name]: turns },
@@ -119,7 +142,7 @@ async function identifiedNodes(
   prepared: PreparedTarget,
   target: string,
   size: number,
-  journal: Parameters<typeof attachedNode>[0]['journal'],
+  shared: Pick<AttachedNodeOptions, 'net' | 'state' | 'startsWithinMs' | 'atEnd'>,
 ): Promise<readonly AttachedNode[]> {
   const found = Array.from({ length: size }, (_, index) => {
     const node: ClusterNode = { name: `n${index + 1}`, index };
@@ -149,11 +172,32 @@ async function identifiedNodes(
         node,
         meant,
         identity,
-        journal,
-        answers: async () => (await observeAt(node, meant.endpoint, prepared, 1_000)).answered,
+        ...shared,
+        observe: () => observeAt(node, meant.endpoint, prepared, 1_000),
       }),
     ),
   );
+}
+
+const watchExitsEveryMs = 100;
+
+/** Polls, since only a parent is told of an exit. The returned function ends the watch. */
+function watchExits(nodes: readonly AttachedNode[], prepared: PreparedTarget, history: DeployRequest['history']) {
+  async function report(found: AttachedNode): Promise<void> {
+    const exit = found.unexpectedExit();
+    const time = hostClock.nowNs();
+    // A supervisor may have restarted the service first. Then our copy exits, for want of the port.
+    if (exit === null || (await observe(found, prepared, 1_000)).answered) return;
+    history.nodeEvent({ node: found.node.name, event: 'process-exited', value: { ...exit }, honest: true, time });
+  }
+  let reported: Promise<unknown> = Promise.resolve();
+  const timer = setInterval(() => {
+    reported = reported.then(() => Promise.all(nodes.map(report)));
+  }, watchExitsEveryMs);
+  return async (): Promise<void> => {
+    clearInterval(timer);
+    await reported;
+  };
 }
 
 /** One that is stopped or gone is asked too: only silence says that nobody answers in its place. */
@@ -184,8 +228,8 @@ function undoable(
 ): ProcessControl {
   const check = (node: ClusterNode): void => {
     const isRegistered = undoJournal !== undefined && nodesToStart(undoJournal).includes(node.name);
-    if (!nodeOf(node).isStartable || !isRegistered) {
-      const why = isRegistered ? 'its target does not say how to start it again' : 'no undo of it is written down';
+    const why = isRegistered ? nodeOf(node).refusal : 'no undo of it is written down';
+    if (why !== null) {
       throw new Error(`${node.name} is not ended: ${why}`);
     }
   };

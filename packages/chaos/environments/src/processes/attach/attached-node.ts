@@ -1,19 +1,28 @@
 import { randomUUID } from 'node:crypto';
-import type { AttachedCommand, ClusterNode, ProcessIdentity } from '@qflow/chaos-core';
-import type { DeploymentJournal } from '../../deployment/journal.ts';
+import { closeSync } from 'node:fs';
+import { join } from 'node:path';
+import { type AttachedCommand, type ClusterNode, NodeDidNotStart, type Observation, type ProcessIdentity } from '@qflow/chaos-core';
 import type { NodeProcess } from '../../deployment/node-process.ts';
-import { stateOf } from '../../host/identity.ts';
-import { type Launch, launchAgain, standingFor } from '../../host/launch.ts';
-import { NodeDidNotStart } from '../../host/refusals.ts';
-import { untilState } from '../../host/signals.ts';
+import { untilStarted } from '../../deployment/node-start.ts';
+import { processInstance } from '../../deployment/process-runtime/instance.ts';
+import type { SafetyNet } from '../../deployment/safety-net.ts';
+import { followOutput } from '../../host/last-words.ts';
+import { type Launch, settle, standingFor, startService } from '../../host/launch.ts';
+import type { Recipe } from '../../host/restart/recipe.ts';
+import { openOutput } from '../../host/restart/service-files.ts';
+import { describeExit, type ProcessExit } from '../../host/spawned-process.ts';
+import { writeWholeFile } from '../../host/whole-file.ts';
+import { planRestart } from './restart-plan.ts';
 
 /** A node that somebody else runs. */
 export interface AttachedNode
-  extends Pick<NodeProcess, 'node' | 'identity' | 'state' | 'endpoint' | 'start' | 'exited'> {
-  /** Whether it can be started again, and may be killed for that reason. */
-  readonly isStartable: boolean;
+  extends Pick<NodeProcess, 'node' | 'instance' | 'identity' | 'state' | 'endpoint' | 'start' | 'exited'> {
+  /** Why it must not be killed, or null where it can be restarted as it ran. */
+  readonly refusal: string | null;
   /** Base address of its API, whether it runs or not. */
   readonly address: string;
+  /** Exit code and end of output, if it has exited by itself. Reports each exit once. */
+  unexpectedExit(): (ProcessExit & { readonly unexpected: string }) | null;
 }
 
 export interface AttachedNodeOptions {
@@ -21,77 +30,121 @@ export interface AttachedNodeOptions {
   readonly meant: AttachedCommand;
   /** Who it was found to be. */
   readonly identity: ProcessIdentity;
-  readonly journal: Pick<DeploymentJournal, 'register'>;
-  /** Resolves with whether the node answers. */
-  answers(): Promise<boolean>;
+  readonly net: Pick<SafetyNet, 'journal' | 'privateDirectory'>;
+  /** The state directory. */
+  readonly state: string;
+  readonly startsWithinMs: number;
+  /** Registers work for the end, after the node is restored. */
+  atEnd(release: () => void): void;
+  observe(): Promise<Observation>;
 }
 
-/** Its group may hold others besides, such as the rest of a pipeline. */
-const withDescendants = (identity: ProcessIdentity): ProcessIdentity => ({ ...identity, reach: 'descendants' });
-
-const readyWithinMs = 20_000;
-const endsWithinMs = 10_000;
+const unknownExit: ProcessExit = { exitCode: null, signal: null };
 
 /** Written down first: whoever comes to undo resumes it if it is stopped, and starts it again if this run has killed it. */
 export async function attachedNode(options: AttachedNodeOptions): Promise<AttachedNode> {
-  const { node, meant, journal } = options;
-  let identity = withDescendants(options.identity);
-  const launch: Launch | null =
-    meant.start === undefined
-      ? null
-      : {
-          undo: 'processes.launch',
-          node: node.name,
-          process: identity,
-          key: randomUUID(),
-          command: {
-            ...meant.start,
-            arguments: [...meant.start.arguments],
-            environment: { ...meant.start.environment },
-          },
-        };
-  await Promise.all([
-    journal.register({ undo: 'processes.resume', process: identity }),
-    ...(launch === null ? [] : [journal.register(launch)]),
-  ]);
+  const { node, meant, net, startsWithinMs } = options;
+  // Not its group, which may hold others besides, such as the rest of a pipeline.
+  let instance = processInstance({ ...options.identity, reach: 'descendants' });
+  const plan = planRestart(instance.identity, meant, options.state);
+  const restart = 'recipe' in plan ? await registerRestart(plan.recipe, instance.identity, options) : null;
+  const refusal = 'refusal' in plan ? plan.refusal : null;
+  await net.journal.register({ undo: 'processes.resume', process: instance.identity });
+
+  let output = followOutput(logsOf(restart?.recipe));
+  let exit = unknownExit;
+  let isReady = true;
+
+  async function launch(recipe: Recipe, key: string): Promise<ProcessIdentity> {
+    const { identity, exited } = await startService(recipe, key);
+    void exited.then((how) => {
+      // A launcher's exit code says nothing about the daemon that it leaves.
+      if (instance.state() === 'gone') exit = how;
+    });
+    return identity;
+  }
+
+  /** Needs two looks in a row: the exit code arrives after the process has gone, and a scan can miss a daemon amid its forks. */
+  function watchExit(): () => ProcessExit | undefined {
+    let looks = 0;
+    return () => {
+      looks = instance.state() === 'gone' ? looks + 1 : 0;
+      return looks > 1 ? exit : undefined;
+    };
+  }
 
   return {
     node,
-    isStartable: launch !== null,
+    refusal,
     address: meant.endpoint,
-    identity: () => identity,
-    state: () => stateOf(identity),
-    endpoint: () => (stateOf(identity) === 'gone' ? null : meant.endpoint),
+    instance: () => instance,
+    identity: () => instance.identity,
+    state: () => instance.state(),
+    endpoint: () => (isReady && instance.state() !== 'gone' ? meant.endpoint : null),
 
     async start(runs = () => undefined) {
-      if (launch === null) {
-        throw new NodeDidNotStart(node, 'its target does not say how');
-      }
-      await launchAgain(launch);
-      const started = standingFor(launch);
-      if (started === null) {
-        throw new NodeDidNotStart(node, 'it ended at once');
-      }
-      identity = withDescendants(started);
-      meant.onStart?.(started.pid);
-      await journal.register({ undo: 'processes.resume', process: identity });
+      if (restart === null) throw new NodeDidNotStart(node, String(refusal));
+      const { recipe, undo } = restart;
+      isReady = false;
+      exit = unknownExit;
+      output = followOutput(logsOf(recipe));
+      instance = processInstance(standingFor(undo) ?? (await launch(recipe, undo.key)));
+      await net.journal.register({ undo: 'processes.resume', process: instance.identity });
       runs();
-      const deadline = performance.now() + readyWithinMs;
-      while (!(await options.answers())) {
-        if (stateOf(identity) === 'gone' || performance.now() > deadline) {
-          throw new NodeDidNotStart(
-            node,
-            stateOf(identity) === 'gone' ? 'it ended' : `no answer in ${readyWithinMs} ms`,
-          );
-        }
-        await new Promise((resolve) => setTimeout(resolve, 10));
+      try {
+        const attempt = { node, beganMs: performance.now(), startsWithinMs, exit: watchExit(), output };
+        await untilStarted(attempt, 'answer', options.observe);
+        isReady = true;
+      } finally {
+        // A late service gets its pid file too.
+        const main = await settle(instance.identity, { ...recipe, startsWithinMs: 0 });
+        if (main !== null) meant.onStart?.(main.pid);
       }
     },
 
     async exited() {
-      await untilState(identity, ['gone'], endsWithinMs);
-      // Only its parent is told with what.
-      return { exitCode: null, signal: null };
+      await instance.until('gone');
+      return exit;
+    },
+
+    unexpectedExit() {
+      if (!isReady || instance.isEndRequested() || instance.state() !== 'gone') return null;
+      isReady = false;
+      return { ...exit, unexpected: describeExit(exit) + output() };
     },
   };
 }
+
+/** The journal lies among the results, so it gets the path of the recipe, and neither arguments nor variables. */
+async function registerRestart(planned: Recipe, tree: ProcessIdentity, options: AttachedNodeOptions) {
+  const { node, net, startsWithinMs } = options;
+  const recipe: Recipe = { ...withPipesHeld(planned, options), startsWithinMs };
+  const key = randomUUID();
+  const path = join(net.privateDirectory, `${key}.json`);
+  await writeWholeFile(path, recipe);
+  const command = { ...recipe.command, arguments: [], environment: {} };
+  const undo: Launch = { undo: 'processes.launch', node: node.name, process: tree, key, command, recipe: path };
+  await net.journal.register(undo);
+  return { recipe, undo };
+}
+
+/** The reader of a pipe, such as `tee`, ends with the last writer. So this process keeps the pipe open while the service is down. */
+function withPipesHeld(recipe: Recipe, { atEnd }: AttachedNodeOptions): Recipe {
+  const outputs = (recipe.outputs ?? []).map((output) => {
+    if (output.kind !== 'pipe') return output;
+    try {
+      const held = openOutput(output);
+      atEnd(() => closeSync(held));
+      return { ...output, path: `/proc/${process.pid}/fd/${held}` };
+    } catch {
+      // It has no reader any more.
+      return output;
+    }
+  });
+  return { ...recipe, outputs };
+}
+
+const logsOf = ({ outputs = [], spareLog }: Partial<Recipe> = {}): readonly string[] => [
+  ...outputs.filter(({ kind }) => kind === 'file').map(({ path }) => path),
+  ...(spareLog === undefined ? [] : [spareLog]),
+];

@@ -1,0 +1,38 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { type ClusterNode, NodeDidNotStart, type Observation } from '@qflow/chaos-core';
+import { startsWithinHint } from '../host/ready.ts';
+import { describeExit, type ProcessExit } from '../host/spawned-process.ts';
+
+/** One attempt to start a node. */
+export interface NodeStart {
+  readonly node: ClusterNode;
+  /** By `performance.now()`. */
+  readonly beganMs: number;
+  readonly startsWithinMs: number;
+  /** Undefined while the node runs. */
+  exit(): ProcessExit | undefined;
+  /** The end of its output, for a message. */
+  output(): string;
+}
+
+const pollMs = 10;
+
+/** Polls until the probe succeeds. @param goal completes "it did not …" @throws NodeDidNotStart */
+export async function untilStarted(
+  { node, beganMs, startsWithinMs, exit, output }: NodeStart,
+  goal: string,
+  probe: () => Promise<Omit<Observation, 'node'>>,
+): Promise<void> {
+  for (;;) {
+    const { answered, cause } = await probe();
+    if (answered) return;
+    const exited = exit();
+    if (exited !== undefined) throw new NodeDidNotStart(node, describeExit(exited) + output(), 'exited');
+    const tookMs = performance.now() - beganMs;
+    if (tookMs > startsWithinMs) {
+      const late = `it did not ${goal} within ${startsWithinMs} ms${cause === undefined ? '' : ` (${cause})`}`;
+      throw new NodeDidNotStart(node, `${late}${output()}; ${startsWithinHint}`, 'late');
+    }
+    await sleep(Math.max(pollMs, tookMs / 100));
+  }
+}

@@ -1,0 +1,42 @@
+import type { ProcessIdentity } from '@qflow/chaos-core';
+import { stateOf } from '../../host/identity.ts';
+import { resume, signal, signalKnown, untilState } from '../../host/signals.ts';
+import type { Instance } from '../runtime.ts';
+
+const withinMs = 10_000;
+
+/** A process of this machine with its descendants, whoever started it. */
+export function processInstance(identity: ProcessIdentity): Instance {
+  let isEndRequested = false;
+  return {
+    identity,
+    state: () => stateOf(identity),
+    isEndRequested: () => isEndRequested,
+
+    async signal(name) {
+      // A scan for descendants takes milliseconds. The other victims of the same fault get their turn to stop before it.
+      if (name === 'SIGKILL' || name === 'SIGSTOP') await Promise.resolve(signalKnown(identity, 'SIGSTOP'));
+      const isSent = signal(identity, name);
+      isEndRequested ||= isSent && (name === 'SIGKILL' || name === 'SIGTERM');
+      return isSent;
+    },
+
+    async until(state) {
+      await (state === 'running' ? resume(identity, withinMs) : untilState(identity, [state], withinMs));
+    },
+
+    turns: () => ({
+      stop: () => signal(identity, 'SIGSTOP'),
+      goOn: () => signalKnown(identity, 'SIGCONT'),
+      after(delayMs, action) {
+        const timer = setTimeout(action, delayMs);
+        return { cancel: () => clearTimeout(timer) };
+      },
+      async resume() {
+        // A stop may still be pending, so that no process looks stopped yet.
+        signal(identity, 'SIGCONT');
+        await resume(identity, withinMs);
+      },
+    }),
+  };
+}

@@ -1,0 +1,91 @@
+import { closeSync, createWriteStream, openSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { stateOf } from '../../host/identity.ts';
+import { processesMarked } from '../../host/marked-processes.ts';
+import { giveWay, niceOf } from '../../host/scheduling/give-way.ts';
+import { signal } from '../../host/signals.ts';
+import { type ProcessExit, type SpawnedProcess, spawnProcess } from '../../host/spawned-process.ts';
+import { tagFor } from '../../host/tags.ts';
+import type { Instance, OpenRuntime, StartRequest } from '../runtime.ts';
+import { processInstance } from './instance.ts';
+
+const pollMs = 20;
+/** A process outside the tree may hold the output's pipe open. */
+const flushWithinMs = 500;
+
+/** Runs each node as a tree of processes on this machine. */
+export const processRuntime: OpenRuntime = ({ mark, size }) => {
+  const living = new Set<Instance>();
+  let started = 0;
+  return {
+    async start(request) {
+      started += 1;
+      const tag = tagFor(mark, started);
+      const spawned = await spawnNode(request, mark, tag);
+      giveWay(spawned.identity, niceOf(size));
+      const instance = processInstance({ ...spawned.identity, reach: 'group', tag });
+      living.add(instance);
+      const logged = logOutput(spawned, request);
+      const exited = exitOfTree(instance, spawned).then(async (exit) => {
+        living.delete(instance);
+        await Promise.race([logged, sleep(flushWithinMs, undefined, { ref: false })]);
+        return exit;
+      });
+      return { ...instance, undo: { undo: 'processes.end', process: instance.identity }, exited };
+    },
+
+    async killAll() {
+      const nodes = [...living];
+      await Promise.all(nodes.map((node) => node.signal('SIGKILL')));
+      const others = processesMarked(mark).map(processInstance);
+      await Promise.all(others.map((other) => other.signal('SIGKILL')));
+      await Promise.all([...nodes, ...others].map((one) => one.until('gone')));
+    },
+
+    leftovers: async () =>
+      processesMarked(mark).map((identity) => ({
+        kind: 'process',
+        what: `process ${identity.pid} of the cluster is ${stateOf(identity)}`,
+        remedy: `kill -KILL ${identity.pid}`,
+      })),
+  };
+};
+
+async function spawnNode({ command, logPath }: StartRequest, mark: string, tag: string): Promise<SpawnedProcess> {
+  const errors = openSync(`${logPath}.err`, 'a', 0o600);
+  try {
+    // The pipe on its input closes with the framework: a node may take that as the sign to end.
+    const spawned = await spawnProcess({ ...command, mark, tag, stdio: ['pipe', 'pipe', errors] });
+    spawned.child.stdin?.on('error', () => undefined);
+    return spawned;
+  } finally {
+    closeSync(errors);
+  }
+}
+
+/** Resolves once the log is closed. */
+function logOutput({ child }: SpawnedProcess, { logPath, onOutput }: StartRequest): Promise<void> {
+  const log = createWriteStream(`${logPath}.out`, { flags: 'a', mode: 0o600 });
+  // A full disk costs the log, not the run.
+  log.on('error', () => undefined);
+  child.stdout?.setEncoding('utf8');
+  child.stdout?.on('data', (text: string) => {
+    log.write(text);
+    onOutput(text);
+  });
+  child.stdout?.once('close', () => log.end());
+  return new Promise((resolve) => log.once('close', resolve));
+}
+
+async function exitOfTree(instance: Instance, first: SpawnedProcess): Promise<ProcessExit> {
+  const exit = await first.exited;
+  const isOwnExit = !instance.isEndRequested();
+  // Orphaned workers would make a crashed server look alive.
+  if (isOwnExit && exit.exitCode !== 0) signal(instance.identity, 'SIGKILL');
+  // Twice, since one scan can fall between the two forks of a daemon.
+  const isGone = (): boolean => instance.state() === 'gone' && instance.state() === 'gone';
+  if (isGone()) return exit;
+  while (!isGone()) await sleep(pollMs);
+  const isDaemon = isOwnExit && exit.exitCode === 0;
+  return isDaemon ? { exitCode: null, signal: null } : exit;
+}

@@ -1,0 +1,53 @@
+import type {
+  ClusterNode,
+  CommandSpecification,
+  ProcessIdentity,
+  ProcessState,
+  ResidueFinding,
+  Undo,
+} from '@qflow/chaos-core';
+import type { ProcessSignal } from '../host/signals.ts';
+import type { ProcessExit } from '../host/spawned-process.ts';
+import type { SlowedProcess } from '../turns.ts';
+
+/** Runs the nodes of one deployment. Readiness, restarts and the history are the deployment's job. */
+export interface Runtime {
+  /** Resolves once the instance exists, ready or not. */
+  start(request: StartRequest): Promise<StartedInstance>;
+  /** Kills everything that carries the deployment's mark, and verifies it. Idempotent. */
+  killAll(): Promise<void>;
+  /** Everything that still carries the deployment's mark. */
+  leftovers(): Promise<readonly ResidueFinding[]>;
+}
+
+export type OpenRuntime = (deployment: { readonly mark: string; readonly size: number }) => Runtime;
+
+export interface StartRequest {
+  readonly node: ClusterNode;
+  readonly command: Pick<CommandSpecification, 'executable' | 'arguments' | 'environment' | 'directory'>;
+  /** Standard output and error are appended to `PATH.out` and `PATH.err`. */
+  readonly logPath: string;
+  /** Receives standard output as it comes. */
+  onOutput(text: string): void;
+}
+
+/** One incarnation of a node, with every process that it starts. */
+export interface Instance {
+  readonly identity: ProcessIdentity;
+  state(): ProcessState;
+  /** Resolves once the signal is sent to all of its processes; with false when the instance is gone. */
+  signal(name: ProcessSignal): Promise<boolean>;
+  /** Resolves once all of its processes are in this state. Rejects when they are stuck. */
+  until(state: ProcessState): Promise<void>;
+  /** Whether `signal` or `killAll` has told it to end. Any other exit is its own. */
+  isEndRequested(): boolean;
+  /** Stops and resumes it in quick turns, to slow it down. */
+  turns(): SlowedProcess;
+}
+
+export interface StartedInstance extends Instance {
+  /** Ends it without the framework: for the journal. */
+  readonly undo: Undo;
+  /** Resolves once its last process has ended and its logs are complete. Never rejects. */
+  readonly exited: Promise<ProcessExit>;
+}
