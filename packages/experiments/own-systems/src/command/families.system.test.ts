@@ -47,7 +47,6 @@ const kinds = {
   'a server with workers in sessions of their own': { executable: process.execPath, arguments: [master, 'leaving'] },
 };
 const names = Object.keys(kinds);
-const reached = names.slice(0, 3);
 
 let cluster: Cluster;
 beforeAll(async () => {
@@ -91,7 +90,7 @@ async function harmed(fault: Fault, node: ClusterNode): Promise<{ readonly proof
   return { proof: await fault.prove(cluster, [node], captured), healing };
 }
 
-describe.each(reached)('%s', (name) => {
+describe.each(names)('%s', (name) => {
   test.each<[string, (nodes: Fault['nodes']) => Fault]>([
     ['crash', (nodes) => crash({ nodes })],
     ['pause', (nodes) => pause({ nodes })],
@@ -105,13 +104,4 @@ describe.each(reached)('%s', (name) => {
     expect(await answers(node)).toBe(true);
     expect(await cluster.residue()).toEqual([]);
   });
-});
-
-test('a crash that somebody survives who answers is not proved', async () => {
-  const node = nodeOf(names[3]!);
-  const { proof, healing } = await harmed(crash({ nodes: { names: [node.name] } }), node);
-
-  expect(await cluster.processes!.state(node)).toBe('gone');
-  expect(proof).toEqual({ proved: false, reason: `${node.name} still answers` });
-  await healing.now();
 });

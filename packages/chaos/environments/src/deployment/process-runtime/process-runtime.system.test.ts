@@ -1,0 +1,77 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, test } from 'vitest';
+import { needs } from '../../../../../../scripts/tests/needs.ts';
+import { identityOf, stateOf } from '../../host/identity.ts';
+import { tagWrapper } from '../../host/tags.ts';
+import { processRuntime } from './process-runtime.ts';
+
+const place = mkdtempSync(join(tmpdir(), 'runtime-'));
+const runtime = processRuntime({ mark: place, size: 1 });
+afterAll(async () => {
+  await runtime.killAll();
+  rmSync(place, { recursive: true });
+});
+
+/** Without variables, as after a process title. */
+const workerCommand = `env -i /bin/sh -c 'echo $$; exec /bin/sleep 120'`;
+const daemon = `setsid --fork ${workerCommand}`;
+
+async function started(script: string) {
+  let output = '';
+  const instance = await runtime.start({
+    node: { name: 'n1', index: 0 },
+    command: { executable: 'sh', arguments: ['-c', script], environment: {} },
+    logPath: join(place, 'n1'),
+    onOutput: (text) => {
+      output += text;
+    },
+  });
+  await expect.poll(() => output, { timeout: 10_000 }).toContain('\n');
+  return { instance, worker: identityOf(Number(output))! };
+}
+
+describe('the process runtime', needs(tagWrapper('1').length > 0, 'prlimit: apt-get install util-linux'), () => {
+  test.each([
+    ['a child in a session of its own', `setsid ${workerCommand} & wait`],
+    ['a daemon', daemon],
+    ['a daemon beside its launcher', `${daemon}; sleep 120`],
+  ])('pauses, resumes and kills %s, and spares that of another node', async (_, script) => {
+    const [{ instance, worker }, other] = await Promise.all([started(script), started(script)]);
+    const steps = [['SIGSTOP', 'paused'], ['SIGCONT', 'running'], ['SIGKILL', 'gone']] as const;
+
+    for (const [signal, state] of steps) {
+      await instance.signal(signal);
+      await instance.until(state);
+      await expect.poll(() => stateOf(worker)).toBe(state);
+      expect(stateOf(other.worker)).toBe('running');
+    }
+  });
+
+  test('does not call a node paused while its child runs', async () => {
+    const { instance, worker } = await started(`setsid ${workerCommand} & wait`);
+    await instance.signal('SIGSTOP');
+    await instance.until('paused');
+    process.kill(worker.pid, 'SIGCONT');
+
+    await expect.poll(() => instance.state()).toBe('running');
+  });
+
+  test('reports the crash of a server whose worker outlives it', async () => {
+    const { instance, worker } = await started(`trap 'exit 3' USR1; setsid ${workerCommand} & wait`);
+    process.kill(instance.identity.pid, 'SIGUSR1');
+
+    expect(await instance.exited).toEqual({ exitCode: 3, signal: null });
+    expect([instance.isEndRequested(), stateOf(worker)]).toEqual([false, 'gone']);
+  });
+
+  test('finds and kills a daemon by the mark alone', async () => {
+    const { worker } = await started(daemon);
+    const later = processRuntime({ mark: place, size: 1 });
+    expect((await later.leftovers()).map(({ remedy }) => remedy)).toContain(`kill -KILL ${worker.pid}`);
+
+    await later.killAll();
+    expect(stateOf(worker)).toBe('gone');
+  });
+});
