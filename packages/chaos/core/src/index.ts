@@ -1,4 +1,3 @@
-export { NodeDidNotStart, startTimeoutMs } from './cluster/starting.ts';
 export type { Client, Outcome, PlannedOperation } from './cluster/client.ts';
 export { MISMATCH } from './cluster/client.ts';
 export type { Cluster, ClusterNode, Holdings, HostReading, Observation, RunClock } from './cluster/cluster.ts';
@@ -63,6 +62,7 @@ export type { ResidueFinding } from './cluster/residue.ts';
 export { leaderOf, NoVictim, select } from './cluster/select.ts';
 export type { NodeSelection } from './cluster/selection.ts';
 export { describeSelection } from './cluster/selection.ts';
+export { NodeDidNotStart, startTimeoutMs } from './cluster/starting.ts';
 export type {
   AttachedCommand,
   ClientRequest,

@@ -29,6 +29,9 @@ export interface Environment {
    */
   readonly commands?: Readonly<Partial<Record<Capability, string>>>;
 
+  /** Lines for a plan about this target, such as how a running service would be restarted. Changes nothing. */
+  notes?(target: Target): readonly string[];
+
   /** Why this machine cannot run it, or null. Probes; starts nothing. */
   unfit(target: Target): Promise<string | null>;
 

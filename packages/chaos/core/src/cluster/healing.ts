@@ -34,6 +34,8 @@ export interface HealingOptions {
   readonly commands?: Pick<CommandHost, 'register' | 'undo'>;
   /** How long one undo may take before it counts as failed. Default 20 seconds. */
   readonly undoWithinMs?: number;
+  /** Further time for an undo that starts a node. */
+  readonly startsWithinMs?: number;
   /** The greatest duration of harm whose scope names none, in milliseconds. Default one hour. */
   readonly notAfterMs?: number;
 }
@@ -151,14 +153,15 @@ export class RunHealing implements Healing {
   }
 
   async #undo(entry: Entry, beganNs: number): Promise<void> {
-    const { clock, journal, commands, undo, undoWithinMs = 20_000 } = this.#options;
+    const { clock, journal, commands, undo, undoWithinMs = 20_000, startsWithinMs = 0 } = this.#options;
+    const withinMs = undoWithinMs + (entry.undo.undo === 'processes.start' ? startsWithinMs : 0);
     try {
       let liftedAtNs: number | null = null;
       const lifted: Lifted = (when) => {
         liftedAtNs ??= when === 'before' ? beganNs : clock.nowNs();
       };
       if (entry.undo.undo === 'command') await commands!.undo(entry.undo);
-      else await bounded(clock, undoWithinMs, entry.undo.undo, () => undo(entry.undo, lifted));
+      else await bounded(clock, withinMs, entry.undo.undo, () => undo(entry.undo, lifted));
       lifted();
       entry.liftedAtNs = liftedAtNs;
       entry.state = 'undone';

@@ -19,7 +19,7 @@ export interface Target extends Terms {
   /** How many nodes it has, whatever an experiment is written for. Absent: as many as are wanted. */
   readonly size?: number;
   /** Its nodes run already, and the cluster is attached to: restored in the end, never ended. Absent: it is deployed. */
-  readonly attached?: { readonly nodes: number };
+  readonly attached?: { readonly nodes: number; readonly processes?: readonly AttachedCommand[] };
   /** What may be done to its nodes, where that is less than the environment can do. */
   readonly offers?: readonly Capability[];
   /** Its nodes dial each other at addresses of their own, whatever `linkAddress` says: past every proxy. */

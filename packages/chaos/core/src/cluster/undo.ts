@@ -17,6 +17,8 @@ const presentUndoSchema = z.discriminatedUnion('undo', [
     node: z.string(),
     process,
     key: z.string(),
+    /** The private file with its arguments, variables, user and output. Absent: `command` is complete. */
+    recipe: z.string().optional(),
     command: z.strictObject({
       executable: z.string(),
       arguments: z.array(z.string()).readonly(),

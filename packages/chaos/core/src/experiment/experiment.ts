@@ -63,6 +63,8 @@ export interface Experiment {
    * outages: only lost disks and liars stay within the tolerance there.
    */
   readonly survivesOutages?: true;
+  /** Nodes may exit by themselves, as under a supervisor: the run restarts them when it removes the faults. Otherwise an exit fails. */
+  readonly allowsExits?: boolean;
   /** From the last heal until success is back within tolerance of the baseline and every node has caught up. */
   readonly recovery: { readonly withinMs: number };
   /** When to give up and heal at once. Default: `defaultStopConditions`. */

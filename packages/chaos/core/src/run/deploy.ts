@@ -1,6 +1,7 @@
 import { messageOf } from '../cluster/bounded.ts';
 import type { Environment } from '../cluster/environment.ts';
 import { RunHealing } from '../cluster/healing.ts';
+import { startTimeoutMs } from '../cluster/starting.ts';
 import type { Target } from '../cluster/target.ts';
 import type { Experiment } from '../experiment/experiment.ts';
 import { scheduleOf } from '../experiment/schedule.ts';
@@ -17,6 +18,7 @@ import { FailureInjector, type InjectorBounds } from './injector.ts';
 import type { ExperimentPlace } from './place.ts';
 import { whileItRuns } from './run-clock.ts';
 import { ExperimentOver, type PhaseName, type Stage } from './stage.ts';
+import { Supervisor } from './supervisor.ts';
 import { tellHoldings } from './tell-holdings.ts';
 import { withCommands } from './with-commands.ts';
 
@@ -63,7 +65,10 @@ export async function deploy(request: ExperimentRequest, history: RecordedHistor
     ...(signal === undefined ? {} : { signal }),
   });
   const added = withCommands(deployed, place.commands, history);
-  const { cluster, end } = whileItRuns(deployed, added.cluster);
+  const supervisor = new Supervisor(deployed, { target, onFailedRestart: (error) => cut.abort(error) });
+  const { cluster, end } = whileItRuns(deployed, { ...added.cluster, ...supervisor.members() });
+  // A simulated node starts in no time.
+  const startsWithinMs = cluster.fingerprint === undefined ? startTimeoutMs(target) : 0;
   // For environments that have no clock before their cluster runs.
   history.startClock(cluster.clock);
 
@@ -82,7 +87,8 @@ export async function deploy(request: ExperimentRequest, history: RecordedHistor
 
   const healing = new RunHealing({
     ...added.healing,
-    journal: place.journal,
+    journal: supervisor.journal(place.journal),
+    startsWithinMs,
     clock: cluster.clock,
     undo: (undo, lifted) => cluster.undo(undo, lifted),
   });
@@ -95,7 +101,10 @@ export async function deploy(request: ExperimentRequest, history: RecordedHistor
     cluster,
     history,
     healing,
+    supervisor,
+    startsWithinMs,
     injector: new FailureInjector({
+      startsWithinMs,
       // Each fault of an outage comes again soon: one that waited would hold up all after it.
       ...(experiment.configuration?.isOutage === true ? { bounds: { roomWithinMs: 0 } } : {}),
       cluster,

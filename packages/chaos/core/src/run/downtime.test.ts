@@ -14,14 +14,20 @@ function watching(size: number) {
   return { downtime, serve, proof: (fault = pauseOfN1) => downtime.checked(fault, 0).proof };
 }
 
-test.each(['paused', 'dead'] as const)('a node that serves while %s disproves that fault, and no other', async (state) => {
-  const { downtime, serve, proof } = watching(3);
-  downtime.begin('n1', state);
-  await serve({ node: 'n1' });
+test.each(['paused', 'dead'] as const)(
+  'a node that serves while %s disproves that fault, and no other',
+  async (state) => {
+    const { downtime, serve, proof } = watching(3);
+    downtime.begin('n1', state);
+    await serve({ node: 'n1' });
 
-  expect(proof()).toEqual({ proved: false, reason: expect.stringContaining(`n1 served 1 request while it was ${state}`) });
-  expect(proof({ ...pauseOfN1, injectedAtMs: 4, healedAtMs: 5 }).proved).toBe(true);
-});
+    expect(proof()).toEqual({
+      proved: false,
+      reason: expect.stringContaining(`n1 served 1 request while it was ${state}`),
+    });
+    expect(proof({ ...pauseOfN1, injectedAtMs: 4, healedAtMs: 5 }).proved).toBe(true);
+  },
+);
 
 test('responses of other nodes, and requests that span either end of the pause, disprove nothing', async () => {
   const { downtime, serve, proof } = watching(3);

@@ -26,9 +26,9 @@ export async function putAway(stage: Stage): Promise<readonly ResidueFinding[]> 
     if (!healing.isClosed) stage.history.phase('heal');
     await injector.healAll();
     // Faults that are under way end within their own bounds, and are undone once more when they do.
-    await attempt('waiting for the faults to end', recover, 60_000, () => stage.injecting);
+    await attempt('waiting for the faults to end', recover, 60_000 + stage.startsWithinMs, () => stage.injecting);
     if (cutAtNs !== null && found.length === 0) tellAbort(stage, cutAtNs);
-    found.push(...healing.residue());
+    found.push(...healing.residue().filter((finding) => stage.supervisor.isLeftover(finding)));
     await attempt('the scan for residue', recover, 30_000, async () => found.push(...(await cluster.residue())));
   } else if (healing.hasCommands) {
     healing.close();
@@ -44,7 +44,7 @@ export async function putAway(stage: Stage): Promise<readonly ResidueFinding[]> 
     );
   }
   processes.close();
-  await attempt('ending the cluster', recover, 30_000, () => cluster.stop());
+  await attempt('ending the cluster', recover, 30_000 + stage.startsWithinMs, () => cluster.stop());
   stage.end();
   return found;
 }

@@ -11,7 +11,7 @@ import { measureAll } from '../metrics/catalogue.ts';
 import { type Measured, measured } from '../metrics/measured.ts';
 import { type Outage, observedSpan, outages } from '../metrics/outages.ts';
 import { seriesOf, seriesParts } from '../metrics/series.ts';
-import type { ExperimentResult, FailurePoint, ResilientBehavior } from '../result/result.ts';
+import type { ExperimentResult, FailurePoint, FaultRecord, ResilientBehavior } from '../result/result.ts';
 import type { ChaosTestConfig } from '../settings/settings.ts';
 import type { ExperimentRequest } from './deploy.ts';
 import { explained } from './explain.ts';
@@ -52,11 +52,15 @@ export function closing(
   stage.history.phase('judgement');
   const history = stage.history.frozen();
   const run = measured(history, stage.history.startNs());
+  const { supervisor } = stage;
+  const checked = (fault: FaultRecord): FaultRecord => supervisor.downtime.checked(fault, stage.history.startNs());
   const judgement = judge({
     experiment,
     history,
     isControlRun: stage.schedule.isControlRun,
-    faults: stage.injector.usedRecords(),
+    faults: stage.injector.usedRecords().map(checked),
+    exits: supervisor.unexpectedExits(history),
+    failedRestart: supervisor.failedRestart(),
     recovery: stage.recovery,
     liveness: stage.liveness,
     failovers: stage.failovers,
@@ -74,7 +78,7 @@ export function closing(
     durationMs: run.endMs,
     startNs: stage.history.startNs(),
     phases: phasesOf(history, run),
-    faults: [...stage.injector.records()],
+    faults: stage.injector.records().map(checked),
     ...leftOutOf(stage),
     ...(stage.liveness === null ? {} : { liveness: stage.liveness }),
     marks: [...marksOf(history)],

@@ -50,6 +50,7 @@ export async function harm(stage: Stage): Promise<void> {
 export async function heal(stage: Stage): Promise<void> {
   stage.enter('heal', null);
   await stage.injector.healAll();
+  if (stage.experiment.allowsExits === true) await stage.supervisor.restartExited();
 }
 
 /** Rejects with the signal's reason once it is aborted: a fault that hangs must not delay the healing. */

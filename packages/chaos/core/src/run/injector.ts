@@ -25,6 +25,8 @@ export interface InjectorOptions extends VictimsOptions {
   onStage?(description: string, stage: Stage): void;
   /** Milliseconds since the run's start, as the result counts them. */
   sinceStartMs(): number;
+  /** Longest start of a node, for which a fault may have to wait. */
+  readonly startsWithinMs?: number;
   readonly bounds?: Partial<InjectorBounds>;
 }
 
@@ -35,13 +37,13 @@ export interface InjectorBounds extends VictimsBounds {
   readonly proveWithinMs: number;
 }
 
-const defaultBounds: InjectorBounds = {
+const defaultBounds = (startsWithinMs = 0): InjectorBounds => ({
   selectWithinMs: 5_000,
-  roomWithinMs: 15_000,
+  roomWithinMs: 15_000 + startsWithinMs,
   armedWithinMs: 10_000,
-  injectWithinMs: 15_000,
+  injectWithinMs: 15_000 + startsWithinMs,
   proveWithinMs: 10_000,
-};
+});
 
 /**
  * Applies a schedule's faults: picks the victims, asks the gate, injects, proves, heals, and writes down each deed.
@@ -58,7 +60,7 @@ export class FailureInjector {
 
   constructor(options: InjectorOptions) {
     this.#options = options;
-    this.#bounds = { ...defaultBounds, ...options.bounds };
+    this.#bounds = { ...defaultBounds(options.startsWithinMs), ...options.bounds };
     this.#victims = new Victims(options, this.#bounds);
   }
 

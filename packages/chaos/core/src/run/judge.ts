@@ -1,6 +1,7 @@
 import { type Checker, FINAL_READS, type History, isNodeEvent, isPhase } from '@qflow/checkers';
 import { messageOf } from '../cluster/bounded.ts';
 import type { ResidueFinding } from '../cluster/residue.ts';
+import { NodeDidNotStart } from '../cluster/starting.ts';
 import type { Experiment } from '../experiment/experiment.ts';
 import { failoverWaitMs, withHint } from '../experiment/terms.ts';
 import type { ChaosVerdict, CheckResult, FaultRecord, Liveness } from '../result/result.ts';
@@ -10,6 +11,7 @@ import { Interrupted } from './interrupted.ts';
 import { runCheck } from './run-check.ts';
 import { type Failover, NotStartedAgain, NotSteady, type RecoveryOutcome } from './stage.ts';
 import { standstillOf } from './standstill.ts';
+import type { UnexpectedExit } from './supervisor.ts';
 
 /** The framework's own check, beside those that the experiment names. */
 export const BACK_TO_STEADY_STATE = 'back-to-steady-state';
@@ -23,8 +25,11 @@ export const STARTS_AGAIN = 'starts-again';
 /** And that other nodes take over, where a fault waits for that. */
 const FAILS_OVER = 'fails-over';
 
+/** And that no node exits by itself. It stands in the result where one did. */
+export const STAYS_UP = 'stays-up';
+
 export interface Findings {
-  readonly experiment: Pick<Experiment, 'checks' | 'terms' | 'configuration' | 'isStorm'>;
+  readonly experiment: Pick<Experiment, 'checks' | 'terms' | 'configuration' | 'isStorm' | 'allowsExits'>;
   readonly history: History;
   readonly isControlRun: boolean;
   /** Those that were to be injected; what `failureRate` left out is not among them. */
@@ -34,6 +39,8 @@ export interface Findings {
   /** Null when the run did not get that far. */
   readonly liveness: Liveness | null;
   readonly failovers?: readonly Failover[];
+  readonly exits?: readonly UnexpectedExit[];
+  readonly failedRestart?: NodeDidNotStart | undefined;
   readonly residue: readonly ResidueFinding[];
   /** In what way the host was starved, or null when it was not. */
   readonly starvation: string | null;
@@ -66,6 +73,8 @@ type Judged = CheckResult & {
 export function judge(findings: Findings): Judgement {
   const history = findings.cut === undefined ? findings.history : untilFinalReads(findings.history);
   const judged = [
+    // First, since a dead node explains the failures that follow from it.
+    ...judgedExits(findings),
     ...findings.experiment.checks.map((checker) => judgedBy(checker, history)),
     ...(findings.recovery === null ? [] : [judgedRecovery(findings.recovery, findings)]),
     ...judgedFailovers(findings),
@@ -223,10 +232,22 @@ function judgedStandstill({
   ];
 }
 
-/** A starved host excuses the node: a sound one may start too slowly there. */
-function judgedRestart({ cut, starvation }: Findings): readonly Judged[] {
-  if (!(cut instanceof NotStartedAgain) || starvation !== null) return [];
-  return [{ name: STARTS_AGAIN, isTimed: false, isFinal: true, verdict: 'fail', reason: cut.message, evidence: [] }];
+function judgedExits({ exits = [], experiment }: Findings): readonly Judged[] {
+  const [first] = exits;
+  if (first === undefined || experiment.allowsExits === true) return [];
+  const reason = `${first.event.node} exited by itself: ${first.how}`;
+  const evidence = exits.map(({ event }) => ({ ...event }));
+  return [{ name: STAYS_UP, isTimed: false, isFinal: true, verdict: 'fail', reason, evidence }];
+}
+
+/** A starved host excuses a late start, and no other failure. */
+function judgedRestart({ failedRestart, cut, starvation, experiment }: Findings): readonly Judged[] {
+  const failed = failedRestart ?? (cut instanceof NotStartedAgain ? (cut.cause ?? cut) : undefined);
+  if (failed === undefined) return [];
+  const isLate = failed instanceof NodeDidNotStart && failed.failure === 'late';
+  if (!isLate && experiment.allowsExits === true) return [];
+  const isTimed = isLate && starvation !== null;
+  return [{ name: STARTS_AGAIN, isTimed, isFinal: true, verdict: 'fail', reason: messageOf(failed), evidence: [] }];
 }
 
 /** A bound that was missed on a starved host says nothing, nor does what a run that was cut short might still have put right. */

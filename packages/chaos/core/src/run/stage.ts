@@ -13,6 +13,7 @@ import type { ChaosTestConfig } from '../settings/settings.ts';
 import type { Load } from '../workloads/driver.ts';
 import type { LogicalProcesses } from '../workloads/logical-processes.ts';
 import type { FailureInjector } from './injector.ts';
+import type { Supervisor } from './supervisor.ts';
 
 /** The parts of an experiment: what each phase finds when it begins. */
 export const phaseNames = [
@@ -39,6 +40,9 @@ export interface Stage {
   readonly history: RecordedHistory;
   readonly healing: RunHealing;
   readonly injector: FailureInjector;
+  readonly supervisor: Supervisor;
+  /** Longest start of a node. */
+  readonly startsWithinMs: number;
   readonly processes: LogicalProcesses;
   readonly host: HostWatch;
   /** Cuts the run short; its reason says why. */

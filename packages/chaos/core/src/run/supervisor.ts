@@ -137,6 +137,7 @@ export class Supervisor {
     this.downtime.end(node);
     await start();
     const nowNs = this.#cluster.clock.nowNs();
-    for (const planned of this.#planned.filter((one) => one.node === node)) planned.toNs = Math.min(planned.toNs, nowNs);
+    for (const planned of this.#planned.filter((one) => one.node === node))
+      planned.toNs = Math.min(planned.toNs, nowNs);
   }
 }

@@ -15,6 +15,7 @@ import {
   type ProcessIdentity,
   processorTaken,
   type ResidueFinding,
+  startTimeoutMs,
   strangersKnocking,
 } from '@qflow/chaos-core';
 import { createRandom } from '@qflow/simulation';
@@ -22,13 +23,10 @@ import { harmOf } from '../harm.ts';
 import { hostClock } from '../host/clock.ts';
 import { holdingsNow } from '../host/holdings.ts';
 import { stateOf } from '../host/identity.ts';
-import { processesMarked } from '../host/marked-processes.ts';
 import { readHost } from '../host/reading.ts';
 import { untilReady } from '../host/ready.ts';
 import { refusalsSeen } from '../host/refusals-seen.ts';
-import { niceOf } from '../host/scheduling/give-way.ts';
 import { startSchedulingProbe } from '../host/scheduling/probe.ts';
-import { signal, untilState } from '../host/signals.ts';
 import { serverAmong } from '../host/sockets.ts';
 import { threadTimesOf } from '../host/thread-times.ts';
 import { watchRunaways } from '../runaway-watch.ts';
@@ -46,7 +44,9 @@ import { messageLinks } from './message-links.ts';
 import type { Network, OpenNetwork } from './network.ts';
 import { followEvents } from './node-events.ts';
 import { type NodeProcess, nodeProcess } from './node-process.ts';
-import { processControl, signalledTurns } from './process-control.ts';
+import { processControl } from './process-control.ts';
+import { processRuntime } from './process-runtime/process-runtime.ts';
+import type { Runtime } from './runtime.ts';
 import { type DeploymentOptions, spreadSafetyNet } from './safety-net.ts';
 import { selfHarm } from './self-harm.ts';
 import { startStrangers } from './strangers-program.ts';
@@ -54,7 +54,6 @@ import { undoOn } from './undo.ts';
 
 /** How often the nodes' events are brought into the history while the cluster runs. */
 const readEventsEveryMs = 100;
-const endsWithinMs = 10_000;
 
 type Grounds = Awaited<ReturnType<typeof layGrounds>>;
 
@@ -71,7 +70,11 @@ export async function deploy(
     const cluster = assemble(request, grounds, closing);
     await unlessAborted(request.signal, async () => {
       await Promise.all([grounds.watchdog.watching, ...grounds.nodes.map((node) => node.start())]);
-      await untilReady(cluster, () => grounds.nodes.find((found) => found.state() === 'gone')?.node);
+      await untilReady(
+        cluster,
+        () => grounds.nodes.find((found) => found.state() === 'gone')?.node,
+        startTimeoutMs(request.target),
+      );
     });
     return cluster;
   } catch (error) {
@@ -110,8 +113,9 @@ async function layGrounds(
   openNetwork: OpenNetwork,
 ) {
   const { target, size, seed, history } = request;
-  const net = await spreadSafetyNet(request, options, closing, (mark) => killAll(mark, []));
+  const net = await spreadSafetyNet(request, options, closing, () => runtime.killAll());
   const { directory, logs, mark, journal, watchdog } = net;
+  const runtime: Runtime = processRuntime({ mark, size });
 
   const [network, probe] = await Promise.all([
     closing.hold('the network', openNetwork({ size, mark, history }), (opened) => opened.close()),
@@ -135,13 +139,13 @@ async function layGrounds(
     const found: NodeProcess = nodeProcess({
       node,
       specification,
-      mark,
-      nice: niceOf(specifications.length),
+      runtime,
+      startsWithinMs: startTimeoutMs(target),
       logPath: join(logs, node.name),
-      async registerEnd(process) {
+      async registerEnd({ identity: process, undo }) {
         const { harmFile: file } = specification;
         await Promise.all([
-          journal.registerEnd(process),
+          journal.register(undo),
           ...(file === undefined ? [] : [journal.register({ undo: 'lift', on: node.name, process, file })]),
         ]);
       },
@@ -151,7 +155,7 @@ async function layGrounds(
         linkOf.set(node.name, listening.link);
         return network.lead(index, listening);
       },
-      answers: async (endpoint) => (await observeAt(node, endpoint, prepared, 1_000)).answered,
+      observe: (endpoint) => observeAt(node, endpoint, prepared, 1_000),
       async onExit(exit) {
         turns.forget(node.name);
         for (const one of Object.values(outsiders)) {
@@ -169,7 +173,7 @@ async function layGrounds(
     return found;
   });
   const nodeOf = (node: ClusterNode): NodeProcess => nodes[node.index]!;
-  const turns = slowing((node) => signalledTurns(nodeOf(node)));
+  const turns = slowing((node) => nodeOf(node).instance().turns());
   closing.add('the turns of slowed nodes', async () => turns.close());
   const strangers = knockingStrangers({
     start: () => startStrangers(prepared.strangers, mark, (process) => journal.registerEnd(process)),
@@ -213,7 +217,7 @@ async function layGrounds(
   closing.add('the events', async () => {
     clearInterval(reading);
     // Whatever still runs would go on to write.
-    await killAll(mark, nodes);
+    await runtime.killAll();
     await Promise.all(nodes.map((node) => node.exited()));
     for (const { finish } of events) {
       finish();
@@ -223,7 +227,7 @@ async function layGrounds(
 
   return {
     directory,
-    mark,
+    runtime,
     watchdog,
     network,
     links,
@@ -241,19 +245,9 @@ async function layGrounds(
   };
 }
 
-/** The nodes by what is known of them, too: a process that is just becoming another program shows no mark for an instant. */
-async function killAll(mark: string, nodes: readonly NodeProcess[]): Promise<void> {
-  const known = nodes.filter((node) => node.state() !== 'gone').map((node) => node.identity());
-  const living = [...known, ...processesMarked(mark).filter(({ pid }) => known.every((one) => one.pid !== pid))];
-  for (const identity of living) {
-    signal(identity, 'SIGKILL');
-  }
-  await Promise.all(living.map((identity) => untilState(identity, ['gone'], endsWithinMs)));
-}
-
 function assemble(request: DeployRequest, grounds: Grounds, closing: Closing): Cluster {
   const { target, size, seed, history } = request;
-  const { directory, mark, watchdog, network, links, refusals, runaways, probe, prepared, nodes, nodeOf } = grounds;
+  const { directory, runtime, watchdog, network, links, refusals, runaways, probe, prepared, nodes, nodeOf } = grounds;
   const clients: Client[] = [];
   closing.add('the clients', async () => {
     for (const client of clients) {
@@ -332,7 +326,7 @@ function assemble(request: DeployRequest, grounds: Grounds, closing: Closing): C
     locate: (node) => ({ url: lastEndpointOf(nodeOf(node)), dataDirectory: nodeOf(node).specification.dataDirectory }),
     undo: (undo, lifted) => undoOn(undo, byName, harmed, lifted),
     uncared: () => (isStopped ? null : watchdog.lost()),
-    residue: async () => (isStopped ? leftBehind(nodes, mark, network) : harmed.residue()),
+    residue: async () => (isStopped ? leftBehind(nodes, runtime, network) : harmed.residue()),
 
     async holdings() {
       const holdingsOf = holdingsNow();
@@ -371,12 +365,12 @@ async function observeAt(
 }
 
 /** What is there still of a cluster that was stopped. */
-function leftBehind(nodes: readonly NodeProcess[], mark: string, network: Network): readonly ResidueFinding[] {
-  const processes = processesMarked(mark).map((identity) => ({
-    kind: 'process',
-    what: `process ${identity.pid} of the cluster is ${stateOf(identity)}`,
-    remedy: `kill -KILL ${identity.pid}`,
-  }));
+async function leftBehind(
+  nodes: readonly NodeProcess[],
+  runtime: Runtime,
+  network: Network,
+): Promise<readonly ResidueFinding[]> {
+  const processes = await runtime.leftovers();
   const files = nodes.flatMap(({ node, specification: { harmFile: file } }) =>
     file !== undefined && existsSync(file)
       ? [{ kind: 'harm', what: `${file} holds harm of ${node.name}`, remedy: `rm ${file}` }]

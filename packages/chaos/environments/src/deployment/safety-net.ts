@@ -4,7 +4,7 @@ import type { DeployRequest } from '@qflow/chaos-core';
 import { identityOf } from '../host/identity.ts';
 import { closeEntries, openEntries } from '../host/journal-lines.ts';
 import { markOf } from '../host/marks.ts';
-import { removeRunRecord, writeRunRecord } from '../host/run-records.ts';
+import { privateDirectoryOf, removeRunRecord, writeRunRecord } from '../host/run-records.ts';
 import { stateDirectory } from '../host/state-directory.ts';
 import { endsWithCluster } from '../host/undo-lifetime.ts';
 import { startWatchdog, type Watchdog } from '../host/watchdog/watchdog.ts';
@@ -22,6 +22,8 @@ export interface DeploymentOptions {
 export interface SafetyNet {
   readonly directory: string;
   readonly logs: string;
+  /** For secrets that an undo needs: outside the results, and removed with the record of the run. */
+  readonly privateDirectory: string;
   /** Every process of the deployment carries it. */
   readonly mark: string;
   readonly journal: DeploymentJournal;
@@ -33,7 +35,7 @@ export async function spreadSafetyNet(
   { directory, runId, undoJournal }: DeployRequest,
   { state = stateDirectory(), leaseMs }: DeploymentOptions,
   closing: Closing,
-  restore: (mark: string) => Promise<void>,
+  restore: () => Promise<void>,
 ): Promise<SafetyNet> {
   if (directory === undefined) {
     throw new Error('Nodes that are processes need a directory for their data and logs');
@@ -72,9 +74,9 @@ export async function spreadSafetyNet(
     }
   });
   closing.add('the processes', async () => {
-    await restore(mark);
+    await restore();
     await journal.finish();
     isRestored = true;
   });
-  return { directory, logs, mark, journal, watchdog };
+  return { directory, logs, privateDirectory: privateDirectoryOf(record), mark, journal, watchdog };
 }

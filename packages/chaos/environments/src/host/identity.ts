@@ -1,7 +1,7 @@
 import type { ProcessIdentity, ProcessState } from '@qflow/chaos-core';
-import { knownMembers, scanTree } from './process-tree.ts';
 import type { KernelView } from './process-table.ts';
 import { processTable } from './process-tables/of-this-machine.ts';
+import { knownMembers, scanTree } from './process-tree.ts';
 
 /** Who the process `pid` is, or null when there is none. */
 export function identityOf(pid: number): ProcessIdentity | null {

@@ -25,7 +25,11 @@ export function standingFor({ process, key }: Pick<Launch, 'process' | 'key'>): 
   return oldest === undefined ? null : treeOf(oldest, key);
 }
 
-const treeOf = (root: ProcessIdentity, key: string): ProcessIdentity => ({ ...root, reach: 'descendants', tag: tagFor(key) });
+const treeOf = (root: ProcessIdentity, key: string): ProcessIdentity => ({
+  ...root,
+  reach: 'descendants',
+  tag: tagFor(key),
+});
 
 /**
  * Restarts the node as it ran, unless a process stands for it, and waits until it listens. False when there was nothing to start,
@@ -93,5 +97,7 @@ export async function settle(tree: ProcessIdentity, recipe: Recipe): Promise<Pro
 function mainOf(tree: ProcessIdentity, { pidFile, program = '' }: Recipe): number | undefined {
   const pids = membersOf(tree).map(({ pid }) => pid);
   const written = pidFile === undefined ? undefined : readPidFile(pidFile.path);
-  return pids.find((pid) => pid === written) ?? pids.find((pid) => processTable.namesOf(pid).includes(program)) ?? pids[0];
+  return (
+    pids.find((pid) => pid === written) ?? pids.find((pid) => processTable.namesOf(pid).includes(program)) ?? pids[0]
+  );
 }

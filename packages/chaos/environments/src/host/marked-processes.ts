@@ -1,9 +1,9 @@
 import type { ProcessIdentity } from '@qflow/chaos-core';
 import { identityIn, identityOf, stateOf } from './identity.ts';
 import { frameworkVariable, markVariable } from './marks.ts';
+import { processTable } from './process-tables/of-this-machine.ts';
 import { isLiving, oldestFirst } from './process-tree.ts';
 import { limitTagOf, tagPrefixOf } from './tags.ts';
-import { processTable } from './process-tables/of-this-machine.ts';
 
 /**
  * The living processes that carry this mark, in their environment or as a tag. Finds those too that no journal names: started just

@@ -43,12 +43,15 @@ export async function writeRunRecord(state: string, record: RunRecord): Promise<
 
 export const stateOfRecord = (path: string): string => dirname(dirname(path));
 
+export const privateDirectoryOf = (record: string): string => `${record}.private`;
+
 /** Removes its private journals too, which may hold secrets. */
 export function removeRunRecord(path: string): Promise<boolean> {
   for (const journal of recordOf(textOf(path) ?? '')?.journals ?? []) {
     const own = dirname(resolve(journal));
     if (dirname(own) === resolve(stateOfRecord(path), commandsFolder)) rmSync(own, { recursive: true, force: true });
   }
+  rmSync(privateDirectoryOf(path), { recursive: true, force: true });
   return removeWholeFile(path);
 }
 

@@ -1,9 +1,9 @@
 import { type ChildProcess, type SpawnOptions, spawn } from 'node:child_process';
 import type { ProcessIdentity } from '@qflow/chaos-core';
 import { findProgram } from './find-program.ts';
-import { tagVariable, tagWrapper } from './tags.ts';
 import { identityOf, identityText } from './identity.ts';
 import { frameworkVariable, markVariable } from './marks.ts';
+import { tagVariable, tagWrapper } from './tags.ts';
 
 /** A process that the framework started. */
 export interface SpawnedProcess {

@@ -52,9 +52,9 @@ export function processUndoIn(value: unknown): ProcessUndo | null {
 const isLimit = (value: unknown): value is number => Number.isSafeInteger(value) && (value as number) > 0;
 
 /** Whether it can be carried out, whoever wrote it down. */
-function isSoundLaunch({ node, key, command }: Partial<Launch>): boolean {
+function isSoundLaunch({ node, key, recipe = '', command }: Partial<Launch>): boolean {
   const { executable, arguments: words, environment, directory } = command ?? {};
-  const strings = [node, key, executable, directory, ...(Array.isArray(words) ? words : [null])];
+  const strings = [node, key, recipe, executable, directory, ...(Array.isArray(words) ? words : [null])];
   const variables = typeof environment === 'object' && environment !== null ? Object.values(environment) : [null];
   return [...strings, ...variables].every((one) => typeof one === 'string');
 }

@@ -45,7 +45,9 @@ const quitsAfterPause = `process.on('SIGCONT', () => quit('lease expired', 0));`
 test('a node that exits by itself fails with its exit code and output', async () => {
   expect(await run(quitsAfterPause, pause)).toMatchObject({
     verdict: 'fail',
-    reason: expect.stringContaining('stays-up: n1 exited by itself: it ended with exit code 0; it said "lease expired"'),
+    reason: expect.stringContaining(
+      'stays-up: n1 exited by itself: it ended with exit code 0; it said "lease expired"',
+    ),
   });
 });
 
@@ -58,7 +60,9 @@ test('where the experiment allows exits, the node is restarted', async () => {
 test('a node that does not restart fails, and is no leftover', async () => {
   expect(await run(`if (isRestart) quit('stale lock file', 4);`, crash)).toMatchObject({
     verdict: 'fail',
-    reason: expect.stringContaining('starts-again: n1 did not start: it ended with exit code 4; it said "stale lock file"'),
+    reason: expect.stringContaining(
+      'starts-again: n1 did not start: it ended with exit code 4; it said "stale lock file"',
+    ),
     residue: [],
   });
 });

@@ -39,7 +39,11 @@ describe('the process runtime', needs(tagWrapper('1').length > 0, 'prlimit: apt-
     ['a daemon beside its launcher', `${daemon}; sleep 120`],
   ])('pauses, resumes and kills %s, and spares that of another node', async (_, script) => {
     const [{ instance, worker }, other] = await Promise.all([started(script), started(script)]);
-    const steps = [['SIGSTOP', 'paused'], ['SIGCONT', 'running'], ['SIGKILL', 'gone']] as const;
+    const steps = [
+      ['SIGSTOP', 'paused'],
+      ['SIGCONT', 'running'],
+      ['SIGKILL', 'gone'],
+    ] as const;
 
     for (const [signal, state] of steps) {
       await instance.signal(signal);

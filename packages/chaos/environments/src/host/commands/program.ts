@@ -3,7 +3,7 @@ import { closeSync, fstatSync, openSync, readSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Command, ProcessIdentity, ProgramExit } from '@qflow/chaos-core';
-import { tellingLine } from '../last-words.ts';
+import { endOfOutput } from '../last-words.ts';
 import { signal } from '../signals.ts';
 import { type ProcessExit, spawnProcess } from '../spawned-process.ts';
 
@@ -31,7 +31,7 @@ export async function startProgram(program: Command, mark?: string): Promise<Run
     });
     return {
       identity: { ...identity, reach: 'group' },
-      exited: exited.then((exit) => exitOf(exit, tellingLine(masked(closeAndTail(stderr), program)))),
+      exited: exited.then((exit) => exitOf(exit, endOfOutput(masked(closeAndTail(stderr), program)) || undefined)),
     };
   } catch (error) {
     closeAndTail(stderr);

@@ -37,7 +37,8 @@ export interface ProcessContext {
 /** @throws where there is no /proc, or this user may not read it */
 export function contextOf(pid: number): ProcessContext {
   const status = readFileSync(`/proc/${pid}/status`, 'utf8');
-  const field = (name: string): readonly string[] => new RegExp(`^${name}:(.*)`, 'm').exec(status)?.[1]?.match(/\S+/g) ?? [];
+  const field = (name: string): readonly string[] =>
+    new RegExp(`^${name}:(.*)`, 'm').exec(status)?.[1]?.match(/\S+/g) ?? [];
   const user = { uid: Number(field('Uid')[1]), gid: Number(field('Gid')[1]), groups: field('Groups').map(Number) };
   // The kernel gives these files to root when a process changes its user.
   const hasChangedUser = statSync(`/proc/${pid}/environ`).uid !== user.uid;

@@ -21,12 +21,12 @@ import { identityOf, isAnyStopped, membersOf, stateOf } from '../../host/identit
 import { readHost } from '../../host/reading.ts';
 import { untilReady } from '../../host/ready.ts';
 import { startSchedulingProbe } from '../../host/scheduling/probe.ts';
+import { stateDirectory } from '../../host/state-directory.ts';
 import { undoProcess } from '../../host/undo-executors.ts';
 import { nodesToStart } from '../../host/watchdog/reap.ts';
 import { slowing } from '../../turns.ts';
-import { stateDirectory } from '../../host/state-directory.ts';
-import { planRestart } from './restart-plan.ts';
 import { type AttachedNode, type AttachedNodeOptions, attachedNode } from './attached-node.ts';
+import { planRestart } from './restart-plan.ts';
 import { AttachRefused, identified } from './validate.ts';
 
 /** Attaches to processes that run already: they are harmed and restored, never ended. */
@@ -47,7 +47,10 @@ export async function attach(request: DeployRequest, options: DeploymentOptions 
 }
 
 /** For a plan: the way in which each running node would be restarted after a kill. */
-export function describeRestarts({ attached }: Target, { state = stateDirectory() }: DeploymentOptions): readonly string[] {
+export function describeRestarts(
+  { attached }: Target,
+  { state = stateDirectory() }: DeploymentOptions,
+): readonly string[] {
   return (attached?.processes ?? []).flatMap((meant, index) => {
     const identity = identityOf(meant.pid);
     if (identity === null || meant.start === undefined) return [];

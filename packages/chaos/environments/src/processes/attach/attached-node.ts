@@ -1,7 +1,13 @@
 import { randomUUID } from 'node:crypto';
 import { closeSync } from 'node:fs';
 import { join } from 'node:path';
-import { type AttachedCommand, type ClusterNode, NodeDidNotStart, type Observation, type ProcessIdentity } from '@qflow/chaos-core';
+import {
+  type AttachedCommand,
+  type ClusterNode,
+  NodeDidNotStart,
+  type Observation,
+  type ProcessIdentity,
+} from '@qflow/chaos-core';
 import type { NodeProcess } from '../../deployment/node-process.ts';
 import { untilStarted } from '../../deployment/node-start.ts';
 import { processInstance } from '../../deployment/process-runtime/instance.ts';

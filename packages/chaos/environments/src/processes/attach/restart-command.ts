@@ -53,7 +53,9 @@ function trustedVariables(start: StartCommand, { variables }: ProcessContext): P
   const isInCommand = (name: string): boolean => start.arguments.some((word) => word.includes(`${name}=`));
   const lost = Object.keys(variables).filter((name) => !(name in trusted || ofSession.test(name) || isInCommand(name)));
   if (lost.length === 0) return trusted;
-  throw new Error(`it would lose ${lost.join(', ')}; set them under "env", or leave ${start.executable} out of "start"`);
+  throw new Error(
+    `it would lose ${lost.join(', ')}; set them under "env", or leave ${start.executable} out of "start"`,
+  );
 }
 
 function checkSwitch(start: StartCommand, service: ProcessContext, own: ProcessContext): void {
@@ -73,7 +75,9 @@ function checkSwitch(start: StartCommand, service: ProcessContext, own: ProcessC
 
 /** The words of a command, and of the shell scripts that it names. */
 function wordsOf({ executable, arguments: words, directory }: StartCommand): readonly string[] {
-  const files = [findProgram(executable, process.env.PATH, directory) ?? '', ...words].map((word) => resolve(directory, word));
+  const files = [findProgram(executable, process.env.PATH, directory) ?? '', ...words].map((word) =>
+    resolve(directory, word),
+  );
   const scripts = files.flatMap((file) => {
     const isSmall = existsSync(file) && statSync(file).isFile() && statSync(file).size < 100_000;
     const text = isSmall ? readFileSync(file, 'utf8') : '';
@@ -86,5 +90,9 @@ function wordsOf({ executable, arguments: words, directory }: StartCommand): rea
 function wasStartedIn({ variables, directory }: ProcessContext, start: StartCommand): boolean {
   const first = variables?.PWD ?? '';
   const files = [start.executable, ...start.arguments].filter((word) => existsSync(resolve(start.directory, word)));
-  return existsSync(first) && realpathSync(first) === directory && files.every((word) => existsSync(resolve(directory, word)));
+  return (
+    existsSync(first) &&
+    realpathSync(first) === directory &&
+    files.every((word) => existsSync(resolve(directory, word)))
+  );
 }

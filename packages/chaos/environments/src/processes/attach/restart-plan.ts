@@ -73,7 +73,12 @@ function rehearse(recipe: Recipe): void {
   const folders = command.executable.includes('/') ? [''] : (command.environment.PATH ?? '/usr/bin:/bin').split(':');
   const anyIsExecutable = folders.flatMap((folder) => ['-o', '-x', join(folder, command.executable)]).slice(1);
   const test = { ...command, executable: findProgram('test') ?? 'test', arguments: anyIsExecutable };
-  const { executable, arguments: words, environment: env, directory: cwd } = wrappedCommand({ ...recipe, command: test });
+  const {
+    executable,
+    arguments: words,
+    environment: env,
+    directory: cwd,
+  } = wrappedCommand({ ...recipe, command: test });
   const { status, stderr, error } = spawnSync(executable, words, { env, cwd, encoding: 'utf8', timeout: 10_000 });
   if (status !== 0) throw error ?? new Error(stderr.split('\n')[0] || `its user may not run ${command.executable}`);
 }

@@ -49,39 +49,43 @@ async function killedService(redirection: string) {
   return { before, run };
 }
 
-describe('a running service', needs(findProgram('setpriv') !== undefined, 'setpriv: apt-get install util-linux'), () => {
-  beforeEach(() => {
-    place = realpathSync(mkdtempSync(join(tmpdir(), 'restart-')));
-    chmodSync(place, 0o755);
-    writeFileSync(join(place, 'service.sh'), 'echo started; exec sleep 120');
-  });
-  afterEach(() => {
-    const service = identityOf(pid());
-    if (service !== null) signal(service, 'SIGKILL');
-    rmSync(place, { recursive: true, maxRetries: 3 });
-  });
+describe(
+  'a running service',
+  needs(findProgram('setpriv') !== undefined, 'setpriv: apt-get install util-linux'),
+  () => {
+    beforeEach(() => {
+      place = realpathSync(mkdtempSync(join(tmpdir(), 'restart-')));
+      chmodSync(place, 0o755);
+      writeFileSync(join(place, 'service.sh'), 'echo started; exec sleep 120');
+    });
+    afterEach(() => {
+      const service = identityOf(pid());
+      if (service !== null) signal(service, 'SIGKILL');
+      rmSync(place, { recursive: true, maxRetries: 3 });
+    });
 
-  test.each(['the run', 'the watchdog', 'recover'])('is restarted as it ran by %s', async (restarter) => {
-    const { before, run } = await killedService('>>log');
-    const state = join(place, 'state');
-    if (restarter === 'recover') signal(readRunRecords(state)[0]!.record!.watchdog, 'SIGKILL');
-    if (restarter === 'the run') run.stdin.end();
-    else run.kill('SIGKILL');
-    await once(run, 'exit');
-    if (restarter === 'recover') expect((await recover(findLeftovers(state).leftovers[0]!)).left).toEqual([]);
+    test.each(['the run', 'the watchdog', 'recover'])('is restarted as it ran by %s', async (restarter) => {
+      const { before, run } = await killedService('>>log');
+      const state = join(place, 'state');
+      if (restarter === 'recover') signal(readRunRecords(state)[0]!.record!.watchdog, 'SIGKILL');
+      if (restarter === 'the run') run.stdin.end();
+      else run.kill('SIGKILL');
+      await once(run, 'exit');
+      if (restarter === 'recover') expect((await recover(findLeftovers(state).leftovers[0]!)).left).toEqual([]);
 
-    await expect.poll(() => readdirSync(join(state, 'runs')), patiently).toEqual([]);
-    await expect.poll(() => programOf(pid()), patiently).toBe('sleep');
-    expect(contextOf(pid())).toMatchObject({ ...before, variables: { TOKEN: 'hunter2 "$x"', ADDED: 'by env' } });
-    expect(textOf('log')).toBe('started\nstarted\n');
-    expect(textOf('run/processes.jsonl')).not.toMatch(/hunter2|by env/);
-  });
+      await expect.poll(() => readdirSync(join(state, 'runs')), patiently).toEqual([]);
+      await expect.poll(() => programOf(pid()), patiently).toBe('sleep');
+      expect(contextOf(pid())).toMatchObject({ ...before, variables: { TOKEN: 'hunter2 "$x"', ADDED: 'by env' } });
+      expect(textOf('log')).toBe('started\nstarted\n');
+      expect(textOf('run/processes.jsonl')).not.toMatch(/hunter2|by env/);
+    });
 
-  test('keeps the pipe of its output', async () => {
-    const { run } = await killedService('> >(cat >log)');
-    run.stdin.end();
-    await once(run, 'exit');
+    test('keeps the pipe of its output', async () => {
+      const { run } = await killedService('> >(cat >log)');
+      run.stdin.end();
+      await once(run, 'exit');
 
-    await expect.poll(() => textOf('log'), patiently).toBe('started\nstarted\n');
-  });
-});
+      await expect.poll(() => textOf('log'), patiently).toBe('started\nstarted\n');
+    });
+  },
+);
