@@ -15,8 +15,9 @@ export function identityOf(pid: number): ProcessIdentity | null {
  */
 export function stateOf(identity: ProcessIdentity): ProcessState {
   if (!isOfThisBoot(identity)) return 'gone';
-  if (knownMembers(identity).some(isAwake)) return 'running';
-  const members = membersOf(identity);
+  // Every stop ends with a scan, and a stopped tree cannot grow. So only an empty tree needs another.
+  const known = knownMembers(identity);
+  const members = known.length > 0 ? known : membersOf(identity);
   if (members.length === 0) return 'gone';
   return members.some(isStopped) && !members.some(isAwake) ? 'paused' : 'running';
 }

@@ -1,5 +1,5 @@
-import { at, crash, experiment, pause, register } from '@qflow/chaos-core';
-import { completedOperations } from '@qflow/checkers';
+import { at, type Client, crash, experiment, pause, register } from '@qflow/chaos-core';
+import { completedOperations, type Json } from '@qflow/checkers';
 import { expect, test } from 'vitest';
 import { verdictOf } from '../testing/verdict.ts';
 import { command } from './command.ts';
@@ -15,12 +15,17 @@ const server = (habit: string): string => `
 
 /** Its client is served whatever happens to the nodes, and names `servedBy` as the server. */
 function run(habit: string, fault: typeof crash, { allowsExits = false, servedBy = 'n2', startsWithin = '20s' } = {}) {
+  const stored = new Map<string | undefined, Json>();
+  const apply: Client['apply'] = async ({ f, key, value }) => {
+    if (f === 'write') stored.set(key, value);
+    return { type: 'ok', value: f === 'read' ? (stored.get(key) ?? null) : value, node: servedBy };
+  };
   const target = command({
     startsWithin,
     workloads: ['register'],
     tolerance: () => 1,
     nodes: { start: () => ({ executable: process.execPath, arguments: ['-e', server(habit)] }) },
-    client: () => ({ apply: async ({ value }) => ({ type: 'ok', value, node: servedBy }), close: () => undefined }),
+    client: () => ({ apply, close: () => undefined }),
   });
   return verdictOf(
     { target: { ...target, promises: undefined } },

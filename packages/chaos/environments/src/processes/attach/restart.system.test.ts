@@ -38,7 +38,7 @@ const textOf = (name: string): string => readFileSync(join(place, name), 'utf8')
 const pid = (): number => Number(textOf('pid'));
 
 async function killedService(redirection: string) {
-  const line = `umask 027; ulimit -Sn 333; ${asNobody} sh service.sh ${redirection} 2>&1 & echo $! >pid`;
+  const line = `umask 027; ulimit -Sn 333; { echo $BASHPID >pid; exec ${asNobody} sh service.sh 2>&1; } ${redirection} &`;
   const env = { PATH: '/usr/bin:/bin', TOKEN: 'hunter2 "$x"' };
   await once(spawn('bash', ['-c', line], { cwd: place, env, stdio: 'ignore' }), 'exit');
   await expect.poll(() => programOf(pid()), patiently).toBe('sleep');
@@ -81,7 +81,7 @@ describe(
     });
 
     test('keeps the pipe of its output', async () => {
-      const { run } = await killedService('> >(cat >log)');
+      const { run } = await killedService('| cat >log');
       run.stdin.end();
       await once(run, 'exit');
 
