@@ -28,6 +28,7 @@ export async function plan(request: RunRequest): Promise<string> {
       .map(([name, value]) => `${name} ${value}`)
       .join(', ')}`,
     ...demands(request),
+    ...(environment.notes?.(target) ?? []),
     '',
   ];
   for (const experiment of experiments) {

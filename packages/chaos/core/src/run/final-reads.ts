@@ -63,7 +63,7 @@ async function restartAll({ cluster }: Stage): Promise<void> {
   if (refused === undefined) return;
   // Without its watchdog the framework starts nobody: that is no fault of the system.
   const isOwnFailure = (cluster.uncared?.() ?? null) !== null;
-  throw isOwnFailure ? refused.reason : new NotStartedAgain(messageOf(refused.reason));
+  throw isOwnFailure ? refused.reason : new NotStartedAgain(messageOf(refused.reason), { cause: refused.reason });
 }
 
 async function untilRead(

@@ -18,7 +18,7 @@ const exitsAt = (...times: readonly number[]) =>
   historyFrom(
     times.map((time, index) => {
       const value = { unexpected: 'it ended with exit code 3' };
-      return { type: 'node', index, time, node: 'n1', event: 'process-exited', value, honest: true };
+      return { type: 'event', index, time, node: 'n1', event: 'process-exited', value, honest: true };
     }),
   );
 

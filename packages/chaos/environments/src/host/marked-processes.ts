@@ -14,7 +14,7 @@ export const processesMarked = (mark: string): readonly ProcessIdentity[] => pro
 /** The living processes that have a tag of `owner`, or name it in `variable`, oldest first. */
 export function processesOwnedBy(owner: string, variable: string): readonly ProcessIdentity[] {
   const named = new Set(processesWith(variable, owner).map(({ pid }) => pid));
-  const prefix = tagPrefixOf(owner);
+  const prefix = tagPrefixOf(variable, owner);
   return processTable
     .all()
     .filter((view) => isLiving(view) && (named.has(view.pid) || limitTagOf(view.pid)?.startsWith(prefix)))

@@ -11,12 +11,12 @@ export const tagVariable = 'QFLOW_CHAOS_TAG';
 
 const serialDigits = 6;
 
-/** The first twelve digits of each tag of an owner, such as a deployment. */
-export const tagPrefixOf = (owner: string): string =>
-  String(1e11 + (createHash('sha256').update(owner).digest().readUIntBE(0, 6) % 9e11));
+/** The first twelve digits of each tag of an owner: the mark of a deployment or the key of a restart, with the variable that holds it. */
+export const tagPrefixOf = (variable: string, owner: string): string =>
+  String(1e11 + (createHash('sha256').update(`${variable}=${owner}`).digest().readUIntBE(0, 6) % 9e11));
 
-export const tagFor = (owner: string, serial = 0): string =>
-  tagPrefixOf(owner) + String(serial % 10 ** serialDigits).padStart(serialDigits, '0');
+export const tagFor = (variable: string, owner: string, serial = 0): string =>
+  tagPrefixOf(variable, owner) + String(serial % 10 ** serialDigits).padStart(serialDigits, '0');
 
 /** The tag in the limits of a process, of whichever user. */
 export const limitTagOf = (pid: number): string | undefined => /^\d{18}$/.exec(lockLimitOf(pid).soft)?.[0];

@@ -43,7 +43,7 @@ export function command(options: CommandOptions): Target {
   const pidOf = (index: number): number | undefined => successors.get(index) ?? nodes.attach[index]?.pid;
   return {
     ...base,
-    attached: { nodes: nodes.attach.length },
+    attached: { nodes: nodes.attach.length, processes: nodes.attach },
     offers: attachOffers(nodes),
     labels: async (index) => labelsOf(pidOf(index)),
     commandLine: (index) => `(runs already as process ${pidOf(index)})`,

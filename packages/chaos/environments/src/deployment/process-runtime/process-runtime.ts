@@ -2,6 +2,7 @@ import { closeSync, createWriteStream, openSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { stateOf } from '../../host/identity.ts';
 import { processesMarked } from '../../host/marked-processes.ts';
+import { markVariable } from '../../host/marks.ts';
 import { giveWay, niceOf } from '../../host/scheduling/give-way.ts';
 import { signal } from '../../host/signals.ts';
 import { type ProcessExit, type SpawnedProcess, spawnProcess } from '../../host/spawned-process.ts';
@@ -20,7 +21,7 @@ export const processRuntime: OpenRuntime = ({ mark, size }) => {
   return {
     async start(request) {
       started += 1;
-      const tag = tagFor(mark, started);
+      const tag = tagFor(markVariable, mark, started);
       const spawned = await spawnNode(request, mark, tag);
       giveWay(spawned.identity, niceOf(size));
       const instance = processInstance({ ...spawned.identity, reach: 'group', tag });
