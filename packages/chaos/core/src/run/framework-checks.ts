@@ -1,6 +1,6 @@
 import type { Liveness } from '../result/result.ts';
 import type { Explanation } from './explain.ts';
-import { BACK_TO_STEADY_STATE, SERVES_UNDER_HARM, STARTS_AGAIN } from './judge.ts';
+import { BACK_TO_STEADY_STATE, SERVES_UNDER_HARM, STARTS_AGAIN, STAYS_UP } from './judge.ts';
 
 /** The checks that the framework adds to every experiment. */
 export const frameworkChecks = (liveness: Liveness | null): readonly Explanation[] => [
@@ -20,6 +20,7 @@ export const frameworkChecks = (liveness: Liveness | null): readonly Explanation
     meaning: 'A node that was stopped starts again with its stored data.',
     category: 'recovery',
   },
+  { name: STAYS_UP, meaning: 'No node exits by itself.', category: 'recovery' },
 ];
 
 function standstillAdvice({ could, alive, able, needed }: Liveness): string {

@@ -63,7 +63,12 @@ export async function startService(recipe: Recipe, key: string): Promise<Spawned
   const command = wrappedCommand({ ...recipe, command: { ...recipe.command, environment } });
   const outputs = openOutputs(recipe);
   const ownUmask = recipe.umask === undefined ? undefined : process.umask(recipe.umask);
-  const spawning = spawnProcess({ ...command, inherits: false, tag: tagFor(keyVariable, key), stdio: ['ignore', ...outputs] });
+  const spawning = spawnProcess({
+    ...command,
+    inherits: false,
+    tag: tagFor(keyVariable, key),
+    stdio: ['ignore', ...outputs],
+  });
   if (ownUmask !== undefined) process.umask(ownUmask);
   for (const output of outputs) closeSync(output);
   const spawned = await spawning;
