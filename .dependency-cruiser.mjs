@@ -90,7 +90,7 @@ const hostLibraries = [
 ];
 
 /** Compliance suites and shorthand for tests: they may use test libraries, and only tests reach them. */
-const forTests = ['\\.test\\.ts$', '/compliance/', '/testing/', '^packages/experiments/testkit/'];
+const forTests = ['\\.test\\.ts$', '/compliance/', '/kill-points/', '/testing/', '^packages/experiments/testkit/'];
 /** Commands of a pure package: files, streams and exit codes are theirs. */
 const commands = '^packages/chaos/checkers/src/command/';
 

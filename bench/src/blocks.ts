@@ -53,7 +53,7 @@ async function untilWhole(
   // Hashing all of them time and again would take the processor from the nodes.
   while ((await disks.usedBytes(node)) < names.length * copied.bytes) await sleep(20);
   for (;;) {
-    const now = await disks.blocks!.digests(node);
+    const now = await disks.files!.digests(node, 'blocks');
     if (names.every((name) => now[name] === before[name])) return;
     await sleep(100);
   }
@@ -91,7 +91,7 @@ async function lostDisk(): Promise<Figure> {
   const node = cluster.nodes[3]!;
   // What it holds only until the holders have it goes at once.
   await sleep(1_000);
-  const before = await cluster.disks!.blocks!.digests(node);
+  const before = await cluster.disks!.files!.digests(node, 'blocks');
   await cluster.processes!.kill(node);
   await cluster.disks!.wipe(node);
   const startMs = performance.now();

@@ -9,7 +9,6 @@ import {
   experiment,
   type Fault,
   type FaultData,
-  faultFrom,
   Interrupted,
   type Journal,
   memoryPlace,
@@ -19,6 +18,7 @@ import {
 } from '@qflow/chaos-core';
 import { agreement } from '@qflow/checkers';
 import { openUndoJournal, processes } from '@qflow/environments';
+import { faultFrom } from '@qflow/plugin';
 import { qflow } from '@qflow/targets';
 import { type Figure, quantile } from './figure.ts';
 

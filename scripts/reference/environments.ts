@@ -1,11 +1,13 @@
 import type { Environment } from '@qflow/chaos-core';
+import { offersOf } from '@qflow/chaos-core';
 import { namespaces, processes, simulation } from '@qflow/environments';
+import { qflow } from '@qflow/targets';
 
 /** What each environment offers on a machine that lacks nothing, so that the pages are the same everywhere. */
 export const environments: readonly Environment[] = [simulation(), processes(), namespaces()].map(
   ({ lacks = {}, ...environment }) => ({
     ...environment,
-    offers: [...environment.offers, ...(Object.keys(lacks) as [])],
+    offers: offersOf({ offers: [...environment.offers, ...Object.keys(lacks)] }, qflow()),
   }),
 );
 

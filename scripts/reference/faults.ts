@@ -1,4 +1,5 @@
-import { type FaultData, faultCatalogue, faultFrom } from '@qflow/chaos-core';
+import type { FaultData } from '@qflow/chaos-core';
+import { faultCatalogue, faultFrom } from '@qflow/plugin';
 import * as z from 'zod';
 import { whereIn } from './environments.ts';
 import { code, page, table } from './markdown.ts';
@@ -18,7 +19,7 @@ interface Shape {
 const common = ['kind', 'nodes', 'shape', 'way', 'intensity'];
 
 export function faultsPage(): string {
-  const makers = makersIn('chaos/core/src/faults', 'Fault');
+  const makers = ['chaos/core/src/faults', 'qflow/plugin/src/faults'].flatMap((folder) => makersIn(folder, 'Fault'));
   const rows = Object.entries(faultCatalogue).map(([kind, { schema, make, ...more }]) => {
     const examples: readonly object[] = 'examples' in more ? more.examples : [{}];
     const faults = examples.map((options) => faultFrom({ kind, nodes: 'leader', ...options } as FaultData));

@@ -2,7 +2,7 @@ import { corePlugin, type Experiment, type Plugin, Registry } from '@qflow/chaos
 import { namespaces, processes, simulation } from '@qflow/environments';
 import { etcd, redis } from '@qflow/own-systems';
 import { anythingAtOnce, quickSet } from '@qflow/suites';
-import { qflow } from '@qflow/targets/qflow';
+import { qflowPlugin } from '@qflow/targets/qflow';
 import { suitesPlugin } from './plugins/suites.ts';
 
 /** A module of the user's that exports a target. */
@@ -32,7 +32,7 @@ const builtIn: readonly Plugin[] = [
   corePlugin,
   { name: 'environments', environments: { processes, namespaces, simulation } },
   suitesPlugin,
-  { name: 'qflow', targets: { qflow } },
+  qflowPlugin,
   { name: 'etcd', targets: { etcd } },
   { name: 'redis', targets: { redis } },
 ];

@@ -15,58 +15,49 @@ export { rollingUpgrade } from '@qflow/own-systems';
 
 export {
   bandwidth,
-  busySteps,
   commandFault,
   crash,
   crashLoop,
-  damageBlocks,
   damageLog,
   describeSelection,
-  falseResults,
   fewDescriptors,
-  flood,
   fullDisk,
   holdConnections,
   latency,
-  lie,
   littleMemory,
-  messageFault,
-  misguide,
-  oldHistory,
   packetFault,
   packetLoss,
   partition,
   pause,
   relapse,
-  replace,
   resetLinks,
   restart,
-  runawaySteps,
   shortConnections,
   skewClock,
   slow,
   slowDisk,
   stallLinks,
-  strangers,
   terminate,
   wipe,
 } from '@qflow/chaos-core';
+export {
+  busySteps,
+  damageBlocks,
+  falseResults,
+  flood,
+  lie,
+  messageFault,
+  misguide,
+  oldHistory,
+  replace,
+  runawaySteps,
+  strangers,
+} from '@qflow/plugin';
 
 // Workloads
 
-export {
-  blocks,
-  broadcast,
-  documents,
-  everything,
-  flows,
-  locks,
-  mixed,
-  register,
-  set,
-  spending,
-  transactions,
-} from '@qflow/chaos-core';
+export { register, set, spending, transactions } from '@qflow/chaos-core';
+export { blocks, broadcast, documents, everything, flows, locks, mixed } from '@qflow/plugin';
 
 // Checks
 

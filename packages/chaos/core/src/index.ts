@@ -12,9 +12,9 @@ export {
 export type { Conditions } from './cluster/conditions.ts';
 export type {
   AppliedRule,
-  BlockDisks,
   DirectedLink,
   DiskControl,
+  FileControl,
   HarmControl,
   LinkControl,
   LinkCounter,
@@ -24,39 +24,41 @@ export type {
   ProcessControl,
   ProcessIdentity,
   ProcessState,
-  RunawayFlow,
-  Runaways,
-  RunawaysSeen,
-  SeatControl,
-  StepControl,
   Sync,
-  WitnessControl,
 } from './cluster/controls.ts';
-export { CLIENTS, RuleRefused } from './cluster/controls.ts';
+export { CLIENTS, type FileDamage, RuleRefused } from './cluster/controls.ts';
 export type { DeployRequest, Environment, EnvironmentName, Spare } from './cluster/environment.ts';
+export {
+  EXTENSION_CONTROLS,
+  EXTENSION_HELPERS,
+  type Extension,
+  type ExtensionHost,
+  type Helper,
+  type Machine,
+  type StartedExtension,
+} from './cluster/extension.ts';
 export { type Harming, harming, type Means, type MeansTable } from './cluster/harming.ts';
-export { damageTo } from './cluster/harms/blocks-damaged.ts';
 export { type ClockSkew, clockSkewed } from './cluster/harms/clock-skewed.ts';
 export { connectionsHeld } from './cluster/harms/connections-held.ts';
 export { type Descriptors, descriptorsExhausted } from './cluster/harms/descriptors-exhausted.ts';
 export { diskFull } from './cluster/harms/disk-full.ts';
 export { diskSlowed } from './cluster/harms/disk-slowed.ts';
 export type { Harm, LastingHarm } from './cluster/harms/harm.ts';
-export { type Lies, type LiesTold, liesSchema, lying } from './cluster/harms/lying.ts';
 export { type MemoryHeld, memoryLimited } from './cluster/harms/memory-limited.ts';
 export { processorTaken, type ThreadTimes } from './cluster/harms/processor-taken.ts';
-export { seatsReplaced } from './cluster/harms/seats-replaced.ts';
 export { slowed, type Turns } from './cluster/harms/slowed.ts';
 export { type ArmedStop, anyEvent, rareEvent, stopArmed } from './cluster/harms/stop-armed.ts';
-export { type StrangersAnswered, strangersKnocking } from './cluster/harms/strangers-knocking.ts';
 export { type Capability, capabilities, harmNamed, harms, lastingHarms } from './cluster/harms/table.ts';
 export type { Healing } from './cluster/healing.ts';
 export { RunHealing } from './cluster/healing.ts';
+export type { HookContext, Hooks } from './cluster/hooks.ts';
 export type { Journal, JournalEntry } from './cluster/journal.ts';
 export type { LinkRule, LinkRuleInput, PacketRule } from './cluster/link-rule.ts';
-export { isBlocking, isOfPackets, linkRuleSchema } from './cluster/link-rule.ts';
+export { firstBytesSchema, isBlocking, isOfPackets, linkRuleSchema } from './cluster/link-rule.ts';
+export type { Mark } from './cluster/mark.ts';
 export type { Promises, Terms } from './cluster/promises.ts';
 export type { HistoryRecorder } from './cluster/recorder.ts';
+export { digestsOf } from './cluster/released-observation.ts';
 export { describeUndo } from './cluster/released-undo.ts';
 export type { ResidueFinding } from './cluster/residue.ts';
 export { leaderOf, NoVictim, select } from './cluster/select.ts';
@@ -79,7 +81,6 @@ export type {
   PreparedTarget,
   PrepareRequest,
   StartCommand,
-  StrangersOrders,
   Target,
 } from './cluster/target.ts';
 export { ConnectionLost } from './cluster/target.ts';
@@ -93,6 +94,7 @@ export { experiment, needsOf, suiteOf } from './experiment/define.ts';
 export type { Experiment, LeftOut } from './experiment/experiment.ts';
 export { fitted, misfit } from './experiment/fits.ts';
 export type { Offer } from './experiment/offer.ts';
+export { offersOf } from './experiment/offer.ts';
 export type { Opportunity, Schedule } from './experiment/schedule.ts';
 export { greatestDurationMs, greatestHarm, hasRounds, scheduleOf } from './experiment/schedule.ts';
 export type { Probe, StopCondition } from './experiment/stop-condition.ts';
@@ -119,18 +121,22 @@ export { shrink } from './exploration/shrink/shrink.ts';
 export { simplerValues } from './exploration/shrink/simpler-values.ts';
 export * from './faults/catalogue.ts';
 export { type CommandFaultOptions, commandFault } from './faults/command-fault.ts';
+export { crash } from './faults/crash.ts';
 export { describeFault } from './faults/describe.ts';
 export type { Fault, FaultData, Proof } from './faults/fault.ts';
-export type { FloodOptions } from './faults/flood.ts';
-export type { LieOptions } from './faults/lie.ts';
-export type { MessageFaultOptions } from './faults/message-fault.ts';
-export type { RunawayStepsOptions } from './faults/runaway-steps.ts';
+export {
+  control,
+  type FaultOptions,
+  faultDataSchema as faultSchema,
+  harmEach,
+  leftOn,
+} from './faults/fault-options.ts';
+export { hardness, intensityField, type LinkFaultOptions, linkFault, linkFields } from './faults/link-fault.ts';
 export { whyNotFillable } from './faults/victim-placeholders.ts';
+export { wipe } from './faults/wipe.ts';
 export { type DeedWindow, deedWindows, injectedNs, isWithin } from './history/deed-windows.ts';
 export { recordHistory } from './history/record.ts';
 export { harmWindows, partitionsOf, type Window } from './history/windows.ts';
-export { markCatalogue, marksOf } from './marks/catalogue.ts';
-export type { Mark } from './marks/mark.ts';
 export { metricCatalogue } from './metrics/catalogue.ts';
 export type { Measured } from './metrics/measured.ts';
 export { measured } from './metrics/measured.ts';
@@ -138,6 +144,7 @@ export type { Measurement, Metric } from './metrics/metric.ts';
 export { meanOf, meanTimeOf, quantileOf } from './metrics/statistics.ts';
 export { detections } from './metrics/time-to-detect.ts';
 export { corePlugin } from './plugin/core-plugin.ts';
+export type { FaultGenerator, Generators, PermanentFault } from './plugin/generators.ts';
 export type { Factory, Kind, Kinds, Plugin, System } from './plugin/plugin.ts';
 export { Registry } from './plugin/registry.ts';
 export { categoriesOf } from './result/categories-of.ts';
@@ -170,25 +177,12 @@ export type { SettingSources } from './settings/resolve.ts';
 export { resolveSettings } from './settings/resolve.ts';
 export type { ChaosTestConfig } from './settings/settings.ts';
 export { settingsSchema } from './settings/settings.ts';
-export type { BlocksOptions } from './workloads/blocks.ts';
-export { blocks } from './workloads/blocks.ts';
-export type { BroadcastOptions } from './workloads/broadcast.ts';
-export { broadcast } from './workloads/broadcast.ts';
 export { workloadCatalogue } from './workloads/catalogue.ts';
-export type { DocumentsOptions } from './workloads/documents.ts';
-export { documents } from './workloads/documents.ts';
 export { isServed } from './workloads/driver.ts';
-export { everything, type Subject, subjectOf } from './workloads/everything.ts';
-export type { FlowsOptions } from './workloads/flows.ts';
-export { executionControls, flows } from './workloads/flows.ts';
-export { locks } from './workloads/locks.ts';
-export { flowSteps } from './workloads/marking-flow.ts';
-export { mixed } from './workloads/mixed.ts';
-export type { Program } from './workloads/programs/draw-program.ts';
-export { register } from './workloads/register.ts';
+export { type RegisterOptions, register } from './workloads/register.ts';
 export type { SetOptions } from './workloads/set.ts';
 export { set } from './workloads/set.ts';
-export { filled, unfilled } from './workloads/sizes.ts';
+export { drawSizes, filled, unfilled } from './workloads/sizes.ts';
 export { spending } from './workloads/spending.ts';
 export { transactions } from './workloads/transactions.ts';
 export type { Due, Heels, Workload } from './workloads/workload.ts';

@@ -7,33 +7,28 @@ import {
   harms,
   type LinkControl,
   lastingHarms,
-  lying,
   type Means,
   type MeansTable,
   type ProcessIdentity,
-  type RunClock,
   slowed,
 } from '@qflow/chaos-core';
-import type { RefusalsSeen } from './host/refusals-seen.ts';
-import type { Steps } from './step-control.ts';
+import type { ExtensionParts } from './extension-slot.ts';
 import type { Slowing } from './turns.ts';
 
 interface Parts extends Required<Pick<Cluster, 'nodes' | 'processes' | 'disks' | 'links'>> {
-  readonly steps: Steps;
+  readonly extended: ExtensionParts;
   readonly turns: Slowing;
   /** How nodes do this harm to themselves. */
   own(harm: string): Means;
   /** What this environment alone can do. */
   readonly others?: MeansTable;
   lives(process: ProcessIdentity): boolean;
-  readonly refusals: RefusalsSeen;
-  readonly clock: RunClock;
   readonly history: Pick<HistoryRecorder, 'deed'>;
 }
 
 /** All harm of a cluster that the run has started, over the controls that each environment has. */
 export function harmOf(parts: Parts): Harming {
-  const { nodes, processes, disks, links, steps, turns, own, others, lives, history } = parts;
+  const { nodes, processes, disks, links, extended, turns, own, others, lives, history } = parts;
   const named = (name: string): ClusterNode => {
     const found = nodes.find((node) => node.name === name);
     if (found === undefined) {
@@ -57,14 +52,19 @@ export function harmOf(parts: Parts): Harming {
         }
       },
     },
-    'steps.run-away': { lift: (owner) => steps.abort(owner), on: async () => steps.owners() },
     ...linkMeans(links),
     ...Object.fromEntries(lastingHarms.filter(({ by }) => by === 'node').map(({ name }) => [name, own(name)])),
-    [lying.name]: lyingMeans(own(lying.name), parts, named),
     [slowed.name]: turns,
     ...others,
+    ...extended.means,
   };
-  return harming({ means, identityOf: (node) => processes.identityOf(node), lives, history });
+  return harming({
+    means,
+    added: extended.capabilities,
+    identityOf: (node) => processes.identityOf(node),
+    lives,
+    history,
+  });
 }
 
 function linkMeans(links: LinkControl): MeansTable {
@@ -88,19 +88,4 @@ function linkMeans(links: LinkControl): MeansTable {
       },
     ]),
   );
-}
-
-/** Whoever tells liars from honest nodes is told first, and last: what a node says meanwhile may be a lie. */
-function lyingMeans(own: Means, { refusals, clock }: Parts, named: (name: string) => ClusterNode): Means {
-  return {
-    ...own,
-    apply(node, level) {
-      refusals.lied(node, clock.nowNs());
-      return own.apply!(node, level);
-    },
-    async lift(name, begins, lifted) {
-      await own.lift(name, begins, lifted);
-      refusals.relented(named(name), clock.nowNs());
-    },
-  };
 }

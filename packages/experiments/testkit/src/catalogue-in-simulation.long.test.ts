@@ -1,5 +1,5 @@
-import { markCatalogue } from '@qflow/chaos-core';
 import { simulation } from '@qflow/environments';
+import { markCatalogue } from '@qflow/plugin';
 import { qflow } from '@qflow/targets';
 import { describe, expect, test } from 'vitest';
 import { runOnce } from './detection/run.ts';

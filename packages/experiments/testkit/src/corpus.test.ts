@@ -1,5 +1,6 @@
-import { configured, worldsOfCorpus } from '@qflow/chaos-core';
+import { worldsOfCorpus } from '@qflow/chaos-core';
 import { simulation } from '@qflow/environments';
+import { configured } from '@qflow/plugin';
 import { anythingAtOnce } from '@qflow/suites';
 import { qflow } from '@qflow/targets';
 import { expect, test } from 'vitest';

@@ -1,12 +1,6 @@
-import {
-  ChaosTestRunner,
-  configured,
-  draw,
-  type Experiment,
-  type RunConfiguration,
-  settingsSchema,
-} from '@qflow/chaos-core';
+import { ChaosTestRunner, type Experiment, type RunConfiguration, settingsSchema } from '@qflow/chaos-core';
 import { createRandom, simulation } from '@qflow/environments';
+import { configured, draw } from '@qflow/plugin';
 import { experimentCatalogue } from '@qflow/suites';
 import { qflow } from '@qflow/targets';
 import { expect, test } from 'vitest';

@@ -1,6 +1,5 @@
 import {
   at,
-  broadcast,
   crash,
   damageLog,
   type Experiment,
@@ -12,6 +11,7 @@ import {
 } from '@qflow/chaos-core';
 import { agreement, completedOperations } from '@qflow/checkers';
 import { simulation } from '@qflow/environments';
+import { broadcast } from '@qflow/plugin';
 import { qflow } from '@qflow/targets';
 import { expect, test } from 'vitest';
 import { runOnce } from './detection/run.ts';

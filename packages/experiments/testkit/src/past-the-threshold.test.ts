@@ -1,6 +1,7 @@
-import { at, experiment, lie, seconds } from '@qflow/chaos-core';
+import { at, experiment, seconds } from '@qflow/chaos-core';
 import { agreement } from '@qflow/checkers';
 import { simulation } from '@qflow/environments';
+import { lie } from '@qflow/plugin';
 import { qflow } from '@qflow/targets';
 import { expect, test } from 'vitest';
 import { experimentNamed } from './detection/experiment-named.ts';

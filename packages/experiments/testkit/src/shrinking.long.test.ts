@@ -1,8 +1,6 @@
 import {
   at,
-  configured,
   crash,
-  draw,
   experiment,
   explicitTimeline,
   type FailureKind,
@@ -20,6 +18,7 @@ import {
 } from '@qflow/chaos-core';
 import { consistentVotes } from '@qflow/checkers';
 import { createRandom, simulation } from '@qflow/environments';
+import { configured, draw } from '@qflow/plugin';
 import { expect, test } from 'vitest';
 import { brokenQflow } from './broken-node/target.ts';
 import { runOnce } from './detection/run.ts';

@@ -1,5 +1,6 @@
-import { configured, draw, type Experiment, misfit, settingsSchema } from '@qflow/chaos-core';
+import { type Experiment, misfit, settingsSchema } from '@qflow/chaos-core';
 import { createRandom, simulation } from '@qflow/environments';
+import { configured, draw } from '@qflow/plugin';
 import { experimentCatalogue } from '@qflow/suites';
 import { qflow } from '@qflow/targets';
 

@@ -1,6 +1,7 @@
-import { configured, crash, type Experiment, experiment, plainConfiguration, rareEvent, when } from '@qflow/chaos-core';
+import { crash, type Experiment, experiment, plainConfiguration, rareEvent, when } from '@qflow/chaos-core';
 import { type HistoryEvent, isDeed, isNodeEvent, isOperation } from '@qflow/checkers';
 import { simulation } from '@qflow/environments';
+import { configured } from '@qflow/plugin';
 import { anythingAtOnce } from '@qflow/suites';
 import { qflow } from '@qflow/targets';
 import { expect, test } from 'vitest';

@@ -1,6 +1,7 @@
-import { blocks, documents, everything, experiment } from '@qflow/chaos-core';
+import { experiment } from '@qflow/chaos-core';
 import type { HistoryEvent } from '@qflow/checkers';
 import { simulation } from '@qflow/environments';
+import { blocks, documents, everything } from '@qflow/plugin';
 import { anythingAtOnce } from '@qflow/suites';
 import { qflow } from '@qflow/targets';
 import { expect, test } from 'vitest';

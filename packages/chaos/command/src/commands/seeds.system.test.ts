@@ -17,6 +17,7 @@ import {
 } from '@qflow/chaos-core';
 import { agreement } from '@qflow/checkers';
 import { simulation } from '@qflow/environments';
+import { qflowParts } from '@qflow/plugin';
 import { qflow } from '@qflow/targets';
 import { brokenQflow } from '@qflow/testkit';
 import { build } from 'esbuild';
@@ -59,7 +60,7 @@ const plugin: Plugin = {
   },
 };
 const catalogues = async (changes: Partial<Plugin> = {}): Promise<Catalogues> => ({
-  registry: new Registry([corePlugin, { ...plugin, ...changes }]),
+  registry: new Registry([corePlugin, qflowParts, { ...plugin, ...changes }]),
   quickSet: [],
 });
 

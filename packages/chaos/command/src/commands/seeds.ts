@@ -52,7 +52,7 @@ export async function seeds(asked: RunRequest, directory: RunDirectory, lever: S
       `${experiments.length} ${experiments.length === 1 ? 'experiment' : 'experiments'} with ${targetName} ${target.version} ` +
         `in simulation, ${worlds.what}, ${runs.width} at a time`,
     );
-    const tally = new Tally();
+    const tally = new Tally(target.extension?.marks);
     const progress = new Progress(tally, worlds, say);
     const kept = new Map<RunReport, Saved>();
     let written = 0;

@@ -13,9 +13,18 @@ const byName = (entry: z.ZodType) => z.record(z.string(), entry, 'must be an obj
 const object = (shape: z.ZodRawShape) => z.object(shape, `must be an object with ${Object.keys(shape).join(', ')}`);
 const list = (shape: z.ZodRawShape) => z.array(object(shape), 'must be a list');
 
+const generatorLists = ['ofOne', 'ofAll', 'throughout', 'catchingUp', 'permanent'];
+
 const parts = {
   name: text,
   faults: byName(kind),
+  generators: z
+    .record(z.string(), z.array(method, 'must be a list'), 'must be an object of lists')
+    .refine(
+      (given) => Object.keys(given).every((name) => generatorLists.includes(name)),
+      `may have only ${generatorLists.join(', ')}`,
+    )
+    .optional(),
   workloads: byName(kind),
   checks: byName(kind),
   metrics: list({ name: text, unit: z.string('must be a text'), definition: text, measure: method }).optional(),

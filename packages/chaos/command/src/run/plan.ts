@@ -11,6 +11,7 @@ import {
   harmNamed,
   limitOf,
   needsOf,
+  offersOf,
   scheduleOf,
   stopArmed,
   type TimelineEntry,
@@ -71,7 +72,7 @@ function planOf(experiment: Experiment, request: RunRequest, obstacle: string | 
     `  at worst  ${worst} of ${nodes} nodes harmed at once; allowed ${limit}${experiment.beyondTolerance === undefined ? '' : ` (${experiment.beyondTolerance.why})`}`,
     `  needs     ${
       needsOf(experiment)
-        .map((need) => `${need}${environment.offers.includes(need) ? '' : ' (not offered)'}`)
+        .map((need) => `${need}${offersOf(environment, target).includes(need) ? '' : ' (not offered)'}`)
         .join(', ') || 'nothing'
     }`,
     `  checks    ${experiment.checks.map(({ name }) => name).join(', ')}; recovery within ${seconds(experiment.recovery.withinMs)}`,
@@ -119,7 +120,7 @@ function commandPlan(experiment: Experiment, { environment, target }: RunRequest
     ...(start === undefined ? [] : [`start: ${start}`]),
     ...new Set(experiment.timeline.flatMap(ownCommands)),
     ...(commands === undefined ? [] : needsOf(experiment)).flatMap((need) => {
-      const command = commands?.[need] ?? harmNamed(need)?.command ?? null;
+      const command = commands?.[need] ?? harmNamed(need, target.extension?.capabilities)?.command ?? null;
       return command === null ? [] : [`${need}: ${command}`];
     }),
   ];
@@ -146,7 +147,7 @@ function whomPlan(nodes: number, protectedNodes: readonly string[]): string {
 }
 
 /** How each fault is undone, by whom at the latest, and what happens when the framework cannot. */
-function undoPlan(experiment: Experiment, { settings, environment }: RunRequest): readonly string[] {
+function undoPlan(experiment: Experiment, { settings, environment, target }: RunRequest): readonly string[] {
   const { harmMs, opportunities } = scheduleOf(experiment, settings, { unit: () => 0 });
   const plans = opportunities
     .filter(({ leftOut }) => leftOut === null)
@@ -154,7 +155,7 @@ function undoPlan(experiment: Experiment, { settings, environment }: RunRequest)
       const { starts, fault } = opportunity.entry;
       const needs = [...('when' in starts ? [stopArmed.name] : []), ...fault.needs];
       // Last in, first out.
-      const how = needs.reverse().flatMap((need) => harmNamed(need)?.undone ?? []);
+      const how = needs.reverse().flatMap((need) => harmNamed(need, target.extension?.capabilities)?.undone ?? []);
       if (fault.commands !== undefined) how.unshift(fault.commands.undo);
       return `${fault.name}: ${[...new Set(how)].join(', then ')}; at the latest after ${seconds(greatestDurationMs(opportunity, harmMs))}`;
     });

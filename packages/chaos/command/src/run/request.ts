@@ -141,7 +141,7 @@ export async function resolveRequest(
     // A range configures each of its runs on its own.
     experiments:
       seeds === null
-        ? experiments.map((own) => configuredFor({ configuration: how, settings, seed }, own, target))
+        ? experiments.map((own) => configuredFor({ configuration: how, settings, seed }, own, target, registry))
         : experiments,
     environment: told('environment', flags.env !== undefined, () => registry.environment(environment)),
     isEnvironmentNamed: (flags.env ?? file.environment) !== undefined,

@@ -15,6 +15,7 @@ import {
   Misuse,
   memoryPlace,
   plainConfiguration,
+  type Registry,
   type RunConfiguration,
   type RunFile,
   type RunPlace,
@@ -79,7 +80,7 @@ export async function oneRun(order: RunOrder, catalogues: Catalogues, signal?: A
   const { experiment: own, target: named } = partsOf(order, catalogues);
   const target = order.build === undefined ? named : await otherBuild(order.build);
   const environment = registry.environment('simulation');
-  const experiment = configuredFor(order, own, target);
+  const experiment = configuredFor(order, own, target, catalogues.registry);
   const behaviour = order.watched === undefined ? null : new Behaviour();
 
   const suite = new ChaosTestSuite({
@@ -134,14 +135,15 @@ export function configuredFor(
   }: Pick<RunOrder, 'isStretched' | 'configuration' | 'settings' | 'seed'>,
   experiment: Experiment,
   target: Pick<Target, 'tolerance'>,
+  registry: Registry,
 ): Experiment {
   if (configuration === 'own') {
     return isStretched && hasRounds(experiment, settings)
-      ? configured(experiment, plainConfiguration(experiment))
+      ? configured(experiment, plainConfiguration(experiment), registry)
       : experiment;
   }
-  if (configuration !== 'drawn') return configured(experiment, configuration);
-  return configured(experiment, draw({ experiment, target, settings, random: createRandom(seed) }));
+  if (configuration !== 'drawn') return configured(experiment, configuration, registry);
+  return configured(experiment, draw({ experiment, target, registry, settings, random: createRandom(seed) }), registry);
 }
 
 /** All that decides a run, and what came of it. */

@@ -2,6 +2,7 @@ import { existsSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { ConnectionLost, Misuse, type Target } from '@qflow/chaos-core';
+import { qflowExtension } from '@qflow/plugin';
 
 /** Where a build has what it exports: installed, and in a checkout after `npm run build`. */
 const entries = ['dist/library/index.js', 'packages/chaos/command/dist/index.js'];
@@ -31,7 +32,8 @@ export async function otherBuild(entry: string): Promise<Target> {
   Reflect.deleteProperty(globalThis, '__ $YJS$ __');
   const { qflow, ConnectionLost: Lost }: OtherBuild = await import(pathToFileURL(entry).href);
   if (typeof qflow !== 'function') throw new Misuse('--against', `--against: ${entry} exports no "qflow"`);
-  const target: Target = qflow();
+  // Both builds get the same faults and hooks; earlier releases bring none.
+  const target: Target = { ...qflow(), extension: qflowExtension };
   return Lost === undefined ? target : tellingBy(Lost, target);
 }
 

@@ -40,7 +40,7 @@ export async function shrinkRun(
   const fails = async (configuration: RunConfiguration): Promise<boolean> => {
     const { settings, rules, seed, target } = original;
     try {
-      configured(experiment, configuration);
+      configured(experiment, configuration, catalogues.registry);
       const order = { program, experiment: experiment.name, target: target.name, seed, settings, rules, configuration };
       const report = await runs.run({ ...order, alike: failure });
       if (report.failsAlike) files.set(JSON.stringify(configuration), report.file);

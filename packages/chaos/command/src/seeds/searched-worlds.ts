@@ -14,7 +14,8 @@ export async function searchedWorlds(request: RunRequest, program: Program, work
   const { experiments, target, targetName, settings, rules, seed, searchMs } = request;
   const first = await firstWorlds(request, workingDirectory);
   const keeping = typeof request.corpus === 'string' ? keptIn(request.corpus, first, workingDirectory) : null;
-  const search = new Search({ experiments, target, settings, random: createRandom(seed), corpus: first });
+  const { registry } = request.catalogues;
+  const search = new Search({ experiments, target, registry, settings, random: createRandom(seed), corpus: first });
   const candidates = new Map<RunOrder, Candidate>();
   const forMs = searchMs ?? 0;
   const endMs = performance.now() + forMs;

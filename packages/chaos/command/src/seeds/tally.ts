@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { type ChaosVerdict, markCatalogue } from '@qflow/chaos-core';
+import type { ChaosVerdict, Mark } from '@qflow/chaos-core';
 import type { RunReport } from '../runs/one-run.ts';
 import { sufferedIn } from './suffered.ts';
 
@@ -17,13 +17,17 @@ export interface Group {
 /** What the runs of a range came to so far. Keeps one report a group, however many runs there are. */
 export class Tally {
   readonly #verdicts = new Map<ChaosVerdict, number>();
-  readonly #marks = new Map<string, number>(markCatalogue.map(({ name }) => [name, 0]));
+  readonly #marks: Map<string, number>;
   readonly #suffered = new Map<string, number>();
   readonly #groups = new Map<string, Group>();
   readonly #digest = Buffer.alloc(32);
   #virtualMs = 0;
   #hasResidue = false;
   #runs = 0;
+
+  constructor(marks: readonly Mark[] = []) {
+    this.#marks = new Map(marks.map(({ name }) => [name, 0]));
+  }
 
   add(report: RunReport): void {
     const { experiment, seed } = report.file;

@@ -2,15 +2,7 @@ import type { Json } from '@qflow/checkers';
 import type { Random } from '@qflow/ports';
 import type { Client, PlannedOperation } from './client.ts';
 import type { CommandControl } from './commands.ts';
-import type {
-  DiskControl,
-  HarmControl,
-  LinkControl,
-  ProcessControl,
-  SeatControl,
-  StepControl,
-  WitnessControl,
-} from './controls.ts';
+import type { DiskControl, HarmControl, LinkControl, ProcessControl } from './controls.ts';
 import type { ClusterNode } from './node.ts';
 import type { ResidueFinding } from './residue.ts';
 import type { Lifted, Undo } from './undo.ts';
@@ -27,11 +19,9 @@ export interface Observation {
   readonly leader?: string;
   /** Length of what it has finalised. */
   readonly height?: number;
-  /** Names what it has of the documents that all nodes share: equal where they have the same. */
-  readonly documents?: string;
-  /** Names what it has delivered of the events that are broadcast to all nodes: equal where they have the same. */
-  readonly delivered?: string;
-  /** How much the system still does of what it was asked for, though the answers are given: executions of flows, say. */
+  /** A digest of each part of the replicated state, by the name of the part. Nodes have converged when all are equal. */
+  readonly digests?: Readonly<Record<string, string>>;
+  /** How much the system still does of what it was asked for, though the answers are given: background jobs, say. */
   readonly underWay?: number;
   /** Names of the peers that it has a live link to. */
   readonly connected?: readonly string[];
@@ -67,9 +57,8 @@ export interface Cluster {
   readonly disks?: DiskControl;
   readonly harms?: HarmControl;
   readonly links?: LinkControl;
-  readonly steps?: StepControl;
-  readonly seats?: SeatControl;
-  readonly witnesses?: WitnessControl;
+  /** Controls that the target's extension adds, by name. */
+  readonly controls?: Readonly<Record<string, unknown>>;
 
   /** A client that asks `node` first. Each has a name of its own, so that its requests are its own. */
   client(node: ClusterNode): Client;

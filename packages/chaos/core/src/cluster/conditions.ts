@@ -17,9 +17,9 @@ const machineConditionsSchema = z.strictObject({
   /** Open logs and live links together. */
   descriptors: limit,
   connections: limit,
-  /** Steps of flows that run at one time. */
+  /** Sandboxed tasks that run at one time. */
   workers: z.int().positive(),
-  /** Memory of all steps of flows that run at one time. */
+  /** Memory of all sandboxed tasks that run at one time. */
   stepMemoryBytes: limit,
 });
 
@@ -57,8 +57,8 @@ export const conditionsSchema = z.strictObject({
     /** Bytes that one direction of a link holds while it is cut. */
     linkQueueBytes: z.int().positive().nullable(),
     /**
-     * Instructions of a step of a flow that a machine carries out in a millisecond. The slower machines are, the less is to be
-     * simulated of steps that never end.
+     * Instructions of a sandboxed task that a machine carries out in a millisecond. The slower machines are, the less is to be
+     * simulated of tasks that never end.
      */
     fuelPerMs: z.number().positive().optional(),
     /**

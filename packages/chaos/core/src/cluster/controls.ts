@@ -66,16 +66,22 @@ export interface DiskControl {
   syncs(node: ClusterNode): Promise<readonly Sync[]>;
   /** Stands for what the node's log holds, as read from the disk. */
   logDigest(node: ClusterNode, log?: number): Promise<string>;
-  /** Absent where nodes keep nothing in files that are named after their content. */
-  readonly blocks?: BlockDisks;
+  readonly files?: FileControl;
 }
 
-/** Files of nodes that are named after their content. */
-export interface BlockDisks {
-  /** Removes some, and swaps the content of others. Wants the node not to be running. */
-  damage(node: ClusterNode): Promise<void>;
-  /** A digest of each, as read from the disk, by name. */
-  digests(node: ClusterNode): Promise<Readonly<Record<string, string>>>;
+/** The files in one folder of a node's data directory. */
+export interface FileControl {
+  /** A digest of each file, by name. Empty when the folder does not exist. */
+  digests(node: ClusterNode, folder: string): Promise<Readonly<Record<string, string>>>;
+  /** The node must be down. The caller records the fault event. */
+  damage(node: ClusterNode, folder: string, damage: FileDamage): Promise<void>;
+}
+
+/** What is to become of files, by name. */
+export interface FileDamage {
+  readonly removed: readonly string[];
+  /** Each pair gets the content of each other: both are whole files still, under the wrong names. */
+  readonly swapped: readonly (readonly [string, string])[];
 }
 
 /** Harm that lasts: put on nodes here, and lifted by its undo. */
@@ -180,68 +186,6 @@ export interface LinkControl {
 
   /** Measures links from end to end, on a channel that is independent of counters. Never throws because of what it finds. */
   probe(request: ProbeRequest): Promise<readonly LinkProbe[]>;
-}
-
-/** Who the nodes are to each other. */
-export interface SeatControl {
-  /**
-   * Gives the place of a node to one with other keys, which the others approve: what starts in its place from then on is
-   * that one. Resolves once those count on it that are there.
-   */
-  replace(node: ClusterNode): Promise<void>;
-  /** Has the others take back all whom they have put out, as far as this node knows. What they are put out for later stands. */
-  readmit?(asked: ClusterNode): Promise<void>;
-}
-
-/** What nodes say of others, in their events. */
-export interface WitnessControl {
-  /** How many messages of the node each honest node has refused, and blamed it for, by name. */
-  refusals(node: ClusterNode): ReadonlyMap<string, number>;
-  /** How often each honest node has given the node up as a leader, by name. */
-  givenUp(node: ClusterNode): ReadonlyMap<string, number>;
-  /** How many connections of peers without a seat the node has refused, by its own count. */
-  strangers(node: ClusterNode): number;
-}
-
-/** A flow of one step that somebody means no good with. */
-export interface RunawayFlow {
-  /** As the operation `create` takes it; `id` names it. */
-  readonly definition: Json & { readonly id: string };
-  /** What its step has to end by: one of its limits, an error, or the clock. */
-  readonly ends: 'fuel' | 'memory' | 'stack' | 'output' | 'error' | 'deadline';
-  /** The most that it may use until then. */
-  readonly limits: { readonly fuel: number; readonly memoryBytes: number };
-}
-
-export interface Runaways {
-  /** From `newOwner`; the owner of all flows. */
-  readonly owner: string;
-  readonly flows: readonly RunawayFlow[];
-  /** Executions that are started, of each flow in turn. */
-  readonly ratePerSecond: number;
-  /** Whom they are handed in at, in turn. */
-  readonly nodes: readonly ClusterNode[];
-}
-
-/** What the nodes say themselves of the flows of one owner. */
-export interface RunawaysSeen {
-  /** Names of the flows of which a node has begun a step. */
-  readonly begun: ReadonlySet<string>;
-  /** Executions that began, and have not ended. */
-  readonly underWay: number;
-  /** The most steps that each node had to run at one time, those that wait included, by name. */
-  readonly mostAtOnce: ReadonlyMap<string, number>;
-}
-
-/** Work that a stranger hands in, as any client may. */
-export interface StepControl {
-  /** An owner that no flow of this cluster has had. */
-  newOwner(): string;
-  /** From now on these flows are started. Resolves once the cluster knows them. @throws Error when it refuses one */
-  runAway(runaways: Runaways): Promise<void>;
-  /** Starts no more, and aborts what is under way. Resolves once nothing is. Does nothing where nothing was started. */
-  abort(owner: string): Promise<void>;
-  seen(owner: string): RunawaysSeen;
 }
 
 /** A rule that cannot be: no such link, or this environment cannot do it. */

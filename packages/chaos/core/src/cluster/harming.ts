@@ -37,23 +37,25 @@ export interface Harming extends HarmControl {
 
 interface Parts {
   readonly means: MeansTable;
+  /** Capabilities beyond the table. */
+  readonly added?: readonly Harm[] | undefined;
   identityOf(node: ClusterNode): ProcessIdentity;
   /** Whether exactly this process is there still. */
   lives(process: ProcessIdentity): boolean;
   readonly history: Pick<HistoryRecorder, 'deed'>;
 }
 
-export function harming({ means, identityOf, lives, history }: Parts): Harming {
+export function harming({ means, added = [], identityOf, lives, history }: Parts): Harming {
   const meansFor = (name: string): Means => {
-    const found = (means as Readonly<Record<string, Means | undefined>>)[name];
+    const found = means[name];
     if (found === undefined) throw new Error(`${name} is nothing that can be done to this cluster, or be undone`);
     return found;
   };
-  const onNow = async ({ name }: Pick<Harm, 'name'>): Promise<readonly string[]> =>
-    (await means[name as Capability]?.on?.()) ?? [];
+  const onNow = async ({ name }: Pick<Harm, 'name'>): Promise<readonly string[]> => (await means[name]?.on?.()) ?? [];
 
   return {
-    async apply({ name, level: schema, startsWithLife = false }, node, level) {
+    async apply(harm, node, level) {
+      const { name, level: schema, startsWithLife = false } = { ...harmNamed(harm.name, added), ...harm };
       if (!startsWithLife && !lives(identityOf(node))) {
         throw new Error(`${node.name} does not run, so ${name} cannot be done to it`);
       }
@@ -81,7 +83,7 @@ export function harming({ means, identityOf, lives, history }: Parts): Harming {
         lifted('before');
         return;
       }
-      const ends = (harmNamed(name) as LastingHarm | undefined)?.ends;
+      const ends = (harmNamed(name, added) as LastingHarm | undefined)?.ends;
       const begins = (more?: Readonly<Record<string, Json>>): void => {
         if (ends !== undefined) history.deed({ f: ends, value: { node: on, ...more }, phase: 'invoked' });
       };
@@ -90,7 +92,7 @@ export function harming({ means, identityOf, lives, history }: Parts): Harming {
 
     async residue() {
       const found = await Promise.all(
-        harms.map(async (harm): Promise<readonly ResidueFinding[]> => {
+        [...harms, ...added].map(async (harm): Promise<readonly ResidueFinding[]> => {
           const remedy = (on: string) => means[harm.name]?.remedy?.(on) ?? 'end this program, and it ends too';
           return (await onNow(harm)).map((on) => ({
             kind: harm.name,

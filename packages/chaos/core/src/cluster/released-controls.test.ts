@@ -21,7 +21,6 @@ test.each([
   ['disks', 'fill', 'free', 'disks.fill', undefined],
   ['clocks', 'skew', 'correct', 'clocks.skew', { aheadMs: 1_000, rate: 1 }],
   ['trace', 'arm', 'disarm', 'trace.arm', { event: 'vote', nth: 1 }],
-  ['byzantine', 'lie', 'relent', 'byzantine.lie', { tamper: 1, replay: 0, reorder: 0, withhold: 0, seed: 1 }],
   ['resources', 'exhaustDescriptors', 'restoreDescriptors', 'resources.descriptors', undefined],
 ])('%s.%s does its harm through the table, and %s takes it back', async (control, harm, undo, name, level) => {
   const { cluster, controls } = released();

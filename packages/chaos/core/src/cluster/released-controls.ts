@@ -4,17 +4,22 @@ import { type Descriptors, descriptorsExhausted } from './harms/descriptors-exha
 import { diskFull } from './harms/disk-full.ts';
 import { diskSlowed } from './harms/disk-slowed.ts';
 import type { LastingHarm } from './harms/harm.ts';
-import { type Lies, lying } from './harms/lying.ts';
 import { slowed, type Turns } from './harms/slowed.ts';
 import { type ArmedStop, stopArmed } from './harms/stop-armed.ts';
+
+type Witnesses = Record<'refusals' | 'givenUp', (node: ClusterNode) => ReadonlyMap<string, number>>;
+
+/** The cluster finds the rest of this capability by its name, among those of its target. */
+const lying = { name: 'byzantine.lie' } as LastingHarm;
 
 /**
  * A cluster with the controls of the first release, over the table of harms that has replaced them: faults that people wrote
  * then go on. An environment without the table has its own.
  */
 export function withReleasedControls(cluster: Cluster): Cluster {
-  const { harms, processes, disks, witnesses } = cluster;
+  const { harms, processes, disks } = cluster;
   if (harms === undefined) return cluster;
+  const { witnesses } = (cluster.controls ?? cluster) as { readonly witnesses?: Witnesses };
   const lift = (harm: LastingHarm, node: ClusterNode): Promise<void> => cluster.undo(harms.undoOf(harm, node));
   const isOn = async (harm: LastingHarm, { name }: ClusterNode) => (await harms.on(harm)).includes(name);
   const fileOf = (harm: LastingHarm, node: ClusterNode): string | null => harms.undoOf(harm, node).file ?? null;
@@ -27,6 +32,8 @@ export function withReleasedControls(cluster: Cluster): Cluster {
   };
 
   const controls = {
+    // `seats`, `steps` and `witnesses` were members of the cluster.
+    ...cluster.controls,
     ...(processes === undefined
       ? {}
       : {
@@ -40,6 +47,7 @@ export function withReleasedControls(cluster: Cluster): Cluster {
       ? {}
       : {
           disks: {
+            blocks: cluster.controls?.blocks,
             ...disks,
             slow: (node: ClusterNode, syncMs: number) => harms.apply(diskSlowed, node, { syncMs }),
             heldFile: (node: ClusterNode) => fileOf(diskSlowed, node),
@@ -60,7 +68,7 @@ export function withReleasedControls(cluster: Cluster): Cluster {
       disarm: (node: ClusterNode) => lift(stopArmed, node),
     },
     byzantine: {
-      lie: (node: ClusterNode, lies: Lies) => harms.apply(lying, node, { lies }),
+      lie: (node: ClusterNode, lies: object) => harms.apply(lying, node, { lies }),
       relent: (node: ClusterNode) => lift(lying, node),
       lying: () => harms.on(lying),
       told: (node: ClusterNode) => harms.account(lying, node),

@@ -48,4 +48,6 @@ export const describeUndo: Readonly<Record<string, string>> = {
   'processes.launch': 'start again the attached nodes that were killed, by their own commands',
   'processes.end': 'end exactly these processes (SIGKILL)',
   ...Object.fromEntries(Object.entries(liftedBy).map(([kind, harm]) => [kind, harmNamed(harm)?.undone ?? kind])),
+  'byzantine.relent': 'make the ports of the nodes honest again',
+  'steps.abort': 'start no more such flows, and abort those under way',
 };

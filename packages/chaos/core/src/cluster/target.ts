@@ -1,7 +1,8 @@
 import type { Json } from '@qflow/checkers';
-import type { ClientSigner, Ports, Sandbox, Verifier } from '@qflow/ports';
+import type { ClientSigner, Ports, Verifier } from '@qflow/ports';
 import type { Client, PlannedOperation } from './client.ts';
 import type { Cluster, ClusterNode, Observation, RunClock } from './cluster.ts';
+import type { Extension } from './extension.ts';
 import type { Capability } from './harms/table.ts';
 import type { Terms } from './promises.ts';
 
@@ -39,6 +40,9 @@ export interface Target extends Terms {
 
   /** Verifies before any fault that the system works as it is described. Resolves with the reason why it does not, or null. */
   preflight?(request: PreflightRequest): Promise<string | null>;
+
+  /** Capabilities, controls, hooks and coverage points that only this system has. */
+  readonly extension?: Extension;
 
   /** Makes the keys and configurations of a new cluster. */
   prepare(request: PrepareRequest): Promise<PreparedTarget>;
@@ -85,24 +89,16 @@ export interface PreparedTarget {
   attach?(index: number): AttachedCommand;
   /** How to start node `index` as a process of its own. */
   command?(index: number): CommandSpecification;
-  /** Runs the steps of simulated nodes. Without it every step fails with its machine. */
-  readonly sandbox?: Sandbox;
-  /** A broken transport of simulated nodes: all that one sends to a peer waits in one queue without a bound. */
-  readonly sharesOneQueue?: boolean;
-  /** False for a broken transport of simulated nodes: a silent peer is taken for alive as long as its connection is open. */
-  readonly asksForLife?: boolean;
-  /** False for a broken sandbox of simulated nodes: the steps of all owners wait in one queue without a bound. */
-  readonly separatesOwners?: boolean;
+  /** Settings of the simulated world that its nodes need: options of `simulation()`, which the caller's own override. */
+  readonly world?: Readonly<Record<string, unknown>>;
   /** The node's engine over simulated ports, already running. */
   inProcess?(index: number, ports: Ports): InProcessNode;
-  /** Called once before a node's very first start in process: what genesis leaves on its disk. */
+  /** Called once before a node's very first start in process: writes the initial content of its disk. */
   initializeDisk?(index: number, ports: Pick<Ports, 'storage' | 'crypto'>): void;
 
   inProcessClient?(request: InProcessClientRequest): Client;
   /** Name of the log that disk faults damage, among those that a node in process opens on its storage; or what tells it now. */
   readonly inProcessLog?: string | ((index: number) => string);
-  /** Name of the folder there whose files are named after their content. */
-  readonly inProcessBlocks?: string;
 
   /** A client over the real API: `endpoints[index]` is the node's base address, null while it is down. Asks `first` first. */
   client?(request: ClientRequest): Client;
@@ -116,22 +112,10 @@ export interface PreparedTarget {
     index: number,
     endpoint: string,
   ): Promise<Readonly<Record<string, { readonly id: number; readonly account: Json }>>>;
-  /**
-   * The program that plays strangers: peers with keys and no seats. It reads `StrangersOrders`, one a line, and ends with its input. It
-   * answers each line, and whatever comes of it, by a line `{order, at: {NODE: StrangersAnswered}}`.
-   */
-  readonly strangers?: Pick<CommandSpecification, 'executable' | 'arguments' | 'environment'>;
+  /** Programs that the target's extension may start beside the nodes, by name. */
+  readonly helpers?: Readonly<Record<string, Pick<CommandSpecification, 'executable' | 'arguments' | 'environment'>>>;
   /** How messages go through the nodes' own ports, which can lose, double, delay or garble them. Absent: they cannot. */
   readonly messages?: MessageProbes;
-}
-
-/** What strangers are to do from now on, in place of all that they were told before. */
-export interface StrangersOrders {
-  /** Counts them. */
-  readonly order: number;
-  readonly identities: number;
-  /** The ports of each node on the loopback device, by its name: where its peers reach it, and its API. */
-  readonly at: Readonly<Record<string, { readonly peers: number; readonly api: number }>>;
 }
 
 /** What a node is to do to itself, by the name of the harm: it reads that in the `harmFile` of its command. */
@@ -193,8 +177,6 @@ export interface CommandSpecification {
   readonly dataDirectory: string;
   /** The append log that disk faults damage. */
   readonly logFile: string;
-  /** Holds files that are named after their content, and nothing else. Absent: there are none. */
-  readonly blockDirectory?: string;
   /**
    * Where the node writes its events, one JSON object a line. It may turn over: then it goes on under a name with a number
    * after it, `FILE.1`, `FILE.2` and so on, and another one begins.

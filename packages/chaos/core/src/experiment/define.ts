@@ -65,7 +65,7 @@ export function needsOf({ timeline }: Pick<Experiment, 'timeline'>): readonly Ca
     for (const need of fault.needs) needed.add(need);
     if ('when' in starts) needed.add('trace.arm');
   }
-  return capabilities.filter((capability) => needed.has(capability));
+  return [...new Set([...capabilities.filter((capability) => needed.has(capability)), ...needed])];
 }
 
 function checkNames(complete: Experiment): void {

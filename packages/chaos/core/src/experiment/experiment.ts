@@ -60,7 +60,7 @@ export interface Experiment {
   readonly isStorm?: true;
   /**
    * The system stays safe however many nodes are down, slow or cut off at once, and serves again afterwards. So some storms are
-   * outages: only lost disks and liars stay within the tolerance there.
+   * outages: only lost disks and Byzantine nodes stay within the tolerance there.
    */
   readonly survivesOutages?: true;
   /** Nodes may exit by themselves, as under a supervisor: the run restarts them when it removes the faults. Otherwise an exit fails. */

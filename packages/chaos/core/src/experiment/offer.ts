@@ -1,4 +1,5 @@
 import type { Environment } from '../cluster/environment.ts';
+import { EXTENSION_CONTROLS, EXTENSION_HELPERS } from '../cluster/extension.ts';
 import type { Capability } from '../cluster/harms/table.ts';
 import type { Terms } from '../cluster/promises.ts';
 import type { Target } from '../cluster/target.ts';
@@ -14,10 +15,21 @@ export interface Place {
   readonly environment: Offer;
   /** What it says of itself before anything of it is started. */
   readonly target: Pick<Target, 'name' | 'workloads' | keyof Terms> &
-    Partial<Pick<Target, 'offers' | 'attached' | 'size' | 'tolerance' | 'dialsDirectly' | 'reports'>>;
+    Partial<Pick<Target, 'offers' | 'attached' | 'size' | 'tolerance' | 'dialsDirectly' | 'extension' | 'reports'>>;
   readonly settings?: Pick<ChaosTestConfig, 'duration' | 'blastRadius'>;
   /** The other environments, to say where something would run that does not run here. */
   readonly elsewhere?: readonly Offer[];
+}
+
+/** The environment's own capabilities, and those of the target's extension that it can host. */
+export function offersOf(
+  { offers }: Pick<Offer, 'offers'>,
+  { extension }: Pick<Target, 'extension'>,
+): readonly Capability[] {
+  const hosted = (extension?.capabilities ?? []).filter(({ isOfMachine }) =>
+    offers.includes(isOfMachine === true ? EXTENSION_HELPERS : EXTENSION_CONTROLS),
+  );
+  return [...offers, ...hosted.map(({ name }) => name)];
 }
 
 /** Why a timeline cannot be done to nodes of the target here, and where it could, or null. */
@@ -38,7 +50,7 @@ export function whyNotOffered(
   const isPast = ({ hasProxies }: Offer, need: Capability): boolean =>
     hasProxies === true && target.dialsDirectly === true && need.startsWith('links.');
   const missingIn = (place: Offer): Capability | undefined =>
-    needs.find((need) => !place.offers.includes(need) || isPast(place, need));
+    needs.find((need) => !offersOf(place, target).includes(need) || isPast(place, need));
   const missing = missingIn(environment);
   if (missing === undefined) return null;
 

@@ -2,10 +2,10 @@ import type { EntryData, RunConfiguration } from '../experiment/configuration.ts
 import { experiment as defined } from '../experiment/define.ts';
 import type { Experiment } from '../experiment/experiment.ts';
 import type { TimelineEntry } from '../experiment/timeline.ts';
-import { faultFrom } from '../faults/catalogue.ts';
 import type { Fault, FaultData } from '../faults/fault.ts';
+import { coreRegistry } from '../plugin/core-plugin.ts';
+import type { Registry } from '../plugin/registry.ts';
 import { Misuse } from '../settings/misuse.ts';
-import { workloadFrom } from '../workloads/catalogue.ts';
 
 /** An experiment as it is written down, as data. */
 export function plainConfiguration(experiment: Experiment): RunConfiguration {
@@ -24,7 +24,11 @@ export function plainConfiguration(experiment: Experiment): RunConfiguration {
 }
 
 /** The experiment with this configuration in place of its own. @throws Misuse when it cannot be had so */
-export function configured(experiment: Experiment, configuration: RunConfiguration): Experiment {
+export function configured(
+  experiment: Experiment,
+  configuration: RunConfiguration,
+  registry = coreRegistry,
+): Experiment {
   const { nodes, clients, conditions, workload, baselineMs, harmMs, timeline, order = 'written' } = configuration;
   if (clients > nodes) {
     throw new Misuse('clients', `${experiment.name}: ${clients} clients cannot each ask another of ${nodes} nodes`);
@@ -34,11 +38,11 @@ export function configured(experiment: Experiment, configuration: RunConfigurati
     ...experiment,
     ...(isOutage ? { beyondTolerance: { nodes, why: 'the system survives outages' } } : {}),
     cluster: { nodes, clients, ...(conditions === null ? {} : { conditions }) },
-    workload: workload === null ? experiment.workload : workloadFrom(workload.name, workload.options),
+    workload: workload === null ? experiment.workload : registry.workload(workload.name, workload.options),
     baselineMs,
     harmMs,
     order,
-    timeline: timeline.map((entry) => entryFrom(entry, experiment)),
+    timeline: timeline.map((entry) => entryFrom(entry, experiment, registry)),
     configuration,
   });
 }
@@ -56,23 +60,27 @@ function dataOf({ label, starts, fault, lastsMs, repeats }: TimelineEntry): Entr
   };
 }
 
-function entryFrom({ label, starts, fault, lastsMs, repeats }: EntryData, experiment: Experiment): TimelineEntry {
+function entryFrom(
+  { label, starts, fault, lastsMs, repeats }: EntryData,
+  experiment: Experiment,
+  registry: Registry,
+): TimelineEntry {
   return {
     ...(label === null ? {} : { label }),
     starts,
-    fault: faultOf(fault as FaultData, experiment),
+    fault: faultOf(fault as FaultData, experiment, registry),
     ...(lastsMs === null ? {} : { lastsMs }),
     ...(repeats === null ? {} : { repeats }),
   };
 }
 
 /** A fault of the experiment's own need not be in the catalogue. */
-function faultOf(data: FaultData, { name, timeline }: Experiment): Fault {
+function faultOf(data: FaultData, { name, timeline }: Experiment, registry: Registry): Fault {
   const text = JSON.stringify(data);
   const own = timeline.find(({ fault }) => JSON.stringify(fault.data) === text);
   if (own !== undefined) return own.fault;
   try {
-    return faultFrom(data);
+    return registry.fault(data);
   } catch {
     throw new Misuse(name, `${name}: ${text} is no fault of the catalogue, and none of the experiment's own`);
   }

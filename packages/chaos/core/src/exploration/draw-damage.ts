@@ -1,6 +1,4 @@
 import type { Random } from '@qflow/ports';
-import { blocksDamaged } from '../cluster/harms/blocks-damaged.ts';
-import { lying } from '../cluster/harms/lying.ts';
 import { countOf, type NodeSelection } from '../cluster/selection.ts';
 import type { EntryData, RunConfiguration } from '../experiment/configuration.ts';
 import type { Experiment } from '../experiment/experiment.ts';
@@ -8,6 +6,7 @@ import { harmedTogether } from '../experiment/schedule.ts';
 import { startOf, type TimelineEntry } from '../experiment/timeline.ts';
 import { faultFrom } from '../faults/catalogue.ts';
 import type { Fault, FaultData } from '../faults/fault.ts';
+import type { Registry } from '../plugin/registry.ts';
 import { configured } from './configured.ts';
 
 /** What a node may suffer beside the experiment's own harm. */
@@ -51,7 +50,6 @@ const STEP_MS = 50;
 const GREATEST_SHARE = 0.25;
 const LESS = 0.7;
 const SHORTEST_MS = 100;
-const spoilers = ['disks.wipe', blocksDamaged.name, lying.name] as const;
 /** Until a fault that was healed counts as over: its node starts and catches up. */
 const CATCHING_UP_MS = 300;
 /** A node that lost its disk takes no part until the others have decided some more: so long it is as good as dead. */
@@ -75,11 +73,12 @@ export function drawDamage(
   experiment: Experiment,
   drawn: RunConfiguration,
   tolerance: number,
+  registry: Registry,
   random: Random,
 ): readonly EntryData[] {
   const wanted = random.between(0, MOST);
   if (experiment.beyondTolerance !== undefined || experiment.blastRadius !== undefined) return [];
-  const { added, add } = roomIn(experiment, drawn, tolerance);
+  const { added, add } = roomIn(experiment, drawn, tolerance, registry);
   for (const [place, entry] of drawTurns(drawn.nodes, random.stream('turns')).entries()) {
     add([entry], random.stream(`turn ${place}`));
   }
@@ -97,10 +96,10 @@ export function drawDamage(
 const isOfEverybody = ({ nodes, kind }: EntryData['fault']): boolean => nodes === 'all' && kind === 'crash';
 
 /** Takes further faults into a timeline, at moments at which the tolerance leaves room for them beside all others. */
-export function roomIn(experiment: Experiment, drawn: RunConfiguration, tolerance: number) {
+export function roomIn(experiment: Experiment, drawn: RunConfiguration, tolerance: number, registry: Registry) {
   const members = { nodes: drawn.nodes, tolerance };
   const added: EntryData[] = [];
-  let { timeline } = configured(experiment, drawn);
+  let { timeline } = configured(experiment, drawn, registry);
   return {
     added: added as readonly EntryData[],
     /** False when there was no room. The first of the entries begins at 0. */
@@ -109,7 +108,11 @@ export function roomIn(experiment: Experiment, drawn: RunConfiguration, toleranc
       if (moments.length === 0) return false;
       const atMs = moments[random.between(0, moments.length - 1)]!;
       const more = entries.map((entry) => later(entry, atMs));
-      const { timeline: all } = configured(experiment, { ...drawn, timeline: [...drawn.timeline, ...added, ...more] });
+      const { timeline: all } = configured(
+        experiment,
+        { ...drawn, timeline: [...drawn.timeline, ...added, ...more] },
+        registry,
+      );
       if (disksLost(all, tolerance) > Math.max(tolerance, disksLost(timeline, tolerance))) return false;
       // Cuts add up in ways that depend on whom they hit.
       const beside = all.filter((entry) => !isOfEverybody(entry.fault.data));
@@ -200,9 +203,10 @@ function momentsFor(
   return calm.length > 0 ? calm : moments;
 }
 
-export const spoilsDisk = ({ needs }: Fault): boolean => spoilers.some((need) => needs.includes(need));
+export const spoilsDisk = ({ needs, traits = [] }: Fault): boolean =>
+  needs.includes('disks.wipe') || traits.includes('loses-data');
 
-/** Disks that a timeline empties or spoils, at most: those of one node count once. What a liar says it has is lost, too. */
+/** Disks that a timeline empties or spoils, at most: those of one node count once. */
 export function disksLost(timeline: readonly TimelineEntry[], tolerance: number): number {
   const spoiling = timeline.filter(({ fault }) => spoilsDisk(fault));
   const hit = new Map(spoiling.map((entry) => [victimsOf(entry, timeline), entry.repeats?.times ?? 0]));

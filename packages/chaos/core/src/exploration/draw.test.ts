@@ -1,3 +1,4 @@
+import { lie, qflowRegistry as registry } from '@qflow/plugin';
 import { createRandom } from '@qflow/simulation';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
@@ -6,7 +7,6 @@ import { at, seconds, when } from '../experiment/timeline.ts';
 import { crash } from '../faults/crash.ts';
 import { damageLog } from '../faults/damage-log.ts';
 import { latency } from '../faults/latency.ts';
-import { lie } from '../faults/lie.ts';
 import { partition } from '../faults/partition.ts';
 import { skewClock } from '../faults/skew-clock.ts';
 import { settingsSchema } from '../settings/settings.ts';
@@ -32,6 +32,7 @@ const one = experiment({
 const target = { tolerance: (size: number) => Math.floor((size - 1) / 3) };
 const drawn = (seed: number, which = one) =>
   draw({
+    registry,
     experiment: which,
     target,
     settings: settingsSchema.parse({}),
@@ -80,10 +81,10 @@ test('a storm stays within the tolerance, unless all nodes die at once while not
   fc.assert(
     fc.property(seeds, (seed) => {
       const request = { experiment: storm, target: { ...target, reports }, settings: settingsSchema.parse({}) };
-      const configuration = draw({ ...request, random: createRandom(seed) });
+      const configuration = draw({ registry, ...request, random: createRandom(seed) });
       const { nodes, harmMs } = configuration;
       const tolerance = target.tolerance(nodes);
-      const { timeline } = configured(storm, configuration);
+      const { timeline } = configured(storm, configuration, registry);
       const isOfAll = ({ fault }: (typeof timeline)[number]) => fault.nodes === 'all' && fault.name === 'crash';
       const usual = timeline.filter((entry) => !isOfAll(entry));
       for (const { fault } of timeline) kinds.add(fault.name);

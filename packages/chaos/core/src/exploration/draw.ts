@@ -1,6 +1,5 @@
 import type { Random } from '@qflow/ports';
 import { clockSkewed } from '../cluster/harms/clock-skewed.ts';
-import { lying } from '../cluster/harms/lying.ts';
 import type { Capability } from '../cluster/harms/table.ts';
 import type { EntryData, RunConfiguration } from '../experiment/configuration.ts';
 import type { Experiment } from '../experiment/experiment.ts';
@@ -31,7 +30,7 @@ const OUTAGES = 0.4;
  * Bounds of time are meant for the experiment's own world, so that missing one here decides nothing.
  */
 export function draw(request: DrawRequest): RunConfiguration {
-  const { experiment, target, settings } = request;
+  const { experiment, target, settings, registry } = request;
   const random = streamOf(request);
   const kind = kindOf(request);
   if (kind === 'siege') return drawSiege({ ...request, random: random.stream('siege') });
@@ -45,20 +44,23 @@ export function draw(request: DrawRequest): RunConfiguration {
   const plain = isStorm ? { ...written, harmMs: drawLength(written.harmMs, random.stream('length')) } : written;
   const nodes = drawSize(experiment, target, settings, random.stream('size'));
   const isAllowed = (moved: readonly EntryData[]): boolean =>
-    harmsNoMoreThanAllowed(configured(experiment, { ...plain, nodes, clients: nodes, timeline: [...moved] }), {
-      target,
-      settings,
-    });
+    harmsNoMoreThanAllowed(
+      configured(experiment, { ...plain, nodes, clients: nodes, timeline: [...moved] }, registry),
+      {
+        target,
+        settings,
+      },
+    );
   const drawn: RunConfiguration = {
     ...plain,
     nodes,
     // Whoever is not asked does nothing, where each node answers for itself alone.
     clients: experiment.workload.asksNodesAlone === true ? nodes : drawClients(nodes, random.stream('clients')),
     conditions: plain.conditions ?? drawWorld(request, nodes, random),
-    workload: drawWorkload(plain.workload, random.stream('workload')),
+    workload: drawWorkload(experiment, plain.workload, random.stream('workload')),
     timeline: drawTimes(plain, isAllowed, random.stream('times')),
   };
-  const damage = drawFurther(experiment, drawn, target, random.stream('damage'));
+  const damage = drawFurther(request, drawn, random.stream('damage'));
   const whole = { ...drawn, timeline: [...drawn.timeline, ...damage], isTimed: false };
   if (!isStorm) return hasRounds(experiment, settings) ? { ...whole, hasRounds: true } : whole;
   return drawBareQuorum({ ...request, random: random.stream('bare') }, drawEnd(whole, random.stream('end')));
@@ -77,16 +79,15 @@ export function kindOf(request: DrawRequest): 'siege' | 'outage' | 'tolerated' {
 
 /** What comes beside the harm that a configuration has already. */
 export function drawFurther(
-  experiment: Experiment,
+  { experiment, target, registry }: DrawRequest,
   drawn: RunConfiguration,
-  target: DrawRequest['target'],
   random: Random,
 ): readonly EntryData[] {
   const tolerance = target.tolerance(drawn.nodes);
   const { reports = [], messages = [] } = target;
   return experiment.isStorm === true
-    ? drawStormyHarm(experiment, drawn, { tolerance, reports, messages }, random)
-    : drawDamage(experiment, drawn, tolerance, random);
+    ? drawStormyHarm(experiment, drawn, { tolerance, reports, messages, registry }, random)
+    : drawDamage(experiment, drawn, tolerance, registry, random);
 }
 
 const sizes = [4, 5, 6, 7, 8, 9, 10] as const;
@@ -121,7 +122,7 @@ function hasLinksToHarm({ cluster, timeline }: Experiment, tolerance: number): b
 
 /**
  * A world in which the harm of the experiment itself can be told: clocks that it sets wrong are right before and after, and
- * lies come to those who are to refuse them.
+ * links lose no message that a fault is verified by.
  */
 export function drawWorld(
   { experiment: { timeline, harmMs, isStorm }, target }: Pick<DrawRequest, 'experiment' | 'target'>,
@@ -131,20 +132,25 @@ export function drawWorld(
   const drawn = drawConditions(nodes, harmMs, random);
   if (drawn === null) return null;
   if (isStorm === true) return drawStormyWorld(drawn, target.knobs ?? [], random.stream('storm'));
+  const isLossless = timeline.some(({ fault }) => fault.traits?.includes('needs-lossless-links'));
   const does = (harm: Capability): boolean => timeline.some(({ fault }) => fault.needs.includes(harm));
   return {
     ...drawn,
     clocks: does(clockSkewed.name) ? [] : drawn.clocks,
-    link: drawn.link !== null && does(lying.name) ? { ...drawn.link, loss: 0 } : drawn.link,
+    link: drawn.link !== null && isLossless ? { ...drawn.link, loss: 0 } : drawn.link,
   };
 }
 
 const drawClients = (nodes: number, random: Random): number => (random.unit() < 0.5 ? nodes : random.between(1, nodes));
 
 /** Another load of the same kind, never less of it. Workloads that are not known here stay as they are. */
-function drawWorkload(own: RunConfiguration['workload'], random: Random): RunConfiguration['workload'] {
-  // In half of the seeds flows also wait for each other.
-  if (own?.name === 'flows') return { ...own, options: { ...own.options, talks: random.unit() < 0.5 } };
+function drawWorkload(
+  { workload }: Experiment,
+  own: RunConfiguration['workload'],
+  random: Random,
+): RunConfiguration['workload'] {
+  if (own !== null && workload.vary !== undefined)
+    return { ...own, options: { ...own.options, ...workload.vary(random) } };
   const rate = own?.options.ratePerSecond;
   if (own?.name !== 'register' || typeof rate !== 'number' || random.unit() < 0.25) return own;
   const keys = random.between(1, 6);

@@ -1,3 +1,4 @@
+import { qflowRegistry as registry } from '@qflow/plugin';
 import { createRandom } from '@qflow/simulation';
 import { expect, test } from 'vitest';
 import { type RunConfiguration, runConfigurationSchema } from '../experiment/configuration.ts';
@@ -9,7 +10,7 @@ import { hardy, storm, tolerance } from './testing/storms.ts';
 
 const target = { tolerance };
 const drawn = (seed: number, which = hardy, settings = settingsSchema.parse({})) =>
-  draw({ experiment: which, target, settings, random: createRandom(seed) });
+  draw({ registry, experiment: which, target, settings, random: createRandom(seed) });
 
 const isSiege = ({ siege }: RunConfiguration): boolean => siege !== undefined;
 /** Drawn once for all tests: the other storms among these seeds take long to draw. */
@@ -21,7 +22,7 @@ test('a siege can be saved and run, and has one fault that never ends, which com
   for (const siege of sieges) {
     const saved = runConfigurationSchema.parse(JSON.parse(JSON.stringify(siege)));
     expect(saved).toEqual(siege);
-    expect(configured(hardy, saved).timeline).toHaveLength(siege.timeline.length);
+    expect(configured(hardy, saved, registry).timeline).toHaveLength(siege.timeline.length);
 
     expect(lasting(siege)).toHaveLength(1);
     const startsMs = siege.timeline.map(({ starts }) => startMsOf(starts));
@@ -36,7 +37,7 @@ test('no siege has a liar together with a lost disk, and none loses more disks t
     const kinds = kindsIn(siege);
     const losses = kinds.filter((kind) => ['wipe', 'damage-blocks', 'damage-log'].includes(kind));
     expect(kinds.includes('lie') ? losses : []).toEqual([]);
-    expect(disksLost(configured(hardy, siege).timeline, 1)).toBeLessThanOrEqual(1);
+    expect(disksLost(configured(hardy, siege, registry).timeline, 1)).toBeLessThanOrEqual(1);
   }
 });
 

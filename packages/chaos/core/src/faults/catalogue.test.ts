@@ -1,6 +1,6 @@
+import { faultCatalogue, faultFrom } from '@qflow/plugin';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { faultCatalogue, faultFrom } from './catalogue.ts';
 import type { FaultData } from './fault.ts';
 
 const count = fc.oneof(fc.integer({ min: 1, max: 9 }), fc.constant('tolerance'));

@@ -1,79 +1,57 @@
 import * as z from 'zod';
 import { bandwidth, bandwidthSchema } from './bandwidth.ts';
-import { busySteps, busyStepsSchema } from './busy-steps.ts';
 import { crash, crashSchema } from './crash.ts';
 import { crashLoop, crashLoopSchema } from './crash-loop.ts';
-import { damageBlocks, damageBlocksSchema } from './damage-blocks.ts';
 import { damageLog, damageLogSchema } from './damage-log.ts';
-import { falseResults, falseResultsSchema } from './false-results.ts';
 import type { Fault, FaultData } from './fault.ts';
 import { fewDescriptors, fewDescriptorsSchema } from './few-descriptors.ts';
-import { flood, floodSchema } from './flood.ts';
 import { fullDisk, fullDiskSchema } from './full-disk.ts';
 import { holdConnections, holdConnectionsSchema } from './hold-connections.ts';
 import { latency, latencySchema } from './latency.ts';
-import { lie, lieSchema } from './lie.ts';
 import { littleMemory, littleMemorySchema } from './little-memory.ts';
-import { messageFault, messageFaultSchema } from './message-fault.ts';
-import { misguide, misguideSchema } from './misguide.ts';
-import { oldHistory, oldHistorySchema } from './old-history.ts';
 import { packetFault, packetFaultSchema } from './packet-fault.ts';
 import { packetLoss, packetLossSchema } from './packet-loss.ts';
 import { partition, partitionSchema } from './partition.ts';
 import { pause, pauseSchema } from './pause.ts';
 import { relapse, relapseSchema } from './relapse.ts';
-import { replace, replaceSchema } from './replace.ts';
 import { resetLinks, resetLinksSchema } from './reset-links.ts';
 import { restart, restartSchema } from './restart.ts';
-import { runawaySteps, runawayStepsSchema } from './runaway-steps.ts';
 import { shortConnections, shortConnectionsSchema } from './short-connections.ts';
 import { skewClock, skewClockSchema } from './skew-clock.ts';
 import { slow, slowSchema } from './slow.ts';
 import { slowDisk, slowDiskSchema } from './slow-disk.ts';
 import { stallLinks, stallLinksSchema } from './stall-links.ts';
-import { strangers, strangersSchema } from './strangers.ts';
 import { terminate, terminateSchema } from './terminate.ts';
 import { wipe, wipeSchema } from './wipe.ts';
 
 export {
   bandwidth,
-  busySteps,
   crash,
   crashLoop,
-  damageBlocks,
   damageLog,
-  falseResults,
   fewDescriptors,
-  flood,
   fullDisk,
   holdConnections,
   latency,
-  lie,
   littleMemory,
-  messageFault,
-  misguide,
-  oldHistory,
   packetFault,
   packetLoss,
   partition,
   pause,
   relapse,
-  replace,
   resetLinks,
   restart,
-  runawaySteps,
   shortConnections,
   skewClock,
   slow,
   slowDisk,
   stallLinks,
-  strangers,
   terminate,
   wipe,
 };
 
 /**
- * Every kind of fault: the shape of its data, how the fault is made of it again, and options to try it with where it has ways
+ * Every kind of fault that fits any system: the shape of its data, how the fault is made of it again, and options to try it with where it has ways
  * of its own. They are small ones: whoever tries all faults waits for the effect of each.
  */
 export const faultCatalogue = {
@@ -89,41 +67,26 @@ export const faultCatalogue = {
   'hold-connections': { schema: holdConnectionsSchema, make: holdConnections },
   restart: { schema: restartSchema, make: restart },
   wipe: { schema: wipeSchema, make: wipe },
-  replace: { schema: replaceSchema, make: replace },
   relapse: { schema: relapseSchema, make: relapse, examples: [{ event: 'chunk', nth: 2, times: 3 }] },
   'crash-loop': { schema: crashLoopSchema, make: crashLoop, examples: [{ event: 'said', nth: 1, forMs: 1 }] },
   'damage-log': { schema: damageLogSchema, make: damageLog, examples: [{ how: 'tear' }, { how: 'flip' }] },
-  'damage-blocks': { schema: damageBlocksSchema, make: damageBlocks },
   bandwidth: { schema: bandwidthSchema, make: bandwidth, examples: [{ bytesPerSecond: 100_000 }] },
-  flood: { schema: floodSchema, make: flood, examples: [{ bytesPerSecond: 1e6 }] },
   latency: { schema: latencySchema, make: latency, examples: [{ delayMs: 200 }] },
-  'message-fault': { schema: messageFaultSchema, make: messageFault, examples: [{ what: 'loss', share: 0.5 }] },
   'packet-fault': { schema: packetFaultSchema, make: packetFault, examples: [{ what: 'duplication', share: 0.5 }] },
   'packet-loss': { schema: packetLossSchema, make: packetLoss, examples: [{ share: 0.5, retransmitMs: 5 }] },
   partition: { schema: partitionSchema, make: partition, examples: [{}, { flapping: { cutMs: 20, wholeMs: 20 } }] },
   'reset-links': { schema: resetLinksSchema, make: resetLinks },
   'short-connections': { schema: shortConnectionsSchema, make: shortConnections, examples: [{ bytes: 1_000 }] },
   'stall-links': { schema: stallLinksSchema, make: stallLinks },
-  'false-results': { schema: falseResultsSchema, make: falseResults },
-  strangers: { schema: strangersSchema, make: strangers, examples: [{ identities: 4 }] },
-  lie: { schema: lieSchema, make: lie, examples: [{ tamper: 0.5 }] },
-  'old-history': { schema: oldHistorySchema, make: oldHistory },
-  misguide: { schema: misguideSchema, make: misguide, examples: [{ peers: ['n2'] }] },
-  'runaway-steps': {
-    schema: runawayStepsSchema,
-    make: runawaySteps,
-    examples: [{ does: ['loops', 'module-loops'], ratePerSecond: 10 }],
-  },
-  'busy-steps': { schema: busyStepsSchema, make: busySteps, examples: [{ ratePerSecond: 10 }] },
 } as const;
 
 type Schema = (typeof faultCatalogue)[keyof typeof faultCatalogue]['schema'];
 const schemas = Object.values(faultCatalogue).map(({ schema }) => schema) as [Schema, ...Schema[]];
-export const faultDataSchema = z.discriminatedUnion('kind', schemas);
+const dataSchema = z.discriminatedUnion('kind', schemas);
 
 /** The fault that this data stands for. @throws z.ZodError when it is none */
 export function faultFrom(data: FaultData): Fault {
-  const checked = faultDataSchema.parse(data);
+  const checked = dataSchema.parse(data);
   // Each kind's data is what its own maker takes, which the compiler cannot follow through the catalogue.
   return (faultCatalogue[checked.kind].make as (options: typeof checked) => Fault)(checked);
 }

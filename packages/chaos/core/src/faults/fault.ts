@@ -13,6 +13,8 @@ export interface Fault {
   readonly name: string;
   readonly data: FaultData;
   readonly needs: readonly Capability[];
+  /** Generated scenarios respect these, so that a sound system can survive the fault and the fault can be verified. */
+  readonly traits?: readonly ('loses-data' | 'changes-membership' | 'needs-lossless-links')[];
   /** @deprecated How each need is undone is said in the table of harms. */
   readonly undoes?: readonly string[];
   /** Whom it harms; resolved by the injector, and shown to the gate, before anything is done. */

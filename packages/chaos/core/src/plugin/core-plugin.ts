@@ -3,6 +3,7 @@ import { metricCatalogue } from '../metrics/catalogue.ts';
 import { workloadCatalogue } from '../workloads/catalogue.ts';
 import { generalChecks } from './general-checks.ts';
 import type { Plugin } from './plugin.ts';
+import { Registry } from './registry.ts';
 
 /** The parts that fit any system. */
 export const corePlugin: Plugin = {
@@ -12,3 +13,5 @@ export const corePlugin: Plugin = {
   checks: generalChecks,
   metrics: metricCatalogue,
 };
+
+export const coreRegistry = new Registry([corePlugin]);

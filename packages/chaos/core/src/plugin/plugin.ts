@@ -6,6 +6,7 @@ import type { Fault } from '../faults/fault.ts';
 import type { Metric } from '../metrics/metric.ts';
 import type { Reporter } from '../result/reporter.ts';
 import type { Workload } from '../workloads/workload.ts';
+import type { Generators } from './generators.ts';
 
 /** Makes a part from the options that a file gives it. `never` admits any type of options. Throws on bad options. */
 export type Factory<Part> = (options: never) => Part;
@@ -39,6 +40,8 @@ export interface Plugin {
   readonly name: string;
   /** By the `kind` in the fault's `data`. */
   readonly faults?: Kinds<Fault>;
+  /** Puts faults into the randomized schedules of `--draw` and `explore`. */
+  readonly generators?: Partial<Generators>;
   readonly workloads?: Kinds<Workload>;
   /** An experiment uses a check by naming it. */
   readonly checks?: Kinds<Checker>;

@@ -8,6 +8,7 @@ import type { Metric } from '../metrics/metric.ts';
 import type { Reporter } from '../result/reporter.ts';
 import { Misuse } from '../settings/misuse.ts';
 import type { Workload } from '../workloads/workload.ts';
+import { type Generators, joinGenerators } from './generators.ts';
 import type { Kind, Kinds, Plugin, System } from './plugin.ts';
 import { Table } from './table.ts';
 
@@ -17,6 +18,7 @@ type Options = Readonly<Record<string, Json>>;
 export class Registry {
   readonly plugins: readonly Plugin[];
   readonly faults: Table<Kind<Fault>>;
+  readonly generators: Generators;
   readonly workloads: Table<Kind<Workload>>;
   readonly checks: Table<Kind<Checker>>;
   readonly metrics: Table<Metric>;
@@ -30,6 +32,7 @@ export class Registry {
     if (twice !== undefined) throw new Misuse(twice.name, `two plugins are named "${twice.name}"; rename one`);
     this.plugins = plugins;
     this.faults = new Table('fault', plugins, ({ faults }) => kinds(faults));
+    this.generators = joinGenerators(plugins.map(({ generators = {} }) => generators));
     this.workloads = new Table('workload', plugins, ({ workloads }) => kinds(workloads));
     this.checks = new Table('check', plugins, ({ checks }) => kinds(checks));
     this.metrics = new Table('metric', plugins, ({ metrics }) => named(metrics));

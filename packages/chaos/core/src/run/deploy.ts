@@ -14,6 +14,7 @@ import { HostWatch } from '../safety/host-watch.ts';
 import { defaultSafetyRules, type SafetyRules } from '../safety/rules.ts';
 import type { ChaosTestConfig } from '../settings/settings.ts';
 import { LogicalProcesses } from '../workloads/logical-processes.ts';
+import { callHook } from './hooks.ts';
 import { FailureInjector, type InjectorBounds } from './injector.ts';
 import type { ExperimentPlace } from './place.ts';
 import { whileItRuns } from './run-clock.ts';
@@ -146,6 +147,7 @@ export async function deploy(request: ExperimentRequest, history: RecordedHistor
     liveness: null,
     phaseEndsAtMs: null,
     onProgress,
+    hook: (name, until) => callHook(target.extension?.hooks ?? {}, name, stage, until),
     end,
     enter(phase: PhaseName, lastsMs: number | null) {
       cut.signal.throwIfAborted();

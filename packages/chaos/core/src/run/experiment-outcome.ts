@@ -5,7 +5,6 @@ import type { HistoryRecorder } from '../cluster/recorder.ts';
 import type { ResidueFinding } from '../cluster/residue.ts';
 import { asksForLeader } from '../cluster/selection.ts';
 import type { LeftOut } from '../experiment/experiment.ts';
-import { marksOf } from '../marks/catalogue.ts';
 import { operationsUnderHarm } from '../metrics/availability.ts';
 import { measureAll } from '../metrics/catalogue.ts';
 import { type Measured, measured } from '../metrics/measured.ts';
@@ -49,6 +48,7 @@ export function closing(
   residue: readonly ResidueFinding[],
 ): ExperimentOutcome {
   const { experiment, settings } = request;
+  const { marks = [], mechanisms } = request.target.extension ?? {};
   stage.history.phase('judgement');
   const history = stage.history.frozen();
   const run = measured(history, stage.history.startNs());
@@ -81,7 +81,7 @@ export function closing(
     faults: stage.injector.records().map(checked),
     ...leftOutOf(stage),
     ...(stage.liveness === null ? {} : { liveness: stage.liveness }),
-    marks: [...marksOf(history)],
+    marks: marks.filter((mark) => mark.isReached(history)).map(({ name }) => name),
     metrics: settings.metricsCollection ? measureAll(run, request.metrics) : {},
     ...(settings.metricsCollection ? { series: seriesOf(run), seriesParts: seriesParts(run) } : {}),
     ...(stage.abort === null ? {} : { abort: stage.abort }),
@@ -89,7 +89,7 @@ export function closing(
   };
   return {
     detail,
-    resilientBehaviors: resilientBehaviorsOf(detail, run),
+    resilientBehaviors: resilientBehaviorsOf(detail, run, mechanisms),
     failurePoints: failurePointsOf(detail),
     samples: samplesOf(run),
     host: stage.host.reading ?? null,

@@ -1,12 +1,11 @@
 import { messageOf } from '../cluster/bounded.ts';
 import type { PlannedOperation } from '../cluster/client.ts';
 import type { ClusterNode } from '../cluster/cluster.ts';
-import { readmitLiars } from './readmit.ts';
 import { NotStartedAgain, type Stage } from './stage.ts';
-import { tellBlocks, tellHoldings } from './tell-holdings.ts';
+import { tellHoldings } from './tell-holdings.ts';
 
 const ATTEMPTS = 3;
-/** Liars are taken back between them, early enough to catch up before the reads. */
+/** The target's hook runs between them, early enough for nodes to catch up before the reads. */
 const IDLE_PARTS = 5;
 
 /** Reads everything through every node once the rest is quiet, to see what is still there. */
@@ -17,7 +16,7 @@ export async function finalReads(stage: Stage): Promise<void> {
   stage.processes.rest();
   if (workload.idleMs !== undefined && stage.cluster.fingerprint !== undefined) {
     await idle(stage, workload.idleMs);
-    await tellBlocks(stage);
+    await stage.hook?.('afterIdle');
   }
   await readAll(stage, workload.finalReads());
   await tellHoldings(stage);
@@ -28,10 +27,9 @@ export async function finalReads(stage: Stage): Promise<void> {
   await stage.cluster.renew?.();
 }
 
-/** A lie may come to light when its liar has long been honest again: whoever is put out meanwhile is taken back. */
 async function idle(stage: Stage, forMs: number): Promise<void> {
   for (let part = 0; part < IDLE_PARTS; part++) {
-    if (part > 0) await readmitLiars(stage);
+    if (part > 0) await stage.hook?.('whileRecovering');
     await stage.cluster.clock.sleep(forMs / IDLE_PARTS, stage.cut.signal);
   }
 }

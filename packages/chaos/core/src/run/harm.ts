@@ -1,9 +1,7 @@
 import { conditionsOf } from '../safety/conditions.ts';
 import { monitor } from '../safety/monitor.ts';
-import { watchBareEnd } from './bare-end.ts';
 import { paceOf } from './failover.ts';
 import { runRounds } from './rounds.ts';
-import { endLoadOfSiege, holdOut } from './siege.ts';
 import type { Stage } from './stage.ts';
 import { tellLinks } from './tell-links.ts';
 
@@ -28,8 +26,7 @@ export async function harm(stage: Stage): Promise<void> {
   );
 
   const told = tellLinks(stage, watching.signal);
-  const bare = watchBareEnd(stage, watching.signal);
-  const siege = endLoadOfSiege(stage, watching.signal);
+  const loadEnded = endLoadEarly(stage, watching.signal);
   const promises = experiment.terms?.promises;
   const pace = promises && paceOf(stage, promises);
   stage.injecting =
@@ -41,9 +38,23 @@ export async function harm(stage: Stage): Promise<void> {
     ]);
   } finally {
     watching.abort();
-    await Promise.all([watched, told, bare, siege]);
+    await Promise.all([watched, told, loadEnded]);
   }
-  await holdOut(stage);
+  await stage.hook?.('beforeHealing');
+}
+
+/** A generated scenario may end its load while faults are still in force. */
+async function endLoadEarly(stage: Stage, signal: AbortSignal): Promise<void> {
+  const { experiment, schedule, cluster, load, cut } = stage;
+  const { siege, endsBare } = experiment.configuration ?? {};
+  if (siege === undefined && endsBare !== true) return;
+  await cluster.clock.sleep(siege?.asksForMs ?? schedule.harmMs, signal).catch(() => undefined);
+  // The recovery waits for the open operations.
+  load!.stop().catch(() => undefined);
+  if (signal.aborted) return;
+  await stage.hook?.('afterLoad', signal)?.catch((thrown) => {
+    if (thrown !== signal.reason) cut.abort(thrown);
+  });
 }
 
 /** Heals everything that is left, and says so in the history. */

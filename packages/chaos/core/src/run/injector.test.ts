@@ -1,4 +1,5 @@
 import { isDeed } from '@qflow/checkers';
+import { damageBlocks } from '@qflow/plugin';
 import { type FakeCluster, type Flaws, fakeCluster, virtualClock } from '@qflow/testkit';
 import { expect, test } from 'vitest';
 import { RunHealing } from '../cluster/healing.ts';
@@ -7,7 +8,6 @@ import type { Schedule } from '../experiment/schedule.ts';
 import { at, type TimelineEntry, when } from '../experiment/timeline.ts';
 import { crash } from '../faults/crash.ts';
 import { crashLoop } from '../faults/crash-loop.ts';
-import { damageBlocks } from '../faults/damage-blocks.ts';
 import { damageLog } from '../faults/damage-log.ts';
 import type { Fault } from '../faults/fault.ts';
 import { pause } from '../faults/pause.ts';

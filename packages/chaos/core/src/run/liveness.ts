@@ -55,7 +55,7 @@ function inWords(found: Omit<Liveness, 'summary'>, nodes: number): string {
 }
 
 /**
- * The most nodes of which each reaches each other, by what both say. Clusters are small (16 validators at most), and
+ * The most nodes of which each reaches each other, by what both say. Clusters are small, and
  * few links are down at a time: nodes are left out by branching over one pair that is not connected (a vertex cover).
  */
 function largestConnected(nodes: readonly Observation[]): readonly Observation[] {

@@ -1,8 +1,8 @@
 import type { Observation } from '../cluster/cluster.ts';
+import { digestsOf } from '../cluster/released-observation.ts';
 import { SUCCESS_TOLERANCE } from '../metrics/outages.ts';
 import { notConverged } from './convergence.ts';
 import { livenessOf } from './liveness.ts';
-import { readmitLiars } from './readmit.ts';
 import type { RecoveryOutcome, Stage } from './stage.ts';
 import { steadyService } from './steady-service.ts';
 
@@ -26,7 +26,7 @@ export async function recovery(stage: Stage): Promise<void> {
   const { decidesNothing = false } = experiment.workload;
   const isQuiet = experiment.configuration?.endsQuietly === true;
   const observed = async (): Promise<readonly Observation[]> => {
-    await readmitLiars(stage);
+    await stage.hook?.('whileRecovering');
     const observations = await cluster.observe(OBSERVE_WITHIN_MS);
     // A node that lost its disk votes again once the others have decided more, which they do not where nobody asks.
     return decidesNothing || isQuiet ? observations.map(withoutVotes) : observations;
@@ -160,18 +160,17 @@ function answering(observations: readonly Observation[]): string | null {
 const caughtUp = (observations: readonly Observation[]): string | null =>
   answering(observations) ?? apart(observations);
 
-/** Null with nothing left to do, all at one height, and with the same documents and events. */
+/** Null with nothing left to do, all at one height, and with the same digests. */
 function apart(observations: readonly Observation[]): string | null {
   const busy = observations.find(({ underWay = 0 }) => underWay > 0);
   return (
     (busy === undefined ? null : `${busy.node.name} says that ${busy.underWay} are still under way`) ??
-    unlike(
-      observations,
-      (one, first) =>
-        one.height !== first.height || one.documents !== first.documents || one.delivered !== first.delivered,
-    )
+    unlike(observations, (one, first) => one.height !== first.height || digestsDiffer(digestsOf(one), digestsOf(first)))
   );
 }
+
+const digestsDiffer = (one: Readonly<Record<string, string>>, other: typeof one): boolean =>
+  Object.keys({ ...one, ...other }).some((part) => one[part] !== other[part]);
 
 function unlike(
   observations: readonly Observation[],
@@ -183,12 +182,11 @@ function unlike(
   return `${other.node.name} is ${show(other)}, ${first.node.name} ${show(first)}`;
 }
 
-const show = ({ height, condition, documents, delivered }: Observation): string =>
+const show = ({ height, condition, ...observed }: Observation): string =>
   [
     condition,
     height === undefined ? undefined : `at height ${height}`,
-    documents === undefined ? undefined : `with documents ${documents.slice(0, 16)}`,
-    delivered === undefined ? undefined : `with events ${delivered.slice(0, 16)}`,
+    ...Object.entries(digestsOf(observed)).map(([part, digest]) => `with ${part} ${digest.slice(0, 16)}`),
   ]
     .filter((part) => part !== undefined)
     .join(' ');

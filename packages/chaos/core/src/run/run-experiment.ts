@@ -34,7 +34,7 @@ export async function runExperiment(request: ExperimentRequest): Promise<Experim
     if (request.endsOnFailure === true) void watchForFailure(stage, decisive.signal);
     await steadyState(stage);
     if (stage.experiment.terms !== undefined) stage.readable = await readableNodes(stage, request.target.workloads);
-    const endWatching = watch(stage);
+    const endWatching = watch(stage, request.target.extension?.hooks);
     await baseline(stage);
     await harm(stage);
     if (request.settings.autoRecovery) {

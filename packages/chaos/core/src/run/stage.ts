@@ -1,5 +1,6 @@
 import type { Cluster, ClusterNode } from '../cluster/cluster.ts';
 import type { RunHealing } from '../cluster/healing.ts';
+import type { PhaseHooks } from '../cluster/hooks.ts';
 import type { Target } from '../cluster/target.ts';
 import type { Experiment } from '../experiment/experiment.ts';
 import type { Schedule } from '../experiment/schedule.ts';
@@ -66,6 +67,8 @@ export interface Stage {
   /** When the phase in progress ends at the latest, on the run's clock in milliseconds; null when nobody knows. */
   phaseEndsAtMs: number | null;
   onProgress(progress: Progress): void;
+  /** Calls the target's hook of this name. */
+  hook?(name: keyof PhaseHooks, signal?: AbortSignal): Promise<void> | undefined;
   /** The run is over: nobody who sleeps by its clock wakes any more. */
   end(): void;
   /** Begins a phase; `lastsMs` is how long it takes at most, where that is known. */

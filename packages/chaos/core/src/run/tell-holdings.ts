@@ -1,4 +1,3 @@
-import type { Cluster, ClusterNode } from '../cluster/cluster.ts';
 import type { Stage } from './stage.ts';
 
 /**
@@ -18,14 +17,3 @@ export async function tellHoldings({ cluster, history }: Pick<Stage, 'cluster' |
     history.nodeEvent({ node, event: 'traffic', value: { sentBytes }, honest: true, time });
   }
 }
-
-/** Writes down the names of the blocks on each disk, as node events `blocks-on-disk`. */
-export async function tellBlocks({ cluster, history }: Stage): Promise<void> {
-  for (const node of cluster.disks?.blocks === undefined ? [] : cluster.nodes) {
-    const value = await blocksAt(cluster, node);
-    history.nodeEvent({ node: node.name, event: 'blocks-on-disk', value, honest: true, time: cluster.clock.nowNs() });
-  }
-}
-
-export const blocksAt = async ({ disks }: Cluster, node: ClusterNode): Promise<string[]> =>
-  Object.keys((await disks?.blocks?.digests(node)) ?? {}).map((file) => file.split('/').at(-1)!);

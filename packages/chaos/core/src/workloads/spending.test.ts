@@ -1,6 +1,6 @@
 import { createRandom } from '@qflow/simulation';
 import { expect, test } from 'vitest';
-import { workloadFrom } from './catalogue.ts';
+import { coreRegistry } from '../plugin/core-plugin.ts';
 import { spending } from './spending.ts';
 
 const planned = (seed: number, workload = spending({ purses: 3, attempts: 2, reads: 0.2 })) => {
@@ -29,9 +29,9 @@ test('the same seed plans the same, and so does what is written down of it', () 
   const workload = spending({ purses: 3, attempts: 2, reads: 0.2 });
 
   expect(planned(2)).not.toEqual(planned(1));
-  expect(planned(1, workloadFrom('spending', workload.options!))).toEqual(planned(1));
+  expect(planned(1, coreRegistry.workload('spending', workload.options!))).toEqual(planned(1));
 });
 
 test('refuses options that it does not know', () => {
-  expect(() => workloadFrom('spending', { attempts: 1 })).toThrow(/workload "spending" cannot have/);
+  expect(() => coreRegistry.workload('spending', { attempts: 1 })).toThrow(/workload "spending" of plugin/);
 });

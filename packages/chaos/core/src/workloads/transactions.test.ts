@@ -1,6 +1,6 @@
 import { createRandom } from '@qflow/simulation';
 import { expect, test } from 'vitest';
-import { workloadFrom } from './catalogue.ts';
+import { coreRegistry } from '../plugin/core-plugin.ts';
 import { transactions } from './transactions.ts';
 
 type Step = readonly [f: string, list: string, element: string | null];
@@ -47,12 +47,12 @@ test('the same seed plans the same, and so does what is written down of it', () 
   const workload = transactions({ lists: 2, accounts: 3 });
 
   expect(planned(2)).not.toEqual(planned(1));
-  expect(planned(1, workloadFrom('transactions', workload.options!))).toEqual(planned(1));
+  expect(planned(1, coreRegistry.workload('transactions', workload.options!))).toEqual(planned(1));
 });
 
 test.each([{ lists: 0 }, { accounts: 1 }, { mix: { txn: 0, transfer: 0, read: 0 } }, { keys: 5 }])(
   'refuses %j',
   (options) => {
-    expect(() => workloadFrom('transactions', options)).toThrow(/workload "transactions" cannot have/);
+    expect(() => coreRegistry.workload('transactions', options)).toThrow(/workload "transactions" of plugin/);
   },
 );

@@ -16,6 +16,8 @@ export interface Workload {
   readonly name: string;
   /** What the catalogue makes the same workload of again. Absent: it cannot be written down as data. */
   readonly options?: Readonly<Record<string, Json>>;
+  /** Options that a generated scenario changes. */
+  vary?(random: Random): Readonly<Record<string, Json>>;
   readonly ratePerSecond: number;
   /** How long a client waits before it calls the outcome unknown. */
   readonly timeoutMs: number;

@@ -7,8 +7,10 @@ import {
   diskFull,
   diskSlowed,
   type Environment,
-  lastingHarms,
+  harms,
+  type LastingHarm,
   type Observation,
+  offersOf,
   type ProcessState,
   slowed,
   stopArmed,
@@ -80,7 +82,10 @@ export function environmentCompliance(name: string, environment: () => Environme
     test('does to a node whatever it offers that lasts, tells of it, and lifts it once, in that life alone', async () => {
       const [node, other] = cluster.nodes as [ClusterNode, ClusterNode];
       const controlled = cluster.harms!;
-      const offered = lastingHarms.filter(({ name }) => environment().offers.includes(name));
+      const offers = offersOf(environment(), target());
+      const offered = [...harms, ...(target().extension?.capabilities ?? [])].filter(
+        (harm): harm is LastingHarm => 'level' in harm && offers.includes(harm.name),
+      );
       expect(offered.length).toBeGreaterThan(5);
       for (const harm of offered) {
         const undo = controlled.undoOf(harm, node);

@@ -2,10 +2,7 @@ import {
   bandwidth,
   type Cluster,
   type Fault,
-  flood,
   latency,
-  type MessageFaultOptions,
-  messageFault,
   packetLoss,
   partition,
   RunHealing,
@@ -13,6 +10,7 @@ import {
   shortConnections,
   stallLinks,
 } from '@qflow/chaos-core';
+import { flood, type MessageFaultOptions, messageFault } from '@qflow/plugin';
 import { describe, expect, test } from 'vitest';
 import { simulation } from '../simulation/simulation.ts';
 import { fakeTarget } from './fake-target.ts';

@@ -7,8 +7,8 @@ import {
   connectionsHeld,
   type DeployRequest,
   descriptorsExhausted,
-  type HistoryRecorder,
   type Listening,
+  type Machine,
   memoryLimited,
   type Observation,
   type PreparedTarget,
@@ -16,29 +16,24 @@ import {
   processorTaken,
   type ResidueFinding,
   startTimeoutMs,
-  strangersKnocking,
 } from '@qflow/chaos-core';
 import { createRandom } from '@qflow/simulation';
+import { extensionSlot } from '../extension-slot.ts';
 import { harmOf } from '../harm.ts';
 import { hostClock } from '../host/clock.ts';
 import { holdingsNow } from '../host/holdings.ts';
 import { stateOf } from '../host/identity.ts';
 import { readHost } from '../host/reading.ts';
 import { untilReady } from '../host/ready.ts';
-import { refusalsSeen } from '../host/refusals-seen.ts';
 import { startSchedulingProbe } from '../host/scheduling/probe.ts';
 import { serverAmong } from '../host/sockets.ts';
 import { threadTimesOf } from '../host/thread-times.ts';
-import { watchRunaways } from '../runaway-watch.ts';
-import { seatControl } from '../seat-control.ts';
-import { stepControl } from '../step-control.ts';
 import { slowing } from '../turns.ts';
-
 import { type Closing, createClosing } from './close-in-reverse.ts';
 import { diskControl } from './disk-control.ts';
 import { exhaustedDescriptors } from './exhausted-descriptors.ts';
 import { heldConnections } from './held-connections.ts';
-import { knockingStrangers } from './knocking-strangers.ts';
+import { helperPrograms } from './helpers.ts';
 import { limitedMemory } from './limited-memory.ts';
 import { messageLinks } from './message-links.ts';
 import type { Network, OpenNetwork } from './network.ts';
@@ -49,7 +44,6 @@ import { processRuntime } from './process-runtime/process-runtime.ts';
 import type { Runtime } from './runtime.ts';
 import { type DeploymentOptions, spreadSafetyNet } from './safety-net.ts';
 import { selfHarm } from './self-harm.ts';
-import { startStrangers } from './strangers-program.ts';
 import { undoOn } from './undo.ts';
 
 /** How often the nodes' events are brought into the history while the cluster runs. */
@@ -158,6 +152,7 @@ async function layGrounds(
       observe: (endpoint) => observeAt(node, endpoint, prepared, 1_000),
       async onExit(exit) {
         turns.forget(node.name);
+        extension.onExit(node.name);
         for (const one of Object.values(outsiders)) {
           one.forget(node.name);
         }
@@ -175,14 +170,15 @@ async function layGrounds(
   const nodeOf = (node: ClusterNode): NodeProcess => nodes[node.index]!;
   const turns = slowing((node) => nodeOf(node).instance().turns());
   closing.add('the turns of slowed nodes', async () => turns.close());
-  const strangers = knockingStrangers({
-    start: () => startStrangers(prepared.strangers, mark, (process) => journal.registerEnd(process)),
-    identityOf: (node) => nodeOf(node).identity(),
+  const helpers = helperPrograms(prepared, mark, (process) => journal.registerEnd(process));
+  const machine: Machine = {
+    startHelper: helpers.startHelper,
     portsOf(node) {
       const [endpoint, link] = [nodeOf(node).endpoint(), linkOf.get(node.name)];
-      return endpoint === null || link === undefined ? null : { peers: link.port, api: Number(new URL(endpoint).port) };
+      if (endpoint === null || link === undefined || nodeOf(node).state() === 'gone') return null;
+      return { peers: link.port, api: Number(new URL(endpoint).port) };
     },
-  });
+  };
   /** What a process may take is limited where the node serves. */
   const serverOf = (node: ClusterNode): Pick<NodeProcess, 'identity' | 'endpoint'> => {
     const { identity, endpoint } = nodeOf(node);
@@ -193,21 +189,12 @@ async function layGrounds(
   const outsiders = {
     [descriptorsExhausted.name]: exhaustedDescriptors(serverOf),
     [connectionsHeld.name]: heldConnections(nodeOf, ({ name }) => linkOf.get(name)),
-    [strangersKnocking.name]: strangers,
   };
   const told = selfHarm(nodes, prepared);
   const links = messageLinks({ links: network.links, nodes, told, asked: prepared.messages, history });
-  const refusals = refusalsSeen();
-
-  const runaways = watchRunaways();
-  const heard: Pick<HistoryRecorder, 'nodeEvent'> = {
-    nodeEvent(event) {
-      runaways.note(event);
-      history.nodeEvent(event);
-    },
-  };
+  const extension = extensionSlot(target);
   const events = nodes.map(({ node, specification }) =>
-    followEvents(specification.eventsFile, node.name, heard, refusals),
+    followEvents(specification.eventsFile, node.name, history, extension),
   );
   const reading = setInterval(() => {
     for (const { read } of events) {
@@ -231,15 +218,15 @@ async function layGrounds(
     watchdog,
     network,
     links,
-    refusals,
-    runaways,
+    extension,
+    machine,
     probe,
     prepared,
     nodes,
     nodeOf,
     turns,
     serverOf,
-    strangers,
+    helpers,
     outsiders,
     told,
   };
@@ -247,7 +234,7 @@ async function layGrounds(
 
 function assemble(request: DeployRequest, grounds: Grounds, closing: Closing): Cluster {
   const { target, size, seed, history } = request;
-  const { directory, runtime, watchdog, network, links, refusals, runaways, probe, prepared, nodes, nodeOf } = grounds;
+  const { directory, runtime, watchdog, network, links, extension, machine, probe, prepared, nodes, nodeOf } = grounds;
   const clients: Client[] = [];
   closing.add('the clients', async () => {
     for (const client of clients) {
@@ -263,13 +250,21 @@ function assemble(request: DeployRequest, grounds: Grounds, closing: Closing): C
     }
     return found;
   };
-  const steps = stepControl(runaways, (node) => cluster.client(node), hostClock, history);
-  closing.add('the flows that run away', async () => steps.close());
   const names = nodes.map(({ node }) => node);
-  const { turns, told, serverOf, strangers, outsiders } = grounds;
+  const { turns, told, serverOf, helpers, outsiders } = grounds;
   closing.add('connections from outside', () => Promise.all(Object.values(outsiders).map((one) => one.close())));
+  const extended = extension.start({
+    nodes: names,
+    clock: hostClock,
+    client: (node) => cluster.client(node),
+    disks,
+    history,
+    selfInjected: told.means,
+    machine,
+  });
+  closing.add("the target's extension", extension.close);
   const harmed = harmOf({
-    ...{ nodes: names, processes, disks, links, steps, turns, refusals, clock: hostClock, history },
+    ...{ nodes: names, processes, disks, links, extended, turns, history },
     own: (name) => told.means(name),
     others: {
       ...outsiders,
@@ -300,13 +295,7 @@ function assemble(request: DeployRequest, grounds: Grounds, closing: Closing): C
     disks,
     harms: harmed,
     links,
-    steps,
-    seats: seatControl({ nodes: names, client: (node) => cluster.client(node) }, history),
-    witnesses: {
-      refusals: (node) => refusals.of(node),
-      givenUp: (node) => refusals.givenUp(node),
-      strangers: (node) => refusals.strangers(node),
-    },
+    controls: extended.controls,
 
     client(node) {
       if (prepared.client === undefined) {
@@ -338,7 +327,7 @@ function assemble(request: DeployRequest, grounds: Grounds, closing: Closing): C
       );
     },
 
-    host: readHost(directory, probe, living, () => [...network.processes(), ...strangers.processes()]),
+    host: readHost(directory, probe, living, () => [...network.processes(), ...helpers.processes()]),
 
     async stop() {
       isStopped = true;

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { mkdir, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { basename, dirname, extname, join, relative } from 'node:path';
-import { type ClusterNode, type DiskControl, damageTo, type HistoryRecorder, type LogRecord } from '@qflow/chaos-core';
+import type { ClusterNode, DiskControl, HistoryRecorder, LogRecord } from '@qflow/chaos-core';
 import { DiskUntouched } from '../host/refusals.ts';
 import { nthOf } from '../nth-of.ts';
 import type { NodeProcess } from './node-process.ts';
@@ -106,29 +106,28 @@ export function diskControl(
       return bytesIn(nodeOf(node).specification.dataDirectory);
     },
 
-    blocks: {
-      async damage(node) {
-        const directory = idle(node).specification.blockDirectory;
-        const names = await namesIn(directory);
-        if (directory === undefined || names.length === 0) {
-          throw new DiskUntouched(node, 'it holds no block');
-        }
-        const { removed, swapped } = damageTo(names);
+    files: {
+      async damage(node, folder, { removed, swapped }) {
+        const { dataDirectory } = idle(node).specification;
+        const fileOf = (name: string): string => join(dataDirectory, folder, name);
+        const outside = [...removed, ...swapped.flat()]
+          .map(fileOf)
+          .find((file) => !file.startsWith(join(dataDirectory, '/')));
+        if (outside !== undefined) throw new DiskUntouched(node, `${outside} is not inside its data directory`);
         for (const name of removed) {
-          await rm(join(directory, name));
+          await rm(fileOf(name));
         }
         for (const [one, other] of swapped) {
-          const aside = join(directory, `${one}.swapped`);
-          await rename(join(directory, one), aside);
-          await rename(join(directory, other), join(directory, one));
-          await rename(aside, join(directory, other));
+          const aside = fileOf(`${one}.swapped`);
+          await rename(fileOf(one), aside);
+          await rename(fileOf(other), fileOf(one));
+          await rename(aside, fileOf(other));
         }
-        deed('disks.damage-blocks', node, { removed: removed.length, swapped: 2 * swapped.length });
       },
 
-      async digests(node) {
-        const directory = nodeOf(node).specification.blockDirectory;
-        const found = (await namesIn(directory)).map(async (name) => [name, await digestOf(join(directory!, name))]);
+      async digests(node, folder) {
+        const directory = join(nodeOf(node).specification.dataDirectory, folder);
+        const found = (await namesIn(directory)).map(async (name) => [name, await digestOf(join(directory, name))]);
         return Object.fromEntries(await Promise.all(found));
       },
     },
@@ -138,9 +137,9 @@ export function diskControl(
 /** The deed names a log only where it was asked for among others. */
 const namedIn = (path: string, which: number | undefined) => (which === undefined ? {} : { log: basename(path) });
 
-async function namesIn(directory: string | undefined): Promise<readonly string[]> {
+async function namesIn(directory: string): Promise<readonly string[]> {
   try {
-    return directory === undefined ? [] : await readdir(directory);
+    return await readdir(directory);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return [];
     throw error;

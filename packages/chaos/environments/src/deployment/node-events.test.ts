@@ -15,7 +15,7 @@ beforeEach(() => {
 afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 const follow = () =>
-  followEvents(path, 'n1', { nodeEvent: ({ event }) => heard.push(event) }, { note() {}, isHonest: () => true });
+  followEvents(path, 'n1', { nodeEvent: ({ event }) => heard.push(event) }, { onEvent() {}, isHonest: () => true });
 const write = (...events: number[]) => {
   for (const event of events) {
     appendFileSync(path, `{"time":1,"event":"${event}","value":null}\n`);

@@ -1,8 +1,8 @@
 import { closeSync, readSync } from 'node:fs';
 import type { HistoryRecorder } from '@qflow/chaos-core';
 import type { Json } from '@qflow/ports';
+import type { ExtensionSlot } from '../extension-slot.ts';
 import { fromMachineNs, hostClock } from '../host/clock.ts';
-import type { RefusalsSeen } from '../host/refusals-seen.ts';
 import { fileAfter, openIfThere } from './turned-over.ts';
 
 /** Reads what one node writes of itself, across its restarts. */
@@ -21,7 +21,7 @@ export function followEvents(
   path: string,
   node: string,
   history: Pick<HistoryRecorder, 'nodeEvent'>,
-  refusals: Pick<RefusalsSeen, 'note' | 'isHonest'>,
+  extension: Pick<ExtensionSlot, 'onEvent' | 'isHonest'>,
 ): NodeEvents {
   let file: number | null = null;
   let offset = 0;
@@ -71,11 +71,11 @@ export function followEvents(
     if (event === null) {
       const time = hostClock.nowNs();
       const value = { line: line.slice(0, 200) };
-      history.nodeEvent({ node, event: 'unreadable', value, honest: refusals.isHonest(node, time), time });
+      history.nodeEvent({ node, event: 'unreadable', value, honest: extension.isHonest(node, time), time });
       return;
     }
-    refusals.note({ node, ...event });
-    history.nodeEvent({ node, ...event, honest: refusals.isHonest(node, event.time) });
+    extension.onEvent({ node, ...event });
+    history.nodeEvent({ node, ...event, honest: extension.isHonest(node, event.time) });
   }
 
   return {

@@ -2,6 +2,8 @@ import {
   type Capability,
   descriptorsExhausted,
   type Environment,
+  EXTENSION_CONTROLS,
+  EXTENSION_HELPERS,
   harms,
   memoryLimited,
   processorTaken,
@@ -15,7 +17,8 @@ export function deployedOffers(): readonly Capability[] {
   return harms
     .map(({ name }) => name)
     .filter((name) => !name.startsWith('links.') || name.startsWith('links.message-'))
-    .filter((name) => !(name in lacks));
+    .filter((name) => !(name in lacks))
+    .concat(EXTENSION_CONTROLS, EXTENSION_HELPERS);
 }
 
 /** What of it takes more than this machine has, with the reason. */

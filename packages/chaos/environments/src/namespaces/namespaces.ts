@@ -1,4 +1,4 @@
-import { type Capability, connectionsHeld, type Environment, strangersKnocking } from '@qflow/chaos-core';
+import { type Capability, connectionsHeld, type Environment, EXTENSION_HELPERS } from '@qflow/chaos-core';
 import { deploy } from '../deployment/deploy.ts';
 import { whyNotDeployable } from '../deployment/fitness.ts';
 import { deployedLacks, deployedOffers } from '../deployment/offers.ts';
@@ -51,11 +51,11 @@ export function namespaces(options: DeploymentOptions = {}): Environment {
   };
 }
 
-const ofPeersPort: readonly Capability[] = [connectionsHeld.name, strangersKnocking.name];
+const ofPeersPort: readonly Capability[] = [connectionsHeld.name, EXTENSION_HELPERS];
 
 /** Nothing at all where there can be no namespace, so that nobody is sent here from another environment. */
 function whatIsOffered(): Pick<Environment, 'offers' | 'lacks'> {
-  // Strangers on this machine do not reach the port of the peers there.
+  // Programs on this machine do not reach the port of the peers there.
   const offers = [...deployedOffers().filter((name) => !ofPeersPort.includes(name)), ...onLinux];
   const why = whyNoNamespaces();
   return why === null

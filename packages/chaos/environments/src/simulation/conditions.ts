@@ -29,7 +29,7 @@ export function imposeConditions(world: World, { machines, disks, clocks }: Cond
   }
 }
 
-/** Once the nodes have what genesis leaves on their disks. */
+/** Once the nodes have the initial content of their disks. */
 export function imposeDiskErrors(world: World, { limits: { diskErrors } }: Conditions): void {
   for (let node = 0; diskErrors !== undefined && node < world.size; node++) {
     // Not appends: a snapshot has so many that hardly any would be written.

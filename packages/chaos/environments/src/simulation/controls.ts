@@ -1,12 +1,11 @@
-import {
-  type ClusterNode,
-  type DiskControl,
-  damageTo,
-  type HistoryRecorder,
-  type Means,
-  type PreparedTarget,
-  type ProcessControl,
-  type RunClock,
+import type {
+  ClusterNode,
+  DiskControl,
+  HistoryRecorder,
+  Means,
+  PreparedTarget,
+  ProcessControl,
+  RunClock,
 } from '@qflow/chaos-core';
 import type { Json, Random } from '@qflow/ports';
 import type { World } from '@qflow/simulation';
@@ -73,14 +72,11 @@ export function processControl(nodeOf: NodeOf, history: Deeds, { lastCalls, rand
   };
 }
 
-/**
- * @param log the one that is torn or flipped
- * @param folder holds the files that are named after their content
- */
+/** @param log the one that is torn or flipped */
 export function diskControl(
   nodeOf: NodeOf,
   world: World,
-  { log, folder }: { readonly log: PreparedTarget['inProcessLog']; readonly folder: string | undefined },
+  log: PreparedTarget['inProcessLog'],
   history: Deeds,
 ): DiskControl {
   function idle(node: ClusterNode) {
@@ -91,11 +87,9 @@ export function diskControl(
     return world.disk(node.index);
   }
 
-  /** Among those that have a middle. */
+  /** Among those that have a middle. Files in folders are no logs. */
   function nameOf(node: ClusterNode, which: number | undefined): string {
-    const logs = [...world.disk(node.index).contents()].filter(
-      ([name, records]) => records > 1 && !(folder !== undefined && name.startsWith(`${folder}/`)),
-    );
+    const logs = [...world.disk(node.index).contents()].filter(([name, records]) => records > 1 && !name.includes('/'));
     const named = typeof log === 'function' ? log(node.index) : log;
     return (which === undefined ? undefined : nthOf(logs, which)?.[0]) ?? named ?? '';
   }
@@ -117,9 +111,9 @@ export function diskControl(
   const deed = (f: string, node: ClusterNode, more: Readonly<Record<string, number | string>> = {}) =>
     history.deed({ f, value: { node: node.name, ...more }, phase: 'invoked' });
 
-  const filesOf = (node: ClusterNode): readonly string[] =>
+  const filesOf = (node: ClusterNode, folder: string): readonly string[] =>
     [...world.disk(node.index).contents()]
-      .filter(([name, records]) => folder !== undefined && name.startsWith(`${folder}/`) && records > 0)
+      .filter(([name, records]) => name.startsWith(`${folder}/`) && records > 0)
       .map(([name]) => name);
 
   return {
@@ -153,21 +147,17 @@ export function diskControl(
         })),
     usedBytes: async (node) => world.disk(node.index).usedBytes(),
     logDigest: async (node, which) => world.disk(node.index).digest(nameOf(node, which)),
-    blocks: {
-      async damage(node) {
+    files: {
+      async damage(node, folder, { removed, swapped }) {
         const disk = idle(node);
-        const files = filesOf(node);
-        if (files.length === 0) {
-          throw new DiskUntouched(node, 'it holds no block');
-        }
-        const { removed, swapped } = damageTo(files);
-        for (const file of removed) disk.remove(file);
-        for (const [one, other] of swapped) disk.swap(one, other);
-        deed('disks.damage-blocks', node, { removed: removed.length, swapped: 2 * swapped.length });
+        for (const file of removed) disk.remove(`${folder}/${file}`);
+        for (const [one, other] of swapped) disk.swap(`${folder}/${one}`, `${folder}/${other}`);
       },
-      async digests(node) {
+      async digests(node, folder) {
         const disk = world.disk(node.index);
-        return Object.fromEntries(filesOf(node).map((file) => [file, disk.digest(file)]));
+        return Object.fromEntries(
+          filesOf(node, folder).map((file) => [file.slice(folder.length + 1), disk.digest(file)]),
+        );
       },
     },
   };

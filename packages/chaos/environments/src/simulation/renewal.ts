@@ -44,7 +44,7 @@ export async function renew({ world, nodes, clock, memory, history }: Parts, tim
   const later = second - first < times ? 0 : countFunctions() - second;
 
   const piles: readonly Pile[] = [
-    // A young cluster keeps the state after each of its first blocks: a map or two each time are no leak.
+    // A young cluster keeps the state after each of its first decisions: a map or two each time are no leak.
     ...memory.pilesIn(looks, times, times * world.size),
     ...(later < times * (ROUNDS - 2) ? [] : [{ what: 'the number of functions', grew: [second - first, later] }]),
   ];

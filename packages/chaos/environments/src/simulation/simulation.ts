@@ -4,22 +4,21 @@ import {
   type ClusterNode,
   type DeployRequest,
   type Environment,
+  EXTENSION_CONTROLS,
   harms,
   type Observation,
 } from '@qflow/chaos-core';
 import { createWorld, idealVoters, type WorldSettings } from '@qflow/simulation';
+import { extensionSlot } from '../extension-slot.ts';
 import { harmOf } from '../harm.ts';
 import { untilReady } from '../host/ready.ts';
-import { refusalsSeen } from '../host/refusals-seen.ts';
-import { watchRunaways } from '../runaway-watch.ts';
-import { seatControl } from '../seat-control.ts';
-import { stepControl } from '../step-control.ts';
 import { slowing } from '../turns.ts';
 import { clientLinks } from './client-links.ts';
 import { imposeConditions, imposeDiskErrors, worldOf } from './conditions.ts';
 import { diskControl, processControl, selfHarm, simulatedTurns } from './controls.ts';
 import { linkControl } from './link-control.ts';
 import { countMemory } from './piles.ts';
+import { releasedWorldOf } from './released-world.ts';
 import { renew } from './renewal.ts';
 import { repeated } from './repeated.ts';
 import { type SimulatedNode, simulatedNode } from './simulated-node.ts';
@@ -40,7 +39,8 @@ export function simulation(options: SimulationOptions = {}): Environment {
         ({ name, program, isOfMachine }) =>
           program === undefined && isOfMachine !== true && !/^links\.packet-(?!loss)/.test(name),
       )
-      .map(({ name }) => name),
+      .map(({ name }) => name)
+      .concat(EXTENSION_CONTROLS),
     unfit: async () => null,
     deploy: (request) => deploy(request, { sharesWork: true, ...options }),
   };
@@ -51,21 +51,14 @@ async function deploy(request: DeployRequest, options: SimulationOptions): Promi
   const asked = conditions === undefined ? {} : worldOf(conditions);
   const { horizon, knobs } = conditions?.limits ?? {};
   const prepared = await target.prepare({ size, seed, horizon, knobs });
-  const { sandbox, sharesOneQueue = false, asksForLife = true, separatesOwners = true } = prepared;
-  const runsSteps = sandbox === undefined ? {} : { sandbox };
-  const transport = {
-    ...options.transport,
-    ...asked.transport,
-    sharesOneQueue,
-    ...(asksForLife ? {} : { silenceDetectedMs: Number.POSITIVE_INFINITY }),
-  };
-  const machine = { ...options.machine, ...asked.machine };
+  const needed: SimulationOptions = prepared.world ?? releasedWorldOf(prepared);
+  const transport = { ...needed.transport, ...options.transport, ...asked.transport };
+  const machine = { ...needed.machine, ...options.machine, ...asked.machine };
   const world = createWorld({
     seed,
     nodes: size,
-    separatesOwners,
     crypto: idealVoters,
-    ...runsSteps,
+    ...needed,
     ...options,
     ...asked,
     transport,
@@ -77,13 +70,16 @@ async function deploy(request: DeployRequest, options: SimulationOptions): Promi
   let isOver = false;
   const clock = virtualClock(world);
   history.startClock(clock);
-  const { inProcessClient, inProcessLog: log, inProcessBlocks: folder } = prepared;
+  const { inProcessClient, inProcessLog: log } = prepared;
 
   const toClients = clientLinks(world);
   const nodes = Array.from({ length: size }, (_, index): SimulatedNode => {
     const node = { name: `n${index + 1}`, index };
     return simulatedNode(node, world, prepared, clock, toClients, {
-      ended: () => turns.forget(node.name),
+      ended() {
+        turns.forget(node.name);
+        extension.onExit(node.name);
+      },
       died: (message) =>
         history.nodeEvent({ node: node.name, honest: true, time: clock.nowNs(), event: 'died', value: { message } }),
     });
@@ -97,16 +93,14 @@ async function deploy(request: DeployRequest, options: SimulationOptions): Promi
     return found;
   };
 
-  const refusals = refusalsSeen();
-  const runaways = watchRunaways();
+  const extension = extensionSlot(target);
   world.onTrace((traced) => {
     if (isOver) return;
     const time = Math.round(traced.atMs * 1e6);
     const node = nodes[traced.node]!;
     const { name } = node.node;
-    const said = { node: name, honest: refusals.isHonest(name, time), time };
-    refusals.note({ node: name, event: traced.event, value: traced.value, time });
-    runaways.note({ node: name, event: traced.event, value: traced.value });
+    const said = { node: name, honest: extension.isHonest(name, time), time };
+    extension.onEvent({ node: name, event: traced.event, value: traced.value, time });
     history.nodeEvent({ node: name, honest: said.honest, time, event: traced.event, value: traced.value });
     const stop = node.armed();
     // Also while it is not armed: it counts what is rare.
@@ -115,7 +109,7 @@ async function deploy(request: DeployRequest, options: SimulationOptions): Promi
     }
   });
 
-  const disks = diskControl(nodeOf, world, { log, folder }, history);
+  const disks = diskControl(nodeOf, world, log, history);
   const links = linkControl({
     world,
     clients: toClients,
@@ -124,7 +118,6 @@ async function deploy(request: DeployRequest, options: SimulationOptions): Promi
     history,
   });
   const clients: Client[] = [];
-  const steps = stepControl(runaways, (node) => cluster.client(node), clock, history);
   const processes = processControl(nodeOf, history, {
     lastCalls: conditions?.limits.lastCalls ?? null,
     random: world.random.stream('deaths'),
@@ -140,9 +133,18 @@ async function deploy(request: DeployRequest, options: SimulationOptions): Promi
   });
   const rashness = world.random.stream('rash clients');
   const names = nodes.map(({ node }) => node);
+  const selfInjected = (name: string) => selfHarm(name, nodes);
+  const extended = extension.start({
+    nodes: names,
+    clock,
+    client: (node) => cluster.client(node),
+    disks,
+    history,
+    selfInjected,
+  });
   const harmed = harmOf({
-    ...{ nodes: names, processes, disks, links, steps, turns, refusals, clock, history },
-    own: (name) => selfHarm(name, nodes),
+    ...{ nodes: names, processes, disks, links, extended, turns, history },
+    own: selfInjected,
     lives: ({ pid, startTime }) =>
       [links.holder('cut'), ...nodes.filter((node) => node.state() !== 'gone').map((node) => node.identity())].some(
         (living) => living?.pid === pid && living.startTime === startTime,
@@ -159,13 +161,7 @@ async function deploy(request: DeployRequest, options: SimulationOptions): Promi
     disks,
     harms: harmed,
     links,
-    steps,
-    seats: seatControl({ nodes: names, client: (node) => cluster.client(node) }, history),
-    witnesses: {
-      refusals: (node) => refusals.of(node),
-      givenUp: (node) => refusals.givenUp(node),
-      strangers: (node) => refusals.strangers(node),
-    },
+    controls: extended.controls,
 
     client(node) {
       if (inProcessClient === undefined) {
@@ -210,7 +206,7 @@ async function deploy(request: DeployRequest, options: SimulationOptions): Promi
     async stop() {
       isStopped = true;
       memory?.end();
-      steps.close();
+      await extension.close();
       for (const client of clients.splice(0)) {
         client.close();
       }

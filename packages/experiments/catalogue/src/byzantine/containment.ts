@@ -1,9 +1,12 @@
-import { at, experiment, falseResults, flood, flows, seconds } from '@qflow/chaos-core';
+import { at, experiment, seconds } from '@qflow/chaos-core';
 import { agreement, completedOperations, consistentVotes, recovered } from '@qflow/checkers';
 import {
   accusesOnlyLiars,
   effectsOnce,
+  falseResults,
   findsLiarsOut,
+  flood,
+  flows,
   flowsComplete,
   quarantinedWithin,
   quarantineHolds,

@@ -1,4 +1,4 @@
-import { at, crash, experiment, misguide, partition, register, seconds } from '@qflow/chaos-core';
+import { at, crash, experiment, partition, register, seconds } from '@qflow/chaos-core';
 import {
   agreement,
   completedOperations,
@@ -7,7 +7,14 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
-import { accusesOnlyLiars, findsTheOthers, knowsWhenAlone, ledgerNeedsQuorum, refusesTampered } from '@qflow/plugin';
+import {
+  accusesOnlyLiars,
+  findsTheOthers,
+  knowsWhenAlone,
+  ledgerNeedsQuorum,
+  misguide,
+  refusesTampered,
+} from '@qflow/plugin';
 
 const [returning, liar] = ['n1', 'n2'];
 const all = { names: [returning, liar, 'n3', 'n4'] };

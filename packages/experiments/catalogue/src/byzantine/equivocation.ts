@@ -1,4 +1,4 @@
-import { at, experiment, lie, register, seconds } from '@qflow/chaos-core';
+import { at, experiment, register, seconds } from '@qflow/chaos-core';
 import {
   agreement,
   completedOperations,
@@ -7,7 +7,7 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
-import { accusesOnlyLiars, findsLiarsOut, quarantinedWithin, quarantineHolds } from '@qflow/plugin';
+import { accusesOnlyLiars, findsLiarsOut, lie, quarantinedWithin, quarantineHolds } from '@qflow/plugin';
 
 /** Of the views, in each of which a third of the others hears one thing, a third another, and a third both. */
 const twoFaced = { equivocate: 0.6 };

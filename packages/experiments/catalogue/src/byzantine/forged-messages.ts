@@ -1,4 +1,4 @@
-import { at, experiment, lie, register, seconds } from '@qflow/chaos-core';
+import { at, experiment, register, seconds } from '@qflow/chaos-core';
 import {
   agreement,
   completedOperations,
@@ -7,7 +7,7 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
-import { accusesOnlyLiars, refusesTampered } from '@qflow/plugin';
+import { accusesOnlyLiars, lie, refusesTampered } from '@qflow/plugin';
 
 /** Shares of the messages of a forger. */
 const forgeries = { tamper: 0.25, replay: 0.25, impersonate: 0.1 };

@@ -1,4 +1,4 @@
-import { at, experiment, inTurn, oldHistory, register, replace, seconds, wipe } from '@qflow/chaos-core';
+import { at, experiment, inTurn, register, seconds, wipe } from '@qflow/chaos-core';
 import {
   agreement,
   completedOperations,
@@ -7,7 +7,7 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
-import { accusesOnlyLiars, oneHistory, refusesTampered } from '@qflow/plugin';
+import { accusesOnlyLiars, oldHistory, oneHistory, refusesTampered, replace } from '@qflow/plugin';
 
 export const historyRewriting = experiment({
   name: 'byzantine/history-rewriting',

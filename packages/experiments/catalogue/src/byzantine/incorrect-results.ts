@@ -1,9 +1,11 @@
-import { at, experiment, falseResults, flows, seconds } from '@qflow/chaos-core';
+import { at, experiment, seconds } from '@qflow/chaos-core';
 import { agreement, completedOperations, consistentVotes, exactlyOnce, recovered } from '@qflow/checkers';
 import {
   accusesOnlyLiars,
   effectsOnce,
+  falseResults,
   findsLiarsOut,
+  flows,
   flowsComplete,
   quarantinedWithin,
   trueResults,

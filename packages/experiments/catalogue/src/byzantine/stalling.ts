@@ -1,4 +1,4 @@
-import { at, experiment, lie, register, seconds } from '@qflow/chaos-core';
+import { at, experiment, register, seconds } from '@qflow/chaos-core';
 import {
   agreement,
   completedOperations,
@@ -7,7 +7,7 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
-import { accusesOnlyLiars, certifiesWithoutStallers, routedAround } from '@qflow/plugin';
+import { accusesOnlyLiars, certifiesWithoutStallers, lie, routedAround } from '@qflow/plugin';
 import { servesWithinTolerance } from '../checks/serves-within-tolerance.ts';
 
 /** It tells some what it keeps from others, its proposals too, and half of the rest in drips. */

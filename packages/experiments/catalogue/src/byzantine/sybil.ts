@@ -1,4 +1,4 @@
-import { at, experiment, register, resetLinks, seconds, strangers } from '@qflow/chaos-core';
+import { at, experiment, register, resetLinks, seconds } from '@qflow/chaos-core';
 import {
   agreement,
   completedOperations,
@@ -7,7 +7,7 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
-import { onlySeatsCount, peersComeBack } from '@qflow/plugin';
+import { onlySeatsCount, peersComeBack, strangers } from '@qflow/plugin';
 
 export const sybil = experiment({
   name: 'byzantine/sybil',

@@ -1,4 +1,4 @@
-import { at, experiment, lie, pause, register, seconds } from '@qflow/chaos-core';
+import { at, experiment, pause, register, seconds } from '@qflow/chaos-core';
 import {
   agreement,
   completedOperations,
@@ -7,7 +7,7 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
-import { accusesOnlyLiars, certifiedByQuorum, findsLiarsOut } from '@qflow/plugin';
+import { accusesOnlyLiars, certifiedByQuorum, findsLiarsOut, lie } from '@qflow/plugin';
 import { refusesWithoutQuorum } from '../checks/refuses-without-quorum.ts';
 
 /** Of four nodes. */

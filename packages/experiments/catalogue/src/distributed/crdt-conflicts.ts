@@ -1,6 +1,6 @@
-import { at, documents, experiment, messageFault, partition, restart, seconds, skewClock } from '@qflow/chaos-core';
+import { at, experiment, partition, restart, seconds, skewClock } from '@qflow/chaos-core';
 import { completedOperations, convergence } from '@qflow/checkers';
-import { documentsMerged, replacedForGood } from '@qflow/plugin';
+import { documents, documentsMerged, messageFault, replacedForGood } from '@qflow/plugin';
 
 const nodes = { role: 'any', count: 1 } as const;
 const all = { nodes: 'all', share: 0.3 } as const;

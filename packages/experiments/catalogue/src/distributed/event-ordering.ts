@@ -1,6 +1,6 @@
-import { at, broadcast, experiment, latency, messageFault, partition, seconds } from '@qflow/chaos-core';
+import { at, experiment, latency, partition, seconds } from '@qflow/chaos-core';
 import { causalOrder, completedOperations, deliveredToAll, recovered } from '@qflow/checkers';
-import { asRead } from '@qflow/plugin';
+import { asRead, broadcast, messageFault } from '@qflow/plugin';
 
 const anyNode = { nodes: { role: 'any', count: 1 } } as const;
 

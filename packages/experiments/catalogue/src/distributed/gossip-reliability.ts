@@ -1,6 +1,6 @@
-import { at, broadcast, experiment, inTurn, messageFault, restart, seconds } from '@qflow/chaos-core';
+import { at, experiment, inTurn, restart, seconds } from '@qflow/chaos-core';
 import { causalOrder, completedOperations, deliveredToAll, recovered } from '@qflow/checkers';
-import { asRead, carriesLittle, deliveredInTime } from '@qflow/plugin';
+import { asRead, broadcast, carriesLittle, deliveredInTime, messageFault } from '@qflow/plugin';
 
 export const gossipReliability = experiment({
   name: 'distributed/gossip-reliability',

@@ -1,4 +1,4 @@
-import { at, blocks, crash, damageBlocks, experiment, lie, seconds } from '@qflow/chaos-core';
+import { at, crash, experiment, seconds } from '@qflow/chaos-core';
 import {
   agreement,
   completedOperations,
@@ -7,7 +7,7 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
-import { blocksTrue } from '@qflow/plugin';
+import { blocks, blocksTrue, damageBlocks, lie } from '@qflow/plugin';
 
 const asManyAsMayFail = { nodes: { role: 'any', count: 'tolerance' } } as const;
 

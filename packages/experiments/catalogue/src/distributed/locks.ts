@@ -1,6 +1,6 @@
-import { at, experiment, locks, partition, pause, seconds, skewClock } from '@qflow/chaos-core';
+import { at, experiment, partition, pause, seconds, skewClock } from '@qflow/chaos-core';
 import { agreement, completedOperations, consistentVotes, fencing, linearizable, recovered } from '@qflow/checkers';
-import { guardedRegister, locksAnswer, locksComeFree } from '@qflow/plugin';
+import { guardedRegister, locks, locksAnswer, locksComeFree } from '@qflow/plugin';
 
 const anyNode = { nodes: { role: 'any', count: 1 } } as const;
 

@@ -5,8 +5,6 @@ import {
   damageLog,
   experiment,
   latency,
-  lie,
-  messageFault,
   packetLoss,
   partition,
   pause,
@@ -29,6 +27,7 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
+import { lie, messageFault } from '@qflow/plugin';
 
 const nodes = { role: 'any', count: 1 } as const;
 

@@ -1,6 +1,6 @@
-import { at, broadcast, crash, experiment, seconds } from '@qflow/chaos-core';
+import { at, crash, experiment, seconds } from '@qflow/chaos-core';
 import { causalOrder, completedOperations, deliveredToAll, recovered } from '@qflow/checkers';
-import { asRead, clocksMatchCauses } from '@qflow/plugin';
+import { asRead, broadcast, clocksMatchCauses } from '@qflow/plugin';
 
 const anyNode = { nodes: { role: 'any', count: 1 } } as const;
 

@@ -1,4 +1,4 @@
-import { at, experiment, latency, lie, packetLoss, register, seconds } from '@qflow/chaos-core';
+import { at, experiment, latency, packetLoss, register, seconds } from '@qflow/chaos-core';
 import {
   agreement,
   completedOperations,
@@ -7,7 +7,7 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
-import { accusesOnlyLiars, refusesTampered } from '@qflow/plugin';
+import { accusesOnlyLiars, lie, refusesTampered } from '@qflow/plugin';
 
 /** Shares of the messages of a liar. */
 const lies = { tamper: 0.2, replay: 0.2, reorder: 0.2, withhold: 0.05 };

@@ -1,4 +1,4 @@
-import { at, bandwidth, experiment, flood, register, seconds, wipe } from '@qflow/chaos-core';
+import { at, bandwidth, experiment, register, seconds, wipe } from '@qflow/chaos-core';
 import {
   agreement,
   completedOperations,
@@ -7,7 +7,7 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
-import { consensusNotStarved, queuesBounded, syncsBySnapshot } from '@qflow/plugin';
+import { consensusNotStarved, flood, queuesBounded, syncsBySnapshot } from '@qflow/plugin';
 
 /** 32 KiB of bulk in flight take an eighth of a second, and a block takes four messages one after the other. */
 const capBytesPerSecond = 256_000;

@@ -1,6 +1,6 @@
-import { at, documents, experiment, partition, seconds } from '@qflow/chaos-core';
+import { at, experiment, partition, seconds } from '@qflow/chaos-core';
 import { agreement, completedOperations, convergence, linearizable, noLostWrites, recovered } from '@qflow/checkers';
-import { documentsMerged, ledgerNeedsQuorum, servesDocumentsApart } from '@qflow/plugin';
+import { documents, documentsMerged, ledgerNeedsQuorum, servesDocumentsApart } from '@qflow/plugin';
 
 export const healingAndReconciliation = experiment({
   name: 'network/healing-and-reconciliation',

@@ -1,4 +1,4 @@
-import { at, experiment, messageFault, packetLoss, register, seconds } from '@qflow/chaos-core';
+import { at, experiment, packetLoss, register, seconds } from '@qflow/chaos-core';
 import {
   agreement,
   completedOperations,
@@ -7,6 +7,7 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
+import { messageFault } from '@qflow/plugin';
 import { availableFor } from '../checks/available-for.ts';
 
 const lossLastsMs = seconds(3);

@@ -1,4 +1,4 @@
-import { at, crash, experiment, inTurn, mixed, pause, seconds, terminate, when } from '@qflow/chaos-core';
+import { at, crash, experiment, inTurn, pause, seconds, terminate, when } from '@qflow/chaos-core';
 import {
   agreement,
   completedOperations,
@@ -8,7 +8,7 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
-import { recoveryTimes, suspectsLostLeaders } from '@qflow/plugin';
+import { mixed, recoveryTimes, suspectsLostLeaders } from '@qflow/plugin';
 
 /**
  * When each kind of failure comes in a round, in milliseconds: a start takes half a second. On a slower machine each waits

@@ -1,6 +1,6 @@
-import { crash, experiment, flows, seconds, when } from '@qflow/chaos-core';
+import { crash, experiment, seconds, when } from '@qflow/chaos-core';
 import { agreement, completedOperations, consistentVotes, exactlyOnce, recovered } from '@qflow/checkers';
-import { effectsOnce, flowsComplete, flowsEnd, reassigned } from '@qflow/plugin';
+import { effectsOnce, flows, flowsComplete, flowsEnd, reassigned } from '@qflow/plugin';
 
 const anyNode = { role: 'any', count: 1 } as const;
 const killed = crash({ nodes: anyNode });

@@ -1,4 +1,4 @@
-import { at, bandwidth, blocks, experiment, seconds, wipe } from '@qflow/chaos-core';
+import { at, bandwidth, experiment, seconds, wipe } from '@qflow/chaos-core';
 import {
   agreement,
   completedOperations,
@@ -7,7 +7,7 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
-import { blocksTrue, consensusNotStarved, queuesBounded } from '@qflow/plugin';
+import { blocks, blocksTrue, consensusNotStarved, queuesBounded } from '@qflow/plugin';
 
 /** A block of content takes more than a second. */
 const capBytesPerSecond = 400_000;

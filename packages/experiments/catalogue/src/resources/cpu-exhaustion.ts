@@ -1,6 +1,6 @@
-import { at, busySteps, experiment, register, seconds } from '@qflow/chaos-core';
+import { at, experiment, register, seconds } from '@qflow/chaos-core';
 import { agreement, completedOperations, consistentVotes, linearizable, recovered } from '@qflow/checkers';
-import { consensusNotStarved, stepsStepBack } from '@qflow/plugin';
+import { busySteps, consensusNotStarved, stepsStepBack } from '@qflow/plugin';
 import { degradesAtMost } from '../checks/degrades-at-most.ts';
 
 export const cpuExhaustion = experiment({

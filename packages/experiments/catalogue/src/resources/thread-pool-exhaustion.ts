@@ -1,6 +1,6 @@
-import { at, experiment, flows, runawaySteps, seconds } from '@qflow/chaos-core';
+import { at, experiment, seconds } from '@qflow/chaos-core';
 import { agreement, completedOperations, consistentVotes, exactlyOnce, recovered } from '@qflow/checkers';
-import { effectsOnce, endsAtLimits, flowsComplete, flowsEnd, stepsBounded } from '@qflow/plugin';
+import { effectsOnce, endsAtLimits, flows, flowsComplete, flowsEnd, runawaySteps, stepsBounded } from '@qflow/plugin';
 import { slowSandbox } from '../conditions/slow-sandbox.ts';
 
 export const threadPoolExhaustion = experiment({

@@ -1,6 +1,6 @@
-import { at, experiment, mixed, runawaySteps, seconds } from '@qflow/chaos-core';
+import { at, experiment, seconds } from '@qflow/chaos-core';
 import { agreement, completedOperations, consistentVotes, exactlyOnce, recovered } from '@qflow/checkers';
-import { endsAtLimits, flowsComplete } from '@qflow/plugin';
+import { endsAtLimits, flowsComplete, mixed, runawaySteps } from '@qflow/plugin';
 import { degradesAtMost } from '../checks/degrades-at-most.ts';
 import { noLeak } from '../checks/no-leak.ts';
 import { slowSandbox } from '../conditions/slow-sandbox.ts';

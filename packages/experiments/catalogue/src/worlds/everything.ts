@@ -1,4 +1,4 @@
-import { at, crash, everything, experiment, partition, pause, type Subject, seconds, wipe } from '@qflow/chaos-core';
+import { at, crash, experiment, partition, pause, seconds, wipe } from '@qflow/chaos-core';
 import {
   agreement,
   bank,
@@ -26,6 +26,7 @@ import {
   disksKeepPace,
   documentsMerged,
   effectsOnce,
+  everything,
   executionsAnswer,
   guardedRegister,
   holdsOut,
@@ -44,6 +45,7 @@ import {
   readsOwnWrites,
   replacedForGood,
   runsLatestVersion,
+  type Subject,
   silentWhileFull,
   suspectsLostLeaders,
   takesNoForgery,

@@ -1,5 +1,6 @@
-import { executionControls, type Outcome, type PlannedOperation } from '@qflow/chaos-core';
+import type { Outcome, PlannedOperation } from '@qflow/chaos-core';
 import { executionIdPattern, type Operation, type Result } from '@qflow/engine';
+import { executionControls } from '@qflow/plugin';
 
 /** The executions that the clients of one cluster have started, by the marks that they gave them. */
 export type StartedExecutions = Map<string, string>;

@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { flows } from '@qflow/chaos-core';
 import { cidOf, type Operation, parseFlow } from '@qflow/engine';
+import { flows } from '@qflow/plugin';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { type Connections, createConnections } from './http-wire.ts';
 import { operationOf } from './operations.ts';

@@ -7,7 +7,6 @@ import {
 } from '@qflow/chaos-core';
 import {
   type Answer,
-  blocksFolder,
   consensusLogName,
   createMember,
   defaultBlocks,
@@ -88,11 +87,15 @@ export function prepareInProcess(
   return {
     inProcessLog: (index) =>
       logNameIn(place.epoch, operators.checkpointOf(index)?.epoch ?? place.epoch, consensusLogName),
-    inProcessBlocks: blocksFolder,
-    sandbox: sandboxInPlace,
-    ...(rules === undefined || rules.network.separatesTraffic ? {} : { sharesOneQueue: true }),
-    asksForLife: rules?.network.asksForLife ?? true,
-    separatesOwners: rules?.flows.separatesOwners ?? true,
+    world: {
+      sandbox: sandboxInPlace,
+      // In simulation the world plays the transport and the sandbox's queues, so their mutants are its settings.
+      separatesOwners: rules?.flows.separatesOwners ?? true,
+      transport: {
+        sharesOneQueue: rules?.network.separatesTraffic === false,
+        ...(rules?.network.asksForLife === false ? { silenceDetectedMs: Number.POSITIVE_INFINITY } : {}),
+      },
+    },
     initializeDisk(index, { storage, crypto }) {
       operators.add(index, crypto);
       initializeLog(storage, configurationOf(index), crypto);

@@ -1,1 +1,2 @@
+export { qflowPlugin } from './plugin.ts';
 export { qflow } from './qflow.ts';

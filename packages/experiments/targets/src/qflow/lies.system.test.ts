@@ -1,6 +1,7 @@
-import { lie, type Observation } from '@qflow/chaos-core';
+import type { Observation } from '@qflow/chaos-core';
 import { isNodeEvent, type NodeEvent } from '@qflow/checkers';
 import { processes, simulation } from '@qflow/environments';
+import { lie, qflowControl } from '@qflow/plugin';
 import { expect, test } from 'vitest';
 import { clusterToHarm } from './testing/cluster-to-harm.ts';
 
@@ -76,7 +77,7 @@ test.each([
       await healing.now();
       expect(heardOf('seat-released')).toBe(false);
 
-      while (!heardOf('seat-released')) await cluster.seats!.readmit!(asked);
+      while (!heardOf('seat-released')) await qflowControl(cluster, 'seats').readmit!(asked);
     } finally {
       await end();
     }

@@ -28,9 +28,11 @@ export function observationOf(
     connected: connected.map(nameOf),
     condition,
     ...(clock === undefined ? {} : { clock }),
-    // Two nodes that do not know yet are not the same.
     ...(executionsUnderWay === undefined ? {} : { underWay: executionsUnderWay + (blocks?.missing ?? 0) }),
-    ...(documents === undefined ? {} : { documents: documents ?? `not settled at ${node.name}` }),
-    ...(broadcast === undefined ? {} : { delivered: broadcast ?? `not settled at ${node.name}` }),
+    // Two nodes that do not know yet are not the same.
+    digests: {
+      ...(documents === undefined ? {} : { documents: documents ?? `not settled at ${node.name}` }),
+      ...(broadcast === undefined ? {} : { events: broadcast ?? `not settled at ${node.name}` }),
+    },
   };
 }

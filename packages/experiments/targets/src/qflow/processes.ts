@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import type { CommandSpecification, Listening, PreparedTarget, PrepareRequest } from '@qflow/chaos-core';
-import { blocksFolder, consensusLogName } from '@qflow/engine';
+import { consensusLogName } from '@qflow/engine';
 import {
   clientSigner,
   clusterVerifier,
@@ -63,7 +63,6 @@ export function prepareProcesses(
         environment: nodeEnvironment,
         dataDirectory: node.dataDirectory,
         logFile: join(node.dataDirectory, `${consensusLogName}.log`),
-        blockDirectory: join(node.dataDirectory, blocksFolder),
         eventsFile: node.eventsFile,
         ...harmFilesIn(node.directory),
         listens,
@@ -72,7 +71,7 @@ export function prepareProcesses(
     },
     observe,
     ...harmedNodes(controlToken),
-    strangers: strangersOf(cluster, seed),
+    helpers: { strangers: strangersOf(cluster, seed) },
     client: ({ name, first, endpoints }) =>
       qflowClient({
         name,
@@ -93,7 +92,7 @@ export function prepareProcesses(
 function strangersOf(
   { cluster, epoch, validators }: KnownCluster,
   seed: number,
-): NonNullable<PreparedTarget['strangers']> {
+): NonNullable<PreparedTarget['helpers']>[string] {
   const { executable, arguments: words } = nodeProgram();
   const known = JSON.stringify({ cluster, epoch, validators } satisfies KnownCluster);
   return { executable, arguments: [...words, 'strangers', known, `strangers ${seed}`], environment: nodeEnvironment };

@@ -1,5 +1,6 @@
-import type { Outcome, PlannedOperation, Program } from '@qflow/chaos-core';
+import type { Outcome, PlannedOperation } from '@qflow/chaos-core';
 import type { Flow, Operation, Result } from '@qflow/engine';
+import type { Program } from '@qflow/plugin';
 import { operationOf } from './operations.ts';
 import type { Ask } from './transactions.ts';
 import type { Wire } from './wire.ts';

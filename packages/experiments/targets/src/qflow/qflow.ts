@@ -1,5 +1,6 @@
 import type { Target } from '@qflow/chaos-core';
 import { ownLabels } from '@qflow/own-systems';
+import { qflowExtension } from '@qflow/plugin';
 import { knobs } from './knobs.ts';
 import { messages } from './messages.ts';
 import { nodeProgram, programDigest } from './node-program.ts';
@@ -26,6 +27,7 @@ export function qflow(options: QflowOptions = {}): Target {
       'everything',
     ],
     tolerance: (validators) => Math.floor((validators - 1) / 3),
+    extension: qflowExtension,
     reports,
     messages,
     knobs,

@@ -1,6 +1,7 @@
-import { RunHealing, recordHistory, runawaySteps } from '@qflow/chaos-core';
+import { RunHealing, recordHistory } from '@qflow/chaos-core';
 import { isDeed, isNodeEvent } from '@qflow/checkers';
 import { simulation } from '@qflow/environments';
+import { runawaySteps } from '@qflow/plugin';
 import { expect, test } from 'vitest';
 import { qflow } from './qflow.ts';
 

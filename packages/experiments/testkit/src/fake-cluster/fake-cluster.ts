@@ -22,6 +22,7 @@ import {
   type Undo,
 } from '@qflow/chaos-core';
 import type { Json } from '@qflow/checkers';
+import type { BlockDisks } from '@qflow/plugin';
 import { createRandom } from '@qflow/simulation';
 import { FAILOVER_MS, type FakeNode, FakeSystem } from './fake-system.ts';
 import type { Flaws } from './flaws.ts';
@@ -47,7 +48,7 @@ export function fakeEnvironment(flaws: Flaws = {}): FakeEnvironment {
   return {
     name: 'simulation',
     // Its nodes talk over nothing that could be cut, or lied over, run no flows, and have neither clocks nor limits of their own.
-    offers: capabilities.filter((capability) => !/^(links|byzantine|steps|seats|clocks|resources)\./.test(capability)),
+    offers: capabilities.filter((capability) => !/^(links|clocks|resources)\./.test(capability)),
     clusters,
     clock,
     unfit: async () => null,
@@ -186,14 +187,15 @@ export function fakeCluster(
       const written = state === 'running' && !isHarmed(node, diskFull) ? clock.nowNs() : 'nothing';
       return `${bytes} ${damage} ${written}`;
     },
-    blocks: {
-      async damage(node) {
-        idle(node);
-        deed('disks.damage-blocks', node);
-        fake(node).hasTrueBlocks = false;
-      },
-      digests: async (node) => ({ a: fake(node).hasTrueBlocks ? 'a' : 'b' }),
+  };
+
+  const blocks: BlockDisks = {
+    async damage(node) {
+      idle(node);
+      deed('disks.damage-blocks', node);
+      fake(node).hasTrueBlocks = false;
     },
+    digests: async (node) => ({ a: fake(node).hasTrueBlocks ? 'a' : 'b' }),
   };
 
   /** What comes of harm beyond that it is there. */
@@ -280,6 +282,7 @@ export function fakeCluster(
     processes,
     disks,
     harms,
+    controls: { blocks },
     client: (node) => system.client(node),
     observe: async (withinMs) => {
       const silent = system.nodes.some(({ state }) => state === 'paused');

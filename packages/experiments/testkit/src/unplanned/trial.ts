@@ -1,6 +1,7 @@
-import { Behaviour, configured, type RunConfiguration } from '@qflow/chaos-core';
+import { Behaviour, type RunConfiguration } from '@qflow/chaos-core';
 import type { HistoryEvent } from '@qflow/checkers';
 import { simulation } from '@qflow/environments';
+import { configured } from '@qflow/plugin';
 import { anythingAtOnce } from '@qflow/suites';
 import { qflow } from '@qflow/targets';
 import { runOnce } from '../detection/run.ts';

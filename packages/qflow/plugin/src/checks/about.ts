@@ -1,5 +1,5 @@
-import { type Subject, subjectOf } from '@qflow/chaos-core';
 import { type Checker, type History, isOperation } from '@qflow/checkers';
+import { type Subject, subjectOf } from '../workloads/everything.ts';
 
 /** Has a checker judge only what clients asked about one subject, of a run in which they ask about everything. */
 export const about = (subject: Subject, checker: Checker): Checker => ({

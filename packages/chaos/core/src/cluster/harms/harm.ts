@@ -14,7 +14,7 @@ export interface Harm<Name extends string = string> {
   readonly program?: string;
   /** Done or counted by the system of a machine: a simulated world has none. */
   readonly isOfMachine?: true;
-  /** That it is there still, in words, on a node, a rule of links or an owner of flows. Absent for what is done once. */
+  /** That it is there still, in words, on a node, a rule of links or anything else. Absent for what is done once. */
   left?(on: string): string;
 }
 

@@ -11,7 +11,7 @@ export interface ThreadTimes {
 /** Work that takes all the processor time that there is, and how the kernel shares it out. */
 export const processorTaken = {
   name: 'resources.processor',
-  command: 'requests to the APIs of the nodes for flows that compute for nothing; undone by aborting them',
+  command: 'requests to the APIs of the nodes for work that only computes; undone by aborting them',
   undone: null,
   isOfMachine: true,
 } as const satisfies Harm;

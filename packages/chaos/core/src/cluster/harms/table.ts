@@ -1,4 +1,3 @@
-import { blocksDamaged } from './blocks-damaged.ts';
 import { clockSkewed } from './clock-skewed.ts';
 import { connectionsHeld } from './connections-held.ts';
 import { descriptorsExhausted } from './descriptors-exhausted.ts';
@@ -10,16 +9,12 @@ import { killed } from './killed.ts';
 import { linksRuled } from './links-ruled.ts';
 import { logFlipped } from './log-flipped.ts';
 import { logTorn } from './log-torn.ts';
-import { lying } from './lying.ts';
 import { memoryLimited } from './memory-limited.ts';
 import { paused } from './paused.ts';
 import { processorTaken } from './processor-taken.ts';
 import { restarted } from './restarted.ts';
-import { seatsReplaced } from './seats-replaced.ts';
 import { slowed } from './slowed.ts';
-import { stepsRunAway } from './steps-run-away.ts';
 import { stopArmed } from './stop-armed.ts';
-import { strangersKnocking } from './strangers-knocking.ts';
 import { terminated } from './terminated.ts';
 
 const table = [
@@ -31,26 +26,21 @@ const table = [
   diskWiped,
   logTorn,
   logFlipped,
-  blocksDamaged,
-  seatsReplaced,
   diskSlowed,
   clockSkewed,
   diskFull,
   stopArmed,
   ...linksRuled,
-  lying,
-  stepsRunAway,
   descriptorsExhausted,
   memoryLimited,
   processorTaken,
   connectionsHeld,
-  strangersKnocking,
 ] as const;
 
-/** What an environment can do, and what a fault may need. */
-export type Capability = (typeof table)[number]['name'];
+/** What an environment can do, and what a fault may need. Environments and targets add names of their own. */
+export type Capability = (typeof table)[number]['name'] | (string & {});
 
-/** All harm that there is. */
+/** The capabilities that fit any system. */
 export const harms: readonly Harm<Capability>[] = table;
 
 /** Harm that is put on nodes, and lasts until it is lifted. */
@@ -62,4 +52,6 @@ export const lastingHarms: readonly LastingHarm<Capability>[] = table.filter((ha
  */
 export const capabilities: readonly Capability[] = harms.map(({ name }) => name);
 
-export const harmNamed = (name: string): Harm | undefined => harms.find((harm) => harm.name === name);
+/** @param more the capabilities of a target's extension */
+export const harmNamed = (name: string, more: readonly Harm[] = []): Harm | undefined =>
+  [...harms, ...more].find((harm) => harm.name === name);

@@ -2,11 +2,13 @@ import type { Random } from '@qflow/ports';
 import type { Conditions } from '../../cluster/conditions.ts';
 import type { ArmedStop } from '../../cluster/harms/stop-armed.ts';
 import type { FaultData } from '../../faults/fault.ts';
+import { pickGenerator } from '../../plugin/generators.ts';
+import type { Registry } from '../../plugin/registry.ts';
 import { drawConditions } from '../draw-conditions.ts';
 import type { DrawRequest } from '../request.ts';
 import { drawStormyWorld } from '../storm/draw-course.ts';
-import { garbling, ofAll, ofOne } from '../storm/kinds.ts';
 import { drawMoment, one } from '../storm/weather.ts';
+import { THROUGHOUT_STREAM } from './released-streams.ts';
 
 /** One fault that comes again and again, each time at any node. */
 export interface Strand {
@@ -30,16 +32,21 @@ export const STRANDS = { least: 2, most: 5 } as const;
 const LOOPS = 0.2;
 const OF_ONE_NODE = 0.55;
 
-/** The share of outages in which one node lies throughout. Only then do nodes that catch up often ask a liar. */
-const LASTING_LIARS = 0.2;
+/** The share of outages in which one node is faulty throughout. Only then do nodes that catch up often meet it. */
+const FAULTY_THROUGHOUT = 0.2;
 
-export function drawRecipe({ experiment, target, random }: DrawRequest, leastStrands: number = STRANDS.least): Recipe {
+export function drawRecipe(
+  { experiment, target, registry, random }: DrawRequest,
+  leastStrands: number = STRANDS.least,
+): Recipe {
   const length = random.stream('strands').between(leastStrands, STRANDS.most);
   const conditions = drawConditions(experiment.cluster.nodes, experiment.harmMs, random);
-  const strands = Array.from({ length }, (_, place) => drawStrand(target, random.stream(`strand ${place}`)));
-  const liar = random.stream('liar');
-  if (liar.unit() < LASTING_LIARS)
-    strands[0] = { fault: { ...garbling(liar, []), nodes: one }, lastsMs: 2 * experiment.harmMs, restMs: 100 };
+  const strands = Array.from({ length }, (_, place) => drawStrand(target, registry, random.stream(`strand ${place}`)));
+  const lasting = random.stream(THROUGHOUT_STREAM);
+  if (lasting.unit() < FAULTY_THROUGHOUT) {
+    const fault = pickGenerator(registry.generators.throughout, lasting)(lasting, target.messages ?? []);
+    strands[0] = { fault: { ...fault, nodes: one }, lastsMs: 2 * experiment.harmMs, restMs: 100 };
+  }
   return {
     strands,
     conditions: conditions && drawStormyWorld(conditions, target.knobs ?? [], random.stream('storm')),
@@ -47,11 +54,15 @@ export function drawRecipe({ experiment, target, random }: DrawRequest, leastStr
   };
 }
 
-function drawStrand({ reports = [], messages = [] }: DrawRequest['target'], random: Random): Strand {
+function drawStrand(
+  { reports = [], messages = [] }: DrawRequest['target'],
+  { generators }: Registry,
+  random: Random,
+): Strand {
   const pace = { lastsMs: mostlyLong(30, 5_000, random), restMs: mostlyLong(100, 3_000, random) };
   const sort = random.unit();
   if (sort < LOOPS && reports.length > 0) return { ...pace, fault: loopAt(drawMoment(reports, random)) };
-  const [kinds, nodes] = sort < LOOPS + OF_ONE_NODE ? [ofOne, one] : [ofAll, 'all' as const];
+  const [kinds, nodes] = sort < LOOPS + OF_ONE_NODE ? [generators.ofOne, one] : [generators.ofAll, 'all' as const];
   const fault = kinds[random.between(0, kinds.length - 1)]!(random, messages);
   return { ...pace, fault: { ...fault, nodes, ...withoutQuorum[fault.kind] } };
 }

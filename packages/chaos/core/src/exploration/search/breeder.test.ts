@@ -1,3 +1,4 @@
+import { qflowRegistry as registry } from '@qflow/plugin';
 import { createRandom } from '@qflow/simulation';
 import { expect, test } from 'vitest';
 import { type RunConfiguration, runConfigurationSchema } from '../../experiment/configuration.ts';
@@ -21,7 +22,13 @@ const has = (kind: string, { timeline }: RunConfiguration): boolean =>
 function bred(fruitful: string, seed = 1): readonly RunConfiguration[] {
   const breeder = new Breeder();
   return Array.from({ length: 80 }, (_, world) => {
-    const outage = breeder.next({ experiment: hardy, target, settings, random: createRandom(seed).stream(`${world}`) });
+    const outage = breeder.next({
+      registry,
+      experiment: hardy,
+      target,
+      settings,
+      random: createRandom(seed).stream(`${world}`),
+    });
     const features = has(fruitful, outage) ? ['usual', `new ${world}`] : ['usual'];
     breeder.learn(outage, features, { events: 1_000, moments: { [givingUp]: 50 } });
     return outage;
@@ -49,7 +56,7 @@ test('the same seed breeds the same worlds', () => {
 
 test('every outage can be saved and run, and loses no more disks than are tolerated', () => {
   const harmed = [...bred('wipe'), ...bred('damage-log', 2)].map((configuration) => {
-    const outage = configured(hardy, runConfigurationSchema.parse(JSON.parse(JSON.stringify(configuration))));
+    const outage = configured(hardy, runConfigurationSchema.parse(JSON.parse(JSON.stringify(configuration))), registry);
     const most = greatestHarm(scheduleOf(outage, settings, createRandom(1)), 1, 4);
     expect(most).toBeLessThanOrEqual(limitOf({ nodes: 4, tolerance: 1, experiment: outage }));
     expect(disksLost(outage.timeline, 1)).toBeLessThanOrEqual(1);
@@ -63,9 +70,15 @@ test('every outage can be saved and run, and loses no more disks than are tolera
 test('outages come only to a system that survives them, and only without a ceiling', () => {
   const isAny = (one: typeof storm, blastRadius?: number): boolean =>
     Array.from({ length: 12 }, (_, seed) =>
-      draw({ experiment: one, target, settings: settingsSchema.parse({ blastRadius }), random: createRandom(seed) }),
+      draw({
+        registry,
+        experiment: one,
+        target,
+        settings: settingsSchema.parse({ blastRadius }),
+        random: createRandom(seed),
+      }),
     ).some(({ isOutage }) => isOutage === true);
 
   expect([isAny(hardy), isAny(storm), isAny(hardy, 0.5)]).toEqual([true, false, false]);
-  expect(limitOf({ nodes: 4, tolerance: 1, experiment: configured(storm, bred('crash')[0]!) })).toBe(1);
+  expect(limitOf({ nodes: 4, tolerance: 1, experiment: configured(storm, bred('crash')[0]!, registry) })).toBe(1);
 });

@@ -8,11 +8,11 @@ import type { DrawRequest } from '../request.ts';
  * as it is, and further damage only goes where the tolerance leaves room.
  */
 export function change(request: DrawRequest, configuration: RunConfiguration): RunConfiguration {
-  const { experiment, target, random } = request;
+  const { experiment, random } = request;
   const written = experiment.isStorm === true ? 0 : experiment.timeline.length;
   const own = { ...configuration, timeline: configuration.timeline.slice(0, written) };
   const further = (from: RunConfiguration, stream: Random): RunConfiguration => {
-    const damage = drawFurther(experiment, from, target, stream);
+    const damage = drawFurther(request, from, stream);
     return { ...from, timeline: [...from.timeline, ...damage] };
   };
   const changes: readonly (() => RunConfiguration)[] = [

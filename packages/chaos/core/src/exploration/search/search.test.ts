@@ -1,3 +1,4 @@
+import { qflowRegistry as registry } from '@qflow/plugin';
 import { createRandom } from '@qflow/simulation';
 import { expect, test } from 'vitest';
 import { experiment } from '../../experiment/define.ts';
@@ -25,6 +26,7 @@ const one = experiment({
 const tolerance = (size: number): number => Math.floor((size - 1) / 3);
 const searchWith = (seed: number, corpus: readonly KeptWorld[] = []) =>
   new Search({
+    registry,
     corpus,
     experiments: [one],
     target: { tolerance },

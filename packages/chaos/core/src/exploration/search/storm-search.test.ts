@@ -1,3 +1,4 @@
+import { qflowRegistry as registry } from '@qflow/plugin';
 import { createRandom } from '@qflow/simulation';
 import { expect, test } from 'vitest';
 import { type RunConfiguration, runConfigurationSchema } from '../../experiment/configuration.ts';
@@ -8,7 +9,13 @@ import { Search } from './search.ts';
 
 function searched(featureOf: (world: number) => string): readonly RunConfiguration[] {
   const settings = settingsSchema.parse({});
-  const search = new Search({ experiments: [hardy], target: { tolerance }, settings, random: createRandom(1) });
+  const search = new Search({
+    registry,
+    experiments: [hardy],
+    target: { tolerance },
+    settings,
+    random: createRandom(1),
+  });
   return Array.from({ length: 20 }, (_, world) => {
     const candidate = search.next();
     search.learn(candidate, [featureOf(world)]);
@@ -31,7 +38,7 @@ test('search tries small storms of every kind, and now and then one of full size
 
 test('a small storm can be saved and run, and has few nodes, early harm, and enough operations for a steady state', () => {
   for (const small of fruitful.filter(isSmall)) {
-    const run = configured(hardy, runConfigurationSchema.parse(JSON.parse(JSON.stringify(small))));
+    const run = configured(hardy, runConfigurationSchema.parse(JSON.parse(JSON.stringify(small))), registry);
 
     expect(small).toMatchObject({ nodes: 4, endsQuietly: true });
     expect(Math.min(...small.timeline.map(({ starts }) => startMsOf(starts)))).toBeLessThan(0.6 * hardy.harmMs);

@@ -1,14 +1,13 @@
 import type { Random } from '@qflow/ports';
 import type { EntryData, RunConfiguration } from '../../experiment/configuration.ts';
-import { faultFrom } from '../../faults/catalogue.ts';
 import type { FaultData } from '../../faults/fault.ts';
+import { pickGenerator } from '../../plugin/generators.ts';
 import { plainConfiguration } from '../configured.ts';
 import { withLoad, withOneDiskLost } from '../outage/draw-outage.ts';
 import { drawRecipe } from '../outage/recipe.ts';
 import type { DrawRequest } from '../request.ts';
 import { drawLength } from '../storm/draw-course.ts';
 import { one } from '../storm/weather.ts';
-import { drawLasting } from './kinds.ts';
 
 const BEGINS_WITHIN_MS = 1_500;
 /** Long setbacks are more likely: only they make a node catch up from a snapshot. */
@@ -24,14 +23,15 @@ const RASH_CLIENTS = 0.5;
  * recover beside them: it only has to wait. Here it has to do so before anything is healed.
  */
 export function drawSiege(request: DrawRequest): RunConfiguration {
-  const { experiment, target, random } = request;
+  const { experiment, target, registry, random } = request;
   const { conditions, load } = drawRecipe(request);
   const plain = withLoad(plainConfiguration({ ...experiment, timeline: [], order: 'written' }), load);
   const harmMs = drawLength(plain.harmMs, random.stream('length'));
-  const { fault, setbacks } = drawLasting(random.stream('lasting'));
+  const { fault, setbacks } = pickGenerator(registry.generators.permanent, random)(random.stream('lasting'));
   const course = random.stream('course');
   const fromMs = course.between(0, Math.min(BEGINS_WITHIN_MS, harmMs - 1));
-  const timeline = [entryOf(fault, fromMs, null), ...drawSetbacks(setbacks, fromMs, harmMs, random.stream('setbacks'))];
+  const entries = [entryOf(fault, fromMs, null), ...drawSetbacks(setbacks, fromMs, harmMs, random.stream('setbacks'))];
+  const timeline = entries.map((entry) => ({ ...entry, fault: registry.fault(entry.fault as FaultData).data }));
   const lull = course.unit() < LULLS ? LONGEST_LULL * Math.sqrt(course.unit()) : 0;
   return {
     ...plain,
@@ -39,7 +39,7 @@ export function drawSiege(request: DrawRequest): RunConfiguration {
       plain.conditions ??
       (conditions && { ...conditions, limits: { ...conditions.limits, rashClients: RASH_CLIENTS } }),
     harmMs,
-    timeline: withOneDiskLost(timeline, target.tolerance(plain.nodes)),
+    timeline: withOneDiskLost(timeline, target.tolerance(plain.nodes), registry),
     siege: { asksForMs: Math.round(harmMs * (1 - lull)) },
     endsQuietly: true,
     isOutage: true,
@@ -62,7 +62,7 @@ function drawSetbacks(kinds: readonly FaultData[], fromMs: number, toMs: number,
 const entryOf = (fault: FaultData, atMs: number, lastsMs: number | null): EntryData => ({
   label: null,
   starts: { atMs },
-  fault: faultFrom({ nodes: one, ...fault }).data,
+  fault: { nodes: one, ...fault },
   lastsMs,
   repeats: null,
 });

@@ -1,8 +1,7 @@
 import type { Random } from '@qflow/ports';
-import { seatsReplaced } from '../../cluster/harms/seats-replaced.ts';
 import type { EntryData, RunConfiguration } from '../../experiment/configuration.ts';
 import { faultFrom } from '../../faults/catalogue.ts';
-import type { FaultData } from '../../faults/fault.ts';
+import type { Fault, FaultData } from '../../faults/fault.ts';
 import { harmsNoMoreThanAllowed } from '../allowed.ts';
 import { configured, startMsOf } from '../configured.ts';
 import { overAtMs, spoilsDisk } from '../draw-damage.ts';
@@ -18,13 +17,14 @@ const STAYS_AWAY_MS = 10_000;
  * needed then, and no returning node tells it what it lacks (TigerBeetle, "Simulation Testing for Liveness", 2023).
  */
 export function drawBareQuorum(request: DrawRequest, configuration: RunConfiguration): RunConfiguration {
-  const { experiment, target, random } = request;
+  const { experiment, target, registry, random } = request;
   const tolerance = target.tolerance(configuration.nodes);
   const { timeline, harmMs, isOutage } = configuration;
-  if (tolerance === 0 || timeline.some(takesVotes) || random.unit() >= BARE_QUORUMS) return configuration;
+  const faults = timeline.map(({ fault }) => registry.fault(fault as FaultData));
+  if (tolerance === 0 || faults.some(takesVotes) || random.unit() >= BARE_QUORUMS) return configuration;
   const lasting = timeline.filter(({ fault, lastsMs }) => fault.kind === 'crash' && (lastsMs ?? 0) >= harmMs);
   const others = timeline.filter((entry) => !lasting.includes(entry));
-  const passing = configured(experiment, { ...configuration, timeline: others });
+  const passing = configured(experiment, { ...configuration, timeline: others }, registry);
   const overMs = Math.max(harmMs, overAtMs(passing.timeline, harmMs));
   // Only an outage has room for it amid other harm.
   const atMs = isOutage === true ? random.between(0, harmMs - 1) : overMs;
@@ -40,7 +40,9 @@ export function drawBareQuorum(request: DrawRequest, configuration: RunConfigura
     endsBare: true,
   };
   const wishes = [cuts, cuts.slice(1), []].map((some) => ({ ...bare, timeline: [...bare.timeline, ...some] }));
-  return wishes.find((wish) => harmsNoMoreThanAllowed(configured(experiment, wish), request)) ?? configuration;
+  return (
+    wishes.find((wish) => harmsNoMoreThanAllowed(configured(experiment, wish, registry), request)) ?? configuration
+  );
 }
 
 /** All the living lose their power at once, so that nobody is left who remembers more than its disk does. */
@@ -52,8 +54,6 @@ function drawPowerCuts({ nodes, harmMs }: RunConfiguration, dead: number, fromMs
   });
 }
 
-/** Whoever lost its disk, its seat or its good name needs all others to get them back. */
-function takesVotes({ fault }: EntryData): boolean {
-  const made = faultFrom(fault as FaultData);
-  return spoilsDisk(made) || made.needs.includes(seatsReplaced.name);
-}
+/** A node that lost its data or its membership needs all others to get them back. */
+const takesVotes = (fault: Fault): boolean =>
+  spoilsDisk(fault) || fault.traits?.includes('changes-membership') === true;

@@ -21,9 +21,9 @@ export function drawStormyHarm(
   subject: Subject,
   random: Random,
 ): readonly EntryData[] {
-  const weather = { ...subject, harmMs: drawn.harmMs, ...drawWeather(random.stream('weather')) };
+  const weather = { ...subject, harmMs: drawn.harmMs, ...drawWeather(subject.registry, random.stream('weather')) };
   const wanted = random.between(FAULTS.least, weather.brevity > 1 ? FAULTS.mostShort : FAULTS.most);
-  const room = roomIn(experiment, drawn, subject.tolerance);
+  const room = roomIn(experiment, drawn, subject.tolerance, subject.registry);
   for (let attempt = 1, found = 0; attempt <= wanted * ATTEMPTS && found < wanted; attempt++) {
     const stream = random.stream(String(attempt));
     const first = drawEntry(weather, stream);

@@ -2,9 +2,9 @@ import type { Random } from '@qflow/ports';
 import { anyEvent, rareEvent } from '../../cluster/harms/stop-armed.ts';
 import type { NodeSelection } from '../../cluster/selection.ts';
 import type { EntryData } from '../../experiment/configuration.ts';
-import { faultFrom } from '../../faults/catalogue.ts';
 import type { FaultData } from '../../faults/fault.ts';
-import { type Draw, ofAll, ofOne } from './kinds.ts';
+import type { FaultGenerator } from '../../plugin/generators.ts';
+import type { Registry } from '../../plugin/registry.ts';
 
 /** Beside a fault, at the same node. */
 const MOST_COMPANIONS = 3;
@@ -20,6 +20,7 @@ export const one: NodeSelection = { role: 'any', count: 1 };
 
 /** What is known of the system. */
 export interface Subject {
+  readonly registry: Registry;
   readonly tolerance: number;
   /** Kinds of events that its nodes write. */
   readonly reports: readonly string[];
@@ -33,26 +34,29 @@ export interface Subject {
  */
 export interface Weather extends Subject {
   readonly harmMs: number;
-  readonly ofOne: readonly Draw[];
-  readonly ofAll: readonly Draw[];
+  readonly ofOne: readonly FaultGenerator[];
+  readonly ofAll: readonly FaultGenerator[];
   /** 1: short and long are as likely by their logarithm. Below 1 most are long. */
   readonly brevity: number;
 }
 
-export function drawWeather(random: Random): Pick<Weather, 'ofOne' | 'ofAll' | 'brevity'> {
-  const some = (kinds: readonly Draw[]): readonly Draw[] => {
+export function drawWeather({ generators }: Registry, random: Random): Pick<Weather, 'ofOne' | 'ofAll' | 'brevity'> {
+  const some = (kinds: readonly FaultGenerator[]): readonly FaultGenerator[] => {
     const share = random.unit();
     const chosen = kinds.filter(() => random.unit() < share);
     return chosen.length === 0 ? kinds : chosen;
   };
-  return { ofOne: some(ofOne), ofAll: some(ofAll), brevity: 4 ** (2 * random.unit() - 1) };
+  return { ofOne: some(generators.ofOne), ofAll: some(generators.ofAll), brevity: 4 ** (2 * random.unit() - 1) };
 }
 
-export function drawEntry({ ofOne, ofAll, brevity, harmMs, reports, messages }: Weather, random: Random): EntryData {
+export function drawEntry(
+  { ofOne, ofAll, brevity, harmMs, reports, messages, registry }: Weather,
+  random: Random,
+): EntryData {
   const isOfAll = random.unit() < 0.25;
   const kinds = isOfAll ? ofAll : ofOne;
   const data = kinds[random.between(0, kinds.length - 1)]!(random, messages);
-  const fault = faultFrom({ nodes: isOfAll ? 'all' : one, ...data }).data;
+  const fault = registry.fault({ nodes: isOfAll ? 'all' : one, ...data }).data;
   const shortestMs = data.kind === 'crash' ? SHORTEST_DEATH_MS : SHORTEST_MS;
   const lastsMs = Math.round(shortestMs * ((harmMs * GREATEST_SHARE) / shortestMs) ** (random.unit() ** brevity));
   // One that stands still takes no notice of SIGTERM.
@@ -74,13 +78,13 @@ export function withCompanions(
 ): readonly EntryData[] {
   if (first.fault.nodes === 'all' || 'when' in first.starts || random.unit() < 0.5) return [first];
   const ofSameNode = { ...weather, ofAll: weather.ofOne, reports: [] };
-  const harmed = new Set(partsOf(first));
+  const harmed = new Set(partsOf(first, weather));
   const more = Array.from({ length: MOST_COMPANIONS }, (_, place): readonly EntryData[] => {
     const stream = random.stream(String(place));
     const { fault, ...entry } = drawEntry(ofSameNode, stream);
     const atMs = stream.between(0, first.lastsMs ?? 0);
     const companion = { ...entry, starts: { atMs }, fault: { ...fault, nodes: { sameAs: label } } };
-    const parts = partsOf(companion);
+    const parts = partsOf(companion, weather);
     if (parts.some((part) => harmed.has(part))) return [];
     for (const part of parts) harmed.add(part);
     return [companion];
@@ -89,8 +93,8 @@ export function withCompanions(
 }
 
 /** Processes, disks, links, or what a node says. */
-const partsOf = ({ fault }: EntryData): readonly string[] =>
-  faultFrom(fault as FaultData).needs.map((need) => need.split('.')[0]!);
+const partsOf = ({ fault }: EntryData, { registry }: Subject): readonly string[] =>
+  registry.fault(fault as FaultData).needs.map((need) => need.split('.')[0]!);
 
 /**
  * The event at which a node is to stop. Most events are routine, and bugs hide in recovery. So most draws take an event that is rare for

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { offersOf } from '@qflow/chaos-core';
 import { build } from 'esbuild';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { entryFile } from '../../host/entry-file.ts';
@@ -12,6 +13,7 @@ import { act, cleanUp, type Ended, live, recoverAll, residueOf, untilClean } fro
 import { harmsLinks, type Life, lives } from './life.ts';
 import type { KillOrders, Lived } from './main.ts';
 import type { Outcome, StepId } from './steps.ts';
+import { tinyTarget } from './tiny-target.ts';
 
 /**
  * One file each in place of dozens: they start in half the time, and there are hundreds of starts. They lie as the package's
@@ -47,7 +49,9 @@ afterAll(() => rmSync(place, { recursive: true }));
 const isChosen = (name: string): boolean =>
   process.env.KILL_POINTS === 'all' || /^(crash|partition.*|attached crash)$/.test(name);
 
-const all = lives({ deployed: processes().offers, attached: attachOffers }).filter(({ name }) => isChosen(name));
+const all = lives({ deployed: offersOf(processes(), tinyTarget()), attached: attachOffers }).filter(({ name }) =>
+  isChosen(name),
+);
 
 /** Lives that one framework lives side by side: most of a short life is its start. */
 const together = 8;

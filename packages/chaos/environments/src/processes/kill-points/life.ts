@@ -1,4 +1,5 @@
-import { type Capability, type Fault, type FaultData, faultCatalogue, faultFrom } from '@qflow/chaos-core';
+import type { Capability, Fault, FaultData } from '@qflow/chaos-core';
+import { faultCatalogue, faultFrom } from '@qflow/plugin';
 
 /** How a fault breaks its contract, where it does: it throws, hangs or lies once the harm is done. */
 export type Misbehaviour = 'throws' | 'hangs' | 'lies';

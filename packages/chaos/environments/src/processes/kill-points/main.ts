@@ -5,13 +5,13 @@ import {
   type Cluster,
   type DeployRequest,
   type Fault,
-  faultFrom,
   type Healing,
   type Journal,
   RunHealing,
   recordHistory,
   type Undo,
 } from '@qflow/chaos-core';
+import { faultFrom } from '@qflow/plugin';
 import { deploy } from '../../deployment/deploy.ts';
 import { findLeftovers, recover } from '../../host/recovery.ts';
 import { openUndoJournal } from '../../host/undo-journal.ts';

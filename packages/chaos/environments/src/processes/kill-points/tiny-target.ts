@@ -1,6 +1,7 @@
 import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { LogRecord, MessageProbes, MessageRule, PreparedTarget, Target } from '@qflow/chaos-core';
+import { qflowExtension } from '@qflow/plugin';
 import { readHarmFile } from '../../host/harm-file.ts';
 import { stateOfLetter } from '../../host/identity.ts';
 import { procFiles } from '../../host/process-tables/proc-files.ts';
@@ -31,6 +32,7 @@ export function tinyTarget(): Target {
     version: '0',
     workloads: [],
     tolerance: (size) => Math.floor((size - 1) / 3),
+    extension: qflowExtension,
     prepare: async ({ size, directory = '' }) => {
       writeWhereThereIsSpace(directory, size);
       return prepare(directory);
@@ -56,7 +58,6 @@ function prepare(directory: string): PreparedTarget {
         dataDirectory,
         logFile,
         eventsFile,
-        blockDirectory,
         listens(line) {
           const [, pid] = /^listening (\d+)$/.exec(line) ?? [];
           return pid === undefined ? null : { link: { host: '127.0.0.1', port: 9 }, endpoint: endpointOf(pid) };
@@ -72,10 +73,12 @@ function prepare(directory: string): PreparedTarget {
       return { node, answered: isRunning(pidOf(endpoint)), clock };
     },
     harmOf: tinyHarm(directory),
-    strangers: {
-      executable: '/bin/sh',
-      arguments: ['-c', strangers, 'tiny-strangers', join(directory, 'node-0', 'events.jsonl')],
-      environment: {},
+    helpers: {
+      strangers: {
+        executable: '/bin/sh',
+        arguments: ['-c', strangers, 'tiny-strangers', join(directory, 'node-0', 'events.jsonl')],
+        environment: {},
+      },
     },
     messages: tinyMessages(directory),
   };

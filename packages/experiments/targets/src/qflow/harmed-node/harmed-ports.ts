@@ -1,4 +1,4 @@
-import type { Lies } from '@qflow/chaos-core';
+import type { Lies } from '@qflow/plugin';
 import type { Ports } from '@qflow/ports';
 import type { Located } from './false-ends.ts';
 import type { Deeds } from './follow-harm.ts';

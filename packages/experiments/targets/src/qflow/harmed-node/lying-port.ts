@@ -1,5 +1,5 @@
-import type { Lies, LiesTold } from '@qflow/chaos-core';
 import { messageName } from '@qflow/engine';
+import type { Lies, LiesTold } from '@qflow/plugin';
 import type { NetworkListener, NodeIndex, Ports, TrafficClass } from '@qflow/ports';
 import { drawsOf, unit } from './draws.ts';
 import { equivocation } from './equivocation.ts';

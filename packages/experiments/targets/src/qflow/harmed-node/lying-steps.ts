@@ -1,4 +1,4 @@
-import type { Lies } from '@qflow/chaos-core';
+import type { Lies } from '@qflow/plugin';
 import type { AttestableOutcome, Digest, Json, StepRun, StepRunner } from '@qflow/ports';
 import { drawsOf, unit } from './draws.ts';
 

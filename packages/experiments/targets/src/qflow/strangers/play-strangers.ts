@@ -1,5 +1,5 @@
 import { createInterface } from 'node:readline';
-import type { StrangersAnswered, StrangersOrders } from '@qflow/chaos-core';
+import type { StrangersAnswered, StrangersOrders } from '@qflow/plugin';
 import { type KnownCluster, type Petitioner, petitioner } from './petitioner.ts';
 
 /** Between two that begin. Each handshake takes a node some milliseconds of a processor that others need, too. */

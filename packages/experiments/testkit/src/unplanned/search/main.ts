@@ -1,5 +1,6 @@
-import { type Candidate, draw, Search, settingsSchema, worldsOfCorpus } from '@qflow/chaos-core';
+import { type Candidate, settingsSchema, worldsOfCorpus } from '@qflow/chaos-core';
 import { createRandom } from '@qflow/environments';
+import { draw, Search } from '@qflow/plugin';
 import { anythingAtOnce } from '@qflow/suites';
 import { qflow } from '@qflow/targets';
 import { bugsNamed, countIn } from '../arguments.ts';

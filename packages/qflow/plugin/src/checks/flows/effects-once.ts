@@ -1,4 +1,3 @@
-import { flowSteps } from '@qflow/chaos-core';
 import {
   type Checker,
   FINAL_READS,
@@ -9,6 +8,7 @@ import {
   operations,
   pass,
 } from '@qflow/checkers';
+import { flowSteps } from '../../workloads/marking-flow.ts';
 import { wrongEvents } from './received-events.ts';
 
 /**

@@ -1,5 +1,5 @@
-import { flowSteps } from '@qflow/chaos-core';
 import { type Checker, FINAL_READS, fail, inconclusive, isPhase, linesOf, operations, pass } from '@qflow/checkers';
+import { flowSteps } from '../../workloads/marking-flow.ts';
 
 /** Reads operations `start`, `pause`, `abort`, `signal` and `read` of the workload `flows`, and the phase `final-reads`. */
 export function nothingLeftUndone({ afterMs }: { readonly afterMs: number }): Checker {

@@ -1,4 +1,3 @@
-import type { Program } from '@qflow/chaos-core';
 import {
   type Checker,
   FINAL_READS,
@@ -11,6 +10,7 @@ import {
   operations,
   pass,
 } from '@qflow/checkers';
+import type { Program } from '../../workloads/programs/draw-program.ts';
 import { field } from '../field.ts';
 
 /** Clocks may be a twentieth fast or slow. */

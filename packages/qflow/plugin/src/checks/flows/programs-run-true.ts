@@ -1,5 +1,5 @@
-import type { Program } from '@qflow/chaos-core';
 import { type Checker, FINAL_READS, fail, inconclusive, linesOf, operations, pass } from '@qflow/checkers';
+import type { Program } from '../../workloads/programs/draw-program.ts';
 
 /** Reads operations `launch`, whose value lists the marks that the flow has to leave, and `read` of these marks. */
 export function programsRunTrue(): Checker {

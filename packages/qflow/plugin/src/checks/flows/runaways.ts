@@ -1,5 +1,5 @@
-import type { RunawayFlow } from '@qflow/chaos-core';
 import { type History, isDeed, isNodeEvent } from '@qflow/checkers';
+import type { RunawayFlow } from '../../controls/controls.ts';
 import { field } from '../field.ts';
 
 /** A flow that was handed in to run away, as the deed `steps.run-away` names it. */

@@ -1,5 +1,5 @@
-import { flowSteps } from '@qflow/chaos-core';
 import { type Checker, fail, inconclusive, operations, pass } from '@qflow/checkers';
+import { flowSteps } from '../../workloads/marking-flow.ts';
 
 /**
  * Each step adds the mark of its execution and its own name, which

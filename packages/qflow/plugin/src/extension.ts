@@ -1,0 +1,43 @@
+import type { Extension, Harm } from '@qflow/chaos-core';
+import { blocksDamaged } from './capabilities/blocks-damaged.ts';
+import { lying } from './capabilities/lying.ts';
+import { seatsReplaced } from './capabilities/seats-replaced.ts';
+import { stepsRunAway } from './capabilities/steps-run-away.ts';
+import { strangersKnocking } from './capabilities/strangers-knocking.ts';
+import { startControls } from './controls/start.ts';
+import { watchBareEnd } from './hooks/bare-end.ts';
+import { tellBlocks, tellCopies } from './hooks/blocks-on-disk.ts';
+import { readmitLiars } from './hooks/readmit.ts';
+import { holdOut } from './hooks/siege.ts';
+import { markCatalogue } from './marks/catalogue.ts';
+
+export const qflowCapabilities: readonly Harm[] = [
+  blocksDamaged,
+  seatsReplaced,
+  lying,
+  stepsRunAway,
+  strangersKnocking,
+];
+
+/** The parts that every Qflow target adds to a run. */
+export const qflowExtension: Extension = {
+  capabilities: qflowCapabilities,
+  start: startControls,
+  hooks: {
+    afterLoad: watchBareEnd,
+    beforeHealing: holdOut,
+    whileRecovering: readmitLiars,
+    afterIdle: tellBlocks,
+    afterResponse: tellCopies,
+  },
+  marks: markCatalogue,
+  mechanisms: {
+    'step-shed': 'refused steps beyond its bulkhead',
+    'steps-busy': 'held steps back until the sandbox had room',
+    'step-ended': 'ended a step that overran its time',
+    'retry-waiting': 'tried a failed step again, after a pause',
+    'step-reassigned': 'gave a step to another executor',
+    'documents-merged': 'took in what its peers had written meanwhile',
+    'events-caught-up': 'delivered what its peers had published meanwhile',
+  },
+};

@@ -1,0 +1,47 @@
+import type { ClusterNode, HookContext, PlannedOperation } from '@qflow/chaos-core';
+
+const LOOK_EVERY_MS = 2_000;
+const OBSERVE_WITHIN_MS = 1_000;
+/** Documents have no height to wait for, so they get this time. The check excuses nodes that still receive some. */
+const SETTLES_MS = 10_000;
+/** A node that has not caught up by then counts as stuck. */
+const FOR_GOOD_MS = 60_000;
+
+/**
+ * The end of a siege: only its lasting faults are in force, and the healthy nodes get time to catch up. Then it writes down how far each
+ * is, as node events `besieged`, and reads everything through each of them.
+ */
+export async function holdOut(run: HookContext): Promise<void> {
+  const { cluster, history, signal } = run;
+  if (run.endsWith !== 'permanent-fault') return;
+  const sick = run.unhealed().flatMap((nodes) => (nodes.length < cluster.nodes.length ? nodes : []));
+  const isHealthy = ({ name }: ClusterNode): boolean => !sick.includes(name);
+  const look = async () => (await cluster.observe(OBSERVE_WITHIN_MS)).filter(({ node }) => isHealthy(node));
+
+  let seen = await look();
+  const reached = Math.max(0, ...seen.map(({ height = 0 }) => height));
+  const isBehind = (): boolean => seen.some(({ height = 0 }) => height < reached);
+  let waitedMs = 0;
+  for (; waitedMs < (isBehind() ? FOR_GOOD_MS : SETTLES_MS); waitedMs += LOOK_EVERY_MS) {
+    await cluster.clock.sleep(LOOK_EVERY_MS, signal);
+    seen = await look();
+  }
+  for (const { node, height = 0 } of seen) {
+    const value = { height, reached, waitedMs, sick, tolerated: cluster.tolerance };
+    history.nodeEvent({ node: node.name, event: 'besieged', value, honest: true, time: cluster.clock.nowNs() });
+  }
+  // A signal would end the flows that the final reads want to find waiting.
+  const reads = run.finalReads().filter(({ f }) => f !== 'signal');
+  const healthy = cluster.nodes.filter(isHealthy);
+  const unserved = await run.read(reads, healthy);
+  await Promise.all(healthy.map((node, place) => readInTurn(run, node, unserved[place]!)));
+}
+
+/** A node may turn away part of many reads that come at once. It owes an answer to one that comes alone. */
+async function readInTurn(run: HookContext, node: ClusterNode, reads: readonly PlannedOperation[]): Promise<void> {
+  const { clock } = run.cluster;
+  const endNs = clock.nowNs() + FOR_GOOD_MS * 1e6;
+  for (const read of reads) {
+    if (clock.nowNs() < endNs) await run.read([read], [node]);
+  }
+}

@@ -1,0 +1,24 @@
+import { corePlugin, type Plugin, Registry } from '@qflow/chaos-core';
+import { qflowFaults } from './faults/catalogue.ts';
+import { drawLasting } from './generators/siege.ts';
+import { badLinks, garbling, ofAll, ofOne } from './generators/storm.ts';
+import { blocks } from './workloads/blocks.ts';
+import { broadcast } from './workloads/broadcast.ts';
+import { documents } from './workloads/documents.ts';
+import { everything } from './workloads/everything.ts';
+import { flows } from './workloads/flows.ts';
+import { locks } from './workloads/locks.ts';
+import { mixed } from './workloads/mixed.ts';
+
+export const qflowWorkloads = { blocks, broadcast, documents, everything, flows, locks, mixed } as const;
+
+/** Qflow's plugin without its target, which needs a platform. */
+export const qflowParts: Plugin = {
+  name: 'qflow',
+  faults: qflowFaults,
+  workloads: qflowWorkloads,
+  generators: { ofOne, ofAll, throughout: [garbling], catchingUp: [badLinks], permanent: [drawLasting] },
+};
+
+/** The parts that a scenario of Qflow can name. */
+export const qflowRegistry = new Registry([corePlugin, qflowParts]);
