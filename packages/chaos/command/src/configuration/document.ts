@@ -15,12 +15,13 @@ export interface ConfigurationFile {
 
 /** Reads a file; JSON is read as the YAML that it is. @throws Misuse with the line and column at which it is broken */
 export function openConfiguration(file: string, workingDirectory: string): ConfigurationFile {
-  if (!['.yaml', '.yml', '.json'].includes(extname(file))) {
+  if (!['.yaml', '.yml', '.json'].includes(extname(file).toLowerCase())) {
     throw new Misuse('--config', `--config ${file}: must be a .yaml, .yml or .json file`);
   }
 
   const lines = new LineCounter();
-  const text = textOf(file, workingDirectory);
+  // The parser knows no lone CR, and would take such a file for one long comment.
+  const text = textOf(file, workingDirectory).replace(/\r(?!\n)/g, '\n');
   const document = parseDocument(text, { lineCounter: lines, prettyErrors: false });
   const place = (offset: number): string => {
     const { line, col } = lines.linePos(offset);
@@ -38,6 +39,8 @@ export function openConfiguration(file: string, workingDirectory: string): Confi
 function inWords({ code, message, pos: [offset] }: YAMLParseError, text: string): string {
   if (text.startsWith('${', offset - 1))
     return `within { } or [ ], text with a variable must stand in quotes, as in 'Bearer \${TOKEN}'`;
+  if (/^.*\u00a0/.test(text.slice(offset)))
+    return 'this line has a no-break space (U+00A0); replace it by a plain space';
   return code === 'BLOCK_AS_IMPLICIT_KEY'
     ? `text that has ": " in it must stand in quotes, as in 'POST /{key} {"value": {value}}'`
     : message;

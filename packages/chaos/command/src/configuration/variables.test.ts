@@ -64,3 +64,8 @@ test.each(['\ufeffout: é', 'out: é'])('reads UTF-8 and UTF-16 in both byte ord
     expect(read(bytes)).toEqual({ out: 'é' });
   }
 });
+
+test('reads lines that end in CR, and names a no-break space', () => {
+  expect(read('# A comment\rseed: 5\r')).toEqual({ seed: 5 });
+  expect(() => read('out: a\nseed:\u00a05\nstrict: true\n')).toThrow('c.yaml:2:1: this line has a no-break space');
+});
