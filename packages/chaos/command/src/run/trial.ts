@@ -13,6 +13,7 @@ import {
 } from '@qflow/chaos-core';
 import type { Json } from '@qflow/checkers';
 import { NOT_UNDERSTOOD } from '@qflow/own-systems';
+import { maskLogs } from '../secrets/masked-outputs.ts';
 import type { RunRequest } from './request.ts';
 
 /** How long a system may take until it serves through every node, and then until all nodes say the same. */
@@ -38,7 +39,7 @@ export interface Trial {
  * seconds, and once, not in every experiment. It is asked what an experiment asks that fits it. @throws NotAsDescribed
  */
 export async function trial(
-  { environment, target, seed }: Pick<RunRequest, 'environment' | 'target' | 'seed'>,
+  { environment, target, seed, mask }: Pick<RunRequest, 'environment' | 'target' | 'seed' | 'mask'>,
   { workload: written, cluster: { nodes } }: Pick<Experiment, 'workload' | 'cluster'>,
   runId: string,
   signal: AbortSignal,
@@ -52,7 +53,8 @@ export async function trial(
   const history = recordHistory(() => undefined);
   const cluster = await environment
     .deploy({ target, size, seed, runId, directory, history, signal })
-    .catch((thrown) => {
+    .catch(async (thrown) => {
+      await maskLogs(directory, mask);
       throw new NotAsDescribed(thrown instanceof Error ? thrown.message : String(thrown));
     });
   try {
@@ -66,7 +68,8 @@ export async function trial(
   } finally {
     await cluster.stop();
     // Logs of a system that failed are looked at; these are not.
-    if (!signal.aborted) rmSync(directory, { recursive: true, force: true });
+    if (signal.aborted) await maskLogs(directory, mask);
+    else rmSync(directory, { recursive: true, force: true });
   }
 }
 
