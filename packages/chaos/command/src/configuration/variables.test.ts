@@ -43,6 +43,14 @@ test.each([
   expect(warnings).toEqual([]);
 });
 
+test('the commands of a fault follow the same rules', () => {
+  const drain = { inject: 'drain ${ODD}', verify: "sh -c 'drained ${N}'", undo: 'undrain' };
+
+  expect(read(JSON.stringify({ faults: { drain } })).faults).toEqual({
+    drain: { ...drain, inject: ['drain', variables.ODD], env: { N: '3' } },
+  });
+});
+
 test('an unset variable is an error, but only a warning in a command', () => {
   const warnings: string[] = [];
 

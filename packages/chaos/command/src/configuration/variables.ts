@@ -106,7 +106,7 @@ const namesIn = (text: string): readonly string[] => [...text.matchAll(reference
 
 /** `${value}` is a dollar before a placeholder. */
 const isPlaceholder = (name: string): boolean =>
-  ['key', 'value', 'expected', 'node', 'pid'].includes(name) || Object.hasOwn(placeholders, `{${name}}`);
+  ['key', 'value', 'expected', 'url', 'pid'].includes(name) || Object.hasOwn(placeholders, `{${name}}`);
 
 const isFields = (value: unknown): value is Fields =>
   typeof value === 'object' && value !== null && !Array.isArray(value);

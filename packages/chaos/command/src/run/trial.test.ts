@@ -1,7 +1,6 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { processes } from '@qflow/environments';
 import { afterAll, expect, test } from 'vitest';
 import { main } from '../command.ts';
 import { contentOf } from './trial.ts';
@@ -25,19 +24,15 @@ async function ranWith(handler: string) {
       write: PUT /{key} {value}`,
   );
   const said: string[] = [];
-  const exitCode = await main(
-    ['run', '--config', 'chaos.yaml'],
-    {
-      environment: { ...process.env, XDG_STATE_HOME: join(directory, 'state') },
-      workingDirectory: directory,
-      colors: false,
-      columns: () => undefined,
-      out: (text) => void said.push(text),
-      error: (text) => void said.push(text),
-      onSignal: () => () => undefined,
-    },
-    async () => ({ experiments: [], quickSet: [], environments: { processes }, targets: {} }),
-  );
+  const exitCode = await main(['run', '--config', 'chaos.yaml'], {
+    environment: { ...process.env, XDG_STATE_HOME: join(directory, 'state') },
+    workingDirectory: directory,
+    colors: false,
+    columns: () => undefined,
+    out: (text) => void said.push(text),
+    error: (text) => void said.push(text),
+    onSignal: () => () => undefined,
+  });
   return { exitCode, said: said.join('') };
 }
 
