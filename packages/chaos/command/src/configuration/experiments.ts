@@ -40,7 +40,7 @@ export const experimentSchema = z.strictObject({
   question: z.string().min(1).optional(),
   expectation: z.string().min(1).optional(),
   nodes: count.optional().describe('The size of the cluster, unless the target has its own. Default: 4.'),
-  workload: part('register', 'keys: 3').optional().describe('Default: register.'),
+  workload: part('register', 'keys: 3').optional().describe('Default: set if a check needs it, else register.'),
   timeline: z.array(entrySchema).min(1, 'must hold at least one fault').max(1_000),
   checks: z.array(part('completed-operations', 'atLeast: 50')).min(1, 'must hold at least one check'),
   allowsExits: z.boolean().optional().describe('A fault may make a node exit. The run then restarts it.'),
@@ -57,7 +57,7 @@ export type Placed = <Value>(path: Path, make: () => Value) => Value;
 
 /** Resolves the names in an experiment. @throws Misuse */
 export function experimentFrom(written: WrittenExperiment, registry: Registry, placed: Placed): Experiment {
-  const { name, nodes = 4, workload = 'register', allowsExits, beyondTolerance } = written;
+  const { name, nodes = 4, workload = workloadFor(written), allowsExits, beyondTolerance } = written;
   const timeline = written.timeline.map((entry, index) => {
     const [kind, options] = nameAndOptions(entry.fault);
     const data = { nodes: selectionOf(entry.nodes ?? 1), ...options, kind };
@@ -81,6 +81,9 @@ export function experimentFrom(written: WrittenExperiment, registry: Registry, p
   };
   return placed([], () => experiment(definition));
 }
+
+const workloadFor = ({ checks }: WrittenExperiment): string =>
+  checks.some((check) => ['no-lost-elements', 'set-full'].includes(nameAndOptions(check)[0])) ? 'set' : 'register';
 
 type Options = Omit<FaultData, 'kind'>;
 

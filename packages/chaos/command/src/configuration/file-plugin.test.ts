@@ -45,6 +45,7 @@ test('a fault that no experiment uses gets its own, and the plan shows its comma
   const text = await plan(await requestOf(drain!, 'faults'));
 
   expect(text).toContain('faults/drain');
+  expect(text).toContain('workload "set"');
   expect(text).toContain('drain: chaos --no-version-check run --var node={name} drain.json');
   expect(text).toContain('drain, verify: test -e {name}.drained');
   expect(text).toMatch(/undo +drain: chaos .* undrain.json/);

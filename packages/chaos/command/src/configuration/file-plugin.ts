@@ -46,7 +46,6 @@ export function withFilePlugin(
 /** A fault that no experiment of the file uses would otherwise never run. */
 const defaultExperiment = (fault: string): WrittenExperiment => ({
   name: `faults/${fault}`,
-  workload: 'set',
   timeline: [{ at: '500ms', fault }],
   checks: ['no-lost-elements'],
 });
