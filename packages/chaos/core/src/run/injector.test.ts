@@ -86,6 +86,19 @@ const scheduled = (timeline: readonly TimelineEntry[]): Schedule => ({
   })),
 });
 
+test.each([
+  [1, true],
+  [2, false],
+])('without processes to look at, %i silent nodes count against the blast radius', async (silent, isInjected) => {
+  const { cluster, injector, run } = world();
+  const observe = async () => cluster.nodes.map((node) => ({ node, answered: node.index < 7 - silent }));
+  Object.assign(cluster, { processes: undefined, observe });
+
+  await run(at(0, faulty({ inject: async () => null })));
+
+  expect(injector.records()[0]!.effective !== null).toBe(isInjected);
+});
+
 /** A fault of a test's own. */
 const faulty = (parts: Partial<Fault>): Fault => ({ ...crash({ nodes: { names: ['n2'] } }), name: 'faulty', ...parts });
 

@@ -100,6 +100,7 @@ test.each([
   [{ verify: ['true'] }, 'succeeded before the injection'],
   [{ verify: ['./missing'] }, 'could not start ./missing (ENOENT)'],
   [{ verify: ['sleep', '600'], timeoutMs: 50 }, 'timed out after 50 ms'],
+  [{ undo: ['./missing'] }, 'there is no program "./missing" for its undo'],
   [{ undo: ['rm', '{data}/flag'] }, '{data} of n1 is not known'],
 ])('injects nothing with %j', async (options, reason) => {
   await expect(injected(options)).rejects.toThrow(reason);
@@ -125,7 +126,7 @@ test('a tool that crashes while the fault should last is reported', async () => 
 test.each([
   [{ run: { executable: 'sleep', arguments: ['600'] } }, /undo timed out after 100 ms/],
   [{ verify: { executable: 'true' } }, /verify (still finds the fault|timed out)/],
-  [{ verify: { executable: './missing' } }, /verify could not start/],
+  [{ verify: { executable: 'env', arguments: ['./missing'] } }, /verify (exited with code 127|timed out)/],
 ])('%j stays open', async (programs, reason) => {
   await healing.register({ undo: 'command', timeoutMs: 100, ...programs });
 

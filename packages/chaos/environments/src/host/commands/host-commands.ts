@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import {
@@ -7,11 +8,13 @@ import {
   DEFAULT_COMMAND_TIMEOUT_MS,
   type ProgramExit,
 } from '@qflow/chaos-core';
+import { findProgram } from '../find-program.ts';
 import { noteIn } from '../journal-lines.ts';
 import { stateDirectory } from '../state-directory.ts';
+import { tagFor } from '../tags.ts';
 import { type Guard, type GuardOptions, openGuard } from './guard.ts';
 import { exitWithin, startProgram } from './program.ts';
-import { type CommandEntry, TAG_VARIABLE, tagOf, undoCommands } from './undo.ts';
+import { type CommandEntry, OWNER_VARIABLE, ownerOf, undoCommands } from './undo.ts';
 
 export interface HostCommands extends CommandHost {
   close(): Promise<void>;
@@ -54,8 +57,9 @@ export function hostCommands(options: Omit<GuardOptions, 'state'> & Partial<Guar
     const [{ mark, watchdog }, entry] = await Promise.all([guarded(), registration.written]);
     const lost = watchdog.lost();
     if (lost !== null) throw new Error(lost);
-    const environment = { ...program.environment, [TAG_VARIABLE]: tagOf(entry) };
-    const { identity, exited } = await startProgram({ ...program, environment }, mark);
+    const environment = { ...program.environment, [OWNER_VARIABLE]: ownerOf(entry) };
+    const tag = tagFor(OWNER_VARIABLE, ownerOf(entry));
+    const { identity, exited } = await startProgram({ ...program, environment }, { mark, tag });
     if (identity !== null) noteIn(entry.journal, { entry: 'started', id: entry.id, process: identity });
     let exit: ProgramExit | undefined;
     void exited.then((found) => {
@@ -72,7 +76,8 @@ export function hostCommands(options: Omit<GuardOptions, 'state'> & Partial<Guar
       await written;
     },
 
-    query: async (program, timeoutMs) => exitWithin(await startProgram(program, (await guarded()).mark), timeoutMs),
+    query: async (program, timeoutMs) =>
+      exitWithin(await startProgram(program, { mark: (await guarded()).mark }), timeoutMs),
 
     async start(program, undo) {
       const [, registration] = [...registrations].findLast(([known]) => isDeepStrictEqual(known, undo)) ?? [];
@@ -106,9 +111,17 @@ export function hostCommands(options: Omit<GuardOptions, 'state'> & Partial<Guar
   };
 }
 
-/** `recover` may run in another directory, and in a shell that lacks the run's virtual environment. */
+/**
+ * `recover` may run in another directory, and in a shell that lacks the run's virtual environment.
+ * @throws Error when the program is missing, so that no fault is injected that it could not remove
+ */
 function pinned(program: Command): Command {
   const { PATH } = process.env;
   const environment = { ...(PATH === undefined ? {} : { PATH }), ...program.environment };
-  return { ...program, directory: resolve(program.directory ?? '.'), environment };
+  const directory = resolve(program.directory ?? '.');
+  if (!existsSync(directory)) throw new Error(`there is no directory ${directory} for its undo`);
+  if (findProgram(program.executable, environment.PATH, directory) === undefined) {
+    throw new Error(`there is no program "${program.executable}" for its undo`);
+  }
+  return { ...program, directory, environment };
 }

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { Command, ProcessIdentity, ProgramExit } from '@qflow/chaos-core';
 import { endOfOutput } from '../last-words.ts';
 import { signal } from '../signals.ts';
-import { type ProcessExit, spawnProcess } from '../spawned-process.ts';
+import { type ProcessExit, type SpawnRequest, spawnProcess } from '../spawned-process.ts';
 
 export interface RunningProgram {
   /** With its process group. Null when it did not start. */
@@ -16,8 +16,11 @@ export interface RunningProgram {
 
 const TAIL_BYTES = 8_192;
 
-/** @param mark makes the program's processes end with the run */
-export async function startProgram(program: Command, mark?: string): Promise<RunningProgram> {
+/** @param labels by which the program's processes are found and ended */
+export async function startProgram(
+  program: Command,
+  labels: Pick<SpawnRequest, 'mark' | 'tag'> = {},
+): Promise<RunningProgram> {
   const { executable, arguments: words = [], environment = {}, directory } = program;
   const stderr = anonymousFile();
   try {
@@ -26,12 +29,12 @@ export async function startProgram(program: Command, mark?: string): Promise<Run
       arguments: words,
       environment,
       ...(directory === undefined ? {} : { directory }),
-      ...(mark === undefined ? {} : { mark }),
+      ...labels,
       stdio: ['ignore', 'ignore', stderr ?? 'ignore'],
     });
     return {
       identity: { ...identity, reach: 'group' },
-      exited: exited.then((exit) => exitOf(exit, endOfOutput(masked(closeAndTail(stderr), program)) || undefined)),
+      exited: exited.then((exit) => exitOf(exit, endOfOutput(masked(closeAndTail(stderr), program)))),
     };
   } catch (error) {
     closeAndTail(stderr);
@@ -53,11 +56,11 @@ export async function exitWithin({ identity, exited }: RunningProgram, timeoutMs
   return { code: null, summary: `timed out after ${timeoutMs} ms` };
 }
 
-function exitOf({ exitCode, signal: killedBy }: ProcessExit, stderr: string | undefined): ProgramExit {
+function exitOf({ exitCode, signal: killedBy }: ProcessExit, stderr: string): ProgramExit {
   const how = killedBy === null ? `exited with code ${exitCode}` : `was killed by ${killedBy}`;
   // Shells, env and sudo report a program that is missing or not executable with these two codes.
   const code = exitCode === 126 || exitCode === 127 ? null : exitCode;
-  return { code, summary: stderr === undefined ? how : `${how}: ${JSON.stringify(stderr)}` };
+  return { code, summary: stderr === '' ? how : `${how}: ${JSON.stringify(stderr)}` };
 }
 
 /** Programs quote their input in errors, and any variable or argument may be a secret. Names of options are none. */

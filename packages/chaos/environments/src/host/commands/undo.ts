@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command, CommandUndo, ProcessIdentity, ProgramExit } from '@qflow/chaos-core';
-import { identityOf, stateOf } from '../identity.ts';
+import { identityOf, membersOf } from '../identity.ts';
 import { noteIn, processesOfEntry } from '../journal-lines.ts';
-import { processesWith } from '../marked-processes.ts';
+import { processesOwnedBy } from '../marked-processes.ts';
 import { signal, untilState } from '../signals.ts';
 import { exitWithin, startProgram } from './program.ts';
 
@@ -14,11 +14,13 @@ export interface CommandEntry {
 }
 
 /** Finds the processes of an inject command that left its group, or that started just before the run was killed. */
-export const TAG_VARIABLE = 'QFLOW_CHAOS_FAULT';
-export const tagOf = ({ journal, id }: CommandEntry): string => Buffer.from(`${journal}#${id}`).toString('base64url');
+export const OWNER_VARIABLE = 'QFLOW_CHAOS_FAULT';
+export const ownerOf = ({ journal, id }: CommandEntry): string => Buffer.from(`${journal}#${id}`).toString('base64url');
 
 const POLL_MS = 100;
 const GRACE_MS = 5_000;
+/** After a failed undo, only stopped processes may still vanish: `pgrep` finds them until they are reaped. */
+const REAPED_WITHIN_MS = 1_000;
 
 /** Checked by hand: the watchdog loads no library. */
 export function isCommandUndo(value: object): value is CommandEntry['undo'] {
@@ -66,13 +68,13 @@ async function whyNotGone(entry: CommandEntry, ran: ProgramExit | null): Promise
   if (survivor !== undefined) return failure ?? `process ${survivor.pid} of the fault cannot be stopped`;
   if (verify === undefined) return failure;
 
-  const deadline = performance.now() + timeoutMs;
+  const deadline = performance.now() + (failure === null ? timeoutMs : REAPED_WITHIN_MS);
   for (;;) {
     const { code, summary } = await execute(entry, verify);
+    if (code === null) return failure ?? `verify ${summary}`;
     // `rm` and `pkill` fail when the fault is gone already. Only a plain "no" of `verify` outweighs a failed undo.
-    if (failure !== null) return code === 1 && ran?.code !== null ? null : failure;
-    if (code !== 0) return code === null ? `verify ${summary}` : null;
-    if (performance.now() >= deadline) return `verify still finds the fault ${timeoutMs} ms after the undo`;
+    if (code !== 0) return code === 1 && ran?.code !== null ? null : failure;
+    if (performance.now() >= deadline) return failure ?? `verify still finds the fault ${timeoutMs} ms after the undo`;
     await sleep(POLL_MS);
   }
 }
@@ -86,16 +88,21 @@ async function execute({ journal, id, undo }: CommandEntry, program: Command): P
   return exitWithin(running, undo.timeoutMs);
 }
 
-const processesOf = (entry: CommandEntry): readonly ProcessIdentity[] =>
-  [...processesOfEntry(entry.journal, entry.id), ...processesWith(TAG_VARIABLE, tagOf(entry))].filter(
-    (process, index, all) => stateOf(process) !== 'gone' && all.findIndex(({ pid }) => pid === process.pid) === index,
-  );
+/** Each process once: many tools skip their clean-up at a second SIGTERM. */
+function processesOf(entry: CommandEntry): readonly ProcessIdentity[] {
+  const started = processesOfEntry(entry.journal, entry.id);
+  const all = [
+    ...started.flatMap((process) => membersOf(process)),
+    ...processesOwnedBy(ownerOf(entry), OWNER_VARIABLE),
+  ];
+  return [...new Set(all.map(({ pid }) => pid))].flatMap((pid) => identityOf(pid) ?? []);
+}
 
 /** A process of another user (sudo) refuses the signal. The undo command may still end it. */
 async function stopProcesses(entry: CommandEntry, name: 'SIGTERM' | 'SIGKILL', withinMs: number): Promise<void> {
   await Promise.allSettled(
     processesOf(entry).map(async (process) => {
-      signal(process, name);
+      signal(name === 'SIGKILL' ? { ...process, reach: 'descendants' } : process, name);
       await untilState(process, ['gone'], withinMs);
     }),
   );
