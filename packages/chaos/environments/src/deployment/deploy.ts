@@ -143,6 +143,7 @@ async function layGrounds(
           ...(file === undefined ? [] : [journal.register({ undo: 'lift', on: node.name, process, file })]),
         ]);
       },
+      register: journal.register,
       uncared: () => watchdog.lost(),
       wrap: (program) => network.wrap(index, program),
       onListening(listening) {

@@ -6,6 +6,7 @@ import {
   type Observation,
   type ProcessIdentity,
   type ProcessState,
+  type Undo,
 } from '@qflow/chaos-core';
 import { followOutput } from '../host/last-words.ts';
 import { NodeIsUp } from '../host/refusals.ts';
@@ -42,6 +43,7 @@ export interface NodeProcessOptions {
   readonly logPath: string;
   /** Takes every incarnation before `start` resolves. */
   registerEnd(instance: StartedInstance): Promise<void>;
+  register(undo: Undo): Promise<void>;
   /** Why nobody would end a process that is started now, or null. */
   uncared(): string | null;
   /** How its program is started where its network is. */
@@ -60,6 +62,9 @@ interface NodeExit extends ProcessExit {
   readonly unexpected?: string;
 }
 
+/** `pg_ctl start` stays beside its daemon for at least 100 ms. */
+const straysEveryMs = 80;
+
 export function nodeProcess(options: NodeProcessOptions): NodeProcess {
   const { node, specification, runtime, logPath, startsWithinMs } = options;
   let latest: Instance | null = null;
@@ -72,6 +77,7 @@ export function nodeProcess(options: NodeProcessOptions): NodeProcess {
       throw new NodeIsUp(node, state());
     }
     await ended;
+    await latest?.released();
     const output = followOutput([`${logPath}.err`, `${logPath}.out`]);
     const address = addressIn(specification);
     const started = await runtime.start({ node, command: commandOf(options), logPath, onOutput: address.read });
@@ -87,16 +93,24 @@ export function nodeProcess(options: NodeProcessOptions): NodeProcess {
     lastEndpoint = null;
     runs();
     ended = reportExit(started, output);
+    const registerStrays = () => Promise.all(started.strays().map(options.register));
+    // A node that announces its address on its output stays in the foreground, and is spared the scans.
+    const following =
+      specification.listening && setInterval(() => void registerStrays().catch(() => undefined), straysEveryMs);
     try {
       await options.registerEnd(started);
       const attempt = { node, beganMs: performance.now(), startsWithinMs, exit: () => exit, output };
-      lastEndpoint = await readyEndpoint(attempt, address.found);
+      const endpoint = await readyEndpoint(attempt, address.found);
+      await registerStrays();
+      lastEndpoint = endpoint;
     } catch (error) {
       // A start that the run itself has ended is no failure of the node.
       const isInterrupted = started.isEndRequested();
       await started.signal('SIGKILL');
       const how = describeExit(await ended);
       throw isInterrupted ? new NodeDidNotStart(node, how) : error;
+    } finally {
+      clearInterval(following);
     }
   }
 
@@ -105,6 +119,10 @@ export function nodeProcess(options: NodeProcessOptions): NodeProcess {
     const endpoint = await options.onListening(found()!);
     if (specification.listening !== undefined) {
       await untilStarted(attempt, `answer at ${specification.listening.endpoint}`, () => options.observe(endpoint));
+    }
+    if (state() === 'gone' && (await options.observe(endpoint)).answered) {
+      const why = `it ended, yet a process out of reach answers at ${found()!.endpoint}`;
+      throw new NodeDidNotStart(node, `${why}; stop that process, and start the server in the foreground`);
     }
     return endpoint;
   }

@@ -41,6 +41,8 @@ export interface Instance {
   until(state: ProcessState): Promise<void>;
   /** Whether `signal` or `killAll` has told it to end. Any other exit is its own. */
   isEndRequested(): boolean;
+  /** After its end: resolves once a successor cannot take it for alive any more. */
+  released(): Promise<void>;
   /** Stops and resumes it in quick turns, to slow it down. */
   turns(): SlowedProcess;
 }
@@ -48,6 +50,8 @@ export interface Instance {
 export interface StartedInstance extends Instance {
   /** Ends it without the framework: for the journal. */
   readonly undo: Undo;
+  /** Further undos, each given once, for new processes that `undo` would miss. To be polled while the node starts. */
+  strays(): readonly Undo[];
   /** Resolves once its last process has ended and its logs are complete. Never rejects. */
   readonly exited: Promise<ProcessExit>;
 }

@@ -7,6 +7,7 @@ import { processesOwnedBy } from './marked-processes.ts';
 import { processTable } from './process-tables/of-this-machine.ts';
 import { type Recipe, readRecipe, wrappedCommand } from './restart/recipe.ts';
 import { openOutputs, readPidFile, writePidFile } from './restart/service-files.ts';
+import { untilReaped } from './signals.ts';
 import { listenerAmong } from './sockets.ts';
 import { describeExit, inherited, type SpawnedProcess, spawnProcess } from './spawned-process.ts';
 import { tagFor } from './tags.ts';
@@ -39,6 +40,7 @@ const treeOf = (root: ProcessIdentity, key: string): ProcessIdentity => ({
 export async function launchAgain(launch: Launch): Promise<boolean> {
   if (!isOfThisBoot(launch.process) || stateOf(launch.process) !== 'gone') return false;
   const recipe = recipeOf(launch);
+  await untilReaped([launch.process]);
   const standing = standingFor(launch);
   if (standing !== null) {
     // The framework may have died between the start and the pid file.

@@ -3,7 +3,7 @@ import { identityIn, identityOf, stateOf } from './identity.ts';
 import { frameworkVariable, markVariable } from './marks.ts';
 import { processTable } from './process-tables/of-this-machine.ts';
 import { isLiving, oldestFirst } from './process-tree.ts';
-import { limitTagOf, tagPrefixOf } from './tags.ts';
+import { kernelTagOf, tagPrefixOf } from './tags.ts';
 
 /**
  * The living processes that carry this mark, in their environment or as a tag. Finds those too that no journal names: started just
@@ -17,7 +17,7 @@ export function processesOwnedBy(owner: string, variable: string): readonly Proc
   const prefix = tagPrefixOf(variable, owner);
   return processTable
     .all()
-    .filter((view) => isLiving(view) && (named.has(view.pid) || limitTagOf(view.pid)?.startsWith(prefix)))
+    .filter((view) => isLiving(view) && (named.has(view.pid) || kernelTagOf(view.pid)?.startsWith(prefix)))
     .sort(oldestFirst)
     .flatMap(({ pid }) => identityOf(pid) ?? []);
 }

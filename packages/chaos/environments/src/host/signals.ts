@@ -1,6 +1,7 @@
 import type { ProcessIdentity, ProcessState } from '@qflow/chaos-core';
 import { isAnyStopped, isOfThisBoot, membersOf, stateOf } from './identity.ts';
 import type { KernelView } from './process-table.ts';
+import { processTable } from './process-tables/of-this-machine.ts';
 import { knownMembers } from './process-tree.ts';
 
 export type ProcessSignal = 'SIGKILL' | 'SIGTERM' | 'SIGSTOP' | 'SIGCONT';
@@ -76,6 +77,16 @@ export const untilState = (
   wanted: readonly ProcessState[],
   withinMs: number,
 ): Promise<void> => until(() => wanted.includes(stateOf(identity)), identity, wanted.join(' or '), withinMs);
+
+/** Some containers have no init that reaps orphans. */
+const reapedWithinMs = 3_000;
+
+/** Waits a while for zombies to go. A server that checks the pid in its lock file, as PostgreSQL does, takes a zombie for alive. */
+export async function untilReaped(ended: readonly Pick<ProcessIdentity, 'pid' | 'startTime'>[]): Promise<void> {
+  const deadline = performance.now() + reapedWithinMs;
+  const isListed = (): boolean => ended.some(({ pid, startTime }) => processTable.view(pid)?.startTime === startTime);
+  while (isListed() && performance.now() < deadline) await new Promise((resolve) => setTimeout(resolve, pollMs));
+}
 
 async function until(holds: () => boolean, identity: ProcessIdentity, wanted: string, withinMs: number): Promise<void> {
   const deadline = performance.now() + withinMs;

@@ -1,9 +1,10 @@
 import { type ChildProcess, type SpawnOptions, spawn } from 'node:child_process';
+import { closeSync } from 'node:fs';
 import type { ProcessIdentity } from '@qflow/chaos-core';
 import { findProgram } from './find-program.ts';
 import { identityOf, identityText } from './identity.ts';
 import { frameworkVariable, markVariable } from './marks.ts';
-import { tagVariable, tagWrapper } from './tags.ts';
+import { openTag, tagVariable, tagWrapper } from './tags.ts';
 
 /** A process that the framework started. */
 export interface SpawnedProcess {
@@ -59,8 +60,11 @@ export const coverageOptions = 'QFLOW_CHAOS_COVERAGE_OPTIONS';
  */
 export async function spawnProcess(request: SpawnRequest): Promise<SpawnedProcess> {
   const [executable = '', ...words] = [...wrapperOf(request), request.executable, ...request.arguments];
+  const { stdio, tag } = request;
+  const standard = typeof stdio === 'string' ? [stdio, stdio, stdio] : stdio;
+  const tagged = tag === undefined ? [] : openTag(tag);
   const child = spawn(executable, words, {
-    stdio: request.stdio,
+    stdio: [...standard, ...tagged],
     detached: true,
     ...(request.directory === undefined ? {} : { cwd: request.directory }),
     env: {
@@ -76,6 +80,7 @@ export async function spawnProcess(request: SpawnRequest): Promise<SpawnedProces
           }),
     },
   });
+  for (const descriptor of tagged) closeSync(descriptor);
   const exited = new Promise<ProcessExit>((resolve) => {
     child.once('exit', (exitCode, signal) => resolve({ exitCode, signal }));
   });

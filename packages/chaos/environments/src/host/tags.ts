@@ -1,11 +1,16 @@
-import { createHash } from 'node:crypto';
+import { createHash, randomUUID } from 'node:crypto';
+import { constants, openSync, readlinkSync, unlinkSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { findProgram } from './find-program.ts';
 import { limitsOf } from './limits.ts';
 import { processTable } from './process-tables/of-this-machine.ts';
 
-// A tag is a number that all descendants of a process inherit. A daemon leaves its parent, group and session, and a process title
-// overwrites the variables that the kernel shows. Resource limits survive all that, so the tag is the soft RLIMIT_LOCKS, which Linux
-// has not enforced since 2.4.25 (getrlimit(2)). A variable carries it too: `su` resets limits, and macOS has no such limit.
+// A tag is a number that all descendants of a process inherit, even a daemon that leaves its parent, group and session. It has three
+// carriers, since each can get lost:
+// - the soft RLIMIT_LOCKS, which Linux has not enforced since 2.4.25 (getrlimit(2)); `su` resets it
+// - the name of a deleted file that is open as descriptor 3; some daemons close it
+// - a variable, the only carrier on macOS; a process title overwrites it
 
 export const tagVariable = 'QFLOW_CHAOS_TAG';
 
@@ -18,10 +23,31 @@ export const tagPrefixOf = (variable: string, owner: string): string =>
 export const tagFor = (variable: string, owner: string, serial = 0): string =>
   tagPrefixOf(variable, owner) + String(serial % 10 ** serialDigits).padStart(serialDigits, '0');
 
-/** The tag in the limits of a process, of whichever user. */
-export const limitTagOf = (pid: number): string | undefined => /^\d{18}$/.exec(lockLimitOf(pid).soft)?.[0];
+/** The tag in the limits or the descriptor of a process. */
+export const kernelTagOf = (pid: number): string | undefined =>
+  /^\d{18}$/.exec(lockLimitOf(pid).soft)?.[0] ?? descriptorTagOf(pid);
 
-export const tagOf = (pid: number): string | undefined => limitTagOf(pid) ?? processTable.variableOf(pid, tagVariable);
+function descriptorTagOf(pid: number): string | undefined {
+  try {
+    return /\/qflow-chaos-tag-(\d{18})-/.exec(readlinkSync(`/proc/${pid}/fd/3`))?.[1];
+  } catch {
+    return undefined;
+  }
+}
+
+/** The descriptor to pass on as number 3, which the caller closes. None where no temporary file can be made. */
+export function openTag(tag: string): readonly number[] {
+  const path = join(tmpdir(), `qflow-chaos-tag-${tag}-${randomUUID()}`);
+  try {
+    const descriptor = openSync(path, constants.O_RDONLY | constants.O_CREAT | constants.O_EXCL, 0o400);
+    unlinkSync(path);
+    return [descriptor];
+  } catch {
+    return [];
+  }
+}
+
+export const tagOf = (pid: number): string | undefined => kernelTagOf(pid) ?? processTable.variableOf(pid, tagVariable);
 
 /** Words before a command that tag its limits, and keep its pid. Empty where the machine cannot do that. */
 export function tagWrapper(tag: string): readonly string[] {

@@ -34,7 +34,7 @@ function run(habit: string, fault: typeof crash, { allowsExits = false, servedBy
       question: 'Does a node come back?',
       expectation: 'It does.',
       cluster: { nodes: 2 },
-      workload: register({ keys: 1, ratePerSecond: 50 }),
+      workload: register({ keys: 1, ratePerSecond: 50, mix: { read: 0.5, write: 0.5, cas: 0 } }),
       baselineMs: 500,
       harmMs: 1_500,
       timeline: [at(0, fault({ nodes: { names: ['n1'] } }), { lastsMs: 100 })],

@@ -1,6 +1,6 @@
 import type { ProcessIdentity } from '@qflow/chaos-core';
-import { stateOf } from '../../host/identity.ts';
-import { resume, signal, signalKnown, untilState } from '../../host/signals.ts';
+import { membersOf, stateOf } from '../../host/identity.ts';
+import { resume, signal, signalKnown, untilReaped, untilState } from '../../host/signals.ts';
 import type { Instance } from '../runtime.ts';
 
 const withinMs = 10_000;
@@ -8,16 +8,20 @@ const withinMs = 10_000;
 /** A process of this machine with its descendants, whoever started it. */
 export function processInstance(identity: ProcessIdentity): Instance {
   let isEndRequested = false;
+  let ended: Parameters<typeof untilReaped>[0] = [identity];
   return {
     identity,
     state: () => stateOf(identity),
     isEndRequested: () => isEndRequested,
+    released: () => untilReaped(ended),
 
     async signal(name) {
       // A scan for descendants takes milliseconds. The other victims of the same fault get their turn to stop before it.
       if (name === 'SIGKILL' || name === 'SIGSTOP') await Promise.resolve(signalKnown(identity, 'SIGSTOP'));
+      const ends = name === 'SIGKILL' || name === 'SIGTERM';
+      if (ends) ended = [...ended, ...membersOf(identity)];
       const isSent = signal(identity, name);
-      isEndRequested ||= isSent && (name === 'SIGKILL' || name === 'SIGTERM');
+      isEndRequested ||= isSent && ends;
       return isSent;
     },
 

@@ -35,7 +35,8 @@ async function started(script: string) {
 describe('the process runtime', needs(tagWrapper('1').length > 0, 'prlimit: apt-get install util-linux'), () => {
   test.each([
     ['a child in a session of its own', `setsid ${workerCommand} & wait`],
-    ['a daemon', daemon],
+    ['a daemon that closes its descriptors', `${daemon} 3<&-`],
+    ['a daemon whose limits were reset', `prlimit --locks=unlimited ${daemon}`],
     ['a daemon beside its launcher', `${daemon}; sleep 120`],
   ])('pauses, resumes and kills %s, and spares that of another node', async (_, script) => {
     const [{ instance, worker }, other] = await Promise.all([started(script), started(script)]);
@@ -68,6 +69,18 @@ describe('the process runtime', needs(tagWrapper('1').length > 0, 'prlimit: apt-
 
     expect(await instance.exited).toEqual({ exitCode: 3, signal: null });
     expect([instance.isEndRequested(), stateOf(worker)]).toEqual([false, 'gone']);
+  });
+
+  test('keeps a process without any tag that it has seen beside its parent', async () => {
+    const script = `trap 'exit 0' USR1; prlimit --locks=unlimited setsid ${workerCommand} 3<&- & wait`;
+    const { instance, worker } = await started(script);
+    expect(instance.strays()).toMatchObject([{ undo: 'processes.end', process: worker }]);
+    process.kill(instance.identity.pid, 'SIGUSR1');
+    await expect.poll(() => identityOf(instance.identity.pid)).toBeNull();
+
+    await instance.signal('SIGKILL');
+    await instance.exited;
+    expect(stateOf(worker)).toBe('gone');
   });
 
   test('finds and kills a daemon by the mark alone', async () => {

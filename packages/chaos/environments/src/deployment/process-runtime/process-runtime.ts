@@ -1,12 +1,13 @@
 import { closeSync, createWriteStream, openSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { stateOf } from '../../host/identity.ts';
+import type { ProcessIdentity, Undo } from '@qflow/chaos-core';
+import { membersOf, stateOf } from '../../host/identity.ts';
 import { processesMarked } from '../../host/marked-processes.ts';
 import { markVariable } from '../../host/marks.ts';
 import { giveWay, niceOf } from '../../host/scheduling/give-way.ts';
 import { signal } from '../../host/signals.ts';
 import { type ProcessExit, type SpawnedProcess, spawnProcess } from '../../host/spawned-process.ts';
-import { tagFor } from '../../host/tags.ts';
+import { tagFor, tagOf } from '../../host/tags.ts';
 import type { Instance, OpenRuntime, StartRequest } from '../runtime.ts';
 import { processInstance } from './instance.ts';
 
@@ -32,7 +33,12 @@ export const processRuntime: OpenRuntime = ({ mark, size }) => {
         await Promise.race([logged, sleep(flushWithinMs, undefined, { ref: false })]);
         return exit;
       });
-      return { ...instance, undo: { undo: 'processes.end', process: instance.identity }, exited };
+      return {
+        ...instance,
+        undo: { undo: 'processes.end', process: instance.identity },
+        strays: straysOf(instance.identity),
+        exited,
+      };
     },
 
     async killAll() {
@@ -51,6 +57,19 @@ export const processRuntime: OpenRuntime = ({ mark, size }) => {
       })),
   };
 };
+
+/** `sudo` drops every carrier of the tag. A daemon behind it is known only if a scan sees it beside its parent. */
+function straysOf(tree: ProcessIdentity): () => readonly Undo[] {
+  const seen = new Set([tree.pid]);
+  return () => {
+    const strays = membersOf(tree).filter(({ pid }) => !seen.has(pid) && tagOf(pid) !== tree.tag);
+    for (const { pid } of strays) seen.add(pid);
+    return strays.map(({ pid, startTime }) => ({
+      undo: 'processes.end',
+      process: { pid, startTime, bootId: tree.bootId, reach: 'descendants' },
+    }));
+  };
+}
 
 async function spawnNode({ command, logPath }: StartRequest, mark: string, tag: string): Promise<SpawnedProcess> {
   const errors = openSync(`${logPath}.err`, 'a', 0o600);

@@ -12,6 +12,7 @@ import type { NodeProcess } from '../../deployment/node-process.ts';
 import { untilStarted } from '../../deployment/node-start.ts';
 import { processInstance } from '../../deployment/process-runtime/instance.ts';
 import type { SafetyNet } from '../../deployment/safety-net.ts';
+import { membersOf } from '../../host/identity.ts';
 import { followOutput } from '../../host/last-words.ts';
 import { type Launch, settle, standingFor, startService } from '../../host/launch.ts';
 import type { Recipe } from '../../host/restart/recipe.ts';
@@ -92,6 +93,7 @@ export async function attachedNode(options: AttachedNodeOptions): Promise<Attach
       if (restart === null) throw new NodeDidNotStart(node, String(refusal));
       const { recipe, undo } = restart;
       isReady = false;
+      await instance.released();
       exit = unknownExit;
       output = followOutput(logsOf(recipe));
       instance = processInstance(standingFor(undo) ?? (await launch(recipe, undo.key)));
@@ -99,7 +101,11 @@ export async function attachedNode(options: AttachedNodeOptions): Promise<Attach
       runs();
       try {
         const attempt = { node, beganMs: performance.now(), startsWithinMs, exit: watchExit(), output };
-        await untilStarted(attempt, 'answer', options.observe);
+        await untilStarted(attempt, 'answer', () => {
+          // A daemon behind `sudo` has no tag, and is known only if a scan sees it beside its parent.
+          membersOf(instance.identity);
+          return options.observe();
+        });
         isReady = true;
       } finally {
         // A late service gets its pid file too.
