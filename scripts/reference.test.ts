@@ -1,9 +1,11 @@
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { checksPage } from './reference/checks.ts';
 import { exitCodesPage } from './reference/exit-codes.ts';
 import { experimentsPage } from './reference/experiments.ts';
 import { faultsPage } from './reference/faults.ts';
+import { libraryPage } from './reference/library.ts';
 import { settingsPage } from './reference/settings.ts';
 import { root } from './workspaces.ts';
 
@@ -11,6 +13,7 @@ const pages = {
   experiments: experimentsPage,
   faults: faultsPage,
   checks: checksPage,
+  library: libraryPage,
   settings: settingsPage,
   'exit-codes': exitCodesPage,
 };
@@ -21,3 +24,10 @@ test.each(Object.entries(pages))(
     await expect(print()).toMatchFileSnapshot(join(root, 'docs/testing/reference', `${name}.md`));
   },
 );
+
+test('every pinned export is in the reference', () => {
+  const names = readFileSync(join(root, 'packages/chaos/command/exports.txt'), 'utf8').trim().split('\n');
+  const printed = libraryPage();
+
+  expect(names.filter((name) => !printed.includes(`\`${name}\``))).toEqual([]);
+});

@@ -24,7 +24,8 @@ const flagOf: Readonly<Record<string, string>> = { environment: '`--env`', exper
 /** Values that the schema leaves to others to check. */
 const valuesOf: Readonly<Record<string, string>> = {
   duration: 'a time such as 90s; a bare number counts milliseconds',
-  environment: 'processes, namespaces or simulation',
+  environment: 'processes, namespaces, simulation, or one of a plugin',
+  plugins: 'a list of files and packages; see [plugins](../plugins.md)',
   experiments: 'a list of suites and experiments',
   report: 'a list of html, junit, markdown, csv',
   target: 'a name, a file, or a description',

@@ -29,6 +29,21 @@ export const checksIn = (folder: string) =>
     })),
   );
 
+const declared = /\/\*\*((?:(?!\*\/)[\s\S])*)\*\/\nexport (?:async function|function|const|class) (\w+)/g;
+const summaries = new Map<string, ReadonlyMap<string, string>>();
+
+/** The first sentence of the comment above each exported value of a workspace package. */
+export function summariesOf(workspace: string): ReadonlyMap<string, string> {
+  if (!summaries.has(workspace)) {
+    const found = sourcesIn(join('../node_modules', workspace, 'src')).flatMap((text) => [...text.matchAll(declared)]);
+    summaries.set(
+      workspace,
+      new Map(found.map(([, comment = '', name = '']) => [name, firstParagraph(comment).split(/(?<=\.) /)[0]!])),
+    );
+  }
+  return summaries.get(workspace)!;
+}
+
 function sourcesIn(folder: string): readonly string[] {
   const directory = join(root, 'packages', folder);
   return readdirSync(directory, { recursive: true, encoding: 'utf8' })

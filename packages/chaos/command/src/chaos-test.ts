@@ -3,8 +3,8 @@ import { join, resolve } from 'node:path';
 import { type ChaosTestResults, categoriesOf, type EnvironmentName, type Experiment } from '@qflow/chaos-core';
 import { exportedSystem, type OwnSystem } from '@qflow/own-systems';
 import { catalogues } from './catalogues.ts';
-import type { Io } from './io.ts';
-import { overridden } from './plugins/overridden.ts';
+import { quietIo } from './library/quiet-io.ts';
+import { CALLER, overridden } from './plugins/overridden.ts';
 
 export interface ChaosTestOptions {
   /** A configuration file (`chaos.yaml`), a module, the name of a target, or the system itself. */
@@ -41,7 +41,7 @@ export function chaosTest(options: ChaosTestOptions): (context?: TestContext) =>
       out,
     };
     const names = experiments.map((one) => (typeof one === 'string' ? one : one.name));
-    const code = await run(names, flags, collecting(said), await cataloguesWith(options));
+    const code = await run(names, flags, quietIo(said), await cataloguesWith(options));
 
     const results = resultsIn(out);
     if (results === undefined) throw new Error(said.join('').trim() || `the run ended with exit code ${code}`);
@@ -72,18 +72,8 @@ async function cataloguesWith({ target, experiments = [] }: ChaosTestOptions) {
   const given = experiments.filter((one) => typeof one !== 'string');
   const system = typeof target === 'string' ? undefined : await exportedSystem({ default: target });
   const targets = system === undefined ? {} : { [own]: () => system };
-  return { ...known, registry: overridden(known.registry, { name: 'chaosTest', experiments: given, targets }) };
+  return { ...known, registry: overridden(known.registry, { name: CALLER, experiments: given, targets }) };
 }
-
-const collecting = (said: string[]): Io => ({
-  environment: process.env,
-  workingDirectory: process.cwd(),
-  colors: false,
-  out: () => undefined,
-  error: (text) => void said.push(text),
-  columns: () => undefined,
-  onSignal: () => () => undefined,
-});
 
 function resultsIn(out: string): ChaosTestResults | undefined {
   try {

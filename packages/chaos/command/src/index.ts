@@ -2,9 +2,19 @@
 
 // Running experiments
 
-export { ChaosTestRunner, ChaosTestSuite, Misuse, memoryPlace, settingsSchema } from '@qflow/chaos-core';
+export { Misuse, memoryPlace, settingsSchema } from '@qflow/chaos-core';
 export { experimentCatalogue, quickSet } from '@qflow/suites';
 export { type ChaosTestOptions, chaosTest } from './chaos-test.ts';
+export type { ChaosOptions } from './library/options.ts';
+export { ChaosTestRunner, type RunnerResult } from './library/runner.ts';
+export {
+  ByzantineNodeTests,
+  ChaosTestSuite,
+  DistributedSystemChaosTests,
+  NetworkPartitionTests,
+  NodeFailureTests,
+  ResourceExhaustionTests,
+} from './library/suite.ts';
 
 // Writing an experiment
 

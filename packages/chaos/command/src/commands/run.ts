@@ -1,4 +1,3 @@
-import { randomBytes } from 'node:crypto';
 import { dirname, join } from 'node:path';
 import {
   type ChaosTestConfig,
@@ -31,6 +30,7 @@ import { notRunLine } from '../run/not-run.ts';
 import { plan } from '../run/plan.ts';
 import type { RunRequest } from '../run/request.ts';
 import { type RunDirectory, runDirectory, shownPath } from '../run/run-directory.ts';
+import { newRunId } from '../run/run-id.ts';
 import { runPlace } from '../run/run-place.ts';
 import { NotAsDescribed, trial } from '../run/trial.ts';
 import { unwritten } from '../run/unwritten.ts';
@@ -48,7 +48,11 @@ const runsCompared = 60;
 
 /** Runs the experiments and writes what came of them. Resolves with the exit code. @throws Misuse before anything is started */
 export async function run(names: readonly string[], flags: RunFlags, io: Io, catalogues: Catalogues): Promise<number> {
-  const asked = await requestFor(names, flags, io, catalogues);
+  return runResolved(await requestFor(names, flags, io, catalogues), flags, io);
+}
+
+/** The same for a request that is already resolved. */
+export async function runResolved(asked: RunRequest, flags: RunFlags, io: Io): Promise<number> {
   try {
     return await runRequest(asked, flags, maskedIo(io, asked.mask));
   } catch (thrown) {
@@ -58,7 +62,7 @@ export async function run(names: readonly string[], flags: RunFlags, io: Io, cat
 
 async function runRequest(asked: RunRequest, flags: RunFlags, io: Io): Promise<number> {
   for (const warning of asked.warnings) io.error(`${warning}\n`);
-  const runId = newRunId();
+  const runId = asked.runId ?? newRunId();
   const directory = runDirectory(asked.out ?? join('results', runId), io.workingDirectory);
   if (flags.dryRun === true) {
     io.out(await plan(asked));
@@ -250,9 +254,3 @@ const whereOf = (path: string, files: readonly ReportFile[], workingDirectory: s
     .map(({ name }) => shownPath(join(path, name), workingDirectory))
     .reverse()
     .join(', ');
-
-/** Sorts by time, and is no other run's. */
-function newRunId(): string {
-  const now = new Date().toISOString().replace(/[-:]/g, '').replace('T', '-').slice(0, 15);
-  return `${now}-${randomBytes(3).toString('hex')}`;
-}

@@ -1,16 +1,50 @@
-import type { Plugin, Reporter, System, Target } from '@qflow/chaos-core';
+import { runInNewContext } from 'node:vm';
+import { type Environment, Misuse, type Plugin, type Reporter, type System, type Target } from '@qflow/chaos-core';
 import { PLUGIN_TIMEOUT_MS, withTimeout } from './timeout.ts';
 
 type Warn = (line: string) => void;
 
-/** A user's plugin, made safe to run: its reporters cannot break a run, and its targets get the trial that every system gets. */
+const late = `it did not finish within ${PLUGIN_TIMEOUT_MS / 1_000} s`;
+const causeOf = (thrown: unknown) => (thrown instanceof Error ? thrown.message : String(thrown)).split('\n')[0];
+
+/** A user's plugin, made safe to run: its hooks cannot hang or break a run, and its targets get the trial of every system. */
 export function guarded(plugin: Plugin, warn: Warn = (line) => void process.stderr.write(`${line}\n`)): Plugin {
-  const { name, reporters = [], targets = {} } = plugin;
+  const { name, reporters = [], targets = {}, environments = {} } = plugin;
   return {
     ...plugin,
     reporters: reporters.map((reporter) => isolated(reporter, name, warn)),
-    targets: Object.fromEntries(Object.entries(targets).map(([key, make]) => [key, () => systemOf(make())])),
+    targets: bounded(targets, systemOf),
+    environments: bounded(environments, (environment) => withBoundedProbe(environment, name)),
   };
+}
+
+/** Only a script's timeout can end a function that loops. */
+const bounded = <Part>(factories: Readonly<Record<string, () => Part>>, wrap: (part: Part) => Part) =>
+  Object.fromEntries(
+    Object.entries(factories).map(([key, make]) => [
+      key,
+      () => wrap(runInNewContext('make()', { make }, { timeout: PLUGIN_TIMEOUT_MS })),
+    ]),
+  );
+
+/** `unfit` runs before an experiment, where no other bound applies. */
+function withBoundedProbe(environment: Environment, plugin: string): Environment {
+  // The registry refuses a malformed one.
+  if (typeof environment?.unfit !== 'function') return environment;
+  const unfit = (target: Target) =>
+    withTimeout(() => environment.unfit(target), late).catch((thrown) => {
+      throw new Misuse(plugin, `environment "${environment.name}" of plugin "${plugin}": unfit(): ${causeOf(thrown)}`);
+    });
+  // A copy would lose the methods and private fields of a class instance.
+  return new Proxy(
+    { ...environment },
+    {
+      get(_, key) {
+        const member: unknown = key === 'unfit' ? unfit : Reflect.get(environment, key);
+        return typeof member === 'function' ? member.bind(environment) : member;
+      },
+    },
+  );
 }
 
 const systemOf = (made: Target | System): System =>
@@ -23,12 +57,10 @@ function isolated(reporter: Reporter, plugin: string, warn: Warn): Reporter {
     try {
       await call();
     } catch (thrown) {
-      const [cause] = (thrown instanceof Error ? thrown.message : String(thrown)).split('\n');
-      if (!hasWarned) warn(`Warning: reporter "${reporter.name}" of plugin "${plugin}" failed: ${cause}`);
+      if (!hasWarned) warn(`Warning: reporter "${reporter.name}" of plugin "${plugin}" failed: ${causeOf(thrown)}`);
       hasWarned = true;
     }
   };
-  const late = `it did not finish within ${PLUGIN_TIMEOUT_MS / 1_000} s`;
   return {
     name: reporter.name,
     onProgress: (progress) => void attempt(() => reporter.onProgress?.(progress)),

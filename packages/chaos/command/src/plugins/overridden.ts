@@ -1,5 +1,8 @@
 import { type Plugin, Registry } from '@qflow/chaos-core';
 
+/** The name of the plugin that holds the experiments which a program passes as values. */
+export const CALLER = 'options';
+
 type Override = Pick<Plugin, 'name' | 'experiments' | 'targets' | 'environments'>;
 
 /** A registry in which these parts replace those of the same name: for values that a caller hands over on purpose. */

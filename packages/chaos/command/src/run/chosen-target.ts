@@ -1,5 +1,5 @@
 import { dirname, resolve } from 'node:path';
-import { type Experiment, Misuse, type Target } from '@qflow/chaos-core';
+import { type Experiment, Misuse, type Registry, type Target } from '@qflow/chaos-core';
 import { experimentsOf, exportedSystem, type OwnSystem, writtenSystem, writtenSystemSchema } from '@qflow/own-systems';
 import type { Catalogues, TargetModule } from '../catalogues.ts';
 import { openConfiguration } from '../configuration/document.ts';
@@ -8,6 +8,8 @@ import type { RunFlags } from '../flags.ts';
 import type { Io } from '../io.ts';
 import { exportsOf, isModule } from '../module/load.ts';
 import { suggestion } from '../nearest.ts';
+import { CALLER } from '../plugins/overridden.ts';
+import { suitesPlugin } from '../plugins/suites.ts';
 import { targetFlags } from '../runs/replay-command.ts';
 import { shellWord } from '../runs/shell-word.ts';
 
@@ -27,6 +29,8 @@ export interface ChosenTarget {
   readonly module?: TargetModule;
 }
 
+export const defaultTarget = 'qflow';
+
 /** Flag over file over Qflow. @throws Misuse */
 export async function chosenTarget(
   flags: Pick<RunFlags, 'target' | 'config'>,
@@ -35,7 +39,7 @@ export async function chosenTarget(
   catalogues: Catalogues,
 ): Promise<ChosenTarget> {
   const { targets } = catalogues.registry;
-  const said = flags.target ?? file.target ?? 'qflow';
+  const said = flags.target ?? file.target ?? defaultTarget;
   const { config = '' } = flags;
   const isInFile = flags.target === undefined && file.target !== undefined;
   // Paths in a file start where it lies.
@@ -97,6 +101,7 @@ function own(
 ): ChosenTarget {
   const { target } = system;
   const experiments = experimentsOf(system, registry.experiments.all);
+  refuseRepeated(experiments, registry, target);
   const quick = [...quickSet.map((one) => one.name), 'nodes/acknowledged-writes'];
   return {
     target,
@@ -106,4 +111,17 @@ function own(
     replayFlags,
     own: system,
   };
+}
+
+/** A target brings experiments that the registry does not hold. Modules of earlier releases may repeat a built-in name. */
+function refuseRepeated(experiments: readonly Experiment[], registry: Registry, target: Target): void {
+  const names = experiments.map(({ name }) => name);
+  for (const name of names.filter((one, index) => names.indexOf(one) !== index)) {
+    const plugin = registry.experiments.pluginOf(name);
+    if (plugin === undefined || plugin === suitesPlugin.name || plugin === CALLER) continue;
+    throw new Misuse(
+      plugin,
+      `plugin "${plugin}" repeats the experiment "${name}" of target "${target.name}"; rename it`,
+    );
+  }
 }

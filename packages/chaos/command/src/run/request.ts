@@ -83,6 +83,8 @@ export interface RunRequest {
   readonly endsOnFailure: boolean;
   /** Absent: a directory of the run's own under `results/`. */
   readonly out?: string;
+  /** Absent: a new one. */
+  readonly runId?: string;
 }
 
 /** Flag over variable over file over default. Starts nothing and makes nothing. @throws Misuse */

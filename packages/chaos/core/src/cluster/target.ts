@@ -284,7 +284,7 @@ export interface InProcessClientRequest {
   ask(index: number, question: unknown, isRefusal?: (answer: unknown) => boolean): Promise<unknown>;
 }
 
-/** `delivered`: whether the question may have reached the node before the connection was lost. */
+/** The error of a simulated request whose connection broke. `delivered`: whether the question may have reached the node before the connection was lost. */
 export class ConnectionLost extends Error {
   override readonly name = 'ConnectionLost';
   readonly delivered: boolean;

@@ -214,6 +214,7 @@ export const analysisSchema = z.strictObject({
   recommendations: z.array(recommendationSchema),
 });
 
+/** The Zod schema of `result.json`. */
 export const resultSchema = z.strictObject({
   schemaVersion: z.literal(1),
   /** Of Qflow Chaos. */

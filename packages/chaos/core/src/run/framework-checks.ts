@@ -1,6 +1,6 @@
 import type { Liveness } from '../result/result.ts';
 import type { Explanation } from './explain.ts';
-import { BACK_TO_STEADY_STATE, SERVES_UNDER_HARM, STARTS_AGAIN, STAYS_UP } from './judge.ts';
+import { BACK_TO_STEADY_STATE, FAILS_OVER, SERVES_UNDER_HARM, STARTS_AGAIN, STAYS_UP } from './judge.ts';
 
 /** The checks that the framework adds to every experiment. */
 export const frameworkChecks = (liveness: Liveness | null): readonly Explanation[] => [
@@ -15,6 +15,7 @@ export const frameworkChecks = (liveness: Liveness | null): readonly Explanation
     meaning: 'Some requests succeed during faults that the system should survive.',
     category: 'liveness',
   },
+  { name: FAILS_OVER, meaning: 'Other nodes take over from the victims of a fault in time.', category: 'liveness' },
   {
     name: STARTS_AGAIN,
     meaning: 'A node that was stopped starts again with its stored data.',

@@ -23,7 +23,7 @@ export const SERVES_UNDER_HARM = 'serves-under-harm';
 export const STARTS_AGAIN = 'starts-again';
 
 /** And that other nodes take over, where a fault waits for that. */
-const FAILS_OVER = 'fails-over';
+export const FAILS_OVER = 'fails-over';
 
 /** And that no node exits by itself. It stands in the result where one did. */
 export const STAYS_UP = 'stays-up';

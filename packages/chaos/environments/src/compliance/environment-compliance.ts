@@ -16,14 +16,19 @@ import {
   stopArmed,
   type Target,
 } from '@qflow/chaos-core';
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { afterEach, beforeEach, describe, expect, type TestContext, test } from 'vitest';
+import { fakeTarget } from './fake-target.ts';
 import { liveHistory } from './live-history.ts';
 
 /**
  * What every environment owes whoever harms its clusters. The target has to answer `say` by an event `said` with the
  * operation's value, and to open its log with at least three records.
  */
-export function environmentCompliance(name: string, environment: () => Environment, target: () => Target): void {
+export function environmentCompliance(
+  name: string,
+  environment: () => Environment,
+  target: () => Target = fakeTarget,
+): void {
   describe(`${name} as an environment`, () => {
     let directory: string;
     let history: ReturnType<typeof liveHistory>;
@@ -41,6 +46,12 @@ export function environmentCompliance(name: string, environment: () => Environme
       await cluster?.stop();
       rmSync(directory, { recursive: true, force: true });
     });
+
+    function needs(context: TestContext, ...capabilities: Environment['offers']): void {
+      const missing = capabilities.filter((capability) => !environment().offers.includes(capability));
+      if (missing.length > 0) context.skip(`${name} does not offer ${missing.join(', ')}`);
+    }
+    const crashes = ['processes.kill', 'processes.restart'] as const;
 
     const deeds = () => history.events.filter((event) => event.process === 'nemesis');
     const events = (event: string, node: ClusterNode) =>
@@ -79,14 +90,15 @@ export function environmentCompliance(name: string, environment: () => Environme
       expect(await cluster.residue()).toEqual([]);
     });
 
-    test('does to a node whatever it offers that lasts, tells of it, and lifts it once, in that life alone', async () => {
+    test('does to a node whatever it offers that lasts, tells of it, and lifts it once, in that life alone', async (context) => {
+      needs(context, ...crashes);
       const [node, other] = cluster.nodes as [ClusterNode, ClusterNode];
       const controlled = cluster.harms!;
       const offers = offersOf(environment(), target());
       const offered = [...harms, ...(target().extension?.capabilities ?? [])].filter(
         (harm): harm is LastingHarm => 'level' in harm && offers.includes(harm.name),
       );
-      expect(offered.length).toBeGreaterThan(5);
+      if (offered.length === 0) context.skip(`${name} offers no lasting fault`);
       for (const harm of offered) {
         const undo = controlled.undoOf(harm, node);
         await controlled.apply(harm, node, harm.example);
@@ -117,7 +129,8 @@ export function environmentCompliance(name: string, environment: () => Environme
       expect(names).toEqual(expect.arrayContaining(offered.flatMap(({ name, ends }) => [name, ends])));
     }, 60_000);
 
-    test('kills a node, which its peers and clients notice, and starts it again over its disk', async () => {
+    test('kills a node, which its peers and clients notice, and starts it again over its disk', async (context) => {
+      needs(context, ...crashes);
       const [, victim] = cluster.nodes as [ClusterNode, ClusterNode];
       const before = cluster.processes!.identityOf(victim);
       await cluster.processes!.kill(victim);
@@ -139,14 +152,16 @@ export function environmentCompliance(name: string, environment: () => Environme
       ]);
     });
 
-    test('stops a node in an orderly way', async () => {
+    test('stops a node in an orderly way', async (context) => {
+      needs(context, 'processes.terminate');
       const { exitCode } = await cluster.processes!.terminate(cluster.nodes[2]!);
 
       expect(exitCode).toBe(0);
       expect(await cluster.processes!.state(cluster.nodes[2]!)).toBe('gone');
     });
 
-    test('refuses to harm a node that is down, and to start one that runs', async () => {
+    test('refuses to harm a node that is down, and to start one that runs', async (context) => {
+      needs(context, ...crashes, 'processes.pause');
       const [first, second] = cluster.nodes as [ClusterNode, ClusterNode];
       await cluster.processes!.kill(first);
 
@@ -156,7 +171,8 @@ export function environmentCompliance(name: string, environment: () => Environme
       expect(deeds()).toHaveLength(1);
     });
 
-    test('pauses a node without ending it, tells so as residue, and resumes it', async () => {
+    test('pauses a node without ending it, tells so as residue, and resumes it', async (context) => {
+      needs(context, 'processes.pause');
       const [node] = cluster.nodes as [ClusterNode];
       const process = cluster.processes!.identityOf(node);
       await cluster.processes!.pause(node);
@@ -172,7 +188,8 @@ export function environmentCompliance(name: string, environment: () => Environme
       expect(await cluster.residue()).toEqual([]);
     });
 
-    test('undoes a pause once, and never touches the next process of that node', async () => {
+    test('undoes a pause once, and never touches the next process of that node', async (context) => {
+      needs(context, ...crashes, 'processes.pause');
       const [node] = cluster.nodes as [ClusterNode];
       const process = cluster.processes!.identityOf(node);
       await cluster.processes!.pause(node);
@@ -189,7 +206,8 @@ export function environmentCompliance(name: string, environment: () => Environme
       expect(await cluster.processes!.state(node)).toBe('paused');
     });
 
-    test('slows a node, which stands still and runs in turns, until that is undone', async () => {
+    test('slows a node, which stands still and runs in turns, until that is undone', async (context) => {
+      needs(context, 'processes.slow');
       const [node] = cluster.nodes as [ClusterNode];
       const undo = cluster.harms!.undoOf(slowed, node);
       await cluster.harms!.apply(slowed, node, { stoppedMs: 60, runningMs: 60 });
@@ -205,7 +223,8 @@ export function environmentCompliance(name: string, environment: () => Environme
       await untilSeen(whole);
     });
 
-    test('a torn log is cut by its node, and nothing that was synced is lost', async () => {
+    test('a torn log is cut by its node, and nothing that was synced is lost', async (context) => {
+      needs(context, ...crashes, 'disks.tear');
       const [node] = cluster.nodes as [ClusterNode];
       await cluster.processes!.kill(node);
       const before = await cluster.disks!.usedBytes(node);
@@ -217,7 +236,8 @@ export function environmentCompliance(name: string, environment: () => Environme
       expect((await cluster.observe(2_000))[0]).toMatchObject({ height: 6 });
     });
 
-    test('a flipped bit makes the node refuse to start; with an empty disk it starts anew', async () => {
+    test('a flipped bit makes the node refuse to start; with an empty disk it starts anew', async (context) => {
+      needs(context, ...crashes, 'disks.flip', 'disks.wipe');
       const [node] = cluster.nodes as [ClusterNode];
       await cluster.processes!.kill(node);
       await cluster.disks!.flip(node);
@@ -231,14 +251,16 @@ export function environmentCompliance(name: string, environment: () => Environme
       expect((await cluster.observe(2_000))[0]).toMatchObject({ height: 3 });
     });
 
-    test('leaves the disk of a running node alone', async () => {
+    test('leaves the disk of a running node alone', async (context) => {
+      needs(context, 'disks.tear', 'disks.flip', 'disks.wipe');
       for (const damage of ['wipe', 'tear', 'flip'] as const) {
         await expect(cluster.disks![damage](cluster.nodes[0]!)).rejects.toThrow('The disk of n1 is left as it is');
       }
       expect(deeds()).toEqual([]);
     });
 
-    test('slows the syncs of a node, until that is undone', async () => {
+    test('slows the syncs of a node, until that is undone', async (context) => {
+      needs(context, 'disks.slow');
       const [node] = cluster.nodes as [ClusterNode];
       const nextTookMs = async (): Promise<readonly number[]> => {
         const sinceNs = cluster.clock.nowNs();
@@ -259,7 +281,8 @@ export function environmentCompliance(name: string, environment: () => Environme
       expect(deeds()[0]).toMatchObject({ f: 'disks.slow', value: { node: 'n1', syncMs: 300 }, phase: 'invoked' });
     });
 
-    test('a node whose disk is full promises nothing, until it has space again', async () => {
+    test('a node whose disk is full promises nothing, until it has space again', async (context) => {
+      needs(context, 'disks.fill');
       const [node, other] = cluster.nodes as [ClusterNode, ClusterNode];
       const undo = cluster.harms!.undoOf(diskFull, node);
       await cluster.harms!.apply(diskFull, node, {});
@@ -270,7 +293,8 @@ export function environmentCompliance(name: string, environment: () => Environme
       expect((await say(node, 'something')).type).toBe('ok');
     });
 
-    test('an armed node stops itself at the nth event and goes on from there', async () => {
+    test('an armed node stops itself at the nth event and goes on from there', async (context) => {
+      needs(context, 'trace.arm');
       const [, node] = cluster.nodes as [ClusterNode, ClusterNode];
       const undo = cluster.harms!.undoOf(stopArmed, node);
       await cluster.harms!.apply(stopArmed, node, { event: 'said', nth: 2 });
@@ -288,7 +312,8 @@ export function environmentCompliance(name: string, environment: () => Environme
       expect(await cluster.residue()).toEqual([]);
     });
 
-    test('a node that is gone can be armed for its next life, from its first moment on', async () => {
+    test('a node that is gone can be armed for its next life, from its first moment on', async (context) => {
+      needs(context, ...crashes, 'trace.arm');
       const [, node] = cluster.nodes as [ClusterNode, ClusterNode];
       await cluster.processes!.kill(node);
       await cluster.harms!.apply(stopArmed, node, { event: 'started', nth: 1 });
@@ -300,7 +325,8 @@ export function environmentCompliance(name: string, environment: () => Environme
       await untilSeen(whole);
     });
 
-    test('everything that nodes say is in the history, in their order and on its clock, across restarts', async () => {
+    test('everything that nodes say is in the history, in their order and on its clock, across restarts', async (context) => {
+      needs(context, ...crashes);
       const [, node] = cluster.nodes as [ClusterNode, ClusterNode];
       await say(node, 'one');
       await cluster.processes!.kill(node);
@@ -321,11 +347,12 @@ export function environmentCompliance(name: string, environment: () => Environme
     });
 
     test('after stopping nothing is left, a paused node neither, and stopping again changes nothing', async () => {
-      await cluster.processes!.pause(cluster.nodes[3]!);
+      if (environment().offers.includes('processes.pause')) await cluster.processes!.pause(cluster.nodes[3]!);
       await cluster.stop();
       await cluster.stop();
 
       expect(await cluster.residue()).toEqual([]);
+      if (cluster.processes === undefined) return;
       const states = await Promise.all(cluster.nodes.map((node) => cluster.processes!.state(node)));
       expect(states).toEqual(['gone', 'gone', 'gone', 'gone']);
     });

@@ -12,10 +12,11 @@ import {
   type Target,
 } from '@qflow/chaos-core';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { fakeTarget } from './fake-target.ts';
 import { liveHistory } from './live-history.ts';
 
 /** What the links of every environment owe whoever puts rules on them. The target's nodes must connect by themselves. */
-export function linkCompliance(name: string, environment: () => Environment, target: () => Target): void {
+export function linkCompliance(name: string, environment: () => Environment, target: () => Target = fakeTarget): void {
   describe(`${name} as links`, () => {
     let directory: string;
     let history: ReturnType<typeof liveHistory>;

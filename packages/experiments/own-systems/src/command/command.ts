@@ -13,7 +13,7 @@ export interface CommandOptions extends SystemOptions {
   readonly nodes: DeployOptions | AttachOptions;
 }
 
-/** @throws RangeError when there is no node to attach to */
+/** Any program as a target, with a client of your own. @throws RangeError when there is no node to attach to */
 export function command(options: CommandOptions): Target {
   const { name = 'command', version = 'unknown', workloads = [], reports = [], size, tolerance, nodes } = options;
   const base = {

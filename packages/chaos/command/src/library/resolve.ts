@@ -1,0 +1,85 @@
+import { randomInt } from 'node:crypto';
+import {
+  Misuse,
+  memoryPlace,
+  type Plugin,
+  type RunnerOptions,
+  type SuiteOptions,
+  type System,
+  type Target,
+} from '@qflow/chaos-core';
+import { type Catalogues, catalogues } from '../catalogues.ts';
+import { guarded } from '../plugins/guarded.ts';
+import { CALLER, overridden } from '../plugins/overridden.ts';
+import { validPlugin } from '../plugins/validate.ts';
+import { defaultTarget, registeredTarget } from '../run/chosen-target.ts';
+import { newRunId } from '../run/run-id.ts';
+import { version } from '../run/version.ts';
+import { greatestSeed } from '../seeds/range.ts';
+import { type ChaosOptions, settingsOf, validate } from './options.ts';
+
+export interface Resolved {
+  readonly complete: SuiteOptions & RunnerOptions;
+  /** With the caller's values registered under their names. */
+  readonly catalogues: Catalogues;
+  readonly targetName: string;
+}
+
+/** Fills in every default. Starts nothing and writes nothing. @throws Misuse */
+export function resolved(options: ChaosOptions): Resolved {
+  validate(options);
+  const {
+    target = defaultTarget,
+    environment = 'processes',
+    experiments = [],
+    catalogue,
+    names = [],
+    plugins = [],
+  } = options;
+  const targetName = nameOf(isSystem(target) ? target.target : target);
+  const builtIn = catalogues();
+  const registry = overridden(
+    builtIn.registry.with(...plugins.map(pluginOf)),
+    pluginOf({
+      name: CALLER,
+      experiments: [...(catalogue ?? []), ...experiments.filter((one) => typeof one !== 'string')],
+      environments: typeof environment === 'string' ? {} : { [environment.name]: () => environment },
+    }),
+  );
+  const targets = typeof target === 'string' ? {} : { [targetName]: () => asRegistered(target) };
+  const known = { ...builtIn, registry: overridden(registry, { name: 'options.target', targets }) };
+  const chosen = registeredTarget(targetName, known);
+  const named = [...names, ...experiments.map(nameOf)];
+  const complete = {
+    ...options,
+    target: chosen.target,
+    environment: registry.environment(nameOf(environment)),
+    settings: settingsOf(options),
+    catalogue: chosen.experiments,
+    names: named.length > 0 ? named : (catalogue ?? []).map(nameOf),
+    seed: options.seed ?? randomInt(greatestSeed + 1),
+    runId: options.runId ?? newRunId(),
+    version: options.version ?? version(),
+    place: options.place ?? memoryPlace(),
+    reporters: [...registry.reporters.all, ...(chosen.own?.reporters ?? []), ...(options.reporters ?? [])],
+    metrics: [...registry.metrics.all, ...(chosen.own?.metrics ?? []), ...(options.metrics ?? [])],
+  };
+  return { complete, catalogues: known, targetName };
+}
+
+const nameOf = (part: string | { readonly name: string }): string => (typeof part === 'string' ? part : part.name);
+
+const isSystem = (target: string | Target | System): target is System =>
+  typeof target === 'object' && 'target' in target;
+
+/** The suites are written for the default target, and are fitted to any other. */
+const asRegistered = (target: Target | System): Target | System =>
+  isSystem(target) || target.name === defaultTarget ? target : { target };
+
+function pluginOf(value: Plugin): Plugin {
+  try {
+    return guarded(validPlugin(value));
+  } catch (thrown) {
+    throw new Misuse('plugins', `${value.name ?? 'options.plugins'}: ${(thrown as Error).message}`);
+  }
+}

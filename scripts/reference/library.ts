@@ -1,0 +1,50 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { root } from '../workspaces.ts';
+import { code, page, table } from './markdown.ts';
+import { summariesOf } from './summaries.ts';
+
+/** Groups whose members have a page of their own. */
+const pages: Readonly<Record<string, string>> = { Faults: 'faults.md', Checks: 'checks.md' };
+
+const source = (file: string): string => readFileSync(join(root, 'packages/chaos/command/src', file), 'utf8');
+
+/** Every name that `qflow-chaos` exports, in the groups of its index. */
+export function libraryPage(): string {
+  const groups = [...source('index.ts').matchAll(/^\/\/ (.+)\n\n(export(?:.+\n)+)/gm)];
+  return page(
+    '# Exports',
+    'Every name that `qflow-chaos` exports. [The library](../library.md) and [plugins](../plugins.md) show them in use. The type declarations describe all options.',
+    ...groups.flatMap(([, title = '', text = '']) => section(title, exportsIn(text))),
+    '## Deprecated',
+    'These are internal parts of the framework. They keep working for programs of earlier releases; do not use them in new ones.',
+    listed(exportsIn(source('deprecated.ts'))),
+  );
+}
+
+interface Exported {
+  readonly name: string;
+  readonly from: string;
+}
+
+const exportsIn = (text: string): readonly Exported[] =>
+  [...text.matchAll(/export (?:\{([^}]*)\}|\* as (\w+)) from '(.*)'/g)].flatMap(
+    ([, names, namespace = '', from = '']) =>
+      (names ?? namespace)
+        .split(',')
+        .map((name) => ({ name: name.trim(), from }))
+        .filter(({ name }) => name !== '' && !name.startsWith('type ')),
+  );
+
+const listed = (all: readonly Exported[]): string => all.map(({ name }) => code(name)).join(', ');
+
+function section(title: string, all: readonly Exported[]): readonly string[] {
+  if (all.length === 0) return [];
+  if (title in pages) return [`## ${title}`, `${listed(all)}. See [${title.toLowerCase()}](${pages[title]}).`];
+  const rows = all.map(({ name, from }) => {
+    const summary = summariesOf(from.startsWith('.') ? 'qflow-chaos' : from).get(name);
+    if (summary === undefined) throw new Error(`the export "${name}" of ${from} has no comment`);
+    return [code(name), summary];
+  });
+  return [`## ${title}`, table(['name', 'what it is'], rows)];
+}
