@@ -55,7 +55,7 @@ test('the check sees every source and finds no forbidden import', () => {
 /** Package → the packages that it imports, tests apart. */
 function importedPackages(): Record<string, string[]> {
   const packageOf = (path: string) => /^packages\/([^/]+\/[^/]+)\/src\//.exec(path)?.[1];
-  const isForTests = (path: string) => /\.test\.ts$|\/(compliance|testing)\//.test(path);
+  const isForTests = (path: string) => /\.test\.ts$|\/(compliance|kill-points|testing)\//.test(path);
 
   const imported: Record<string, Set<string>> = {};
   for (const { source, dependencies } of here.modules) {
@@ -96,6 +96,7 @@ const breaches: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'border-of-qflow-sandbox': { 'qflow/sandbox/src/breach.ts': "export * from '@qflow/engine';" },
   'border-of-qflow-engine': { 'qflow/engine/src/breach.ts': "export * from '@qflow/simulation';" },
   'border-of-qflow-node': { 'qflow/node/src/breach.ts': "export * from '@qflow/chaos-core';" },
+  'border-of-qflow-plugin': { 'qflow/plugin/src/breach.ts': "export * from '@qflow/environments';" },
   'border-of-chaos-checkers': { 'chaos/checkers/src/breach.ts': "export * from '@qflow/chaos-core';" },
   'border-of-chaos-core': { 'chaos/core/src/breach.ts': "export * from '@qflow/environments';" },
   'border-of-chaos-environments': { 'chaos/environments/src/breach.ts': "export * from '@qflow/targets';" },
@@ -115,6 +116,7 @@ const breaches: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'libraries-of-qflow-sandbox': { 'qflow/sandbox/src/library.ts': "export * from 'zod';" },
   'libraries-of-qflow-engine': { 'qflow/engine/src/library.ts': "export * from 'zod';" },
   'libraries-of-chaos-checkers': { 'chaos/checkers/src/library.ts': "export * from 'zod';" },
+  'libraries-of-qflow-plugin': { 'qflow/plugin/src/library.ts': "export type * from 'yaml';" },
   'libraries-of-chaos-core': { 'chaos/core/src/library.ts': "export type * from 'yaml';" },
   'libraries-of-experiments-catalogue': { 'experiments/catalogue/src/library.ts': "export * from 'zod';" },
 

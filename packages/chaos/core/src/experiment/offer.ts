@@ -21,6 +21,17 @@ export interface Place {
   readonly elsewhere?: readonly Offer[];
 }
 
+/** A target without an extension gets that of the first fault that has one. */
+export function extended<Given extends Pick<Target, 'extension'>>(
+  target: Given,
+  { timeline }: Pick<Experiment, 'timeline'>,
+): Given {
+  const extension = timeline.find(({ fault }) => fault.extension !== undefined)?.fault.extension;
+  if (target.extension !== undefined || extension === undefined) return target;
+  // A copy would lose the methods of a class.
+  return Object.create(target, { extension: { value: extension } });
+}
+
 /** The environment's own capabilities, and those of the target's extension that it can host. */
 export function offersOf(
   { offers }: Pick<Offer, 'offers'>,
@@ -50,7 +61,7 @@ export function whyNotOffered(
   const isPast = ({ hasProxies }: Offer, need: Capability): boolean =>
     hasProxies === true && target.dialsDirectly === true && need.startsWith('links.');
   const missingIn = (place: Offer): Capability | undefined =>
-    needs.find((need) => !offersOf(place, target).includes(need) || isPast(place, need));
+    needs.find((need) => !offersOf(place, extended(target, experiment)).includes(need) || isPast(place, need));
   const missing = missingIn(environment);
   if (missing === undefined) return null;
 

@@ -1,6 +1,7 @@
 import type { Json } from '@qflow/checkers';
 import type { Cluster, ClusterNode } from '../cluster/cluster.ts';
 import type { DirectedLink } from '../cluster/controls.ts';
+import type { Extension } from '../cluster/extension.ts';
 import type { Capability } from '../cluster/harms/table.ts';
 import type { Healing } from '../cluster/healing.ts';
 import type { NodeSelection } from '../cluster/selection.ts';
@@ -13,6 +14,8 @@ export interface Fault {
   readonly name: string;
   readonly data: FaultData;
   readonly needs: readonly Capability[];
+  /** Implements its needs for a target that has no extension of its own. */
+  readonly extension?: Extension;
   /** Generated scenarios respect these, so that a sound system can survive the fault and the fault can be verified. */
   readonly traits?: readonly ('loses-data' | 'changes-membership' | 'needs-lossless-links')[];
   /** @deprecated How each need is undone is said in the table of harms. */

@@ -4,6 +4,7 @@ import { RunHealing } from '../cluster/healing.ts';
 import { startTimeoutMs } from '../cluster/starting.ts';
 import type { Target } from '../cluster/target.ts';
 import type { Experiment } from '../experiment/experiment.ts';
+import { extended } from '../experiment/offer.ts';
 import { scheduleOf } from '../experiment/schedule.ts';
 import type { Probe } from '../experiment/stop-condition.ts';
 import type { RecordedHistory } from '../history/record.ts';
@@ -47,7 +48,8 @@ export interface ExperimentRequest {
 
 /** Starts the cluster and puts together what the phases share. */
 export async function deploy(request: ExperimentRequest, history: RecordedHistory): Promise<Stage> {
-  const { experiment, environment, target, settings, seed, runId, place, signal, rules = defaultSafetyRules } = request;
+  const { experiment, environment, settings, seed, runId, place, signal, rules = defaultSafetyRules } = request;
+  const target = extended(request.target, experiment);
   const onProgress = (progress: Progress): void => request.onProgress?.(progress);
   signal?.throwIfAborted();
 

@@ -7,7 +7,7 @@ const BACK_UNHINDERED_WITHIN_MS = 6_000;
 /** One that is stopped does not answer, and is harmed anyway. */
 const OBSERVE_WITHIN_MS = 300;
 /** What is final at one node and not yet at another, in a system that is busy and whole. */
-const NEAR_BLOCKS = 5;
+const NEAR_HEIGHT = 5;
 
 /**
  * Nodes that were healed, and say that they fail still, or are not linked to all others or not level with them yet. Until
@@ -60,7 +60,7 @@ function takesPart(name: string, observations: readonly Observation[], down: Rea
     own.condition !== 'failing' &&
     others.every(
       ({ node, height = 0 }) =>
-        (own.connected?.includes(node.name) ?? true) && (own.height ?? height) + NEAR_BLOCKS >= height,
+        (own.connected?.includes(node.name) ?? true) && (own.height ?? height) + NEAR_HEIGHT >= height,
     )
   );
 }

@@ -9,10 +9,12 @@ export interface Helpers extends Pick<Machine, 'startHelper'> {
 
 /** Runs a target's helper programs. They carry the run label `mark`, so they end with the cluster. */
 export function helperPrograms(
-  { helpers = {} }: Pick<PreparedTarget, 'helpers'>,
+  prepared: Pick<PreparedTarget, 'helpers'>,
   mark: string,
   registerEnd: (process: ProcessIdentity) => Promise<void>,
 ): Helpers {
+  // A target of an earlier release has its helper as a field of that name.
+  const helpers = prepared.helpers ?? (prepared as NonNullable<PreparedTarget['helpers']>);
   const running = new Set<ProcessIdentity>();
   return {
     processes: () => [...running],

@@ -4,6 +4,7 @@ import type { Json } from '@qflow/checkers';
 import * as z from 'zod';
 import { blocksDamaged } from '../capabilities/blocks-damaged.ts';
 import { qflowControl } from '../controls/controls.ts';
+import { qflowExtension } from '../extension.ts';
 
 export const damageBlocksSchema = faultSchema('damage-blocks', { amidOthers: z.boolean().optional() });
 
@@ -26,6 +27,7 @@ export function damageBlocks({ nodes, amidOthers = false }: DamageBlocksOptions)
     wording: { nodes: 'killed and their blocks removed or swapped' },
     data: { kind: 'damage-blocks', nodes, ...(amidOthers ? { amidOthers } : {}) },
     needs: ['processes.kill', 'processes.restart', blocksDamaged.name],
+    extension: qflowExtension,
     traits: ['loses-data'],
     nodes,
     describe: () => `kill ${describeSelection(nodes)}, remove some of their blocks and swap others`,

@@ -12,6 +12,7 @@ import {
 import type { Json } from '@qflow/checkers';
 import { type Lies, liesSchema, lying } from '../capabilities/lying.ts';
 import { qflowControl } from '../controls/controls.ts';
+import { qflowExtension } from '../extension.ts';
 
 const { tamper, replay, reorder, reorderByMs, withhold, equivocate, spoil, garble, impersonate } = liesSchema.shape;
 const fields = {
@@ -77,6 +78,7 @@ export function lie(options: LieOptions): Fault {
     wording: { nodes: 'made to lie' },
     data: checked,
     needs: [lying.name],
+    extension: qflowExtension,
     traits: ['loses-data', 'needs-lossless-links'],
     nodes,
     describe: () =>

@@ -3,6 +3,7 @@ import { crash, describeSelection, type FaultOptions, faultSchema, wipe } from '
 import * as z from 'zod';
 import { seatsReplaced } from '../capabilities/seats-replaced.ts';
 import { qflowControl } from '../controls/controls.ts';
+import { qflowExtension } from '../extension.ts';
 
 export const replaceSchema = faultSchema('replace', { keepsDisk: z.boolean().optional() });
 
@@ -25,6 +26,7 @@ export function replace({ nodes, keepsDisk = false }: ReplaceOptions): Fault {
     wording: { nodes: 'replaced' },
     data: { kind: 'replace', nodes, ...(keepsDisk ? { keepsDisk } : {}) },
     needs: [...death.needs, seatsReplaced.name],
+    extension: qflowExtension,
     traits: ['changes-membership'],
     describe: () =>
       keepsDisk

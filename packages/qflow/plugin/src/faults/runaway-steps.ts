@@ -4,6 +4,7 @@ import type { Json } from '@qflow/checkers';
 import * as z from 'zod';
 import { stepsRunAway } from '../capabilities/steps-run-away.ts';
 import { qflowControl, type RunawaysSeen } from '../controls/controls.ts';
+import { qflowExtension } from '../extension.ts';
 import { type RunawayKind, runawayFlow, runawayKinds } from './runaway-flow.ts';
 
 const fields = {
@@ -41,6 +42,7 @@ export function runawaySteps(options: RunawayStepsOptions): Fault {
     wording: { cluster: 'cluster given steps that never end' },
     data: checked,
     needs: [stepsRunAway.name],
+    extension: qflowExtension,
     nodes,
     describe: () => `hand in ${ratePerSecond.toFixed(0)} flows a second whose step has to be ended: ${does.join(', ')}`,
     atIntensity: (wanted) => runawaySteps({ ...options, intensity: wanted }),

@@ -3,6 +3,7 @@ import { describeSelection, type FaultOptions, faultSchema, harmEach, leftOn } f
 import type { Json } from '@qflow/checkers';
 import { strangersKnocking } from '../capabilities/strangers-knocking.ts';
 import { qflowControl } from '../controls/controls.ts';
+import { qflowExtension } from '../extension.ts';
 
 const identities = strangersKnocking.level.shape.identities.default(60);
 export const strangersSchema = faultSchema('strangers', { identities });
@@ -28,6 +29,7 @@ export function strangers(options: StrangersOptions): Fault {
     wording: { cluster: 'cluster asked for seats by strangers' },
     data: checked,
     needs: [strangersKnocking.name],
+    extension: qflowExtension,
     nodes,
     describe: () => `have ${identities} strangers knock at ${describeSelection(nodes)} and ask for seats`,
     // Every node is to live through it.
