@@ -61,7 +61,9 @@ function planOf(experiment: Experiment, request: RunRequest, obstacle: string | 
     `  cluster   ${nodes} nodes, survives ${tolerance}; ${experiment.workload.ratePerSecond} operations a second of the workload "${experiment.workload.name}"`,
     `  harm      ${seconds(harmMs)} long${settings.failureRate === 0 ? ', but a control run: failureRate is 0' : ''}`,
     ...(harmMs > schedule.harmMs
-      ? [`            in rounds of ${seconds(schedule.harmMs)}; the system recovers after each`]
+      ? [
+          `            in ${experiment.injectsOnce === true ? 'one round' : 'rounds'} of ${seconds(schedule.harmMs)}, followed by recovery`,
+        ]
       : []),
     ...(experiment.order === 'drawn' ? ['            one after the other; the seed draws their order, such as'] : []),
     ...entries.map((entry) => `            ${entryOf(entry, stretch, settings.failureRate)}${holdOf(entry, promises)}`),

@@ -45,6 +45,8 @@ export interface Experiment {
   readonly baselineMs: number;
   /** Length of the harm window; `--duration` stretches it, or repeats it. */
   readonly harmMs: number;
+  /** Its faults change the system for good, as by expelling a node. A long run injects them once, and goes on with the load. */
+  readonly injectsOnce?: true;
   readonly timeline: readonly TimelineEntry[];
   /**
    * What it takes of the machine at most, beside what every cluster does: where too little would be left for all else, it is

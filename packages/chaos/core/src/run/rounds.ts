@@ -24,6 +24,7 @@ export async function runRounds(stage: Stage, forMs: number, pace: Pace | undefi
       history.deed({ f: 'round.end', phase: 'invoked', value: { round } });
       await injector.healRound();
       if (!(await recoversBetweenRounds(stage))) return;
+      if (experiment.injectsOnce === true) break;
       await clock.sleep(experiment.baselineMs, signal);
     }
     await clock.sleep(Math.max(0, (endNs - clock.nowNs()) / 1e6), signal);

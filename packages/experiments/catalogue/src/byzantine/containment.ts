@@ -25,6 +25,7 @@ export const containment = experiment({
   workload: flows({ ratePerSecond: 12, mix: { start: 1, read: 2 }, timeoutMs: seconds(5) }),
   baselineMs: seconds(3),
   harmMs: seconds(15),
+  injectsOnce: true,
   timeline: [
     at(seconds(0.3), falseResults({ nodes: { role: 'any', count: 'tolerance' }, share: 0.8, equivocate: 0.6 }), {
       lastsMs: seconds(12),

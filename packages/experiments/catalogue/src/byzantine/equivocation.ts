@@ -22,6 +22,7 @@ export const equivocation = experiment({
   workload: register({ keys: 3, ratePerSecond: 40 }),
   baselineMs: seconds(1),
   harmMs: seconds(6),
+  injectsOnce: true,
   timeline: [
     // It goes on from quarantine, where it still votes.
     at(seconds(0.3), lie({ nodes: 'leader', ...twoFaced }), { lastsMs: seconds(5) }),

@@ -19,6 +19,7 @@ export const historyRewriting = experiment({
   workload: register({ keys: 3, ratePerSecond: 40 }),
   baselineMs: seconds(1),
   harmMs: seconds(7),
+  injectsOnce: true,
   timeline: [
     at(seconds(0.2), replace({ nodes: { role: 'any', count: 1 } }), { lastsMs: seconds(0.5), label: 'new' }),
     at(seconds(0.4), oldHistory({ nodes: { role: 'any', count: 'tolerance' } }), { lastsMs: seconds(6.3) }),

@@ -22,6 +22,7 @@ export const incorrectResults = experiment({
   workload: flows({ ratePerSecond: 6, timeoutMs: seconds(5) }),
   baselineMs: seconds(2),
   harmMs: seconds(5.5),
+  injectsOnce: true,
   timeline: [
     at(seconds(0.3), falseResults({ nodes: { role: 'any', count: 'tolerance' }, share: 0.8 }), {
       lastsMs: seconds(4.5),
