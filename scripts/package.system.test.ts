@@ -181,3 +181,26 @@ export default httpSystem({ nodes: 1, start, read: 'GET /{key}', write: 'PUT /{k
   expect(plan).toContain('start: node server.mjs 20000');
   expect(readdirSync(join(project, 'node_modules/qflow-chaos/docs/testing'))).toContain('your-own-system.md');
 });
+
+test("the compliance suite starts its test system in a user's environment", () => {
+  symlinkSync(join(root, 'node_modules/vitest'), join(project, 'node_modules/vitest'));
+  writeFileSync(
+    join(project, 'lab.test.js'),
+    `import { processes } from 'qflow-chaos';
+    import { environmentCompliance } from 'qflow-chaos/compliance';
+    environmentCompliance('lab', () => ({ ...processes(), name: 'lab' }));`,
+  );
+
+  expect(
+    run(process.execPath, ['node_modules/vitest/vitest.mjs', 'run', 'lab.test.js', '-t', 'deploys a cluster']),
+  ).toMatch(/Tests.*1 passed/);
+});
+
+test('the plugin of the manual runs as it is printed', () => {
+  const [, source = ''] =
+    /```ts\n([\s\S]*?)```/.exec(readFileSync(join(root, 'docs/testing/plugins.md'), 'utf8')) ?? [];
+  writeFileSync(join(project, 'mine.ts'), source);
+  writeFileSync(join(project, 'mine.yaml'), '{ plugins: [./mine.ts], environment: simulation, seed: 1 }');
+
+  expect(run('npx', ['qflow-chaos', 'run', 'checkout', '--config', 'mine.yaml'])).toContain('pass checkout/long-gc');
+});

@@ -87,6 +87,7 @@ test.each([
   ['./missing.ts', null, 'there is no such file'],
   ['missing-package', null, 'there is no such package; install it, or write ./missing-package for a file'],
   ['./throws.mjs', 'throw new Error("no\\ntoken")', 'Error: no token (line 1)'],
+  ['./later.mjs', 'await new Promise(() => setImmediate(() => { throw new Error("refused") }))', 'Error: refused'],
   ['./exits.mjs', 'process.exit(0)', 'it ended the process while it was loaded'],
   [
     './repeats.cjs',

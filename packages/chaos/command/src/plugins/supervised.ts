@@ -20,8 +20,8 @@ import('node:worker_threads').then(({ workerData: { line, timeoutMs } }) => setT
 }, timeoutMs));`;
 
 /**
- * Runs the code that loads a plugin, and rejects when that takes too long. Code that blocks the thread or exits leaves nobody to
- * catch an error: the process then ends as misuse, with one line that starts with `where`.
+ * Runs the code that loads a plugin, and rejects when that takes too long. Code that blocks the thread, exits, or throws in a
+ * callback leaves nobody to catch an error: the process then ends as misuse, with one line that starts with `where`.
  */
 export async function supervised<Value>(
   where: string,
@@ -33,15 +33,20 @@ export async function supervised<Value>(
   const late = `it did not load within ${timeoutMs / 1_000} s; move slow work out of its top level`;
   const workerData = { line: `qflow-chaos: ${where}: ${late}\n`, timeoutMs: timeoutMs + GRACE_MS };
   const thread = new Worker(supervisor, { eval: true, workerData, execArgv: [], trackUnmanagedFds: false });
+  let cause = 'it ended the process while it was loaded';
+  const onUncaught = (thrown: unknown): void => {
+    cause = String(thrown).split('\n')[0]!;
+    process.exit();
+  };
   const onExit = (): void => {
-    writeSync(2, `qflow-chaos: ${where}: it ended the process while it was loaded\n`);
+    writeSync(2, `qflow-chaos: ${where}: ${cause}\n`);
     process.exitCode = exitCodes.misuse;
   };
-  process.once('exit', onExit);
+  process.once('exit', onExit).prependListener('uncaughtException', onUncaught);
   try {
     return await withTimeout(load, late, timeoutMs);
   } finally {
-    process.off('exit', onExit);
+    process.off('exit', onExit).off('uncaughtException', onUncaught);
     await thread.terminate();
   }
 }
