@@ -43,7 +43,7 @@ const hasVenv = succeeds('python3', '-c', 'import ensurepip');
 
 test('a Chaos Toolkit action is a fault', needs(hasVenv, 'Python: apt-get install python3-venv'), () => {
   execFileSync('python3', ['-m', 'venv', 'venv'], { cwd });
-  execFileSync('venv/bin/pip', ['install', '--quiet', 'chaostoolkit==1.19.0'], { cwd });
+  execFileSync(join(cwd, 'venv/bin/pip'), ['install', '--quiet', 'chaostoolkit==1.19.0'], { cwd });
   for (const [name, path] of Object.entries({ drain: 'touch', undrain: 'rm' })) {
     const method = [{ type: 'action', name, provider: { type: 'process', path, arguments: [`\${node}.drained`] } }];
     const experiment = { title: name, description: name, configuration: { node: 'none' }, method };
