@@ -64,6 +64,7 @@ export type { ResidueFinding } from './cluster/residue.ts';
 export { leaderOf, NoVictim, select } from './cluster/select.ts';
 export type { NodeSelection } from './cluster/selection.ts';
 export { describeSelection } from './cluster/selection.ts';
+export { clusterNodesOf, type Service } from './cluster/services.ts';
 export { NodeDidNotStart, startTimeoutMs } from './cluster/starting.ts';
 export type {
   AttachedCommand,
@@ -102,6 +103,7 @@ export { describeStop, stopConditionSchema } from './experiment/stop-condition.t
 export { failoverWaitMs } from './experiment/terms.ts';
 export type { TimelineEntry } from './experiment/timeline.ts';
 export { at, every, inTurn, seconds, when } from './experiment/timeline.ts';
+export { worstByService } from './experiment/worst-by-service.ts';
 export { configured, plainConfiguration } from './exploration/configured.ts';
 export { draw } from './exploration/draw.ts';
 export { explicitTimeline } from './exploration/explicit-timeline.ts';

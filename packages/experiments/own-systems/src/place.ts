@@ -1,11 +1,12 @@
-import type { PrepareRequest } from '@qflow/chaos-core';
+import { type ClusterNode, clusterNodesOf, type PrepareRequest, type Target } from '@qflow/chaos-core';
 import { freePorts, isFree } from './ports.ts';
 
 /** Where a node is to listen and to keep its data, known before anything is started. */
 export interface NodePlace {
   readonly index: number;
-  /** `n1` for the first. */
+  /** `n1` for the first, unless `services` name the nodes. */
   readonly name: string;
+  readonly service?: string;
   /** The IP address that it has for the others. */
   readonly host: string;
   /** A directory of its own: empty at first, and the same whenever it is started again. */
@@ -29,12 +30,12 @@ const PORTS = 4;
  * @throws Error when that is taken, or would be by the next node
  */
 export async function placesFor(
-  { size, hostOf = () => '127.0.0.1' }: Pick<PrepareRequest, 'size' | 'hostOf'>,
+  { size, services, hostOf = () => '127.0.0.1' }: Pick<PrepareRequest, 'size' | 'hostOf'> & Pick<Target, 'services'>,
   dataOf: (index: number) => string,
   fixed?: number,
 ): Promise<readonly NodePlace[]> {
   const first = await freePorts(size * PORTS);
-  const places = placesAt(size, hostOf, dataOf, (index, slot) =>
+  const places = placesAt(clusterNodesOf({ services }, size), hostOf, dataOf, (index, slot) =>
     slot === 0 && fixed !== undefined ? fixed : first + index * PORTS + slot,
   );
   if (fixed !== undefined) await checkFixed(fixed, places);
@@ -53,16 +54,16 @@ async function checkFixed(port: number, places: readonly NodePlace[]): Promise<v
 }
 
 /** Stands for places that nobody has chosen yet, for a plan. */
-export const examplePlaces = (size: number): readonly NodePlace[] =>
+export const examplePlaces = (size: number, services?: Target['services']): readonly NodePlace[] =>
   placesAt(
-    size,
+    clusterNodesOf({ services }, size),
     () => '127.0.0.1',
     (index) => `DATA-OF-n${index + 1}`,
     (index, slot) => 20_000 + index * PORTS + slot,
   );
 
 function placesAt(
-  size: number,
+  named: readonly ClusterNode[],
   hostOf: (index: number) => string,
   dataOf: (index: number) => string,
   portAt: (index: number, slot: number) => number,
@@ -76,12 +77,13 @@ function placesAt(
     return uses.indexOf(use);
   };
   const nodes: NodePlace[] = [];
-  for (let index = 0; index < size; index++) {
+  for (const node of named) {
+    const { index } = node;
     const host = hostOf(index);
     const port = (use = 'clients'): number => portAt(index, slotOf(use));
     const address = (use?: string): string => `${host.includes(':') ? `[${host}]` : host}:${port(use)}`;
     const ports = Array.from({ length: PORTS }, (_, slot) => portAt(index, slot));
-    nodes.push({ index, name: `n${index + 1}`, host, data: dataOf(index), nodes, port, ports, address });
+    nodes.push({ ...node, host, data: dataOf(index), nodes, port, ports, address });
   }
   return nodes;
 }

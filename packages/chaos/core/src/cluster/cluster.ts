@@ -5,6 +5,7 @@ import type { CommandControl } from './commands.ts';
 import type { DiskControl, HarmControl, LinkControl, ProcessControl } from './controls.ts';
 import type { ClusterNode } from './node.ts';
 import type { ResidueFinding } from './residue.ts';
+import type { Service } from './services.ts';
 import type { Lifted, Undo } from './undo.ts';
 
 export type { ClusterNode } from './node.ts';
@@ -48,6 +49,8 @@ export interface Cluster {
   readonly nodes: readonly ClusterNode[];
   /** How many faulty nodes the system promises to survive. */
   readonly tolerance: number;
+  /** The services of its target, each with a tolerance of its own. */
+  readonly services?: readonly Service[] | undefined;
   readonly clock: RunClock;
   readonly random: Random;
 

@@ -21,6 +21,8 @@ export interface Environment {
   readonly offers: readonly Capability[];
   /** Its links are proxies: what is done to them is done to nodes alone that dial each other where `linkAddress` says. */
   readonly hasProxies?: true;
+  /** Its clusters take their nodes and services from `Target.services`. Absent: such a target is not runnable here. */
+  readonly hostsServices?: true;
   /** What it offers on other machines and not on this one, each with the reason. */
   readonly lacks?: Readonly<Partial<Record<Capability, string>>>;
   /**

@@ -1,6 +1,7 @@
 import type { Random } from '@qflow/ports';
 import type { Cluster, ClusterNode, Observation } from './cluster.ts';
-import { countOf, describeSelection, type NodeSelection } from './selection.ts';
+import { countOf, describeSelection, type NodeSelection, serviceNamedBy } from './selection.ts';
+import { serviceIn } from './services.ts';
 
 const POLL_MS = 50;
 
@@ -48,14 +49,15 @@ export async function select(
   if (typeof selection === 'object' && 'nextTo' in selection) return [nextTo(selection.nextTo, cluster, context)];
 
   const role = selection === 'leader' ? 'leader' : selection.role;
-  const count = countOf(selection, cluster.tolerance, cluster.nodes.length);
-  const free = cluster.nodes.filter(({ name }) => !context.harmed.has(name));
+  const { nodes, tolerance } = serviceIn(cluster, serviceNamedBy(selection));
+  const count = countOf(selection, tolerance, nodes.length);
+  const free = nodes.filter(({ name }) => !context.harmed.has(name));
   if (role === 'any' || (role === 'follower' && context.turn !== undefined)) {
     return sample(free, count, selection, context);
   }
   if (context.turn !== undefined) return inTurn(cluster, free, count, selection, context.turn);
 
-  const leader = await currentLeader(cluster, context);
+  const leader = await currentLeader(cluster, nodes, context);
   if (role === 'follower')
     return sample(
       free.filter(({ name }) => name !== leader.name),
@@ -95,17 +97,22 @@ function nextTo(label: string, { nodes }: Cluster, { hit, harmed }: SelectionCon
   const last = hit.get(label)?.at(-1);
   if (last === undefined) throw new NoVictim(`"${label}" has hit nobody yet`);
   const inOrder = [...nodes.slice(last.index + 1), ...nodes.slice(0, last.index)];
-  const next = inOrder.find(({ name }) => !harmed.has(name));
+  const next = inOrder.find(({ name, service }) => service === last.service && !harmed.has(name));
   if (next === undefined) throw new NoVictim(`every other node than ${last.name} is harmed already`);
   return next;
 }
 
 /** The unharmed node that most of those who answer take for their leader. Ties go to the lower index. */
-async function currentLeader(cluster: Cluster, context: SelectionContext): Promise<ClusterNode> {
+async function currentLeader(
+  cluster: Cluster,
+  nodes: readonly ClusterNode[],
+  context: SelectionContext,
+): Promise<ClusterNode> {
   const endNs = cluster.clock.nowNs() + context.withinMs * 1e6;
   for (;;) {
-    const named = leaderOf(await cluster.observe(1_000));
-    const leader = cluster.nodes.find(({ name }) => name === named && !context.harmed.has(name));
+    const observed = await cluster.observe(1_000);
+    const named = leaderOf(observed.filter(({ node }) => nodes.some(({ name }) => name === node.name)));
+    const leader = nodes.find(({ name }) => name === named && !context.harmed.has(name));
     if (leader !== undefined) return leader;
     if (cluster.clock.nowNs() >= endNs) {
       throw new NoVictim(`no node that is unharmed led within ${context.withinMs} ms`);

@@ -12,6 +12,8 @@ export const nodeSelectionSchema = z.union([
   z.literal('all'),
   z.strictObject({
     role: z.enum(['leader', 'follower', 'any']),
+    /** The service to pick from, whose size and tolerance `count` refers to. Default: the target's first. */
+    service: z.string().exactOptional(),
     count: z.union([
       z.int().positive(),
       z.enum(['tolerance', 'too-many']),
@@ -35,12 +37,23 @@ export function describeSelection(selection: NodeSelection): string {
   if ('sameAs' in selection) return `the nodes of "${selection.sameAs}"`;
   if ('nextTo' in selection) return `the node next to "${selection.nextTo}"`;
 
-  const { role, count } = selection;
+  const { role, count, service } = selection;
+  const of = service === undefined ? '' : ` of ${service}`;
   const noun = { leader: 'leaders', follower: 'followers', any: 'nodes' }[role];
-  if (typeof count === 'object') return `all ${noun} but ${count.allBut}`;
+  if (typeof count === 'object') return `all ${noun}${of} but ${count.allBut}`;
   const many = { tolerance: 'as many as tolerated', 'too-many': 'one more than tolerated' }[count] ?? String(count);
-  return `${many} ${count === 1 ? noun.slice(0, -1) : noun}`;
+  return `${many} ${count === 1 ? noun.slice(0, -1) : noun}${of}`;
 }
+
+/** The service that a selection names. */
+export const serviceNamedBy = (selection: NodeSelection): string | undefined =>
+  typeof selection === 'object' && 'role' in selection ? selection.service : undefined;
+
+/** Whether it uses a name that only a target can give: that of a service, or of a node other than n1, n2 and so on. */
+export const dependsOnTarget = (selection: NodeSelection): boolean =>
+  typeof selection === 'object' && 'names' in selection
+    ? selection.names.some((name) => !/^n\d+$/.test(name))
+    : serviceNamedBy(selection) !== undefined;
 
 /** Whether one has to know who leads to know whom it means. */
 export const asksForLeader = (selection: NodeSelection): boolean =>

@@ -5,6 +5,7 @@ import type { Cluster, ClusterNode, Observation, RunClock } from './cluster.ts';
 import type { Extension } from './extension.ts';
 import type { Capability } from './harms/table.ts';
 import type { Terms } from './promises.ts';
+import type { Service } from './services.ts';
 
 /** A system under test. */
 export interface Target extends Terms {
@@ -19,6 +20,8 @@ export interface Target extends Terms {
 
   /** How many nodes it has, whatever an experiment is written for. Absent: as many as are wanted. */
   readonly size?: number;
+  /** Its services, which name its nodes and fix their number. Absent: one service of the nodes n1, n2 and so on. */
+  readonly services?: readonly Service[] | undefined;
   /** Its nodes run already, and the cluster is attached to: restored in the end, never ended. Absent: it is deployed. */
   readonly attached?: { readonly nodes: number; readonly processes?: readonly AttachedCommand[] };
   /** What may be done to its nodes, where that is less than the environment can do. */

@@ -1,5 +1,7 @@
 import * as z from 'zod';
 import { type Capability, capabilities } from '../cluster/harms/table.ts';
+import { dependsOnTarget } from '../cluster/selection.ts';
+import { clusterNodesOf } from '../cluster/services.ts';
 import { Misuse } from '../settings/misuse.ts';
 import type { Experiment } from './experiment.ts';
 import { whyFixed } from './order.ts';
@@ -111,7 +113,8 @@ function checkTimeline(complete: Experiment): void {
 
 /** A shape that these nodes cannot have is refused here, not once everything has been started. */
 function checkLinks(complete: Experiment, { fault }: TimelineEntry, place: number): void {
-  const nodes = Array.from({ length: complete.cluster.nodes }, (_, index) => ({ name: `n${index + 1}`, index }));
+  if (dependsOnTarget(fault.nodes)) return;
+  const nodes = clusterNodesOf({}, complete.cluster.nodes);
   const tolerance = Math.floor((nodes.length - 1) / 3);
   try {
     fault.cuts?.({ nodes, tolerance }, likely(fault.nodes, nodes, tolerance));

@@ -1,4 +1,6 @@
 import { anyEvent, rareEvent } from '../cluster/harms/stop-armed.ts';
+import { dependsOnTarget } from '../cluster/selection.ts';
+import { clusterNodesOf, mistakeInServices, type Service } from '../cluster/services.ts';
 import { toleranceOf } from '../cluster/tolerance.ts';
 import { describeFault } from '../faults/describe.ts';
 import { whyBlind, whyUnknown } from './evidence.ts';
@@ -42,6 +44,7 @@ const MOST_NODES = 10;
 /** In the smallest size that fits the user's blast radius. Where none does, in its usual size: the gate then says why not. */
 function withSize(experiment: Experiment, place: Place): Experiment | string {
   const { target, settings } = place;
+  if (target.services !== undefined) return withServices(experiment, place, target.services);
   const given = target.attached?.nodes ?? target.size;
   const least = given ?? experiment.cluster.nodes;
   const usual = withHarm(experiment, place, least);
@@ -57,6 +60,16 @@ function withSize(experiment: Experiment, place: Place): Experiment | string {
     if (fit !== null) return fit;
   }
   return usual;
+}
+
+function withServices(experiment: Experiment, place: Place, services: readonly Service[]): Experiment | string {
+  const { target, environment } = place;
+  const mistake = mistakeInServices(services);
+  if (mistake !== null) return `The services of target "${target.name}" are not valid: ${mistake}.`;
+  if (environment.hostsServices !== true) {
+    return `Target "${target.name}" has services, which the "${environment.name}" environment does not run.`;
+  }
+  return withHarm(experiment, place, services.flatMap(({ nodes }) => nodes).length);
 }
 
 const toleranceIn = ({ target }: Place, size: number): number | null =>
@@ -88,12 +101,16 @@ function withHarm(experiment: Experiment, place: Place, size: number): Experimen
   const written = experiment.cluster.nodes;
   const known = toleranceIn(place, size);
   const tolerance = known ?? 0;
+  const { services } = target;
+  const topology = { nodes: clusterNodesOf(target, size), tolerance, services };
 
   const leftOut: LeftOut[] = [];
   const timeline: TimelineEntry[] = [];
   for (const entry of experiment.timeline) {
-    const strange = size === written && entry.ifPossible !== true ? null : whyNotAmong(size, tolerance, entry);
+    const isAsWritten = size === written && services === undefined && !dependsOnTarget(entry.fault.nodes);
+    const strange = isAsWritten && entry.ifPossible !== true ? null : whyNotAmong(topology, entry);
     if (strange !== null && entry.ifPossible !== true) {
+      if (size === written) return `It does not fit target "${target.name}": ${strange}.`;
       return `It is written for ${written} nodes, target "${target.name}" has ${size}, and ${strange}.`;
     }
     const why = strange ?? (entry.ifPossible === true ? whyNotOffered({ timeline: [entry] }, place) : null);
@@ -122,7 +139,7 @@ function withHarm(experiment: Experiment, place: Place, size: number): Experimen
       : { beyondTolerance: { ...beyondTolerance, nodes: Math.min(beyondTolerance.nodes, size) } }),
     timeline,
   };
-  return without(leftOut, { ...sized, timeline: apart(sized, tolerance) });
+  return without(leftOut, services === undefined ? { ...sized, timeline: apart(sized, tolerance) } : sized);
 }
 
 /** With the checks that find something to judge, if those that answer the question are among them. */

@@ -8,14 +8,19 @@ import { needsOf } from './define.ts';
 import type { Experiment } from './experiment.ts';
 
 /** What an environment can do, without the environment. */
-export type Offer = Pick<Environment, 'name' | 'offers' | 'lacks' | 'hasProxies'>;
+export type Offer = Pick<Environment, 'name' | 'offers' | 'lacks' | 'hasProxies' | 'hostsServices'>;
 
 /** Where an experiment is to run. */
 export interface Place {
   readonly environment: Offer;
   /** What it says of itself before anything of it is started. */
   readonly target: Pick<Target, 'name' | 'workloads' | keyof Terms> &
-    Partial<Pick<Target, 'offers' | 'attached' | 'size' | 'tolerance' | 'dialsDirectly' | 'extension' | 'reports'>>;
+    Partial<
+      Pick<
+        Target,
+        'offers' | 'attached' | 'size' | 'services' | 'tolerance' | 'dialsDirectly' | 'extension' | 'reports'
+      >
+    >;
   readonly settings?: Pick<ChaosTestConfig, 'duration' | 'blastRadius'>;
   /** The other environments, to say where something would run that does not run here. */
   readonly elsewhere?: readonly Offer[];

@@ -1,6 +1,7 @@
 import type { DirectedLink } from '../cluster/controls.ts';
 import type { ClusterNode } from '../cluster/node.ts';
-import { countOf, type NodeSelection } from '../cluster/selection.ts';
+import { type NodeSelection, serviceNamedBy } from '../cluster/selection.ts';
+import { serviceIn, type Topology } from '../cluster/services.ts';
 import { settingsSchema } from '../settings/settings.ts';
 import { cutOff } from './cut-off-nodes.ts';
 import type { Experiment } from './experiment.ts';
@@ -8,18 +9,20 @@ import { greatestHarm, likely, scheduleOf } from './schedule.ts';
 import { startOf, type TimelineEntry } from './timeline.ts';
 
 /** Why a fault that was written for a cluster of another size cannot be had in one of this size, or null. */
-export function whyNotAmong(size: number, tolerance: number, { fault }: TimelineEntry): string | null {
-  const nodes = Array.from({ length: size }, (_, index) => ({ name: `n${index + 1}`, index }));
+export function whyNotAmong(topology: Topology, { fault }: TimelineEntry): string | null {
+  const { nodes, tolerance } = topology;
+  const size = nodes.length;
   const { nodes: selection } = fault;
   const names = typeof selection === 'object' && 'names' in selection ? selection.names : [];
   const strange = names.find((name) => !nodes.some((node) => node.name === name));
   if (strange !== undefined) return `there is no ${strange} among ${size} nodes`;
   if (size === 1 && typeof selection === 'object' && 'nextTo' in selection) return 'there is none next to it';
-  if (typeof selection === 'object' && 'role' in selection && countOf(selection, tolerance, size) === 0) {
-    return `of ${size} nodes none is left for it`;
-  }
   try {
-    const victims = likely(selection, nodes, tolerance);
+    const pool = names.length > 0 || selection === 'all' ? topology : serviceIn(topology, serviceNamedBy(selection));
+    const victims = likely(selection, pool.nodes, pool.tolerance);
+    if (typeof selection === 'object' && 'role' in selection && victims.length === 0) {
+      return `of ${pool.nodes.length} nodes none is left for it`;
+    }
     if (fault.links?.({ nodes, tolerance }, victims).length === 0) return `among ${size} nodes it is on no link`;
     const cut = fault.cuts?.({ nodes, tolerance }, victims) ?? [];
     return cut.length > 0 && isTooMany(selection) && leavesQuorum(cut, nodes, tolerance)

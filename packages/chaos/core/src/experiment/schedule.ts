@@ -1,6 +1,7 @@
 import type { Random } from '@qflow/ports';
 import type { ClusterNode } from '../cluster/node.ts';
 import { countOf, type NodeSelection } from '../cluster/selection.ts';
+import { clusterNodesOf } from '../cluster/services.ts';
 import type { Fault } from '../faults/fault.ts';
 import type { ChaosTestConfig } from '../settings/settings.ts';
 import { cutOff } from './cut-off-nodes.ts';
@@ -104,7 +105,7 @@ interface Harm extends Pick<Fault, 'nodes'> {
  * absence of those victims, keep from every quorum.
  */
 export function harmedTogether(faults: readonly Harm[], tolerance: number, size: number): number {
-  const nodes = Array.from({ length: size }, (_, index) => ({ name: `n${index + 1}`, index }));
+  const nodes = clusterNodesOf({}, size);
   const own = faults.filter(({ cuts }) => cuts === undefined);
   const down = new Set(own.flatMap(({ nodes: chosen }) => (isNamed(chosen) ? chosen.names : [])));
   // A node that several faults name counts once; a role never picks a node that another fault holds.

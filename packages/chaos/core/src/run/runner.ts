@@ -1,16 +1,18 @@
 import type { Environment } from '../cluster/environment.ts';
+import { clusterNodesOf } from '../cluster/services.ts';
 import type { Target } from '../cluster/target.ts';
 import { toleranceOf } from '../cluster/tolerance.ts';
 import type { Experiment } from '../experiment/experiment.ts';
 import { fitted } from '../experiment/fits.ts';
 import type { Offer } from '../experiment/offer.ts';
-import { greatestHarm, scheduleOf } from '../experiment/schedule.ts';
+import { scheduleOf } from '../experiment/schedule.ts';
 import type { Probe } from '../experiment/stop-condition.ts';
+import { worstByService } from '../experiment/worst-by-service.ts';
 import type { Metric } from '../metrics/metric.ts';
 import type { Progress } from '../result/reporter.ts';
 import { forbidden } from '../safety/admission.ts';
 import { conditionsOf } from '../safety/conditions.ts';
-import { admit, BlastRadiusExceeded } from '../safety/gate.ts';
+import { admitByService, BlastRadiusExceeded } from '../safety/gate.ts';
 import { takesTheLast } from '../safety/host-guard.ts';
 import { defaultSafetyRules, type SafetyRules } from '../safety/rules.ts';
 import type { ChaosTestConfig } from '../settings/settings.ts';
@@ -108,13 +110,15 @@ export class ChaosTestRunner {
       return `Target "${target.name}" does not say how many of ${nodes} faulty nodes it survives, so no blast radius can be kept.`;
     }
     // Whichever repetitions the seed will choose: the most that the timeline could do.
-    const worst = greatestHarm(scheduleOf(experiment, worstCase(settings), certain), tolerance, nodes);
-    const spared = rules.protectedNodes.filter((name) => Number(name.slice(1)) <= nodes);
+    const topology = { nodes: clusterNodesOf(target, nodes), tolerance, services: target.services };
+    const counts = worstByService(scheduleOf(experiment, worstCase(settings), certain), topology);
+    const worst = Math.max(...counts.map(({ victims }) => victims));
+    const spared = rules.protectedNodes.filter((name) => topology.nodes.some((node) => node.name === name));
     if (spared.length > 0 && worst > nodes - spared.length) {
       return `It harms ${worst} of ${nodes} nodes at once, and the rules protect ${spared.join(', ')}.`;
     }
     try {
-      admit({ nodes, tolerance, experiment, ceiling: settings.blastRadius }, worst);
+      admitByService({ experiment, ceiling: settings.blastRadius }, counts, worst);
       return null;
     } catch (thrown) {
       if (thrown instanceof BlastRadiusExceeded) return thrown.message;

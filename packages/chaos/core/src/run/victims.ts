@@ -2,11 +2,12 @@ import type { Random } from '@qflow/ports';
 import type { Cluster, ClusterNode } from '../cluster/cluster.ts';
 import type { DirectedLink } from '../cluster/controls.ts';
 import { select, TooFewLeft } from '../cluster/select.ts';
+import { servicesOf } from '../cluster/services.ts';
 import { belongTogether } from '../experiment/belong-together.ts';
 import { cutOff } from '../experiment/cut-off-nodes.ts';
 import type { TimelineEntry } from '../experiment/timeline.ts';
 import { HarmForbidden, spare } from '../safety/admission.ts';
-import { admit, BlastRadiusExceeded, besideOthers, type Radius } from '../safety/gate.ts';
+import { admitByService, BlastRadiusExceeded, besideOthers, type Radius } from '../safety/gate.ts';
 import { isByName, NodeIsAwaited } from './armed-stop.ts';
 import type { Injection } from './injection.ts';
 import { Returning } from './recovering-nodes.ts';
@@ -129,17 +130,18 @@ export class Victims {
     const isAlone = stopped.length + this.#harmed.size + returning.length + this.#cuts.size === 0;
     // No await between the count and the reservation: two entries that start together see each other.
     const down = new Set([...stopped, ...this.#harmed.keys(), ...returning, ...own.map(({ name }) => name)]);
+    const services = servicesOf(cluster);
     const apartBy = (cut: readonly DirectedLink[]): readonly string[] =>
-      cutOff({
-        names: cluster.nodes.map(({ name }) => name),
-        cut,
-        down,
-        quorum: cluster.nodes.length - cluster.tolerance,
-      });
+      services.flatMap(({ nodes: names, tolerance }) => cutOff({ names, cut, down, quorum: names.length - tolerance }));
     const apart = apartBy([...[...this.#cuts.values()].flat(), ...(cuts ?? [])]);
     spare(protectedNodes, [...own, ...apart.map((name) => ({ name }))]);
     const limited = { ...radius, experiment: isAlone ? radius.experiment : besideOthers(radius.experiment) };
-    admit({ ...limited, nodes: cluster.nodes.length, tolerance: cluster.tolerance }, down.size + apart.length);
+    const faulty = [...down, ...apart];
+    const counts = services.map((service) => ({
+      service,
+      victims: faulty.filter((name) => service.nodes.includes(name)).length,
+    }));
+    admitByService(limited, counts, faulty.length);
     for (const { name } of own) this.#harmed.set(name, [...(this.#harmed.get(name) ?? []), injection]);
     if (cuts !== undefined) this.#cuts.set(injection, cuts);
     if (isArmed) this.#armed.set(injection, victims);

@@ -1,4 +1,5 @@
 import { messageOf } from '../cluster/bounded.ts';
+import { clusterNodesOf } from '../cluster/services.ts';
 import type { Target } from '../cluster/target.ts';
 import type { SafetyRules } from './rules.ts';
 
@@ -10,23 +11,23 @@ export class HarmForbidden extends Error {
 /** Why no node of such a cluster may be harmed, in words, or null. What cannot be told counts as a no. */
 export async function forbidden(
   { requiredLabels }: Pick<SafetyRules, 'requiredLabels'>,
-  target: Pick<Target, 'name' | 'labels'>,
+  target: Pick<Target, 'name' | 'labels' | 'services'>,
   nodes: number,
 ): Promise<string | null> {
   const required = Object.entries(requiredLabels);
   if (required.length === 0) return null;
-  for (let index = 0; index < nodes; index++) {
+  for (const { name: node, index } of clusterNodesOf(target, nodes)) {
     let labels: Readonly<Record<string, string>> | null;
     try {
       labels = (await target.labels?.(index)) ?? null;
     } catch (thrown) {
-      return `the labels of n${index + 1} cannot be read: ${messageOf(thrown)}`;
+      return `the labels of ${node} cannot be read: ${messageOf(thrown)}`;
     }
     for (const [name, value] of required) {
       const found = labels !== null && Object.hasOwn(labels, name) ? labels[name] : undefined;
       if (found !== value) {
         const what = found === undefined ? `carries no label "${name}"` : `is labelled ${name}=${found}`;
-        return `n${index + 1} of target "${target.name}" ${what}, and the rules require ${name}=${value}`;
+        return `${node} of target "${target.name}" ${what}, and the rules require ${name}=${value}`;
       }
     }
   }

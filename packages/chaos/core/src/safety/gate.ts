@@ -1,5 +1,6 @@
 import type { Experiment } from '../experiment/experiment.ts';
 import { allowedNodes } from '../experiment/radius.ts';
+import type { ServiceVictims } from '../experiment/worst-by-service.ts';
 
 /** More nodes would be harmed at once than is allowed. */
 export class BlastRadiusExceeded extends Error {
@@ -38,12 +39,12 @@ export function besideOthers({ beyondTolerance, ...experiment }: Radius['experim
 }
 
 /** Refuses harm to so many nodes at once. A number that is no number is refused too. @throws BlastRadiusExceeded */
-export function admit(radius: Radius, harmed: number): void {
+export function admit(radius: Radius, harmed: number, service?: string): void {
   const limit = limitOf(radius);
   if (harmed <= limit) return;
 
   const { nodes, experiment, ceiling } = radius;
-  const what = `"${experiment.name}" harms ${harmed} of ${nodes} nodes at once`;
+  const what = `"${experiment.name}" harms ${harmed} of ${nodes} nodes${service === undefined ? '' : ` of ${service}`} at once`;
   if (ceiling !== undefined && allowedNodes(ceiling, nodes) <= limit) {
     throw new BlastRadiusExceeded(
       `${what}, and a blast radius of ${ceiling} allows ${limit}. Give it --blast-radius ${shareFor(harmed, nodes)} or more.`,
@@ -56,6 +57,29 @@ export function admit(radius: Radius, harmed: number): void {
     harmed,
     limit,
   );
+}
+
+/**
+ * Holds each service to its own tolerance, and the whole cluster to the blast radius.
+ * @param total the victims of all services at one time
+ * @throws BlastRadiusExceeded
+ */
+export function admitByService(
+  radius: Pick<Radius, 'experiment' | 'ceiling'>,
+  counts: readonly ServiceVictims[],
+  total: number,
+): void {
+  const { blastRadius, beyondTolerance, name } = radius.experiment;
+  const nodes = counts.reduce((sum, { service }) => sum + service.nodes.length, 0);
+  if (counts.length === 1) {
+    admit({ ...radius, nodes, tolerance: counts[0]!.service.tolerance }, total);
+    return;
+  }
+  for (const { service, victims } of counts) {
+    const tolerance = Math.max(service.tolerance, beyondTolerance?.nodes ?? 0);
+    admit({ experiment: { name }, nodes: service.nodes.length, tolerance }, victims, service.name);
+  }
+  admit({ ...radius, experiment: { name, blastRadius: blastRadius ?? 1 }, nodes, tolerance: nodes }, total);
 }
 
 /** The smallest share with two decimals that allows so many nodes. */

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { mkdir, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
+import { readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { basename, dirname, extname, join, relative } from 'node:path';
 import type { ClusterNode, DiskControl, HistoryRecorder, LogRecord } from '@qflow/chaos-core';
 import { DiskUntouched } from '../host/refusals.ts';
@@ -18,7 +18,7 @@ export function diskControl(
     if (found.state() !== 'gone') {
       throw new DiskUntouched(node, `the node is ${found.state()}; stop it first`);
     }
-    for (const path of [found.specification.dataDirectory, found.specification.logFile]) {
+    for (const path of [found.volume.path, found.specification.logFile]) {
       const way = relative(directory, path);
       if (way === '' || way.startsWith('..')) {
         throw new DiskUntouched(node, `${path} is not inside the deployment's directory ${directory}`);
@@ -64,9 +64,7 @@ export function diskControl(
 
   return {
     async wipe(node) {
-      const { dataDirectory } = idle(node).specification;
-      await rm(dataDirectory, { recursive: true, force: true });
-      await mkdir(dataDirectory, { recursive: true, mode: 0o700 });
+      await idle(node).volume.wipe();
       deed('disks.wipe', node);
     },
 
@@ -103,12 +101,12 @@ export function diskControl(
     },
 
     async usedBytes(node) {
-      return bytesIn(nodeOf(node).specification.dataDirectory);
+      return nodeOf(node).volume.usedBytes();
     },
 
     files: {
       async damage(node, folder, { removed, swapped }) {
-        const { dataDirectory } = idle(node).specification;
+        const dataDirectory = idle(node).volume.path;
         const fileOf = (name: string): string => join(dataDirectory, folder, name);
         const outside = [...removed, ...swapped.flat()]
           .map(fileOf)
@@ -126,7 +124,7 @@ export function diskControl(
       },
 
       async digests(node, folder) {
-        const directory = join(nodeOf(node).specification.dataDirectory, folder);
+        const directory = join(nodeOf(node).volume.path, folder);
         const found = (await namesIn(directory)).map(async (name) => [name, await digestOf(join(directory, name))]);
         return Object.fromEntries(await Promise.all(found));
       },
@@ -156,12 +154,4 @@ async function digestOf(path: string): Promise<string> {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return '';
     throw error;
   }
-}
-
-async function bytesIn(directory: string): Promise<number> {
-  const entries = await readdir(directory, { withFileTypes: true, recursive: true });
-  const sizes = await Promise.all(
-    entries.filter((entry) => entry.isFile()).map((entry) => stat(join(entry.parentPath, entry.name))),
-  );
-  return sizes.reduce((total, { size }) => total + size, 0);
 }

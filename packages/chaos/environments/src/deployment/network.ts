@@ -37,5 +37,5 @@ export interface Network {
 }
 
 export type OpenNetwork = (
-  request: Pick<DeployRequest, 'size' | 'history'> & { readonly mark: string },
+  request: Pick<DeployRequest, 'history'> & { readonly names: readonly string[]; readonly mark: string },
 ) => Promise<Network>;

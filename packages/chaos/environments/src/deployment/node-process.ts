@@ -14,11 +14,13 @@ import { describeExit, type ProcessExit } from '../host/spawned-process.ts';
 import type { Program } from './network.ts';
 import { type NodeStart, untilStarted } from './node-start.ts';
 import type { Instance, Runtime, StartedInstance } from './runtime.ts';
+import type { Volume } from './volume.ts';
 
 /** One node of the cluster, in as many lives as it is started. */
 export interface NodeProcess {
   readonly node: ClusterNode;
   readonly specification: CommandSpecification;
+  readonly volume: Volume;
   /** Its latest incarnation. @throws when it was never started */
   instance(): Instance;
   /** Who its latest process is. @throws when it was never started */
@@ -28,6 +30,8 @@ export interface NodeProcess {
   endpoint(): string | null;
   /** The same, but also once it is gone: where somebody would answer who has survived it. */
   lastEndpoint(): string | null;
+  /** The address at which its peers last reached it. */
+  link(): Listening['link'] | undefined;
   /** Resolves when it listens; calls `runs` once its process is there. @throws NodeDidNotStart */
   start(runs?: () => void): Promise<void>;
   /** Resolves once its latest process has ended and all that it said is written down. */
@@ -37,12 +41,12 @@ export interface NodeProcess {
 export interface NodeProcessOptions {
   readonly node: ClusterNode;
   readonly specification: CommandSpecification;
+  readonly volume: Volume;
   readonly runtime: Pick<Runtime, 'start'>;
   readonly startsWithinMs: number;
   /** Its standard output and error go to `PATH.out` and `PATH.err`, of all its lives. */
   readonly logPath: string;
-  /** Takes every incarnation before `start` resolves. */
-  registerEnd(instance: StartedInstance): Promise<void>;
+  /** Journals the undos of each incarnation before `start` resolves. */
   register(undo: Undo): Promise<void>;
   /** Why nobody would end a process that is started now, or null. */
   uncared(): string | null;
@@ -70,6 +74,7 @@ export function nodeProcess(options: NodeProcessOptions): NodeProcess {
   let latest: Instance | null = null;
   let ended: Promise<ProcessExit> | null = null;
   let exit: ProcessExit | undefined;
+  let link: Listening['link'] | undefined;
   let lastEndpoint: string | null = null;
 
   async function start(runs: () => void = () => undefined): Promise<void> {
@@ -98,7 +103,7 @@ export function nodeProcess(options: NodeProcessOptions): NodeProcess {
     const following =
       specification.listening && setInterval(() => void registerStrays().catch(() => undefined), straysEveryMs);
     try {
-      await options.registerEnd(started);
+      await Promise.all(undosOf(started, options).map(options.register));
       const attempt = { node, beganMs: performance.now(), startsWithinMs, exit: () => exit, output };
       const endpoint = await readyEndpoint(attempt, address.found);
       await registerStrays();
@@ -116,6 +121,7 @@ export function nodeProcess(options: NodeProcessOptions): NodeProcess {
 
   async function readyEndpoint(attempt: NodeStart, found: () => Listening | null): Promise<string> {
     await untilStarted(attempt, 'say where it listens', async () => ({ answered: found() !== null }));
+    link = found()!.link;
     const endpoint = await options.onListening(found()!);
     if (specification.listening !== undefined) {
       await untilStarted(attempt, `answer at ${specification.listening.endpoint}`, () => options.observe(endpoint));
@@ -147,7 +153,9 @@ export function nodeProcess(options: NodeProcessOptions): NodeProcess {
   return {
     node,
     specification,
+    volume: options.volume,
     instance,
+    link: () => link,
     identity: () => instance().identity,
     state,
     endpoint: () => (exit === undefined ? lastEndpoint : null),
@@ -156,6 +164,11 @@ export function nodeProcess(options: NodeProcessOptions): NodeProcess {
     exited: () => ended ?? Promise.resolve({ exitCode: null, signal: null }),
   };
 }
+
+const undosOf = (
+  { undo, identity }: StartedInstance,
+  { node, specification: { harmFile: file } }: NodeProcessOptions,
+): readonly Undo[] => (file === undefined ? [undo] : [undo, { undo: 'lift', on: node.name, process: identity, file }]);
 
 function commandOf({ specification, wrap }: NodeProcessOptions) {
   const { executable, arguments: words } = wrap(specification);

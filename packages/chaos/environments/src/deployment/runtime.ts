@@ -1,6 +1,9 @@
 import type {
   ClusterNode,
   CommandSpecification,
+  Holdings,
+  Listening,
+  Means,
   ProcessIdentity,
   ProcessState,
   ResidueFinding,
@@ -14,6 +17,10 @@ import type { SlowedProcess } from '../turns.ts';
 export interface Runtime {
   /** Resolves once the instance exists, ready or not. */
   start(request: StartRequest): Promise<StartedInstance>;
+  /** Runs and verifies an undo that names one of its instances, such as a resume. False when there was nothing to do. */
+  undo(undo: Undo): Promise<boolean>;
+  /** Absent where it can neither limit nor measure resources. */
+  resources?(nodes: readonly ServingNode[]): Resources;
   /** Kills everything that carries the deployment's mark, and verifies it. Idempotent. */
   killAll(): Promise<void>;
   /** Everything that still carries the deployment's mark. */
@@ -21,6 +28,23 @@ export interface Runtime {
 }
 
 export type OpenRuntime = (deployment: { readonly mark: string; readonly size: number }) => Runtime;
+
+export interface ServingNode {
+  readonly node: ClusterNode;
+  identity(): ProcessIdentity;
+  state(): ProcessState;
+  endpoint(): string | null;
+  link(): Listening['link'] | undefined;
+}
+
+export interface Resources {
+  /** Injects and removes limits, by the name of the capability. */
+  readonly means: Readonly<Record<string, Means>>;
+  /** The present usage of each running node, by its name. */
+  usage(): Promise<ReadonlyMap<string, Holdings>>;
+  onExit(node: string): void;
+  close(): Promise<unknown>;
+}
 
 export interface StartRequest {
   readonly node: ClusterNode;
@@ -33,6 +57,7 @@ export interface StartRequest {
 
 /** One incarnation of a node, with every process that it starts. */
 export interface Instance {
+  /** Opaque to the deployment. No pid is ever signalled unless `bootId` is this machine's. */
   readonly identity: ProcessIdentity;
   state(): ProcessState;
   /** Resolves once the signal is sent to all of its processes; with false when the instance is gone. */

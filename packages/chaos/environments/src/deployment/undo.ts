@@ -8,6 +8,7 @@ export async function undoOn(
   byName: (name: string) => Pick<NodeProcess, 'state' | 'start'>,
   harmed: Pick<Harming, 'lift'>,
   lifted: Lifted = () => undefined,
+  undoInRuntime = undoProcess,
 ): Promise<void> {
   switch (undo.undo) {
     case 'lift':
@@ -19,7 +20,7 @@ export async function undoOn(
       }
       return;
     default:
-      if (!(await undoProcess(undo))) {
+      if (!(await undoInRuntime(undo))) {
         lifted('before');
       }
   }

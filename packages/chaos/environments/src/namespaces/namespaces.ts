@@ -31,6 +31,7 @@ export function namespaces(options: DeploymentOptions = {}): Environment {
     name: 'namespaces',
     ...whatIsOffered(),
     commands,
+    hostsServices: true,
     spare: spareOfHost,
     async unfit({ attached }) {
       if (attached !== undefined) {
@@ -47,7 +48,7 @@ export function namespaces(options: DeploymentOptions = {}): Environment {
       lack ??= examineHost(options.state).then((findings) => lackOf(findings, 'namespaces'));
       return lack;
     },
-    deploy: (request) => deploy(request, options, openNamespacedNetwork),
+    deploy: (request) => deploy(request, options, { network: openNamespacedNetwork }),
   };
 }
 

@@ -13,8 +13,8 @@ import { linkPort, placesOf } from './network/places.ts';
 import { systemPath } from './system-path.ts';
 
 /** A network namespace for each node, behind a bridge; all of it in a user namespace of its own, so that no privilege is needed. */
-export const openNamespacedNetwork: OpenNetwork = async ({ size, mark, history }): Promise<Network> => {
-  const places = placesOf(size);
+export const openNamespacedNetwork: OpenNetwork = async ({ names, mark, history }): Promise<Network> => {
+  const places = placesOf(names);
   const { child, identity, exited } = await spawnProcess({
     executable: 'unshare',
     arguments: ['--user', '--map-root-user', '--net', '--', process.execPath, entryFile('namespaces/network/main.js')],
@@ -45,7 +45,7 @@ export const openNamespacedNetwork: OpenNetwork = async ({ size, mark, history }
   }
 
   try {
-    const { nodes: holders } = await ask({ ask: 'open', size }, 'opened');
+    const { nodes: holders } = await ask({ ask: 'open', names }, 'opened');
     const spaces = holders.map((pid) => readlinkSync(`/proc/${pid}/ns/net`));
     const ports = await Promise.all(
       places.nodes.map(async (_, index) => ({

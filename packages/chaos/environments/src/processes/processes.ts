@@ -39,9 +39,12 @@ export function processes(options: DeploymentOptions = {}): Environment {
     lacks: deployedLacks(),
     commands: linkCommands,
     notes: (target) => describeRestarts(target, options),
+    hostsServices: true,
     spare: spareOfHost,
     unfit: async () => whyNotDeployable(['processes/links/main.js', 'processes/links/probe-worker.js'], options),
     deploy: (request) =>
-      request.target.attached === undefined ? deploy(request, options, openProxiedNetwork) : attach(request, options),
+      request.target.attached === undefined
+        ? deploy(request, options, { network: openProxiedNetwork })
+        : attach(request, options),
   };
 }

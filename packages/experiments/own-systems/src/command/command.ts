@@ -15,13 +15,15 @@ export interface CommandOptions extends SystemOptions {
 
 /** Any program as a target, with a client of your own. @throws RangeError when there is no node to attach to */
 export function command(options: CommandOptions): Target {
-  const { name = 'command', version = 'unknown', workloads = [], reports = [], size, tolerance, nodes } = options;
+  const { name = 'command', version = 'unknown', workloads = [], reports = [], services, tolerance, nodes } = options;
+  const size = services?.flatMap((service) => service.nodes).length ?? options.size;
   const base = {
     name,
     version,
     workloads,
     reports,
     tolerance,
+    services,
     ...(size === undefined ? {} : { size }),
     ...(options.client === undefined ? {} : { preflight: readBack }),
     ...parseTerms(options),
@@ -32,7 +34,7 @@ export function command(options: CommandOptions): Target {
       offers: offersOf(nodes),
       dialsDirectly: true,
       labels: async () => ({ origin: 'run', ...ownLabels(), ...nodes.labels }),
-      commandLine: (index) => lineOf(nodes.start(index, examplePlaces(index + 1)[index]!)),
+      commandLine: (index) => lineOf(nodes.start(index, examplePlaces(index + 1, services)[index]!)),
       prepare: async (request) => prepareDeployed(request, nodes, options),
     };
   }

@@ -67,7 +67,7 @@ export async function prepareDeployed(
   const { directory = '' } = request;
   const roomOf = (index: number): string => join(directory, `node-${index + 1}`);
   const data = Array.from({ length: request.size }, (_, index) => unusedIn(roomOf(index)));
-  const places = await placesFor(request, (index) => data[index]!, port);
+  const places = await placesFor({ ...request, services: options.services }, (index) => data[index]!, port);
   return {
     command(index) {
       const place = places[index]!;

@@ -1,4 +1,4 @@
-import type { Client, ClientRequest, ClusterNode, Observation } from '@qflow/chaos-core';
+import type { Client, ClientRequest, ClusterNode, Observation, Service } from '@qflow/chaos-core';
 import type { Naming } from '../naming.ts';
 import type { WrittenTerms } from '../terms.ts';
 
@@ -9,6 +9,8 @@ export interface SystemOptions extends WrittenTerms {
   readonly version?: string;
   /** How many nodes it has, whatever an experiment is written for. Absent: as many as are wanted. */
   readonly size?: number;
+  /** Names its nodes, in the order of their index, and groups them. Faults select by service, and each has its own tolerance. */
+  readonly services?: readonly Service[];
   /** How many faulty nodes a cluster of this size survives. Without a number nothing can be harmed. */
   tolerance(size: number): number;
   /** Kinds of events that its nodes write, for checks to read. Default none. */

@@ -8,8 +8,10 @@ import { giveWay, niceOf } from '../../host/scheduling/give-way.ts';
 import { signal } from '../../host/signals.ts';
 import { type ProcessExit, type SpawnedProcess, spawnProcess } from '../../host/spawned-process.ts';
 import { tagFor, tagOf } from '../../host/tags.ts';
+import { undoProcess } from '../../host/undo-executors.ts';
 import type { Instance, OpenRuntime, StartRequest } from '../runtime.ts';
 import { processInstance } from './instance.ts';
+import { processResources } from './resources.ts';
 
 const pollMs = 20;
 /** A process outside the tree may hold the output's pipe open. */
@@ -40,6 +42,9 @@ export const processRuntime: OpenRuntime = ({ mark, size }) => {
         exited,
       };
     },
+
+    undo: undoProcess,
+    resources: processResources,
 
     async killAll() {
       const nodes = [...living];

@@ -18,8 +18,8 @@ interface Opened {
 
 let opened: Opened | undefined;
 
-async function open(size: number): Promise<Opened> {
-  const namespaces = await openNamespaces(size);
+async function open(names: readonly string[]): Promise<Opened> {
+  const namespaces = await openNamespaces(names);
   // Nobody waits for these before the first rule, and the first probe, that needs them.
   const detour = openDetour(namespaces);
   const prober = detour.then(
@@ -44,7 +44,7 @@ function lead({ namespaces: { nodes } }: Opened, index: number, ways: readonly (
 async function answer(request: NetworkRequest, handle: Server | undefined): Promise<NetworkReply> {
   const { id } = request;
   if (request.ask === 'open') {
-    opened = await open(request.size);
+    opened = await open(request.names);
     return { id, reply: 'opened', nodes: opened.namespaces.nodes.map(({ pid }) => pid) };
   }
   if (opened === undefined) {

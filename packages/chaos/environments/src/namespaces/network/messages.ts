@@ -11,7 +11,7 @@ export type Way = 'clients' | 'control';
 
 /** What the framework asks of the process that holds the namespaces. Each is answered by a reply with its `id`. */
 export type NetworkRequest = { readonly id: number } & (
-  | { readonly ask: 'open'; readonly size: number }
+  | { readonly ask: 'open'; readonly names: readonly string[] }
   /** Comes with a server that listens where the framework is; what it accepts leads to the API of this node. */
   | { readonly ask: 'serve'; readonly index: number; readonly way: Way }
   | { readonly ask: 'lead'; readonly index: number; readonly link: Address; readonly api: Address | null }

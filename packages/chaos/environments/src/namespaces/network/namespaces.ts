@@ -17,10 +17,10 @@ export interface Namespaces {
 }
 
 /** This process's own namespace becomes that of the clients. */
-export async function openNamespaces(size: number): Promise<Namespaces> {
-  const places = placesOf(size);
+export async function openNamespaces(names: readonly string[]): Promise<Namespaces> {
+  const places = placesOf(names);
   const held = await Promise.all(
-    Array.from({ length: size + 1 }, () => spawnInNewNetwork(['nft', '-i'], ['pipe', 'pipe', 'pipe'])),
+    Array.from({ length: names.length + 1 }, () => spawnInNewNetwork(['nft', '-i'], ['pipe', 'pipe', 'pipe'])),
   );
   const [bridge, ...nodes] = (await Promise.all(held.map(nftSession))) as [NftSession, ...NftSession[]];
   const pidOf = ({ name }: Place): number =>

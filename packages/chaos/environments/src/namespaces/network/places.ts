@@ -40,11 +40,12 @@ export const controlAddressOf = (index: number): string => `10.77.1.${index + 1}
 const most = 200;
 
 /** @throws RangeError for more nodes than there are addresses */
-export function placesOf(size: number): Places {
-  if (!Number.isSafeInteger(size) || size < 1 || size > most) {
+export function placesOf(names: readonly string[]): Places {
+  const size = names.length;
+  if (size < 1 || size > most) {
     throw new RangeError(`A cluster in namespaces has 1 to ${most} nodes, not ${size}`);
   }
-  const nodes = Array.from({ length: size }, (_, index) => place(`n${index + 1}`, index + 1));
+  const nodes = names.map((name, index) => place(name, index + 1));
   const all = [...nodes, place(clients, 254)];
   return {
     nodes,

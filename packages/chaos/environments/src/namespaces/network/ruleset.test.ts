@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { placesOf } from './places.ts';
 import { bridgeChange, countersIn, enforcerOf, receiverChange } from './ruleset.ts';
 
-const places = placesOf(3);
+const places = placesOf(['n1', 'n2', 'n3']);
 const rule = (id: string, given: LinkRuleInput, ...links: readonly (readonly [string, string])[]): AppliedRule => ({
   id,
   rule: linkRuleSchema.parse(given),

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { placesOf } from './places.ts';
 import { shapedIn, shapeOf } from './shaper.ts';
 
-const places = placesOf(3);
+const places = placesOf(['n1', 'n2', 'n3']);
 const narrow = (id: string, bytesPerSecond: number, from: string): AppliedRule => ({
   id,
   rule: { kind: 'bandwidth', bytesPerSecond, burstBytes: 2_000 },

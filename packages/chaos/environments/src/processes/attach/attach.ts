@@ -2,6 +2,7 @@ import {
   type Client,
   type Cluster,
   type ClusterNode,
+  clusterNodesOf,
   type DeployRequest,
   harming,
   type Observation,
@@ -47,15 +48,14 @@ export async function attach(request: DeployRequest, options: DeploymentOptions 
 }
 
 /** For a plan: the way in which each running node would be restarted after a kill. */
-export function describeRestarts(
-  { attached }: Target,
-  { state = stateDirectory() }: DeploymentOptions,
-): readonly string[] {
-  return (attached?.processes ?? []).flatMap((meant, index) => {
-    const identity = identityOf(meant.pid);
-    if (identity === null || meant.start === undefined) return [];
+export function describeRestarts(target: Target, { state = stateDirectory() }: DeploymentOptions): readonly string[] {
+  const processes = target.attached?.processes ?? [];
+  return clusterNodesOf(target, processes.length).flatMap(({ name, index }) => {
+    const meant = processes[index];
+    const identity = meant?.start === undefined ? null : identityOf(meant.pid);
+    if (meant === undefined || identity === null) return [];
     const plan = planRestart({ ...identity, reach: 'descendants' }, meant, state);
-    return [`n${index + 1} ${'refusal' in plan ? `is not killed: ${plan.refusal}` : `is restarted ${plan.summary}`}`];
+    return [`${name} ${'refusal' in plan ? `is not killed: ${plan.refusal}` : `is restarted ${plan.summary}`}`];
   });
 }
 
@@ -76,7 +76,7 @@ async function attached(request: DeployRequest, options: DeploymentOptions, clos
     startsWithinMs: startTimeoutMs(target),
     atEnd: (release: () => void) => releases.push(release),
   };
-  nodes.push(...(await identifiedNodes(prepared, target.name, size, shared)));
+  nodes.push(...(await identifiedNodes(prepared, target, size, shared)));
   closing.add('the watch for exits', watchExits(nodes, prepared, history));
   const nodeOf = ({ index }: ClusterNode): AttachedNode => nodes[index]!;
   const control = processControl(nodeOf, history);
@@ -107,6 +107,7 @@ async function attached(request: DeployRequest, options: DeploymentOptions, clos
   return {
     nodes: nodes.map(({ node }) => node),
     tolerance: target.tolerance(size),
+    services: target.services,
     clock: hostClock,
     random: createRandom(seed).stream('cluster'),
     processes,
@@ -143,15 +144,14 @@ async function attached(request: DeployRequest, options: DeploymentOptions, clos
 /** All are told apart before the first is written down: one that is not what was meant leaves the others alone. */
 async function identifiedNodes(
   prepared: PreparedTarget,
-  target: string,
+  target: Target,
   size: number,
   shared: Pick<AttachedNodeOptions, 'net' | 'state' | 'startsWithinMs' | 'atEnd'>,
 ): Promise<readonly AttachedNode[]> {
-  const found = Array.from({ length: size }, (_, index) => {
-    const node: ClusterNode = { name: `n${index + 1}`, index };
-    const meant = prepared.attach?.(index);
+  const found = clusterNodesOf(target, size).map((node) => {
+    const meant = prepared.attach?.(node.index);
     if (meant === undefined) {
-      throw new Error(`The target "${target}" does not say which process ${node.name} is`);
+      throw new Error(`The target "${target.name}" does not say which process ${node.name} is`);
     }
     return { node, meant, identity: identified(node, meant) };
   });

@@ -109,7 +109,7 @@ async function liveThrough(
   };
   const cluster = await (isAttached || isOverProxies(lived)
     ? processes({ state }).deploy(request)
-    : deploy(request, { state }, openDirectNetwork));
+    : deploy(request, { state }, { network: openDirectNetwork }));
   const syncsBefore = journal.syncs();
   if (fault !== null) {
     steps.begin();

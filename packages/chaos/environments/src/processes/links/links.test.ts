@@ -7,7 +7,7 @@ let links: Links;
 afterEach(() => links.close());
 
 test('each pair has a port of its own, and the lower index dials', async () => {
-  links = await openLinks(4, 'links-test');
+  links = await openLinks(['n1', 'n2', 'n3', 'n4'], 'links-test');
   const ports = [0, 1, 2].flatMap((from) =>
     [1, 2, 3].filter((to) => to > from).map((to) => links.address(from, to).port),
   );
@@ -20,7 +20,7 @@ test('each pair has a port of its own, and the lower index dials', async () => {
 });
 
 test('closing ends the process, twice is once', async () => {
-  links = await openLinks(2, 'links-test');
+  links = await openLinks(['n1', 'n2'], 'links-test');
   await links.close();
   await links.close();
 
@@ -29,7 +29,7 @@ test('closing ends the process, twice is once', async () => {
 });
 
 test('a process that was killed is told, not waited for', async () => {
-  links = await openLinks(2, 'links-test');
+  links = await openLinks(['n1', 'n2'], 'links-test');
   signal(links.process, 'SIGKILL');
 
   await expect(links.counters()).rejects.toThrow('The links of the cluster fail');

@@ -34,8 +34,8 @@ export interface Links {
 
 type Ask = LinksRequest extends infer Request ? (Request extends unknown ? Omit<Request, 'id'> : never) : never;
 
-/** Opens one link for each pair of `size` nodes, and one from clients to each. */
-export async function openLinks(size: number, mark: string): Promise<Links> {
+/** Opens one link for each pair of these nodes, and one from clients to each. */
+export async function openLinks(names: readonly string[], mark: string): Promise<Links> {
   const { child, identity, exited } = await spawnProcess({
     executable: process.execPath,
     arguments: [...sparingOptions, entryFile('processes/links/main.js')],
@@ -79,7 +79,8 @@ export async function openLinks(size: number, mark: string): Promise<Links> {
     return reply as Extract<LinksReply, { readonly reply: Kind }>;
   }
 
-  const { links: all } = await ask({ ask: 'open', links: endsOf(size) }, 'opened');
+  const { links: all } = await ask({ ask: 'open', links: endsOf(names) }, 'opened');
+  const nameOf = (index: number): string => names[index] ?? '';
   const found = (dialler: string, listener: string): OpenedLink | undefined =>
     all.find((link) => link.dialler === dialler && link.listener === listener);
 
@@ -125,11 +126,8 @@ export async function openLinks(size: number, mark: string): Promise<Links> {
   };
 }
 
-const nameOf = (index: number): string => `n${index + 1}`;
-
 /** Of each pair of nodes the lower index dials; clients dial every node. */
-function endsOf(size: number): readonly LinkEnds[] {
-  const names = Array.from({ length: size }, (_, index) => nameOf(index));
+function endsOf(names: readonly string[]): readonly LinkEnds[] {
   return [
     ...names.flatMap((dialler, index) => names.slice(index + 1).map((listener) => ({ dialler, listener }))),
     ...names.map((listener) => ({ dialler: CLIENTS, listener })),

@@ -1,0 +1,58 @@
+import { CLIENTS } from './controls.ts';
+import type { ClusterNode } from './node.ts';
+
+/** Nodes that do the same job, such as the replicas of a database. */
+export interface Service {
+  readonly name: string;
+  /** The names of its nodes: lower-case letters, digits and hyphens. */
+  readonly nodes: readonly string[];
+  /** How many of them may be faulty at once. */
+  readonly tolerance: number;
+}
+
+interface HasServices {
+  readonly services?: readonly Service[] | undefined;
+}
+
+export interface Topology extends HasServices {
+  readonly nodes: readonly ClusterNode[];
+  readonly tolerance: number;
+}
+
+/** The nodes of a target: those of its services in their order, or else `size` numbered ones. */
+export function clusterNodesOf({ services }: HasServices, size: number): readonly ClusterNode[] {
+  if (services === undefined) return Array.from({ length: size }, (_, index) => ({ name: `n${index + 1}`, index }));
+  return services
+    .flatMap(({ name: service, nodes }) => nodes.map((name) => ({ name, service })))
+    .map((node, index) => ({ ...node, index }));
+}
+
+/** A cluster that lists no services is a single one. */
+export const servicesOf = ({ services, nodes, tolerance }: Topology): readonly Service[] =>
+  services ?? [{ name: 'main', nodes: nodes.map(({ name }) => name), tolerance }];
+
+/** The nodes and tolerance of one service; of the first where none is named. @throws RangeError for an unknown name */
+export function serviceIn(topology: Topology, name: string | undefined): Topology {
+  const services = servicesOf(topology);
+  const service = services.find((one) => name === undefined || one.name === name);
+  if (service === undefined) {
+    throw new RangeError(`there is no service "${name}" among ${services.map((one) => one.name).join(', ')}`);
+  }
+  return { nodes: topology.nodes.filter((node) => service.nodes.includes(node.name)), tolerance: service.tolerance };
+}
+
+/** The first mistake in a list of services, or null. Names end up in file names and firewall rules. */
+export function mistakeInServices(services: readonly Service[]): string | null {
+  if (services.length === 0) return 'the list is empty';
+  for (const names of [services.map(({ name }) => name), services.flatMap(({ nodes }) => nodes)]) {
+    const invalid = names.find((name) => !/^[a-z][a-z0-9-]{0,31}$/.test(name));
+    if (invalid !== undefined)
+      return `"${invalid}" must be up to 32 lower-case letters, digits and hyphens, a letter first`;
+    const taken = names.find((name, place) => name === CLIENTS || names.indexOf(name) !== place);
+    if (taken !== undefined) return `the name "${taken}" is taken`;
+  }
+  const wrong = services.find(({ nodes, tolerance }) => {
+    return nodes.length === 0 || !Number.isInteger(tolerance) || tolerance < 0 || tolerance > nodes.length;
+  });
+  return wrong === undefined ? null : `"${wrong.name}" needs a node, and a tolerance from 0 to its number of nodes`;
+}

@@ -1,0 +1,93 @@
+import { existsSync } from 'node:fs';
+import type { Client, Cluster, ProcessIdentity, ResidueFinding } from '@qflow/chaos-core';
+import { createRandom } from '@qflow/simulation';
+import { hostClock } from '../host/clock.ts';
+import { readHost } from '../host/reading.ts';
+import { type DeployedNodes, observeAt } from './deployed-nodes.ts';
+import { faultControls } from './fault-controls.ts';
+import { helperPrograms } from './helpers.ts';
+import type { Infrastructure } from './infrastructure.ts';
+import type { NodeProcess } from './node-process.ts';
+import { undoOn } from './undo.ts';
+
+/** The deployment as a run sees it. */
+export function deployedCluster(infrastructure: Infrastructure, deployed: DeployedNodes): Cluster {
+  const { request, closing, directory, mark, journal, watchdog, runtime, network, probe, prepared } = infrastructure;
+  const { target, size, seed } = request;
+  const { nodes } = deployed;
+  const client = clientsOf(infrastructure, nodes);
+  const helpers = helperPrograms(prepared, mark, (process) => journal.registerEnd(process));
+  const controls = faultControls(infrastructure, deployed, { client, startHelper: helpers.startHelper });
+  const byName = (name: string): NodeProcess => {
+    const found = nodes.find(({ node }) => node.name === name);
+    if (found === undefined) {
+      throw new Error(`There is no node "${name}" in this cluster of ${size}`);
+    }
+    return found;
+  };
+  const living = (): readonly ProcessIdentity[] =>
+    nodes.filter(({ state }) => state() !== 'gone').map(({ identity }) => identity());
+  /** One that is gone is asked too, where it was last: only silence says that nobody has survived it. */
+  const lastEndpointOf = (found: NodeProcess): string | null => {
+    const last = found.lastEndpoint();
+    const isAnothers = nodes.some((other) => other !== found && other.endpoint() === last);
+    return isAnothers ? null : last;
+  };
+  let isStopped = false;
+
+  return {
+    nodes: nodes.map(({ node }) => node),
+    tolerance: target.tolerance(size),
+    services: target.services,
+    clock: hostClock,
+    random: createRandom(seed).stream('cluster'),
+    ...controls,
+    client,
+    observe: (withinMs) =>
+      Promise.all(nodes.map((found) => observeAt(found.node, lastEndpointOf(found), prepared, withinMs))),
+    locate: ({ name }) => ({ url: lastEndpointOf(byName(name)), dataDirectory: byName(name).volume.path }),
+    undo: (undo, lifted) => undoOn(undo, byName, controls.harms, lifted, runtime.undo),
+    uncared: () => (isStopped ? null : watchdog.lost()),
+    residue: async () => (isStopped ? leftovers(infrastructure) : controls.harms.residue()),
+    host: readHost(directory, probe, living, () => [...network.processes(), ...helpers.processes()]),
+
+    async stop() {
+      isStopped = true;
+      await closing.now();
+    },
+  };
+}
+
+function clientsOf(
+  { request: { target }, closing, network, prepared }: Infrastructure,
+  nodes: readonly NodeProcess[],
+): Cluster['client'] {
+  const clients: Client[] = [];
+  closing.add('the clients', async () => {
+    for (const client of clients) {
+      client.close();
+    }
+  });
+  return (node) => {
+    if (prepared.client === undefined) {
+      throw new Error(`The target "${target.name}" has no client`);
+    }
+    const client = prepared.client({
+      name: `client-${clients.length + 1}`,
+      first: node.index,
+      endpoints: () => nodes.map(({ endpoint }, index) => network.forClients(index, endpoint())),
+    });
+    clients.push(client);
+    return client;
+  };
+}
+
+async function leftovers({ runtime, network, slots }: Infrastructure): Promise<readonly ResidueFinding[]> {
+  const processes = await runtime.leftovers();
+  const files = slots.flatMap(({ node, specification: { harmFile: file } }) =>
+    file !== undefined && existsSync(file)
+      ? [{ kind: 'harm', what: `${file} holds harm of ${node.name}`, remedy: `rm ${file}` }]
+      : [],
+  );
+  return [...processes, ...files, ...network.residue(processes)];
+}

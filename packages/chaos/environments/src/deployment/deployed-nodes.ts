@@ -1,0 +1,90 @@
+import { join } from 'node:path';
+import { type ClusterNode, type Observation, type PreparedTarget, startTimeoutMs } from '@qflow/chaos-core';
+import { type ExtensionSlot, extensionSlot } from '../extension-slot.ts';
+import { hostClock } from '../host/clock.ts';
+import type { Infrastructure } from './infrastructure.ts';
+import { followEvents } from './node-events.ts';
+import { type NodeProcess, nodeProcess } from './node-process.ts';
+import { type SelfHarm, selfHarm } from './self-harm.ts';
+
+/** How often the nodes' events are brought into the history while the cluster runs. */
+const readEventsEveryMs = 100;
+
+export interface DeployedNodes {
+  readonly nodes: readonly NodeProcess[];
+  readonly extension: ExtensionSlot;
+  /** The faults that nodes inject into themselves. */
+  readonly told: SelfHarm;
+  /** Calls the listener at each exit, after which the node's pid and ports may be another program's. */
+  onExit(listener: (node: string) => void): void;
+}
+
+/** Wires each node to the runtime, the network and the history. Starts none. */
+export function deployedNodes(infrastructure: Infrastructure): DeployedNodes {
+  const { request, closing, runtime, network, prepared, slots, logs, journal, watchdog } = infrastructure;
+  const { target, history } = request;
+  const extension = extensionSlot(target);
+  const exitListeners = [extension.onExit];
+
+  const nodes: readonly NodeProcess[] = slots.map((slot, index) => {
+    const { name } = slot.node;
+    return nodeProcess({
+      ...slot,
+      runtime,
+      startsWithinMs: startTimeoutMs(target),
+      logPath: join(logs, name),
+      register: journal.register,
+      uncared: () => watchdog.lost(),
+      wrap: (program) => network.wrap(index, program),
+      onListening: (listening) => network.lead(index, listening),
+      observe: (endpoint) => observeAt(slot.node, endpoint, prepared, 1_000),
+      async onExit(exit) {
+        for (const listener of exitListeners) listener(name);
+        // Checks go by the order of the history, so a node's last events come before its exit.
+        events[index]?.read();
+        const time = hostClock.nowNs();
+        history.nodeEvent({ node: name, event: 'process-exited', value: { ...exit }, honest: true, time });
+        network.leave(index);
+        await told.forget(nodes[index]!);
+      },
+    });
+  });
+  const told = selfHarm(nodes, prepared);
+
+  const events = nodes.map(({ node, specification }) =>
+    followEvents(specification.eventsFile, node.name, history, extension),
+  );
+  const reading = setInterval(() => {
+    for (const { read } of events) {
+      read();
+    }
+  }, readEventsEveryMs);
+  closing.add('the events', async () => {
+    clearInterval(reading);
+    // Whatever still runs would go on to write.
+    await runtime.killAll();
+    await Promise.all(nodes.map((node) => node.exited()));
+    for (const { finish } of events) {
+      finish();
+    }
+    await told.close();
+  });
+
+  return { nodes, extension, told, onExit: (listener) => exitListeners.push(listener) };
+}
+
+export async function observeAt(
+  node: ClusterNode,
+  endpoint: string | null,
+  prepared: PreparedTarget,
+  withinMs: number,
+): Promise<Observation> {
+  if (endpoint === null || prepared.observe === undefined) {
+    return { node, answered: false };
+  }
+  try {
+    return await prepared.observe(node, endpoint, withinMs);
+  } catch {
+    return { node, answered: false };
+  }
+}

@@ -1,0 +1,64 @@
+import { clusterNodesOf, type DeployRequest, type PreparedTarget } from '@qflow/chaos-core';
+import { type SchedulingProbe, startSchedulingProbe } from '../host/scheduling/probe.ts';
+import type { Closing } from './close-in-reverse.ts';
+import { directoryVolume } from './directory-volume.ts';
+import type { Network, OpenNetwork } from './network.ts';
+import type { NodeProcess } from './node-process.ts';
+import { processRuntime } from './process-runtime/process-runtime.ts';
+import type { OpenRuntime, Runtime } from './runtime.ts';
+import { type DeploymentOptions, type SafetyNet, spreadSafetyNet } from './safety-net.ts';
+import type { OpenVolume } from './volume.ts';
+
+/** The three choices that make an environment. */
+export interface Platform {
+  readonly network: OpenNetwork;
+  /** Default: processes of this machine. */
+  readonly runtime?: OpenRuntime;
+  /** Default: plain directories. */
+  readonly volume?: OpenVolume;
+}
+
+/** Everything that has to exist before the first node starts. */
+export interface Infrastructure extends SafetyNet {
+  readonly request: DeployRequest;
+  readonly closing: Closing;
+  readonly runtime: Runtime;
+  readonly network: Network;
+  readonly probe: SchedulingProbe;
+  readonly prepared: PreparedTarget;
+  readonly slots: readonly Pick<NodeProcess, 'node' | 'specification' | 'volume'>[];
+}
+
+export async function openInfrastructure(
+  request: DeployRequest,
+  options: DeploymentOptions,
+  { network: openNetwork, runtime: openRuntime = processRuntime, volume: openVolume = directoryVolume }: Platform,
+  closing: Closing,
+): Promise<Infrastructure> {
+  const { target, size, seed, history, runId, harmMs } = request;
+  const net = await spreadSafetyNet(request, options, closing, () => runtime.killAll());
+  const { directory, mark } = net;
+  const runtime: Runtime = openRuntime({ mark, size });
+
+  const nodes = clusterNodesOf(target, size);
+  const names = nodes.map(({ name }) => name);
+  const [network, probe] = await Promise.all([
+    closing.hold('the network', openNetwork({ names, mark, history }), (opened) => opened.close()),
+    closing.hold('the scheduling probe', startSchedulingProbe(), (started) => started.stop()),
+  ]);
+
+  const { linkAddress, hostOf } = network;
+  const prepared = await target.prepare({ size, seed, directory, linkAddress, hostOf, runId, harmMs });
+  const slots = await Promise.all(
+    nodes.map(async (node) => {
+      const specification = prepared.command?.(node.index);
+      if (specification === undefined) {
+        throw new Error(`The target "${target.name}" has no command that starts a node as a process`);
+      }
+      const opening = openVolume(node, specification.dataDirectory);
+      const volume = await closing.hold(`the volume of ${node.name}`, opening, (opened) => opened.close());
+      return { node, specification, volume };
+    }),
+  );
+  return { ...net, request, closing, runtime, network, probe, prepared, slots };
+}

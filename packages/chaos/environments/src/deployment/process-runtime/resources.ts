@@ -1,0 +1,41 @@
+import { type ClusterNode, descriptorsExhausted, memoryLimited, processorTaken } from '@qflow/chaos-core';
+import { holdingsNow } from '../../host/holdings.ts';
+import { serverAmong } from '../../host/sockets.ts';
+import { threadTimesOf } from '../../host/thread-times.ts';
+import { exhaustedDescriptors } from '../exhausted-descriptors.ts';
+import { limitedMemory } from '../limited-memory.ts';
+import type { Resources, ServingNode } from '../runtime.ts';
+
+/** Limits by `prlimit`, and usage from /proc. */
+export function processResources(nodes: readonly ServingNode[]): Resources {
+  /** A limit goes on the process that serves, not on the shell or npm that started it. */
+  const serverOf = ({ index }: ClusterNode): Pick<ServingNode, 'identity' | 'endpoint'> => {
+    const { identity, endpoint, link } = nodes[index]!;
+    const port = link()?.port;
+    return { endpoint, identity: () => (port === undefined ? identity() : serverAmong(identity(), port)) };
+  };
+  const descriptors = exhaustedDescriptors(serverOf);
+  return {
+    means: {
+      [descriptorsExhausted.name]: descriptors,
+      [memoryLimited.name]: limitedMemory(serverOf),
+      [processorTaken.name]: {
+        lift: async () => undefined,
+        account: async ({ index }) => ({ ...threadTimesOf(nodes[index]!.identity().pid) }),
+      },
+    },
+
+    async usage() {
+      const holdingsOf = holdingsNow();
+      return new Map(
+        nodes.flatMap((found) => {
+          const held = found.state() === 'running' ? holdingsOf(found.identity(), found.endpoint()) : null;
+          return held === null ? [] : [[found.node.name, held] as const];
+        }),
+      );
+    },
+
+    onExit: (node) => descriptors.forget(node),
+    close: async () => descriptors.close(),
+  };
+}
