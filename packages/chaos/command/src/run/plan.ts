@@ -1,5 +1,6 @@
 import {
   ChaosTestRunner,
+  clusterNodesOf,
   conditionsOf,
   describeFault,
   describeStop,
@@ -7,7 +8,6 @@ import {
   failoverWaitMs,
   fitted,
   greatestDurationMs,
-  greatestHarm,
   harmNamed,
   limitOf,
   needsOf,
@@ -16,6 +16,7 @@ import {
   stopArmed,
   type TimelineEntry,
   toleranceOf,
+  worstByService,
 } from '@qflow/chaos-core';
 import type { RunRequest } from './request.ts';
 
@@ -47,13 +48,18 @@ function planOf(experiment: Experiment, request: RunRequest, obstacle: string | 
   const tolerance = toleranceOf(target, nodes) ?? 0;
   // Every draw uses its opportunity: the worst that any seed could choose.
   const schedule = scheduleOf(experiment, settings, { unit: () => 0 });
-  const worst = greatestHarm(schedule, tolerance, nodes);
+  const topology = { nodes: clusterNodesOf(target, nodes), tolerance, services: target.services };
   const harmMs = settings.duration ?? experiment.harmMs;
   const stretch = schedule.harmMs / experiment.harmMs;
   // The entries as the run injects them: at its intensity.
   const entries = [...new Set(schedule.opportunities.map(({ entry }) => entry))];
   const promises = tolerance === 0 ? undefined : experiment.terms?.promises;
-  const limit = limitOf({ nodes, tolerance, experiment, ceiling: settings.blastRadius });
+  const worst = worstByService(schedule, topology).map(({ service, victims }) => {
+    const count = `${victims} of ${service.nodes.length} nodes`;
+    return target.services === undefined
+      ? `${count} harmed at once; allowed ${limitOf({ nodes, tolerance, experiment, ceiling: settings.blastRadius })}`
+      : `${count} of ${service.name}, which survives ${service.tolerance}`;
+  });
 
   return [
     `${experiment.name}${obstacle === null ? '' : ` — not runnable: ${obstacle}`}`,
@@ -67,11 +73,11 @@ function planOf(experiment: Experiment, request: RunRequest, obstacle: string | 
       : []),
     ...(experiment.order === 'drawn' ? ['            one after the other; the seed draws their order, such as'] : []),
     ...entries.map((entry) => `            ${entryOf(entry, stretch, settings.failureRate)}${holdOf(entry, promises)}`),
-    `  victims   ${whomPlan(nodes, request.rules.protectedNodes)}`,
+    `  victims   ${whomPlan(topology.nodes, request.rules.protectedNodes)}`,
     ...commandPlan(experiment, request),
     ...undoPlan(experiment, request),
     ...conditionsPlan(experiment, request),
-    `  at worst  ${worst} of ${nodes} nodes harmed at once; allowed ${limit}${experiment.beyondTolerance === undefined ? '' : ` (${experiment.beyondTolerance.why})`}`,
+    `  at worst  ${worst.join('; ')}${experiment.beyondTolerance === undefined ? '' : ` (${experiment.beyondTolerance.why})`}`,
     `  needs     ${
       needsOf(experiment)
         .map((need) => `${need}${offersOf(environment, target).includes(need) ? '' : ' (not offered)'}`)
@@ -140,8 +146,8 @@ function conditionsPlan(experiment: Experiment, { rules, settings }: RunRequest)
 }
 
 /** Who may be hit. Which of them is decided when harm is due: it depends on who leads then, and on who is harmed already. */
-function whomPlan(nodes: number, protectedNodes: readonly string[]): string {
-  const all = Array.from({ length: nodes }, (_, index) => `n${index + 1}`);
+function whomPlan(nodes: readonly { readonly name: string }[], protectedNodes: readonly string[]): string {
+  const all = nodes.map(({ name }) => name);
   const spared = all.filter((name) => protectedNodes.includes(name));
   const open = all.filter((name) => !spared.includes(name));
   const rest = spared.length === 0 ? '' : `, never ${spared.join(', ')}`;
