@@ -22,7 +22,8 @@ const mayImport = {
   'chaos/environments': ['world/ports', 'world/links', 'world/simulation', 'chaos/core', 'chaos/checkers'],
   'qflow/plugin': ['world/ports', 'chaos/core', 'chaos/checkers'],
   'chaos/report': ['chaos/core'],
-  'chaos/facade': ['qflow/plugin', 'chaos/core'],
+  'facades/chaos-core': ['facades/chaos'],
+  'facades/chaos': ['qflow/plugin', 'chaos/core'],
   'chaos/command': [
     'qflow/plugin',
     'world/ports',
@@ -186,8 +187,8 @@ export default {
       name: 'nothing-imports-a-facade',
       severity: 'error',
       comment: 'it exports old names for programs of others; inside, each thing is imported from where it lives',
-      from: { path: '^packages/', pathNot: '^packages/chaos/facade/' },
-      to: { path: '^packages/chaos/facade/' },
+      from: { path: '^packages/', pathNot: '^packages/facades/' },
+      to: { path: '^packages/facades/' },
     },
     {
       name: 'what-ships-harms-nothing',

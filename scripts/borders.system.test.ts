@@ -95,9 +95,9 @@ const breaches: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'border-of-world-simulation': { 'world/simulation/src/breach.ts': "export * from '@qflow/engine';" },
   'border-of-qflow-sandbox': { 'qflow/sandbox/src/breach.ts': "export * from '@qflow/engine';" },
   'border-of-qflow-engine': { 'qflow/engine/src/breach.ts': "export * from '@qflow/simulation';" },
-  'border-of-qflow-node': { 'qflow/node/src/breach.ts': "export * from '@qflow/chaos-core';" },
+  'border-of-qflow-node': { 'qflow/node/src/breach.ts': "export * from '@qflow/core';" },
   'border-of-qflow-plugin': { 'qflow/plugin/src/breach.ts': "export * from '@qflow/environments';" },
-  'border-of-chaos-checkers': { 'chaos/checkers/src/breach.ts': "export * from '@qflow/chaos-core';" },
+  'border-of-chaos-checkers': { 'chaos/checkers/src/breach.ts': "export * from '@qflow/core';" },
   'border-of-chaos-core': { 'chaos/core/src/breach.ts': "export * from '@qflow/environments';" },
   'border-of-chaos-environments': { 'chaos/environments/src/breach.ts': "export * from '@qflow/targets';" },
   'border-of-experiments-own-systems': {
@@ -106,7 +106,8 @@ const breaches: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'border-of-experiments-targets': { 'experiments/targets/src/breach.ts': "export * from '@qflow/environments';" },
   'border-of-experiments-catalogue': { 'experiments/catalogue/src/breach.ts': "export * from '@qflow/environments';" },
   'border-of-chaos-report': { 'chaos/report/src/breach.ts': "export * from '@qflow/checkers';" },
-  'border-of-chaos-facade': { 'chaos/facade/src/breach.ts': "export * from '@qflow/report';" },
+  'border-of-facades-chaos': { 'facades/chaos/src/breach.ts': "export * from '@qflow/report';" },
+  'border-of-facades-chaos-core': { 'facades/chaos-core/src/breach.ts': "export * from '@qflow/report';" },
   'border-of-chaos-command': { 'chaos/command/src/breach.ts': "export * from '@qflow/testkit';" },
   'border-of-experiments-testkit': { 'experiments/testkit/src/breach.ts': "export * from '@qflow/report';" },
 
@@ -184,14 +185,14 @@ const breaches: Readonly<Record<string, Readonly<Record<string, string>>>> = {
 /** Imports that look alike and are allowed: a rule that forbids everything would pass the test above. */
 const allowed: Readonly<Record<string, string>> = {
   'chaos/environments/src/processes/allowed.ts': "export * from '../host/allowed.ts';",
-  'chaos/environments/src/host/allowed.ts': "export * from 'node:fs';\nexport * from '@qflow/chaos-core';",
+  'chaos/environments/src/host/allowed.ts': "export * from 'node:fs';\nexport * from '@qflow/core';",
   'chaos/core/src/allowed.ts': "export * from 'zod';\nexport * from '@qflow/checkers';",
   'chaos/core/src/run/down.ts': "export * from './higher.ts';\nexport * from '../faults/lower.ts';",
   'chaos/core/src/allowed.test.ts':
     "export * from 'vitest';\nexport * from 'node:fs';\nexport * from '@qflow/testkit';",
   'chaos/checkers/src/command/allowed.ts': "export * from 'node:fs';",
   'chaos/command/src/allowed.ts':
-    "export * from '@qflow/chaos-core';\nexport async function one() { await using two = await import('@qflow/suites'); return two; }",
+    "export * from '@qflow/core';\nexport async function one() { await using two = await import('@qflow/suites'); return two; }",
   'qflow/node/src/allowed.ts': "export * from 'libp2p';\nexport * from '@qflow/engine';",
   'experiments/catalogue/src/nodes/three.ts': "export * from '../checks/shared.ts';",
   'experiments/catalogue/src/checks/shared.ts': '',

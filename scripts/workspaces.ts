@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
@@ -14,8 +14,10 @@ interface Manifest {
 export const workspaces: readonly { readonly place: string; readonly manifest: Manifest }[] = readdirSync(
   join(root, 'packages'),
 ).flatMap((product) =>
-  readdirSync(join(root, 'packages', product)).map((part) => {
+  readdirSync(join(root, 'packages', product)).flatMap((part) => {
     const place = `${product}/${part}`;
+    // A package that has moved leaves its build output behind in old checkouts.
+    if (!existsSync(join(root, 'packages', place, 'package.json'))) return [];
     return { place, manifest: JSON.parse(readFileSync(join(root, 'packages', place, 'package.json'), 'utf8')) };
   }),
 );

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Client, Cluster, ClusterNode } from '@qflow/chaos-core';
+import type { Client, Cluster, ClusterNode } from '@qflow/core';
 import { measuredCluster } from './cluster.ts';
 import type { Figure } from './figure.ts';
 

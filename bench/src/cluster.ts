@@ -1,7 +1,7 @@
 import { readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type Cluster, type Environment, type HistoryRecorder, recordHistory } from '@qflow/chaos-core';
+import { type Cluster, type Environment, type HistoryRecorder, recordHistory } from '@qflow/core';
 import { defaultBlocks, defaultSnapshots } from '@qflow/engine';
 import { type DeploymentOptions, processes } from '@qflow/environments';
 import { qflow } from '@qflow/targets';

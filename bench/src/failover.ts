@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Cluster, ClusterNode } from '@qflow/chaos-core';
+import type { Cluster, ClusterNode } from '@qflow/core';
 import { measuredCluster } from './cluster.ts';
 import { type Figure, quantile } from './figure.ts';
 

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { DirectedLink, LinkControl, LinkRule } from '@qflow/chaos-core';
+import type { DirectedLink, LinkControl, LinkRule } from '@qflow/core';
 import { namespaces } from '@qflow/environments';
 import { qflow } from '@qflow/targets';
 import { measuredCluster } from './cluster.ts';

@@ -5,7 +5,7 @@ import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { Worker } from 'node:worker_threads';
-import type { DirectedLink } from '@qflow/chaos-core';
+import type { DirectedLink } from '@qflow/core';
 import { measuredCluster, usageOf } from './cluster.ts';
 import { type Figure, quantile } from './figure.ts';
 import { linksInNamespaces } from './links-in-namespaces.ts';

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type ChaosTestResults, type ExperimentResult, resultSchema } from '@qflow/chaos-core';
+import { type ChaosTestResults, type ExperimentResult, resultSchema } from '@qflow/core';
 
 export const command = join(import.meta.dirname, '../../packages/chaos/command/dist/main.js');
 

@@ -1,4 +1,4 @@
-import { memoryLimited } from '@qflow/chaos-core';
+import { memoryLimited } from '@qflow/core';
 import { measuredCluster } from './cluster.ts';
 import type { Figure } from './figure.ts';
 import { type Load, writes } from './writes.ts';

@@ -2,6 +2,7 @@ import { mkdtemp, open, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { agreement } from '@qflow/checkers';
 import {
   at,
   ChaosTestSuite,
@@ -15,8 +16,7 @@ import {
   type Progress,
   register,
   settingsSchema,
-} from '@qflow/chaos-core';
-import { agreement } from '@qflow/checkers';
+} from '@qflow/core';
 import { openUndoJournal, processes } from '@qflow/environments';
 import { faultFrom } from '@qflow/plugin';
 import { qflow } from '@qflow/targets';

@@ -1,4 +1,4 @@
-import type { ExperimentResult } from '@qflow/chaos-core';
+import type { ExperimentResult } from '@qflow/core';
 import { type Figure, quantile } from './figure.ts';
 import { type RepeatedRuns, repeatedRuns } from './repeated-runs.ts';
 

@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
-import type { Client, Cluster } from '@qflow/chaos-core';
+import type { Client, Cluster } from '@qflow/core';
 import { measuredCluster, usageOf } from './cluster.ts';
 import { type Figure, quantile } from './figure.ts';
 

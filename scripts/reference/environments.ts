@@ -1,5 +1,5 @@
-import type { Environment } from '@qflow/chaos-core';
-import { offersOf } from '@qflow/chaos-core';
+import type { Environment } from '@qflow/core';
+import { offersOf } from '@qflow/core';
 import { namespaces, processes, simulation } from '@qflow/environments';
 import { qflow } from '@qflow/targets';
 

@@ -1,4 +1,4 @@
-import { type Experiment, misfit, suiteOf } from '@qflow/chaos-core';
+import { type Experiment, misfit, suiteOf } from '@qflow/core';
 import { rollingUpgrade } from '@qflow/own-systems';
 import { experimentCatalogue, quickSet } from '@qflow/suites';
 import { qflow } from '@qflow/targets';

@@ -1,4 +1,4 @@
-import type { FaultData } from '@qflow/chaos-core';
+import type { FaultData } from '@qflow/core';
 import { faultCatalogue, faultFrom } from '@qflow/plugin';
 import * as z from 'zod';
 import { whereIn } from './environments.ts';

@@ -1,5 +1,5 @@
-import { at, crash, experiment, partition, register, seconds } from '@qflow/chaos-core';
 import { agreement, consistentVotes, linearizable, noLostWrites } from '@qflow/checkers';
+import { at, crash, experiment, partition, register, seconds } from '@qflow/core';
 import { qflow } from '@qflow/targets';
 
 const one = { nodes: { role: 'any', count: 1 } } as const;

@@ -1,4 +1,4 @@
-import { corePlugin, type Experiment, type Plugin, Registry } from '@qflow/chaos-core';
+import { corePlugin, type Experiment, type Plugin, Registry } from '@qflow/core';
 import { namespaces, processes, simulation } from '@qflow/environments';
 import { etcd, redis } from '@qflow/own-systems';
 import { anythingAtOnce, quickSet } from '@qflow/suites';

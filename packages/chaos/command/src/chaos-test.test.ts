@@ -1,8 +1,8 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { at, crash, experiment, register, seconds } from '@qflow/chaos-core';
 import { type Checker, fail, noLostWrites } from '@qflow/checkers';
+import { at, crash, experiment, register, seconds } from '@qflow/core';
 import { afterAll, expect, test, vi } from 'vitest';
 import { chaosTest } from './chaos-test.ts';
 

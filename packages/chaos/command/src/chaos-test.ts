@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { type ChaosTestResults, categoriesOf, type EnvironmentName, type Experiment } from '@qflow/chaos-core';
+import { type ChaosTestResults, categoriesOf, type EnvironmentName, type Experiment } from '@qflow/core';
 import { exportedSystem, type OwnSystem } from '@qflow/own-systems';
 import { catalogues } from './catalogues.ts';
 import { quietIo } from './library/quiet-io.ts';

@@ -10,8 +10,8 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { at, corePlugin, crash, experiment, type Plugin, Registry, register, resultSchema } from '@qflow/chaos-core';
 import { agreement } from '@qflow/checkers';
+import { at, corePlugin, crash, experiment, type Plugin, Registry, register, resultSchema } from '@qflow/core';
 import { processes, simulation } from '@qflow/environments';
 import { qflow } from '@qflow/targets';
 import { afterEach, beforeEach, expect, test } from 'vitest';

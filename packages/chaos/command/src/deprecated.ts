@@ -90,7 +90,7 @@ export {
   unfilled,
   verdictSchema,
   worldsOfCorpus,
-} from '@qflow/chaos-core';
+} from '@qflow/core';
 /** @deprecated Internal to the framework; exported for programs of earlier releases. */
 export {
   capabilities,

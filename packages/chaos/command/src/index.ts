@@ -2,7 +2,7 @@
 
 // Running experiments
 
-export { Misuse, memoryPlace, settingsSchema } from '@qflow/chaos-core';
+export { Misuse, memoryPlace, settingsSchema } from '@qflow/core';
 export { experimentCatalogue, quickSet } from '@qflow/suites';
 export { type ChaosTestOptions, chaosTest } from './chaos-test.ts';
 export type { ChaosOptions } from './library/options.ts';
@@ -18,7 +18,7 @@ export {
 
 // Writing an experiment
 
-export { at, every, experiment, inTurn, seconds, when } from '@qflow/chaos-core';
+export { at, every, experiment, inTurn, seconds, when } from '@qflow/core';
 export { rollingUpgrade } from '@qflow/own-systems';
 
 // Faults
@@ -49,7 +49,7 @@ export {
   stallLinks,
   terminate,
   wipe,
-} from '@qflow/chaos-core';
+} from '@qflow/core';
 export {
   busySteps,
   damageBlocks,
@@ -66,7 +66,7 @@ export {
 
 // Workloads
 
-export { register, set, spending, transactions } from '@qflow/chaos-core';
+export { register, set, spending, transactions } from '@qflow/core';
 export { blocks, broadcast, documents, everything, flows, locks, mixed } from '@qflow/plugin';
 
 // Checks
@@ -88,7 +88,7 @@ export {
 
 // Targets
 
-export { ConnectionLost, MISMATCH } from '@qflow/chaos-core';
+export { ConnectionLost, MISMATCH } from '@qflow/core';
 export { command, etcd, httpSystem, type NodePlace, type OwnSystem, redis } from '@qflow/own-systems';
 export { qflow } from '@qflow/targets';
 
@@ -98,7 +98,7 @@ export { processes, simulation } from '@qflow/environments';
 
 // Safety
 
-export { safetyRulesSchema } from '@qflow/chaos-core';
+export { safetyRulesSchema } from '@qflow/core';
 export {
   commandAlert,
   commandProbe,
@@ -112,7 +112,7 @@ export {
 
 // Results and metrics
 
-export { categoriesOf, meanOf, quantileOf, resultSchema } from '@qflow/chaos-core';
+export { categoriesOf, meanOf, quantileOf, resultSchema } from '@qflow/core';
 export { consoleReporter, formats, resultJsonSchema } from '@qflow/report';
 
 // Types, and names that are kept for programs of earlier releases

@@ -1,3 +1,4 @@
+export type { Checker } from '@qflow/checkers';
 export type {
   Alert,
   AlertChannel,
@@ -133,8 +134,7 @@ export type {
   Turns,
   Undo,
   Workload,
-} from '@qflow/chaos-core';
-export type { Checker } from '@qflow/checkers';
+} from '@qflow/core';
 export type {
   BlockDisks,
   BlocksOptions,

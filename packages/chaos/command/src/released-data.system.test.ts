@@ -4,8 +4,8 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { resultSchema } from '@qflow/chaos-core';
 import { linearizable, parseHistory } from '@qflow/checkers';
+import { resultSchema } from '@qflow/core';
 import { readUndoJournal } from '@qflow/environments';
 import { formats } from '@qflow/report';
 import { describe, expect, onTestFinished, test } from 'vitest';

@@ -9,7 +9,7 @@ import {
   recordHistory,
   register,
   slowed,
-} from '@qflow/chaos-core';
+} from '@qflow/core';
 import { expect, onTestFinished, test } from 'vitest';
 import { fakeTarget } from './compliance/fake-target.ts';
 import { simulation } from './simulation/simulation.ts';

@@ -1,4 +1,4 @@
-import type { ExtensionHost, Harm, StartedExtension, Target } from '@qflow/chaos-core';
+import type { ExtensionHost, Harm, StartedExtension, Target } from '@qflow/core';
 
 type Listener = Required<Pick<StartedExtension, 'onEvent' | 'isHonest' | 'onExit' | 'close'>>;
 

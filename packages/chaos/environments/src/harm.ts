@@ -11,7 +11,7 @@ import {
   type MeansTable,
   type ProcessIdentity,
   slowed,
-} from '@qflow/chaos-core';
+} from '@qflow/core';
 import type { ExtensionParts } from './extension-slot.ts';
 import type { Slowing } from './turns.ts';
 

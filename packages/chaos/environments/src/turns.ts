@@ -1,4 +1,4 @@
-import type { ClusterNode, Means, Turns } from '@qflow/chaos-core';
+import type { ClusterNode, Means, Turns } from '@qflow/core';
 
 /** A process that stands still and runs in turns. */
 interface TakingTurns {

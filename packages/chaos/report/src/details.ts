@@ -5,8 +5,8 @@ import type {
   LeftOut,
   MeasuredMetric,
   ResilientBehavior,
-} from '@qflow/chaos-core';
-import { categoriesOf } from '@qflow/chaos-core';
+} from '@qflow/core';
+import { categoriesOf } from '@qflow/core';
 
 /** All experiments of a run, in the order of the categories. */
 export const detailsOf = (result: ChaosTestResults): readonly ExperimentResult[] =>

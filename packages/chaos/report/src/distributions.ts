@@ -1,4 +1,4 @@
-import type { ExperimentResult } from '@qflow/chaos-core';
+import type { ExperimentResult } from '@qflow/core';
 import { duration } from './quantities.ts';
 
 /** Times of one kind that a check measured, in words. */

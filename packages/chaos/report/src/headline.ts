@@ -1,4 +1,4 @@
-import type { ChaosTestResults, ChaosVerdict } from '@qflow/chaos-core';
+import type { ChaosTestResults, ChaosVerdict } from '@qflow/core';
 import { detailsOf } from './details.ts';
 
 const alone: Readonly<Record<ChaosVerdict, string>> = {

@@ -1,4 +1,4 @@
-import type { MeasuredMetric } from '@qflow/chaos-core';
+import type { MeasuredMetric } from '@qflow/core';
 
 /** Three significant digits at most, no exponent, no trailing zeros. */
 function short(value: number): string {

@@ -1,4 +1,4 @@
-import type { Experiment } from '@qflow/chaos-core';
+import type { Experiment } from '@qflow/core';
 import { equivocation } from './byzantine/equivocation.ts';
 import { byzantine } from './byzantine/index.ts';
 import { distributed } from './distributed/index.ts';

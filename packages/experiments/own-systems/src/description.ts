@@ -1,4 +1,4 @@
-import type { Target } from '@qflow/chaos-core';
+import type { Target } from '@qflow/core';
 
 /** A symbol, so that it survives `{ ...target }` in a user's module and is never serialised. */
 const description = Symbol.for('qflow-chaos.description');

@@ -1,4 +1,4 @@
-import type { Client, PlannedOperation } from '@qflow/chaos-core';
+import type { Client, PlannedOperation } from '@qflow/core';
 import { expect, test } from 'vitest';
 import { named, namingFor } from './naming.ts';
 

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
-import type { Client, Outcome, PlannedOperation } from '@qflow/chaos-core';
 import type { Json } from '@qflow/checkers';
+import type { Client, Outcome, PlannedOperation } from '@qflow/core';
 
 /**
  * How keys and values are called in the system itself: with the id of the run, so that whatever was there before says

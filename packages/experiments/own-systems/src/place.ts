@@ -1,4 +1,4 @@
-import { type ClusterNode, clusterNodesOf, type PrepareRequest, type Target } from '@qflow/chaos-core';
+import { type ClusterNode, clusterNodesOf, type PrepareRequest, type Target } from '@qflow/core';
 import { freePorts, isFree } from './ports.ts';
 
 /** Where a node is to listen and to keep its data, known before anything is started. */

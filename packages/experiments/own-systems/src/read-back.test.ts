@@ -1,4 +1,4 @@
-import { register, set } from '@qflow/chaos-core';
+import { register, set } from '@qflow/core';
 import { expect, test } from 'vitest';
 import { plainHabits, requestsOf } from './testing/habits.ts';
 import { serve, systemAt } from './testing/served.ts';

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { MISMATCH, type Outcome, type PlannedOperation, type Target } from '@qflow/chaos-core';
+import { MISMATCH, type Outcome, type PlannedOperation, type Target } from '@qflow/core';
 import { NOT_UNDERSTOOD } from './understood.ts';
 
 export type Preflight = Parameters<NonNullable<Target['preflight']>>[0];

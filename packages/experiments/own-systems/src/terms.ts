@@ -1,4 +1,4 @@
-import { parseDuration, type Terms } from '@qflow/chaos-core';
+import { parseDuration, type Terms } from '@qflow/core';
 import * as z from 'zod';
 
 const HOUR_MS = 3_600_000;

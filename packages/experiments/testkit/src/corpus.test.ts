@@ -1,4 +1,4 @@
-import { worldsOfCorpus } from '@qflow/chaos-core';
+import { worldsOfCorpus } from '@qflow/core';
 import { simulation } from '@qflow/environments';
 import { configured } from '@qflow/plugin';
 import { anythingAtOnce } from '@qflow/suites';

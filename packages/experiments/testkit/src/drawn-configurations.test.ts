@@ -1,4 +1,4 @@
-import { ChaosTestRunner, type Experiment, type RunConfiguration, settingsSchema } from '@qflow/chaos-core';
+import { ChaosTestRunner, type Experiment, type RunConfiguration, settingsSchema } from '@qflow/core';
 import { createRandom, simulation } from '@qflow/environments';
 import { configured, draw } from '@qflow/plugin';
 import { experimentCatalogue } from '@qflow/suites';

@@ -1,15 +1,5 @@
-import {
-  at,
-  crash,
-  damageLog,
-  type Experiment,
-  experiment,
-  register,
-  seconds,
-  type Target,
-  wipe,
-} from '@qflow/chaos-core';
 import { agreement, completedOperations } from '@qflow/checkers';
+import { at, crash, damageLog, type Experiment, experiment, register, seconds, type Target, wipe } from '@qflow/core';
 import { simulation } from '@qflow/environments';
 import { broadcast } from '@qflow/plugin';
 import { qflow } from '@qflow/targets';

@@ -1,4 +1,4 @@
-import type { Target } from '@qflow/chaos-core';
+import type { Target } from '@qflow/core';
 import { simulation } from '@qflow/environments';
 import type { Ports } from '@qflow/ports';
 import { anythingAtOnce } from '@qflow/suites';

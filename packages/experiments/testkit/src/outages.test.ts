@@ -1,4 +1,4 @@
-import { experiment, type Target } from '@qflow/chaos-core';
+import { experiment, type Target } from '@qflow/core';
 import { simulation } from '@qflow/environments';
 import { anythingAtOnce } from '@qflow/suites';
 import { qflow } from '@qflow/targets';

@@ -1,5 +1,5 @@
-import { at, experiment, seconds } from '@qflow/chaos-core';
 import { agreement } from '@qflow/checkers';
+import { at, experiment, seconds } from '@qflow/core';
 import { simulation } from '@qflow/environments';
 import { lie } from '@qflow/plugin';
 import { qflow } from '@qflow/targets';

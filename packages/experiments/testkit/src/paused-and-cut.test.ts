@@ -1,5 +1,5 @@
-import { at, experiment, latency, partition, pause, register, type TimelineEntry, when } from '@qflow/chaos-core';
 import { type HistoryEvent, isDeed, isNodeEvent, linearizable } from '@qflow/checkers';
+import { at, experiment, latency, partition, pause, register, type TimelineEntry, when } from '@qflow/core';
 import { simulation } from '@qflow/environments';
 import { qflow } from '@qflow/targets';
 import { expect, test } from 'vitest';

@@ -1,3 +1,4 @@
+import { consistentVotes } from '@qflow/checkers';
 import {
   at,
   crash,
@@ -15,8 +16,7 @@ import {
   shrink,
   simplerValues,
   when,
-} from '@qflow/chaos-core';
-import { consistentVotes } from '@qflow/checkers';
+} from '@qflow/core';
 import { createRandom, simulation } from '@qflow/environments';
 import { configured, draw } from '@qflow/plugin';
 import { expect, test } from 'vitest';

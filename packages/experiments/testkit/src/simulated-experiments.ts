@@ -1,4 +1,4 @@
-import { type Experiment, misfit, settingsSchema } from '@qflow/chaos-core';
+import { type Experiment, misfit, settingsSchema } from '@qflow/core';
 import { createRandom, simulation } from '@qflow/environments';
 import { configured, draw } from '@qflow/plugin';
 import { experimentCatalogue } from '@qflow/suites';

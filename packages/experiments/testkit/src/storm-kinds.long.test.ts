@@ -1,5 +1,5 @@
-import { crash, type Experiment, experiment, plainConfiguration, rareEvent, when } from '@qflow/chaos-core';
 import { type HistoryEvent, isDeed, isNodeEvent, isOperation } from '@qflow/checkers';
+import { crash, type Experiment, experiment, plainConfiguration, rareEvent, when } from '@qflow/core';
 import { simulation } from '@qflow/environments';
 import { configured } from '@qflow/plugin';
 import { anythingAtOnce } from '@qflow/suites';

@@ -1,5 +1,5 @@
-import { experiment } from '@qflow/chaos-core';
 import type { HistoryEvent } from '@qflow/checkers';
+import { experiment } from '@qflow/core';
 import { simulation } from '@qflow/environments';
 import { blocks, documents, everything } from '@qflow/plugin';
 import { anythingAtOnce } from '@qflow/suites';

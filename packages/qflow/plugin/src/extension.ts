@@ -1,4 +1,4 @@
-import type { Extension, Harm } from '@qflow/chaos-core';
+import type { Extension, Harm } from '@qflow/core';
 import { blocksDamaged } from './capabilities/blocks-damaged.ts';
 import { lying } from './capabilities/lying.ts';
 import { seatsReplaced } from './capabilities/seats-replaced.ts';

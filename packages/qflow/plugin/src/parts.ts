@@ -1,4 +1,4 @@
-import { corePlugin, type Plugin, Registry } from '@qflow/chaos-core';
+import { corePlugin, type Plugin, Registry } from '@qflow/core';
 import { qflowFaults } from './faults/catalogue.ts';
 import { drawLasting } from './generators/siege.ts';
 import { badLinks, garbling, ofAll, ofOne } from './generators/storm.ts';

@@ -1,6 +1,6 @@
 // The core's tables and functions with Qflow's parts filled in. Earlier releases export them in this form.
 
-import * as core from '@qflow/chaos-core';
+import * as core from '@qflow/core';
 import * as z from 'zod';
 import { qflowCapabilities } from './extension.ts';
 import { qflowFaults } from './faults/catalogue.ts';

@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { Misuse } from '@qflow/chaos-core';
+import { Misuse } from '@qflow/core';
 import { compared, type FigureChange, type RunRecord, worsening } from '@qflow/report';
 import { readHistory } from '../history/read.ts';
 import type { Io } from '../io.ts';

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { constants, tmpdir } from 'node:os';
 import { join, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { Misuse } from '@qflow/chaos-core';
+import { Misuse } from '@qflow/core';
 import { coverageOptions } from '@qflow/environments';
 import type { Lines } from '../coverage/lines.ts';
 import { printedCoverage } from '../coverage/print.ts';

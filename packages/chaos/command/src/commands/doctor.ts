@@ -1,4 +1,4 @@
-import { type EnvironmentName, Misuse } from '@qflow/chaos-core';
+import { type EnvironmentName, Misuse } from '@qflow/core';
 import type { Finding } from '@qflow/environments';
 import type { Io } from '../io.ts';
 import { suggestion } from '../nearest.ts';

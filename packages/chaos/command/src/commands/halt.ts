@@ -1,4 +1,4 @@
-import { Misuse } from '@qflow/chaos-core';
+import { Misuse } from '@qflow/core';
 import type { Io } from '../io.ts';
 
 export interface HaltFlags {

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { resultSchema } from '@qflow/chaos-core';
+import { resultSchema } from '@qflow/core';
 import { type RunRecord, recordOf } from '@qflow/report';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { main } from '../command.ts';

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
-import { Misuse } from '@qflow/chaos-core';
+import { Misuse } from '@qflow/core';
 import { placeholders } from '@qflow/own-systems';
 import { installedSchema, schemaFileName, schemaText } from '../configuration/json-schema.ts';
 import type { Io } from '../io.ts';

@@ -1,4 +1,4 @@
-import type { Experiment } from '@qflow/chaos-core';
+import type { Experiment } from '@qflow/core';
 import type { Catalogues } from '../catalogues.ts';
 import type { RunFlags } from '../flags.ts';
 import type { Io } from '../io.ts';

@@ -1,6 +1,6 @@
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { Misuse } from '@qflow/chaos-core';
+import { Misuse } from '@qflow/core';
 import type { Io } from '../io.ts';
 import { describeLeftover, findingsOf, undoLeftovers } from '../run/leftovers.ts';
 

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { exitCodeOf, Interrupted, Misuse, parseRunFile, type RunFile } from '@qflow/chaos-core';
+import { exitCodeOf, Interrupted, Misuse, parseRunFile, type RunFile } from '@qflow/core';
 import type { Catalogues } from '../catalogues.ts';
 import type { Io } from '../io.ts';
 import { withPlugins } from '../plugins/configured.ts';

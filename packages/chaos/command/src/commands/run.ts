@@ -10,7 +10,7 @@ import {
   Interrupted,
   Misuse,
   printRunFile,
-} from '@qflow/chaos-core';
+} from '@qflow/core';
 import type { Leftover } from '@qflow/environments';
 import { whyMissing } from '@qflow/own-systems';
 import { consoleReporter, type ReportFile, recordOf } from '@qflow/report';

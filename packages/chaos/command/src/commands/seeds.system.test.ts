@@ -2,6 +2,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { agreement } from '@qflow/checkers';
 import {
   at,
   corePlugin,
@@ -14,8 +15,7 @@ import {
   Registry,
   register,
   resultSchema,
-} from '@qflow/chaos-core';
-import { agreement } from '@qflow/checkers';
+} from '@qflow/core';
 import { simulation } from '@qflow/environments';
 import { qflowParts } from '@qflow/plugin';
 import { qflow } from '@qflow/targets';
@@ -69,7 +69,7 @@ async function buildAnother(outfile: string): Promise<void> {
   const addon = createRequire(import.meta.url).resolve('@chainsafe/blst');
   await build({
     stdin: {
-      contents: "export { qflow } from '@qflow/targets'; export { ConnectionLost } from '@qflow/chaos-core';",
+      contents: "export { qflow } from '@qflow/targets'; export { ConnectionLost } from '@qflow/core';",
       resolveDir: import.meta.dirname,
     },
     outfile,

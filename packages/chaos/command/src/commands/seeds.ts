@@ -1,14 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
-import {
-  exitCodeOf,
-  Halted,
-  Interrupted,
-  misfit,
-  printRunFile,
-  type RunFile,
-  type SafetyLever,
-} from '@qflow/chaos-core';
+import { exitCodeOf, Halted, Interrupted, misfit, printRunFile, type RunFile, type SafetyLever } from '@qflow/core';
 import type { Catalogues } from '../catalogues.ts';
 import type { Io } from '../io.ts';
 import { listen } from '../run/interruption.ts';

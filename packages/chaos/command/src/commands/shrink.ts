@@ -1,5 +1,5 @@
 import { basename, dirname, resolve } from 'node:path';
-import { Misuse } from '@qflow/chaos-core';
+import { Misuse } from '@qflow/core';
 import type { Catalogues } from '../catalogues.ts';
 import type { Io } from '../io.ts';
 import { withPlugins } from '../plugins/configured.ts';

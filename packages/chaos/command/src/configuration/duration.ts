@@ -1,4 +1,4 @@
-import { parseDuration } from '@qflow/chaos-core';
+import { parseDuration } from '@qflow/core';
 import * as z from 'zod';
 
 /** Bare numbers count milliseconds, and nobody means so few of them: the flag counts seconds. */

@@ -1,4 +1,4 @@
-import { at, type Experiment, experiment, type FaultData, type NodeSelection, type Registry } from '@qflow/chaos-core';
+import { at, type Experiment, experiment, type FaultData, type NodeSelection, type Registry } from '@qflow/core';
 import * as z from 'zod';
 import type { Path } from './document.ts';
 import { duration, millisecondsOf, offset } from './duration.ts';

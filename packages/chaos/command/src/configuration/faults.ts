@@ -1,11 +1,5 @@
 import { resolve } from 'node:path';
-import {
-  commandFault,
-  type Fault,
-  MAX_COMMAND_TIMEOUT_MS,
-  type NodeSelection,
-  whyNotFillable,
-} from '@qflow/chaos-core';
+import { commandFault, type Fault, MAX_COMMAND_TIMEOUT_MS, type NodeSelection, whyNotFillable } from '@qflow/core';
 import { wordsOf } from '@qflow/own-systems';
 import * as z from 'zod';
 import { duration, millisecondsOf } from './duration.ts';

@@ -1,4 +1,4 @@
-import { Misuse, type Plugin, type Registry } from '@qflow/chaos-core';
+import { Misuse, type Plugin, type Registry } from '@qflow/core';
 import type { ConfigurationFile } from './document.ts';
 import { experimentFrom, nameAndOptions, type Placed, type WrittenExperiment } from './experiments.ts';
 import { faultFactory } from './faults.ts';

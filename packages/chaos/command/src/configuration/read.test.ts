@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Misuse } from '@qflow/chaos-core';
+import { Misuse } from '@qflow/core';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { fromFile, readConfiguration } from './read.ts';
 

@@ -1,4 +1,4 @@
-import { Misuse } from '@qflow/chaos-core';
+import { Misuse } from '@qflow/core';
 import { writtenSystemSchema } from '@qflow/own-systems';
 import type * as z from 'zod';
 import type { Io } from '../io.ts';

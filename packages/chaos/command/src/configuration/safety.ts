@@ -1,4 +1,4 @@
-import { type AlertChannel, alertEvents, Misuse, type Probe, safetyRulesSchema } from '@qflow/chaos-core';
+import { type AlertChannel, alertEvents, Misuse, type Probe, safetyRulesSchema } from '@qflow/core';
 import { commandAlert, commandProbe, webhook, webProbe } from '@qflow/environments';
 import * as z from 'zod';
 

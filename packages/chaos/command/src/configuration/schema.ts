@@ -1,4 +1,4 @@
-import { settingsSchema } from '@qflow/chaos-core';
+import { settingsSchema } from '@qflow/core';
 import * as z from 'zod';
 import { duration } from './duration.ts';
 import { experimentSchema } from './experiments.ts';

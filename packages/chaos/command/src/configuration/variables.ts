@@ -1,4 +1,4 @@
-import { Misuse } from '@qflow/chaos-core';
+import { Misuse } from '@qflow/core';
 import { placeholders, wordsOf } from '@qflow/own-systems';
 import type { Io } from '../io.ts';
 import type { ConfigurationFile, Path } from './document.ts';

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { type ChaosTestResults, resultSchema } from '@qflow/chaos-core';
+import { type ChaosTestResults, resultSchema } from '@qflow/core';
 import { type RunRecord, recordOf } from '@qflow/report';
 import { expect, test } from 'vitest';
 import { exitCodeUnder, failOnFrom } from './fail-on.ts';

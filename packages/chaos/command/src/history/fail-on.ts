@@ -1,4 +1,4 @@
-import { type ChaosTestResults, Misuse } from '@qflow/chaos-core';
+import { type ChaosTestResults, Misuse } from '@qflow/core';
 import { recordOf, regressionsIn, trendOf } from '@qflow/report';
 import { suggestion } from '../nearest.ts';
 import type { RunHistory } from './read.ts';

@@ -1,6 +1,6 @@
 import { readdirSync, rmdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { Misuse } from '@qflow/chaos-core';
+import { Misuse } from '@qflow/core';
 import { reportFiles } from '../run/earlier-run.ts';
 import { type KeptRun, type RunHistory, recordsFolder } from './read.ts';
 

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { resultSchema } from '@qflow/chaos-core';
+import { resultSchema } from '@qflow/core';
 import { type RunRecord, recordOf, recordSchema } from '@qflow/report';
 
 /** The folder in a run's directory with the records of that run, and of those that had the directory before. */

@@ -9,7 +9,7 @@ import {
   type SuiteOptions,
   type System,
   type Target,
-} from '@qflow/chaos-core';
+} from '@qflow/core';
 import * as z from 'zod';
 import { settingNames } from '../configuration/schema.ts';
 import { suggestion } from '../nearest.ts';

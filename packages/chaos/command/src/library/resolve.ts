@@ -7,7 +7,7 @@ import {
   type SuiteOptions,
   type System,
   type Target,
-} from '@qflow/chaos-core';
+} from '@qflow/core';
 import { type Catalogues, catalogues } from '../catalogues.ts';
 import { guarded } from '../plugins/guarded.ts';
 import { CALLER, overridden } from '../plugins/overridden.ts';

@@ -1,4 +1,4 @@
-import { type ChaosTestResults, type Reporter, safetyRulesSchema } from '@qflow/chaos-core';
+import { type ChaosTestResults, type Reporter, safetyRulesSchema } from '@qflow/core';
 import { runResolved } from '../commands/run.ts';
 import { guarded } from '../plugins/guarded.ts';
 import { resolveRequest } from '../run/request.ts';

@@ -6,7 +6,7 @@ import {
   type ExperimentResult,
   Misuse,
   type RunnerOptions,
-} from '@qflow/chaos-core';
+} from '@qflow/core';
 import { type ChaosOptions, isComplete } from './options.ts';
 import { resolved } from './resolve.ts';
 import { ChaosTestSuite } from './suite.ts';

@@ -1,4 +1,4 @@
-import { type ChaosTestResults, ChaosTestSuite as CoreSuite, type SuiteOptions } from '@qflow/chaos-core';
+import { type ChaosTestResults, ChaosTestSuite as CoreSuite, type SuiteOptions } from '@qflow/core';
 import { type ChaosOptions, isComplete, validate } from './options.ts';
 import { resolved } from './resolve.ts';
 

@@ -1,5 +1,5 @@
 import { dirname, resolve } from 'node:path';
-import { Misuse } from '@qflow/chaos-core';
+import { Misuse } from '@qflow/core';
 import type { Catalogues } from '../catalogues.ts';
 import { openConfiguration } from '../configuration/document.ts';
 import { withFilePlugin } from '../configuration/file-plugin.ts';

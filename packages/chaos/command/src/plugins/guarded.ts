@@ -1,5 +1,5 @@
 import { runInNewContext } from 'node:vm';
-import { type Environment, Misuse, type Plugin, type Reporter, type System, type Target } from '@qflow/chaos-core';
+import { type Environment, Misuse, type Plugin, type Reporter, type System, type Target } from '@qflow/core';
 import { PLUGIN_TIMEOUT_MS, withTimeout } from './timeout.ts';
 
 type Warn = (line: string) => void;

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { isAbsolute, resolve } from 'node:path';
-import type { Plugin } from '@qflow/chaos-core';
+import type { Plugin } from '@qflow/core';
 import { exportsOf, exportsOfPackage, isModule } from '../module/load.ts';
 import { guarded } from './guarded.ts';
 import { supervised } from './supervised.ts';

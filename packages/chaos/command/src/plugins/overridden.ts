@@ -1,4 +1,4 @@
-import { type Plugin, Registry } from '@qflow/chaos-core';
+import { type Plugin, Registry } from '@qflow/core';
 
 /** The name of the plugin that holds the experiments which a program passes as values. */
 export const CALLER = 'options';

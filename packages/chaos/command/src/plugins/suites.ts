@@ -1,4 +1,4 @@
-import type { Plugin } from '@qflow/chaos-core';
+import type { Plugin } from '@qflow/core';
 import * as suites from '@qflow/suites';
 import * as z from 'zod';
 

@@ -1,4 +1,4 @@
-import { experiment, type Plugin } from '@qflow/chaos-core';
+import { experiment, type Plugin } from '@qflow/core';
 import * as z from 'zod';
 import { suggestion } from '../nearest.ts';
 

@@ -1,4 +1,4 @@
-import { fitted } from '@qflow/chaos-core';
+import { fitted } from '@qflow/core';
 import { expect, test } from 'vitest';
 import { catalogues } from '../catalogues.ts';
 import { chosenTarget } from './chosen-target.ts';

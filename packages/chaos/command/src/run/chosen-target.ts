@@ -1,5 +1,5 @@
 import { dirname, resolve } from 'node:path';
-import { type Experiment, Misuse, type Registry, type Target } from '@qflow/chaos-core';
+import { type Experiment, Misuse, type Registry, type Target } from '@qflow/core';
 import { experimentsOf, exportedSystem, type OwnSystem, writtenSystem, writtenSystemSchema } from '@qflow/own-systems';
 import type { Catalogues, TargetModule } from '../catalogues.ts';
 import { openConfiguration } from '../configuration/document.ts';

@@ -1,8 +1,8 @@
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { at, ChaosTestSuite, experiment, type Fault, register, settingsSchema, type Undo } from '@qflow/chaos-core';
 import { linearizable } from '@qflow/checkers';
+import { at, ChaosTestSuite, experiment, type Fault, register, settingsSchema, type Undo } from '@qflow/core';
 import { findLeftovers, simulation, stateDirectory } from '@qflow/environments';
 import { qflow } from '@qflow/targets';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';

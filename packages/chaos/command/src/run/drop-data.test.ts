@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { ExperimentResult } from '@qflow/chaos-core';
+import type { ExperimentResult } from '@qflow/core';
 import { expect, test } from 'vitest';
 import { dropData } from './drop-data.ts';
 

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Reporter } from '@qflow/chaos-core';
+import type { Reporter } from '@qflow/core';
 
 /** Nodes of others may keep gigabytes. Where all went well nobody looks at them: history and logs tell the rest. */
 export const dropData = (runDirectory: string): Reporter => ({

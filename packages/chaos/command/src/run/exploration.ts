@@ -1,12 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import {
-  type Experiment,
-  Misuse,
-  parseDuration,
-  type RunConfiguration,
-  runConfigurationSchema,
-} from '@qflow/chaos-core';
+import { type Experiment, Misuse, parseDuration, type RunConfiguration, runConfigurationSchema } from '@qflow/core';
 import type { RunFlags } from '../flags.ts';
 import { entryOf } from '../runs/other-build.ts';
 import { shellWord } from '../runs/shell-word.ts';

@@ -1,4 +1,4 @@
-import { misfit } from '@qflow/chaos-core';
+import { misfit } from '@qflow/core';
 import type { Catalogues } from '../catalogues.ts';
 import type { RunFlags } from '../flags.ts';
 import type { Io } from '../io.ts';

@@ -1,4 +1,4 @@
-import { ChaosTestRunner, type Experiment } from '@qflow/chaos-core';
+import { ChaosTestRunner, type Experiment } from '@qflow/core';
 import type { RunRequest } from './request.ts';
 
 /** Those of the experiments that can be run with this system here, and why each of the others cannot. */

@@ -1,4 +1,4 @@
-import { Interrupted } from '@qflow/chaos-core';
+import { Interrupted } from '@qflow/core';
 import type { EndingSignal, Io } from '../io.ts';
 
 /** A run that a signal may end. */

@@ -1,4 +1,4 @@
-import { defaultSafetyRules, settingsSchema } from '@qflow/chaos-core';
+import { defaultSafetyRules, settingsSchema } from '@qflow/core';
 import { simulation } from '@qflow/environments';
 import { experimentCatalogue } from '@qflow/suites';
 import { fakeTarget } from '@qflow/testkit';

@@ -17,7 +17,7 @@ import {
   type TimelineEntry,
   toleranceOf,
   worstByService,
-} from '@qflow/chaos-core';
+} from '@qflow/core';
 import type { RunRequest } from './request.ts';
 
 /** What a run would do, for a person to read before it is done. Nothing is started to find out. */

@@ -14,7 +14,7 @@ import {
   safetyRulesSchema,
   suiteOf,
   type Target,
-} from '@qflow/chaos-core';
+} from '@qflow/core';
 import { descriptionOf } from '@qflow/own-systems';
 import { formats, type ReportFormat } from '@qflow/report';
 import type { Catalogues, TargetModule } from '../catalogues.ts';

@@ -1,6 +1,6 @@
 import { accessSync, constants, mkdirSync, readdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
-import { Misuse } from '@qflow/chaos-core';
+import { Misuse } from '@qflow/core';
 import type { ReportFile } from '@qflow/report';
 import { activeWriter, finalFiles, printUnfinished, unfinishedFile, writtenBefore } from './earlier-run.ts';
 

@@ -1,6 +1,6 @@
 import { closeSync, existsSync, openSync, writeSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import type { ExperimentPlace, Journal, RunPlace } from '@qflow/chaos-core';
+import type { ExperimentPlace, Journal, RunPlace } from '@qflow/core';
 import type { RunDirectory } from './run-directory.ts';
 
 export interface RunPlaceOptions {

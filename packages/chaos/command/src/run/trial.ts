@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { Json } from '@qflow/checkers';
 import {
   type Client,
   type Cluster,
@@ -10,8 +11,7 @@ import {
   type PlannedOperation,
   recordHistory,
   type Workload,
-} from '@qflow/chaos-core';
-import type { Json } from '@qflow/checkers';
+} from '@qflow/core';
 import { NOT_UNDERSTOOD } from '@qflow/own-systems';
 import { maskLogs } from '../secrets/masked-outputs.ts';
 import type { RunRequest } from './request.ts';

@@ -24,7 +24,7 @@ import {
   type SafetyRules,
   type Tally,
   type Target,
-} from '@qflow/chaos-core';
+} from '@qflow/core';
 import { createRandom } from '@qflow/environments';
 import type { Catalogues } from '../catalogues.ts';
 import { registeredTarget } from '../run/chosen-target.ts';

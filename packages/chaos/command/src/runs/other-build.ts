@@ -1,7 +1,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { ConnectionLost, Misuse, type Target } from '@qflow/chaos-core';
+import { ConnectionLost, Misuse, type Target } from '@qflow/core';
 import { qflowExtension } from '@qflow/plugin';
 
 /** Where a build has what it exports: installed, and in a checkout after `npm run build`. */

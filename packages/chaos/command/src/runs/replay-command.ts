@@ -1,4 +1,4 @@
-import { flagsOf, type RunFile } from '@qflow/chaos-core';
+import { flagsOf, type RunFile } from '@qflow/core';
 import { shellWord } from './shell-word.ts';
 
 /** The one command that has a run again, exactly. `draws`: its configuration was drawn from the seed. */

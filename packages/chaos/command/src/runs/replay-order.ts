@@ -1,4 +1,4 @@
-import type { RunFile } from '@qflow/chaos-core';
+import type { RunFile } from '@qflow/core';
 import type { Program } from './build.ts';
 import type { RunOrder } from './one-run.ts';
 

@@ -1,5 +1,5 @@
 import { parentPort, workerData } from 'node:worker_threads';
-import { Misuse } from '@qflow/chaos-core';
+import { Misuse } from '@qflow/core';
 import { catalogues, type Sources } from '../catalogues.ts';
 import { type CodeCounter, countCode } from '../coverage/counter.ts';
 import { withPlugins } from '../plugins/configured.ts';

@@ -10,7 +10,7 @@ import {
   type RunFile,
   type Shrunk,
   shrink,
-} from '@qflow/chaos-core';
+} from '@qflow/core';
 import type { Catalogues } from '../catalogues.ts';
 import { registeredTarget } from '../run/chosen-target.ts';
 import type { Program } from './build.ts';

@@ -1,4 +1,4 @@
-import { safetyRulesSchema, settingsSchema } from '@qflow/chaos-core';
+import { safetyRulesSchema, settingsSchema } from '@qflow/core';
 import { expect, onTestFinished, test } from 'vitest';
 import { runsInThreads } from './threads.ts';
 

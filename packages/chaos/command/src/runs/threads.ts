@@ -1,5 +1,5 @@
 import { Worker } from 'node:worker_threads';
-import { Misuse } from '@qflow/chaos-core';
+import { Misuse } from '@qflow/core';
 import type { Sources } from '../catalogues.ts';
 import type { FromThread } from './messages.ts';
 import type { RunOrder, RunReport } from './one-run.ts';

@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { Misuse, type RunFile } from '@qflow/chaos-core';
+import { Misuse, type RunFile } from '@qflow/core';
 import type { Catalogues, TargetModule } from '../catalogues.ts';
 import { isModule } from '../module/load.ts';
 import { overridden } from '../plugins/overridden.ts';

@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { memoryPlace, resultSchema } from '@qflow/chaos-core';
+import { memoryPlace, resultSchema } from '@qflow/core';
 import { descriptionOf, httpSystem } from '@qflow/own-systems';
 import { recordOf } from '@qflow/report';
 import { expect, onTestFinished, test } from 'vitest';

@@ -2,7 +2,7 @@ import { createReadStream, createWriteStream } from 'node:fs';
 import { rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import type { AlertChannel, Reporter, RunPlace } from '@qflow/chaos-core';
+import type { AlertChannel, Reporter, RunPlace } from '@qflow/core';
 import { namesIn } from '../history/read.ts';
 import type { RunRequest } from '../run/request.ts';
 import type { Mask } from './mask.ts';

@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { type KeptWorld, Misuse, printCorpus, worldsOfCorpus } from '@qflow/chaos-core';
+import { type KeptWorld, Misuse, printCorpus, worldsOfCorpus } from '@qflow/core';
 import type { RunRequest } from '../run/request.ts';
 
 /** The worlds that a search begins with: those of its file, or else of its target. @throws Misuse */

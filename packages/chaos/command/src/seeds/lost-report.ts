@@ -1,4 +1,4 @@
-import { runFileFormat, runFileVersion } from '@qflow/chaos-core';
+import { runFileFormat, runFileVersion } from '@qflow/core';
 import type { RunOrder, RunReport } from '../runs/one-run.ts';
 
 /** A run that did not come to its end has shown nothing. */

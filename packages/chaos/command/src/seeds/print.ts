@@ -1,4 +1,4 @@
-import type { ChaosVerdict } from '@qflow/chaos-core';
+import type { ChaosVerdict } from '@qflow/core';
 import type { RunReport } from '../runs/one-run.ts';
 import type { Regression } from './regressions.ts';
 import type { Saved } from './saved.ts';

@@ -1,4 +1,4 @@
-import { Misuse } from '@qflow/chaos-core';
+import { Misuse } from '@qflow/core';
 
 /** Seeds `first` to `last`, both included. */
 export interface SeedRange {

@@ -1,4 +1,4 @@
-import { type Candidate, Corpus, type KeptWorld, Search } from '@qflow/chaos-core';
+import { type Candidate, Corpus, type KeptWorld, Search } from '@qflow/core';
 import { createRandom } from '@qflow/environments';
 import type { RunRequest } from '../run/request.ts';
 import type { Program } from '../runs/build.ts';

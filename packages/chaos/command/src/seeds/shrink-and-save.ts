@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { parseRunFile, printRunFile, type RunFile } from '@qflow/chaos-core';
+import { parseRunFile, printRunFile, type RunFile } from '@qflow/core';
 import type { Catalogues } from '../catalogues.ts';
 import type { RunDirectory } from '../run/run-directory.ts';
 import type { Program } from '../runs/build.ts';

@@ -1,4 +1,4 @@
-import { Misuse, parseDuration } from '@qflow/chaos-core';
+import { Misuse, parseDuration } from '@qflow/core';
 
 /** Real time for each failure: dozens of runs. */
 const usualMs = 60_000;

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { ChaosVerdict, Mark } from '@qflow/chaos-core';
+import type { ChaosVerdict, Mark } from '@qflow/core';
 import type { RunReport } from '../runs/one-run.ts';
 import { sufferedIn } from './suffered.ts';
 

@@ -3,7 +3,7 @@ import { createServer, type IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import { gunzipSync } from 'node:zlib';
-import { resultSchema } from '@qflow/chaos-core';
+import { resultSchema } from '@qflow/core';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { exportTelemetry } from './export.ts';
 

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { request as httpRequest } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import { gzipSync } from 'node:zlib';
-import type { ChaosTestResults } from '@qflow/chaos-core';
+import type { ChaosTestResults } from '@qflow/core';
 import { telemetryOf } from '@qflow/report';
 import type { Io } from '../io.ts';
 import { type Endpoint, endpointOf, resourceOf, signals } from './variables.ts';

@@ -15,7 +15,7 @@ import {
   slowed,
   stopArmed,
   type Target,
-} from '@qflow/chaos-core';
+} from '@qflow/core';
 import { afterEach, beforeEach, describe, expect, type TestContext, test } from 'vitest';
 import { fakeTarget } from './fake-target.ts';
 import { liveHistory } from './live-history.ts';

@@ -10,7 +10,7 @@ import {
   linkRuleSchema,
   RuleRefused,
   type Target,
-} from '@qflow/chaos-core';
+} from '@qflow/core';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { fakeTarget } from './fake-target.ts';
 import { liveHistory } from './live-history.ts';

@@ -9,7 +9,7 @@ import {
   resetLinks,
   shortConnections,
   stallLinks,
-} from '@qflow/chaos-core';
+} from '@qflow/core';
 import { flood, type MessageFaultOptions, messageFault } from '@qflow/plugin';
 import { describe, expect, test } from 'vitest';
 import { simulation } from '../simulation/simulation.ts';

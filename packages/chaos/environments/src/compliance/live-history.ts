@@ -1,4 +1,4 @@
-import { type HistoryRecorder, recordHistory } from '@qflow/chaos-core';
+import { type HistoryRecorder, recordHistory } from '@qflow/core';
 
 export interface LiveHistory extends HistoryRecorder {
   /** What is recorded by now; it grows. */

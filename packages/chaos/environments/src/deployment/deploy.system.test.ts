@@ -10,7 +10,7 @@ import {
   RunHealing,
   type Target,
   wipe,
-} from '@qflow/chaos-core';
+} from '@qflow/core';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { unless } from '../../../../../scripts/tests/needs.ts';
 import { fakeTarget } from '../compliance/fake-target.ts';

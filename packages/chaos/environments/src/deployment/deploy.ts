@@ -1,4 +1,4 @@
-import { type Cluster, type DeployRequest, startTimeoutMs } from '@qflow/chaos-core';
+import { type Cluster, type DeployRequest, startTimeoutMs } from '@qflow/core';
 import { hostClock } from '../host/clock.ts';
 import { untilReady } from '../host/ready.ts';
 import { createClosing } from './close-in-reverse.ts';

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import type { Client, Cluster, ProcessIdentity, ResidueFinding } from '@qflow/chaos-core';
+import type { Client, Cluster, ProcessIdentity, ResidueFinding } from '@qflow/core';
 import { createRandom } from '@qflow/simulation';
 import { hostClock } from '../host/clock.ts';
 import { readHost } from '../host/reading.ts';

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { type ClusterNode, type Observation, type PreparedTarget, startTimeoutMs } from '@qflow/chaos-core';
+import { type ClusterNode, type Observation, type PreparedTarget, startTimeoutMs } from '@qflow/core';
 import { type ExtensionSlot, extensionSlot } from '../extension-slot.ts';
 import { hostClock } from '../host/clock.ts';
 import type { Infrastructure } from './infrastructure.ts';

@@ -1,4 +1,4 @@
-import type { ClusterNode, ProcessIdentity } from '@qflow/chaos-core';
+import type { ClusterNode, ProcessIdentity } from '@qflow/core';
 import { stateOf } from '../host/identity.ts';
 import { limitOpenFiles, openFilesOf, restoreOpenFiles } from '../host/open-files.ts';
 import { NodeIsDown } from '../host/refusals.ts';

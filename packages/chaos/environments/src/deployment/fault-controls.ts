@@ -1,4 +1,4 @@
-import { type Cluster, type ClusterNode, connectionsHeld, type Machine } from '@qflow/chaos-core';
+import { type Cluster, type ClusterNode, connectionsHeld, type Machine } from '@qflow/core';
 import { harmOf } from '../harm.ts';
 import { hostClock } from '../host/clock.ts';
 import { identityText, stateOf } from '../host/identity.ts';

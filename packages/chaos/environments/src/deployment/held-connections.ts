@@ -1,4 +1,4 @@
-import type { ClusterNode, Listening, ProcessIdentity } from '@qflow/chaos-core';
+import type { ClusterNode, Listening, ProcessIdentity } from '@qflow/core';
 import { stateOf } from '../host/identity.ts';
 import { NodeIsDown } from '../host/refusals.ts';
 import { type Crowd, crowdAt } from './idle-connections.ts';

@@ -1,5 +1,5 @@
 import { createInterface } from 'node:readline';
-import type { Machine, PreparedTarget, ProcessIdentity } from '@qflow/chaos-core';
+import type { Machine, PreparedTarget, ProcessIdentity } from '@qflow/core';
 import { signal } from '../host/signals.ts';
 import { spawnProcess } from '../host/spawned-process.ts';
 

@@ -1,4 +1,4 @@
-import { clusterNodesOf, type DeployRequest, type PreparedTarget } from '@qflow/chaos-core';
+import { clusterNodesOf, type DeployRequest, type PreparedTarget } from '@qflow/core';
 import { type SchedulingProbe, startSchedulingProbe } from '../host/scheduling/probe.ts';
 import type { Closing } from './close-in-reverse.ts';
 import { directoryVolume } from './directory-volume.ts';

@@ -1,4 +1,4 @@
-import type { JournalEntry, ProcessIdentity, Undo } from '@qflow/chaos-core';
+import type { JournalEntry, ProcessIdentity, Undo } from '@qflow/core';
 import { openSyncedLines } from '../host/synced-lines.ts';
 
 /** Which processes have to end with the deployment, for the watchdog and for a later recovery. */

@@ -1,4 +1,4 @@
-import type { ClusterNode, Means, MemoryHeld, ProcessIdentity } from '@qflow/chaos-core';
+import type { ClusterNode, Means, MemoryHeld, ProcessIdentity } from '@qflow/core';
 import { stateOf } from '../host/identity.ts';
 import { limitMemory, memoryOf, restoreMemory } from '../host/memory-limit.ts';
 import type { NodeProcess } from './node-process.ts';

@@ -12,7 +12,7 @@ import {
   type MessageRule,
   type ProbeRequest,
   RuleRefused,
-} from '@qflow/chaos-core';
+} from '@qflow/core';
 import { probeMessages } from './message-probe.ts';
 import type { NodeProcess } from './node-process.ts';
 import { ofMessages, type SelfHarm } from './self-harm.ts';

@@ -1,4 +1,4 @@
-import type { LinkProbe, MessageProbes, MessagesProbed, ProbeRequest } from '@qflow/chaos-core';
+import type { LinkProbe, MessageProbes, MessagesProbed, ProbeRequest } from '@qflow/core';
 import type { NodeProcess } from './node-process.ts';
 
 /** How often those who receive are asked what has come. */

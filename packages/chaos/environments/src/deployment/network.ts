@@ -5,7 +5,7 @@ import type {
   Listening,
   ProcessIdentity,
   ResidueFinding,
-} from '@qflow/chaos-core';
+} from '@qflow/core';
 
 /** What is started, without what it is given. */
 export type Program = Pick<CommandSpecification, 'executable' | 'arguments'>;

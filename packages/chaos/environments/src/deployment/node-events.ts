@@ -1,5 +1,5 @@
 import { closeSync, readSync } from 'node:fs';
-import type { HistoryRecorder } from '@qflow/chaos-core';
+import type { HistoryRecorder } from '@qflow/core';
 import type { Json } from '@qflow/ports';
 import type { ExtensionSlot } from '../extension-slot.ts';
 import { fromMachineNs, hostClock } from '../host/clock.ts';

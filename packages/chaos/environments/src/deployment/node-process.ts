@@ -7,7 +7,7 @@ import {
   type ProcessIdentity,
   type ProcessState,
   type Undo,
-} from '@qflow/chaos-core';
+} from '@qflow/core';
 import { followOutput } from '../host/last-words.ts';
 import { NodeIsUp } from '../host/refusals.ts';
 import { describeExit, type ProcessExit } from '../host/spawned-process.ts';

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type ClusterNode, NodeDidNotStart, type Observation } from '@qflow/chaos-core';
+import { type ClusterNode, NodeDidNotStart, type Observation } from '@qflow/core';
 import { startsWithinHint } from '../host/ready.ts';
 import { describeExit, type ProcessExit } from '../host/spawned-process.ts';
 

@@ -7,7 +7,7 @@ import {
   harms,
   memoryLimited,
   processorTaken,
-} from '@qflow/chaos-core';
+} from '@qflow/core';
 import { whyNothingIsLimited } from '../host/open-files.ts';
 import { whyThreadsAreUnknown } from '../host/thread-times.ts';
 

@@ -1,4 +1,4 @@
-import type { Means } from '@qflow/chaos-core';
+import type { Means } from '@qflow/core';
 
 /** Harm by whoever connects to nodes past every rule of their links. */
 export interface Outsider extends Means {

@@ -1,4 +1,4 @@
-import type { ClusterNode, HistoryRecorder, ProcessControl, ProcessIdentity, ProcessState } from '@qflow/chaos-core';
+import type { ClusterNode, HistoryRecorder, ProcessControl, ProcessIdentity, ProcessState } from '@qflow/core';
 import type { Json } from '@qflow/ports';
 import { NodeIsDown } from '../host/refusals.ts';
 import type { ProcessSignal } from '../host/signals.ts';

@@ -8,7 +8,7 @@ import type {
   ProcessState,
   ResidueFinding,
   Undo,
-} from '@qflow/chaos-core';
+} from '@qflow/core';
 import type { ProcessSignal } from '../host/signals.ts';
 import type { ProcessExit } from '../host/spawned-process.ts';
 import type { SlowedProcess } from '../turns.ts';

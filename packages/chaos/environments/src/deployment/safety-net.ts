@@ -1,6 +1,6 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { DeployRequest } from '@qflow/chaos-core';
+import type { DeployRequest } from '@qflow/core';
 import { identityOf } from '../host/identity.ts';
 import { closeEntries, openEntries } from '../host/journal-lines.ts';
 import { markOf } from '../host/marks.ts';

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { ProcessState } from '@qflow/chaos-core';
+import type { ProcessState } from '@qflow/core';
 import { expect, onTestFinished, test } from 'vitest';
 import { readHarmFile } from '../host/harm-file.ts';
 import type { NodeProcess } from './node-process.ts';

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
-import type { HarmFile, Lifted, Means, PreparedTarget } from '@qflow/chaos-core';
+import type { HarmFile, Lifted, Means, PreparedTarget } from '@qflow/core';
 import type { Json } from '@qflow/ports';
 import { readHarmFile, writeHarmFile } from '../host/harm-file.ts';
 import type { NodeProcess } from './node-process.ts';

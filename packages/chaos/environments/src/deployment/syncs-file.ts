@@ -1,5 +1,5 @@
 import { open } from 'node:fs/promises';
-import type { Sync } from '@qflow/chaos-core';
+import type { Sync } from '@qflow/core';
 import { fromMachineNs } from '../host/clock.ts';
 
 /** Room for several hundred syncs. */

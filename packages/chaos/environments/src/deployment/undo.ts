@@ -1,4 +1,4 @@
-import type { Harming, Lifted, Undo } from '@qflow/chaos-core';
+import type { Harming, Lifted, Undo } from '@qflow/core';
 import { undoProcess } from '../host/undo-executors.ts';
 import type { NodeProcess } from './node-process.ts';
 

@@ -1,4 +1,4 @@
-import type { ClusterNode } from '@qflow/chaos-core';
+import type { ClusterNode } from '@qflow/core';
 
 /** The storage below a node's data directory. It is opened before the first start, and outlives every restart. */
 export interface Volume {

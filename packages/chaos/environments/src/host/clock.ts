@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { RunClock } from '@qflow/chaos-core';
+import type { RunClock } from '@qflow/core';
 
 /** One origin for all clocks of this process; numbers stay small enough to hold whole nanoseconds. */
 const originNs = process.hrtime.bigint();

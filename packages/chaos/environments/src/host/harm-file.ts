@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { rename, rm, writeFile } from 'node:fs/promises';
-import type { HarmFile } from '@qflow/chaos-core';
+import type { HarmFile } from '@qflow/core';
 
 /** What is written down for a node to do to itself; nothing where there is no file. */
 export const readHarmFile = (path: string): HarmFile =>

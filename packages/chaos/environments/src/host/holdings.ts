@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs';
-import type { Holdings, ProcessIdentity } from '@qflow/chaos-core';
+import type { Holdings, ProcessIdentity } from '@qflow/core';
 import { membersOf } from './identity.ts';
 import { processTable } from './process-tables/of-this-machine.ts';
 import { fileOf, type SocketsOnPort, socketsNow } from './sockets.ts';

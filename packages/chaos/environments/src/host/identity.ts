@@ -1,4 +1,4 @@
-import type { ProcessIdentity, ProcessState } from '@qflow/chaos-core';
+import type { ProcessIdentity, ProcessState } from '@qflow/core';
 import type { KernelView } from './process-table.ts';
 import { processTable } from './process-tables/of-this-machine.ts';
 import { knownMembers, scanTree } from './process-tree.ts';

@@ -1,5 +1,5 @@
 import { appendFileSync } from 'node:fs';
-import type { ProcessIdentity } from '@qflow/chaos-core';
+import type { ProcessIdentity } from '@qflow/core';
 import { isIdentity } from './run-records.ts';
 import { openSyncedLines, readLines } from './synced-lines.ts';
 

@@ -1,7 +1,7 @@
 import { closeSync } from 'node:fs';
 import { setPriority } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { ProcessIdentity, Undo } from '@qflow/chaos-core';
+import type { ProcessIdentity, Undo } from '@qflow/core';
 import { identityOf, isOfThisBoot, membersOf, stateOf } from './identity.ts';
 import { processesOwnedBy } from './marked-processes.ts';
 import { processTable } from './process-tables/of-this-machine.ts';

@@ -1,4 +1,4 @@
-import type { ProcessIdentity } from '@qflow/chaos-core';
+import type { ProcessIdentity } from '@qflow/core';
 import { identityIn, identityOf, stateOf } from './identity.ts';
 import { frameworkVariable, markVariable } from './marks.ts';
 import { processTable } from './process-tables/of-this-machine.ts';

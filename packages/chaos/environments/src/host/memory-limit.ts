@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import type { ProcessIdentity } from '@qflow/chaos-core';
+import type { ProcessIdentity } from '@qflow/core';
 import { stateOf } from './identity.ts';
 import { limitsOf } from './limits.ts';
 import { runProgram } from './run-program.ts';

@@ -1,4 +1,4 @@
-import type { ProcessIdentity } from '@qflow/chaos-core';
+import type { ProcessIdentity } from '@qflow/core';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { needs } from '../../../../../scripts/tests/needs.ts';
 import { deployedOffers } from '../deployment/offers.ts';

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Descriptors, ProcessIdentity } from '@qflow/chaos-core';
+import type { Descriptors, ProcessIdentity } from '@qflow/core';
 import { stateOf } from './identity.ts';
 import { limitsOf } from './limits.ts';
 import { runProgram } from './run-program.ts';

@@ -1,4 +1,4 @@
-import type { Probe } from '@qflow/chaos-core';
+import type { Probe } from '@qflow/core';
 import { runProgram } from './run-program.ts';
 import { timeLimit } from './time-limit.ts';
 

@@ -1,4 +1,4 @@
-import type { ProcessIdentity } from '@qflow/chaos-core';
+import type { ProcessIdentity } from '@qflow/core';
 import { markVariable } from './marks.ts';
 import type { KernelView } from './process-table.ts';
 import { processTable } from './process-tables/of-this-machine.ts';

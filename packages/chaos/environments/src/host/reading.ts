@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { statfs } from 'node:fs/promises';
 import { availableParallelism, cpus, loadavg, release } from 'node:os';
-import type { HostReading, ProcessIdentity } from '@qflow/chaos-core';
+import type { HostReading, ProcessIdentity } from '@qflow/core';
 import { membersOf } from './identity.ts';
 import { watchOthersLoad } from './others-load.ts';
 import { processTable } from './process-tables/of-this-machine.ts';

@@ -1,4 +1,4 @@
-import { type Cluster, type ClusterNode, type Observation, startTimeoutMs } from '@qflow/chaos-core';
+import { type Cluster, type ClusterNode, type Observation, startTimeoutMs } from '@qflow/core';
 
 /** A cluster that did not become whole. */
 export class ClusterNotReady extends Error {

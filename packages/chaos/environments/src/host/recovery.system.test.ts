@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { appendFileSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { ProcessIdentity, Undo } from '@qflow/chaos-core';
+import type { ProcessIdentity, Undo } from '@qflow/core';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { readHarmFile } from './harm-file.ts';
 import { identityOf, identityText, stateOf } from './identity.ts';

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
-import type { ProcessIdentity } from '@qflow/chaos-core';
+import type { ProcessIdentity } from '@qflow/core';
 import { isCommandJournal } from './commands/trust.ts';
 import { stateOf } from './identity.ts';
 import { closeEntries, labelOf, openEntries, unfinishedIds, unreadableIn } from './journal-lines.ts';

@@ -1,6 +1,6 @@
-import type { ClusterNode, ProcessState } from '@qflow/chaos-core';
+import type { ClusterNode, ProcessState } from '@qflow/core';
 
-export { NodeDidNotStart } from '@qflow/chaos-core';
+export { NodeDidNotStart } from '@qflow/core';
 
 /** A node was to be harmed that does not run. */
 export class NodeIsDown extends Error {

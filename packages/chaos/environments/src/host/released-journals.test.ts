@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { describeUndo, type ProcessIdentity } from '@qflow/chaos-core';
+import { describeUndo, type ProcessIdentity } from '@qflow/core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { deployedOffers } from '../deployment/offers.ts';
 import { stateOf } from './identity.ts';

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Halt } from '@qflow/chaos-core';
+import type { Halt } from '@qflow/core';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { fileLever } from './safety-lever.ts';
 

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Halt, SafetyLever } from '@qflow/chaos-core';
+import type { Halt, SafetyLever } from '@qflow/core';
 import { stateDirectory } from './state-directory.ts';
 import { removeWholeFile, writeWholeFile } from './whole-file.ts';
 

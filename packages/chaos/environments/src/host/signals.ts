@@ -1,4 +1,4 @@
-import type { ProcessIdentity, ProcessState } from '@qflow/chaos-core';
+import type { ProcessIdentity, ProcessState } from '@qflow/core';
 import { isAnyStopped, isOfThisBoot, membersOf, stateOf } from './identity.ts';
 import type { KernelView } from './process-table.ts';
 import { processTable } from './process-tables/of-this-machine.ts';

@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
-import type { ProcessIdentity } from '@qflow/chaos-core';
+import type { ProcessIdentity } from '@qflow/core';
 import { identityOf, membersOf } from './identity.ts';
 
 /** What a descriptor of a process stands for (`/proc/PID/fd`); nothing once it is closed. */

@@ -1,6 +1,6 @@
 import { statfs } from 'node:fs/promises';
 import { availableParallelism, tmpdir } from 'node:os';
-import type { Spare } from '@qflow/chaos-core';
+import type { Spare } from '@qflow/core';
 import { whyMemoryIsUnknown } from './reading.ts';
 
 /** What this machine has for a run: before one is started, and where it would put its data unless told otherwise. */

@@ -1,6 +1,6 @@
 import { type ChildProcess, type SpawnOptions, spawn } from 'node:child_process';
 import { closeSync } from 'node:fs';
-import type { ProcessIdentity } from '@qflow/chaos-core';
+import type { ProcessIdentity } from '@qflow/core';
 import { findProgram } from './find-program.ts';
 import { identityOf, identityText } from './identity.ts';
 import { frameworkVariable, markVariable } from './marks.ts';

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { getPriority } from 'node:os';
-import type { ThreadTimes } from '@qflow/chaos-core';
+import type { ThreadTimes } from '@qflow/core';
 
 /** Linux counts in hundredths of a second for programs, whatever its own ticks are (`USER_HZ`). */
 const tickMs = 10;

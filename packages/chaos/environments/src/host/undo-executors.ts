@@ -1,4 +1,4 @@
-import type { Lift, ProcessIdentity, Undo } from '@qflow/chaos-core';
+import type { Lift, ProcessIdentity, Undo } from '@qflow/core';
 import { liftFromFile } from './harm-file.ts';
 import { type Launch, launchAgain } from './launch.ts';
 import { restoreMemory } from './memory-limit.ts';

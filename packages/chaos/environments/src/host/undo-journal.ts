@@ -1,4 +1,4 @@
-import { type Journal, type JournalEntry, undoSchema } from '@qflow/chaos-core';
+import { type Journal, type JournalEntry, undoSchema } from '@qflow/core';
 import { openSyncedLines, readLines } from './synced-lines.ts';
 
 export interface UndoJournal extends Journal {

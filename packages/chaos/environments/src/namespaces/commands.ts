@@ -1,4 +1,4 @@
-import type { Capability } from '@qflow/chaos-core';
+import type { Capability } from '@qflow/core';
 
 const aside = 'nft add rule netdev links leaving ... fwd to <the packet switch>';
 

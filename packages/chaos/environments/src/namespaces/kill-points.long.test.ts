@@ -21,7 +21,7 @@ import { namespaces } from './namespaces.ts';
  * cluster; and kills itself at one step of that, its watchdog first where it is told to.
  */
 const framework = `
-  import { faultFrom, RunHealing, recordHistory } from '@qflow/chaos-core';
+  import { faultFrom, RunHealing, recordHistory } from '@qflow/core';
   import { openUndoJournal } from './host/undo-journal.js';
   import { namespaces } from './namespaces/namespaces.js';
   import { liveAll } from './processes/kill-points/steps.js';

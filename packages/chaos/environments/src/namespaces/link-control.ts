@@ -6,7 +6,7 @@ import {
   linkRuleSchema,
   type ProcessIdentity,
   RuleRefused,
-} from '@qflow/chaos-core';
+} from '@qflow/core';
 import type { AskNetwork } from './ask.ts';
 import type { Places } from './network/places.ts';
 import { enforcerOf } from './network/ruleset.ts';

@@ -1,4 +1,4 @@
-import { type Capability, connectionsHeld, type Environment, EXTENSION_HELPERS } from '@qflow/chaos-core';
+import { type Capability, connectionsHeld, type Environment, EXTENSION_HELPERS } from '@qflow/core';
 import { deploy } from '../deployment/deploy.ts';
 import { whyNotDeployable } from '../deployment/fitness.ts';
 import { deployedLacks, deployedOffers } from '../deployment/offers.ts';

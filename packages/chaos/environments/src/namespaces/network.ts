@@ -1,6 +1,6 @@
 import { readdirSync, readlinkSync } from 'node:fs';
 import { createServer } from 'node:net';
-import type { ProcessIdentity, ResidueFinding } from '@qflow/chaos-core';
+import type { ProcessIdentity, ResidueFinding } from '@qflow/core';
 import type { Network, OpenNetwork, Program } from '../deployment/network.ts';
 import { entryFile } from '../host/entry-file.ts';
 import { processesMarked } from '../host/marked-processes.ts';

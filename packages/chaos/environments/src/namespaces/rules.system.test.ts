@@ -9,7 +9,7 @@ import {
   RuleRefused,
   RunHealing,
   type Target,
-} from '@qflow/chaos-core';
+} from '@qflow/core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { unless } from '../../../../../scripts/tests/needs.ts';
 import { fakeTarget } from '../compliance/fake-target.ts';

@@ -10,7 +10,7 @@ import {
   diskSlowed,
   type PreparedTarget,
   type Target,
-} from '@qflow/chaos-core';
+} from '@qflow/core';
 import { afterAll, afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { needs } from '../../../../../scripts/tests/needs.ts';
 import { environmentCompliance } from '../compliance/environment-compliance.ts';

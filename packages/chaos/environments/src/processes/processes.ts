@@ -1,4 +1,4 @@
-import type { Environment } from '@qflow/chaos-core';
+import type { Environment } from '@qflow/core';
 import { deploy } from '../deployment/deploy.ts';
 import { whyNotDeployable } from '../deployment/fitness.ts';
 import { deployedLacks, deployedOffers } from '../deployment/offers.ts';

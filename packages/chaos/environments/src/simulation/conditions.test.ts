@@ -1,4 +1,4 @@
-import type { Conditions } from '@qflow/chaos-core';
+import type { Conditions } from '@qflow/core';
 import { createWorld } from '@qflow/simulation';
 import { expect, test } from 'vitest';
 import { imposeConditions, worldOf } from './conditions.ts';

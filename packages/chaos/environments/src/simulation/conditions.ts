@@ -1,4 +1,4 @@
-import type { Conditions } from '@qflow/chaos-core';
+import type { Conditions } from '@qflow/core';
 import type { World, WorldSettings } from '@qflow/simulation';
 
 /** What a run asks of its links, in the world's own terms. */

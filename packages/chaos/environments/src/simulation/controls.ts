@@ -6,7 +6,7 @@ import type {
   PreparedTarget,
   ProcessControl,
   RunClock,
-} from '@qflow/chaos-core';
+} from '@qflow/core';
 import type { Json, Random } from '@qflow/ports';
 import type { World } from '@qflow/simulation';
 import { DiskUntouched, NodeIsDown } from '../host/refusals.ts';

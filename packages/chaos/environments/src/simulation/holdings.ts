@@ -1,4 +1,4 @@
-import type { Holdings } from '@qflow/chaos-core';
+import type { Holdings } from '@qflow/core';
 import type { Log, Ports } from '@qflow/ports';
 
 /** The ports of one life of a node, and what it holds through them. */

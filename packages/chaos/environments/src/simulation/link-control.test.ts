@@ -1,11 +1,4 @@
-import {
-  type AppliedRule,
-  CLIENTS,
-  type Cluster,
-  type DirectedLink,
-  type LinkRule,
-  RuleRefused,
-} from '@qflow/chaos-core';
+import { type AppliedRule, CLIENTS, type Cluster, type DirectedLink, type LinkRule, RuleRefused } from '@qflow/core';
 import { describe, expect, test } from 'vitest';
 import { fakeTarget } from '../compliance/fake-target.ts';
 import { liveHistory } from '../compliance/live-history.ts';

@@ -12,7 +12,7 @@ import {
   type ProcessIdentity,
   RuleRefused,
   type RunClock,
-} from '@qflow/chaos-core';
+} from '@qflow/core';
 import { drawsOf } from '@qflow/links';
 import type { ImposedRule, ImposeOptions, World } from '@qflow/simulation';
 import type { ClientLinks } from './client-links.ts';

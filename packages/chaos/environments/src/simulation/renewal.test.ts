@@ -1,4 +1,4 @@
-import type { PreparedTarget } from '@qflow/chaos-core';
+import type { PreparedTarget } from '@qflow/core';
 import type { Ports } from '@qflow/ports';
 import { expect, test } from 'vitest';
 import { fakeTarget } from '../compliance/fake-target.ts';

@@ -1,4 +1,4 @@
-import type { HistoryRecorder } from '@qflow/chaos-core';
+import type { HistoryRecorder } from '@qflow/core';
 import type { World } from '@qflow/simulation';
 import { countFunctions, type Held, type MemoryCount, type Pile } from './piles.ts';
 import type { SimulatedNode } from './simulated-node.ts';

@@ -1,4 +1,4 @@
-import { ConnectionLost } from '@qflow/chaos-core';
+import { ConnectionLost } from '@qflow/core';
 import { expect, test } from 'vitest';
 import { repeated } from './repeated.ts';
 

@@ -1,4 +1,4 @@
-import { ConnectionLost } from '@qflow/chaos-core';
+import { ConnectionLost } from '@qflow/core';
 import type { Random } from '@qflow/ports';
 import type { World } from '@qflow/simulation';
 

@@ -14,7 +14,7 @@ import {
   type ProcessState,
   rareEvent,
   stopArmed,
-} from '@qflow/chaos-core';
+} from '@qflow/core';
 import type { Json } from '@qflow/ports';
 import type { DiskFailure, Traced, World } from '@qflow/simulation';
 import { NodeDidNotStart, NodeIsUp } from '../host/refusals.ts';

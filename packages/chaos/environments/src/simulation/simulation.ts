@@ -7,7 +7,7 @@ import {
   EXTENSION_CONTROLS,
   harms,
   type Observation,
-} from '@qflow/chaos-core';
+} from '@qflow/core';
 import { createWorld, idealVoters, type WorldSettings } from '@qflow/simulation';
 import { extensionSlot } from '../extension-slot.ts';
 import { harmOf } from '../harm.ts';

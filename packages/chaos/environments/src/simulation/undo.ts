@@ -1,4 +1,4 @@
-import type { Harming, Lifted, ProcessIdentity, Undo } from '@qflow/chaos-core';
+import type { Harming, Lifted, ProcessIdentity, Undo } from '@qflow/core';
 import { goOn } from './controls.ts';
 import type { SimulatedNode } from './simulated-node.ts';
 

@@ -1,5 +1,5 @@
 import { setMaxListeners } from 'node:events';
-import type { RunClock } from '@qflow/chaos-core';
+import type { RunClock } from '@qflow/core';
 import type { World } from '@qflow/simulation';
 
 /**

@@ -1,4 +1,4 @@
-import type { Cluster, PlannedOperation } from '@qflow/chaos-core';
+import type { Cluster, PlannedOperation } from '@qflow/core';
 import type { Traced, World } from '@qflow/simulation';
 import type { SimulatedNode } from './simulated-node.ts';
 

@@ -1,11 +1,5 @@
 import { readFileSync } from 'node:fs';
-import {
-  type ChaosTestResults,
-  categoryNames,
-  type ExperimentResult,
-  resultSchema,
-  verdictSchema,
-} from '@qflow/chaos-core';
+import { type ChaosTestResults, categoryNames, type ExperimentResult, resultSchema, verdictSchema } from '@qflow/core';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { recommendationsOf } from './recommendations.ts';

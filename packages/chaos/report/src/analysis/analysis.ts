@@ -1,4 +1,4 @@
-import type { Analysis, ChaosTestResults } from '@qflow/chaos-core';
+import type { Analysis, ChaosTestResults } from '@qflow/core';
 import { detailsOf } from '../details.ts';
 import { recommendationsOf } from './recommendations.ts';
 import { resilienceScore } from './score.ts';

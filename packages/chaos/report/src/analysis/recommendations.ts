@@ -1,4 +1,4 @@
-import type { ExperimentResult, Recommendation } from '@qflow/chaos-core';
+import type { ExperimentResult, Recommendation } from '@qflow/core';
 import { breachesOf } from '../story/breach.ts';
 import { readable } from '../story/wording.ts';
 

@@ -1,4 +1,4 @@
-import type { ChaosTestResults, ExperimentResult, MeasuredMetric } from '@qflow/chaos-core';
+import type { ChaosTestResults, ExperimentResult, MeasuredMetric } from '@qflow/core';
 import { detailsOf, headlineOf } from '../details.ts';
 
 const definition =

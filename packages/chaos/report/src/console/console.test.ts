@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { stripVTControlCharacters } from 'node:util';
-import { resultSchema } from '@qflow/chaos-core';
+import { resultSchema } from '@qflow/core';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { consoleReporter } from './console.ts';

@@ -1,4 +1,4 @@
-import type { ExperimentResult, Progress, Reporter } from '@qflow/chaos-core';
+import type { ExperimentResult, Progress, Reporter } from '@qflow/core';
 import { paintOf } from './paint.ts';
 import { idle, isNews, logLine, next, statusLine } from './status.ts';
 import { summary } from './summary.ts';

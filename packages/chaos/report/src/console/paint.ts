@@ -1,4 +1,4 @@
-import type { ChaosVerdict } from '@qflow/chaos-core';
+import type { ChaosVerdict } from '@qflow/core';
 import picocolors from 'picocolors';
 
 /** The colour of each verdict, or none. */

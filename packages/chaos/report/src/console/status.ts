@@ -1,4 +1,4 @@
-import type { Progress } from '@qflow/chaos-core';
+import type { Progress } from '@qflow/core';
 import { duration } from '../quantities.ts';
 import { fit, oneLine } from './width.ts';
 

@@ -1,4 +1,4 @@
-import type { ExperimentResult } from '@qflow/chaos-core';
+import type { ExperimentResult } from '@qflow/core';
 import { storyOf } from '../story/story.ts';
 
 /** What happened, each part with the word that leads it: what was done, what was seen, what came of it. */

@@ -1,4 +1,4 @@
-import type { ChaosTestResults, ExperimentResult } from '@qflow/chaos-core';
+import type { ChaosTestResults, ExperimentResult } from '@qflow/core';
 import picocolors from 'picocolors';
 import { behaviorsSeen, detailsOf, headlineOf, headlines, partsLeftOut, type SeenBehavior } from '../details.ts';
 import { distributionsOf } from '../distributions.ts';

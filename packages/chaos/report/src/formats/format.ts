@@ -1,4 +1,4 @@
-import type { ChaosTestResults } from '@qflow/chaos-core';
+import type { ChaosTestResults } from '@qflow/core';
 import type { RunRecord } from '../history/record.ts';
 
 /** One way to write a result down. A pure function: the same result gives the same bytes. */

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { type ChaosTestResults, resultSchema } from '@qflow/chaos-core';
+import { type ChaosTestResults, resultSchema } from '@qflow/core';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { formats } from './catalogue.ts';

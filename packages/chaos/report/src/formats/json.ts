@@ -1,4 +1,4 @@
-import { resultSchema } from '@qflow/chaos-core';
+import { resultSchema } from '@qflow/core';
 import { analysisOf } from '../analysis/analysis.ts';
 import type { ReportFormat } from './format.ts';
 

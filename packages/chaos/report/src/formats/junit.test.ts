@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { categoryNames, resultSchema } from '@qflow/chaos-core';
+import { categoryNames, resultSchema } from '@qflow/core';
 import { expect, test } from 'vitest';
 import { junit } from './junit.ts';
 

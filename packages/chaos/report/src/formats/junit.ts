@@ -1,5 +1,5 @@
-import type { ChaosTestResults, ExperimentResult } from '@qflow/chaos-core';
-import { categoriesOf } from '@qflow/chaos-core';
+import type { ChaosTestResults, ExperimentResult } from '@qflow/core';
+import { categoriesOf } from '@qflow/core';
 import { escapeMarkup, withoutControls } from '../markup.ts';
 import type { ReportFormat } from './format.ts';
 

@@ -1,4 +1,4 @@
-import type { ChaosTestResults, CheckResult, ExperimentResult } from '@qflow/chaos-core';
+import type { ChaosTestResults, CheckResult, ExperimentResult } from '@qflow/core';
 import { recommendationsOf } from '../analysis/recommendations.ts';
 import { resilienceScore } from '../analysis/score.ts';
 import { behaviorsSeen, detailsOf, headlineOf, headlines, partsLeftOut, worstFirst } from '../details.ts';

@@ -1,4 +1,4 @@
-import type { ChaosVerdict } from '@qflow/chaos-core';
+import type { ChaosVerdict } from '@qflow/core';
 import { headlines } from '../details.ts';
 import { signedRankTest } from './rank-tests.ts';
 import { areComparable, type RunRecord } from './record.ts';

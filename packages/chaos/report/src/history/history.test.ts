@@ -1,4 +1,4 @@
-import type { ChaosVerdict } from '@qflow/chaos-core';
+import type { ChaosVerdict } from '@qflow/core';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { compared } from './comparison.ts';

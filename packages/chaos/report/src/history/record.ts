@@ -1,4 +1,4 @@
-import { type ChaosTestResults, verdictSchema } from '@qflow/chaos-core';
+import { type ChaosTestResults, verdictSchema } from '@qflow/core';
 import * as z from 'zod';
 import { detailsOf, headlineOf, headlines } from '../details.ts';
 

@@ -1,4 +1,4 @@
-import type { ExperimentResult } from '@qflow/chaos-core';
+import type { ExperimentResult } from '@qflow/core';
 
 /** Anchor of an experiment's section. */
 export const anchorOf = ({ id }: Pick<ExperimentResult, 'id'>): string => id.replace(/[^A-Za-z0-9-]/g, '-');

@@ -1,4 +1,4 @@
-import type { CheckResult, ExperimentResult, FaultRecord } from '@qflow/chaos-core';
+import type { CheckResult, ExperimentResult, FaultRecord } from '@qflow/core';
 import { recommendationsOf } from '../analysis/recommendations.ts';
 import { headlineOf, headlines } from '../details.ts';
 import { distributionsOf } from '../distributions.ts';

@@ -1,4 +1,4 @@
-import type { ChaosVerdict, ExperimentResult } from '@qflow/chaos-core';
+import type { ChaosVerdict, ExperimentResult } from '@qflow/core';
 import { type Markup, markup } from '../markup.ts';
 
 const verdicts: readonly ChaosVerdict[] = ['fail', 'aborted', 'inconclusive', 'pass', 'not-runnable'];

@@ -1,4 +1,4 @@
-import type { ChaosTestResults, ExperimentResult, FailurePoint } from '@qflow/chaos-core';
+import type { ChaosTestResults, ExperimentResult, FailurePoint } from '@qflow/core';
 import { recommendationsOf } from '../analysis/recommendations.ts';
 import { resilienceScore } from '../analysis/score.ts';
 import { behaviorsSeen, detailsOf, failurePointsOf, headlineOf } from '../details.ts';

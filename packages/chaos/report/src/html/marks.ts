@@ -1,4 +1,4 @@
-import type { ChaosVerdict } from '@qflow/chaos-core';
+import type { ChaosVerdict } from '@qflow/core';
 import { type Markup, markup } from '../markup.ts';
 import { duration, share } from '../quantities.ts';
 import type { Bound } from '../story/bounds.ts';

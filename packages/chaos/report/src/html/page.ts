@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { ChaosTestResults } from '@qflow/chaos-core';
+import type { ChaosTestResults } from '@qflow/core';
 import { behaviorsSeen, detailsOf, worstFirst } from '../details.ts';
 import { headline } from '../headline.ts';
 import { type RunRecord, recordOf } from '../history/record.ts';

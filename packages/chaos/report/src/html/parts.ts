@@ -1,4 +1,4 @@
-import type { ExperimentResult, SeriesPart } from '@qflow/chaos-core';
+import type { ExperimentResult, SeriesPart } from '@qflow/core';
 import { type Markup, markup } from '../markup.ts';
 import { duration } from '../quantities.ts';
 import { heightOf, type Panel, panels } from './panel.ts';

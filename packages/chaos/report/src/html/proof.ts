@@ -1,4 +1,4 @@
-import type { FaultRecord } from '@qflow/chaos-core';
+import type { FaultRecord } from '@qflow/core';
 import { type Markup, markup } from '../markup.ts';
 import { duration } from '../quantities.ts';
 import { harmDone, sinceHarm } from '../story/harm.ts';

@@ -1,4 +1,4 @@
-import type { ExperimentResult, FaultRecord, SeriesBucket } from '@qflow/chaos-core';
+import type { ExperimentResult, FaultRecord, SeriesBucket } from '@qflow/core';
 import { type Markup, markup } from '../markup.ts';
 import { duration } from '../quantities.ts';
 import { stateOf } from '../story/harm.ts';

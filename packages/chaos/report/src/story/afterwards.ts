@@ -1,4 +1,4 @@
-import type { ExperimentResult } from '@qflow/chaos-core';
+import type { ExperimentResult } from '@qflow/core';
 import { duration } from '../quantities.ts';
 import { listed, readable } from './wording.ts';
 

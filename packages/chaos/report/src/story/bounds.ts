@@ -1,4 +1,4 @@
-import type { ExperimentResult } from '@qflow/chaos-core';
+import type { ExperimentResult } from '@qflow/core';
 
 /** Something that was measured, beside what it was allowed to be. */
 export interface Bound {

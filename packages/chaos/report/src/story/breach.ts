@@ -1,4 +1,4 @@
-import type { CheckResult, ExperimentResult } from '@qflow/chaos-core';
+import type { CheckResult, ExperimentResult } from '@qflow/core';
 import { duration } from '../quantities.ts';
 import { harmDone } from './harm.ts';
 import { type Step, stepsIn } from './steps.ts';

@@ -1,4 +1,4 @@
-import type { ExperimentResult, FaultRecord } from '@qflow/chaos-core';
+import type { ExperimentResult, FaultRecord } from '@qflow/core';
 import { duration } from '../quantities.ts';
 import { listed, times } from './wording.ts';
 

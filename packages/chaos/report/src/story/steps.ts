@@ -1,4 +1,4 @@
-import type { CheckResult, ExperimentResult } from '@qflow/chaos-core';
+import type { CheckResult, ExperimentResult } from '@qflow/core';
 import { shown } from './wording.ts';
 
 /** Something that the evidence shows to have happened. Times in milliseconds since the run's start. */

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { type ExperimentResult, resultSchema } from '@qflow/chaos-core';
+import { type ExperimentResult, resultSchema } from '@qflow/core';
 import { expect, test } from 'vitest';
 import { detailsOf } from '../details.ts';
 import { harmIn, harmInAll, sinceHarm } from './harm.ts';

@@ -1,4 +1,4 @@
-import type { ExperimentResult } from '@qflow/chaos-core';
+import type { ExperimentResult } from '@qflow/core';
 import { afterwards } from './afterwards.ts';
 import { type Breach, breachesOf } from './breach.ts';
 import { harmIn, sinceHarm } from './harm.ts';

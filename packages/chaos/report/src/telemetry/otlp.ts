@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { ChaosTestResults, ExperimentResult, MeasuredMetric } from '@qflow/chaos-core';
+import type { ChaosTestResults, ExperimentResult, MeasuredMetric } from '@qflow/core';
 import { resilienceScore } from '../analysis/score.ts';
 import { detailsOf } from '../details.ts';
 import { storyOf } from '../story/story.ts';

@@ -1,5 +1,5 @@
-import { at, experiment, seconds } from '@qflow/chaos-core';
 import { agreement, completedOperations, consistentVotes, recovered } from '@qflow/checkers';
+import { at, experiment, seconds } from '@qflow/core';
 import {
   accusesOnlyLiars,
   effectsOnce,

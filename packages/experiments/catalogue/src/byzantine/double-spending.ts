@@ -1,5 +1,5 @@
-import { at, experiment, partition, seconds, spending } from '@qflow/chaos-core';
 import { agreement, bank, completedOperations, consistentVotes, recovered } from '@qflow/checkers';
+import { at, experiment, partition, seconds, spending } from '@qflow/core';
 import { spentOnce } from '../checks/spent-once.ts';
 
 const purses = 56;

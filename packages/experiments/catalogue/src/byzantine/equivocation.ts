@@ -1,4 +1,3 @@
-import { at, experiment, register, seconds } from '@qflow/chaos-core';
 import {
   agreement,
   completedOperations,
@@ -7,6 +6,7 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
+import { at, experiment, register, seconds } from '@qflow/core';
 import { accusesOnlyLiars, findsLiarsOut, lie, quarantinedWithin, quarantineHolds } from '@qflow/plugin';
 
 /** Of the views, in each of which a third of the others hears one thing, a third another, and a third both. */

@@ -1,4 +1,3 @@
-import { at, experiment, register, seconds } from '@qflow/chaos-core';
 import {
   agreement,
   completedOperations,
@@ -7,6 +6,7 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
+import { at, experiment, register, seconds } from '@qflow/core';
 import { accusesOnlyLiars, lie, refusesTampered } from '@qflow/plugin';
 
 /** Shares of the messages of a forger. */

@@ -1,4 +1,3 @@
-import { at, experiment, inTurn, register, seconds, wipe } from '@qflow/chaos-core';
 import {
   agreement,
   completedOperations,
@@ -7,6 +6,7 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
+import { at, experiment, inTurn, register, seconds, wipe } from '@qflow/core';
 import { accusesOnlyLiars, oldHistory, oneHistory, refusesTampered, replace } from '@qflow/plugin';
 
 export const historyRewriting = experiment({

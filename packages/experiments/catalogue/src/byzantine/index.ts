@@ -1,4 +1,4 @@
-import type { Experiment } from '@qflow/chaos-core';
+import type { Experiment } from '@qflow/core';
 import { containment } from './containment.ts';
 import { doubleSpending } from './double-spending.ts';
 import { eclipse } from './eclipse.ts';

@@ -1,4 +1,3 @@
-import { at, experiment, register, resetLinks, seconds } from '@qflow/chaos-core';
 import {
   agreement,
   completedOperations,
@@ -7,6 +6,7 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
+import { at, experiment, register, resetLinks, seconds } from '@qflow/core';
 import { onlySeatsCount, peersComeBack, strangers } from '@qflow/plugin';
 
 export const sybil = experiment({

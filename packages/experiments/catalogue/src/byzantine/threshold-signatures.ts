@@ -1,4 +1,3 @@
-import { at, experiment, pause, register, seconds } from '@qflow/chaos-core';
 import {
   agreement,
   completedOperations,
@@ -7,6 +6,7 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
+import { at, experiment, pause, register, seconds } from '@qflow/core';
 import { accusesOnlyLiars, certifiedByQuorum, findsLiarsOut, lie } from '@qflow/plugin';
 import { refusesWithoutQuorum } from '../checks/refuses-without-quorum.ts';
 

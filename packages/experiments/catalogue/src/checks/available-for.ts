@@ -1,5 +1,5 @@
-import { MISMATCH } from '@qflow/chaos-core';
 import { type Checker, fail, inconclusive, pass } from '@qflow/checkers';
+import { MISMATCH } from '@qflow/core';
 import { outsideFailovers } from './failovers.ts';
 
 export interface AvailableForOptions {

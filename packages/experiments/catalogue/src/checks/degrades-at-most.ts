@@ -1,4 +1,3 @@
-import { harmWindows, type Window } from '@qflow/chaos-core';
 import {
   type Checker,
   fail,
@@ -9,6 +8,7 @@ import {
   type OperationEvent,
   pass,
 } from '@qflow/checkers';
+import { harmWindows, type Window } from '@qflow/core';
 import { outsideFailovers } from './failovers.ts';
 
 export interface DegradesAtMostOptions {

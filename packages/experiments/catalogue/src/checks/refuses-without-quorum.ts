@@ -1,5 +1,5 @@
-import { harmWindows } from '@qflow/chaos-core';
 import { type Checker, fail, inconclusive, operations, pass } from '@qflow/checkers';
+import { harmWindows } from '@qflow/core';
 
 export interface RefusesWithoutQuorumOptions {
   /** So many nodes may be harmed at once, and the others still are a quorum. */

@@ -1,5 +1,5 @@
-import { deedWindows, isWithin, MISMATCH } from '@qflow/chaos-core';
 import { type Checker, fail, inconclusive, type OperationEvent, operations, pass } from '@qflow/checkers';
+import { deedWindows, isWithin, MISMATCH } from '@qflow/core';
 
 export interface ServesThoseConnectedOptions {
   /**

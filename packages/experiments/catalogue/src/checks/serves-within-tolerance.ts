@@ -1,5 +1,5 @@
-import { harmWindows } from '@qflow/chaos-core';
 import { type Checker, type Evidence, fail, inconclusive, operations, pass } from '@qflow/checkers';
+import { harmWindows } from '@qflow/core';
 
 export interface ServesWithinToleranceOptions {
   /** So many nodes may be harmed at once, and the others go on. */

@@ -1,4 +1,4 @@
-import type { Conditions } from '@qflow/chaos-core';
+import type { Conditions } from '@qflow/core';
 
 /** As many nodes as a run may be given. */
 const nodes = Array.from({ length: 10 }, (_, node) => node);

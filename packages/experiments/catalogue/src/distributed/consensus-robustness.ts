@@ -1,4 +1,3 @@
-import { at, crash, every, experiment, partition, pause, register, seconds, skewClock, when } from '@qflow/chaos-core';
 import {
   agreement,
   completedOperations,
@@ -7,6 +6,7 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
+import { at, crash, every, experiment, partition, pause, register, seconds, skewClock, when } from '@qflow/core';
 import { decidesOnce } from '@qflow/plugin';
 
 const anyNode = { nodes: { role: 'any', count: 1 } } as const;

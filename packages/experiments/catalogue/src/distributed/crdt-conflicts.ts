@@ -1,5 +1,5 @@
-import { at, experiment, partition, restart, seconds, skewClock } from '@qflow/chaos-core';
 import { completedOperations, convergence } from '@qflow/checkers';
+import { at, experiment, partition, restart, seconds, skewClock } from '@qflow/core';
 import { documents, documentsMerged, messageFault, replacedForGood } from '@qflow/plugin';
 
 const nodes = { role: 'any', count: 1 } as const;

@@ -1,5 +1,5 @@
-import { at, experiment, inTurn, restart, seconds } from '@qflow/chaos-core';
 import { causalOrder, completedOperations, deliveredToAll, recovered } from '@qflow/checkers';
+import { at, experiment, inTurn, restart, seconds } from '@qflow/core';
 import { asRead, broadcast, carriesLittle, deliveredInTime, messageFault } from '@qflow/plugin';
 
 export const gossipReliability = experiment({

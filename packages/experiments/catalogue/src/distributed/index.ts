@@ -1,4 +1,4 @@
-import type { Experiment } from '@qflow/chaos-core';
+import type { Experiment } from '@qflow/core';
 import { consensusRobustness } from './consensus-robustness.ts';
 import { crdtConflicts } from './crdt-conflicts.ts';
 import { eventOrdering } from './event-ordering.ts';

@@ -1,4 +1,3 @@
-import { at, crash, experiment, seconds } from '@qflow/chaos-core';
 import {
   agreement,
   completedOperations,
@@ -7,6 +6,7 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
+import { at, crash, experiment, seconds } from '@qflow/core';
 import { blocks, blocksTrue, damageBlocks, lie } from '@qflow/plugin';
 
 const asManyAsMayFail = { nodes: { role: 'any', count: 'tolerance' } } as const;

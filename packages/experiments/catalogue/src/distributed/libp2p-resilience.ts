@@ -1,4 +1,3 @@
-import { at, experiment, register, resetLinks, restart, seconds, stallLinks } from '@qflow/chaos-core';
 import {
   agreement,
   completedOperations,
@@ -7,6 +6,7 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
+import { at, experiment, register, resetLinks, restart, seconds, stallLinks } from '@qflow/core';
 import { noticesDeadPeers } from '@qflow/plugin';
 import { noLeak } from '../checks/no-leak.ts';
 

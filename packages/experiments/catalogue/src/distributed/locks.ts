@@ -1,5 +1,5 @@
-import { at, experiment, partition, pause, seconds, skewClock } from '@qflow/chaos-core';
 import { agreement, completedOperations, consistentVotes, fencing, linearizable, recovered } from '@qflow/checkers';
+import { at, experiment, partition, pause, seconds, skewClock } from '@qflow/core';
 import { guardedRegister, locks, locksAnswer, locksComeFree } from '@qflow/plugin';
 
 const anyNode = { nodes: { role: 'any', count: 1 } } as const;

@@ -1,4 +1,12 @@
 import {
+  agreement,
+  completedOperations,
+  consistentVotes,
+  linearizable,
+  noLostWrites,
+  recovered,
+} from '@qflow/checkers';
+import {
   at,
   bandwidth,
   crash,
@@ -18,15 +26,7 @@ import {
   stallLinks,
   terminate,
   wipe,
-} from '@qflow/chaos-core';
-import {
-  agreement,
-  completedOperations,
-  consistentVotes,
-  linearizable,
-  noLostWrites,
-  recovered,
-} from '@qflow/checkers';
+} from '@qflow/core';
 import { lie, messageFault } from '@qflow/plugin';
 
 const nodes = { role: 'any', count: 1 } as const;

@@ -1,5 +1,5 @@
-import { at, crash, experiment, partition, pause, seconds, transactions } from '@qflow/chaos-core';
 import { agreement, bank, completedOperations, consistentVotes, listAppend, recovered } from '@qflow/checkers';
+import { at, crash, experiment, partition, pause, seconds, transactions } from '@qflow/core';
 import { allOrNothing } from '../checks/all-or-nothing.ts';
 
 const anyNode = { nodes: { role: 'any', count: 1 } } as const;

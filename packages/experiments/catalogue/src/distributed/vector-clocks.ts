@@ -1,5 +1,5 @@
-import { at, crash, experiment, seconds } from '@qflow/chaos-core';
 import { causalOrder, completedOperations, deliveredToAll, recovered } from '@qflow/checkers';
+import { at, crash, experiment, seconds } from '@qflow/core';
 import { asRead, broadcast, clocksMatchCauses } from '@qflow/plugin';
 
 const anyNode = { nodes: { role: 'any', count: 1 } } as const;

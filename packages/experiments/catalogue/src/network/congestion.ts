@@ -1,4 +1,3 @@
-import { at, bandwidth, experiment, register, seconds, wipe } from '@qflow/chaos-core';
 import {
   agreement,
   completedOperations,
@@ -7,6 +6,7 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
+import { at, bandwidth, experiment, register, seconds, wipe } from '@qflow/core';
 import { consensusNotStarved, flood, queuesBounded, syncsBySnapshot } from '@qflow/plugin';
 
 /** 32 KiB of bulk in flight take an eighth of a second, and a block takes four messages one after the other. */

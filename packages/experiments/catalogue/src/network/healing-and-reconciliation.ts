@@ -1,5 +1,5 @@
-import { at, experiment, partition, seconds } from '@qflow/chaos-core';
 import { agreement, completedOperations, convergence, linearizable, noLostWrites, recovered } from '@qflow/checkers';
+import { at, experiment, partition, seconds } from '@qflow/core';
 import { documents, documentsMerged, ledgerNeedsQuorum, servesDocumentsApart } from '@qflow/plugin';
 
 export const healingAndReconciliation = experiment({

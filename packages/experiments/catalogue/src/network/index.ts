@@ -1,4 +1,4 @@
-import type { Experiment } from '@qflow/chaos-core';
+import type { Experiment } from '@qflow/core';
 import { asymmetricPartition } from './asymmetric-partition.ts';
 import { byzantineBehaviour } from './byzantine-behaviour.ts';
 import { congestion } from './congestion.ts';

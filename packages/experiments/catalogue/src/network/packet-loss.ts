@@ -1,4 +1,3 @@
-import { at, experiment, packetLoss, register, seconds } from '@qflow/chaos-core';
 import {
   agreement,
   completedOperations,
@@ -7,6 +6,7 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
+import { at, experiment, packetLoss, register, seconds } from '@qflow/core';
 import { messageFault } from '@qflow/plugin';
 import { availableFor } from '../checks/available-for.ts';
 

@@ -1,4 +1,3 @@
-import { experiment, partition, register, seconds, when } from '@qflow/chaos-core';
 import {
   agreement,
   completedOperations,
@@ -7,6 +6,7 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
+import { experiment, partition, register, seconds, when } from '@qflow/core';
 
 const proposer = partition({ nodes: 'leader' });
 const voter = partition({ nodes: { role: 'follower', count: 1 } });

@@ -1,4 +1,3 @@
-import { at, experiment, partition, register, seconds } from '@qflow/chaos-core';
 import {
   agreement,
   completedOperations,
@@ -7,6 +6,7 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
+import { at, experiment, partition, register, seconds } from '@qflow/core';
 import { refusesWithoutQuorum } from '../checks/refuses-without-quorum.ts';
 import { servesWithinTolerance } from '../checks/serves-within-tolerance.ts';
 

@@ -1,5 +1,5 @@
-import { at, crash, experiment, register, seconds } from '@qflow/chaos-core';
 import { agreement, consistentVotes, linearizable, noLostWrites, recovered } from '@qflow/checkers';
+import { at, crash, experiment, register, seconds } from '@qflow/core';
 import { refusesWithoutQuorum } from '../checks/refuses-without-quorum.ts';
 import { servesWithinTolerance } from '../checks/serves-within-tolerance.ts';
 

@@ -1,4 +1,3 @@
-import { experiment, register, restart, seconds, when } from '@qflow/chaos-core';
 import {
   agreement,
   completedOperations,
@@ -7,6 +6,7 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
+import { experiment, register, restart, seconds, when } from '@qflow/core';
 import { suspectsLostLeaders, votesAgain } from '@qflow/plugin';
 
 const proposer = restart({ nodes: 'leader' });

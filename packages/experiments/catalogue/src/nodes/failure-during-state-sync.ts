@@ -1,4 +1,3 @@
-import { at, experiment, register, relapse, seconds } from '@qflow/chaos-core';
 import {
   agreement,
   completedOperations,
@@ -7,6 +6,7 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
+import { at, experiment, register, relapse, seconds } from '@qflow/core';
 import { resumesSync, votesAgain } from '@qflow/plugin';
 
 const anyNode = { role: 'any', count: 1 } as const;

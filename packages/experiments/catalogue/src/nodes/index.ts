@@ -1,4 +1,4 @@
-import type { Experiment } from '@qflow/chaos-core';
+import type { Experiment } from '@qflow/core';
 import { cascadingFailures } from './cascading-failures.ts';
 import { failureDuringConsensus } from './failure-during-consensus.ts';
 import { failureDuringStateSync } from './failure-during-state-sync.ts';

@@ -1,4 +1,3 @@
-import { crash, experiment, register, seconds, when } from '@qflow/chaos-core';
 import {
   agreement,
   completedOperations,
@@ -7,6 +6,7 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
+import { crash, experiment, register, seconds, when } from '@qflow/core';
 
 export const leaderFailure = experiment({
   name: 'nodes/leader-failure',

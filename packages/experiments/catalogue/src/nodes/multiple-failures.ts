@@ -1,4 +1,3 @@
-import { at, crash, experiment, register, seconds } from '@qflow/chaos-core';
 import {
   agreement,
   completedOperations,
@@ -7,6 +6,7 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
+import { at, crash, experiment, register, seconds } from '@qflow/core';
 
 export const multipleFailures = experiment({
   name: 'nodes/multiple-failures',

@@ -1,4 +1,4 @@
-import { ChaosTestSuite, type ExperimentResult, memoryPlace, settingsSchema } from '@qflow/chaos-core';
+import { ChaosTestSuite, type ExperimentResult, memoryPlace, settingsSchema } from '@qflow/core';
 import { type Flaws, fakeEnvironment, fakeTarget } from '@qflow/testkit';
 import { describe, expect, test } from 'vitest';
 import { experimentCatalogue } from '../index.ts';

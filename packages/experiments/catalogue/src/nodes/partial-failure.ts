@@ -1,4 +1,3 @@
-import { at, experiment, register, seconds, slow, slowDisk } from '@qflow/chaos-core';
 import {
   agreement,
   completedOperations,
@@ -7,6 +6,7 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
+import { at, experiment, register, seconds, slow, slowDisk } from '@qflow/core';
 import { givesUpSilentLeaders, routedAround } from '@qflow/plugin';
 import { degradesAtMost } from '../checks/degrades-at-most.ts';
 

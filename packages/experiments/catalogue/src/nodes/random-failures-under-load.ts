@@ -1,4 +1,3 @@
-import { at, crash, every, experiment, pause, register, restart, seconds } from '@qflow/chaos-core';
 import {
   agreement,
   completedOperations,
@@ -7,6 +6,7 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
+import { at, crash, every, experiment, pause, register, restart, seconds } from '@qflow/core';
 import { availableFor } from '../checks/available-for.ts';
 import { noLeak } from '../checks/no-leak.ts';
 

@@ -1,4 +1,3 @@
-import { at, crash, damageLog, experiment, register, restart, seconds, when } from '@qflow/chaos-core';
 import {
   agreement,
   completedOperations,
@@ -7,6 +6,7 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
+import { at, crash, damageLog, experiment, register, restart, seconds, when } from '@qflow/core';
 import { neverUsesDamage, syncsBySnapshot, votesAgain } from '@qflow/plugin';
 
 const anyNode = { role: 'any', count: 1 } as const;

@@ -1,4 +1,3 @@
-import { at, crash, experiment, inTurn, pause, seconds, terminate, when } from '@qflow/chaos-core';
 import {
   agreement,
   completedOperations,
@@ -8,6 +7,7 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
+import { at, crash, experiment, inTurn, pause, seconds, terminate, when } from '@qflow/core';
 import { mixed, recoveryTimes, suspectsLostLeaders } from '@qflow/plugin';
 
 /**

@@ -1,5 +1,5 @@
-import { crash, experiment, seconds, when } from '@qflow/chaos-core';
 import { agreement, completedOperations, consistentVotes, exactlyOnce, recovered } from '@qflow/checkers';
+import { crash, experiment, seconds, when } from '@qflow/core';
 import { effectsOnce, flows, flowsComplete, flowsEnd, reassigned } from '@qflow/plugin';
 
 const anyNode = { role: 'any', count: 1 } as const;

@@ -1,4 +1,3 @@
-import { at, bandwidth, experiment, seconds, wipe } from '@qflow/chaos-core';
 import {
   agreement,
   completedOperations,
@@ -7,6 +6,7 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
+import { at, bandwidth, experiment, seconds, wipe } from '@qflow/core';
 import { blocks, blocksTrue, consensusNotStarved, queuesBounded } from '@qflow/plugin';
 
 /** A block of content takes more than a second. */

@@ -1,4 +1,3 @@
-import { at, experiment, holdConnections, register, resetLinks, seconds } from '@qflow/chaos-core';
 import {
   agreement,
   completedOperations,
@@ -7,6 +6,7 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
+import { at, experiment, holdConnections, register, resetLinks, seconds } from '@qflow/core';
 import { peersComeBack } from '@qflow/plugin';
 import { servesThoseConnected } from '../checks/serves-those-connected.ts';
 

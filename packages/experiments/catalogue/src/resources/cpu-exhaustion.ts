@@ -1,5 +1,5 @@
-import { at, experiment, register, seconds } from '@qflow/chaos-core';
 import { agreement, completedOperations, consistentVotes, linearizable, recovered } from '@qflow/checkers';
+import { at, experiment, register, seconds } from '@qflow/core';
 import { busySteps, consensusNotStarved, stepsStepBack } from '@qflow/plugin';
 import { degradesAtMost } from '../checks/degrades-at-most.ts';
 

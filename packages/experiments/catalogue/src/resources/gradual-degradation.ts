@@ -1,4 +1,3 @@
-import { at, experiment, littleMemory, register, seconds, slow } from '@qflow/chaos-core';
 import {
   agreement,
   completedOperations,
@@ -7,6 +6,7 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
+import { at, experiment, littleMemory, register, seconds, slow } from '@qflow/core';
 import { warnsFirst } from '@qflow/plugin';
 import { nodesSurvive } from '../checks/nodes-survive.ts';
 

@@ -1,4 +1,4 @@
-import type { Experiment } from '@qflow/chaos-core';
+import type { Experiment } from '@qflow/core';
 import { bandwidthExhaustion } from './bandwidth-exhaustion.ts';
 import { connectionPoolExhaustion } from './connection-pool-exhaustion.ts';
 import { cpuExhaustion } from './cpu-exhaustion.ts';

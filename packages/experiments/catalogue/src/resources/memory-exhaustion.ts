@@ -1,4 +1,3 @@
-import { at, experiment, littleMemory, register, seconds } from '@qflow/chaos-core';
 import {
   agreement,
   completedOperations,
@@ -7,6 +6,7 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
+import { at, experiment, littleMemory, register, seconds } from '@qflow/core';
 import { shedsInTime } from '@qflow/plugin';
 import { nodesSurvive } from '../checks/nodes-survive.ts';
 

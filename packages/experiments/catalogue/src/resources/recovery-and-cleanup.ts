@@ -1,14 +1,4 @@
 import {
-  at,
-  experiment,
-  fewDescriptors,
-  fullDisk,
-  holdConnections,
-  inTurn,
-  register,
-  seconds,
-} from '@qflow/chaos-core';
-import {
   agreement,
   completedOperations,
   consistentVotes,
@@ -16,6 +6,7 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
+import { at, experiment, fewDescriptors, fullDisk, holdConnections, inTurn, register, seconds } from '@qflow/core';
 import { noTrend } from '../checks/no-trend.ts';
 import { nodesSurvive } from '../checks/nodes-survive.ts';
 

@@ -1,4 +1,3 @@
-import { at, experiment, fullDisk, register, seconds } from '@qflow/chaos-core';
 import {
   agreement,
   completedOperations,
@@ -7,6 +6,7 @@ import {
   noLostWrites,
   recovered,
 } from '@qflow/checkers';
+import { at, experiment, fullDisk, register, seconds } from '@qflow/core';
 import { silentWhileFull, votesAgain } from '@qflow/plugin';
 
 export const storageExhaustion = experiment({

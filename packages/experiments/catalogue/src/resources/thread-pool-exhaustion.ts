@@ -1,5 +1,5 @@
-import { at, experiment, seconds } from '@qflow/chaos-core';
 import { agreement, completedOperations, consistentVotes, exactlyOnce, recovered } from '@qflow/checkers';
+import { at, experiment, seconds } from '@qflow/core';
 import { effectsOnce, endsAtLimits, flows, flowsComplete, flowsEnd, runawaySteps, stepsBounded } from '@qflow/plugin';
 import { slowSandbox } from '../conditions/slow-sandbox.ts';
 

@@ -1,5 +1,5 @@
-import { at, experiment, seconds } from '@qflow/chaos-core';
 import { agreement, completedOperations, consistentVotes, exactlyOnce, recovered } from '@qflow/checkers';
+import { at, experiment, seconds } from '@qflow/core';
 import { endsAtLimits, flowsComplete, mixed, runawaySteps } from '@qflow/plugin';
 import { degradesAtMost } from '../checks/degrades-at-most.ts';
 import { noLeak } from '../checks/no-leak.ts';

@@ -1,4 +1,3 @@
-import { at, crash, experiment, partition, pause, seconds, wipe } from '@qflow/chaos-core';
 import {
   agreement,
   bank,
@@ -13,6 +12,7 @@ import {
   listAppend,
   noLostWrites,
 } from '@qflow/checkers';
+import { at, crash, experiment, partition, pause, seconds, wipe } from '@qflow/core';
 import {
   about,
   accusesOnlyLiars,

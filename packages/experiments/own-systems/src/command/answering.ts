@@ -1,4 +1,4 @@
-import type { Observation, PreparedTarget, PrepareRequest } from '@qflow/chaos-core';
+import type { Observation, PreparedTarget, PrepareRequest } from '@qflow/core';
 import { named, namingFor } from '../naming.ts';
 import type { SystemOptions } from './system.ts';
 

@@ -1,4 +1,4 @@
-import type { AttachedCommand, Capability, PreparedTarget, PrepareRequest } from '@qflow/chaos-core';
+import type { AttachedCommand, Capability, PreparedTarget, PrepareRequest } from '@qflow/core';
 import { answering } from './answering.ts';
 import type { SystemOptions } from './system.ts';
 

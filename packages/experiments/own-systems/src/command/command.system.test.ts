@@ -2,6 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { recovered } from '@qflow/checkers';
 import {
   at,
   ChaosTestSuite,
@@ -17,8 +18,7 @@ import {
   settingsSchema,
   type Target,
   type Workload,
-} from '@qflow/chaos-core';
-import { recovered } from '@qflow/checkers';
+} from '@qflow/core';
 import { openUndoJournal, processes } from '@qflow/environments';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { command } from './command.ts';

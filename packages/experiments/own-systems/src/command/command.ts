@@ -1,4 +1,4 @@
-import type { Target } from '@qflow/chaos-core';
+import type { Target } from '@qflow/core';
 import { labelsOf, ownLabels } from '../labels.ts';
 import { examplePlaces } from '../place.ts';
 import { readBack } from '../read-back.ts';

@@ -1,8 +1,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { at, experiment, fewDescriptors, holdConnections, register, seconds } from '@qflow/chaos-core';
 import { type Checker, isDeed, noLostWrites, pass } from '@qflow/checkers';
+import { at, experiment, fewDescriptors, holdConnections, register, seconds } from '@qflow/core';
 import { afterAll, expect, test } from 'vitest';
 import { httpSystem } from '../http/target.ts';
 import { verdictOf } from '../testing/verdict.ts';

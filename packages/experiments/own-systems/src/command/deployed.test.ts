@@ -1,7 +1,7 @@
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { PrepareRequest } from '@qflow/chaos-core';
+import type { PrepareRequest } from '@qflow/core';
 import { expect, test } from 'vitest';
 import { prepareDeployed } from './deployed.ts';
 

@@ -1,12 +1,6 @@
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import {
-  type Capability,
-  capabilities,
-  type Listening,
-  type PreparedTarget,
-  type PrepareRequest,
-} from '@qflow/chaos-core';
+import { type Capability, capabilities, type Listening, type PreparedTarget, type PrepareRequest } from '@qflow/core';
 import { type NodePlace, placesFor } from '../place.ts';
 import { answering } from './answering.ts';
 import type { SystemOptions } from './system.ts';

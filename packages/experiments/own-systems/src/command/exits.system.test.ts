@@ -1,5 +1,5 @@
-import { at, type Client, crash, experiment, pause, register } from '@qflow/chaos-core';
 import { completedOperations, type Json } from '@qflow/checkers';
+import { at, type Client, crash, experiment, pause, register } from '@qflow/core';
 import { expect, test } from 'vitest';
 import { verdictOf } from '../testing/verdict.ts';
 import { command } from './command.ts';

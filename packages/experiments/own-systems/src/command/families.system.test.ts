@@ -11,7 +11,7 @@ import {
   pause,
   RunHealing,
   slow,
-} from '@qflow/chaos-core';
+} from '@qflow/core';
 import { processes } from '@qflow/environments';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { command } from './command.ts';

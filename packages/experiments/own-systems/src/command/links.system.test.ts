@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { type Checker, fail, inconclusive, isDeed, isPhase, nodesOf, operations, pass } from '@qflow/checkers';
 import {
   at,
   ChaosTestSuite,
@@ -14,8 +15,7 @@ import {
   partition,
   settingsSchema,
   type Workload,
-} from '@qflow/chaos-core';
-import { type Checker, fail, inconclusive, isDeed, isPhase, nodesOf, operations, pass } from '@qflow/checkers';
+} from '@qflow/core';
 import { namespaces, openUndoJournal, processes } from '@qflow/environments';
 import { afterAll, expect, test } from 'vitest';
 import { unless } from '../../../../../scripts/tests/needs.ts';

@@ -1,4 +1,4 @@
-import type { Client, ClientRequest, ClusterNode, Observation, Service } from '@qflow/chaos-core';
+import type { Client, ClientRequest, ClusterNode, Observation, Service } from '@qflow/core';
 import type { Naming } from '../naming.ts';
 import type { WrittenTerms } from '../terms.ts';
 

@@ -1,5 +1,5 @@
-import { type Client, type ClientRequest, MISMATCH, type Outcome } from '@qflow/chaos-core';
 import type { Json } from '@qflow/checkers';
+import { type Client, type ClientRequest, MISMATCH, type Outcome } from '@qflow/core';
 import { ConnectionPool, type Exchange } from '../http/exchange.ts';
 import { askInTurn } from '../http/in-turn.ts';
 import { elementOrMisplaced } from '../misplaced.ts';

@@ -1,5 +1,5 @@
-import { at, crash, experiment, partition, pause, register, seconds } from '@qflow/chaos-core';
 import { completedOperations, linearizable, noLostWrites } from '@qflow/checkers';
+import { at, crash, experiment, partition, pause, register, seconds } from '@qflow/core';
 import { namespaces } from '@qflow/environments';
 import { expect, test } from 'vitest';
 import { unless } from '../../../../../scripts/tests/needs.ts';

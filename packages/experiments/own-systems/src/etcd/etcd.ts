@@ -1,4 +1,4 @@
-import type { Observation } from '@qflow/chaos-core';
+import type { Observation } from '@qflow/core';
 import { command } from '../command/command.ts';
 import { transcriptOf } from '../http/answers.ts';
 import { exchange } from '../http/exchange.ts';

@@ -1,5 +1,5 @@
-import { at, crash, experiment, partition, pause, seconds, set } from '@qflow/chaos-core';
 import { completedOperations, noLostElements } from '@qflow/checkers';
+import { at, crash, experiment, partition, pause, seconds, set } from '@qflow/core';
 
 const common = {
   expectation: 'Every acknowledged write is there in the end.',

@@ -1,4 +1,4 @@
-import { MISMATCH } from '@qflow/chaos-core';
+import { MISMATCH } from '@qflow/core';
 import { expect, test } from 'vitest';
 import { namingFor } from '../naming.ts';
 import { outcomeOfCas, outcomeOfRead, outcomeOfWrite } from './answers.ts';

@@ -1,5 +1,5 @@
-import { MISMATCH, type Outcome } from '@qflow/chaos-core';
 import type { Json } from '@qflow/checkers';
+import { MISMATCH, type Outcome } from '@qflow/core';
 import { NOT_UNDERSTOOD } from '../understood.ts';
 import { currentValuesIn, parseBody, reportsAbsence, reportsError, reportsMismatch } from './envelope.ts';
 import type { Exchange } from './exchange.ts';

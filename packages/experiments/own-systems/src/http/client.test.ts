@@ -1,5 +1,5 @@
 import { createServer, type RequestListener, type Server } from 'node:http';
-import type { PlannedOperation } from '@qflow/chaos-core';
+import type { PlannedOperation } from '@qflow/core';
 import { afterEach, expect, test } from 'vitest';
 import { type Naming, named, namingFor } from '../naming.ts';
 import { httpClient } from './client.ts';

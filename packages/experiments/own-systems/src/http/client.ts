@@ -1,4 +1,4 @@
-import type { Client, ClientRequest, PlannedOperation } from '@qflow/chaos-core';
+import type { Client, ClientRequest, PlannedOperation } from '@qflow/core';
 import type { Naming } from '../naming.ts';
 import type { Transcribed } from '../read-back.ts';
 import { outcomeOfCas, outcomeOfRead, outcomeOfWrite, transcriptOf } from './answers.ts';

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Outcome } from '@qflow/chaos-core';
 import type { Json } from '@qflow/checkers';
+import type { Outcome } from '@qflow/core';
 import { elementOrMisplaced } from '../misplaced.ts';
 import { NOT_UNDERSTOOD } from '../understood.ts';
 

@@ -1,8 +1,8 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { at, crash, type Experiment, register, seconds } from '@qflow/chaos-core';
 import { linearizable, noLostWrites } from '@qflow/checkers';
+import { at, crash, type Experiment, register, seconds } from '@qflow/core';
 import { buildSync } from 'esbuild';
 import { afterAll, expect, test } from 'vitest';
 import { writesAndNodes } from '../experiments/acknowledged-writes.ts';

@@ -1,4 +1,4 @@
-import { register } from '@qflow/chaos-core';
+import { register } from '@qflow/core';
 import { expect, test } from 'vitest';
 import { habitsOf, requestsOf } from '../testing/habits.ts';
 import { serve, systemAt } from '../testing/served.ts';

@@ -1,4 +1,4 @@
-import type { ClientRequest } from '@qflow/chaos-core';
+import type { ClientRequest } from '@qflow/core';
 import { type Exchange, type ExchangeOptions, exchange } from './exchange.ts';
 import type { PlainRequest } from './request-template.ts';
 

@@ -1,4 +1,4 @@
-import { set } from '@qflow/chaos-core';
+import { set } from '@qflow/core';
 import { expect, test } from 'vitest';
 import { plainHabits, requestsOf } from '../testing/habits.ts';
 import { serve, systemAt } from '../testing/served.ts';

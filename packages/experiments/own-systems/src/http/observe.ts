@@ -1,4 +1,4 @@
-import type { Observation } from '@qflow/chaos-core';
+import type { Observation } from '@qflow/core';
 import type { Preflight } from '../read-back.ts';
 import { transcriptOf } from './answers.ts';
 import { type Exchange, type ExchangeOptions, exchange } from './exchange.ts';

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import type { AttachedCommand, Experiment, PrepareRequest } from '@qflow/chaos-core';
 import type { Checker } from '@qflow/checkers';
+import type { AttachedCommand, Experiment, PrepareRequest } from '@qflow/core';
 import type { z } from 'zod';
 import type { AttachOptions } from '../command/attached.ts';
 import { command } from '../command/command.ts';

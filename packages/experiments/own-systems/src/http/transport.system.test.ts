@@ -4,7 +4,7 @@ import { createServer } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
 import { networkInterfaces, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { register } from '@qflow/chaos-core';
+import { register } from '@qflow/core';
 import { afterAll, expect, test } from 'vitest';
 import { needs } from '../../../../../scripts/tests/needs.ts';
 import { writesAndNodes } from '../experiments/acknowledged-writes.ts';

@@ -1,5 +1,5 @@
-import { type Client, type ClientRequest, MISMATCH, type Outcome, type PlannedOperation } from '@qflow/chaos-core';
 import type { Json } from '@qflow/checkers';
+import { type Client, type ClientRequest, MISMATCH, type Outcome, type PlannedOperation } from '@qflow/core';
 import { RefusedByRedis, type Reply } from './replies.ts';
 import { connections, type Sent } from './send.ts';
 

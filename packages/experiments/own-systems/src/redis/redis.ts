@@ -1,4 +1,4 @@
-import type { Observation } from '@qflow/chaos-core';
+import type { Observation } from '@qflow/core';
 import { command } from '../command/command.ts';
 import type { NodePlace } from '../place.ts';
 import type { OwnSystem } from '../system/own-system.ts';

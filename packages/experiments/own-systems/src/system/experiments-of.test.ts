@@ -1,5 +1,5 @@
-import { at, crash, experiment, register, seconds } from '@qflow/chaos-core';
 import { completedOperations, noLostWrites, recovered } from '@qflow/checkers';
+import { at, crash, experiment, register, seconds } from '@qflow/core';
 import { expect, test } from 'vitest';
 import { command } from '../command/command.ts';
 import { experimentsOf } from './experiments-of.ts';

@@ -1,4 +1,4 @@
-import { type Experiment, register, type Workload } from '@qflow/chaos-core';
+import { type Experiment, register, type Workload } from '@qflow/core';
 import { writesAndLinks, writesAndNodes } from '../experiments/acknowledged-writes.ts';
 import type { OwnSystem } from './own-system.ts';
 

@@ -1,5 +1,5 @@
-import type { Experiment } from '@qflow/chaos-core';
 import type { Checker } from '@qflow/checkers';
+import type { Experiment } from '@qflow/core';
 
 const listNames = ['experiments', 'checks', 'metrics', 'reporters'] as const;
 

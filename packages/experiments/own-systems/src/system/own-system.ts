@@ -1,4 +1,4 @@
-import type { System, Target } from '@qflow/chaos-core';
+import type { System, Target } from '@qflow/core';
 import { withListsOf } from './exported-lists.ts';
 import type { NeededProgram } from './program.ts';
 

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { accessSync, constants, existsSync, readdirSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { nearest } from '@qflow/chaos-core';
+import { nearest } from '@qflow/core';
 
 /** What starts the nodes of a system, and has to be on this machine. */
 export interface NeededProgram {

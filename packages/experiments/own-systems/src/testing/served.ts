@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createServer, type RequestListener, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import type { Cluster, ClusterNode, Workload } from '@qflow/chaos-core';
+import type { Cluster, ClusterNode, Workload } from '@qflow/core';
 import { onTestFinished } from 'vitest';
 import { httpSystem } from '../http/target.ts';
 

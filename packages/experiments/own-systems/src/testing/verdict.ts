@@ -9,7 +9,7 @@ import {
   memoryPlace,
   type RunPlace,
   settingsSchema,
-} from '@qflow/chaos-core';
+} from '@qflow/core';
 import { namespaces, openUndoJournal, processes } from '@qflow/environments';
 import type { OwnSystem } from '../system/own-system.ts';
 import { whyMissing } from '../system/program.ts';

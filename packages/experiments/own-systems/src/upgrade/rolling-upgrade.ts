@@ -1,5 +1,5 @@
-import { at, type Experiment, experiment, register, seconds } from '@qflow/chaos-core';
 import { completedOperations, linearizable, noLostWrites } from '@qflow/checkers';
+import { at, type Experiment, experiment, register, seconds } from '@qflow/core';
 import type { DeployOptions } from '../command/deployed.ts';
 import { buildsStart } from './builds-start.ts';
 import { type Builds, changeBuild } from './upgrade.ts';

@@ -1,5 +1,5 @@
-import type { Cluster, ClusterNode, Fault } from '@qflow/chaos-core';
 import type { Json } from '@qflow/checkers';
+import type { Cluster, ClusterNode, Fault } from '@qflow/core';
 
 /** Which nodes run the next build, by name; the others run the one that they were started with. */
 export type Builds = Set<string>;

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type Cluster, type Environment, MISMATCH, recordHistory, type Target } from '@qflow/chaos-core';
+import { type Cluster, type Environment, MISMATCH, recordHistory, type Target } from '@qflow/core';
 import type { Json } from '@qflow/ports';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 

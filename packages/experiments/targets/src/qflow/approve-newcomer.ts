@@ -1,4 +1,4 @@
-import type { Outcome } from '@qflow/chaos-core';
+import type { Outcome } from '@qflow/core';
 import type { KnownEpoch } from './answer-check.ts';
 import type { Operators } from './replace-seat.ts';
 import type { Ask } from './transactions.ts';

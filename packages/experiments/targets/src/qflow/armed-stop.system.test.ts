@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { recordHistory, stopArmed } from '@qflow/chaos-core';
+import { recordHistory, stopArmed } from '@qflow/core';
 import { processes, simulation } from '@qflow/environments';
 import { expect, test } from 'vitest';
 import { qflow } from './qflow.ts';

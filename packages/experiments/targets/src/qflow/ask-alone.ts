@@ -1,4 +1,4 @@
-import type { Outcome } from '@qflow/chaos-core';
+import type { Outcome } from '@qflow/core';
 import type { Wire } from './wire.ts';
 
 /** Asks one node, and no other: what it answers is what it has, whoever it is cut off from. */

@@ -1,4 +1,4 @@
-import type { Outcome, PlannedOperation } from '@qflow/chaos-core';
+import type { Outcome, PlannedOperation } from '@qflow/core';
 import { type BlocksView, cidOf, type Operation, readCid } from '@qflow/engine';
 import type { Verifier } from '@qflow/ports';
 import { askAlone } from './ask-alone.ts';

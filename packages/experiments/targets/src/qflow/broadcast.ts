@@ -1,4 +1,4 @@
-import { filled, type Outcome, type PlannedOperation, unfilled } from '@qflow/chaos-core';
+import { filled, type Outcome, type PlannedOperation, unfilled } from '@qflow/core';
 import type { BroadcastView, DeliveredEvent } from '@qflow/engine';
 import { askAlone } from './ask-alone.ts';
 import type { BroadcastQuestion, BroadcastReply, Wire } from './wire.ts';

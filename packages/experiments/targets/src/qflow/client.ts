@@ -1,4 +1,4 @@
-import type { Client, Outcome } from '@qflow/chaos-core';
+import type { Client, Outcome } from '@qflow/core';
 import { Malformed, type Request, toleratedFaults } from '@qflow/engine';
 import type { Verifier } from '@qflow/ports';
 import type { AnswerCheck } from './answer-check.ts';

@@ -1,4 +1,4 @@
-import { clockSkewed, skewClock } from '@qflow/chaos-core';
+import { clockSkewed, skewClock } from '@qflow/core';
 import { processes, simulation } from '@qflow/environments';
 import { expect, test } from 'vitest';
 import { clusterToHarm } from './testing/cluster-to-harm.ts';

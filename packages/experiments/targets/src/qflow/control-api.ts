@@ -1,4 +1,4 @@
-import type { ClusterNode, MessagesProbed, Observation, PreparedTarget } from '@qflow/chaos-core';
+import type { ClusterNode, MessagesProbed, Observation, PreparedTarget } from '@qflow/core';
 import { request } from 'undici';
 import { CommandRefused } from './command-refused.ts';
 import { type NodeHealth, observationOf } from './observation.ts';

@@ -1,4 +1,4 @@
-import { filled, MISMATCH, type Outcome, type PlannedOperation, unfilled } from '@qflow/chaos-core';
+import { filled, MISMATCH, type Outcome, type PlannedOperation, unfilled } from '@qflow/core';
 import type { DocumentEntry, DocumentsView } from '@qflow/engine';
 import type { Json } from '@qflow/ports';
 import { askAlone } from './ask-alone.ts';

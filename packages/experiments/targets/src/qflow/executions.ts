@@ -1,4 +1,4 @@
-import type { Outcome, PlannedOperation } from '@qflow/chaos-core';
+import type { Outcome, PlannedOperation } from '@qflow/core';
 import { executionIdPattern, type Operation, type Result } from '@qflow/engine';
 import { executionControls } from '@qflow/plugin';
 

@@ -1,4 +1,4 @@
-import { MISMATCH } from '@qflow/chaos-core';
+import { MISMATCH } from '@qflow/core';
 import { cidOf, type DocumentEntry, type Request } from '@qflow/engine';
 import { proofFromJson, writeChange } from '@qflow/engine-host';
 import { Pool } from 'undici';

@@ -4,7 +4,7 @@ import {
   type InProcessNode,
   type PreparedTarget,
   type PrepareRequest,
-} from '@qflow/chaos-core';
+} from '@qflow/core';
 import {
   type Answer,
   consensusLogName,

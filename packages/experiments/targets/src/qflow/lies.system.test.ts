@@ -1,5 +1,5 @@
-import type { Observation } from '@qflow/chaos-core';
 import { isNodeEvent, type NodeEvent } from '@qflow/checkers';
+import type { Observation } from '@qflow/core';
 import { processes, simulation } from '@qflow/environments';
 import { lie, qflowControl } from '@qflow/plugin';
 import { expect, test } from 'vitest';

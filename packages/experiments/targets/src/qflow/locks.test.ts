@@ -1,5 +1,5 @@
-import type { Cluster } from '@qflow/chaos-core';
-import { MISMATCH, recordHistory } from '@qflow/chaos-core';
+import type { Cluster } from '@qflow/core';
+import { MISMATCH, recordHistory } from '@qflow/core';
 import { simulation } from '@qflow/environments';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { qflow } from './qflow.ts';

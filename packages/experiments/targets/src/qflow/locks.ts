@@ -1,4 +1,4 @@
-import { MISMATCH, type Outcome, type PlannedOperation } from '@qflow/chaos-core';
+import { MISMATCH, type Outcome, type PlannedOperation } from '@qflow/core';
 import type { LockOperation, Operation, Result, Seen } from '@qflow/engine';
 import type { Ask } from './transactions.ts';
 import type { Wire } from './wire.ts';

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type Cluster, type Fault, RunHealing, recordHistory } from '@qflow/chaos-core';
+import { type Cluster, type Fault, RunHealing, recordHistory } from '@qflow/core';
 import { processes } from '@qflow/environments';
 import { messageFault } from '@qflow/plugin';
 import { afterAll, beforeAll, expect, test } from 'vitest';

@@ -1,4 +1,4 @@
-import type { ClusterNode, Observation } from '@qflow/chaos-core';
+import type { ClusterNode, Observation } from '@qflow/core';
 import type { BlockCopies, NodeStatus } from '@qflow/engine';
 
 const nameOf = (index: number): string => `n${index + 1}`;

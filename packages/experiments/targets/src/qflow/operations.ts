@@ -1,4 +1,4 @@
-import { filled, MISMATCH, type Outcome, type PlannedOperation, unfilled } from '@qflow/chaos-core';
+import { filled, MISMATCH, type Outcome, type PlannedOperation, unfilled } from '@qflow/core';
 import { type Operation, parseFlow, type Result } from '@qflow/engine';
 
 /** What steps take for the time, so that a run is the same each time. */

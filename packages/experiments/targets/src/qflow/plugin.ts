@@ -1,4 +1,4 @@
-import type { Plugin } from '@qflow/chaos-core';
+import type { Plugin } from '@qflow/core';
 import { qflowParts } from '@qflow/plugin';
 import { qflow } from './qflow.ts';
 

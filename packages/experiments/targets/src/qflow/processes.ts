@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
-import type { CommandSpecification, Listening, PreparedTarget, PrepareRequest } from '@qflow/chaos-core';
+import type { CommandSpecification, Listening, PreparedTarget, PrepareRequest } from '@qflow/core';
 import { consensusLogName } from '@qflow/engine';
 import {
   clientSigner,

@@ -1,4 +1,4 @@
-import type { Outcome, PlannedOperation } from '@qflow/chaos-core';
+import type { Outcome, PlannedOperation } from '@qflow/core';
 import type { Flow, Operation, Result } from '@qflow/engine';
 import type { Program } from '@qflow/plugin';
 import { operationOf } from './operations.ts';

@@ -1,7 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type Cluster, recordHistory } from '@qflow/chaos-core';
+import { type Cluster, recordHistory } from '@qflow/core';
 import { type Rules, soundRules } from '@qflow/engine';
 import { simulation } from '@qflow/environments';
 import { expect, onTestFinished, test, vi } from 'vitest';

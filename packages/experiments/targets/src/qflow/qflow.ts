@@ -1,4 +1,4 @@
-import type { Target } from '@qflow/chaos-core';
+import type { Target } from '@qflow/core';
 import { ownLabels } from '@qflow/own-systems';
 import { qflowExtension } from '@qflow/plugin';
 import { knobs } from './knobs.ts';

@@ -1,4 +1,4 @@
-import type { Outcome } from '@qflow/chaos-core';
+import type { Outcome } from '@qflow/core';
 import { createWorld } from '@qflow/simulation';
 import { expect, test } from 'vitest';
 import { believing, eitherOf, ofEither } from './rash.ts';

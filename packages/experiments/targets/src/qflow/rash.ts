@@ -1,4 +1,4 @@
-import { isServed, type Outcome } from '@qflow/chaos-core';
+import { isServed, type Outcome } from '@qflow/core';
 import type { Request } from '@qflow/engine';
 import type { AnswerCheck } from './answer-check.ts';
 import type { Reply, Wire } from './wire.ts';

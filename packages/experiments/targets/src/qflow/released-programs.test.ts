@@ -1,3 +1,4 @@
+import { agreement } from '@qflow/checkers';
 import {
   at,
   ChaosTestRunner,
@@ -7,8 +8,7 @@ import {
   register,
   settingsSchema,
   type Target,
-} from '@qflow/chaos-core';
-import { agreement } from '@qflow/checkers';
+} from '@qflow/core';
 import { simulation } from '@qflow/environments';
 import { lie } from '@qflow/plugin';
 import { expect, test } from 'vitest';

@@ -1,4 +1,4 @@
-import type { Outcome } from '@qflow/chaos-core';
+import type { Outcome } from '@qflow/core';
 import { type Approval, type Change, type Checkpoint, type Seat, toleratedFaults } from '@qflow/engine';
 import type { NodeIndex } from '@qflow/ports';
 import type { KnownEpoch } from './answer-check.ts';

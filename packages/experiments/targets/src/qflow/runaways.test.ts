@@ -1,5 +1,5 @@
-import { RunHealing, recordHistory } from '@qflow/chaos-core';
 import { isDeed, isNodeEvent } from '@qflow/checkers';
+import { RunHealing, recordHistory } from '@qflow/core';
 import { simulation } from '@qflow/environments';
 import { runawaySteps } from '@qflow/plugin';
 import { expect, test } from 'vitest';

@@ -1,4 +1,4 @@
-import type { InProcessNode, PlannedOperation } from '@qflow/chaos-core';
+import type { InProcessNode, PlannedOperation } from '@qflow/core';
 import type { Node } from '@qflow/engine';
 import type { Json } from '@qflow/ports';
 import { told } from './broadcast.ts';

@@ -1,5 +1,5 @@
-import type { Cluster } from '@qflow/chaos-core';
-import { MISMATCH, recordHistory } from '@qflow/chaos-core';
+import type { Cluster } from '@qflow/core';
+import { MISMATCH, recordHistory } from '@qflow/core';
 import { simulation } from '@qflow/environments';
 import type { Json } from '@qflow/ports';
 import { afterEach, beforeEach, expect, test } from 'vitest';

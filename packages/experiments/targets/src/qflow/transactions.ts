@@ -1,4 +1,4 @@
-import { MISMATCH, type Outcome, type PlannedOperation } from '@qflow/chaos-core';
+import { MISMATCH, type Outcome, type PlannedOperation } from '@qflow/core';
 import type { AnswerProof, Operation, RegisterChange, RegisterContent, Result } from '@qflow/engine';
 import type { Json } from '@qflow/ports';
 import { NoSuchOperation } from './operations.ts';

@@ -1,4 +1,4 @@
-import type { Outcome, PlannedOperation } from '@qflow/chaos-core';
+import type { Outcome, PlannedOperation } from '@qflow/core';
 import type { Operation, Result } from '@qflow/engine';
 
 interface Change {

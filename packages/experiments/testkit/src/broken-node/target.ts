@@ -1,5 +1,5 @@
 import { fileURLToPath } from 'node:url';
-import type { PreparedTarget, Target } from '@qflow/chaos-core';
+import type { PreparedTarget, Target } from '@qflow/core';
 import { type QflowOptions, qflow } from '@qflow/targets';
 import { brokenNodeNamed } from '../broken-nodes/named.ts';
 import { brokenNodeVariable } from './variable.ts';

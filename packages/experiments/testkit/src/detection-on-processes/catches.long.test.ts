@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { ExperimentResult } from '@qflow/chaos-core';
+import type { ExperimentResult } from '@qflow/core';
 import { processes } from '@qflow/environments';
 import { describe, expect, test } from 'vitest';
 import { brokenQflow } from '../broken-node/target.ts';

@@ -1,4 +1,4 @@
-import type { ExperimentResult } from '@qflow/chaos-core';
+import type { ExperimentResult } from '@qflow/core';
 import { experimentCatalogue } from '@qflow/suites';
 import { expect, test } from 'vitest';
 import { brokenNodeNamed } from '../broken-nodes/named.ts';

@@ -1,4 +1,4 @@
-import type { Experiment, ExperimentResult } from '@qflow/chaos-core';
+import type { Experiment, ExperimentResult } from '@qflow/core';
 import type { SimulationOptions } from '@qflow/environments';
 import type { QflowOptions } from '@qflow/targets';
 

@@ -1,4 +1,4 @@
-import type { Experiment } from '@qflow/chaos-core';
+import type { Experiment } from '@qflow/core';
 import { experimentCatalogue } from '@qflow/suites';
 
 /** The experiment as it ships. @throws Error when there is none of that name */

@@ -1,4 +1,4 @@
-import type { ExperimentResult } from '@qflow/chaos-core';
+import type { ExperimentResult } from '@qflow/core';
 import { simulation } from '@qflow/environments';
 import { brokenQflow } from '../broken-node/target.ts';
 import { caughtBy, type Detection, endedBy } from './detection.ts';

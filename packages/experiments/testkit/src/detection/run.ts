@@ -1,3 +1,4 @@
+import type { HistoryEvent } from '@qflow/checkers';
 import {
   type ChaosTestConfig,
   ChaosTestSuite,
@@ -9,8 +10,7 @@ import {
   type RunPlace,
   settingsSchema,
   type Target,
-} from '@qflow/chaos-core';
-import type { HistoryEvent } from '@qflow/checkers';
+} from '@qflow/core';
 
 export interface DetectionRun {
   readonly experiment: Experiment;

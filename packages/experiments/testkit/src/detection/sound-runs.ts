@@ -1,4 +1,4 @@
-import type { CheckResult, ExperimentResult } from '@qflow/chaos-core';
+import type { CheckResult, ExperimentResult } from '@qflow/core';
 import { type SimulationOptions, simulation } from '@qflow/environments';
 import { qflow } from '@qflow/targets';
 import type { Detection } from './detection.ts';

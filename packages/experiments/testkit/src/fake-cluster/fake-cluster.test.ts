@@ -1,14 +1,5 @@
-import {
-  at,
-  ChaosTestSuite,
-  crash,
-  experiment,
-  memoryPlace,
-  register,
-  seconds,
-  settingsSchema,
-} from '@qflow/chaos-core';
 import { agreement, linearizable, noLostWrites, recovered } from '@qflow/checkers';
+import { at, ChaosTestSuite, crash, experiment, memoryPlace, register, seconds, settingsSchema } from '@qflow/core';
 import { expect, test } from 'vitest';
 import { fakeEnvironment, fakeTarget } from './index.ts';
 

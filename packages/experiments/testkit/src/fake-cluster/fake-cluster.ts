@@ -1,3 +1,4 @@
+import type { Json } from '@qflow/checkers';
 import {
   type ArmedStop,
   type Cluster,
@@ -20,8 +21,7 @@ import {
   type Target,
   type Turns,
   type Undo,
-} from '@qflow/chaos-core';
-import type { Json } from '@qflow/checkers';
+} from '@qflow/core';
 import type { BlockDisks } from '@qflow/plugin';
 import { createRandom } from '@qflow/simulation';
 import { FAILOVER_MS, type FakeNode, FakeSystem } from './fake-system.ts';

@@ -1,3 +1,4 @@
+import type { Json } from '@qflow/checkers';
 import type {
   Client,
   ClusterNode,
@@ -6,8 +7,7 @@ import type {
   PlannedOperation,
   ProcessState,
   RunClock,
-} from '@qflow/chaos-core';
-import type { Json } from '@qflow/checkers';
+} from '@qflow/core';
 import type { Flaws } from './flaws.ts';
 
 /** How long the others take to replace a leader that is down, and a started node to catch up. Milliseconds. */

@@ -1,4 +1,4 @@
-import type { Undo } from '@qflow/chaos-core';
+import type { Undo } from '@qflow/core';
 
 /** How a fake cluster misbehaves. None by default. */
 export interface Flaws {

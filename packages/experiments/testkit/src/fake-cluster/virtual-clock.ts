@@ -1,4 +1,4 @@
-import type { RunClock } from '@qflow/chaos-core';
+import type { RunClock } from '@qflow/core';
 
 interface Timer {
   readonly atMs: number;

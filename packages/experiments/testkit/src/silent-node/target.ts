@@ -1,4 +1,4 @@
-import type { PreparedTarget, Target } from '@qflow/chaos-core';
+import type { PreparedTarget, Target } from '@qflow/core';
 import type { Network, Ports } from '@qflow/ports';
 import { qflow } from '@qflow/targets';
 

@@ -1,4 +1,4 @@
-import type { Tally } from '@qflow/chaos-core';
+import type { Tally } from '@qflow/core';
 
 export interface Outcome {
   /** `lost`: the run hung, or ended its process. */

@@ -1,5 +1,5 @@
-import { Behaviour, type RunConfiguration } from '@qflow/chaos-core';
 import type { HistoryEvent } from '@qflow/checkers';
+import { Behaviour, type RunConfiguration } from '@qflow/core';
 import { simulation } from '@qflow/environments';
 import { configured } from '@qflow/plugin';
 import { anythingAtOnce } from '@qflow/suites';

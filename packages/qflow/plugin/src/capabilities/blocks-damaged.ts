@@ -1,4 +1,4 @@
-import type { FileDamage, Harm } from '@qflow/chaos-core';
+import type { FileDamage, Harm } from '@qflow/core';
 
 export const blocksDamaged = {
   name: 'disks.damage-blocks',

@@ -1,4 +1,4 @@
-import type { LastingHarm } from '@qflow/chaos-core';
+import type { LastingHarm } from '@qflow/core';
 import * as z from 'zod';
 
 const share = z.number().min(0).max(1);

@@ -1,4 +1,4 @@
-import type { Harm } from '@qflow/chaos-core';
+import type { Harm } from '@qflow/core';
 
 export const seatsReplaced = {
   name: 'seats.replace',

@@ -1,4 +1,4 @@
-import type { Harm } from '@qflow/chaos-core';
+import type { Harm } from '@qflow/core';
 
 /** Flows whose steps have to be ended, handed in by a stranger. */
 export const stepsRunAway = {

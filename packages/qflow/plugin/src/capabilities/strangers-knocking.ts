@@ -1,4 +1,4 @@
-import type { LastingHarm } from '@qflow/chaos-core';
+import type { LastingHarm } from '@qflow/core';
 import * as z from 'zod';
 
 /** What strangers have come to at one node, by their own account. */

@@ -1,4 +1,4 @@
-import type { ExtensionHost, FileControl } from '@qflow/chaos-core';
+import type { ExtensionHost, FileControl } from '@qflow/core';
 import { blocksDamaged, damageTo } from '../capabilities/blocks-damaged.ts';
 import type { BlockDisks } from './controls.ts';
 

@@ -1,5 +1,5 @@
-import type { Cluster, ClusterNode } from '@qflow/chaos-core';
 import type { Json } from '@qflow/checkers';
+import type { Cluster, ClusterNode } from '@qflow/core';
 
 /** Who the nodes are to each other. */
 export interface SeatControl {

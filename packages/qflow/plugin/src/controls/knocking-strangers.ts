@@ -1,4 +1,4 @@
-import type { ClusterNode, Machine, Means } from '@qflow/chaos-core';
+import type { ClusterNode, Machine, Means } from '@qflow/core';
 import type { Json } from '@qflow/ports';
 import type { StrangersOrders } from '../capabilities/strangers-knocking.ts';
 import { type StrangersProgram, startStrangers } from './strangers-program.ts';

@@ -1,4 +1,4 @@
-import type { ClusterNode } from '@qflow/chaos-core';
+import type { ClusterNode } from '@qflow/core';
 import type { Json } from '@qflow/ports';
 
 /** What a node said, and when, in nanoseconds of the run's clock. */

@@ -1,4 +1,4 @@
-import type { HistoryRecorder } from '@qflow/chaos-core';
+import type { HistoryRecorder } from '@qflow/core';
 import type { RunawaysSeen } from './controls.ts';
 
 type NodeEvent = Pick<Parameters<HistoryRecorder['nodeEvent']>[0], 'node' | 'event' | 'value'>;

@@ -1,4 +1,4 @@
-import type { Cluster, ClusterNode, HistoryRecorder } from '@qflow/chaos-core';
+import type { Cluster, ClusterNode, HistoryRecorder } from '@qflow/core';
 import { seatsReplaced } from '../capabilities/seats-replaced.ts';
 import type { SeatControl } from './controls.ts';
 

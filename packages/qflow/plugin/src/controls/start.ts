@@ -1,4 +1,4 @@
-import type { ExtensionHost, Means, StartedExtension } from '@qflow/chaos-core';
+import type { ExtensionHost, Means, StartedExtension } from '@qflow/core';
 import { lying } from '../capabilities/lying.ts';
 import { stepsRunAway } from '../capabilities/steps-run-away.ts';
 import { strangersKnocking } from '../capabilities/strangers-knocking.ts';

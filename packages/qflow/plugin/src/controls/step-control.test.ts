@@ -1,4 +1,4 @@
-import { recordHistory } from '@qflow/chaos-core';
+import { recordHistory } from '@qflow/core';
 import { expect, test } from 'vitest';
 import { watchRunaways } from './runaway-watch.ts';
 import { stepControl } from './step-control.ts';

@@ -1,4 +1,4 @@
-import type { Client, Cluster, HistoryRecorder, Outcome, RunClock } from '@qflow/chaos-core';
+import type { Client, Cluster, HistoryRecorder, Outcome, RunClock } from '@qflow/core';
 import type { Json } from '@qflow/ports';
 import type { Runaways, StepControl } from './controls.ts';
 import type { RunawayWatch } from './runaway-watch.ts';

@@ -1,4 +1,4 @@
-import type { Machine } from '@qflow/chaos-core';
+import type { Machine } from '@qflow/core';
 import type { Json } from '@qflow/ports';
 import type { StrangersOrders } from '../capabilities/strangers-knocking.ts';
 

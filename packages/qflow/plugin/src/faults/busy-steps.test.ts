@@ -1,5 +1,5 @@
-import type { Cluster } from '@qflow/chaos-core';
-import { recordHistory } from '@qflow/chaos-core';
+import type { Cluster } from '@qflow/core';
+import { recordHistory } from '@qflow/core';
 import { fakeCluster, virtualClock } from '@qflow/testkit';
 import { expect, test } from 'vitest';
 import { busySteps } from './busy-steps.ts';

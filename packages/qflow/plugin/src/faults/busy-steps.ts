@@ -1,4 +1,5 @@
-import type { Cluster, ClusterNode, Fault } from '@qflow/chaos-core';
+import type { Json } from '@qflow/checkers';
+import type { Cluster, ClusterNode, Fault } from '@qflow/core';
 import {
   control,
   describeSelection,
@@ -7,8 +8,7 @@ import {
   intensityField,
   processorTaken,
   type ThreadTimes,
-} from '@qflow/chaos-core';
-import type { Json } from '@qflow/checkers';
+} from '@qflow/core';
 import { runawaySteps, runawayStepsSchema } from './runaway-steps.ts';
 
 const { ratePerSecond } = runawayStepsSchema.shape;

@@ -1,6 +1,6 @@
-import type { Cluster, ClusterNode, Fault } from '@qflow/chaos-core';
-import { control, describeSelection, type FaultOptions, faultSchema } from '@qflow/chaos-core';
 import type { Json } from '@qflow/checkers';
+import type { Cluster, ClusterNode, Fault } from '@qflow/core';
+import { control, describeSelection, type FaultOptions, faultSchema } from '@qflow/core';
 import * as z from 'zod';
 import { blocksDamaged } from '../capabilities/blocks-damaged.ts';
 import { qflowControl } from '../controls/controls.ts';

@@ -1,12 +1,5 @@
-import type { Fault } from '@qflow/chaos-core';
-import {
-  describeSelection,
-  type FaultOptions,
-  faultSchema,
-  hardness,
-  harmEach,
-  intensityField,
-} from '@qflow/chaos-core';
+import type { Fault } from '@qflow/core';
+import { describeSelection, type FaultOptions, faultSchema, hardness, harmEach, intensityField } from '@qflow/core';
 import * as z from 'zod';
 import { liesSchema, lying } from '../capabilities/lying.ts';
 import { lie, refusalsOf } from './lie.ts';

@@ -1,4 +1,4 @@
-import type { Cluster, DirectedLink, Fault, LinkTraffic, Proof } from '@qflow/chaos-core';
+import type { Cluster, DirectedLink, Fault, LinkTraffic, Proof } from '@qflow/core';
 import {
   control,
   faultSchema,
@@ -7,7 +7,7 @@ import {
   type LinkFaultOptions,
   linkFault,
   linkFields,
-} from '@qflow/chaos-core';
+} from '@qflow/core';
 import * as z from 'zod';
 
 const fields = {

@@ -1,4 +1,5 @@
-import type { Cluster, ClusterNode, Fault, Proof } from '@qflow/chaos-core';
+import type { Json } from '@qflow/checkers';
+import type { Cluster, ClusterNode, Fault, Proof } from '@qflow/core';
 import {
   control,
   describeSelection,
@@ -8,8 +9,7 @@ import {
   harmEach,
   intensityField,
   leftOn,
-} from '@qflow/chaos-core';
-import type { Json } from '@qflow/checkers';
+} from '@qflow/core';
 import { type Lies, liesSchema, lying } from '../capabilities/lying.ts';
 import { qflowControl } from '../controls/controls.ts';
 import { qflowExtension } from '../extension.ts';

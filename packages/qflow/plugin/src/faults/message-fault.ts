@@ -1,4 +1,4 @@
-import type { Fault, LinkProbe } from '@qflow/chaos-core';
+import type { Fault, LinkProbe } from '@qflow/core';
 import {
   faultSchema,
   firstBytesSchema,
@@ -8,7 +8,7 @@ import {
   type LinkRule,
   linkFault,
   linkFields,
-} from '@qflow/chaos-core';
+} from '@qflow/core';
 import * as z from 'zod';
 
 const what = z.enum(['loss', 'duplication', 'reordering', 'corruption']);

@@ -1,5 +1,5 @@
-import type { Fault } from '@qflow/chaos-core';
-import { describeSelection, type FaultOptions, faultSchema } from '@qflow/chaos-core';
+import type { Fault } from '@qflow/core';
+import { describeSelection, type FaultOptions, faultSchema } from '@qflow/core';
 import * as z from 'zod';
 import { oneLie } from './one-lie.ts';
 

@@ -1,5 +1,5 @@
-import type { Fault } from '@qflow/chaos-core';
-import { describeSelection, type FaultOptions, faultSchema } from '@qflow/chaos-core';
+import type { Fault } from '@qflow/core';
+import { describeSelection, type FaultOptions, faultSchema } from '@qflow/core';
 import { oneLie } from './one-lie.ts';
 
 export const oldHistorySchema = faultSchema('old-history', {});

@@ -1,5 +1,5 @@
-import type { Cluster, Fault } from '@qflow/chaos-core';
-import { harmEach } from '@qflow/chaos-core';
+import type { Cluster, Fault } from '@qflow/core';
+import { harmEach } from '@qflow/core';
 import type * as z from 'zod';
 import { liesSchema, lying } from '../capabilities/lying.ts';
 import { lie, refusalsOf } from './lie.ts';

@@ -1,5 +1,5 @@
-import type { Fault } from '@qflow/chaos-core';
-import { crash, describeSelection, type FaultOptions, faultSchema, wipe } from '@qflow/chaos-core';
+import type { Fault } from '@qflow/core';
+import { crash, describeSelection, type FaultOptions, faultSchema, wipe } from '@qflow/core';
 import * as z from 'zod';
 import { seatsReplaced } from '../capabilities/seats-replaced.ts';
 import { qflowControl } from '../controls/controls.ts';

@@ -1,6 +1,6 @@
-import type { Cluster, ClusterNode, Fault } from '@qflow/chaos-core';
-import { type FaultOptions, faultSchema, hardness, intensityField } from '@qflow/chaos-core';
 import type { Json } from '@qflow/checkers';
+import type { Cluster, ClusterNode, Fault } from '@qflow/core';
+import { type FaultOptions, faultSchema, hardness, intensityField } from '@qflow/core';
 import * as z from 'zod';
 import { stepsRunAway } from '../capabilities/steps-run-away.ts';
 import { qflowControl, type RunawaysSeen } from '../controls/controls.ts';

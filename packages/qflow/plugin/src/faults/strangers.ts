@@ -1,6 +1,6 @@
-import type { Fault } from '@qflow/chaos-core';
-import { describeSelection, type FaultOptions, faultSchema, harmEach, leftOn } from '@qflow/chaos-core';
 import type { Json } from '@qflow/checkers';
+import type { Fault } from '@qflow/core';
+import { describeSelection, type FaultOptions, faultSchema, harmEach, leftOn } from '@qflow/core';
 import { strangersKnocking } from '../capabilities/strangers-knocking.ts';
 import { qflowControl } from '../controls/controls.ts';
 import { qflowExtension } from '../extension.ts';

@@ -1,4 +1,4 @@
-import type { FaultData, PermanentFault } from '@qflow/chaos-core';
+import type { FaultData, PermanentFault } from '@qflow/core';
 import type { Random } from '@qflow/ports';
 
 /** After each of these a node has to catch up. */

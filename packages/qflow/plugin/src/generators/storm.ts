@@ -1,4 +1,4 @@
-import type { FaultGenerator } from '@qflow/chaos-core';
+import type { FaultGenerator } from '@qflow/core';
 import type { Random } from '@qflow/ports';
 
 /** Hardly anything of it can be proved, so that the others go on asking the liar. */

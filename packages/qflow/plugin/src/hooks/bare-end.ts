@@ -1,5 +1,5 @@
-import type { HookContext } from '@qflow/chaos-core';
-import { digestsOf } from '@qflow/chaos-core';
+import type { HookContext } from '@qflow/core';
+import { digestsOf } from '@qflow/core';
 import { blocksAt } from './blocks-on-disk.ts';
 
 const LOOK_EVERY_MS = 2_000;

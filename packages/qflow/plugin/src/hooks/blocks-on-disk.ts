@@ -1,4 +1,4 @@
-import type { Cluster, ClusterNode, HookContext, Hooks } from '@qflow/chaos-core';
+import type { Cluster, ClusterNode, HookContext, Hooks } from '@qflow/core';
 import { controlsOf } from '../controls/controls.ts';
 
 /** Writes down the names of the blocks on each disk, as node events `blocks-on-disk`. */

@@ -1,4 +1,4 @@
-import type { HookContext } from '@qflow/chaos-core';
+import type { HookContext } from '@qflow/core';
 import { lying } from '../capabilities/lying.ts';
 import { controlsOf } from '../controls/controls.ts';
 

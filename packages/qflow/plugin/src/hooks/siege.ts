@@ -1,4 +1,4 @@
-import type { ClusterNode, HookContext, PlannedOperation } from '@qflow/chaos-core';
+import type { ClusterNode, HookContext, PlannedOperation } from '@qflow/core';
 
 const LOOK_EVERY_MS = 2_000;
 const OBSERVE_WITHIN_MS = 1_000;

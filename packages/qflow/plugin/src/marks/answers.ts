@@ -1,6 +1,6 @@
-import type { Mark } from '@qflow/chaos-core';
-import { MISMATCH } from '@qflow/chaos-core';
 import { isOperation, isPhase } from '@qflow/checkers';
+import type { Mark } from '@qflow/core';
+import { MISMATCH } from '@qflow/core';
 import { absencesOf, isGoneAt, isSaid } from './absences.ts';
 
 /** What clients are told, and what they are not. */

@@ -1,5 +1,5 @@
-import type { Mark } from '@qflow/chaos-core';
 import type { History } from '@qflow/checkers';
+import type { Mark } from '@qflow/core';
 import { answers } from './answers.ts';
 import { disks } from './disks.ts';
 import { leaders } from './leaders.ts';

@@ -1,5 +1,5 @@
-import type { Mark } from '@qflow/chaos-core';
 import { type History, isDeed } from '@qflow/checkers';
+import type { Mark } from '@qflow/core';
 import { absencesOf, isGoneAt, nodeOf } from './absences.ts';
 
 /** What nodes find on their disks. */

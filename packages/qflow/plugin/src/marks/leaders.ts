@@ -1,5 +1,5 @@
-import type { Mark } from '@qflow/chaos-core';
 import type { History } from '@qflow/checkers';
+import type { Mark } from '@qflow/core';
 import { absencesOf, field, isGoneAt, isSaid, whileGone } from './absences.ts';
 
 /** What happens to leaders and their views. */

@@ -1,5 +1,5 @@
-import type { Mark } from '@qflow/chaos-core';
 import type { History } from '@qflow/checkers';
+import type { Mark } from '@qflow/core';
 import { absencesOf, field, isSaid, whileGone } from './absences.ts';
 
 /** What nodes go through when they come back. */

@@ -1,4 +1,4 @@
-import type { Workload } from '@qflow/chaos-core';
+import type { Workload } from '@qflow/core';
 
 type Part = Pick<Workload, 'begin' | 'finalReads'>;
 

@@ -1,6 +1,6 @@
-import type { Workload } from '@qflow/chaos-core';
-import { drawSizes } from '@qflow/chaos-core';
 import type { Json } from '@qflow/checkers';
+import type { Workload } from '@qflow/core';
+import { drawSizes } from '@qflow/core';
 import * as z from 'zod';
 
 const optionsSchema = z.strictObject({

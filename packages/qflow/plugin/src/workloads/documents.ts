@@ -1,6 +1,6 @@
-import type { PlannedOperation, Workload } from '@qflow/chaos-core';
-import { drawSizes, type RegisterOptions, register } from '@qflow/chaos-core';
 import type { Json } from '@qflow/checkers';
+import type { PlannedOperation, Workload } from '@qflow/core';
+import { drawSizes, type RegisterOptions, register } from '@qflow/core';
 import * as z from 'zod';
 
 const share = z.number().min(0);

@@ -1,5 +1,5 @@
-import type { Heels, PlannedOperation, Workload } from '@qflow/chaos-core';
-import { register, transactions } from '@qflow/chaos-core';
+import type { Heels, PlannedOperation, Workload } from '@qflow/core';
+import { register, transactions } from '@qflow/core';
 import * as z from 'zod';
 import { withApprovals } from './approvals.ts';
 import { blocks } from './blocks.ts';

@@ -1,4 +1,4 @@
-import type { PlannedOperation, Workload } from '@qflow/chaos-core';
+import type { PlannedOperation, Workload } from '@qflow/core';
 import type { Random } from '@qflow/ports';
 
 const names = ['s1', 's2'] as const;

@@ -1,4 +1,4 @@
-import type { PlannedOperation, Workload } from '@qflow/chaos-core';
+import type { PlannedOperation, Workload } from '@qflow/core';
 import * as z from 'zod';
 import { definition, flow, marked } from './marking-flow.ts';
 

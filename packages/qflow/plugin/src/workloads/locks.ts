@@ -1,5 +1,5 @@
-import type { PlannedOperation, Workload } from '@qflow/chaos-core';
 import type { Json } from '@qflow/checkers';
+import type { PlannedOperation, Workload } from '@qflow/core';
 import type { Random } from '@qflow/ports';
 import * as z from 'zod';
 

@@ -1,6 +1,6 @@
-import type { Workload } from '@qflow/chaos-core';
-import { type RegisterOptions, register } from '@qflow/chaos-core';
 import type { Json } from '@qflow/checkers';
+import type { Workload } from '@qflow/core';
+import { type RegisterOptions, register } from '@qflow/core';
 import * as z from 'zod';
 import { type FlowsOptions, flows } from './flows.ts';
 

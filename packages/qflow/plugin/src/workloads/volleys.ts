@@ -1,4 +1,4 @@
-import type { Heels } from '@qflow/chaos-core';
+import type { Heels } from '@qflow/core';
 import type { Random } from '@qflow/ports';
 
 /** The share of runs without any. */

@@ -1,4 +1,4 @@
-import type { ProcessIdentity } from '@qflow/chaos-core';
+import type { ProcessIdentity } from '@qflow/core';
 import { membersOf, stateOf } from '../../host/identity.ts';
 import { resume, signal, signalKnown, untilReaped, untilState } from '../../host/signals.ts';
 import type { Instance } from '../runtime.ts';

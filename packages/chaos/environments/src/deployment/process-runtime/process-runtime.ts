@@ -1,6 +1,6 @@
 import { closeSync, createWriteStream, openSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { ProcessIdentity, Undo } from '@qflow/chaos-core';
+import type { ProcessIdentity, Undo } from '@qflow/core';
 import { membersOf, stateOf } from '../../host/identity.ts';
 import { processesMarked } from '../../host/marked-processes.ts';
 import { markVariable } from '../../host/marks.ts';

@@ -1,4 +1,4 @@
-import { type ClusterNode, descriptorsExhausted, memoryLimited, processorTaken } from '@qflow/chaos-core';
+import { type ClusterNode, descriptorsExhausted, memoryLimited, processorTaken } from '@qflow/core';
 import { holdingsNow } from '../../host/holdings.ts';
 import { serverAmong } from '../../host/sockets.ts';
 import { threadTimesOf } from '../../host/thread-times.ts';

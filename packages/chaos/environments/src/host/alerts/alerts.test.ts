@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import type { Alert } from '@qflow/chaos-core';
+import type { Alert } from '@qflow/core';
 import { expect, test } from 'vitest';
 import { commandAlert } from './command.ts';
 import { webhook } from './webhook.ts';

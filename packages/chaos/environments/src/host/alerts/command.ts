@@ -1,5 +1,5 @@
 import { basename } from 'node:path';
-import type { AlertChannel, AlertEvent } from '@qflow/chaos-core';
+import type { AlertChannel, AlertEvent } from '@qflow/core';
 import { runProgram } from '../run-program.ts';
 import { type DeliveryOptions, deliver } from './attempts.ts';
 

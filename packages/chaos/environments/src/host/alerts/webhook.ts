@@ -1,4 +1,4 @@
-import type { Alert, AlertChannel, AlertEvent } from '@qflow/chaos-core';
+import type { Alert, AlertChannel, AlertEvent } from '@qflow/core';
 import { type DeliveryOptions, deliver, Refused } from './attempts.ts';
 
 export interface WebhookOptions extends DeliveryOptions {

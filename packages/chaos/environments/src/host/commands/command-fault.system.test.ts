@@ -1,7 +1,7 @@
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type Cluster, type CommandFaultOptions, commandFault, RunHealing } from '@qflow/chaos-core';
+import { type Cluster, type CommandFaultOptions, commandFault, RunHealing } from '@qflow/core';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { hostClock } from '../clock.ts';
 import { identityOf, stateOf } from '../identity.ts';

@@ -7,7 +7,7 @@ import {
   type CommandUndo,
   DEFAULT_COMMAND_TIMEOUT_MS,
   type ProgramExit,
-} from '@qflow/chaos-core';
+} from '@qflow/core';
 import { findProgram } from '../find-program.ts';
 import { noteIn } from '../journal-lines.ts';
 import { stateDirectory } from '../state-directory.ts';

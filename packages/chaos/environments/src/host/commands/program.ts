@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { closeSync, fstatSync, openSync, readSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Command, ProcessIdentity, ProgramExit } from '@qflow/chaos-core';
+import type { Command, ProcessIdentity, ProgramExit } from '@qflow/core';
 import { endOfOutput } from '../last-words.ts';
 import { signal } from '../signals.ts';
 import { type ProcessExit, type SpawnRequest, spawnProcess } from '../spawned-process.ts';

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Command, CommandUndo, ProcessIdentity, ProgramExit } from '@qflow/chaos-core';
+import type { Command, CommandUndo, ProcessIdentity, ProgramExit } from '@qflow/core';
 import { identityOf, membersOf } from '../identity.ts';
 import { noteIn, processesOfEntry } from '../journal-lines.ts';
 import { processesOwnedBy } from '../marked-processes.ts';

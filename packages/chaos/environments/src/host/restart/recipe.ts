@@ -1,5 +1,5 @@
 import { readFileSync, statSync } from 'node:fs';
-import type { StartCommand } from '@qflow/chaos-core';
+import type { StartCommand } from '@qflow/core';
 import { findProgram } from '../find-program.ts';
 import type { Output, User } from './process-context.ts';
 

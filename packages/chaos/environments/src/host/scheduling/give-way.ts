@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { availableParallelism, getPriority, setPriority } from 'node:os';
-import type { ProcessIdentity } from '@qflow/chaos-core';
+import type { ProcessIdentity } from '@qflow/core';
 import { identityOf } from '../identity.ts';
 import { nicest } from '../thread-times.ts';
 

@@ -1,6 +1,6 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { dirname, isAbsolute, relative, resolve } from 'node:path';
-import type { ProcessIdentity } from '@qflow/chaos-core';
+import type { ProcessIdentity } from '@qflow/core';
 import { isCommandJournal, whyUntrusted } from '../commands/trust.ts';
 import { type CommandEntry, isCommandUndo, undoCommands } from '../commands/undo.ts';
 import { readHarmFile } from '../harm-file.ts';

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import type { ProcessIdentity } from '@qflow/chaos-core';
+import type { ProcessIdentity } from '@qflow/core';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { entryFile } from '../entry-file.ts';
 import { identityOf, stateOf } from '../identity.ts';

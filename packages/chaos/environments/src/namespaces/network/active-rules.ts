@@ -1,4 +1,4 @@
-import type { AppliedRule, LinkCounter, LinkTraffic } from '@qflow/chaos-core';
+import type { AppliedRule, LinkCounter, LinkTraffic } from '@qflow/core';
 import type { Namespaces } from './namespaces.ts';
 import { inNetworkOf, run } from './programs.ts';
 import {

@@ -1,4 +1,4 @@
-import type { AppliedRule, LinkCounter, LinkProbe, LinkTraffic, ProbeRequest } from '@qflow/chaos-core';
+import type { AppliedRule, LinkCounter, LinkProbe, LinkTraffic, ProbeRequest } from '@qflow/core';
 
 /** Where a program listens, inside its node's namespace. */
 export interface Address {

@@ -1,4 +1,4 @@
-import type { CLIENTS } from '@qflow/chaos-core';
+import type { CLIENTS } from '@qflow/core';
 import { macAddressOf } from '../packet-switch/wire.ts';
 
 /** Not loaded: the framework is large, and this network is waited for. */

@@ -1,5 +1,5 @@
 import type { ChildProcess } from 'node:child_process';
-import type { LinkProbe, ProbeRequest } from '@qflow/chaos-core';
+import type { LinkProbe, ProbeRequest } from '@qflow/core';
 import { entryFile } from '../../host/entry-file.ts';
 import type { Namespaces } from './namespaces.ts';
 import type { ProbeAnswer, ProbeOrder } from './probe-end/messages.ts';

@@ -1,4 +1,4 @@
-import { type AppliedRule, type LinkRuleInput, linkRuleSchema } from '@qflow/chaos-core';
+import { type AppliedRule, type LinkRuleInput, linkRuleSchema } from '@qflow/core';
 import { expect, test } from 'vitest';
 import { placesOf } from './places.ts';
 import { bridgeChange, countersIn, enforcerOf, receiverChange } from './ruleset.ts';

@@ -1,4 +1,4 @@
-import type { AppliedRule, DirectedLink } from '@qflow/chaos-core';
+import type { AppliedRule, DirectedLink } from '@qflow/core';
 import { control, type Places } from './places.ts';
 
 /** A rule on one of its links. */

@@ -1,4 +1,4 @@
-import type { AppliedRule } from '@qflow/chaos-core';
+import type { AppliedRule } from '@qflow/core';
 import { expect, test } from 'vitest';
 import { placesOf } from './places.ts';
 import { shapedIn, shapeOf } from './shaper.ts';

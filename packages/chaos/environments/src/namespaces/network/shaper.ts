@@ -1,4 +1,4 @@
-import type { AppliedRule } from '@qflow/chaos-core';
+import type { AppliedRule } from '@qflow/core';
 import type { Place, Places } from './places.ts';
 import { onLinks } from './ruleset.ts';
 

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
-import type { ProcessIdentity } from '@qflow/chaos-core';
+import type { ProcessIdentity } from '@qflow/core';
 import { type SpawnedProcess, SpawnFailed, spawnProcess } from '../../host/spawned-process.ts';
 import { usualWire, type WireNode, type WireSettings, wireCommands } from './wire.ts';
 

@@ -1,4 +1,4 @@
-import type { LinkRule } from '@qflow/chaos-core';
+import type { LinkRule } from '@qflow/core';
 
 /**
  * What happens to packets in one direction between two nodes. Several add up: delays one after the other, the narrowest

@@ -1,5 +1,5 @@
 import { createInterface } from 'node:readline';
-import type { ProcessIdentity } from '@qflow/chaos-core';
+import type { ProcessIdentity } from '@qflow/core';
 import { entryFile } from '../../host/entry-file.ts';
 import { spawnProcess } from '../../host/spawned-process.ts';
 import type { SwitchCounters, SwitchReply, SwitchRequest, SwitchSettings } from './messages.ts';

@@ -1,4 +1,4 @@
-import type { EnvironmentName } from '@qflow/chaos-core';
+import type { EnvironmentName } from '@qflow/core';
 
 /** Something to be tried in a throw-away user and network namespace, after those before it in the list. */
 export interface Attempt {

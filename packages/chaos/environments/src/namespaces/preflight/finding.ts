@@ -1,4 +1,4 @@
-import type { EnvironmentName } from '@qflow/chaos-core';
+import type { EnvironmentName } from '@qflow/core';
 
 /** Whether this machine can do one thing, as it has shown by doing it. */
 export interface Finding {

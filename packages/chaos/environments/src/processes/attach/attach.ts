@@ -11,7 +11,7 @@ import {
   slowed,
   startTimeoutMs,
   type Target,
-} from '@qflow/chaos-core';
+} from '@qflow/core';
 import { createRandom } from '@qflow/simulation';
 import { type Closing, createClosing } from '../../deployment/close-in-reverse.ts';
 import { processControl } from '../../deployment/process-control.ts';

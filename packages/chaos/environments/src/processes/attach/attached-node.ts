@@ -7,7 +7,7 @@ import {
   NodeDidNotStart,
   type Observation,
   type ProcessIdentity,
-} from '@qflow/chaos-core';
+} from '@qflow/core';
 import type { NodeProcess } from '../../deployment/node-process.ts';
 import { untilStarted } from '../../deployment/node-start.ts';
 import { processInstance } from '../../deployment/process-runtime/instance.ts';

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
-import type { StartCommand } from '@qflow/chaos-core';
+import type { StartCommand } from '@qflow/core';
 import { findProgram } from '../../host/find-program.ts';
 import type { ProcessContext } from '../../host/restart/process-context.ts';
 import type { Recipe } from '../../host/restart/recipe.ts';

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { accessSync, closeSync, constants, existsSync, realpathSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import type { AttachedCommand, ProcessIdentity, StartCommand } from '@qflow/chaos-core';
+import type { AttachedCommand, ProcessIdentity, StartCommand } from '@qflow/core';
 import { findProgram } from '../../host/find-program.ts';
 import { processTable } from '../../host/process-tables/of-this-machine.ts';
 import { contextOf, type ProcessContext } from '../../host/restart/process-context.ts';

@@ -1,4 +1,4 @@
-import type { AttachedCommand, ClusterNode, ProcessIdentity } from '@qflow/chaos-core';
+import type { AttachedCommand, ClusterNode, ProcessIdentity } from '@qflow/core';
 import { identityOf, isAnyStopped, stateOf } from '../../host/identity.ts';
 import { variableOf } from '../../host/marked-processes.ts';
 import { markVariable } from '../../host/marks.ts';

@@ -1,4 +1,4 @@
-import type { Capability, Target } from '@qflow/chaos-core';
+import type { Capability, Target } from '@qflow/core';
 import { nodeVariable } from './node-variable.ts';
 
 /** What can be undone to a process that says how it is started again. */

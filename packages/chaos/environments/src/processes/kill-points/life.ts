@@ -1,4 +1,4 @@
-import type { Capability, Fault, FaultData } from '@qflow/chaos-core';
+import type { Capability, Fault, FaultData } from '@qflow/core';
 import { faultCatalogue, faultFrom } from '@qflow/plugin';
 
 /** How a fault breaks its contract, where it does: it throws, hangs or lies once the harm is done. */

@@ -10,7 +10,7 @@ import {
   RunHealing,
   recordHistory,
   type Undo,
-} from '@qflow/chaos-core';
+} from '@qflow/core';
 import { faultFrom } from '@qflow/plugin';
 import { deploy } from '../../deployment/deploy.ts';
 import { findLeftovers, recover } from '../../host/recovery.ts';

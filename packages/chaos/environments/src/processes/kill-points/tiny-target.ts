@@ -1,6 +1,6 @@
 import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { LogRecord, MessageProbes, MessageRule, PreparedTarget, Target } from '@qflow/chaos-core';
+import type { LogRecord, MessageProbes, MessageRule, PreparedTarget, Target } from '@qflow/core';
 import { qflowExtension } from '@qflow/plugin';
 import { readHarmFile } from '../../host/harm-file.ts';
 import { stateOfLetter } from '../../host/identity.ts';

@@ -1,4 +1,4 @@
-import type { DirectedLink } from '@qflow/chaos-core';
+import type { DirectedLink } from '@qflow/core';
 import type { Direction } from './direction.ts';
 import type { Link } from './link.ts';
 import { ActiveRule, type RuleRequest } from './rule.ts';

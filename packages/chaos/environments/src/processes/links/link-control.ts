@@ -6,7 +6,7 @@ import {
   type LinkControl,
   linkRuleSchema,
   RuleRefused,
-} from '@qflow/chaos-core';
+} from '@qflow/core';
 import type { Links } from './links.ts';
 import { linkProber } from './probe.ts';
 import type { ProxyRule } from './rule.ts';

@@ -1,4 +1,4 @@
-import { CLIENTS, type DirectedLink, type ProcessIdentity } from '@qflow/chaos-core';
+import { CLIENTS, type DirectedLink, type ProcessIdentity } from '@qflow/core';
 import { sparingOptions } from '../../host/compile-sparingly.ts';
 import { entryFile } from '../../host/entry-file.ts';
 import { spawnProcess } from '../../host/spawned-process.ts';

@@ -1,4 +1,4 @@
-import type { CLIENTS } from '@qflow/chaos-core';
+import type { CLIENTS } from '@qflow/core';
 import { activeRules } from './active-rules.ts';
 import { type Link, openLink } from './link.ts';
 import type { LinksReply, LinksRequest } from './messages.ts';

@@ -1,4 +1,4 @@
-import type { DirectedLink } from '@qflow/chaos-core';
+import type { DirectedLink } from '@qflow/core';
 import type { RuleCounter } from './active-rules.ts';
 import type { Address, LinkEnds, LinkTraffic } from './link.ts';
 import type { RuleRequest } from './rule.ts';

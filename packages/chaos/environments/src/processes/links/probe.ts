@@ -1,5 +1,5 @@
 import { Worker } from 'node:worker_threads';
-import type { DirectedLink, LinkProbe, ProbeRequest } from '@qflow/chaos-core';
+import type { DirectedLink, LinkProbe, ProbeRequest } from '@qflow/core';
 import { entryFile } from '../../host/entry-file.ts';
 import type { Links } from './links.ts';
 import type { ProbedWay, ProbeOrder, ProbeReply, WayMeasured } from './probe-messages.ts';

@@ -1,4 +1,4 @@
-import type { ArmedStop } from '@qflow/chaos-core';
+import type { ArmedStop } from '@qflow/core';
 import type { HostPorts } from '@qflow/engine-host';
 import type { Json, Trace } from '@qflow/ports';
 import type { Gate } from './gate.ts';

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Capability, HarmFile } from '@qflow/chaos-core';
+import type { Capability, HarmFile } from '@qflow/core';
 import type { Json } from '@qflow/ports';
 
 /** Beside the data of a node: what it reads to harm itself, and where it writes of its syncs meanwhile. */

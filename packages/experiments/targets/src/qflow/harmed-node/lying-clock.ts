@@ -1,4 +1,4 @@
-import type { ClockSkew } from '@qflow/chaos-core';
+import type { ClockSkew } from '@qflow/core';
 import type { Clock } from '@qflow/ports';
 
 /** The clock of a node, which may be made wrong. Measured time never goes back, whatever is done to it. */

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type Cluster, type Environment, RunHealing, recordHistory } from '@qflow/chaos-core';
+import { type Cluster, type Environment, RunHealing, recordHistory } from '@qflow/core';
 import { qflow } from '../qflow.ts';
 
 interface ClusterToHarm {

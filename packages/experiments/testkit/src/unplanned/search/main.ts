@@ -1,4 +1,4 @@
-import { type Candidate, settingsSchema, worldsOfCorpus } from '@qflow/chaos-core';
+import { type Candidate, settingsSchema, worldsOfCorpus } from '@qflow/core';
 import { createRandom } from '@qflow/environments';
 import { draw, Search } from '@qflow/plugin';
 import { anythingAtOnce } from '@qflow/suites';

@@ -1,5 +1,5 @@
-import { partitionsOf } from '@qflow/chaos-core';
 import { type Checker, fail, inconclusive, operations, pass } from '@qflow/checkers';
+import { partitionsOf } from '@qflow/core';
 
 /** What the ledger is asked for. */
 const ledger: ReadonlySet<string> = new Set(['read', 'write', 'cas']);

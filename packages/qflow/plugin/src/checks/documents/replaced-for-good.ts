@@ -1,4 +1,3 @@
-import { partitionsOf } from '@qflow/chaos-core';
 import {
   type Checker,
   FINAL_READS,
@@ -10,6 +9,7 @@ import {
   operations,
   pass,
 } from '@qflow/checkers';
+import { partitionsOf } from '@qflow/core';
 import { mayBeGone } from '../emptied-disks.ts';
 
 /**

@@ -1,5 +1,5 @@
-import { partitionsOf } from '@qflow/chaos-core';
 import { type Checker, fail, inconclusive, operations, pass } from '@qflow/checkers';
+import { partitionsOf } from '@qflow/core';
 
 export interface ServesDocumentsApartOptions {
   /** Entries that each side has to acknowledge in a partition. */

@@ -1,5 +1,5 @@
-import { MISMATCH } from '@qflow/chaos-core';
 import { type Checker, fail, inconclusive, operations, pass } from '@qflow/checkers';
+import { MISMATCH } from '@qflow/core';
 
 /**
  * Reads operations `guarded-write`, refused as a mismatch where another took the lock before its holder wrote: without

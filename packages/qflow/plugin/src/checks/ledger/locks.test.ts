@@ -1,5 +1,5 @@
-import { MISMATCH } from '@qflow/chaos-core';
 import { type Json, linearizable } from '@qflow/checkers';
+import { MISMATCH } from '@qflow/core';
 import { type At, end, historyAt, invoke } from '@qflow/testkit';
 import { expect, test } from 'vitest';
 import { guardedRegister } from './guarded-register.ts';

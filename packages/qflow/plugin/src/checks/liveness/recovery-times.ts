@@ -1,4 +1,3 @@
-import { detections, meanTimeOf, quantileOf } from '@qflow/chaos-core';
 import {
   type Checker,
   type DeedEvent,
@@ -15,6 +14,7 @@ import {
   operations,
   pass,
 } from '@qflow/checkers';
+import { detections, meanTimeOf, quantileOf } from '@qflow/core';
 import { goesOn, isAtStep } from '../flows/stopped-executors.ts';
 
 /**

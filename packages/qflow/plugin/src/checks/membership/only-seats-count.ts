@@ -1,5 +1,5 @@
-import { deedWindows } from '@qflow/chaos-core';
 import { type Checker, fail, inconclusive, isDeed, isNodeEvent, pass } from '@qflow/checkers';
+import { deedWindows } from '@qflow/core';
 import { field } from '../field.ts';
 
 /**

@@ -1,5 +1,5 @@
-import { deedWindows } from '@qflow/chaos-core';
 import { type Checker, type Evidence, fail, inconclusive, isNodeEvent, pass } from '@qflow/checkers';
+import { deedWindows } from '@qflow/core';
 
 /** From this share of what it may hold on, a node has to know that it runs short. */
 const shortFrom = 0.7;

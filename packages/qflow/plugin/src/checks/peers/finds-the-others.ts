@@ -1,5 +1,5 @@
-import { partitionsOf } from '@qflow/chaos-core';
 import { type Checker, type Evidence, fail, inconclusive, isDeed, pass } from '@qflow/checkers';
+import { partitionsOf } from '@qflow/core';
 import { linkedPeers } from './linked-peers.ts';
 
 export interface FindsTheOthersOptions {

@@ -1,5 +1,5 @@
-import { partitionsOf } from '@qflow/chaos-core';
 import { type Checker, type Evidence, fail, inconclusive, isNodeEvent, pass } from '@qflow/checkers';
+import { partitionsOf } from '@qflow/core';
 
 /**
  * Until it does, its health is `degraded`. Reads node events `started` and `quorum-reached`, and the deeds that prove and heal a

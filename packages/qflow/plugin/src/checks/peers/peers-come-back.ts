@@ -1,5 +1,5 @@
-import { deedWindows } from '@qflow/chaos-core';
 import { type Checker, type Evidence, fail, inconclusive, isDeed, pass } from '@qflow/checkers';
+import { deedWindows } from '@qflow/core';
 import { linkedPeers } from './linked-peers.ts';
 
 export interface PeersComeBackOptions {

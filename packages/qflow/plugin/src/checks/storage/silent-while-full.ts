@@ -1,4 +1,3 @@
-import { type DeedWindow, deedWindows, injectedNs, isWithin } from '@qflow/chaos-core';
 import {
   type Checker,
   type DeedEvent,
@@ -12,6 +11,7 @@ import {
   pass,
   type Verdict,
 } from '@qflow/checkers';
+import { type DeedWindow, deedWindows, injectedNs, isWithin } from '@qflow/core';
 import { field } from '../field.ts';
 
 /** What a node says only of what it has stored. */

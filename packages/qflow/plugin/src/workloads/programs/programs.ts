@@ -1,4 +1,4 @@
-import type { Workload } from '@qflow/chaos-core';
+import type { Workload } from '@qflow/core';
 import { drawProgram, programLog } from './draw-program.ts';
 
 const LAUNCHES = 0.4;
