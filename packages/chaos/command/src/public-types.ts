@@ -118,6 +118,7 @@ export type {
   SearchRequest,
   SeriesBucket,
   SeriesPart,
+  Service,
   SetOptions,
   SettingSources,
   Shrunk,
