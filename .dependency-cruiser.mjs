@@ -98,7 +98,7 @@ const commands = '^packages/chaos/checkers/src/command/';
 /** Folders of the framework's core, the lowest floor first. */
 const floors = [
   ['cluster', 'settings'],
-  ['faults', 'history', 'marks', 'workloads'],
+  ['faults', 'history', 'workloads'],
   ['experiment'],
   ['result'],
   ['metrics', 'safety'],

@@ -125,7 +125,7 @@ const breaches: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'chaos/core/src/cluster/up.ts': "export * from '../faults/lower.ts';",
     'chaos/core/src/faults/lower.ts': '',
   },
-  'floor-of-faults-history-marks-workloads': {
+  'floor-of-faults-history-workloads': {
     'chaos/core/src/faults/beside.ts': "export * from '../workloads/beside.ts';",
     'chaos/core/src/workloads/beside.ts': '',
   },
@@ -141,6 +141,7 @@ const breaches: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'chaos/core/src/safety/up.ts': "export * from '../run/higher.ts';",
     'chaos/core/src/run/higher.ts': '',
   },
+  'floor-of-plugin': { 'chaos/core/src/plugin/up.ts': "export * from '../run/higher.ts';" },
   'floor-of-exploration-run': {
     'chaos/core/src/run/beside.ts': "export * from '../exploration/beside.ts';",
     'chaos/core/src/exploration/beside.ts': '',
