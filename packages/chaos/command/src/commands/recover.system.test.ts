@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { appendFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { Registry } from '@qflow/core';
 import { simulation } from '@qflow/environments';
 import { qflow } from '@qflow/targets';
 import { afterEach, beforeEach, expect, test } from 'vitest';
@@ -35,10 +36,14 @@ async function ran(...words: readonly string[]) {
       onSignal: () => () => undefined,
     },
     async () => ({
-      experiments: [],
       quickSet: [],
-      environments: { processes: () => ({ ...simulation(), name: 'processes' }), simulation },
-      targets: { qflow },
+      registry: new Registry([
+        {
+          name: 'test',
+          environments: { processes: () => ({ ...simulation(), name: 'processes' }), simulation },
+          targets: { qflow },
+        },
+      ]),
     }),
   );
   return { exitCode, ...said };
