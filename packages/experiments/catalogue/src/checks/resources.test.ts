@@ -1,4 +1,4 @@
-import { type At, end, historyAt, invoke, phase, said } from '@qflow/testkit';
+import { type At, deed, end, historyAt, invoke, phase, said } from '@qflow/testkit';
 import { describe, expect, test } from 'vitest';
 import { availableFor } from './available-for.ts';
 import { noLeak } from './no-leak.ts';
@@ -80,4 +80,21 @@ describe('available', () => {
   test('is inconclusive when nothing was asked', () => {
     expect(verdictOf().verdict).toBe('inconclusive');
   });
+});
+
+test('a promised failover excuses one outage for each fault, and no longer one', () => {
+  /** One write a second: `+` is acknowledged. */
+  const verdictOf = (writes: string, failoverMs?: number) => {
+    const events = [...writes].flatMap((sign, second): At[] => [
+      [1_000 * second, invoke(second, { f: 'write' })],
+      [1_000 * second, end(second, sign === '+' ? 'ok' : 'fail', { f: 'write' })],
+    ]);
+    const history = historyAt([0, phase('harm')], [0, deed('crash', 'proved', { nodes: ['n1'] })], ...events);
+    return availableFor({ share: 0.9, phase: 'harm' }).relaxedTo!({ failoverMs, loadShare: 1 }).check(history).verdict;
+  };
+
+  expect(verdictOf('++---++')).toBe('fail');
+  expect(verdictOf('++---++', 5_000)).toBe('pass');
+  expect(verdictOf('++---++', 3_000)).toBe('fail');
+  expect(verdictOf('++---++--+', 5_000)).toBe('fail');
 });
