@@ -25,9 +25,12 @@ export function storyOf(detail: ExperimentResult): Story {
   // Some checks say it themselves.
   const isTold = first?.atMs == null || first.sentence.includes(' after the start');
   const when = isTold ? '' : ` (${sinceHarm(first.atMs, detail.faults)})`;
+  const seen = first === undefined ? readable(detail.reason) : `${first.sentence}${when}`;
+  // A breach is retold from its evidence, which would drop the key that changes a default.
+  const [hint = ''] = / \([^()]*promises\.[^()]*\)$/.exec(first?.check?.reason ?? '') ?? [];
   return {
     done: sentence(done.join(', ')),
-    seen: sentence(first === undefined ? readable(detail.reason) : `${first.sentence}${when}`),
+    seen: sentence(seen.includes(hint) ? seen : `${seen}${hint}`),
     after: sentence(afterwards(detail).join('; ')),
     breaches,
   };
