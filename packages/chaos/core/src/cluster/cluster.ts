@@ -4,6 +4,7 @@ import type { Client, PlannedOperation } from './client.ts';
 import type { CommandControl } from './commands.ts';
 import type { DiskControl, HarmControl, LinkControl, ProcessControl } from './controls.ts';
 import type { ClusterNode } from './node.ts';
+import type { ReleasedObservationFields } from './released-fields.ts';
 import type { ResidueFinding } from './residue.ts';
 import type { Service } from './services.ts';
 import type { Lifted, Undo } from './undo.ts';
@@ -11,7 +12,7 @@ import type { Lifted, Undo } from './undo.ts';
 export type { ClusterNode } from './node.ts';
 
 /** What a node says of itself when asked, or that it did not answer. Fields that the target does not know are absent. */
-export interface Observation {
+export interface Observation extends ReleasedObservationFields {
   readonly node: ClusterNode;
   readonly answered: boolean;
   /** Why it counts as not answering: the status or the error of the request. */

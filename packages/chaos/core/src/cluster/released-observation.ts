@@ -1,8 +1,10 @@
 import type { Observation } from './cluster.ts';
 
 /** The digests of an observation. Targets written for earlier releases give two of them as fields. */
-export function digestsOf(observation: Pick<Observation, 'digests'>): Readonly<Record<string, string>> {
-  const { documents, delivered } = observation as { readonly documents?: string; readonly delivered?: string };
+export function digestsOf(
+  observation: Pick<Observation, 'digests' | 'documents' | 'delivered'>,
+): Readonly<Record<string, string>> {
+  const { documents, delivered } = observation;
   return {
     ...(documents === undefined ? {} : { documents }),
     ...(delivered === undefined ? {} : { events: delivered }),

@@ -5,6 +5,7 @@ import type { Cluster, ClusterNode, Observation, RunClock } from './cluster.ts';
 import type { Extension } from './extension.ts';
 import type { Capability } from './harms/table.ts';
 import type { Terms } from './promises.ts';
+import type { ReleasedCommandFields } from './released-fields.ts';
 import type { Service } from './services.ts';
 
 /** A system under test. */
@@ -171,7 +172,7 @@ export interface ClientRequest {
   endpoints(): readonly (string | null)[];
 }
 
-export interface CommandSpecification {
+export interface CommandSpecification extends ReleasedCommandFields {
   readonly executable: string;
   readonly arguments: readonly string[];
   readonly environment: Readonly<Record<string, string>>;

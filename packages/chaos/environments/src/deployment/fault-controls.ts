@@ -2,6 +2,7 @@ import { type Cluster, type ClusterNode, connectionsHeld, type Machine } from '@
 import { harmOf } from '../harm.ts';
 import { hostClock } from '../host/clock.ts';
 import { identityText, stateOf } from '../host/identity.ts';
+import { releasedMembers, withReleasedFolder } from '../released-extension.ts';
 import { slowing } from '../turns.ts';
 import type { DeployedNodes } from './deployed-nodes.ts';
 import { diskControl } from './disk-control.ts';
@@ -19,7 +20,7 @@ export function faultControls(
 ) {
   const nodeOf = (node: ClusterNode): NodeProcess => nodes[node.index]!;
   const processes = processControl(nodeOf, history);
-  const disks = diskControl(nodeOf, directory, history);
+  const disks = withReleasedFolder(diskControl(nodeOf, directory, history), (node) => nodeOf(node).specification);
   const links = messageLinks({ links: network.links, nodes, told, asked: prepared.messages, history });
 
   const turns = slowing((node) => nodeOf(node).instance().turns());
@@ -48,7 +49,7 @@ export function faultControls(
   });
   return {
     processes,
-    disks,
+    ...releasedMembers(extended.controls, disks),
     links,
     harms,
     controls: extended.controls,

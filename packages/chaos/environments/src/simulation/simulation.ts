@@ -12,6 +12,7 @@ import { createWorld, idealVoters, type WorldSettings } from '@qflow/simulation'
 import { extensionSlot } from '../extension-slot.ts';
 import { harmOf } from '../harm.ts';
 import { untilReady } from '../host/ready.ts';
+import { releasedMembers, withReleasedFolder } from '../released-extension.ts';
 import { slowing } from '../turns.ts';
 import { clientLinks } from './client-links.ts';
 import { imposeConditions, imposeDiskErrors, worldOf } from './conditions.ts';
@@ -109,7 +110,7 @@ async function deploy(request: DeployRequest, options: SimulationOptions): Promi
     }
   });
 
-  const disks = diskControl(nodeOf, world, log, history);
+  const disks = withReleasedFolder(diskControl(nodeOf, world, log, history), (): object => prepared);
   const links = linkControl({
     world,
     clients: toClients,
@@ -158,7 +159,7 @@ async function deploy(request: DeployRequest, options: SimulationOptions): Promi
     clock,
     random: world.random,
     processes,
-    disks,
+    ...releasedMembers(extended.controls, disks),
     harms: harmed,
     links,
     controls: extended.controls,

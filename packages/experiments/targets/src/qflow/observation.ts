@@ -20,6 +20,11 @@ export function observationOf(
   node: ClusterNode,
   { leader, finalized, connected, condition, documents, broadcast, blocks, executionsUnderWay, clock }: NodeHealth,
 ): Observation {
+  // Two nodes that do not know yet are not the same.
+  const digests = {
+    ...(documents === undefined ? {} : { documents: documents ?? `not settled at ${node.name}` }),
+    ...(broadcast === undefined ? {} : { events: broadcast ?? `not settled at ${node.name}` }),
+  };
   return {
     node,
     answered: true,
@@ -29,10 +34,9 @@ export function observationOf(
     condition,
     ...(clock === undefined ? {} : { clock }),
     ...(executionsUnderWay === undefined ? {} : { underWay: executionsUnderWay + (blocks?.missing ?? 0) }),
-    // Two nodes that do not know yet are not the same.
-    digests: {
-      ...(documents === undefined ? {} : { documents: documents ?? `not settled at ${node.name}` }),
-      ...(broadcast === undefined ? {} : { events: broadcast ?? `not settled at ${node.name}` }),
-    },
+    digests,
+    // Programs written for earlier releases read these two.
+    ...(digests.documents === undefined ? {} : { documents: digests.documents }),
+    ...(digests.events === undefined ? {} : { delivered: digests.events }),
   };
 }
