@@ -66,7 +66,7 @@ function commandsIn(page: string): string[] {
   return [...blocks, ...inline].flatMap((line) => line.replace(/ +#.*$/, '').split(' && '));
 }
 
-const commands = [...new Set(pages.flatMap(commandsIn))].map((command) => command.replace(/^npx /, '')).sort();
+const commands = [...new Set(pages.flatMap(commandsIn).map((command) => command.replace(/^npx /, '')))].sort();
 
 const scriptsOf = (folder: string): Readonly<Record<string, string>> =>
   JSON.parse(readFileSync(join(root, folder, 'package.json'), 'utf8')).scripts;
