@@ -105,7 +105,7 @@ test('after a healing, clients read each register before they write it again', a
 test.for([
   { flaws: {}, verdict: 'pass', reason: 'hold under 1 proved fault' },
   { flaws: { neverStartsAgain: 'n3' }, verdict: 'fail', reason: 'starts-again: n3 cannot read its log' },
-  { flaws: { neverStartsAgain: 'n3', starvedMs: 9_000 }, verdict: 'inconclusive', reason: 'n3 cannot read its log' },
+  { flaws: { neverStartsAgain: 'n3', starvedMs: 9_000 }, verdict: 'fail', reason: 'n3 cannot read its log' },
 ])('where all nodes restart before their own reads, $flaws gives $verdict', async ({ flaws, verdict, reason }) => {
   const { workload } = definition;
 
