@@ -67,6 +67,8 @@ ${Object.entries(placeholders)
   # leader: GET /leader     # answers with the name or address of the leading node, which the tool then hits on purpose
   # ready: GET /health      # answers with less than 400 once a node is ready
   # tolerates: 1            # how many nodes the system survives losing; without it, fewer than half
+  # promises: { consistency: eventual, failover: 15s, within: 30s }     # the bounds that your system is held to
+  # startsWithin: 90s       # for a node that needs more than 20 s to start
   # upgrade: node server-next.mjs --port {port} --peers {peers} --data {data}     # the tool changes the nodes to it one by one, and back
 
 # Suites (nodes, network) or single experiments; without them, all that fit. qflow-chaos list shows them.

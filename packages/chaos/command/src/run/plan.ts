@@ -103,9 +103,10 @@ function entryOf({ starts, fault, lastsMs, repeats }: TimelineEntry, stretch: nu
   return `${moment}: ${describeFault(fault)}, ${end}${again}`;
 }
 
-function holdOf({ awaitsFailover }: TimelineEntry, promises: RunRequest['target']['promises']): string {
+function holdOf({ awaitsFailover, fault }: TimelineEntry, promises: RunRequest['target']['promises']): string {
   if (awaitsFailover !== true || promises === undefined) return '';
-  return `; the timeline waits up to ${seconds(failoverWaitMs(promises))} for a failover`;
+  const rounds = fault.nodes === 'leader' ? ', and runs once for each node if none names a leader' : '';
+  return `; the timeline waits up to ${seconds(failoverWaitMs(promises))} for a failover${rounds}`;
 }
 
 /** What the user demands of every run, and who is told. */

@@ -112,6 +112,7 @@ export async function deploy(request: ExperimentRequest, history: RecordedHistor
       ...(experiment.configuration?.isOutage === true ? { bounds: { roomWithinMs: 0 } } : {}),
       cluster,
       hasLeaders: () => stage.hasLeaders,
+      presumedLeader: () => stage.presumedLeader,
       healing,
       history,
       radius: { experiment, ceiling: settings.blastRadius },

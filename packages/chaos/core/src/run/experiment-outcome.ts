@@ -153,9 +153,10 @@ export const identity = ({ experiment, seed }: Pick<ExperimentRequest, 'experime
 });
 
 /** What the target gave no evidence of, could not suffer, or did not tell: absent where it was all there. */
-function leftOutOf({ experiment, hasLeaders }: Stage): Pick<ExperimentResult, 'leftOut'> {
+function leftOutOf({ experiment, hasLeaders, cluster }: Stage): Pick<ExperimentResult, 'leftOut'> {
   const { leftOut = [], timeline } = experiment;
-  const isLeaderless = !hasLeaders && timeline.some(({ fault }) => asksForLeader(fault.nodes));
+  const isLeaderless =
+    !hasLeaders && cluster.nodes.length > 1 && timeline.some(({ fault }) => asksForLeader(fault.nodes));
   const all = [...leftOut, ...(isLeaderless ? [leaderless] : [])];
   return all.length === 0 ? {} : { leftOut: all };
 }

@@ -1,14 +1,17 @@
 import { conditionsOf } from '../safety/conditions.ts';
 import { monitor } from '../safety/monitor.ts';
 import { paceOf } from './failover.ts';
-import { runRounds } from './rounds.ts';
+import { runRounds, triesEachAsLeader } from './rounds.ts';
 import type { Stage } from './stage.ts';
 import { tellLinks } from './tell-links.ts';
 
 /** The harm window: workload, timeline and monitor side by side. Ends early when the run is cut short. */
 export async function harm(stage: Stage): Promise<void> {
   const { cluster, schedule, experiment, settings, rules, probes, injector, cut } = stage;
-  const harmMs = settings.duration ?? schedule.harmMs;
+  const harmMs = Math.max(
+    settings.duration ?? 0,
+    schedule.harmMs * (triesEachAsLeader(stage) ? cluster.nodes.length : 1),
+  );
   stage.enter('harm', harmMs);
   const watching = new AbortController();
   const watched = monitor(

@@ -68,8 +68,9 @@ export async function recovery(stage: Stage): Promise<void> {
         stage.recovery = { isRecovered: false, missing, withinMs, reachedAfterMs, isRefusal: true };
       }
     } else {
-      confirmingMs = tookMs() - steady.afterMs;
-      reachedAfterMs.served = steady.afterMs;
+      // Steady service is timed by when requests were sent, and cannot have begun before the first response.
+      reachedAfterMs.served = Math.max(steady.afterMs, (stage.load!.tally.firstServedAtMs ?? startMs) - startMs);
+      confirmingMs = tookMs() - reachedAfterMs.served;
     }
   }
   await reach('answering', async () => answering(await observed()));

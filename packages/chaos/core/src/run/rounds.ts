@@ -1,7 +1,17 @@
+import { asksForLeader } from '../cluster/selection.ts';
 import { scheduleOf } from '../experiment/schedule.ts';
 import type { Pace } from './pace.ts';
 import { recoversBetweenRounds } from './recovery.ts';
 import type { Stage } from './stage.ts';
+
+/** Where no node names a leader, a guess may test no failover at all. The timeline then runs once for each node. */
+export const triesEachAsLeader = ({ hasLeaders, cluster, experiment, schedule }: Stage): boolean =>
+  !hasLeaders &&
+  cluster.nodes.length > 1 &&
+  !schedule.isControlRun &&
+  experiment.injectsOnce !== true &&
+  experiment.terms?.promises !== undefined &&
+  experiment.timeline.some(({ awaitsFailover, fault }) => awaitsFailover === true && asksForLeader(fault.nodes));
 
 /**
  * Repeats the timeline for as long as another round fits, and at least twice. Each round draws its own victims and
@@ -13,8 +23,11 @@ export async function runRounds(stage: Stage, forMs: number, pace: Pace | undefi
   const { signal } = stage.cut;
   const random = cluster.random.stream('rounds');
   const endNs = clock.nowNs() + forMs * 1e6;
+  const triesEach = triesEachAsLeader(stage);
+  const leastRounds = triesEach ? cluster.nodes.length : 2;
   try {
-    for (let round = 1; round <= 2 || clock.nowNs() + stage.schedule.harmMs * 1e6 <= endNs; round++) {
+    for (let round = 1; round <= leastRounds || clock.nowNs() + stage.schedule.harmMs * 1e6 <= endNs; round++) {
+      if (triesEach) stage.presumedLeader = (round - 1) % cluster.nodes.length;
       const schedule = round === 1 ? stage.schedule : scheduleOf(experiment, settings, random);
       await Promise.all([
         injector.run(schedule, signal, pace),

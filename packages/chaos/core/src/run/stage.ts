@@ -57,6 +57,8 @@ export interface Stage {
   load: Load | null;
   /** Whether any node said who leads when all was well. */
   hasLeaders: boolean;
+  /** Index of the node that stands in for an unknown leader in this round. */
+  presumedLeader?: number;
   /** Share of due operations that were served before any harm. */
   baselineShare: number | null;
   /** Nodes at which recovery probes reads, since the workload has none. */

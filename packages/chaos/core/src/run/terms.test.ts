@@ -19,6 +19,8 @@ interface Moment extends PlannedOperation {
   /** Time for which a node has been down; 0 while all run. */
   readonly downMs: number;
   readonly wasRestarted: boolean;
+  /** Names of the nodes that are down. */
+  readonly down: readonly string[];
   /** Every acknowledged write, oldest first. */
   readonly log: { readonly key: string | undefined; readonly value: Json; readonly atMs: number }[];
 }
@@ -41,7 +43,8 @@ function storeWith(habit: Habit): Environment {
     const nowMs = fake.clock.nowNs() / 1e6;
     if (nodes.every(({ state }) => state === 'running')) wholeAtMs = nowMs;
     const wasRestarted = nodes.some(({ incarnation }) => incarnation > 1);
-    const moment = { ...operation, node, nowMs, downMs: nowMs - wholeAtMs, wasRestarted, log };
+    const down = nodes.flatMap(({ state }, index) => (state === 'running' ? [] : [`n${index + 1}`]));
+    const moment = { ...operation, node, down, nowMs, downMs: nowMs - wholeAtMs, wasRestarted, log };
     const outcome = habit(moment) || (operation.f === 'read' && readAsOf(moment, nowMs));
     if (outcome) return outcome;
     log.push({ key: operation.key, value: operation.value, atMs: nowMs });
@@ -56,9 +59,14 @@ function storeWith(habit: Habit): Environment {
   };
 }
 
-async function run(habit: Habit, terms: Terms = {}, changes: Partial<ExperimentDefinition> = {}, settings = {}) {
+async function run(
+  habit: Habit | Environment,
+  terms: Terms = {},
+  changes: Partial<ExperimentDefinition> = {},
+  settings = {},
+) {
   const runner = new ChaosTestRunner({
-    environment: storeWith(habit),
+    environment: typeof habit === 'function' ? storeWith(habit) : habit,
     target: { ...fakeTarget, workloads: ['register', 'set'], promises: {}, ...terms },
     settings: settingsSchema.parse(settings),
     seed: 7,
@@ -88,6 +96,32 @@ const sound: Habit = () => undefined;
 const passed = { verdict: 'pass' };
 const failed = (words: string) => ({ verdict: 'fail', reason: expect.stringContaining(words) });
 const untimed = { checks: [completedOperations({ atLeast: 1 })] };
+
+describe('a store that names no leader', () => {
+  function withoutLeader(habit: Habit): Environment {
+    const store = storeWith(habit);
+    return {
+      ...store,
+      async deploy(request) {
+        const cluster = await store.deploy(request);
+        return { ...cluster, observe: async (ms) => (await cluster.observe(ms)).map(({ leader: _, ...rest }) => rest) };
+      },
+    };
+  }
+  const terms = { promises: { failoverMs: 2_000 } };
+
+  test.each(['n1', 'n2', 'n3', 'n4'])('fails where no node takes over from %s', async (leader) => {
+    const store = withoutLeader(({ down }) => down.includes(leader) && refused);
+
+    expect(await run(store, terms, untimed)).toMatchObject(failed(`of the crash of ${leader}`));
+  });
+
+  test('passes once it has survived the crash of each node', async () => {
+    const faults = ['n1', 'n2', 'n3', 'n4'].map((name) => ({ nodes: [name] }));
+
+    expect(await run(withoutLeader(sound), terms)).toMatchObject({ ...passed, faults });
+  });
+});
 
 describe('recovery', () => {
   const flaps =

@@ -16,6 +16,7 @@ export interface VictimsOptions {
   readonly cluster: Cluster;
   /** Whether nodes say who leads. Absent: they do. */
   hasLeaders?(): boolean;
+  presumedLeader?(): number | undefined;
   readonly radius: Omit<Radius, 'nodes' | 'tolerance'>;
   readonly random: Random;
   /** Names of nodes that nothing may harm. */
@@ -56,6 +57,11 @@ export class Victims {
     this.#options = options;
     this.#bounds = bounds;
     this.#returning = new Returning(options.cluster);
+  }
+
+  #leadersTurn(): { next: number } {
+    const next = this.#options.presumedLeader?.();
+    return next === undefined ? this.#turn : { next };
   }
 
   /** Victims that the gate lets through, once there is room: a fault due while another is healed waits for that. */
@@ -119,7 +125,7 @@ export class Victims {
       random,
       withinMs: this.#bounds.selectWithinMs,
       signal,
-      ...(this.#options.hasLeaders?.() === false ? { turn: this.#turn } : {}),
+      ...(this.#options.hasLeaders?.() === false ? { turn: this.#leadersTurn() } : {}),
     });
 
     const cuts = fault.cuts?.(cluster, victims);

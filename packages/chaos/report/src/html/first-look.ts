@@ -71,7 +71,9 @@ function badly(result: ChaosTestResults, broken: ExperimentResult): Markup {
   const kinds = [...new Set(points.map(({ category }) => consequences[category]))];
   const availability = headlineOf(broken, 'availability');
   const served =
-    availability?.value == null ? '' : ` ${measured(availability)} of what was asked under harm was served.`;
+    availability?.value == null
+      ? ''
+      : ` ${measured(availability)} of the requests during faults and recovery were served.`;
   const affected = affectedBy(storyOf(broken).breaches);
   const parts =
     affected.length === 0 ? '' : ` Affected: ${listed(affected.slice(0, 6))}${affected.length > 6 ? ' and more' : ''}.`;
