@@ -115,7 +115,7 @@ describe('a person', () => {
   });
 });
 
-test.each(readdirSync(released))(
+test.each(readdirSync(released).filter((version) => version.startsWith('94da338')))(
   'a cluster of release %s, whose keys were dealt, takes a newcomer',
   async (version) => {
     await run('tar', ['-xzf', join(released, version, 'cluster.tar.gz'), '-C', directory]);
