@@ -113,7 +113,7 @@ function checkTimeline(complete: Experiment): void {
 
 /** A shape that these nodes cannot have is refused here, not once everything has been started. */
 function checkLinks(complete: Experiment, { fault }: TimelineEntry, place: number): void {
-  if (dependsOnTarget(fault.nodes)) return;
+  if (fault.cuts === undefined || dependsOnTarget(fault.nodes)) return;
   const nodes = clusterNodesOf({}, complete.cluster.nodes);
   const tolerance = Math.floor((nodes.length - 1) / 3);
   try {
