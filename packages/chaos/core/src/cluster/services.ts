@@ -8,6 +8,14 @@ export interface Service {
   readonly nodes: readonly string[];
   /** How many of them may be faulty at once. */
   readonly tolerance: number;
+  /** Clients send requests to a `server` alone. Other services call a `dependency`; nothing calls a `worker`. Default: `server`. */
+  readonly role?: 'server' | 'dependency' | 'worker';
+  /** The names of the services that it may call. */
+  readonly calls?: readonly string[];
+  /** The protocol that its callers speak, where the description tells. */
+  readonly protocol?: 'http' | 'postgres' | 'redis';
+  /** It runs without the framework, so only its links can fail. */
+  readonly external?: true;
 }
 
 interface HasServices {

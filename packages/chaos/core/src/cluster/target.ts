@@ -23,6 +23,8 @@ export interface Target extends Terms {
   readonly size?: number;
   /** Its services, which name its nodes and fix their number. Absent: one service of the nodes n1, n2 and so on. */
   readonly services?: readonly Service[] | undefined;
+  /** The only environment that can run it, which `--env` then defaults to. */
+  readonly environment?: string;
   /** Its nodes run already, and the cluster is attached to: restored in the end, never ended. Absent: it is deployed. */
   readonly attached?: { readonly nodes: number; readonly processes?: readonly AttachedCommand[] };
   /** What may be done to its nodes, where that is less than the environment can do. */
