@@ -200,11 +200,11 @@ export default {
     {
       name: 'environments-are-strangers',
       severity: 'error',
-      comment: 'an environment knows no other; what several need on this machine lives in host and deployment',
+      comment: 'an environment knows no other; what several need lives in host, deployment and containers',
       from: { path: '^packages/chaos/environments/src/([^/]+)/', pathNot: '\\.test\\.ts$' },
       to: {
         path: '^packages/chaos/environments/src/[^/]+/',
-        pathNot: '^packages/chaos/environments/src/($1|host|deployment)/',
+        pathNot: '^packages/chaos/environments/src/($1|host|deployment|containers)/',
       },
     },
     {

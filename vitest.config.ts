@@ -4,10 +4,22 @@ import { SkipReporter } from './scripts/tests/skip-reporter.ts';
 /** The file name decides the tier: see "Tests" in CONTRIBUTING.md. */
 const named = (ending: string): string[] => [`packages/*/*/src/**/*${ending}`, `scripts/**/*${ending}`];
 
+/** These tests exist only where a variable names an engine or a cluster for them, as .ci/beds/test does. */
+const withoutBed = [
+  ...(process.env.QFLOW_TEST_DOCKER_HOST ? [] : named('.docker.*.test.ts')),
+  ...(process.env.QFLOW_TEST_KUBECONFIG ? [] : named('.kubernetes.*.test.ts')),
+];
+
 /** A real cluster misses its deadlines beside other work, so these tiers run last, one file at a time. */
 const alone = (name: string, groupOrder: number) => ({
   extends: true as const,
-  test: { name, include: named(`.${name}.test.ts`), maxWorkers: 1, sequence: { groupOrder } },
+  test: {
+    name,
+    include: named(`.${name}.test.ts`),
+    exclude: [...configDefaults.exclude, ...withoutBed],
+    maxWorkers: 1,
+    sequence: { groupOrder },
+  },
 });
 
 const report = process.env.TEST_REPORT;

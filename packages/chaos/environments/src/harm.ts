@@ -67,7 +67,7 @@ export function harmOf(parts: Parts): Harming {
   });
 }
 
-function linkMeans(links: LinkControl): MeansTable {
+export function linkMeans(links: LinkControl): MeansTable {
   /** Asked once for all kinds that are looked for in one turn. */
   let asked: ReturnType<LinkControl['rules']> | undefined;
   const rules = (): ReturnType<LinkControl['rules']> => {
