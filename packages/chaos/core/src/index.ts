@@ -1,6 +1,6 @@
 export type { Client, Outcome, PlannedOperation } from './cluster/client.ts';
 export { MISMATCH } from './cluster/client.ts';
-export type { Cluster, ClusterNode, Holdings, HostReading, Observation, RunClock } from './cluster/cluster.ts';
+export type { Cluster, ClusterNode, Holdings, HostReading, LogLine, Observation, RunClock } from './cluster/cluster.ts';
 export {
   type Command,
   type CommandHost,
@@ -64,7 +64,7 @@ export type { ResidueFinding } from './cluster/residue.ts';
 export { leaderOf, NoVictim, select } from './cluster/select.ts';
 export type { NodeSelection } from './cluster/selection.ts';
 export { describeSelection } from './cluster/selection.ts';
-export { clusterNodesOf, type Service } from './cluster/services.ts';
+export { clusterNodesOf, type Service, serversOf } from './cluster/services.ts';
 export { NodeDidNotStart, startTimeoutMs } from './cluster/starting.ts';
 export type {
   AttachedCommand,

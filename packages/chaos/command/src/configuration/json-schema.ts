@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { writtenSystemSchema } from '@qflow/own-systems';
+import { hostingKinds } from '@qflow/own-systems';
 import * as z from 'zod';
 import { configurationSchema } from './schema.ts';
 
@@ -9,7 +9,7 @@ export const schemaFileName = 'chaos.schema.json';
 /** The JSON Schema of a configuration file, in the draft that editors support best. */
 export function schemaText(): string {
   const whole = configurationSchema
-    .extend({ target: z.union([z.string(), writtenSystemSchema]).optional() })
+    .extend({ target: z.union([z.string(), ...hostingKinds.map(({ schema }) => schema)]).optional() })
     .meta({ title: 'Qflow Chaos configuration' });
   const schema = z.toJSONSchema(whole, { target: 'draft-7', io: 'input', unrepresentable: 'any' });
   return `${JSON.stringify(schema, null, 2)}\n`;

@@ -1,5 +1,5 @@
 import { Misuse } from '@qflow/core';
-import { writtenSystemSchema } from '@qflow/own-systems';
+import { hostingKindOf, hostingKinds } from '@qflow/own-systems';
 import type * as z from 'zod';
 import type { Io } from '../io.ts';
 import { suggestion } from '../nearest.ts';
@@ -21,7 +21,7 @@ export function readConfiguration(
   const said = withVariables(opened, variables, warn) as Configuration;
   const refused =
     wrongIn(configurationSchema, said, []) ??
-    (typeof said.target === 'object' ? wrongIn(writtenSystemSchema, said.target, ['target']) : undefined);
+    (typeof said.target === 'object' ? wrongIn(hostingKindOf(said.target).schema, said.target, ['target']) : undefined);
   // What was read, not what was parsed: parsing fills in defaults, which stand under the variables.
   if (refused === undefined) return said;
   const message = maskOf(credentialsIn(said)).ownText(refused.message);
@@ -59,11 +59,7 @@ interface Wrong {
 }
 
 /** What is wrong in the part of the file at `within`, which has to be as a schema says; undefined when nothing is. */
-function wrongIn(
-  schema: typeof configurationSchema | typeof writtenSystemSchema,
-  said: unknown,
-  within: Path,
-): Wrong | undefined {
+function wrongIn(schema: z.ZodType, said: unknown, within: Path): Wrong | undefined {
   const issues = schema.safeParse(said, { error: () => UNSAID }).error?.issues.flatMap(withinUnion) ?? [];
   // A name that is misspelt is missing as well: that it is there tells more.
   const issue = issues.find(({ code }) => code === 'unrecognized_keys') ?? issues[0];
@@ -73,7 +69,7 @@ function wrongIn(
   if (issue.code === 'unrecognized_keys') {
     const [key = ''] = issue.keys;
     const known = namesAt(schema, own, said);
-    if (path.length === 0 && Object.hasOwn(writtenSystemSchema.shape, key)) {
+    if (path.length === 0 && hostingKinds.some((kind) => Object.hasOwn(kind.schema.shape, key))) {
       return { path: [key], isKey: true, message: `unknown setting "${key}"; it belongs under "target"` };
     }
     const near = suggestion(key, known) || (known.length === 0 ? '' : `; known are ${known.join(', ')}`);

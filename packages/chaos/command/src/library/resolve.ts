@@ -28,14 +28,7 @@ export interface Resolved {
 /** Fills in every default. Starts nothing and writes nothing. @throws Misuse */
 export function resolved(options: ChaosOptions): Resolved {
   validate(options);
-  const {
-    target = defaultTarget,
-    environment = 'processes',
-    experiments = [],
-    catalogue,
-    names = [],
-    plugins = [],
-  } = options;
+  const { target = defaultTarget, environment, experiments = [], catalogue, names = [], plugins = [] } = options;
   const targetName = nameOf(isSystem(target) ? target.target : target);
   const builtIn = catalogues();
   const registry = overridden(
@@ -43,7 +36,7 @@ export function resolved(options: ChaosOptions): Resolved {
     pluginOf({
       name: CALLER,
       experiments: [...(catalogue ?? []), ...experiments.filter((one) => typeof one !== 'string')],
-      environments: typeof environment === 'string' ? {} : { [environment.name]: () => environment },
+      environments: typeof environment !== 'object' ? {} : { [environment.name]: () => environment },
     }),
   );
   const targets = typeof target === 'string' ? {} : { [targetName]: () => asRegistered(target) };
@@ -53,7 +46,7 @@ export function resolved(options: ChaosOptions): Resolved {
   const complete = {
     ...options,
     target: chosen.target,
-    environment: registry.environment(nameOf(environment)),
+    environment: registry.environment(nameOf(environment ?? chosen.target.environment ?? 'processes')),
     settings: settingsOf(options),
     catalogue: chosen.experiments,
     names: named.length > 0 ? named : (catalogue ?? []).map(nameOf),

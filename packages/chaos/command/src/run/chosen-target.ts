@@ -1,6 +1,6 @@
 import { dirname, resolve } from 'node:path';
 import { type Experiment, Misuse, type Registry, type Target } from '@qflow/core';
-import { experimentsOf, exportedSystem, type OwnSystem, writtenSystem, writtenSystemSchema } from '@qflow/own-systems';
+import { experimentsOf, exportedSystem, hostedSystem, hostingKindOf, type OwnSystem } from '@qflow/own-systems';
 import type { Catalogues, TargetModule } from '../catalogues.ts';
 import { openConfiguration } from '../configuration/document.ts';
 import type { Configuration } from '../configuration/schema.ts';
@@ -49,7 +49,7 @@ export async function chosenTarget(
     const { placeOf } = openConfiguration(config, workingDirectory);
     return `${placeOf(['target', ...path])}: ${['target', ...path].join('.')}`;
   };
-  if (typeof said !== 'string') return own(said.name, described(said, base, placed), byFile, catalogues);
+  if (typeof said !== 'string') return own(said.name, await described(said, base, placed), byFile, catalogues);
 
   if (targets.has(said)) return registeredTarget(said, catalogues);
   if (isModule(said)) {
@@ -74,14 +74,24 @@ export function registeredTarget(name: string, catalogues: Catalogues): ChosenTa
   return { target: made, name, experiments: registry.experiments.all, quickSet, replayFlags, own: null };
 }
 
-function described(said: object, base: string, placed: (...path: readonly string[]) => string): OwnSystem {
+async function described(
+  said: object,
+  base: string,
+  placed: (...path: readonly string[]) => string,
+): Promise<OwnSystem> {
+  const kind = hostingKindOf(said);
   try {
-    const system = writtenSystem(writtenSystemSchema.parse(said), base);
+    const description = kind.schema.parse(said);
+    const system = hostedSystem(description, await kind.host(description, base));
+    const startKey = 'start' in said ? 'start' : kind.key;
     const { program } = system;
-    return program === undefined ? system : { ...system, program: { ...program, saidIn: placed('start') } };
+    return program === undefined ? system : { ...system, program: { saidIn: placed(startKey), ...program } };
   } catch (thrown) {
     const { message } = thrown as Error;
-    throw new Misuse('--config', `${placed(message.startsWith('tls.') ? 'tls' : 'nodes')}: ${message}`);
+    const [, key = '', problem] = /^([\w.-]+): (.*)$/s.exec(message) ?? [];
+    const path = key.split('.');
+    if (Object.hasOwn(said, path[0]!)) throw new Misuse('--config', `${placed(...path)}: ${problem}`);
+    throw new Misuse('--config', `${placed(message.startsWith('tls.') ? 'tls' : kind.key)}: ${message}`);
   }
 }
 

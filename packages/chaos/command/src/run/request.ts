@@ -105,11 +105,16 @@ export async function resolveRequest(
   const out = flags.out ?? file.out;
   if (out === '') throw new Misuse('--out', '--out needs the name of a directory');
 
-  const environment = flags.env ?? file.environment ?? 'processes';
   const catalogues = await withPlugins(known, flags.config, io);
   const { registry } = catalogues;
   const chosenOne = await chosenTarget(flags, file, io, catalogues);
   const { target, name: targetName } = chosenOne;
+  const namedEnvironment = flags.env ?? file.environment ?? target.environment;
+  const environment = namedEnvironment ?? 'processes';
+  if (environment !== (target.environment ?? environment)) {
+    const where = flags.env === undefined ? '"environment"' : '--env';
+    throw new Misuse('--env', `this target runs in "${target.environment}", not in "${environment}"; remove ${where}`);
+  }
   const settings = settingsOf(flags, io.environment, file);
   const seed = flags.seed === undefined ? (file.seed ?? randomInt(greatestSeed + 1)) : seedOf(flags.seed);
   const named =
@@ -146,10 +151,12 @@ export async function resolveRequest(
         ? experiments.map((own) => configuredFor({ configuration: how, settings, seed }, own, target, registry))
         : experiments,
     environment: told('environment', flags.env !== undefined, () => registry.environment(environment)),
-    isEnvironmentNamed: (flags.env ?? file.environment) !== undefined,
+    isEnvironmentNamed: namedEnvironment !== undefined,
     // Programs of others run nowhere but on real machines.
     elsewhere: registry.environments.names.flatMap((name) =>
-      name === environment || (chosenOne.own !== null && name === 'simulation') ? [] : [registry.environment(name)],
+      name === environment || target.environment !== undefined || (chosenOne.own !== null && name === 'simulation')
+        ? []
+        : [registry.environment(name)],
     ),
     target,
     targetName,

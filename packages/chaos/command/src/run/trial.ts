@@ -10,6 +10,7 @@ import {
   type Outcome,
   type PlannedOperation,
   recordHistory,
+  serversOf,
   type Workload,
 } from '@qflow/core';
 import { NOT_UNDERSTOOD } from '@qflow/own-systems';
@@ -58,7 +59,7 @@ export async function trial(
       throw new NotAsDescribed(thrown instanceof Error ? thrown.message : String(thrown));
     });
   try {
-    await Promise.all(cluster.nodes.map((node) => serves(cluster, node, workload, withinMs, signal)));
+    await Promise.all(serversOf(cluster).map((node) => serves(cluster, node, workload, withinMs, signal)));
     const readyAfterMs = performance.now() - startMs;
     const problem = await target.preflight?.({ cluster, workload, promises, scope: 'run', withinMs, signal });
     if (typeof problem === 'string') throw new NotAsDescribed(problem);
@@ -122,14 +123,15 @@ async function firstRefused(
 async function disagreement(cluster: Cluster, workload: Workload, signal: AbortSignal): Promise<string | null> {
   const read = workload.finalReads()[0];
   if (read === undefined) return null;
+  const servers = serversOf(cluster);
   const endMs = performance.now() + bounds.agreesWithinMs;
   for (;;) {
-    const said = await Promise.all(cluster.nodes.map((node) => askAt(cluster, node, read, workload.timeoutMs)));
+    const said = await Promise.all(servers.map((node) => askAt(cluster, node, read, workload.timeoutMs)));
     const values = said.map((outcome) => (outcome.type === 'ok' ? contentOf(outcome.value) : null));
     const other = values.findIndex((value) => value !== values[0]);
     if (other < 0) return null;
     if (performance.now() > endMs) {
-      return `n1 and n${other + 1} return different values ${bounds.agreesWithinMs / 1000} s after the last write: do they share their data?`;
+      return `${servers[0]!.name} and ${servers[other]!.name} return different values ${bounds.agreesWithinMs / 1000} s after the last write: do they share their data?`;
     }
     await cluster.clock.sleep(50, signal);
   }

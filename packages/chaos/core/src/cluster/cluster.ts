@@ -70,6 +70,9 @@ export interface Cluster {
   /** Where a program on this machine finds the node, for the placeholders of commands. */
   locate?(node: ClusterNode): { readonly url: string | null; readonly dataDirectory?: string };
 
+  /** The node's recent output, oldest line first, over all its restarts. Called before `stop`. */
+  logs?(node: ClusterNode): Promise<readonly LogLine[]>;
+
   /** Asks every node for its state, in parallel; a node that does not answer within `withinMs` has `answered: false`. */
   observe(withinMs: number): Promise<readonly Observation[]>;
 
@@ -108,6 +111,13 @@ export interface Cluster {
 
   /** Ends every process, closes every socket, collects the last node events into the history. Idempotent. */
   stop(): Promise<void>;
+}
+
+/** A line of standard output or standard error. */
+export interface LogLine {
+  /** When it was written, on the cluster's clock. */
+  readonly timeNs: number;
+  readonly text: string;
 }
 
 /** What a node holds of each resource: `descriptors`, `threads`, `residentMegabytes`, `peakMegabytes`, `timers`, as far as they are known. */

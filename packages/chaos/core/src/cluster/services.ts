@@ -39,6 +39,10 @@ export function clusterNodesOf({ services }: HasServices, size: number): readonl
 export const servicesOf = ({ services, nodes, tolerance }: Topology): readonly Service[] =>
   services ?? [{ name: 'main', nodes: nodes.map(({ name }) => name), tolerance }];
 
+/** The nodes that clients send requests to. */
+export const serversOf = ({ nodes, services = [] }: Pick<Topology, 'nodes' | 'services'>): readonly ClusterNode[] =>
+  nodes.filter(({ service }) => (services.find(({ name }) => name === service)?.role ?? 'server') === 'server');
+
 /** The nodes and tolerance of one service; of the first where none is named. @throws RangeError for an unknown name */
 export function serviceIn(topology: Topology, name: string | undefined): Topology {
   const services = servicesOf(topology);

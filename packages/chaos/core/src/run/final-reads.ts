@@ -1,6 +1,7 @@
 import { messageOf } from '../cluster/bounded.ts';
 import type { PlannedOperation } from '../cluster/client.ts';
 import type { ClusterNode } from '../cluster/cluster.ts';
+import { serversOf } from '../cluster/services.ts';
 import { NotStartedAgain, type Stage } from './stage.ts';
 import { tellHoldings } from './tell-holdings.ts';
 
@@ -38,7 +39,7 @@ async function idle(stage: Stage, forMs: number): Promise<void> {
 export async function readAll(
   stage: Stage,
   reads: readonly PlannedOperation[],
-  nodes = stage.cluster.nodes,
+  nodes = serversOf(stage.cluster),
 ): Promise<readonly (readonly PlannedOperation[])[]> {
   // A real client may take minutes over a large set; closing it ends the read.
   const cancel = (): void => stage.processes.close();

@@ -1,5 +1,6 @@
 import type { Observation } from '../cluster/cluster.ts';
 import { digestsOf } from '../cluster/released-observation.ts';
+import { serversOf } from '../cluster/services.ts';
 import { SUCCESS_TOLERANCE } from '../metrics/outages.ts';
 import { notConverged } from './convergence.ts';
 import { livenessOf } from './liveness.ts';
@@ -64,7 +65,7 @@ export async function recovery(stage: Stage): Promise<void> {
     if ('missing' in steady) {
       missing = steady.missing;
       // Several nodes on a starved host may lose their leader again and again, and refuse for that reason.
-      if (steady.isRefusal && cluster.nodes.length === 1) {
+      if (steady.isRefusal && serversOf(cluster).length === 1) {
         stage.recovery = { isRecovered: false, missing, withinMs, reachedAfterMs, isRefusal: true };
       }
     } else {

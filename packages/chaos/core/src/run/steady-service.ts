@@ -1,4 +1,5 @@
 import type { ClusterNode } from '../cluster/cluster.ts';
+import { serversOf } from '../cluster/services.ts';
 import { isServed } from '../workloads/driver.ts';
 import { requestsFromNow } from './requests.ts';
 import type { Stage } from './stage.ts';
@@ -19,8 +20,9 @@ export async function readableNodes(stage: Stage, workloads: readonly string[]):
   const { experiment, cluster } = stage;
   const isNeeded = experiment.terms?.promises !== undefined && experiment.workload.name === 'set';
   if (!isNeeded || !workloads.includes('register')) return [];
-  const served = await Promise.all(cluster.nodes.map(async (node) => (await reads(stage, node)) || reads(stage, node)));
-  return cluster.nodes.filter((_, place) => served[place]);
+  const servers = serversOf(cluster);
+  const served = await Promise.all(servers.map(async (node) => (await reads(stage, node)) || reads(stage, node)));
+  return servers.filter((_, place) => served[place]);
 }
 
 /** Waits until reads and writes are each served steadily. Resolves with the time at which that began, or with its lack. */

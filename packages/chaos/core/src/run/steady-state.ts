@@ -1,4 +1,5 @@
 import { leaderOf } from '../cluster/select.ts';
+import { serversOf } from '../cluster/services.ts';
 import { NotSteady, type Stage } from './stage.ts';
 
 /** How long a fresh cluster may take until it serves through every node, where its target states no times. */
@@ -23,7 +24,7 @@ export async function steadyState(stage: Stage): Promise<void> {
     if (problem !== null) throw new NotSteady(problem);
   }
   const endMs = cluster.clock.nowNs() / 1e6 + withinMs;
-  const waiting = new Map(cluster.nodes.map((node) => [node, 'it was not asked']));
+  const waiting = new Map(serversOf(cluster).map((node) => [node, 'it was not asked']));
 
   for (let attempt = 1; waiting.size > 0; attempt++) {
     await Promise.all(

@@ -2,6 +2,7 @@ import { messageOf } from '../cluster/bounded.ts';
 import type { Client, Outcome, PlannedOperation } from '../cluster/client.ts';
 import type { Cluster, ClusterNode } from '../cluster/cluster.ts';
 import type { HistoryRecorder } from '../cluster/recorder.ts';
+import { serversOf } from '../cluster/services.ts';
 
 export interface LogicalProcessesOptions {
   /** How many of the nodes are asked first; all where left out. */
@@ -41,7 +42,7 @@ export class LogicalProcesses {
   ) {
     this.#cluster = cluster;
     this.#history = history;
-    this.#asked = cluster.nodes.slice(0, asked);
+    this.#asked = serversOf(cluster).slice(0, asked);
     this.#replacesRetired = replacesRetired;
     for (const node of this.#asked) this.#free.push(this.#make(node));
   }

@@ -1,10 +1,10 @@
-import type { Client, ClientRequest, PlannedOperation } from '@qflow/core';
+import type { Client, PlannedOperation } from '@qflow/core';
 import type { Naming } from '../naming.ts';
 import type { Transcribed } from '../read-back.ts';
 import { outcomeOfCas, outcomeOfRead, outcomeOfWrite, transcriptOf } from './answers.ts';
 import type { Elements } from './elements.ts';
 import { ConnectionPool, type Exchange, exchange } from './exchange.ts';
-import { type Asked, askInTurn } from './in-turn.ts';
+import { type Asked, askInTurn, type Route, serversInTurn } from './in-turn.ts';
 import type { Called } from './leader.ts';
 import { redirectOf } from './redirect.ts';
 import { type PlainRequest, type RequestTemplate, requestFor } from './request-template.ts';
@@ -37,7 +37,7 @@ const MOST_REDIRECTS = 3;
 /** Speaks HTTP by templates. */
 export function httpClient(
   { templates, headers, naming, elements, called, nothing, mismatch, tls }: HttpClientOptions,
-  request: Omit<ClientRequest, 'name'>,
+  request: Route,
 ): Client {
   const pool = new ConnectionPool();
   const options = { headers, tls, pool };
@@ -50,7 +50,7 @@ export function httpClient(
       const redirect = redirectOf(asked, plain, called());
       if (redirect === null) break;
       const { to: node } = redirect;
-      const base = request.endpoints()[Number(node.slice(1)) - 1];
+      const base = request.endpoints()[serversInTurn(request).find(({ name }) => name === node)?.index ?? -1];
       const answer: Exchange =
         base === null || base === undefined
           ? { came: 'refusal', why: `${node} is down, and was named as the one to ask` }
@@ -73,7 +73,7 @@ export function httpClient(
       return last;
     };
     const whole = await elements.read(set, readOne, withinMs, closing.signal);
-    return { node: `n${request.first + 1}`, transcript: last?.transcript ?? '', ...whole };
+    return { node: serversInTurn(request)[0]!.name, transcript: last?.transcript ?? '', ...whole };
   }
 
   async function write({ f, key = '', value }: PlannedOperation, withinMs: number): Promise<Transcribed> {

@@ -1,4 +1,4 @@
-import type { ClientRequest } from '@qflow/core';
+import { type ClientRequest, type ClusterNode, clusterNodesOf } from '@qflow/core';
 import { type Exchange, type ExchangeOptions, exchange } from './exchange.ts';
 import type { PlainRequest } from './request-template.ts';
 
@@ -8,22 +8,33 @@ export interface Asked {
   readonly node: string;
 }
 
+/** The nodes that a client may send requests to. */
+export interface Route extends Pick<ClientRequest, 'first' | 'endpoints'> {
+  /** Default: all nodes, named n1, n2 and so on. */
+  readonly servers?: readonly ClusterNode[];
+}
+
+/** The client's own server comes first. */
+export function serversInTurn({ first, endpoints, servers = clusterNodesOf({}, endpoints().length) }: Route) {
+  return [...servers.filter(({ index }) => index >= first), ...servers.filter(({ index }) => index < first)];
+}
+
 /** Asks a node, and the next one only where nobody took the connection: nothing is ever sent twice. */
 export async function askInTurn(
-  { first, endpoints }: Pick<ClientRequest, 'first' | 'endpoints'>,
+  route: Route,
   request: PlainRequest,
   withinMs: number,
   options: ExchangeOptions,
 ): Promise<Asked> {
   const endMs = performance.now() + withinMs;
-  const bases = endpoints();
-  let last: Asked = { answer: { came: 'refusal', why: 'every node is down' }, node: `n${first + 1}` };
-  for (let place = 0; place < bases.length; place++) {
-    const index = (first + place) % bases.length;
+  const bases = route.endpoints();
+  const servers = serversInTurn(route);
+  let last: Asked = { answer: { came: 'refusal', why: 'every node is down' }, node: servers[0]!.name };
+  for (const { index, name } of servers) {
     const base = bases[index];
     if (base === null || base === undefined) continue;
     const answer = await exchange(base, request, Math.max(1, endMs - performance.now()), options);
-    last = { answer, node: `n${index + 1}` };
+    last = { answer, node: name };
     if (answer.came !== 'refusal') break;
   }
   return last;

@@ -1,0 +1,80 @@
+import * as z from 'zod';
+import { termsSchema } from '../terms.ts';
+import { holesOf, type RequestTemplate, requestTemplate } from './request-template.ts';
+import { readBy } from './schema-parts.ts';
+import { tlsSchema } from './tls.ts';
+
+const request = (example: string) =>
+  readBy((text) => requestTemplate(text, example), `must be a request such as "${example}"`);
+
+function mistakeIn(template: RequestTemplate, example: string, needed: readonly string[]): string | null {
+  const missing = needed.find((name) => !holesOf(template).includes(name));
+  if (missing !== undefined) return `must have {${missing}} in it, as in "${example}"`;
+  const unknown = holesOf(template).find((name) => !needed.includes(name));
+  const known = needed.map((name) => `{${name}}`).join(' ') || 'no placeholders';
+  return unknown === undefined ? null : `{${unknown}} stands for nothing here; this request takes ${known}`;
+}
+
+/** A request that has these placeholders. */
+export const asking = (example: string, ...needed: readonly string[]) =>
+  request(example).superRefine((template, context) => {
+    const message = mistakeIn(template, example, needed);
+    if (message !== null) context.addIssue({ code: 'custom', message });
+  });
+
+const headerName = z.string().regex(/^[\w!#$%&'*+.^`|~-]+$/);
+const headerValue = z.string().regex(/^[\t -~\x80-\xff]*$/, 'must be one line of Latin-1 text');
+
+const atOnce = 'must be how many nodes may be lost at once';
+
+/** The requests and promises of a description, however the system is hosted. */
+export const requestsSchema = z.object({
+  name: z
+    .string()
+    .regex(/^[\w.-]+$/, 'must be one word')
+    .default('own-system'),
+  version: z.coerce.string().default('unknown'),
+  read: request('GET /{key}'),
+  write: request('PUT /{key} {value}'),
+  cas: asking('POST /{key}?from={expected} {value}', 'key', 'value', 'expected').optional(),
+  /** What stands in the answer to a read where there is nothing, beside 404. */
+  nothing: z.string().min(1).optional(),
+  /** Part of the response to a cas where another value is there, beside 409 and 412. */
+  mismatch: z.string().min(1).optional(),
+  /** For HTTPS. With it, nodes that the run starts are reached over HTTPS. */
+  tls: tlsSchema.optional(),
+  headers: z
+    .record(headerName, headerValue, 'must be names with values, as in { authorization: Bearer test }')
+    .default({}),
+  /** Answered by a node that is ready. Absent: by any answer at all. */
+  ready: asking('GET /health').optional(),
+  /** Answered with the name or an address of the node that leads, or by that node alone. */
+  leader: asking('GET /leader').optional(),
+
+  /** How many faulty nodes it promises to survive. Absent: fewer than half. */
+  tolerates: z.int(atOnce).min(0, atOnce).optional(),
+  ...termsSchema.shape,
+});
+
+export type Requests = z.output<typeof requestsSchema>;
+
+/** The rules between the keys of `requestsSchema`, for `superRefine`. */
+export function checkRequests(requests: Requests, context: z.RefinementCtx): void {
+  const rules = [
+    ['read', 'GET /{key}', ['key']],
+    ['write', 'PUT /{key} {value}', ['key', 'value']],
+  ] as const;
+  for (const [key, example, needed] of rules) {
+    const message = mistakeIn(requests[key], example, needed);
+    if (message !== null) context.addIssue({ code: 'custom', path: [key], message });
+  }
+}
+
+/** Whether a description, as it is written, has requests that no key-value store has: ids of its own, or reads alone. */
+export const hasApplicationRequests = ({
+  read,
+  write,
+}: {
+  readonly read?: unknown;
+  readonly write?: unknown;
+}): boolean => typeof read === 'string' && (write === undefined ? !read.includes('{key}') : read.includes('{write.'));
