@@ -79,7 +79,7 @@ export interface PrepareRequest {
   readonly directory?: string;
   /**
    * Where node `from` reaches node `to`: the proxy of the pair. Only the lower index dials, so that one proxy controls
-   * all that a pair says; throws for `from` >= `to`. Absent in simulation.
+   * all that a pair says; throws for `from` >= `to`, unless the service of `from` calls that of `to`. Absent in simulation.
    */
   readonly linkAddress?: (from: number, to: number) => { readonly host: string; readonly port: number };
   /** The IP address that node `index` has for the others, at whatever port it listens. Absent unless the run starts the nodes. */
@@ -88,13 +88,21 @@ export interface PrepareRequest {
   readonly runId?: string;
   /** How long that run means to do harm: for a target that fits its settings to it. Absent in simulation. */
   readonly harmMs?: number | undefined;
+  /** Runs a one-off command on this machine, with logs under `name`. Rejects unless it succeeds. Absent unless nodes are processes. */
+  readonly run?: (job: {
+    readonly name: string;
+    readonly command: Pick<CommandSpecification, 'executable' | 'arguments' | 'environment' | 'directory'>;
+    readonly withinMs: number;
+  }) => Promise<void>;
 }
 
 export interface PreparedTarget {
   /** Which process node `index` is, of a cluster that is attached to. */
   attach?(index: number): AttachedCommand;
-  /** How to start node `index` as a process of its own. */
+  /** How to start node `index` as a process of its own. An external service needs only `listening`. */
   command?(index: number): CommandSpecification;
+  /** Runs once, after the dependencies are ready and before other nodes start. `endpoints[index]` leads past every fault. */
+  before?(endpoints: readonly (string | null)[]): Promise<void>;
   /** Settings of the simulated world that its nodes need: options of `simulation()`, which the caller's own override. */
   readonly world?: Readonly<Record<string, unknown>>;
   /** The node's engine over simulated ports, already running. */
@@ -193,6 +201,12 @@ export interface CommandSpecification extends ReleasedCommandFields {
   listens(line: string): Listening | null;
   /** Where it was told to listen. It has started once it answers there, whatever it says on its output. Absent: `listens` tells. */
   readonly listening?: Listening;
+  /** It need not open its port, and counts as ready while it runs. */
+  readonly isWorker?: boolean;
+  /** Overrides the target's. */
+  readonly startsWithinMs?: number;
+  /** `terminate` sends this to the main process alone, as a container engine does. Absent: SIGTERM to every process. */
+  readonly stopSignal?: `SIG${'TERM' | 'INT' | 'QUIT' | 'HUP' | 'USR1' | 'USR2' | 'WINCH'}`;
   /** Where it reads what to do to itself, whenever that changes and before its first event: a `HarmFile`. Absent: nowhere. */
   readonly harmFile?: string;
   /**

@@ -3,8 +3,8 @@ import { hostClock } from '../host/clock.ts';
 import { untilReady } from '../host/ready.ts';
 import { createClosing } from './close-in-reverse.ts';
 import { deployedCluster } from './deployed-cluster.ts';
-import { deployedNodes } from './deployed-nodes.ts';
-import { openInfrastructure, type Platform } from './infrastructure.ts';
+import { type DeployedNodes, deployedNodes } from './deployed-nodes.ts';
+import { type Infrastructure, openInfrastructure, type Platform } from './infrastructure.ts';
 import type { DeploymentOptions } from './safety-net.ts';
 
 /** Starts the cluster on this platform. A failure ends everything that was started before it. */
@@ -16,7 +16,7 @@ export async function deploy(request: DeployRequest, options: DeploymentOptions,
     const deployed = deployedNodes(infrastructure);
     const cluster = deployedCluster(infrastructure, deployed);
     await unlessAborted(request.signal, async () => {
-      await Promise.all([infrastructure.watchdog.watching, ...deployed.nodes.map((node) => node.start())]);
+      await Promise.all([infrastructure.watchdog.watching, startInOrder(infrastructure, deployed)]);
       const exited = () => deployed.nodes.find((found) => found.state() === 'gone')?.node;
       await untilReady(cluster, exited, startTimeoutMs(request.target));
     });
@@ -27,6 +27,20 @@ export async function deploy(request: DeployRequest, options: DeploymentOptions,
     });
     throw error;
   }
+}
+
+/** Starts the dependencies one after the other, runs `before`, and starts the rest together. */
+async function startInOrder({ request, prepared }: Infrastructure, { nodes }: DeployedNodes): Promise<void> {
+  const dependencies = (request.target.services ?? [])
+    .filter(({ role }) => role === 'dependency')
+    .map(({ name }) => nodes.filter(({ node }) => node.service === name));
+  const start = (stage: typeof nodes) => {
+    request.signal?.throwIfAborted();
+    return Promise.all(stage.map((node) => node.start()));
+  };
+  for (const stage of dependencies) await start(stage);
+  await prepared.before?.(nodes.map(({ endpoint }) => endpoint()));
+  await start(nodes.filter((node) => !dependencies.flat().includes(node)));
 }
 
 /** Rejects with the signal's reason as soon as it is aborted; the work then fails because its processes are ended. */

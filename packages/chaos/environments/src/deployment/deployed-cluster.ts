@@ -44,7 +44,13 @@ export function deployedCluster(infrastructure: Infrastructure, deployed: Deploy
     ...controls,
     client,
     observe: (withinMs) =>
-      Promise.all(nodes.map((found) => observeAt(found.node, lastEndpointOf(found), prepared, withinMs))),
+      Promise.all(
+        nodes.map((found) =>
+          found.specification.isWorker === true
+            ? { node: found.node, answered: found.state() === 'running' }
+            : observeAt(found.node, lastEndpointOf(found), prepared, withinMs),
+        ),
+      ),
     locate: ({ name }) => ({ url: lastEndpointOf(byName(name)), dataDirectory: byName(name).volume.path }),
     undo: (undo, lifted) => undoOn(undo, byName, controls.harms, lifted, runtime.undo),
     uncared: () => (isStopped ? null : watchdog.lost()),

@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { type ClusterNode, type Observation, type PreparedTarget, startTimeoutMs } from '@qflow/core';
 import { type ExtensionSlot, extensionSlot } from '../extension-slot.ts';
 import { hostClock } from '../host/clock.ts';
+import { externalNode } from './external-node.ts';
 import type { Infrastructure } from './infrastructure.ts';
 import { followEvents } from './node-events.ts';
 import { type NodeProcess, nodeProcess } from './node-process.ts';
@@ -28,10 +29,11 @@ export function deployedNodes(infrastructure: Infrastructure): DeployedNodes {
 
   const nodes: readonly NodeProcess[] = slots.map((slot, index) => {
     const { name } = slot.node;
-    return nodeProcess({
+    const isExternal = target.services?.some((service) => service.external && service.nodes.includes(name));
+    return (isExternal ? externalNode : nodeProcess)({
       ...slot,
       runtime,
-      startsWithinMs: startTimeoutMs(target),
+      startsWithinMs: slot.specification.startsWithinMs ?? startTimeoutMs(target),
       logPath: join(logs, name),
       register: journal.register,
       uncared: () => watchdog.lost(),

@@ -2,6 +2,7 @@ import { clusterNodesOf, type DeployRequest, type PreparedTarget } from '@qflow/
 import { type SchedulingProbe, startSchedulingProbe } from '../host/scheduling/probe.ts';
 import type { Closing } from './close-in-reverse.ts';
 import { directoryVolume } from './directory-volume.ts';
+import { jobRunner } from './job.ts';
 import type { Network, OpenNetwork } from './network.ts';
 import type { NodeProcess } from './node-process.ts';
 import { processRuntime } from './process-runtime/process-runtime.ts';
@@ -43,12 +44,15 @@ export async function openInfrastructure(
   const nodes = clusterNodesOf(target, size);
   const names = nodes.map(({ name }) => name);
   const [network, probe] = await Promise.all([
-    closing.hold('the network', openNetwork({ names, mark, history }), (opened) => opened.close()),
+    closing.hold('the network', openNetwork({ names, services: target.services, mark, history }), (opened) =>
+      opened.close(),
+    ),
     closing.hold('the scheduling probe', startSchedulingProbe(), (started) => started.stop()),
   ]);
 
   const { linkAddress, hostOf } = network;
-  const prepared = await target.prepare({ size, seed, directory, linkAddress, hostOf, runId, harmMs });
+  const run = jobRunner(runtime, net, request.signal);
+  const prepared = await target.prepare({ size, seed, directory, linkAddress, hostOf, runId, harmMs, run });
   const slots = await Promise.all(
     nodes.map(async (node) => {
       const specification = prepared.command?.(node.index);

@@ -5,6 +5,7 @@ import type {
   Listening,
   ProcessIdentity,
   ResidueFinding,
+  Target,
 } from '@qflow/core';
 
 /** What is started, without what it is given. */
@@ -13,7 +14,7 @@ export type Program = Pick<CommandSpecification, 'executable' | 'arguments'>;
 /** What the nodes of a cluster on this machine reach each other over, and are reached by. */
 export interface Network {
   readonly links: LinkControl;
-  /** Where node `from` dials node `to`, by index. @throws RangeError unless `from` is the lower index */
+  /** Where node `from` dials node `to`, by index. @throws RangeError unless `from` is the lower index, or calls `to` */
   linkAddress(from: number, to: number): { readonly host: string; readonly port: number };
   /** The IP address that node `index` has for the others. */
   hostOf(index: number): string;
@@ -37,5 +38,6 @@ export interface Network {
 }
 
 export type OpenNetwork = (
-  request: Pick<DeployRequest, 'history'> & { readonly names: readonly string[]; readonly mark: string },
+  request: Pick<DeployRequest, 'history'> &
+    Pick<Target, 'services'> & { readonly names: readonly string[]; readonly mark: string },
 ) => Promise<Network>;

@@ -12,7 +12,7 @@ import { followOutput } from '../host/last-words.ts';
 import { NodeIsUp } from '../host/refusals.ts';
 import { describeExit, type ProcessExit } from '../host/spawned-process.ts';
 import type { Program } from './network.ts';
-import { type NodeStart, untilStarted } from './node-start.ts';
+import { type NodeStart, untilIdle, untilStarted } from './node-start.ts';
 import type { Instance, Runtime, StartedInstance } from './runtime.ts';
 import type { Volume } from './volume.ts';
 
@@ -123,6 +123,10 @@ export function nodeProcess(options: NodeProcessOptions): NodeProcess {
     await untilStarted(attempt, 'say where it listens', async () => ({ answered: found() !== null }));
     link = found()!.link;
     const endpoint = await options.onListening(found()!);
+    if (specification.isWorker === true) {
+      await untilIdle(attempt, () => state() === 'running' && instance().isIdle?.() !== false);
+      return endpoint;
+    }
     if (specification.listening !== undefined) {
       await untilStarted(attempt, `answer at ${specification.listening.endpoint}`, () => options.observe(endpoint));
     }

@@ -36,3 +36,22 @@ export async function untilStarted(
     await sleep(Math.max(pollMs, tookMs / 100));
   }
 }
+
+const idle = { looks: 6, everyMs: 50, atMostMs: 5_000 };
+
+/**
+ * Waits until a node without a port has loaded its code, which shows in that it stays idle. A stop signal before that would find no
+ * handler. A node that never rests counts as started after some seconds.
+ * @throws NodeDidNotStart when it exits
+ */
+export async function untilIdle(
+  { node, beganMs, startsWithinMs, exit, output }: NodeStart,
+  isIdle: () => boolean,
+): Promise<void> {
+  const deadlineMs = beganMs + Math.min(idle.atMostMs, startsWithinMs);
+  for (let looks = 0; looks < idle.looks && performance.now() < deadlineMs; looks = isIdle() ? looks + 1 : 0) {
+    await sleep(idle.everyMs);
+    const exited = exit();
+    if (exited !== undefined) throw new NodeDidNotStart(node, describeExit(exited) + output(), 'exited');
+  }
+}

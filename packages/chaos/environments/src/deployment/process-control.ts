@@ -4,9 +4,15 @@ import { NodeIsDown } from '../host/refusals.ts';
 import type { ProcessSignal } from '../host/signals.ts';
 import type { NodeProcess } from './node-process.ts';
 
+/** The default of `docker stop`. */
+const graceMs = 10_000;
+
 /** Signals to nodes, in whichever runtime. Each is in the history as soon as it is sent. */
 export function processControl(
-  nodeOf: (node: ClusterNode) => Pick<NodeProcess, 'instance' | 'identity' | 'state' | 'exited' | 'start'>,
+  nodeOf: (
+    node: ClusterNode,
+  ) => Pick<NodeProcess, 'instance' | 'identity' | 'state' | 'exited' | 'start'> &
+    Partial<Pick<NodeProcess, 'specification' | 'link'>>,
   history: Pick<HistoryRecorder, 'deed'>,
 ): ProcessControl {
   async function send(node: ClusterNode, name: ProcessSignal, deed: string, leadsTo: ProcessState): Promise<void> {
@@ -16,6 +22,17 @@ export function processControl(
     }
     record(`processes.${deed}`, node, instance.identity);
     await instance.until(leadsTo);
+  }
+
+  async function stop(node: ClusterNode): Promise<void> {
+    const found = nodeOf(node);
+    const [instance, signal] = [found.instance(), found.specification?.stopSignal];
+    if (signal === undefined || instance.stop === undefined) return send(node, 'SIGTERM', 'terminate', 'gone');
+    if (instance.state() === 'gone') throw new NodeIsDown(node, 'terminate');
+    const stopping = instance.stop({ signal, port: found.link?.()?.port, graceMs });
+    record('processes.terminate', node, instance.identity);
+    await stopping;
+    await instance.until('gone');
   }
 
   function record(f: string, node: ClusterNode, process: ProcessIdentity): void {
@@ -33,7 +50,7 @@ export function processControl(
 
     async terminate(node) {
       const startedMs = performance.now();
-      await send(node, 'SIGTERM', 'terminate', 'gone');
+      await stop(node);
       const tookMs = performance.now() - startedMs;
       const { exitCode } = await nodeOf(node).exited();
       return { exitCode, tookMs };

@@ -9,7 +9,7 @@ import type {
   ResidueFinding,
   Undo,
 } from '@qflow/core';
-import type { ProcessSignal } from '../host/signals.ts';
+import type { ProcessSignal, StopSignal } from '../host/signals.ts';
 import type { ProcessExit } from '../host/spawned-process.ts';
 import type { SlowedProcess } from '../turns.ts';
 
@@ -51,8 +51,17 @@ export interface StartRequest {
   readonly command: Pick<CommandSpecification, 'executable' | 'arguments' | 'environment' | 'directory'>;
   /** Standard output and error are appended to `PATH.out` and `PATH.err`. */
   readonly logPath: string;
+  /** It ends with its first process, and leaves no daemon. */
+  readonly isJob?: boolean;
   /** Receives standard output as it comes. */
   onOutput(text: string): void;
+}
+
+export interface StopRequest {
+  readonly signal: StopSignal;
+  /** The port of its server. */
+  readonly port: number | undefined;
+  readonly graceMs: number;
 }
 
 /** One incarnation of a node, with every process that it starts. */
@@ -62,6 +71,10 @@ export interface Instance {
   state(): ProcessState;
   /** Resolves once the signal is sent to all of its processes; with false when the instance is gone. */
   signal(name: ProcessSignal): Promise<boolean>;
+  /** Signals its main process at once. Kills the rest once that has ended, or after the grace period. */
+  stop?(request: StopRequest): Promise<void>;
+  /** Whether all of its processes wait for input or a timer right now. */
+  isIdle?(): boolean;
   /** Resolves once all of its processes are in this state. Rejects when they are stuck. */
   until(state: ProcessState): Promise<void>;
   /** Whether `signal` or `killAll` has told it to end. Any other exit is its own. */

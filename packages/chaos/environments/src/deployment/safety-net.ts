@@ -5,6 +5,7 @@ import { identityOf } from '../host/identity.ts';
 import { closeEntries, openEntries } from '../host/journal-lines.ts';
 import { markOf } from '../host/marks.ts';
 import { privateDirectoryOf, removeRunRecord, writeRunRecord } from '../host/run-records.ts';
+import { removeSharedMemory } from '../host/shared-memory.ts';
 import { stateDirectory } from '../host/state-directory.ts';
 import { endsWithCluster } from '../host/undo-lifetime.ts';
 import { startWatchdog, type Watchdog } from '../host/watchdog/watchdog.ts';
@@ -75,6 +76,8 @@ export async function spreadSafetyNet(
   });
   closing.add('the processes', async () => {
     await restore();
+    const [left] = removeSharedMemory(journal.path);
+    if (left !== undefined) throw new Error(left);
     await journal.finish();
     isRestored = true;
   });

@@ -1,10 +1,11 @@
-import type { ProcessIdentity, ProcessState } from '@qflow/core';
+import type { CommandSpecification, ProcessIdentity, ProcessState } from '@qflow/core';
 import { isAnyStopped, isOfThisBoot, membersOf, stateOf } from './identity.ts';
 import type { KernelView } from './process-table.ts';
 import { processTable } from './process-tables/of-this-machine.ts';
 import { knownMembers } from './process-tree.ts';
 
 export type ProcessSignal = 'SIGKILL' | 'SIGTERM' | 'SIGSTOP' | 'SIGCONT';
+export type StopSignal = NonNullable<CommandSpecification['stopSignal']>;
 
 /** A process that did not come to the state that a signal leads to. */
 export class ProcessStuck extends Error {
@@ -19,7 +20,7 @@ export class ProcessStuck extends Error {
  * Sends a signal to exactly this process, and to those that it stands for. False when it is gone, also when its pid belongs
  * to another by now.
  */
-export function signal(identity: ProcessIdentity, name: ProcessSignal): boolean {
+export function signal(identity: ProcessIdentity, name: ProcessSignal | StopSignal): boolean {
   if (identity.reach === undefined) return signalKnown(identity, name);
   if (name === 'SIGSTOP') return stopTree(identity);
   // Stopped first, so that no process forks or loses its parent between the scan and the kill.
@@ -28,7 +29,7 @@ export function signal(identity: ProcessIdentity, name: ProcessSignal): boolean 
 }
 
 /** Signals the members of the last scan, within microseconds. A stopped tree has no others. */
-export function signalKnown(identity: ProcessIdentity, name: ProcessSignal): boolean {
+export function signalKnown(identity: ProcessIdentity, name: ProcessSignal | StopSignal): boolean {
   const members = isOfThisBoot(identity) ? knownMembers(identity) : [];
   // Children resume first: `su` and `sudo` stop themselves when they see a stopped child.
   return sendAll(name === 'SIGCONT' ? members.toReversed() : members, name);
@@ -46,10 +47,10 @@ function stopTree(identity: ProcessIdentity): boolean {
   return stopped.size > 0;
 }
 
-const sendAll = (members: readonly KernelView[], name: ProcessSignal): boolean =>
+const sendAll = (members: readonly KernelView[], name: ProcessSignal | StopSignal): boolean =>
   members.map(({ pid }) => send(pid, name)).includes(true);
 
-function send(pid: number, name: ProcessSignal): boolean {
+function send(pid: number, name: ProcessSignal | StopSignal): boolean {
   try {
     process.kill(pid, name);
     return true;

@@ -13,7 +13,7 @@ import { linkPort, placesOf } from './network/places.ts';
 import { systemPath } from './system-path.ts';
 
 /** A network namespace for each node, behind a bridge; all of it in a user namespace of its own, so that no privilege is needed. */
-export const openNamespacedNetwork: OpenNetwork = async ({ names, mark, history }): Promise<Network> => {
+export const openNamespacedNetwork: OpenNetwork = async ({ names, services, mark, history }): Promise<Network> => {
   const places = placesOf(names);
   const { child, identity, exited } = await spawnProcess({
     executable: 'unshare',
@@ -57,7 +57,7 @@ export const openNamespacedNetwork: OpenNetwork = async ({ names, mark, history 
     return {
       links: linkControl(ask, identity, places, history),
       linkAddress(from, to) {
-        if (from >= to) {
+        if (from >= to && services === undefined) {
           throw new RangeError(`No link leads from node ${from} to node ${to}: of each pair, the lower index dials.`);
         }
         return { host: places.nodes[to]!.address, port: linkPort };
@@ -99,8 +99,8 @@ function moved(endpoint: string, base: string): string {
   if (addressOf(endpoint) === null) {
     return endpoint;
   }
-  const { protocol, pathname } = new URL(endpoint);
-  return `${protocol}//${base}${pathname === '/' ? '' : pathname}`;
+  const { protocol, username, pathname } = new URL(endpoint);
+  return `${protocol}//${username && `${username}@`}${base}${pathname === '/' ? '' : pathname}`;
 }
 
 /** Processes in one of these network namespaces: each keeps it, with its devices and rules. */

@@ -2,6 +2,7 @@ import type { ProcessIdentity } from '@qflow/core';
 import { membersOf, stateOf } from '../../host/identity.ts';
 import { resume, signal, signalKnown, untilReaped, untilState } from '../../host/signals.ts';
 import type { Instance } from '../runtime.ts';
+import { stopTree } from './stop.ts';
 
 const withinMs = 10_000;
 
@@ -24,6 +25,14 @@ export function processInstance(identity: ProcessIdentity): Instance {
       isEndRequested ||= isSent && ends;
       return isSent;
     },
+
+    stop(request) {
+      isEndRequested = true;
+      ended = [...ended, ...membersOf(identity)];
+      return stopTree(identity, request);
+    },
+
+    isIdle: () => membersOf(identity).every(({ letter }) => letter === 'S' || letter === 'I'),
 
     async until(state) {
       await (state === 'running' ? resume(identity, withinMs) : untilState(identity, [state], withinMs));

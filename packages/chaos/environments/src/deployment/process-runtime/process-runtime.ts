@@ -30,7 +30,7 @@ export const processRuntime: OpenRuntime = ({ mark, size }) => {
       const instance = processInstance({ ...spawned.identity, reach: 'group', tag });
       living.add(instance);
       const logged = logOutput(spawned, request);
-      const exited = exitOfTree(instance, spawned).then(async (exit) => {
+      const exited = exitOfTree(instance, spawned, request.isJob).then(async (exit) => {
         living.delete(instance);
         await Promise.race([logged, sleep(flushWithinMs, undefined, { ref: false })]);
         return exit;
@@ -102,15 +102,15 @@ function logOutput({ child }: SpawnedProcess, { logPath, onOutput }: StartReques
   return new Promise((resolve) => log.once('close', resolve));
 }
 
-async function exitOfTree(instance: Instance, first: SpawnedProcess): Promise<ProcessExit> {
+async function exitOfTree(instance: Instance, first: SpawnedProcess, isJob = false): Promise<ProcessExit> {
   const exit = await first.exited;
   const isOwnExit = !instance.isEndRequested();
+  const isDaemon = isOwnExit && exit.exitCode === 0 && !isJob;
   // Orphaned workers would make a crashed server look alive.
-  if (isOwnExit && exit.exitCode !== 0) signal(instance.identity, 'SIGKILL');
+  if (isOwnExit && !isDaemon) signal(instance.identity, 'SIGKILL');
   // Twice, since one scan can fall between the two forks of a daemon.
   const isGone = (): boolean => instance.state() === 'gone' && instance.state() === 'gone';
   if (isGone()) return exit;
   while (!isGone()) await sleep(pollMs);
-  const isDaemon = isOwnExit && exit.exitCode === 0;
   return isDaemon ? { exitCode: null, signal: null } : exit;
 }

@@ -8,6 +8,7 @@ import { isAnyStopped, isOfThisBoot, stateOf } from '../identity.ts';
 import { closeEntries, entryOf, labelOf, type OpenEntry, openEntries, unreadableIn } from '../journal-lines.ts';
 import { type Launch, standingFor } from '../launch.ts';
 import { processesMarked } from '../marked-processes.ts';
+import { removeSharedMemory } from '../shared-memory.ts';
 import { readLines } from '../synced-lines.ts';
 import { type ProcessUndo, processUndoIn, undoProcess } from '../undo-executors.ts';
 import { endsWithCluster } from '../undo-lifetime.ts';
@@ -38,7 +39,7 @@ export async function reap(orders: ReapOrders, report: (reaped: Reaped) => Promi
   const { journals, state } = orders;
   const unreadable = journals.flatMap(unreadableIn);
   const openCommands = await reapCommands(orders);
-  const left = [...(await reapProcesses(orders, report)), ...unreadable];
+  const left = [...(await reapProcesses(orders, report)), ...journals.flatMap(removeSharedMemory), ...unreadable];
 
   const open = journals.flatMap(openEntries).filter((entry) => !isOwnCommand(entry, state));
   const isKnown = (entry: OpenEntry): boolean =>

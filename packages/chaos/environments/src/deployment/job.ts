@@ -1,0 +1,37 @@
+import { join } from 'node:path';
+import type { PrepareRequest } from '@qflow/core';
+import { followOutput } from '../host/last-words.ts';
+import { startsWithinHint } from '../host/ready.ts';
+import { describeExit } from '../host/spawned-process.ts';
+import type { Runtime } from './runtime.ts';
+import type { SafetyNet } from './safety-net.ts';
+
+/** Runs one-off commands, such as migrations, under the same watchdog as the nodes. */
+export const jobRunner =
+  (runtime: Runtime, { logs, journal }: SafetyNet, signal?: AbortSignal): NonNullable<PrepareRequest['run']> =>
+  async ({ name, command, withinMs }) => {
+    signal?.throwIfAborted();
+    const logPath = join(logs, name);
+    const output = followOutput([`${logPath}.err`, `${logPath}.out`]);
+    const job = await runtime
+      .start({ node: { name, index: -1 }, command, logPath, isJob: true, onOutput: () => undefined })
+      .catch((error: Error) => Promise.reject(new Error(`"${name}" failed: ${error.message}`)));
+    const kill = (): void => void job.signal('SIGKILL');
+    const timer = setTimeout(kill, withinMs);
+    signal?.addEventListener('abort', kill);
+    try {
+      if (signal?.aborted) kill();
+      await journal.register(job.undo);
+      const exit = await job.exited;
+      signal?.throwIfAborted();
+      if (exit.exitCode === 0) return;
+      throw new Error(
+        job.isEndRequested()
+          ? `"${name}" did not end within ${withinMs} ms${output()}; ${startsWithinHint}`
+          : `"${name}" failed: ${describeExit(exit)}${output()}`,
+      );
+    } finally {
+      clearTimeout(timer);
+      signal?.removeEventListener('abort', kill);
+    }
+  };
