@@ -30,6 +30,7 @@ export {
   crashLoop,
   damageLog,
   describeSelection,
+  exhaustCpu,
   fewDescriptors,
   fullDisk,
   holdConnections,

@@ -38,8 +38,10 @@ export {
   type StartedExtension,
 } from './cluster/extension.ts';
 export { type Harming, harming, type Means, type MeansTable } from './cluster/harming.ts';
+export { clockJumped } from './cluster/harms/clock-jumped.ts';
 export { type ClockSkew, clockSkewed } from './cluster/harms/clock-skewed.ts';
 export { connectionsHeld } from './cluster/harms/connections-held.ts';
+export { cpuExhausted } from './cluster/harms/cpu-exhausted.ts';
 export { type Descriptors, descriptorsExhausted } from './cluster/harms/descriptors-exhausted.ts';
 export { diskFull } from './cluster/harms/disk-full.ts';
 export { diskSlowed } from './cluster/harms/disk-slowed.ts';

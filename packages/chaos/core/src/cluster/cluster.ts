@@ -28,6 +28,8 @@ export interface Observation extends ReleasedObservationFields {
   /** Names of the peers that it has a live link to. */
   readonly connected?: readonly string[];
   readonly condition?: string;
+  /** The time in the `Date` header of its response. */
+  readonly dateMs?: number;
   /** The time by which it goes: its calendar, and how long it has run. */
   readonly clock?: { readonly calendarMs: number; readonly monotonicMs: number };
 }

@@ -81,6 +81,9 @@ export interface Experiment {
   /** What was left out of it for the target that it is run with. */
   readonly leftOut?: readonly LeftOut[];
 
+  /** Why a late or missing response is no failure here. */
+  readonly safetyOnly?: string;
+
   /** The terms of the target that it was fitted to. */
   readonly terms?: Pick<Terms, 'promises' | 'startsWithinMs'>;
 

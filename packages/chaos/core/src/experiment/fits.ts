@@ -5,6 +5,7 @@ import { toleranceOf } from '../cluster/tolerance.ts';
 import { describeFault } from '../faults/describe.ts';
 import { whyBlind, whyUnknown } from './evidence.ts';
 import type { Experiment, LeftOut } from './experiment.ts';
+import { withFallbacks, withinSafety } from './fallbacks.ts';
 import { type Offer, type Place, whyNotOffered } from './offer.ts';
 import { withinRadius } from './radius.ts';
 import { apart, whyNotAmong } from './resize.ts';
@@ -32,9 +33,10 @@ export function fitted(experiment: Experiment, place: Place): Experiment | strin
   if (!target.workloads.includes(workload.name)) {
     return `The workload "${workload.name}" is not one that target "${target.name}" serves (it serves ${target.workloads.join(', ')}).`;
   }
-  const timed = withMoments(experiment, place);
+  const timed = withMoments(withFallbacks(experiment, target), place);
   const harmed = typeof timed === 'string' ? timed : withSize(timed, place);
-  const judged = typeof harmed === 'string' ? harmed : withEvidence(harmed, place);
+  const safe = typeof harmed === 'string' ? harmed : withinSafety(harmed);
+  const judged = typeof safe === 'string' ? safe : withEvidence(safe, place);
   return typeof judged === 'string' ? judged : withTerms(judged, target, place.settings?.duration ?? judged.harmMs);
 }
 

@@ -3,6 +3,7 @@ import { bandwidth, bandwidthSchema } from './bandwidth.ts';
 import { crash, crashSchema } from './crash.ts';
 import { crashLoop, crashLoopSchema } from './crash-loop.ts';
 import { damageLog, damageLogSchema } from './damage-log.ts';
+import { exhaustCpu, exhaustCpuSchema } from './exhaust-cpu.ts';
 import type { Fault, FaultData } from './fault.ts';
 import { fewDescriptors, fewDescriptorsSchema } from './few-descriptors.ts';
 import { fullDisk, fullDiskSchema } from './full-disk.ts';
@@ -29,6 +30,7 @@ export {
   crash,
   crashLoop,
   damageLog,
+  exhaustCpu,
   fewDescriptors,
   fullDisk,
   holdConnections,
@@ -64,6 +66,7 @@ export const faultCatalogue = {
   'full-disk': { schema: fullDiskSchema, make: fullDisk },
   'few-descriptors': { schema: fewDescriptorsSchema, make: fewDescriptors },
   'little-memory': { schema: littleMemorySchema, make: littleMemory, examples: [{ megabytes: 500 }] },
+  'exhaust-cpu': { schema: exhaustCpuSchema, make: exhaustCpu, examples: [{ share: 0.5 }] },
   'hold-connections': { schema: holdConnectionsSchema, make: holdConnections },
   restart: { schema: restartSchema, make: restart },
   wipe: { schema: wipeSchema, make: wipe },

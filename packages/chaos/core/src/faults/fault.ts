@@ -14,10 +14,12 @@ export interface Fault {
   readonly name: string;
   readonly data: FaultData;
   readonly needs: readonly Capability[];
+  /** Takes its place where the target does not offer its needs. */
+  readonly fallback?: Fault;
   /** Implements its needs for a target that has no extension of its own. */
   readonly extension?: Extension;
   /** Generated scenarios respect these, so that a sound system can survive the fault and the fault can be verified. */
-  readonly traits?: readonly ('loses-data' | 'changes-membership' | 'needs-lossless-links')[];
+  readonly traits?: readonly ('loses-data' | 'changes-membership' | 'needs-lossless-links' | 'suspends-liveness')[];
   /** @deprecated How each need is undone is said in the table of harms. */
   readonly undoes?: readonly string[];
   /** Whom it harms; resolved by the injector, and shown to the gate, before anything is done. */

@@ -5,6 +5,7 @@ import { clockSkewed } from '../cluster/harms/clock-skewed.ts';
 import { describeSelection } from '../cluster/selection.ts';
 import type { Fault, Proof } from './fault.ts';
 import { control, type FaultOptions, faultDataSchema, harmEach, leftOn } from './fault-options.ts';
+import { jumpClock } from './jump-clock.ts';
 
 const DAY_MS = 86_400_000;
 const options = {
@@ -37,7 +38,7 @@ export function skewClock(asked: SkewClockOptions): Fault {
   ];
   if (told.length === 0) throw new RangeError('a clock that is right is no fault: give aheadMs, rate, or both');
 
-  return {
+  const skew: Fault = {
     name: 'skew-clock',
     wording: { nodes: 'given a wrong clock' },
     data: { kind: 'skew-clock', nodes, aheadMs, rate },
@@ -75,6 +76,7 @@ export function skewClock(asked: SkewClockOptions): Fault {
       });
     },
   };
+  return { ...skew, fallback: jumpClock(skew, { aheadMs, rate }) };
 }
 
 /** What a node said of its time when it was asked how it is, between two moments of the run's clock. */

@@ -45,7 +45,7 @@ export const planned = (opportunity: Opportunity, scope: HealingScope): Injectio
   healed: { proved: false, reason: 'it was not injected' },
 });
 
-const limits: readonly string[] = ['resources.memory', 'resources.descriptors'];
+const limits: readonly string[] = ['resources.memory', 'resources.descriptors', 'resources.cpu', 'clocks.jump'];
 
 /** Whether a fault in force does nothing but set a limit that another fault has set on one of its nodes too. */
 export function sharesLimit({ state, isEnding, proof, opportunity, victims }: Injection, other: Injection): boolean {

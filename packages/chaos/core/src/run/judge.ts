@@ -29,7 +29,10 @@ export const FAILS_OVER = 'fails-over';
 export const STAYS_UP = 'stays-up';
 
 export interface Findings {
-  readonly experiment: Pick<Experiment, 'checks' | 'terms' | 'configuration' | 'isStorm' | 'allowsExits'>;
+  readonly experiment: Pick<
+    Experiment,
+    'checks' | 'terms' | 'configuration' | 'isStorm' | 'allowsExits' | 'safetyOnly'
+  >;
   readonly history: History;
   readonly isControlRun: boolean;
   /** Those that were to be injected; what `failureRate` left out is not among them. */
@@ -251,8 +254,12 @@ function judgedRestart({ failedRestart, cut, starvation, experiment }: Findings)
 }
 
 /** A bound that was missed on a starved host says nothing, nor does what a run that was cut short might still have put right. */
-function whereItCounts(check: Judged, { starvation, cut }: Findings): Judged {
+function whereItCounts(check: Judged, { starvation, cut, experiment }: Findings): Judged {
   if (check.verdict !== 'fail') return check;
+  const isLiveness = check.isTimed || [BACK_TO_STEADY_STATE, SERVES_UNDER_HARM].includes(check.name);
+  if (isLiveness && experiment.safetyOnly !== undefined) {
+    return { ...check, verdict: 'inconclusive', reason: `${check.reason}, but ${experiment.safetyOnly}` };
+  }
   if (check.isTimed && starvation !== null) {
     const reason = `the host was starved (${starvation}), so this says nothing: ${check.reason}`;
     return { ...check, verdict: 'inconclusive', reason };

@@ -1,5 +1,7 @@
 import {
   type Capability,
+  clockJumped,
+  cpuExhausted,
   descriptorsExhausted,
   type Environment,
   EXTENSION_CONTROLS,
@@ -8,8 +10,10 @@ import {
   memoryLimited,
   processorTaken,
 } from '@qflow/core';
+import { whyNoCpuExhaustion } from '../host/cpu-affinity.ts';
 import { whyNothingIsLimited } from '../host/open-files.ts';
 import { whyThreadsAreUnknown } from '../host/thread-times.ts';
+import { whyNoClockJumps } from '../host/wall-clock/wall-clock.ts';
 
 /** The harm of the table that can be done to any cluster on this machine, whatever network is between its nodes. */
 export function deployedOffers(): readonly Capability[] {
@@ -24,7 +28,10 @@ export function deployedOffers(): readonly Capability[] {
 /** What of it takes more than this machine has, with the reason. */
 export function deployedLacks(): NonNullable<Environment['lacks']> {
   const [unlimited, unknown] = [whyNothingIsLimited(), whyThreadsAreUnknown()];
+  const [noCpu, noClock] = [whyNoCpuExhaustion(), whyNoClockJumps()];
   return {
+    ...(noCpu === null ? {} : { [cpuExhausted.name]: noCpu }),
+    ...(noClock === null ? {} : { [clockJumped.name]: noClock }),
     ...(unlimited === null ? {} : { [descriptorsExhausted.name]: unlimited, [memoryLimited.name]: unlimited }),
     ...(unknown === null ? {} : { [processorTaken.name]: unknown }),
   };

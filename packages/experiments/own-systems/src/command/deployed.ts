@@ -48,6 +48,8 @@ const deployOffers: readonly Capability[] = [
   'resources.descriptors',
   'resources.memory',
   'resources.connections',
+  'resources.cpu',
+  'clocks.jump',
   // Packets between any two programs can be cut, delayed and lost, where the environment is one of packets. Messages are
   // known to the nodes alone.
   ...capabilities.filter((name) => name.startsWith('links.') && !name.startsWith('links.message-')),

@@ -13,6 +13,7 @@ export type Exchange =
       readonly text: string;
       /** Where it sends whoever asked. */
       readonly location?: string;
+      readonly date?: string | undefined;
     }
   /** Nobody took the connection: the request surely did nothing. */
   | { readonly came: 'refusal'; readonly why: string }
@@ -77,7 +78,14 @@ export function exchange(
         (text) => {
           const { statusCode: status = 0, statusMessage: reason = '', headers } = response;
           const { location } = headers;
-          over({ came: 'answer', status, reason, text, ...(location === undefined ? {} : { location }) });
+          over({
+            came: 'answer',
+            status,
+            reason,
+            text,
+            date: headers.date,
+            ...(location === undefined ? {} : { location }),
+          });
         },
         (error: Error) => over({ came: 'silence', why: `its answer broke off: ${error.message}` }),
       );

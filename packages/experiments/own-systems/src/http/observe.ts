@@ -43,7 +43,8 @@ export class HttpObserver {
     this.#hasResponded ||= response.came === 'answer';
     if (!answered) return { answered, cause: this.#hasResponded || !hint ? transcript : `${transcript} (${hint})` };
     const named = leading && this.#leaderIn(leading.response, node);
-    return { answered, ...(named === undefined ? {} : { leader: named }) };
+    const dateMs = Date.parse(response.date ?? '');
+    return { answered, ...(Number.isNaN(dateMs) ? {} : { dateMs }), ...(named === undefined ? {} : { leader: named }) };
   }
 
   /** Waits until most opinions name one leader. Resolves with null then, or else with the responses: a leader is never guessed. */

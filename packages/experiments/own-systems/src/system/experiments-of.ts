@@ -1,5 +1,6 @@
 import { type Experiment, register, type Workload } from '@qflow/core';
 import { writesAndLinks, writesAndNodes } from '../experiments/acknowledged-writes.ts';
+import { cpuExhaustion } from '../experiments/cpu-exhaustion.ts';
 import type { OwnSystem } from './own-system.ts';
 
 /** The experiments that a system can be asked: those that everybody is, as far as it serves them, and its own. */
@@ -12,7 +13,9 @@ export function experimentsOf(
   }: Pick<OwnSystem, 'target' | 'operations' | 'experiments' | 'checks'>,
   everybodys: readonly Experiment[],
 ): readonly Experiment[] {
-  return [...everybodys, writesAndNodes, writesAndLinks, ...experiments].map((written) => {
+  const runsSteps = target.offers?.includes('resources.processor') !== false;
+  const builtIn = everybodys.map((one) => (one.name === cpuExhaustion.name && !runsSteps ? cpuExhaustion : one));
+  return [...builtIn, writesAndNodes, writesAndLinks, ...experiments].map((written) => {
     const experiment = withoutOthers(written, target);
     return {
       ...experiment,

@@ -1,5 +1,7 @@
+import { clockJumped } from './clock-jumped.ts';
 import { clockSkewed } from './clock-skewed.ts';
 import { connectionsHeld } from './connections-held.ts';
+import { cpuExhausted } from './cpu-exhausted.ts';
 import { descriptorsExhausted } from './descriptors-exhausted.ts';
 import { diskFull } from './disk-full.ts';
 import { diskSlowed } from './disk-slowed.ts';
@@ -35,6 +37,8 @@ const table = [
   memoryLimited,
   processorTaken,
   connectionsHeld,
+  cpuExhausted,
+  clockJumped,
 ] as const;
 
 /** What an environment can do, and what a fault may need. Environments and targets add names of their own. */

@@ -44,7 +44,7 @@ export const processRuntime: OpenRuntime = ({ mark, size }) => {
     },
 
     undo: undoProcess,
-    resources: processResources,
+    resources: (nodes) => processResources(nodes, mark),
 
     async killAll() {
       const nodes = [...living];

@@ -1,13 +1,22 @@
-import { type ClusterNode, descriptorsExhausted, memoryLimited, processorTaken } from '@qflow/core';
+import {
+  type ClusterNode,
+  clockJumped,
+  cpuExhausted,
+  descriptorsExhausted,
+  memoryLimited,
+  processorTaken,
+} from '@qflow/core';
 import { holdingsNow } from '../../host/holdings.ts';
 import { serverAmong } from '../../host/sockets.ts';
 import { threadTimesOf } from '../../host/thread-times.ts';
 import { exhaustedDescriptors } from '../exhausted-descriptors.ts';
 import { limitedMemory } from '../limited-memory.ts';
 import type { Resources, ServingNode } from '../runtime.ts';
+import { clockJumps } from './clock-jumps.ts';
+import { cpuContention } from './cpu-contention.ts';
 
-/** Limits by `prlimit`, and usage from /proc. */
-export function processResources(nodes: readonly ServingNode[]): Resources {
+/** Limits, clock jumps, and usage from /proc. */
+export function processResources(nodes: readonly ServingNode[], mark: string): Resources {
   /** A limit goes on the process that serves, not on the shell or npm that started it. */
   const serverOf = ({ index }: ClusterNode): Pick<ServingNode, 'identity' | 'endpoint'> => {
     const { identity, endpoint, link } = nodes[index]!;
@@ -15,8 +24,11 @@ export function processResources(nodes: readonly ServingNode[]): Resources {
     return { endpoint, identity: () => (port === undefined ? identity() : serverAmong(identity(), port)) };
   };
   const descriptors = exhaustedDescriptors(serverOf);
+  const cpu = cpuContention(nodes, mark);
   return {
     means: {
+      [cpuExhausted.name]: cpu,
+      [clockJumped.name]: clockJumps(nodes),
       [descriptorsExhausted.name]: descriptors,
       [memoryLimited.name]: limitedMemory(serverOf),
       [processorTaken.name]: {
@@ -35,7 +47,10 @@ export function processResources(nodes: readonly ServingNode[]): Resources {
       );
     },
 
-    onExit: (node) => descriptors.forget(node),
-    close: async () => descriptors.close(),
+    onExit(node) {
+      descriptors.forget(node);
+      cpu.forget(node);
+    },
+    close: () => Promise.all([descriptors.close(), cpu.close()]),
   };
 }

@@ -1,9 +1,11 @@
 import { existsSync, readFileSync } from 'node:fs';
+import { whyNoCpuExhaustion } from '../../host/cpu-affinity.ts';
 import { whyIdentitiesAreUnknown } from '../../host/identity.ts';
 import { whyNothingIsLimited } from '../../host/open-files.ts';
 import { whyOthersAreUnknown } from '../../host/others-load.ts';
 import { whyMemoryIsUnknown } from '../../host/reading.ts';
 import { stateDirectory, whyStateIsUnwritable } from '../../host/state-directory.ts';
+import { tryClockJump } from '../../host/wall-clock/wall-clock.ts';
 import { type Attempt, attempts } from './attempts.ts';
 import { cgroups } from './cgroups.ts';
 import { type Finding, install } from './finding.ts';
@@ -28,6 +30,8 @@ export async function examineHost(state = stateDirectory()): Promise<readonly Fi
       neededFor: [],
       why: whyNothingIsLimited(),
     },
+    { what: 'CPU exhaustion', neededFor: [], why: whyNoCpuExhaustion() },
+    { what: 'clock jumps in single processes', neededFor: [], why: await tryClockJump() },
     { what: 'memory that is left, for the reserve at which runs stop', neededFor: [], why: whyMemoryIsUnknown() },
     { what: 'load of other programs, which may spoil measured times', neededFor: [], why: whyOthersAreUnknown() },
   ];

@@ -1,0 +1,33 @@
+import type { Checker } from '@qflow/checkers';
+import type { Target } from '../cluster/target.ts';
+import type { Experiment } from './experiment.ts';
+
+/** Replaces each fault that the target cannot suffer by its fallback, where it has one. */
+export function withFallbacks(experiment: Experiment, { offers }: Pick<Target, 'offers'>): Experiment {
+  if (offers === undefined) return experiment;
+  const timeline = experiment.timeline.map((entry) => {
+    const { needs, fallback } = entry.fault;
+    return fallback === undefined || needs.every((need) => offers.includes(need))
+      ? entry
+      : { ...entry, fault: fallback };
+  });
+  return { ...experiment, timeline };
+}
+
+/** After a fault that suspends liveness only safety is judged. A node may even exit, as some do on a wrong clock. */
+export function withinSafety(experiment: Experiment): Experiment | string {
+  const fault = experiment.timeline.find((entry) => entry.fault.traits?.includes('suspends-liveness'))?.fault;
+  if (fault === undefined) return experiment;
+  const why = `only safety is judged under ${fault.name}`;
+  const isLiveness = ({ timing, category }: Checker): boolean => timing === true || category === 'liveness';
+  const checks = experiment.checks.filter((check) => !isLiveness(check));
+  if (checks.length === 0) return `It has no check of safety, and ${why}.`;
+  const leftOut = experiment.checks.filter(isLiveness).map(({ name }) => ({ what: name, why }));
+  return {
+    ...experiment,
+    checks,
+    leftOut: [...(experiment.leftOut ?? []), ...leftOut],
+    allowsExits: true,
+    safetyOnly: why,
+  };
+}
