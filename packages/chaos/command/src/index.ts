@@ -34,12 +34,15 @@ export {
   fewDescriptors,
   fullDisk,
   holdConnections,
+  httpError,
   latency,
   littleMemory,
+  loseResponses,
   packetFault,
   packetLoss,
   partition,
   pause,
+  refuseConnections,
   relapse,
   resetLinks,
   restart,
@@ -49,6 +52,7 @@ export {
   slowDisk,
   stallLinks,
   terminate,
+  truncateResponses,
   wipe,
 } from '@qflow/core';
 export {

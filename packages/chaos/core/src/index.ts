@@ -1,3 +1,4 @@
+export type { Call, CallControl, CallProbe, CallProtocol, CallTraffic } from './cluster/calls.ts';
 export type { Client, Outcome, PlannedOperation } from './cluster/client.ts';
 export { MISMATCH } from './cluster/client.ts';
 export type { Cluster, ClusterNode, Holdings, HostReading, LogLine, Observation, RunClock } from './cluster/cluster.ts';
@@ -55,7 +56,7 @@ export type { Healing } from './cluster/healing.ts';
 export { RunHealing } from './cluster/healing.ts';
 export type { HookContext, Hooks } from './cluster/hooks.ts';
 export type { Journal, JournalEntry } from './cluster/journal.ts';
-export type { LinkRule, LinkRuleInput, PacketRule } from './cluster/link-rule.ts';
+export type { CallRule, LinkRule, LinkRuleInput, PacketRule } from './cluster/link-rule.ts';
 export { firstBytesSchema, isBlocking, isOfPackets, linkRuleSchema } from './cluster/link-rule.ts';
 export type { Mark } from './cluster/mark.ts';
 export type { Promises, Terms } from './cluster/promises.ts';

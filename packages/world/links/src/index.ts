@@ -2,6 +2,8 @@ export { type Draw, drawsOf, drawsOfConnections } from './draws.ts';
 export { drawLatency } from './latency.ts';
 export {
   type Bandwidth,
+  type CallRule,
+  callRuleKinds,
   checkLinkRule,
   type Flapping,
   isBlocking,

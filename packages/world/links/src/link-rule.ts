@@ -1,7 +1,7 @@
 /**
  * What happens on one direction of a link, as plain data. Several on one direction add up: delays and stalls one after the
  * other, the narrowest bandwidth, the smallest limit, and a cut holds whatever the others would let through. A rule holds
- * what it delays and lets it go on when it is removed; only `reset`, `limit`, and rules on messages and packets lose anything.
+ * what it delays and lets it go on when it is removed; only `reset`, `limit`, and rules on calls, messages and packets lose anything.
  */
 export type LinkRule =
   /** Bytes, closes and handshakes are held, as TCP does over a partition. Flapping: cut for so long, whole for so long. */
@@ -35,7 +35,21 @@ export type LinkRule =
   | { readonly kind: 'packet-corruption'; readonly share: number }
   | ({ readonly kind: 'message-corruption' } & OfMessages)
   /** The sender has so much bulk to send besides: messages that mean nothing, and that its peer throws away. */
-  | { readonly kind: 'message-flood'; readonly bytesPerSecond: number; readonly messageBytes: number };
+  | { readonly kind: 'message-flood'; readonly bytesPerSecond: number; readonly messageBytes: number }
+  | CallRule;
+
+/** Rules on the direction from a caller to its dependency. They need a proxy that knows which end is which. */
+export type CallRule =
+  /** Resets open connections and closes the port. */
+  | { readonly kind: 'refuse' }
+  /** Requests arrive, and a reset takes the place of some responses. */
+  | { readonly kind: 'response-loss' }
+  /** The proxy responds, and the request never arrives. */
+  | { readonly kind: 'http-error'; readonly status: number; readonly retryAfterSeconds?: number | undefined }
+  /** The connection ends in the middle of each response body. */
+  | { readonly kind: 'http-truncation' };
+
+export const callRuleKinds: readonly string[] = ['refuse', 'response-loss', 'http-error', 'http-truncation'];
 
 export interface OfMessages {
   readonly share: number;

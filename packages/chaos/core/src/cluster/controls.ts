@@ -1,4 +1,5 @@
 import type { Json } from '@qflow/checkers';
+import type { CallControl } from './calls.ts';
 import type { Harm, LastingHarm } from './harms/harm.ts';
 import type { LinkRule } from './link-rule.ts';
 import type { ClusterNode } from './node.ts';
@@ -183,6 +184,8 @@ export interface LinkControl {
 
   /** Bytes that each link has carried so far, whoever sent them. Absent where nobody counts. */
   traffic?(): Promise<readonly LinkTraffic[]>;
+  /** Absent where no proxy stands between callers and their dependencies. */
+  readonly calls?: CallControl;
 
   /** Measures links from end to end, on a channel that is independent of counters. Never throws because of what it finds. */
   probe(request: ProbeRequest): Promise<readonly LinkProbe[]>;

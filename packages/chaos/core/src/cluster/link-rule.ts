@@ -1,13 +1,18 @@
 import type { LinkRule } from '@qflow/links';
 import * as z from 'zod';
 
-export { isBlocking, isOfPackets, type LinkRule, type PacketRule } from '@qflow/links';
+export { type CallRule, isBlocking, isOfPackets, type LinkRule, type PacketRule } from '@qflow/links';
 
 const milliseconds = z.number().nonnegative();
 const share = z.number().min(0).max(1);
 /** What messages begin with. */
 export const firstBytesSchema = z.array(z.int().min(0).max(255)).min(1).max(256);
 const only = firstBytesSchema.optional();
+
+export const httpErrorFields = {
+  status: z.int().min(400).max(599).default(500),
+  retryAfterSeconds: z.int().min(0).max(3_600).optional(),
+};
 
 /**
  * A rule from outside. What each does stands at `LinkRule`; the capability that a kind needs is `links.` and its name.
@@ -56,6 +61,10 @@ export const linkRuleSchema = z.discriminatedUnion('kind', [
       .max(1024 * 1024)
       .default(16 * 1024),
   }),
+  z.strictObject({ kind: z.literal('refuse') }),
+  z.strictObject({ kind: z.literal('response-loss') }),
+  z.strictObject({ kind: z.literal('http-error'), ...httpErrorFields }),
+  z.strictObject({ kind: z.literal('http-truncation') }),
 ]) satisfies z.ZodType<LinkRule>;
 
 export type LinkRuleInput = z.input<typeof linkRuleSchema>;

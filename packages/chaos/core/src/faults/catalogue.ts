@@ -8,12 +8,15 @@ import type { Fault, FaultData } from './fault.ts';
 import { fewDescriptors, fewDescriptorsSchema } from './few-descriptors.ts';
 import { fullDisk, fullDiskSchema } from './full-disk.ts';
 import { holdConnections, holdConnectionsSchema } from './hold-connections.ts';
+import { httpError, httpErrorSchema } from './http-error.ts';
 import { latency, latencySchema } from './latency.ts';
 import { littleMemory, littleMemorySchema } from './little-memory.ts';
+import { loseResponses, loseResponsesSchema } from './lose-responses.ts';
 import { packetFault, packetFaultSchema } from './packet-fault.ts';
 import { packetLoss, packetLossSchema } from './packet-loss.ts';
 import { partition, partitionSchema } from './partition.ts';
 import { pause, pauseSchema } from './pause.ts';
+import { refuseConnections, refuseConnectionsSchema } from './refuse-connections.ts';
 import { relapse, relapseSchema } from './relapse.ts';
 import { resetLinks, resetLinksSchema } from './reset-links.ts';
 import { restart, restartSchema } from './restart.ts';
@@ -23,6 +26,7 @@ import { slow, slowSchema } from './slow.ts';
 import { slowDisk, slowDiskSchema } from './slow-disk.ts';
 import { stallLinks, stallLinksSchema } from './stall-links.ts';
 import { terminate, terminateSchema } from './terminate.ts';
+import { truncateResponses, truncateResponsesSchema } from './truncate-responses.ts';
 import { wipe, wipeSchema } from './wipe.ts';
 
 export {
@@ -34,12 +38,15 @@ export {
   fewDescriptors,
   fullDisk,
   holdConnections,
+  httpError,
   latency,
   littleMemory,
+  loseResponses,
   packetFault,
   packetLoss,
   partition,
   pause,
+  refuseConnections,
   relapse,
   resetLinks,
   restart,
@@ -49,6 +56,7 @@ export {
   slowDisk,
   stallLinks,
   terminate,
+  truncateResponses,
   wipe,
 };
 
@@ -81,6 +89,10 @@ export const faultCatalogue = {
   'reset-links': { schema: resetLinksSchema, make: resetLinks },
   'short-connections': { schema: shortConnectionsSchema, make: shortConnections, examples: [{ bytes: 1_000 }] },
   'stall-links': { schema: stallLinksSchema, make: stallLinks },
+  'refuse-connections': { schema: refuseConnectionsSchema, make: refuseConnections },
+  'lose-responses': { schema: loseResponsesSchema, make: loseResponses },
+  'http-error': { schema: httpErrorSchema, make: httpError },
+  'truncate-responses': { schema: truncateResponsesSchema, make: truncateResponses },
 } as const;
 
 type Schema = (typeof faultCatalogue)[keyof typeof faultCatalogue]['schema'];

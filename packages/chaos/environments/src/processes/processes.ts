@@ -17,6 +17,10 @@ const linkCommands: NonNullable<Environment['commands']> = {
   'links.delay': `${told}, which then hand on each byte later`,
   'links.bandwidth': `${told}, which then hand on so many bytes a second`,
   'links.packet-loss': `${told}, which then pause as TCP does when it sends again`,
+  'links.refuse': `${told}, which then reset connections and close their ports`,
+  'links.response-loss': `${told}, which then reset connections in place of some responses`,
+  'links.http-error': `${told}, which then respond in place of the dependency`,
+  'links.http-truncation': `${told}, which then close connections in the middle of a response body`,
 };
 
 /** A process per node on this machine, without any privilege; each pair of nodes is linked through a proxy. */
@@ -33,6 +37,10 @@ export function processes(options: DeploymentOptions = {}): Environment {
       'links.packet-loss',
       'links.limit',
       'links.slow-close',
+      'links.refuse',
+      'links.response-loss',
+      'links.http-error',
+      'links.http-truncation',
       'links.clients',
     ],
     hasProxies: true,

@@ -13,7 +13,7 @@ import {
   RuleRefused,
   type RunClock,
 } from '@qflow/core';
-import { drawsOf } from '@qflow/links';
+import { callRuleKinds, drawsOf } from '@qflow/links';
 import type { ImposedRule, ImposeOptions, World } from '@qflow/simulation';
 import type { ClientLinks } from './client-links.ts';
 
@@ -58,6 +58,9 @@ export function linkControl(parts: Parts): LinkControl {
       const { rule } = applied;
       if (isOfPackets(rule)) {
         throw new RuleRefused(`A ${rule.kind} acts on packets, and what goes over these links is messages.`);
+      }
+      if (callRuleKinds.includes(rule.kind)) {
+        throw new RuleRefused(`The rule ${rule.kind} acts on calls to a dependency, and the simulation has none.`);
       }
       const way = applied.links.map((link) => ({ link, impose: wayOf(parts, rule, link) }));
       const before = held.get(applied.id);

@@ -8,6 +8,7 @@ import {
   harms,
   type Observation,
 } from '@qflow/core';
+import { callRuleKinds } from '@qflow/links';
 import { createWorld, idealVoters, type WorldSettings } from '@qflow/simulation';
 import { extensionSlot } from '../extension-slot.ts';
 import { harmOf } from '../harm.ts';
@@ -41,6 +42,7 @@ export function simulation(options: SimulationOptions = {}): Environment {
           program === undefined && isOfMachine !== true && !/^links\.packet-(?!loss)/.test(name),
       )
       .map(({ name }) => name)
+      .filter((name) => !callRuleKinds.some((kind) => name === `links.${kind}`))
       .concat(EXTENSION_CONTROLS),
     unfit: async () => null,
     deploy: (request) => deploy(request, { sharesWork: true, ...options }),

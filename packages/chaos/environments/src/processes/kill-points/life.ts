@@ -25,6 +25,10 @@ const unlived: Readonly<Record<string, string>> = {
   replace: 'a tiny node has no keys; undone as a wiped disk is',
   'runaway-steps': 'a tiny node runs no flows, and nobody starts any once the framework is gone',
   'busy-steps': 'the same',
+  'refuse-connections': 'a tiny node calls no dependency; undone as a partition is',
+  'lose-responses': 'the same',
+  'http-error': 'the same',
+  'truncate-responses': 'the same',
 };
 
 const sound = { isArmed: false, isAttached: false, misbehaviour: null } as const;

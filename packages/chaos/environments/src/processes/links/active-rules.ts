@@ -32,17 +32,15 @@ interface Placed {
 export function activeRules(links: () => readonly RuledLink[]): ActiveRules {
   const placed = new Map<string, Placed>();
 
-  function find({ from, to }: DirectedLink): { readonly link: RuledLink; readonly direction: Direction } {
-    for (const link of links()) {
+  /** Two services that call each other have two proxies. */
+  function find({ from, to }: DirectedLink) {
+    const found = links().flatMap((link) => {
       const { dialler, listener } = link.ends;
-      if (dialler === from && listener === to) {
-        return { link, direction: link.forward };
-      }
-      if (listener === from && dialler === to) {
-        return { link, direction: link.backward };
-      }
-    }
-    throw new RangeError(`There is no link from ${from} to ${to}`);
+      if (dialler === from && listener === to) return [{ from, to, link, direction: link.forward }];
+      return listener === from && dialler === to ? [{ from, to, link, direction: link.backward }] : [];
+    });
+    if (found.length === 0) throw new RangeError(`There is no link from ${from} to ${to}`);
+    return found;
   }
 
   const take = (id: string): Placed | undefined => {
@@ -62,7 +60,7 @@ export function activeRules(links: () => readonly RuledLink[]): ActiveRules {
 
   return {
     apply(request, on) {
-      const found = on.map((link) => ({ ...link, ...find(link) }));
+      const found = on.flatMap(find);
       const before = take(request.id);
       const active = new ActiveRule(request);
       const places = found.map(({ from, to, direction }) => ({ from, to, direction, onLink: direction.add(active) }));

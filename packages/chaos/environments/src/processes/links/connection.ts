@@ -1,4 +1,7 @@
 import type { Socket } from 'node:net';
+import type { CallLog } from './calls/call-log.ts';
+import { decode } from './calls/decode.ts';
+import { type Decoder, Session, type Wire } from './calls/session.ts';
 import type { Direction } from './direction.ts';
 import { Flow } from './flow.ts';
 
@@ -12,6 +15,8 @@ export interface Directions {
 export interface Joining {
   readonly connection: object;
   readonly broken: 'reset' | 'end';
+  /** Present where the listener is a dependency of the dialler. */
+  readonly log?: CallLog | undefined;
 }
 
 /** Lets two sockets talk over a link, until both have ended or one has broken. */
@@ -19,22 +24,42 @@ export function join(
   dialler: Socket,
   listener: Socket,
   { forward, backward }: Directions,
-  { connection, broken }: Joining,
+  { connection, broken, log }: Joining,
 ): void {
   const breakOff = (): void => {
+    session?.endAll('broken');
     there.close();
     back.close();
     dialler.resetAndDestroy();
     listener.resetAndDestroy();
   };
   const endOff = (): void => {
+    session?.endAll('broken');
     there.close();
     back.close();
     dialler.destroySoon();
     listener.destroySoon();
   };
-  const there = new Flow({ from: dialler, to: listener, connection, broken, breakOff, endOff }, forward);
-  const back = new Flow({ from: listener, to: dialler, connection, broken, breakOff, endOff }, backward);
+  const wire: Wire = {
+    toDependency: (bytes) => there.send(bytes),
+    toCaller: (bytes) => void (dialler.writable && dialler.write(bytes)),
+    end: endOff,
+    reset: breakOff,
+  };
+  const session = log && new Session(wire, log, forward, connection);
+  const decoder: Decoder = session ? decode(session) : { fromCaller: wire.toDependency, fromDependency: wire.toCaller };
+  const ends = { connection, broken, breakOff, endOff };
+  const there: Flow = new Flow(
+    { ...ends, from: dialler, to: listener, deliver: (bytes) => listener.write(bytes) },
+    forward,
+  );
+  const back = new Flow({ ...ends, from: listener, to: dialler, deliver: decoder.fromDependency }, backward);
+  dialler.on('data', decoder.fromCaller);
+  listener.on('data', (bytes: Buffer) => back.send(bytes));
+  if (session) {
+    for (const event of ['end', 'error']) dialler.once(event, () => session.endAll('abandoned'));
+    for (const event of ['finish', 'close']) dialler.once(event, () => session.endAll('broken'));
+  }
 
   for (const [side, saying, hearing] of [
     [dialler, there, back],

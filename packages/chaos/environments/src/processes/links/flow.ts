@@ -20,6 +20,8 @@ export interface FlowEnds {
   readonly connection: object;
   /** How `to` hears that `from` has broken the connection. */
   readonly broken: 'reset' | 'end';
+  /** Takes the bytes that are due at `to`. */
+  deliver(bytes: Buffer): void;
   /** Breaks both halves at once, with a reset. */
   breakOff(): void;
   /** Ends the connection in an orderly way as far as it has come, and drops the rest. */
@@ -59,10 +61,13 @@ export class Flow implements DirectedFlow {
     this.#direction = direction;
     direction.flows.add(this);
     const { from, to } = ends;
-    from.on('data', (bytes: Buffer) => this.#take('bytes', bytes));
     from.on('end', () => this.#take('end', nothing));
     to.on('drain', () => this.#pump());
     this.#setDeadlines();
+  }
+
+  send(bytes: Buffer): void {
+    this.#take('bytes', bytes);
   }
 
   /** The sender has broken the connection: that gets through after what it had said. */
@@ -120,7 +125,7 @@ export class Flow implements DirectedFlow {
     if (rules.length === 0 && this.#queue.length === 0 && kind === 'bytes' && !this.#ends.to.writableNeedDrain) {
       // The way of almost everything.
       this.#direction.sentBytes += bytes.length;
-      this.#ends.to.write(bytes);
+      this.#ends.deliver(bytes);
       this.#pauseWhenFull();
       return;
     }
@@ -222,7 +227,7 @@ export class Flow implements DirectedFlow {
 
   /** Writes as much of an item as may go; how long to wait when that is nothing. */
   #carry(item: Item, nowMs: number): number {
-    const { to, connection, endOff } = this.#ends;
+    const { deliver, connection, endOff } = this.#ends;
     const hitting = this.#direction.rules.filter(({ active }) => active.hits(connection));
     let count = item.bytes.length;
     let waitMs = 0;
@@ -236,7 +241,7 @@ export class Flow implements DirectedFlow {
       count = Math.max(0, limiting.left(connection));
       limiting.counter.effects += 1;
       this.#direction.sentBytes += count;
-      to.write(item.bytes.subarray(0, count));
+      deliver(item.bytes.subarray(0, count));
       endOff();
       return 0;
     }
@@ -256,7 +261,7 @@ export class Flow implements DirectedFlow {
     this.#heldBytes -= count;
     this.#direction.sentBytes += count;
     this.#wroteAtMs = nowMs;
-    to.write(going);
+    deliver(going);
     return 0;
   }
 

@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
+import type { CallLog } from './calls/call-log.ts';
 import { type Directions, join } from './connection.ts';
 
 export interface Address {
@@ -11,7 +12,8 @@ export interface Address {
 export interface Gate {
   readonly address: Address;
   connections(): number;
-  /** Lets those in whose handshakes no cut holds any more. */
+  isListening(): boolean;
+  /** Lets those in whose handshakes no cut holds any more, and closes or opens the port as the rules say. */
   reconsider(): void;
   /** Ends every connection and stops listening. */
   close(): Promise<void>;
@@ -25,6 +27,8 @@ export interface GateOptions {
   upstream(): Address | null;
   /** How those end that lead nowhere, or whose other end is reset, and all when the gate closes. Default: with a reset. */
   readonly closing?: 'reset' | 'end';
+  /** Present where it leads to a dependency. */
+  readonly log?: CallLog | undefined;
 }
 
 /**
@@ -41,7 +45,7 @@ interface Caller {
 }
 
 /** @throws the system's error when it cannot listen */
-export async function openGate({ directions, listen, upstream, closing = 'reset' }: GateOptions): Promise<Gate> {
+export async function openGate({ directions, listen, upstream, closing = 'reset', log }: GateOptions): Promise<Gate> {
   const sockets = new Set<Socket>();
   const held = new Set<Caller>();
   const end = (socket: Socket): void => void (closing === 'reset' ? socket.resetAndDestroy() : socket.destroy());
@@ -68,14 +72,17 @@ export async function openGate({ directions, listen, upstream, closing = 'reset'
       held.add(caller);
       return;
     }
+    const refuse = (): void => {
+      log?.end(log.begin(true), 'broken');
+      end(dialler);
+    };
     const address = upstream();
     if (address === null) {
-      end(dialler);
+      refuse();
       return;
     }
     const listener = connect({ ...socketOptions, ...address });
     track(listener);
-    const refuse = (): void => end(dialler);
     const giveUp = (): void => void listener.resetAndDestroy();
     listener.once('close', refuse);
     dialler.once('close', giveUp);
@@ -83,7 +90,7 @@ export async function openGate({ directions, listen, upstream, closing = 'reset'
       listener.off('close', refuse);
       dialler.off('close', giveUp);
       connections += 1;
-      join(dialler, listener, directions, { connection, broken: closing });
+      join(dialler, listener, directions, { connection, broken: closing, log });
       dialler.resume();
     });
   }
@@ -91,11 +98,31 @@ export async function openGate({ directions, listen, upstream, closing = 'reset'
   server.listen(listen ?? { host: '127.0.0.1', port: 0 });
   await once(server, 'listening');
   const { address: host, port } = server.address() as AddressInfo;
+  let isRefusing = false;
+  let reopening: NodeJS.Timeout | undefined;
+  // An outgoing connection may have borrowed the port while it was closed.
+  server.on('error', () => {
+    if (!server.listening) reopening = setTimeout(() => server.listen({ host, port }), 50);
+  });
+
+  function shut(): void {
+    clearTimeout(reopening);
+    server.close();
+    for (const socket of sockets) {
+      end(socket);
+    }
+  }
 
   return {
     address: { host, port },
     connections: () => connections,
+    isListening: () => server.listening,
     reconsider() {
+      if (isRefusing !== directions.forward.rules.some(({ rule }) => rule.kind === 'refuse')) {
+        isRefusing = !isRefusing;
+        if (isRefusing) shut();
+        else server.listen({ host, port });
+      }
       for (const caller of [...held]) {
         held.delete(caller);
         letIn(caller);
@@ -103,10 +130,7 @@ export async function openGate({ directions, listen, upstream, closing = 'reset'
     },
     async close() {
       const closed = once(server, 'close');
-      server.close();
-      for (const socket of sockets) {
-        end(socket);
-      }
+      shut();
       await closed;
     },
   };

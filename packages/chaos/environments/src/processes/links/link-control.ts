@@ -24,6 +24,7 @@ export function linkControl(links: Links, history: Pick<HistoryRecorder, 'deed'>
 
   return {
     holder: () => links.process,
+    calls: links.calls,
     newRuleId() {
       ids += 1;
       return `rule-${ids}`;

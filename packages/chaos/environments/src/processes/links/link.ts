@@ -1,3 +1,4 @@
+import { CallLog } from './calls/call-log.ts';
 import { Direction } from './direction.ts';
 import { type Address, type Gate, openGate } from './gate.ts';
 
@@ -7,6 +8,8 @@ export type { Address } from './gate.ts';
 export interface LinkEnds {
   readonly dialler: string;
   readonly listener: string;
+  /** The listener is a dependency of the dialler. */
+  readonly carriesCalls?: true;
 }
 
 /** The proxy between two ends, with a way in for them, and one for probes that share its rules. */
@@ -17,9 +20,11 @@ export interface Link {
   readonly probeAddress: Address;
   readonly forward: Direction;
   readonly backward: Direction;
+  readonly log: CallLog | undefined;
   /** Where new connections lead; null while the node is down. */
   setUpstream(upstream: Address | null): void;
   setProbe(upstream: Address | null): void;
+  isListening(): boolean;
   counters(): LinkTraffic;
   /** What rules hold back is looked at again. */
   reconsider(): void;
@@ -39,10 +44,11 @@ export async function openLink(ends: LinkEnds, listen?: Address): Promise<Link> 
   const forward = new Direction(dialler, listener);
   const backward = new Direction(listener, dialler);
   const directions = { forward, backward };
+  const log = ends.carriesCalls && new CallLog();
   let upstream: Address | null = null;
   let probed: Address | null = null;
   const gates: Gate[] = [
-    await openGate({ directions, upstream: () => upstream, ...(listen === undefined ? {} : { listen }) }),
+    await openGate({ directions, log, upstream: () => upstream, ...(listen === undefined ? {} : { listen }) }),
     await openGate({ directions, upstream: () => probed }),
   ];
   const [main, probe] = gates as [Gate, Gate];
@@ -53,12 +59,14 @@ export async function openLink(ends: LinkEnds, listen?: Address): Promise<Link> 
     probeAddress: probe.address,
     forward,
     backward,
+    log,
     setUpstream(address) {
       upstream = address;
     },
     setProbe(address) {
       probed = address;
     },
+    isListening: main.isListening,
     counters: () => ({
       connections: main.connections(),
       forwardBytes: forward.bytes,

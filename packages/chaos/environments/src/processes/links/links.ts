@@ -1,4 +1,5 @@
-import { CLIENTS, type DirectedLink, type ProcessIdentity } from '@qflow/core';
+import { type CallControl, CLIENTS, type DirectedLink, type ProcessIdentity, type Service } from '@qflow/core';
+import { fromMachineNs } from '../../host/clock.ts';
 import { sparingOptions } from '../../host/compile-sparingly.ts';
 import { entryFile } from '../../host/entry-file.ts';
 import { spawnProcess } from '../../host/spawned-process.ts';
@@ -11,7 +12,8 @@ import type { RuleRequest } from './rule.ts';
 export interface Links {
   readonly process: ProcessIdentity;
   readonly all: readonly OpenedLink[];
-  /** Where node `from` dials node `to`, by index. @throws RangeError unless `from` is the lower index */
+  readonly calls: CallControl;
+  /** Where node `from` dials node `to`, by index. @throws RangeError unless `from` calls `to`, or is the lower index */
   address(from: number, to: number): Address;
   /** Where clients ask node `to`. */
   clientAddress(to: number): Address;
@@ -35,7 +37,11 @@ export interface Links {
 type Ask = LinksRequest extends infer Request ? (Request extends unknown ? Omit<Request, 'id'> : never) : never;
 
 /** Opens one link for each pair of these nodes, and one from clients to each. */
-export async function openLinks(names: readonly string[], mark: string): Promise<Links> {
+export async function openLinks(
+  names: readonly string[],
+  mark: string,
+  services: readonly Service[] = [],
+): Promise<Links> {
   const { child, identity, exited } = await spawnProcess({
     executable: process.execPath,
     arguments: [...sparingOptions, entryFile('processes/links/main.js')],
@@ -79,7 +85,7 @@ export async function openLinks(names: readonly string[], mark: string): Promise
     return reply as Extract<LinksReply, { readonly reply: Kind }>;
   }
 
-  const { links: all } = await ask({ ask: 'open', links: endsOf(names) }, 'opened');
+  const { links: all } = await ask({ ask: 'open', links: endsOf(names, services) }, 'opened');
   const nameOf = (index: number): string => names[index] ?? '';
   const found = (dialler: string, listener: string): OpenedLink | undefined =>
     all.find((link) => link.dialler === dialler && link.listener === listener);
@@ -87,6 +93,21 @@ export async function openLinks(names: readonly string[], mark: string): Promise
   return {
     process: identity,
     all,
+    calls: {
+      async traffic() {
+        const { traffic } = await ask({ ask: 'call-traffic' }, 'call-traffic');
+        return traffic.map((link) => ({ ...link, fullAtNs: link.fullAtNs && onRunClock(link.fullAtNs) }));
+      },
+      async log(from, to) {
+        const { calls } = await ask({ ask: 'call-log', from, to }, 'call-log');
+        return calls.map((call) => ({
+          ...call,
+          startNs: onRunClock(call.startNs),
+          endNs: call.endNs && onRunClock(call.endNs),
+        }));
+      },
+      probe: async (from, to) => (await ask({ ask: 'call-probe', from, to }, 'call-probe')).probe,
+    },
 
     address(from, to) {
       const link = found(nameOf(from), nameOf(to));
@@ -126,10 +147,20 @@ export async function openLinks(names: readonly string[], mark: string): Promise
   };
 }
 
-/** Of each pair of nodes the lower index dials; clients dial every node. */
-function endsOf(names: readonly string[]): readonly LinkEnds[] {
+const onRunClock = (machineNs: number): number => fromMachineNs(BigInt(machineNs));
+
+/** Callers dial their dependencies. Of each other pair of nodes the lower index dials; clients dial every node. */
+function endsOf(names: readonly string[], services: readonly Service[]): readonly LinkEnds[] {
+  const serviceOf = (node: string) => services.find(({ nodes }) => nodes.includes(node));
+  const between = (one: string, other: string): readonly LinkEnds[] => {
+    const plain = { dialler: one, listener: other };
+    const calling = [plain, { dialler: other, listener: one }].filter(({ dialler, listener }) =>
+      serviceOf(dialler)?.calls?.includes(serviceOf(listener)?.name ?? ''),
+    );
+    return calling.length === 0 ? [plain] : calling.map((ends) => ({ ...ends, carriesCalls: true }));
+  };
   return [
-    ...names.flatMap((dialler, index) => names.slice(index + 1).map((listener) => ({ dialler, listener }))),
+    ...names.flatMap((one, index) => names.slice(index + 1).flatMap((other) => between(one, other))),
     ...names.map((listener) => ({ dialler: CLIENTS, listener })),
   ];
 }

@@ -1,5 +1,6 @@
-import type { CLIENTS } from '@qflow/core';
+import type { CLIENTS, DirectedLink } from '@qflow/core';
 import { activeRules } from './active-rules.ts';
+import { probeCall } from './calls/probe.ts';
 import { type Link, openLink } from './link.ts';
 import type { LinksReply, LinksRequest } from './messages.ts';
 
@@ -10,6 +11,12 @@ const clients: typeof CLIENTS = 'clients';
 
 const links: Link[] = [];
 const rules = activeRules(() => links);
+
+function linkOf({ from, to }: DirectedLink): Link {
+  const link = links.find(({ ends }) => ends.dialler === from && ends.listener === to);
+  if (link === undefined) throw new RangeError(`${from} does not call ${to}`);
+  return link;
+}
 
 async function answer(request: LinksRequest): Promise<LinksReply> {
   const { id } = request;
@@ -45,6 +52,16 @@ async function answer(request: LinksRequest): Promise<LinksReply> {
       return { id, reply: 'rule-counters', counters: rules.counters(request.rule) };
     case 'counters':
       return { id, reply: 'counters', links: links.map((link) => ({ ...link.ends, ...link.counters() })) };
+    case 'call-traffic': {
+      const traffic = links.flatMap(({ ends, log }) =>
+        log ? { from: ends.dialler, to: ends.listener, ...log.totals } : [],
+      );
+      return { id, reply: 'call-traffic', traffic };
+    }
+    case 'call-log':
+      return { id, reply: 'call-log', calls: linkOf(request).log?.calls ?? [] };
+    case 'call-probe':
+      return { id, reply: 'call-probe', probe: await probeCall(linkOf(request)) };
   }
 }
 

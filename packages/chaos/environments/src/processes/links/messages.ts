@@ -1,4 +1,4 @@
-import type { DirectedLink } from '@qflow/core';
+import type { Call, CallProbe, CallTraffic, DirectedLink } from '@qflow/core';
 import type { RuleCounter } from './active-rules.ts';
 import type { Address, LinkEnds, LinkTraffic } from './link.ts';
 import type { RuleRequest } from './rule.ts';
@@ -15,6 +15,8 @@ export type LinksRequest = { readonly id: number } & (
   | { readonly ask: 'rules' }
   | { readonly ask: 'rule-counters'; readonly rule: string }
   | { readonly ask: 'counters' }
+  | { readonly ask: 'call-traffic' }
+  | ({ readonly ask: 'call-log' | 'call-probe' } & DirectedLink)
 );
 
 export interface OpenedLink extends LinkEnds {
@@ -28,5 +30,8 @@ export type LinksReply = { readonly id: number } & (
   | { readonly reply: 'rules'; readonly rules: readonly string[] }
   | { readonly reply: 'rule-counters'; readonly counters: readonly RuleCounter[] }
   | { readonly reply: 'counters'; readonly links: readonly (LinkEnds & LinkTraffic)[] }
+  | { readonly reply: 'call-traffic'; readonly traffic: readonly CallTraffic[] }
+  | { readonly reply: 'call-log'; readonly calls: readonly Call[] }
+  | { readonly reply: 'call-probe'; readonly probe: CallProbe }
   | { readonly reply: 'failed'; readonly reason: string }
 );

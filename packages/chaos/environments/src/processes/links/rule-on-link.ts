@@ -32,6 +32,11 @@ export class RuleOnLink {
     return this.active.request.rule;
   }
 
+  /** A seeded decision that is true with this probability. */
+  chance(share: number): boolean {
+    return this.#draw() < share;
+  }
+
   /** How much may wait before the sender has to. */
   get queueBytes(): number {
     const { rule } = this;

@@ -1,0 +1,37 @@
+/** Yields the part that it expects next, a line or a number of bytes, and is resumed with the start of that part as Latin-1. */
+export type Grammar<Result = void> = Generator<'line' | number, Result, string>;
+
+/** The most of one part that is kept in memory. */
+const MAX_TEXT = 16 * 1024;
+
+export const clipped = (text: string): string => text.slice(0, MAX_TEXT);
+
+/**
+ * Runs a grammar over a stream, however that is split, and holds no byte back. Each piece goes to `onPiece` before the grammar
+ * learns of it. Once the grammar has returned, the rest passes unparsed.
+ */
+export function framer(grammar: Grammar, onPiece?: (piece: Buffer) => void): (bytes: Buffer) => void {
+  const resume = (part: string): 'line' | number => {
+    const next = grammar.next(part);
+    if (next.value === 0) return resume('');
+    return next.done || (next.value !== 'line' && !(next.value > 0)) ? Number.POSITIVE_INFINITY : next.value;
+  };
+  let expected = resume('');
+  let text = '';
+
+  return (bytes) => {
+    for (let start = 0; start < bytes.length; ) {
+      const end = expected === 'line' ? bytes.indexOf(10, start) + 1 || Number.POSITIVE_INFINITY : start + expected;
+      const piece = bytes.subarray(start, end);
+      start = end;
+      text += piece.toString('latin1', 0, MAX_TEXT - text.length);
+      onPiece?.(piece);
+      if (end <= bytes.length) {
+        expected = resume(expected === 'line' ? text.trimEnd() : text);
+        text = '';
+      } else if (expected !== 'line') {
+        expected -= piece.length;
+      }
+    }
+  };
+}

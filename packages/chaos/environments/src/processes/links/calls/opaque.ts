@@ -1,0 +1,17 @@
+import type { LoggedCall } from './call-log.ts';
+import type { Decoder, Session } from './session.ts';
+
+/** Without a known framing, a call lasts from the caller's first byte to the dependency's next one. */
+export function opaque(session: Session): Decoder {
+  let call: LoggedCall | undefined;
+  return {
+    fromCaller(bytes) {
+      call ??= session.begin();
+      session.wire.toDependency(bytes);
+    },
+    fromDependency(bytes) {
+      session.respond(bytes, call === undefined ? [] : [{ call, purpose: 'unknown' }]);
+      call = undefined;
+    },
+  };
+}

@@ -1,0 +1,95 @@
+import type { Call, CallRule } from '@qflow/core';
+import type { Direction } from '../direction.ts';
+import type { RuleOnLink } from '../rule-on-link.ts';
+import type { CallLog, LoggedCall } from './call-log.ts';
+
+/** A proxied connection, seen from the caller's end: delays and stalls lie between it and the dependency. */
+export interface Wire {
+  toDependency(bytes: Buffer): void;
+  toCaller(bytes: Buffer): void;
+  /** Closes both sides once the caller has the bytes so far. */
+  end(): void;
+  reset(): void;
+}
+
+/** Follows one protocol on one connection, and passes its bytes on. */
+export interface Decoder {
+  fromCaller(bytes: Buffer): void;
+  fromDependency(bytes: Buffer): void;
+}
+
+/** Most responses have to arrive, or a caller would never get to the last step of a transaction, nor finish a retry. */
+const lossShares = { write: 1 / 3, unknown: 1 / 6, read: 1 / 12, setup: 0 };
+
+export type Purpose = keyof typeof lossShares;
+
+/** The calls on one connection, and the rules that apply to them. */
+export class Session {
+  readonly wire: Wire;
+  readonly log: CallLog;
+  readonly #direction: Direction;
+  readonly #connection: object;
+  readonly #open = new Set<LoggedCall>();
+
+  constructor(wire: Wire, log: CallLog, direction: Direction, connection: object) {
+    this.wire = wire;
+    this.log = log;
+    this.#direction = direction;
+    this.#connection = connection;
+  }
+
+  begin(isSetup = false): LoggedCall {
+    const call = this.log.begin(isSetup);
+    if (this.log.totals.fullAtNs === null) this.#open.add(call);
+    return call;
+  }
+
+  end(call: LoggedCall, outcome: Call['outcome']): void {
+    this.#open.delete(call);
+    this.log.end(call, outcome);
+  }
+
+  endAll(outcome: Call['outcome']): void {
+    for (const call of this.#open) this.end(call, outcome);
+  }
+
+  /** The rule of this kind, if one is in force. It counts as applied. */
+  apply<Kind extends CallRule['kind']>(kind: Kind): Extract<CallRule, { kind: Kind }> | undefined {
+    const found = this.#find(kind);
+    if (found === undefined) return undefined;
+    const { hitBy } = this.log.totals;
+    if (!hitBy.includes(kind)) hitBy.push(kind);
+    found.counter.effects += 1;
+    return found.rule as Extract<CallRule, { kind: Kind }>;
+  }
+
+  /** Decides on one response. The first to a write is always lost, so that even rare writes meet the fault. */
+  loses(purpose: Purpose): boolean {
+    const found = this.#find('response-loss');
+    if (found === undefined) return false;
+    const isFirst = (purpose === 'write' || purpose === 'unknown') && !this.log.hitWrite.has(found);
+    if (isFirst) this.log.hitWrite.add(found);
+    else if (!found.chance(lossShares[purpose])) return false;
+    this.apply('response-loss');
+    return true;
+  }
+
+  /** Delivers bytes that complete these calls, or resets the connection in their place. */
+  respond(bytes: Buffer, completed: readonly Completed[]): void {
+    if (completed.some(({ purpose }) => this.loses(purpose))) {
+      this.wire.reset();
+      return;
+    }
+    this.wire.toCaller(bytes);
+    for (const { call } of completed) this.end(call, 'ok');
+  }
+
+  #find(kind: CallRule['kind']): RuleOnLink | undefined {
+    return this.#direction.rules.find(({ rule, active }) => rule.kind === kind && active.hits(this.#connection));
+  }
+}
+
+export interface Completed {
+  readonly call: LoggedCall;
+  readonly purpose: Purpose;
+}
