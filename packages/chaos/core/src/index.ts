@@ -191,3 +191,4 @@ export { drawSizes, filled, unfilled } from './workloads/sizes.ts';
 export { spending } from './workloads/spending.ts';
 export { transactions } from './workloads/transactions.ts';
 export type { Due, Heels, Workload } from './workloads/workload.ts';
+export { rehearsal, type WorkloadRun } from './workloads/workload-run.ts';

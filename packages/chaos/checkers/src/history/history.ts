@@ -18,6 +18,8 @@ export interface OperationEvent {
   readonly node?: string;
   /** Why it ended in `fail` or `info`. */
   readonly error?: string;
+  /** The request and its response as text, with the facts that the client took from them. */
+  readonly exchange?: { readonly request: string; readonly response: string; readonly [fact: string]: Json };
   /** Nanoseconds: when an open-loop schedule wanted it to start, on the same clock. */
   readonly due?: number;
   /** An invocation that nobody recorded: only that the operation ended. */

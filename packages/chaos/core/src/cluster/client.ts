@@ -1,4 +1,4 @@
-import type { Json } from '@qflow/checkers';
+import type { Json, OperationEvent } from '@qflow/checkers';
 
 export interface PlannedOperation {
   readonly f: string;
@@ -7,9 +7,11 @@ export interface PlannedOperation {
 }
 
 /** `ok`: it happened, with this value; `fail`: it surely did not; `info`: it may have, or may yet. */
-export type Outcome =
-  | { readonly type: 'ok'; readonly value: Json; readonly node?: string }
-  | { readonly type: 'fail' | 'info'; readonly error: string; readonly node?: string };
+export type Outcome = Pick<OperationEvent, 'exchange'> &
+  (
+    | { readonly type: 'ok'; readonly value: Json; readonly node?: string }
+    | { readonly type: 'fail' | 'info'; readonly error: string; readonly node?: string }
+  );
 
 /**
  * The error of a compare-and-set that ended in `fail` because its expectation did not hold: the system answered,

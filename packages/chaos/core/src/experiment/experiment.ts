@@ -67,6 +67,8 @@ export interface Experiment {
   readonly survivesOutages?: true;
   /** Nodes may exit by themselves, as under a supervisor: the run restarts them when it removes the faults. Otherwise an exit fails. */
   readonly allowsExits?: boolean;
+  /** It tests an application: exits and recovery are reported as `lives` and `recovers`, and failures come with log lines. */
+  readonly isOfApplication?: true;
   /** From the last heal until success is back within tolerance of the baseline and every node has caught up. */
   readonly recovery: { readonly withinMs: number };
   /** When to give up and heal at once. Default: `defaultStopConditions`. */

@@ -15,6 +15,7 @@ import { HostWatch } from '../safety/host-watch.ts';
 import { defaultSafetyRules, type SafetyRules } from '../safety/rules.ts';
 import type { ChaosTestConfig } from '../settings/settings.ts';
 import { LogicalProcesses } from '../workloads/logical-processes.ts';
+import { withTimedSignals } from './application.ts';
 import { callHook } from './hooks.ts';
 import { FailureInjector, type InjectorBounds } from './injector.ts';
 import type { ExperimentPlace } from './place.ts';
@@ -69,7 +70,10 @@ export async function deploy(request: ExperimentRequest, history: RecordedHistor
   });
   const added = withCommands(deployed, place.commands, history);
   const supervisor = new Supervisor(deployed, { target, onFailedRestart: (error) => cut.abort(error) });
-  const { cluster, end } = whileItRuns(deployed, { ...added.cluster, ...supervisor.members() });
+  const { cluster, end } = whileItRuns(deployed, {
+    ...added.cluster,
+    ...withTimedSignals(supervisor.members(), experiment.workload, () => stage),
+  });
   // A simulated node starts in no time.
   const startsWithinMs = cluster.fingerprint === undefined ? startTimeoutMs(target) : 0;
   // For environments that have no clock before their cluster runs.

@@ -1,6 +1,7 @@
 import { bounded, messageOf } from '../cluster/bounded.ts';
 import type { ResidueFinding } from '../cluster/residue.ts';
 import { recordLinkTraffic } from '../history/link-traffic.ts';
+import { logsOf } from './log-evidence.ts';
 import { ExperimentOver, type Stage } from './stage.ts';
 
 /** Ends an experiment, whatever became of it: heals, looks for residue, ends the cluster. Never throws; says what is left. */
@@ -45,6 +46,7 @@ export async function putAway(stage: Stage): Promise<readonly ResidueFinding[]> 
     );
   }
   processes.close();
+  if (stage.experiment.isOfApplication === true) stage.logs = await logsOf(cluster);
   if (cluster.services !== undefined) await recordLinkTraffic(cluster, stage.history);
   await attempt('ending the cluster', recover, 30_000 + stage.startsWithinMs, () => cluster.stop());
   stage.end();

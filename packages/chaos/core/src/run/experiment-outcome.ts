@@ -4,6 +4,7 @@ import type { HostReading } from '../cluster/cluster.ts';
 import type { HistoryRecorder } from '../cluster/recorder.ts';
 import type { ResidueFinding } from '../cluster/residue.ts';
 import { asksForLeader } from '../cluster/selection.ts';
+import { serversOf } from '../cluster/services.ts';
 import type { LeftOut } from '../experiment/experiment.ts';
 import { operationsUnderHarm } from '../metrics/availability.ts';
 import { measureAll } from '../metrics/catalogue.ts';
@@ -17,6 +18,7 @@ import { explained } from './explain.ts';
 import { failurePointsOf } from './failure-points.ts';
 import { frameworkChecks } from './framework-checks.ts';
 import { type Judgement, judge } from './judge.ts';
+import { withLogs } from './log-evidence.ts';
 import { resilientBehaviorsOf } from './resilient-behaviors.ts';
 import type { Stage } from './stage.ts';
 
@@ -68,7 +70,9 @@ export function closing(
     starvation: stage.host.starvation(),
     cut,
   });
-  const checks = explained(judgement.checks, [...experiment.checks, ...frameworkChecks(stage.liveness)]);
+  const { logs } = stage;
+  const judged = judgement.checks.map((check) => (logs === undefined ? check : withLogs(check, history, logs)));
+  const checks = explained(judged, [...experiment.checks, ...frameworkChecks(stage.liveness)]);
 
   const detail: ExperimentOutcome['detail'] = {
     ...identity(request),
@@ -156,7 +160,7 @@ export const identity = ({ experiment, seed }: Pick<ExperimentRequest, 'experime
 function leftOutOf({ experiment, hasLeaders, cluster }: Stage): Pick<ExperimentResult, 'leftOut'> {
   const { leftOut = [], timeline } = experiment;
   const isLeaderless =
-    !hasLeaders && cluster.nodes.length > 1 && timeline.some(({ fault }) => asksForLeader(fault.nodes));
+    !hasLeaders && serversOf(cluster).length > 1 && timeline.some(({ fault }) => asksForLeader(fault.nodes));
   const all = [...leftOut, ...(isLeaderless ? [leaderless] : [])];
   return all.length === 0 ? {} : { leftOut: all };
 }

@@ -25,8 +25,9 @@ export function paceOf(stage: Stage, promises: Promises): Pace {
       if (isStuck) return;
       const requests = requestsFromNow(stage.history);
       const { withinMs } = stage.experiment.recovery;
-      isStuck = !(await until(stage, nowMs(stage) + withinMs, () => requests().some(isAcknowledgedWrite)));
-      const missing = 'no write was acknowledged';
+      isStuck = !(await until(stage, nowMs(stage) + withinMs, () => requests().some(showsService(stage))));
+      const missing =
+        stage.experiment.workload.isReadOnly === true ? 'no read was served' : 'no write was acknowledged';
       if (isStuck) stage.recovery ??= { isRecovered: false, missing, withinMs, reachedAfterMs: {} };
     },
   };
@@ -41,13 +42,13 @@ async function awaitFailover(stage: Stage, { opportunity, victims }: Injection, 
   // A partitioned leader may go on acknowledging writes, and a client need not tell which node it was sent on to.
   const isAlive = fault.cuts !== undefined;
   const isByOthers = (request: Request): boolean =>
-    isAcknowledgedWrite(request) && !(isAlive && nodes.includes(request.completion?.node ?? ''));
+    showsService(stage)(request) && !(isAlive && nodes.includes(request.completion?.node ?? ''));
   const outcome = (missing: Failover['missing']): Failover => {
     return { fault: fault.name, nodes, waitedMs: nowMs(stage) - startMs, missing };
   };
 
   let requests = requestsFromNow(stage.history);
-  const missed = (): Failover => outcome(requests().some(isAcknowledgedWrite) ? 'leader' : 'service');
+  const missed = (): Failover => outcome(requests().some(showsService(stage)) ? 'leader' : 'service');
   let successor: ClusterNode | undefined;
   if (isAlive && stage.hasLeaders) {
     const isElected = await until(stage, endMs, async () => {
@@ -94,3 +95,6 @@ async function until(stage: Stage, endMs: number, isReached: () => boolean | Pro
 }
 
 const nowMs = ({ cluster }: Stage): number => cluster.clock.nowNs() / 1e6;
+
+const showsService = ({ experiment }: Stage): ((request: Request) => boolean) =>
+  experiment.workload.isReadOnly === true ? ({ completion }) => completion?.type === 'ok' : isAcknowledgedWrite;

@@ -1,7 +1,9 @@
+import { isPhase } from '@qflow/checkers';
 import { messageOf } from '../cluster/bounded.ts';
 import type { PlannedOperation } from '../cluster/client.ts';
 import type { ClusterNode } from '../cluster/cluster.ts';
 import { serversOf } from '../cluster/services.ts';
+import { workloadRunOf } from './application.ts';
 import { NotStartedAgain, type Stage } from './stage.ts';
 import { tellHoldings } from './tell-holdings.ts';
 
@@ -18,6 +20,10 @@ export async function finalReads(stage: Stage): Promise<void> {
   if (workload.idleMs !== undefined && stage.cluster.fingerprint !== undefined) {
     await idle(stage, workload.idleMs);
     await stage.hook?.('afterIdle');
+  }
+  if (workload.settle !== undefined) {
+    const healed = stage.history.soFar().events.findLast((event) => isPhase(event) && event.phase === 'recovery')!;
+    await workload.settle(workloadRunOf(stage), healed.time + stage.experiment.recovery.withinMs * 1e6);
   }
   await readAll(stage, workload.finalReads());
   await tellHoldings(stage);

@@ -1,6 +1,14 @@
 import type { Liveness } from '../result/result.ts';
 import type { Explanation } from './explain.ts';
-import { BACK_TO_STEADY_STATE, FAILS_OVER, SERVES_UNDER_HARM, STARTS_AGAIN, STAYS_UP } from './judge.ts';
+import {
+  BACK_TO_STEADY_STATE,
+  FAILS_OVER,
+  LIVES,
+  RECOVERS,
+  SERVES_UNDER_HARM,
+  STARTS_AGAIN,
+  STAYS_UP,
+} from './judge.ts';
 
 /** The checks that the framework adds to every experiment. */
 export const frameworkChecks = (liveness: Liveness | null): readonly Explanation[] => [
@@ -22,6 +30,20 @@ export const frameworkChecks = (liveness: Liveness | null): readonly Explanation
     category: 'recovery',
   },
   { name: STAYS_UP, meaning: 'No node exits by itself.', category: 'recovery' },
+  {
+    name: LIVES,
+    meaning: 'No process of the application exits by itself.',
+    category: 'recovery',
+    advice:
+      'Handle the error that the log shows. Listen for errors on every pool and connection, and catch them in request handlers and worker loops.',
+  },
+  {
+    name: RECOVERS,
+    meaning: 'After the faults, reads and writes are each served as before, for three seconds on end.',
+    category: 'recovery',
+    advice:
+      'Reconnect after a lost connection, return pooled connections on every error path, and give each call a timeout and each lock an expiry.',
+  },
 ];
 
 function standstillAdvice({ could, alive, able, needed }: Liveness): string {

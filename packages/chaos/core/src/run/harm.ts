@@ -1,3 +1,4 @@
+import { serversOf } from '../cluster/services.ts';
 import { conditionsOf } from '../safety/conditions.ts';
 import { monitor } from '../safety/monitor.ts';
 import { paceOf } from './failover.ts';
@@ -10,7 +11,7 @@ export async function harm(stage: Stage): Promise<void> {
   const { cluster, schedule, experiment, settings, rules, probes, injector, cut } = stage;
   const harmMs = Math.max(
     settings.duration ?? 0,
-    schedule.harmMs * (triesEachAsLeader(stage) ? cluster.nodes.length : 1),
+    schedule.harmMs * (triesEachAsLeader(stage) ? serversOf(cluster).length : 1),
   );
   stage.enter('harm', harmMs);
   const watching = new AbortController();

@@ -28,10 +28,14 @@ export const FAILS_OVER = 'fails-over';
 /** And that no node exits by itself. It stands in the result where one did. */
 export const STAYS_UP = 'stays-up';
 
+/** The names of `stays-up` and `back-to-steady-state` among the promises of an application. */
+export const LIVES = 'lives';
+export const RECOVERS = 'recovers';
+
 export interface Findings {
   readonly experiment: Pick<
     Experiment,
-    'checks' | 'terms' | 'configuration' | 'isStorm' | 'allowsExits' | 'safetyOnly'
+    'checks' | 'terms' | 'configuration' | 'isStorm' | 'allowsExits' | 'isOfApplication' | 'safetyOnly'
   >;
   readonly history: History;
   readonly isControlRun: boolean;
@@ -166,7 +170,7 @@ function judgedBy(checker: Checker, history: History): Judged {
 }
 
 function judgedRecovery(recovery: RecoveryOutcome, { liveness, experiment }: Findings): Judged {
-  const base = { name: BACK_TO_STEADY_STATE, isTimed: true };
+  const base = { name: experiment.isOfApplication === true ? RECOVERS : BACK_TO_STEADY_STATE, isTimed: true };
   if (recovery.isRecovered) return { ...base, verdict: 'pass', evidence: [{ ...recovery }] };
   if (recovery.forGood !== undefined) {
     const reason = `it never came to rest after the healing: ${recovery.forGood}`;
@@ -237,10 +241,12 @@ function judgedStandstill({
 
 function judgedExits({ exits = [], experiment }: Findings): readonly Judged[] {
   const [first] = exits;
-  if (first === undefined || experiment.allowsExits === true) return [];
+  const name = experiment.isOfApplication === true ? LIVES : STAYS_UP;
+  if (experiment.allowsExits === true) return [];
+  if (first === undefined) return name === LIVES ? [{ name, isTimed: false, verdict: 'pass', evidence: [] }] : [];
   const reason = `${first.event.node} exited by itself: ${first.how}`;
   const evidence = exits.map(({ event }) => ({ ...event }));
-  return [{ name: STAYS_UP, isTimed: false, isFinal: true, verdict: 'fail', reason, evidence }];
+  return [{ name, isTimed: false, isFinal: true, verdict: 'fail', reason, evidence }];
 }
 
 /** A starved host excuses a late start, and no other failure. */
@@ -256,7 +262,7 @@ function judgedRestart({ failedRestart, cut, starvation, experiment }: Findings)
 /** A bound that was missed on a starved host says nothing, nor does what a run that was cut short might still have put right. */
 function whereItCounts(check: Judged, { starvation, cut, experiment }: Findings): Judged {
   if (check.verdict !== 'fail') return check;
-  const isLiveness = check.isTimed || [BACK_TO_STEADY_STATE, SERVES_UNDER_HARM].includes(check.name);
+  const isLiveness = check.isTimed || [BACK_TO_STEADY_STATE, RECOVERS, SERVES_UNDER_HARM].includes(check.name);
   if (isLiveness && experiment.safetyOnly !== undefined) {
     return { ...check, verdict: 'inconclusive', reason: `${check.reason}, but ${experiment.safetyOnly}` };
   }

@@ -2,6 +2,7 @@ import type { Observation } from '../cluster/cluster.ts';
 import { digestsOf } from '../cluster/released-observation.ts';
 import { serversOf } from '../cluster/services.ts';
 import { SUCCESS_TOLERANCE } from '../metrics/outages.ts';
+import { failsWhenIdle } from './application.ts';
 import { notConverged } from './convergence.ts';
 import { livenessOf } from './liveness.ts';
 import type { RecoveryOutcome, Stage } from './stage.ts';
@@ -78,9 +79,13 @@ export async function recovery(stage: Stage): Promise<void> {
   await stage.load!.stop();
   await stage.host.read();
   await reach('caughtUp', async () => caughtUp(await observed()));
-  if (promises?.consistency === 'eventual') await reach('converged', () => notConverged(stage));
+  if (promises?.consistency === 'eventual' && experiment.workload.settle === undefined)
+    await reach('converged', () => notConverged(stage));
   // An earlier recovery that was missed stands, whatever came later.
   stage.recovery ??= outcomeOf(missing, tookMs(), withinMs, reachedAfterMs);
+  if (experiment.isOfApplication === true && !stage.recovery.isRecovered && (await failsWhenIdle(stage))) {
+    stage.recovery = { ...stage.recovery, isRefusal: true };
+  }
   // Late or not, what is read in the end says what is lost, and not what is still on its way.
   const isVirtual = experiment.isStorm === true && cluster.fingerprint !== undefined;
   const settledByMs = tookMs() + (isVirtual ? FOR_GOOD_MS : SETTLED_WITHIN_MS);

@@ -1,4 +1,5 @@
 import { asksForLeader } from '../cluster/selection.ts';
+import { serversOf } from '../cluster/services.ts';
 import { scheduleOf } from '../experiment/schedule.ts';
 import type { Pace } from './pace.ts';
 import { recoversBetweenRounds } from './recovery.ts';
@@ -7,7 +8,7 @@ import type { Stage } from './stage.ts';
 /** Where no node names a leader, a guess may test no failover at all. The timeline then runs once for each node. */
 export const triesEachAsLeader = ({ hasLeaders, cluster, experiment, schedule }: Stage): boolean =>
   !hasLeaders &&
-  cluster.nodes.length > 1 &&
+  serversOf(cluster).length > 1 &&
   !schedule.isControlRun &&
   experiment.injectsOnce !== true &&
   experiment.terms?.promises !== undefined &&
@@ -24,10 +25,10 @@ export async function runRounds(stage: Stage, forMs: number, pace: Pace | undefi
   const random = cluster.random.stream('rounds');
   const endNs = clock.nowNs() + forMs * 1e6;
   const triesEach = triesEachAsLeader(stage);
-  const leastRounds = triesEach ? cluster.nodes.length : 2;
+  const leastRounds = triesEach ? serversOf(cluster).length : 2;
   try {
     for (let round = 1; round <= leastRounds || clock.nowNs() + stage.schedule.harmMs * 1e6 <= endNs; round++) {
-      if (triesEach) stage.presumedLeader = (round - 1) % cluster.nodes.length;
+      if (triesEach) stage.presumedLeader = (round - 1) % serversOf(cluster).length;
       const schedule = round === 1 ? stage.schedule : scheduleOf(experiment, settings, random);
       await Promise.all([
         injector.run(schedule, signal, pace),

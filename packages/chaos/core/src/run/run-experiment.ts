@@ -1,5 +1,6 @@
 import { messageOf } from '../cluster/bounded.ts';
 import { recordHistory } from '../history/record.ts';
+import { watchForExits } from './application.ts';
 import { baseline } from './baseline.ts';
 import { deploy, type ExperimentRequest } from './deploy.ts';
 import { putAway } from './end-experiment.ts';
@@ -36,6 +37,7 @@ export async function runExperiment(request: ExperimentRequest): Promise<Experim
     if (stage.experiment.terms !== undefined) stage.readable = await readableNodes(stage, request.target.workloads);
     const endWatching = watch(stage, request.target.extension?.hooks);
     await baseline(stage);
+    void watchForExits(stage);
     await harm(stage);
     if (request.settings.autoRecovery) {
       await heal(stage);

@@ -1,4 +1,4 @@
-import type { Cluster, ClusterNode } from '../cluster/cluster.ts';
+import type { Cluster, ClusterNode, LogLine } from '../cluster/cluster.ts';
 import type { RunHealing } from '../cluster/healing.ts';
 import type { PhaseHooks } from '../cluster/hooks.ts';
 import type { Target } from '../cluster/target.ts';
@@ -66,6 +66,8 @@ export interface Stage {
   readonly failovers: Failover[];
   recovery: RecoveryOutcome | null;
   liveness: Liveness | null;
+  /** The output of an application's nodes, read before they are ended. */
+  logs?: ReadonlyMap<string, readonly LogLine[]>;
   /** When the phase in progress ends at the latest, on the run's clock in milliseconds; null when nobody knows. */
   phaseEndsAtMs: number | null;
   onProgress(progress: Progress): void;

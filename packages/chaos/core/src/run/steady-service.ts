@@ -8,6 +8,7 @@ import { tellHoldings } from './tell-holdings.ts';
 
 /** Service has to last so long to count as steady. A shorter fault window shortens it. */
 const STEADY_MS = 5_000;
+const APPLICATION_STEADY_MS = 3_000;
 const LEAST_REQUESTS = 10;
 const POLL_MS = 100;
 const POLLS_PER_RESOURCE_SAMPLE = 10;
@@ -31,8 +32,9 @@ export async function steadyService(stage: Stage): Promise<Steadiness> {
   const { ratePerSecond, timeoutMs } = experiment.workload;
   const startNs = cluster.clock.nowNs();
   const sinceStartMs = (timeNs = cluster.clock.nowNs()): number => (timeNs - startNs) / 1e6;
+  const steadyMs = experiment.isOfApplication === true ? APPLICATION_STEADY_MS : STEADY_MS;
   const demand = {
-    forMs: Math.max(Math.min(STEADY_MS, schedule.harmMs), (LEAST_REQUESTS / ratePerSecond) * 1_000),
+    forMs: Math.max(Math.min(steadyMs, schedule.harmMs), (LEAST_REQUESTS / ratePerSecond) * 1_000),
     withinMs: experiment.recovery.withinMs,
     baselineShare: stage.baselineShare ?? 1,
   };

@@ -3,7 +3,7 @@ import { MISMATCH, type Outcome, type PlannedOperation } from '../cluster/client
 import type { RunClock } from '../cluster/cluster.ts';
 import type { LogicalProcesses } from './logical-processes.ts';
 import { Tally } from './tally.ts';
-import type { Heels, Workload } from './workload.ts';
+import type { Due, Heels, Workload } from './workload.ts';
 
 /** The most operations open at once by default; what falls due beyond is shed, and counts as not served. */
 const MOST_OPEN = 512;
@@ -50,7 +50,7 @@ export function startLoad(
     return read;
   };
 
-  const send = (operation: PlannedOperation, dueNs: number, heels: Heels | undefined): void => {
+  const send = (operation: Due, dueNs: number, heels: Heels | undefined): void => {
     // A volley would outweigh all else in its second.
     const counted = heels === undefined ? tally : null;
     counted?.due(dueNs / 1e6);
@@ -61,6 +61,7 @@ export function startLoad(
     }
     const ended = processes.apply(operation, workload.timeoutMs, dueNs, heels?.isAtSameNode).then((outcome) => {
       counted?.ended(dueNs / 1e6, isServed(outcome), clock.nowNs() / 1e6);
+      operation.onOutcome?.(outcome);
       open.delete(ended);
     });
     open.add(ended);

@@ -121,6 +121,7 @@ export class LogicalProcesses {
       value: outcome.type === 'ok' ? outcome.value : value,
       node: outcome.node ?? process.node.name,
       ...(outcome.type === 'ok' ? {} : { error: outcome.error }),
+      ...(outcome.exchange === undefined ? {} : { exchange: outcome.exchange }),
     });
     if (outcome.type === 'info') process.client.close();
     else this.#free.push(process);

@@ -1,6 +1,8 @@
 import type { Json } from '@qflow/checkers';
 import type { Random } from '@qflow/ports';
-import type { PlannedOperation } from '../cluster/client.ts';
+import type { Outcome, PlannedOperation } from '../cluster/client.ts';
+import type { ClusterNode } from '../cluster/cluster.ts';
+import type { WorkloadRun } from './workload-run.ts';
 
 /** How an operation follows the one before, without waiting for its turn. */
 export interface Heels {
@@ -9,7 +11,11 @@ export interface Heels {
 }
 
 /** An operation, and whether the next one comes on its heels: that one then comes beside the rate. */
-export type Due = PlannedOperation & { readonly heels?: Heels };
+export type Due = PlannedOperation & {
+  readonly heels?: Heels;
+  /** For a workload whose later operations depend on this one. */
+  onOutcome?(outcome: Outcome): void;
+};
 
 /** What clients ask while an experiment runs. Open loop: operations fall due at a fixed rate, whatever became of the last. */
 export interface Workload {
@@ -21,6 +27,8 @@ export interface Workload {
   readonly ratePerSecond: number;
   /** How long a client waits before it calls the outcome unknown. */
   readonly timeoutMs: number;
+  /** Every operation is a read, also the probe. */
+  readonly isReadOnly?: boolean;
   /** Whether what a node is asked is done by it alone, so that each of them has to be asked all the time. */
   readonly asksNodesAlone?: boolean;
   /**
@@ -40,6 +48,15 @@ export interface Workload {
   readonly idleMs?: number;
   /** Asked of every node in turn after recovery, to see what is still there. */
   finalReads(): readonly PlannedOperation[];
+  /** Reads after the recovery until the system has finished its work, which it promises by `deadlineNs`. */
+  settle?(run: WorkloadRun, deadlineNs: number): Promise<void>;
+  /** Puts requests under way, and calls `send` once, so that the signal meets a node at work. */
+  aroundSignal?<End>(
+    run: WorkloadRun,
+    node: ClusterNode,
+    signal: 'SIGKILL' | 'SIGTERM',
+    send: () => Promise<End>,
+  ): Promise<End>;
   /**
    * What a node answers by itself: asked once more after all have stopped in an orderly way and started again, when a node can have it
    * from nowhere but its disk. A node that does not start again fails the run. Absent: nodes are not started again for that.

@@ -8,6 +8,7 @@ import { withoutControls } from '../markup.ts';
 import { duration, measured } from '../quantities.ts';
 import { harmInAll } from '../story/harm.ts';
 import { storyOf } from '../story/story.ts';
+import { trailOf } from '../story/trail.ts';
 import { listed, readable } from '../story/wording.ts';
 import type { ReportFormat } from './format.ts';
 
@@ -73,11 +74,13 @@ const section = (title: string, entries: readonly string[]): readonly string[] =
 /** A failure as a story, what to do about it, and its evidence one click away. */
 function failure(detail: ExperimentResult): readonly string[] {
   const { done, seen, after, breaches } = storyOf(detail);
+  const { requests, logs } = trailOf(breaches[0]?.check ?? { evidence: [] });
   return [
     `## ${signs[detail.verdict]} ${text(detail.id)}`,
     '',
     `- **Done:** ${text(done)}`,
     `- **Seen:** ${text(seen)}`,
+    ...[...requests, ...logs].map((line) => `  - ${code(line)}`),
     ...(after === '' ? [] : [`- **After:** ${text(after)}`]),
     ...recommendationsOf(detail).map(({ what }) => `- **To do:** ${text(what)}`),
     '',

@@ -8,6 +8,7 @@ import { duration, interval, measured } from '../quantities.ts';
 import { boundsOf } from '../story/bounds.ts';
 import type { Breach } from '../story/breach.ts';
 import { storyOf } from '../story/story.ts';
+import { trailOf } from '../story/trail.ts';
 import { capital, readable } from '../story/wording.ts';
 import { anchorOf } from './anchor.ts';
 import { filterClasses } from './filter.ts';
@@ -74,8 +75,13 @@ ${after === '' ? '' : markup`<li><b>After</b> ${after}</li>`}
 const breachFound = ({ check, sentence, steps }: Breach, at: number, all: readonly FaultRecord[]): Markup =>
   markup`<section class="breach"><h3>${check.name} <small>${check.meaning ?? ''}</small></h3>
 ${at === 0 ? '' : markup`<p>${capital(sentence)}</p>`}
-${proof(steps, all)}
+${trail(check)}${proof(steps, all)}
 ${raw(check)}</section>`;
+
+function trail(check: CheckResult): Markup {
+  const { requests, logs } = trailOf(check);
+  return markup`${[requests, logs].map((lines) => (lines.length === 0 ? '' : markup`<pre>${lines.join('\n')}</pre>`))}`;
+}
 
 function advice(detail: ExperimentResult): Markup {
   const all = recommendationsOf(detail);

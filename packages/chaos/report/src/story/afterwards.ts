@@ -2,6 +2,8 @@ import type { ExperimentResult } from '@qflow/core';
 import { duration } from '../quantities.ts';
 import { listed, readable } from './wording.ts';
 
+export const isRecovery = (check: string): boolean => ['back-to-steady-state', 'recovers'].includes(check);
+
 /** What came back after the harm, how late, and what never did. */
 export function afterwards(detail: ExperimentResult): readonly string[] {
   const { faults, residue, phases } = detail;
@@ -27,7 +29,7 @@ function service({ liveness, checks }: ExperimentResult): readonly string[] {
     const why = could ? ', although enough nodes were there' : `: ${readable(summary.replace(/^.*?could not: /, ''))}`;
     return [`nothing was served in the ${allowed} after the last healing${why}`];
   }
-  const recovery = checks.find(({ name }) => name === 'back-to-steady-state');
+  const recovery = checks.find(({ name }) => isRecovery(name));
   const [found] = (recovery?.evidence ?? []) as readonly { readonly tookMs?: number }[];
   const back =
     recovery?.verdict === 'pass' && found?.tookMs !== undefined

@@ -1,4 +1,5 @@
 import type { ExperimentResult } from '@qflow/core';
+import { isRecovery } from './afterwards.ts';
 
 /** Something that was measured, beside what it was allowed to be. */
 export interface Bound {
@@ -23,7 +24,7 @@ const timed: Readonly<Record<string, readonly [what: string, field: string]>> = 
 export function boundsOf({ checks, liveness }: ExperimentResult): readonly Bound[] {
   return checks.flatMap(({ name, verdict, evidence }): readonly Bound[] => {
     const found = evidence as readonly Readonly<Record<string, number | undefined>>[];
-    if (name === 'back-to-steady-state' && liveness !== undefined && verdict !== 'inconclusive') {
+    if (isRecovery(name) && liveness !== undefined && verdict !== 'inconclusive') {
       const measured = found[0]?.tookMs ?? null;
       return [{ what: 'back to normal', unit: 'ms', measured, allowed: liveness.withinMs, isKept: verdict === 'pass' }];
     }
