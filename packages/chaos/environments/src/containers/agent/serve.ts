@@ -1,0 +1,52 @@
+// The files of this folder are sent into a container and run there. They import only each other and Node's built-in modules.
+
+/** An agent that hears nothing for this long removes its faults and exits: a lost laptop closes no connection. */
+export const LEASE_MS = 8_000;
+
+export type Methods = Readonly<Record<string, (input: never) => unknown>>;
+
+const write = (message: object): void => void process.stdout.write(`${JSON.stringify(message)}\n`);
+export const emit = (event: string, value: unknown): void => write({ event, value });
+
+/** Serves one JSON request a line. An empty line is a heartbeat. `cleanUp` runs once, however the session ends. */
+export async function serve(lines: AsyncIterable<string>, methods: Methods, cleanUp: () => Promise<unknown>) {
+  let isEnding = false;
+  async function end(reason: string): Promise<void> {
+    if (isEnding) return;
+    isEnding = true;
+    console.error(reason);
+    await cleanUp().catch((error: Error) => {
+      console.error(error.message);
+      process.exitCode = 1;
+    });
+    process.exit();
+  }
+  async function respond(line: string): Promise<void> {
+    const { id, method, input } = JSON.parse(line);
+    try {
+      write({ id, value: await methods[method]!(input as never) });
+    } catch (error) {
+      write({ id, error: (error as Error).message });
+    }
+  }
+
+  const lease = setTimeout(end, LEASE_MS, `it got no heartbeat for ${LEASE_MS / 1_000} s`);
+  process.on('SIGTERM', () => end('it was stopped'));
+  process.on('uncaughtException', (error) => end(error.message));
+  for await (const line of lines) {
+    lease.refresh();
+    if (line === '') write({});
+    else if (!isEnding) void respond(line);
+  }
+  await end('its input was closed');
+}
+
+/** Runs the tasks that it is given one after the other, whether they fail or not. */
+export function serialQueue(): <Result>(task: () => Promise<Result>) => Promise<Result> {
+  let last: Promise<unknown> = Promise.resolve();
+  return (task) => {
+    const result = last.then(task);
+    last = result.catch(() => undefined);
+    return result;
+  };
+}
