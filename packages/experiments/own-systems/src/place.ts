@@ -26,19 +26,29 @@ const PORTS = 4;
 
 /**
  * @param dataOf the directory of node `index`
- * @param fixed the port for clients, of a program that always takes the same
+ * @param ports the port for clients, of a program that always takes the same: for all nodes, or by index
  * @throws Error when that is taken, or would be by the next node
  */
 export async function placesFor(
   { size, services, hostOf = () => '127.0.0.1' }: Pick<PrepareRequest, 'size' | 'hostOf'> & Pick<Target, 'services'>,
   dataOf: (index: number) => string,
-  fixed?: number,
+  ports: number | readonly (number | undefined)[] = [],
 ): Promise<readonly NodePlace[]> {
+  const fixed = typeof ports === 'number' ? Array.from({ length: size }, () => ports) : ports;
   const first = await freePorts(size * PORTS);
-  const places = placesAt(clusterNodesOf({ services }, size), hostOf, dataOf, (index, slot) =>
-    slot === 0 && fixed !== undefined ? fixed : first + index * PORTS + slot,
+  const places = placesAt(
+    clusterNodesOf({ services }, size),
+    hostOf,
+    dataOf,
+    (index, slot) => (slot === 0 ? fixed[index] : undefined) ?? first + index * PORTS + slot,
   );
-  if (fixed !== undefined) await checkFixed(fixed, places);
+  for (const port of new Set(fixed)) {
+    if (port !== undefined)
+      await checkFixed(
+        port,
+        places.filter(({ index }) => fixed[index] === port),
+      );
+  }
   return places;
 }
 

@@ -5,7 +5,15 @@ import type { ConfigurationFile, Path } from './document.ts';
 
 /** `${NAME}`, `${NAME:-default}`, and the same with a second dollar, which escapes them. */
 const reference = /\$(\$?)\{([A-Za-z_]\w*)(?::-([^{}]*))?\}/g;
-const commandKeys: ReadonlySet<unknown> = new Set(['start', 'upgrade', 'command', 'inject', 'verify', 'undo']);
+const commandKeys: ReadonlySet<unknown> = new Set([
+  'start',
+  'before',
+  'upgrade',
+  'command',
+  'inject',
+  'verify',
+  'undo',
+]);
 /** Below these keys a variable that holds digits is still text. */
 const textKeys: ReadonlySet<unknown> = new Set([
   ...['headers', 'env', 'labels', 'requiredLabels'],
@@ -51,8 +59,9 @@ export function withVariables(
   }
 
   /** Programs inherit almost no variables: a script gets those that it names, and expands them itself. */
-  function forScripts({ start, upgrade, inject, verify, undo }: Fields): Fields {
-    const scripts = [start, upgrade, inject, verify, undo]
+  function forScripts({ start, before, services, upgrade, inject, verify, undo }: Fields): Fields {
+    const others = Object.values(isFields(services) ? services : {}).map((one) => (isFields(one) ? one.start : one));
+    const scripts = [start, before, ...others, upgrade, inject, verify, undo]
       .map(argumentsOf)
       .flatMap((words) => words.filter((_, at) => isScript(words, at)));
     const names = scripts.flatMap(namesIn).filter((name) => Object.hasOwn(variables, name));
@@ -62,7 +71,8 @@ export function withVariables(
   function inValue(value: unknown, path: Path, env: Fields): unknown {
     if (path.length > MAX_DEPTH) return value;
     const isText = path.some((key) => textKeys.has(key));
-    if (commandKeys.has(path.at(-1)) && !isText && !isFields(value)) return inCommand(value, path, env);
+    const isService = path.length === 3 && path[0] === 'target' && path[1] === 'services';
+    if ((commandKeys.has(path.at(-1)) || isService) && !isText && !isFields(value)) return inCommand(value, path, env);
     if (typeof value === 'string') {
       const text = inText(value, path, path.at(-2) === 'env' ? env : undefined);
       return text !== value && !isText && /^(true|false|-?(0|[1-9]\d*)(\.\d+)?)$/.test(text) ? JSON.parse(text) : text;

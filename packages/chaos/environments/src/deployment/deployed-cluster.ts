@@ -43,6 +43,7 @@ export function deployedCluster(infrastructure: Infrastructure, deployed: Deploy
     random: createRandom(seed).stream('cluster'),
     ...controls,
     client,
+    logs: deployed.logs,
     observe: (withinMs) =>
       Promise.all(
         nodes.map((found) =>

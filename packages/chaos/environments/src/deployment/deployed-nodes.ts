@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { type ClusterNode, type Observation, type PreparedTarget, startTimeoutMs } from '@qflow/core';
+import { type ClusterNode, type LogLine, type Observation, type PreparedTarget, startTimeoutMs } from '@qflow/core';
 import { type ExtensionSlot, extensionSlot } from '../extension-slot.ts';
 import { hostClock } from '../host/clock.ts';
 import { externalNode } from './external-node.ts';
@@ -7,6 +7,7 @@ import type { Infrastructure } from './infrastructure.ts';
 import { followEvents } from './node-events.ts';
 import { type NodeProcess, nodeProcess } from './node-process.ts';
 import { type SelfHarm, selfHarm } from './self-harm.ts';
+import { timedLog } from './timed-log.ts';
 
 /** How often the nodes' events are brought into the history while the cluster runs. */
 const readEventsEveryMs = 100;
@@ -16,6 +17,7 @@ export interface DeployedNodes {
   readonly extension: ExtensionSlot;
   /** The faults that nodes inject into themselves. */
   readonly told: SelfHarm;
+  logs(node: ClusterNode): Promise<readonly LogLine[]>;
   /** Calls the listener at each exit, after which the node's pid and ports may be another program's. */
   onExit(listener: (node: string) => void): void;
 }
@@ -44,6 +46,7 @@ export function deployedNodes(infrastructure: Infrastructure): DeployedNodes {
         for (const listener of exitListeners) listener(name);
         // Checks go by the order of the history, so a node's last events come before its exit.
         events[index]?.read();
+        for (const { poll } of outputs[index]!) poll();
         const time = hostClock.nowNs();
         history.nodeEvent({ node: name, event: 'process-exited', value: { ...exit }, honest: true, time });
         network.leave(index);
@@ -56,7 +59,11 @@ export function deployedNodes(infrastructure: Infrastructure): DeployedNodes {
   const events = nodes.map(({ node, specification }) =>
     followEvents(specification.eventsFile, node.name, history, extension),
   );
+  const outputs = nodes.map(({ node }) =>
+    ['out', 'err'].map((stream) => timedLog(join(logs, `${node.name}.${stream}`))),
+  );
   const reading = setInterval(() => {
+    for (const { poll } of outputs.flat()) poll();
     for (const { read } of events) {
       read();
     }
@@ -72,7 +79,16 @@ export function deployedNodes(infrastructure: Infrastructure): DeployedNodes {
     await told.close();
   });
 
-  return { nodes, extension, told, onExit: (listener) => exitListeners.push(listener) };
+  return {
+    nodes,
+    extension,
+    told,
+    onExit: (listener) => exitListeners.push(listener),
+    async logs({ index }) {
+      const lines = await Promise.all(outputs[index]!.map((output) => output.lines()));
+      return lines.flat().sort((one, other) => one.timeNs - other.timeNs);
+    },
+  };
 }
 
 export async function observeAt(

@@ -53,5 +53,11 @@ export function command(options: CommandOptions): Target {
   };
 }
 
-const lineOf = ({ executable, arguments: words }: { executable: string; arguments: readonly string[] }): string =>
+export const lineOf = ({
+  executable,
+  arguments: words,
+}: {
+  executable: string;
+  arguments: readonly string[];
+}): string =>
   [executable, ...words].map((word) => (/^[\w./:=@%+,-]+$/.test(word) ? word : JSON.stringify(word))).join(' ');

@@ -34,7 +34,7 @@ export interface StartedNode {
   readonly directory?: string;
 }
 
-export const offersOf = ({ mayLoseDisk = true }: DeployOptions): readonly Capability[] =>
+export const offersOf = ({ mayLoseDisk = true }: Pick<DeployOptions, 'mayLoseDisk'>): readonly Capability[] =>
   mayLoseDisk ? deployOffers : deployOffers.filter((one) => one !== 'disks.wipe');
 
 /** A disk whose log nobody knows cannot be torn, and a program that knows nothing of us cannot be armed. */
@@ -100,7 +100,7 @@ export async function prepareDeployed(
 }
 
 /** A directory that no earlier run has left anything in: what a node finds in it is its own. */
-function unusedIn(room: string): string {
+export function unusedIn(room: string): string {
   for (let count = 1; ; count++) {
     const directory = join(room, count === 1 ? 'data' : `data-${count}`);
     if (existsSync(directory) && readdirSync(directory).length > 0) continue;

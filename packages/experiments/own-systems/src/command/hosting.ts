@@ -5,6 +5,7 @@ import { type Called, calledAt } from '../http/leader.ts';
 import { filledIn } from '../http/placeholders.ts';
 import type { WrittenSystem } from '../http/schema.ts';
 import type { NodePlace } from '../place.ts';
+import { needsServicesHosting, servicesHosting } from '../services/hosting.ts';
 import type { Hosting } from '../system/hosting.ts';
 import { rollingUpgrade } from '../upgrade/rolling-upgrade.ts';
 import type { AttachOptions } from './attached.ts';
@@ -13,22 +14,31 @@ import type { DeployOptions } from './deployed.ts';
 
 /** Hosts a description as processes of this machine. @param base where relative paths start */
 export function processHosting(system: WrittenSystem, base: string): Hosting {
-  const { tolerates, start, tls, ipv6 = false } = system;
-  const directory = resolve(base, system.directory ?? '.');
+  const { start, tls, ipv6 = false } = system;
+  const host = needsServicesHosting(system) ? servicesHosting : nodesHosting;
+  const { target, ...hosting } = host(system, resolve(base, system.directory ?? '.'));
+  const isPlain = start !== undefined && tls === undefined && !ipv6;
+  return {
+    ...hosting,
+    target: { ...target, prepare: async (request) => target.prepare(ipv6 ? onIpv6(request) : request) },
+    env: system.env,
+    ...(isPlain ? { hint: 'a node that listens on ::1 needs "ipv6: true", and one with HTTPS needs "tls"' } : {}),
+  };
+}
+
+function nodesHosting(system: WrittenSystem, directory: string): Hosting {
+  const { tolerates, start } = system;
   const { nodes, called, experiments } = nodesOf(system, directory);
   const target = command({
     ...('attach' in nodes ? {} : { size: Number(system.nodes) }),
     tolerance: (size) => tolerates ?? Math.floor((size - 1) / 2),
     nodes,
   });
-  const isPlain = start !== undefined && tls === undefined && !ipv6;
   return {
-    target: { ...target, prepare: async (request) => target.prepare(ipv6 ? onIpv6(request) : request) },
+    target,
     directory,
-    env: system.env,
     called,
     experiments,
-    ...(isPlain ? { hint: 'a node that listens on ::1 needs "ipv6: true", and one with HTTPS needs "tls"' } : {}),
     ...(start === undefined ? {} : { program: { name: start[0]!, directory } }),
   };
 }

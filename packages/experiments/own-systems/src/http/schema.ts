@@ -1,37 +1,17 @@
 import * as z from 'zod';
-import { placeholders, tellsWhereToListen, unknownIn } from './placeholders.ts';
+import { commandSchema, processKeys } from '../command/schema.ts';
+import { mistakeInProcesses } from '../services/mistakes.ts';
+import { servicesSchema } from '../services/schema.ts';
+import { tellsWhereToListen } from './placeholders.ts';
 import { checkRequests, requestsSchema } from './requests.ts';
-import { either, readBy } from './schema-parts.ts';
-import { wordsOf } from './words.ts';
-
-const template = readBy((text) => {
-  const [unknown] = unknownIn(text);
-  if (unknown === undefined) return text;
-  throw new SyntaxError(`${unknown} stands for nothing; known are ${Object.keys(placeholders).join(' ')}`);
-});
-
-/** A line, which no shell reads, or its words. */
-const command = either(
-  Array.isArray,
-  z.array(template).min(1),
-  template.pipe(readBy(wordsOf)).refine((words) => words.length > 0, 'must name a program'),
-);
-
-/** In YAML, `PORT: {port}` is a map that has nothing under `port`: what its writer meant is plain. */
-const variable: z.ZodType<string, string | number | boolean> = z.preprocess((said) => {
-  if (typeof said === 'number' || typeof said === 'boolean') return String(said);
-  const [only, ...others] = typeof said === 'object' && said !== null ? Object.entries(said) : [];
-  return only?.[1] === null && others.length === 0 ? `{${only[0]}}` : said;
-}, template);
-
-const portWanted = 'must be the number of a port';
+import { either } from './schema-parts.ts';
 
 const runningNode = z.strictObject({
   url: z.url({ protocol: /^https?$/, error: 'must be an address such as http://10.0.0.1:8080' }),
   /** Whom to harm: the number of a process, or a file that it stands in. */
   pid: z.union([z.int().positive(), z.string().min(1)], 'must be the number of a process, or a file that it stands in'),
   /** How it is started again once it was killed. Absent: it is never ended. */
-  start: command.optional(),
+  start: commandSchema.optional(),
 });
 
 /** The `target:` part of a configuration file: a system that is asked over HTTP. */
@@ -47,24 +27,32 @@ export const writtenSystemSchema = z
         .min(1)
         .max(64),
     ).default(1),
-    start: command.optional(),
-    /** The one that it always takes. Absent: a free one, which `start` or `env` tell it. */
-    port: z.int(portWanted).min(1, portWanted).max(65_535, portWanted).optional(),
+    start: commandSchema.optional(),
+    ...processKeys,
+    /** Runs once in each deployment, after the dependencies are ready. */
+    before: commandSchema.optional(),
+    services: servicesSchema.optional(),
     /** The same nodes with another build. */
-    upgrade: command.optional(),
+    upgrade: commandSchema.optional(),
     /** Whether the first build reads what the next one wrote. */
     downgrade: z.boolean('must be true or false: whether nodes may go back to "start" after "upgrade"').optional(),
-    /** Where they are started. */
-    directory: z.string().min(1).optional(),
-    env: z.record(z.string().min(1), variable, "must be names with values, as in { PORT: '{port}' }").default({}),
 
     /** Nodes that the run starts listen on ::1. */
     ipv6: z.boolean('must be true or false').optional(),
     labels: z.record(z.string(), z.string()).default({}),
   })
   .superRefine(checkRequests)
-  .superRefine(({ nodes, start, upgrade, downgrade, env, port, ipv6 }, context) => {
+  .superRefine((description, context) => {
+    const { nodes, start, upgrade, downgrade, env, port, ipv6 } = description;
     const refuse = (path: string, message: string): void => context.addIssue({ code: 'custom', path: [path], message });
+    for (const key of (['services', 'before', 'stopSignal'] as const).filter((one) => description[one] !== undefined)) {
+      if (Array.isArray(nodes))
+        return refuse(key, 'needs a server that the run starts; replace the list of "nodes" by "start"');
+      if (upgrade !== undefined) return refuse('upgrade', `cannot be combined with "${key}"; remove one of them`);
+    }
+    // A key that failed to parse has no value to look into.
+    const mistake = context.issues.length === 0 ? mistakeInProcesses(description) : undefined;
+    if (mistake !== undefined) return context.addIssue({ code: 'custom', ...mistake });
     if (downgrade !== undefined && upgrade === undefined)
       refuse('downgrade', 'says whether nodes change back after "upgrade", which is not there');
     if (Array.isArray(nodes)) {

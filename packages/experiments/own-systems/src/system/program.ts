@@ -33,7 +33,7 @@ export function versionOf(name: string): string {
   return /\d+(\.\d+)+/.exec(stdout ?? '')?.[0] ?? 'unknown';
 }
 
-function isProgram(path: string): boolean {
+export function isProgram(path: string): boolean {
   try {
     accessSync(path, constants.X_OK);
     return statSync(path).isFile();
@@ -42,7 +42,7 @@ function isProgram(path: string): boolean {
   }
 }
 
-function namesIn(folder: string): readonly string[] {
+export function namesIn(folder: string): readonly string[] {
   try {
     return readdirSync(folder);
   } catch {

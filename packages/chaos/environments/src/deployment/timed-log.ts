@@ -1,0 +1,41 @@
+import { createReadStream, statSync } from 'node:fs';
+import { buffer } from 'node:stream/consumers';
+import type { LogLine } from '@qflow/core';
+import { hostClock } from '../host/clock.ts';
+
+const keptBytes = 4 * 1024 * 1024;
+const keptMarks = 20_000;
+
+/** Dates the lines of a log file by when the file grew. The process writes to the file itself, so it never waits for us. */
+export function timedLog(path: string) {
+  const sizeOf = (): number => statSync(path, { throwIfNoEntry: false })?.size ?? 0;
+  const marks = [{ size: sizeOf(), timeNs: hostClock.nowNs() }];
+
+  function poll(): void {
+    const size = sizeOf();
+    if (size > marks.at(-1)!.size) marks.push({ size, timeNs: hostClock.nowNs() });
+    if (marks.length > keptMarks) marks.shift();
+  }
+
+  async function lines(): Promise<readonly LogLine[]> {
+    poll();
+    const known = [...marks];
+    const end = known.at(-1)!.size;
+    const start = Math.max(known[0]!.size, end - keptBytes);
+    if (start === end) return [];
+    const bytes = await buffer(createReadStream(path, { start, end: end - 1 }));
+    const found: LogLine[] = [];
+    let from = 0;
+    for (const { size, timeNs } of known) {
+      while (from < Math.min(size - start, bytes.length)) {
+        const newline = bytes.indexOf('\n', from);
+        const to = newline < 0 ? bytes.length : newline;
+        found.push({ timeNs, text: bytes.toString('utf8', from, to) });
+        from = to + 1;
+      }
+    }
+    return found;
+  }
+
+  return { poll, lines };
+}

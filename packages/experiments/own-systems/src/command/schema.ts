@@ -1,0 +1,33 @@
+import * as z from 'zod';
+import { either, readBy } from '../http/schema-parts.ts';
+import { wordsOf } from '../http/words.ts';
+
+const text = z.string('must be text');
+
+/** A line, which no shell reads, or its words. */
+export const commandSchema = either(
+  Array.isArray,
+  z.array(text).min(1),
+  readBy(wordsOf).refine((words) => words.length > 0, 'must name a program'),
+);
+
+/** YAML reads `PORT: {port}` as a map with nothing under `port`. */
+const variable: z.ZodType<string, string | number | boolean> = z.preprocess((said) => {
+  if (typeof said === 'number' || typeof said === 'boolean') return String(said);
+  const [only, ...others] = typeof said === 'object' && said !== null ? Object.entries(said) : [];
+  return only?.[1] === null && others.length === 0 ? `{${only[0]}}` : said;
+}, text);
+
+const portWanted = 'must be the number of a port';
+const stopSignals = ['SIGTERM', 'SIGINT', 'SIGQUIT', 'SIGHUP', 'SIGUSR1', 'SIGUSR2', 'SIGWINCH'] as const;
+
+/** The keys that the target and each of its services have beside `start`. */
+export const processKeys = {
+  /** The port that the program always takes. Absent: a free one, which `start` or `env` tell it. */
+  port: z.int(portWanted).min(1, portWanted).max(65_535, portWanted).optional(),
+  /** The working directory. */
+  directory: z.string().min(1).optional(),
+  env: z.record(z.string().min(1), variable, "must be names with values, as in { PORT: '{port}' }").default({}),
+  /** The signal for a graceful stop. */
+  stopSignal: z.enum(stopSignals, `must be one of ${stopSignals.join(', ')}`).optional(),
+};

@@ -1,0 +1,4 @@
+import { postgres } from './postgres.ts';
+import { redis } from './redis.ts';
+
+export const presets = { postgres, redis };

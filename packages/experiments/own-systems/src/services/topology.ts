@@ -1,0 +1,69 @@
+import type { Service } from '@qflow/core';
+import { protocolOf } from './external.ts';
+import { referencesIn } from './references.ts';
+import type { CommandService, WrittenService } from './schema.ts';
+
+/** The service that `start` runs, and that gets the requests. */
+export const SERVER = 'server';
+
+/** The keys of a description that say which processes run. */
+export interface Processes extends Omit<CommandService, 'start'> {
+  readonly nodes: number | readonly { readonly start?: readonly string[] | undefined }[];
+  readonly start?: readonly string[] | undefined;
+  readonly upgrade?: readonly string[] | undefined;
+  readonly before?: readonly string[] | undefined;
+  readonly services?: Readonly<Record<string, WrittenService>> | undefined;
+  readonly tolerates?: number | undefined;
+}
+
+/** The server and then the other services, each command with the variables that it inherits from the target. */
+export function definitionsOf(description: Processes): ReadonlyMap<string, WrittenService> {
+  const { start = [], env, port, stopSignal, services = {} } = description;
+  const others = Object.entries(services).map(([name, service]) => {
+    return [name, 'start' in service ? { ...service, env: { ...env, ...service.env } } : service] as const;
+  });
+  return new Map<string, WrittenService>([[SERVER, { start, env, port, stopSignal }], ...others]);
+}
+
+/** The arguments and variables of a service, in which placeholders count. */
+export const textsOf = (service: WrittenService): readonly string[] =>
+  'start' in service ? [...service.start, ...Object.values(service.env)] : [];
+
+/** Derives roles and calls from the placeholders: a service that another one names is a dependency. */
+export function topologyOf(description: Processes): readonly Service[] {
+  const { nodes, tolerates, before = [] } = description;
+  const definitions = [...definitionsOf(description)];
+  const names = (texts: readonly string[], name: string) =>
+    texts.flatMap(referencesIn).some((one) => one.name === name);
+
+  return definitions.map(([name, service]): Service => {
+    const others = definitions.filter(([other]) => other !== name);
+    const calls = others.map(([other]) => other).filter((other) => names(textsOf(service), other));
+    if (name === SERVER) {
+      const count = Number(nodes);
+      const servers = count === 1 ? [name] : Array.from({ length: count }, (_, index) => `${name}-${index + 1}`);
+      return { name, nodes: servers, role: 'server', tolerance: tolerates ?? Math.floor((count - 1) / 2), calls };
+    }
+    const mentions = [...before, ...others.flatMap(([, other]) => textsOf(other))];
+    const protocol = protocolBy(name, service, mentions);
+    return {
+      name,
+      nodes: [name],
+      role: names(mentions, name) ? 'dependency' : 'worker',
+      tolerance: 0,
+      calls,
+      ...(protocol === undefined ? {} : { protocol }),
+      ...('url' in service ? { external: true } : {}),
+    };
+  });
+}
+
+/** The callers of a command show its protocol by the scheme that they put before its host. */
+function protocolBy(name: string, service: WrittenService, mentions: readonly string[]): Service['protocol'] {
+  if ('preset' in service) return service.preset;
+  if ('url' in service) return protocolOf(service.url);
+  const text = mentions.join(' ');
+  if (service.ready !== undefined || text.includes(`{${name}}`)) return 'http';
+  const scheme = new RegExp(`([a-z][a-z\\d+]*)://[^\\s/]*\\{${name}\\.port\\}`).exec(text)?.[1];
+  return scheme === undefined ? undefined : protocolOf(`${scheme}://host`);
+}
