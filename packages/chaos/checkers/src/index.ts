@@ -17,6 +17,7 @@ export { setFull } from './delivery/set-full.ts';
 export type { TotalQueueOptions } from './delivery/total-queue.ts';
 export { totalQueue } from './delivery/total-queue.ts';
 export { uniqueIdentifiers } from './delivery/unique-identifiers.ts';
+export { lossEvidence } from './durability/loss.ts';
 export { noLostElements } from './durability/no-lost-elements.ts';
 export { FINAL_READS, noLostWrites } from './durability/no-lost-writes.ts';
 export { cycleGraph } from './evidence/cycle-graph.ts';

@@ -25,6 +25,23 @@ export function sizeOfLoss(
   return harm === undefined ? size : `${size}, with the ${harm}`;
 }
 
+/**
+ * The size of a loss as data, to compare with a recovery point objective. Each lost write is attributed to the first
+ * fault that ended after it. `lostSpanMs` is the longest time from the first to the last lost write of one fault.
+ */
+export function lossEvidence(history: History, lost: readonly Operation[], acknowledgedWrites: number) {
+  const faultEnds = history.events.filter((event) => isDeed(event) && event.phase === 'healed');
+  const spans = new Map<number, { readonly fromNs: number; readonly toNs: number }>();
+  for (const { invocation, completion } of lost) {
+    const { time } = completion ?? invocation;
+    const fault = faultEnds.findIndex((end) => end.time >= time);
+    const { fromNs = time, toNs = time } = spans.get(fault) ?? {};
+    spans.set(fault, { fromNs: Math.min(fromNs, invocation.time), toNs: Math.max(toNs, time) });
+  }
+  const lostSpanMs = Math.max(0, ...[...spans.values()].map(({ fromNs, toNs }) => toNs - fromNs)) / 1e6;
+  return { lostWrites: lost.length, acknowledgedWrites, lostSpanMs };
+}
+
 const counted = (count: number): string => count.toLocaleString('en-US');
 
 function nearestHarm(history: History, moments: readonly number[]): string | undefined {

@@ -2,7 +2,7 @@ import type { Checker } from '../checker.ts';
 import { byKey, linesOf, type Operation, operations } from '../history/operations.ts';
 import { fail, inconclusive, pass, type Verdict } from '../verdict.ts';
 import { lostWriteAdvice } from './advice.ts';
-import { sizeOfLoss } from './loss.ts';
+import { lossEvidence, sizeOfLoss } from './loss.ts';
 import { FINAL_READS } from './no-lost-writes.ts';
 
 /**
@@ -40,7 +40,10 @@ export function noLostElements(): Checker {
             lost.map((operation) => ({ operation, value: operation.value })),
             added.length,
           );
-          return fail(size, [lost[0]!, lost.at(-1)!, reads[0]!].flatMap(linesOf));
+          return fail(size, [
+            ...[lost[0]!, lost.at(-1)!, reads[0]!].flatMap(linesOf),
+            lossEvidence(history, lost, added.length),
+          ]);
         }
         open ??= lateIn(reads, contents, added);
         judged += added.length;

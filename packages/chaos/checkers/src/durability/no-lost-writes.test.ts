@@ -17,7 +17,7 @@ test('fails with the lost write, the one that is seen instead, and the read', ()
     verdict: 'fail',
     reason:
       '1 of 2 acknowledged writes is gone, 2: the final read of "x" returned 1, but 2 was acknowledged after that',
-    evidence: [{ index: 0 }, { index: 1 }, { index: 2 }, { index: 3 }, { index: 5 }, { index: 6 }],
+    evidence: [{ index: 0 }, { index: 1 }, { index: 2 }, { index: 3 }, { index: 5 }, { index: 6 }, { lostWrites: 1 }],
   });
 });
 

@@ -3,7 +3,7 @@ import { type History, isDeed } from '../history/history.ts';
 import { byKey, linesOf, type Operation, operations } from '../history/operations.ts';
 import { fail, inconclusive, pass, type Verdict } from '../verdict.ts';
 import { lostWriteAdvice } from './advice.ts';
-import { sizeOfLoss } from './loss.ts';
+import { lossEvidence, sizeOfLoss } from './loss.ts';
 
 /** The phase whose reads count as final: it comes after all harm is healed and all other operations are over. */
 export const FINAL_READS = 'final-reads';
@@ -89,7 +89,7 @@ function lossOf(history: History, losses: readonly Loss[], acknowledged: number)
   const wrote = JSON.stringify(first === undefined ? null : writtenBy(first));
   return fail(
     `${size}: the final read${where} returned ${JSON.stringify(read.result)}, but ${wrote} was acknowledged after that`,
-    [...seen, ...worst.lost.slice(0, 1), read].flatMap(linesOf),
+    [...[...seen, ...worst.lost.slice(0, 1), read].flatMap(linesOf), lossEvidence(history, lost, acknowledged)],
   );
 }
 

@@ -52,6 +52,7 @@ const faultSchema = z.strictObject({
     .record(z.string().min(1), scalar.superRefine(refusing((value) => whyNotFillable(String(value)))))
     .optional()
     .describe('Variables of the commands. They inherit only PATH, HOME, TMPDIR and LANG.'),
+  safe: z.boolean().optional().describe('The commands cannot destroy stored data, so they may run in production.'),
   directory: z.string().min(1).optional().describe('Where the commands run. Default: the folder of this file.'),
 });
 
@@ -66,12 +67,13 @@ export type WrittenFault = z.input<typeof faultSchema>;
 
 /** @param base the folder of the file */
 export function faultFactory(name: string, written: WrittenFault, base: string) {
-  const { inject, verify, undo, timeout, env = {}, directory = '.' } = written;
+  const { inject, verify, undo, timeout, env = {}, directory = '.', safe = false } = written;
   return ({ kind, nodes, ...others }: { readonly kind: string; readonly nodes: NodeSelection }): Fault => {
     if (Object.keys(others).length > 0) throw new Error('it takes no options');
     return commandFault({
       name,
       nodes,
+      safe,
       inject: wordsIn(inject),
       verify: wordsIn(verify),
       undo: undo === 'SIGTERM' ? undo : wordsIn(undo),

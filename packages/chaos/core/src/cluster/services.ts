@@ -16,6 +16,8 @@ export interface Service {
   readonly protocol?: 'http' | 'postgres' | 'redis';
   /** It runs without the framework, so only its links can fail. */
   readonly external?: true;
+  /** A restart loses its stored files, so production runs never end its nodes. */
+  readonly volatile?: true;
 }
 
 interface HasServices {

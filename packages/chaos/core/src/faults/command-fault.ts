@@ -26,6 +26,8 @@ export interface CommandFaultOptions {
   readonly environment?: Readonly<Record<string, string>>;
   /** For the fault to take effect, for `undo` to return, and for the effect to end. Default 10 s, at most 60 s. */
   readonly timeoutMs?: number;
+  /** The commands cannot destroy stored data, so they may run in production. */
+  readonly safe?: boolean;
 }
 
 /** The commands for one victim. */
@@ -55,6 +57,7 @@ export function commandFault(options: CommandFaultOptions): Fault {
     name,
     data: { kind: name, nodes },
     needs: [],
+    safe: options.safe === true,
     nodes,
     timeoutMs,
     commands: {

@@ -11,6 +11,7 @@ export function crash({ nodes }: FaultOptions): Fault {
     name: 'crash',
     wording: { nodes: 'killed' },
     data: { kind: 'crash', nodes },
+    safe: true,
     needs: ['processes.kill', 'processes.restart'],
     nodes,
     describe: () => `kill ${describeSelection(nodes)} with SIGKILL`,

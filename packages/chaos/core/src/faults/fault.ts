@@ -20,6 +20,8 @@ export interface Fault {
   readonly extension?: Extension;
   /** Generated scenarios respect these, so that a sound system can survive the fault and the fault can be verified. */
   readonly traits?: readonly ('loses-data' | 'changes-membership' | 'needs-lossless-links' | 'suspends-liveness')[];
+  /** It cannot destroy stored data. Production runs inject no other fault. */
+  readonly safe?: boolean;
   /** @deprecated How each need is undone is said in the table of harms. */
   readonly undoes?: readonly string[];
   /** Whom it harms; resolved by the injector, and shown to the gate, before anything is done. */

@@ -11,6 +11,7 @@ export function pause({ nodes }: FaultOptions): Fault {
     name: 'pause',
     wording: { nodes: 'paused' },
     data: { kind: 'pause', nodes },
+    safe: true,
     needs: ['processes.pause'],
     nodes,
     describe: () => `pause ${describeSelection(nodes)}`,

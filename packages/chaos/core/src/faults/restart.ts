@@ -10,6 +10,7 @@ export function restart({ nodes }: FaultOptions): Fault {
     name: 'restart',
     wording: { nodes: 'restarted' },
     data: { kind: 'restart', nodes },
+    safe: true,
     needs: ['processes.kill', 'processes.restart'],
     nodes,
     describe: () => `kill ${describeSelection(nodes)} with SIGKILL and start again at once`,

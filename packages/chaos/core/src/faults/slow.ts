@@ -45,6 +45,7 @@ export function slow(asked: SlowOptions): Fault {
     name: 'slow',
     wording: { nodes: 'slowed down' },
     data: { kind: 'slow', nodes, everyMs, stoppedShare, intensity },
+    safe: true,
     needs: [slowed.name],
     nodes,
     describe: () => `slow ${describeSelection(nodes)}: stopped for ${turns.stoppedMs} of every ${everyMs} ms`,

@@ -11,6 +11,7 @@ export function terminate({ nodes }: FaultOptions): Fault {
     name: 'terminate',
     wording: { nodes: 'shut down' },
     data: { kind: 'terminate', nodes },
+    safe: true,
     needs: ['processes.terminate', 'processes.restart'],
     nodes,
     describe: () => `stop ${describeSelection(nodes)} with SIGTERM`,

@@ -6,7 +6,7 @@ import { degradation, latencyMetrics, throughputMetrics } from './latency.ts';
 import type { Measured } from './measured.ts';
 import { type Measurement, type Metric, nothing } from './metric.ts';
 import { mtbf } from './mtbf.ts';
-import { harmToRecovery, healToRecovery, mttr } from './mttr.ts';
+import { harmToRecovery, healToRecovery, longestOutage, mttr } from './mttr.ts';
 import { timeToDetect, timeToFirstSuccess } from './time-to-detect.ts';
 
 /** Every metric. */
@@ -14,6 +14,7 @@ export const metricCatalogue: readonly Metric[] = [
   availability,
   timeAvailability,
   mttr,
+  longestOutage,
   harmToRecovery,
   healToRecovery,
   mtbf,

@@ -17,6 +17,19 @@ export const mttr: Metric = {
   },
 };
 
+export const longestOutage: Metric = {
+  name: 'longestOutage',
+  unit: 'ms',
+  definition: 'Length of the longest outage; 0 without one.',
+  measure(run) {
+    const found = outages(run);
+    if (found === null) return nothing(NO_TELLING);
+    const value = found.reduce((longest, { fromMs, toMs }) => Math.max(longest, toMs - fromMs), 0);
+    if (found.every(({ isOver }) => isOver)) return { value, n: found.length, interval: null };
+    return longerThan(value, 'an outage had not ended with the load', found.length);
+  },
+};
+
 /** Of one run or of several together. */
 export function repairOf(found: readonly Outage[]): Measurement {
   const lengths = found.map(({ fromMs, toMs }) => toMs - fromMs);

@@ -33,6 +33,8 @@ export const faultRecordSchema = z.strictObject({
   wording: z.union([z.strictObject({ nodes: z.string() }), z.strictObject({ cluster: z.string() })]).optional(),
   description: z.string(),
   nodes: z.array(z.string()),
+  /** The links between nodes that it was on. Only for link faults on a target with services. */
+  links: z.array(z.strictObject({ from: z.string(), to: z.string() })).optional(),
   /** As the experiment and the settings asked for it. */
   asked: json,
   /** As it resolved: nodes, times, options. Null when it was never injected, with the reason. */
@@ -53,8 +55,8 @@ export const checkResultSchema = z.strictObject({
   name: z.string(),
   /** The property that holds when it passes. */
   meaning: z.string().optional(),
-  /** These three only where it failed, and as far as the check states them. */
   category: failureCategory.optional(),
+  /** These two only where it failed, and as far as the check states them. */
   severity: severity.optional(),
   advice: z.string().optional(),
   verdict: z.enum(['pass', 'fail', 'inconclusive']),
@@ -214,6 +216,28 @@ export const analysisSchema = z.strictObject({
   recommendations: z.array(recommendationSchema),
 });
 
+const serviceSchema = z.strictObject({
+  name: z.string(),
+  nodes: z.array(z.string()),
+  role: z.string(),
+  calls: z.array(z.string()),
+  protocol: z.string().optional(),
+  external: z.boolean().optional(),
+});
+
+const auditSchema = z.strictObject({
+  /** The person or schedule that started the run, as its environment states it. */
+  actor: z.string(),
+  machine: z.string(),
+  /** The revision under test, as the environment states it. */
+  build: z.string().optional(),
+  production: z.boolean(),
+  /** Recovery time objective and recovery point objective. */
+  objectives: z.strictObject({ rtoMs: z.number().optional(), rpoMs: z.number().optional() }),
+  /** Experiments of the target that were no part of this run. */
+  omitted: z.array(z.strictObject({ id: z.string(), reason: z.string() })),
+});
+
 /** The Zod schema of `result.json`. */
 export const resultSchema = z.strictObject({
   schemaVersion: z.literal(1),
@@ -228,6 +252,9 @@ export const resultSchema = z.strictObject({
     startedAt: z.string(),
     durationMs: z.number(),
     settings: z.record(z.string(), json),
+    /** Absent where the target is one service of equal nodes. */
+    services: z.array(serviceSchema).optional(),
+    audit: auditSchema.optional(),
   }),
   nodeFailure: categorySchema,
   networkPartition: categorySchema,

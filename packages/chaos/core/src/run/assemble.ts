@@ -1,3 +1,4 @@
+import type { Service } from '../cluster/services.ts';
 import { categoryNames, categoryOfSuite } from '../experiment/categories.ts';
 import { availability } from '../metrics/availability.ts';
 import { resultOf } from '../metrics/catalogue.ts';
@@ -27,6 +28,7 @@ export interface FinishedExperiment {
 export interface RunIdentity extends Pick<RunnerOptions, 'environment' | 'target' | 'settings' | 'seed' | 'runId'> {
   readonly version: string;
   readonly strict?: boolean;
+  readonly audit?: ChaosTestResults['run']['audit'];
 }
 
 export interface RunTimes {
@@ -71,6 +73,8 @@ export function assemble(
       startedAt,
       durationMs,
       settings: { ...options.settings },
+      ...(options.target.services === undefined ? {} : { services: options.target.services.map(serviceRecord) }),
+      ...(options.audit === undefined ? {} : { audit: options.audit }),
     },
     ...categories,
     ...(suites.length === 0 ? {} : { suites }),
@@ -83,6 +87,15 @@ export function assemble(
     }),
   };
 }
+
+const serviceRecord = ({ name, nodes, role = 'server', calls = [], protocol, external }: Service) => ({
+  name,
+  nodes: [...nodes],
+  role,
+  calls: [...calls],
+  ...(protocol === undefined ? {} : { protocol }),
+  ...(external === undefined ? {} : { external }),
+});
 
 function categoryOf(
   category: ChaosTestCategoryResults['category'],

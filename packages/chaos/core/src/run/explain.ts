@@ -10,8 +10,8 @@ export const explained = (results: readonly CheckResult[], checks: readonly Expl
     const check = checks.find(({ name }) => name === result.name);
     if (check === undefined) return result;
     const { meaning, timing, sizing, severity, category = timing || sizing ? 'performance' : undefined } = check;
-    const ofFailure = result.verdict === 'fail' ? { category, severity, advice: adviceOf(check, result) } : {};
-    return { ...result, ...validOnly({ meaning, ...ofFailure }) };
+    const ofFailure = result.verdict === 'fail' ? { severity, advice: adviceOf(check, result) } : {};
+    return { ...result, ...validOnly({ meaning, category, ...ofFailure }) };
   });
 
 function adviceOf({ advice }: Explanation, { evidence }: CheckResult): string | undefined {

@@ -1,5 +1,5 @@
 import type { Json } from '@qflow/checkers';
-import type { ClusterNode } from '../cluster/cluster.ts';
+import type { Cluster, ClusterNode } from '../cluster/cluster.ts';
 import type { Healing, HealingScope } from '../cluster/healing.ts';
 import type { Opportunity } from '../experiment/schedule.ts';
 import { describeFault } from '../faults/describe.ts';
@@ -60,7 +60,7 @@ export function sharesLimit({ state, isEnding, proof, opportunity, victims }: In
 }
 
 /** As it stands in the result. */
-export function recordOf(injection: Injection): FaultRecord {
+export function recordOf(injection: Injection, cluster: Cluster): FaultRecord {
   const { opportunity, victims, state, injectedAtMs, healedAtMs, proof, healed } = injection;
   const { entry, atMs, lastsMs } = opportunity;
   const reason = injection.reason ?? opportunity.leftOut ?? undefined;
@@ -74,6 +74,7 @@ export function recordOf(injection: Injection): FaultRecord {
     ...(wording === undefined ? {} : { wording }),
     description: describeFault(entry.fault),
     nodes: victims.map(({ name }) => name),
+    ...(wasDone ? linksOf(injection, cluster) : {}),
     asked: { fault: entry.fault.data, atMs, lastsMs, when },
     effective: wasDone ? { nodes: victims.map(({ name }) => name), injectedAtMs, healedAtMs } : null,
     ...(reason === undefined ? {} : { reason }),
@@ -82,4 +83,15 @@ export function recordOf(injection: Injection): FaultRecord {
     proof,
     healed,
   };
+}
+
+function linksOf({ opportunity, victims }: Injection, cluster: Cluster): Pick<FaultRecord, 'links'> {
+  if (cluster.nodes.every(({ service }) => service === undefined)) return {};
+  try {
+    const links = opportunity.entry.fault.links?.(cluster, victims);
+    return links === undefined ? {} : { links: links.map(({ from, to }) => ({ from: String(from), to: String(to) })) };
+  } catch {
+    // A plugin's mistake must not keep the result from being written.
+    return {};
+  }
 }

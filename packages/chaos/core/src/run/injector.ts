@@ -112,12 +112,14 @@ export class FailureInjector {
 
   /** Every opportunity, those that were left out too. */
   records(): readonly FaultRecord[] {
-    return this.#injections.map(recordOf);
+    return this.#injections.map((one) => recordOf(one, this.#options.cluster));
   }
 
   /** Those that were to be injected. */
   usedRecords(): readonly FaultRecord[] {
-    return this.#injections.filter(({ opportunity }) => opportunity.leftOut === null).map(recordOf);
+    return this.#injections
+      .filter(({ opportunity }) => opportunity.leftOut === null)
+      .map((one) => recordOf(one, this.#options.cluster));
   }
 
   async #follow(injection: Injection, signal: AbortSignal, hold?: () => Promise<void>): Promise<void> {
