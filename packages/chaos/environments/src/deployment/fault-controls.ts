@@ -24,7 +24,7 @@ export function faultControls(
   const links = messageLinks({ links: network.links, nodes, told, asked: prepared.messages, history });
 
   const turns = slowing((node) => nodeOf(node).instance().turns());
-  const connections = heldConnections(nodeOf, (node) => nodeOf(node).link());
+  const connections = heldConnections(nodeOf, (node) => network.peerAddress?.(node.index) ?? nodeOf(node).link());
   const resources = runtime.resources?.(nodes);
   onExit((name) => {
     turns.forget(name);

@@ -25,6 +25,8 @@ export interface Network {
    * its API, past every rule.
    */
   lead(index: number, listening: Listening): Promise<string>;
+  /** Where this process reaches the port of the node's peers, past every rule. Absent: where the node listens. */
+  peerAddress?(index: number): Listening['link'];
   /** The node is down, and dialling it is refused. */
   leave(index: number): void;
   /** Where clients reach the API of this node, under the rules of their links, given what `lead` resolved with. */

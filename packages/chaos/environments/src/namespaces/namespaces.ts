@@ -1,4 +1,4 @@
-import { type Capability, connectionsHeld, type Environment, EXTENSION_HELPERS } from '@qflow/core';
+import { type Capability, type Environment, EXTENSION_HELPERS } from '@qflow/core';
 import { deploy } from '../deployment/deploy.ts';
 import { whyNotDeployable } from '../deployment/fitness.ts';
 import { deployedLacks, deployedOffers } from '../deployment/offers.ts';
@@ -52,12 +52,10 @@ export function namespaces(options: DeploymentOptions = {}): Environment {
   };
 }
 
-const ofPeersPort: readonly Capability[] = [connectionsHeld.name, EXTENSION_HELPERS];
-
 /** Nothing at all where there can be no namespace, so that nobody is sent here from another environment. */
 function whatIsOffered(): Pick<Environment, 'offers' | 'lacks'> {
   // Programs on this machine do not reach the port of the peers there.
-  const offers = [...deployedOffers().filter((name) => !ofPeersPort.includes(name)), ...onLinux];
+  const offers = [...deployedOffers().filter((name) => name !== EXTENSION_HELPERS), ...onLinux];
   const why = whyNoNamespaces();
   return why === null
     ? { offers, lacks: deployedLacks() }

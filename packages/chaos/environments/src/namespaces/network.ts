@@ -51,8 +51,10 @@ export const openNamespacedNetwork: OpenNetwork = async ({ names, services, mark
       places.nodes.map(async (_, index) => ({
         clients: await serve(index, 'clients'),
         control: await serve(index, 'control'),
+        peers: await serve(index, 'peers'),
       })),
     );
+    const peerWays = new Map<number, Way>();
     const base = (port: number): string => `127.0.0.1:${port}`;
     return {
       links: linkControl(ask, identity, places, history),
@@ -66,8 +68,10 @@ export const openNamespacedNetwork: OpenNetwork = async ({ names, services, mark
       wrap: (index, program) => inside(identity, holders[index]!, program),
       async lead(index, { link, endpoint }) {
         await ask({ ask: 'lead', index, link, api: addressOf(endpoint) }, 'done');
+        peerWays.set(index, addressOf(endpoint)?.port === link.port ? 'control' : 'peers');
         return moved(endpoint, base(ports[index]!.control));
       },
+      peerAddress: (index) => ({ host: '127.0.0.1', port: ports[index]![peerWays.get(index) ?? 'control'] }),
       // Its ports are its own: nobody else ever listens there, and whoever survives it is still to be found.
       leave: () => undefined,
       forClients: (index, endpoint) => (endpoint === null ? null : moved(endpoint, base(ports[index]!.clients))),

@@ -30,15 +30,23 @@ export function servesThoseConnected({ share, under = 'few-descriptors' }: Serve
 
     check(history) {
       const all = operations(history);
-      const ofNode = (node: string, among: (invocation: OperationEvent) => boolean) => {
+      const ofNode = (
+        node: string,
+        among: (invocation: OperationEvent) => boolean,
+        byNs = Number.POSITIVE_INFINITY,
+      ) => {
         const asked = all.filter(({ invocation }) => invocation.node === node && among(invocation));
-        const answered = asked.filter(({ completion }) => completion?.node === node && isAnswer(completion));
+        const answered = asked.filter(
+          ({ completion }) => completion?.node === node && completion.time < byNs && isAnswer(completion),
+        );
         return { asked: asked.length, answered: answered.length };
       };
       const served = deedWindows(history, under, undoneBy[under]).map((window) => {
         const before = ofNode(window.node, ({ time }) => time < window.proved.time);
         const usual = before.asked < leastAsked ? 1 : before.answered / before.asked;
-        return { node: window.node, ...ofNode(window.node, (invocation) => isWithin(window, invocation)), usual };
+        // A server that idle connections block responds to its backlog once they close.
+        const byNs = under === 'hold-connections' ? window.toNs : undefined;
+        return { node: window.node, ...ofNode(window.node, (invocation) => isWithin(window, invocation), byNs), usual };
       });
       const judged = served.filter(({ asked }) => asked >= leastAsked);
       const short = judged.find(({ asked, answered, usual }) => answered < share * usual * asked);

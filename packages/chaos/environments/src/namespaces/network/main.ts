@@ -53,8 +53,8 @@ async function answer(request: NetworkRequest, handle: Server | undefined): Prom
   switch (request.ask) {
     case 'serve': {
       const { index, way } = request;
-      const host = way === 'control' ? controlAddressOf(index) : opened.namespaces.places.nodes[index]!.address;
-      leadTo(handle!, { host, port: apiPort });
+      const host = way !== 'clients' ? controlAddressOf(index) : opened.namespaces.places.nodes[index]!.address;
+      leadTo(handle!, { host, port: way === 'peers' ? linkPort : apiPort });
       return { id, reply: 'done' };
     }
     case 'lead': {

@@ -6,8 +6,8 @@ export interface Address {
   readonly port: number;
 }
 
-/** By which way connections come to a node's API: under the rules of links from clients, or past all rules. */
-export type Way = 'clients' | 'control';
+/** By which way connections come to a node's API: under the rules of links from clients, or past all rules. `peers` leads past them to its peers' port. */
+export type Way = 'clients' | 'control' | 'peers';
 
 /** What the framework asks of the process that holds the namespaces. Each is answered by a reply with its `id`. */
 export type NetworkRequest = { readonly id: number } & (

@@ -178,6 +178,17 @@ describe('serves-those-connected', () => {
     expect(check(12, 1, asks(1, 20, 10)).verdict).toBe('fail');
   });
 
+  test('does not count responses that come after the held connections have closed', () => {
+    const all = Array.from({ length: 12 }, (_, process) => process);
+    const history = historyAt(
+      [30, deed('hold-connections', 'proved', { nodes: ['n1'] })],
+      ...all.map((process): At => [31, invoke(process, { node: 'n1' })]),
+      [50, deed('resources.let-go', 'invoked', { node: 'n1' })],
+      ...all.map((process): At => [51, end(process, 'ok', { node: 'n1' })]),
+    );
+    expect(servesThoseConnected({ share: 0.25, under: 'hold-connections' }).check(history).verdict).toBe('fail');
+  });
+
   test('fails when others have to', () => {
     expect(check(12, 2)).toMatchObject({
       verdict: 'fail',
