@@ -90,6 +90,9 @@ export interface Cluster {
   /** Why nobody would undo the harm if this framework were lost now, or null; absent where nothing outlives it. */
   uncared?(): string | null;
 
+  /** Aborts when the environment can no longer measure or hold its faults. The experiment then ends as inconclusive. */
+  readonly lost?: AbortSignal;
+
   /** What each node that runs holds right now, by its name. Absent where nobody can tell. */
   holdings?(): Promise<ReadonlyMap<string, Holdings>>;
 

@@ -43,6 +43,12 @@ export interface ProcessControl {
 
   /** Starts the node again over the disk that it left. Resolves when it listens; throws when it refuses to start. */
   start(node: ClusterNode): Promise<void>;
+
+  /**
+   * Present where an orchestrator restarts nodes without waiting for `start`, so that their silence cannot verify a fault.
+   * Resolves with its record of the end that `kill` or `terminate` has caused. Throws when it has none.
+   */
+  readonly exitOf?: ((node: ClusterNode) => Promise<Json>) | undefined;
 }
 
 /** One sync of a node's log with its wait, on the run's clock. */

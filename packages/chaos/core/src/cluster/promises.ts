@@ -14,6 +14,8 @@ export interface Terms {
   readonly promises?: Promises | undefined;
   /** Longest time from the start of a node until it is ready. */
   readonly startsWithinMs?: number | undefined;
+  /** Longest time for which an orchestrator may delay a restart. It does not count against the system. */
+  readonly restartDelayMs?: number | undefined;
   /** Timeout of one request. */
   readonly timeoutMs?: number | undefined;
   /** Requests a second, of all clients together. */

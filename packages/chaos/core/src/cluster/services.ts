@@ -1,5 +1,6 @@
 import { CLIENTS } from './controls.ts';
 import type { ClusterNode } from './node.ts';
+import { type NodeSelection, serviceNamedBy } from './selection.ts';
 
 /** Nodes that do the same job, such as the replicas of a database. */
 export interface Service {
@@ -14,6 +15,8 @@ export interface Service {
   readonly calls?: readonly string[];
   /** The protocol that its callers speak, where the description tells. */
   readonly protocol?: 'http' | 'postgres' | 'redis';
+  /** A limit of faulty nodes that its operators have set. No experiment may exceed it. */
+  readonly budget?: { readonly name: string; readonly nodes: number };
   /** It runs without the framework, so only its links can fail. */
   readonly external?: true;
   /** A restart loses its stored files, so production runs never end its nodes. */
@@ -53,6 +56,16 @@ export function serviceIn(topology: Topology, name: string | undefined): Topolog
     throw new RangeError(`there is no service "${name}" among ${services.map((one) => one.name).join(', ')}`);
   }
   return { nodes: topology.nodes.filter((node) => service.nodes.includes(node.name)), tolerance: service.tolerance };
+}
+
+/** The services in which a selection may pick nodes. */
+export function reachedBy(selection: NodeSelection, services: readonly Service[]): readonly Service[] {
+  if (selection === 'all') return services;
+  if (selection === 'leader' || 'role' in selection) {
+    return services.filter(({ name }) => name === (serviceNamedBy(selection) ?? services[0]?.name));
+  }
+  if (!('names' in selection)) return services;
+  return services.filter(({ nodes }) => nodes.some((name) => selection.names.includes(name)));
 }
 
 /** The first mistake in a list of services, or null. Names end up in file names and firewall rules. */

@@ -6,6 +6,7 @@ import type { Extension } from './extension.ts';
 import type { Capability } from './harms/table.ts';
 import type { Terms } from './promises.ts';
 import type { ReleasedCommandFields } from './released-fields.ts';
+import type { NodeSelection } from './selection.ts';
 import type { Service } from './services.ts';
 
 /** A system under test. */
@@ -29,6 +30,8 @@ export interface Target extends Terms {
   readonly attached?: { readonly nodes: number; readonly processes?: readonly AttachedCommand[] };
   /** What may be done to its nodes, where that is less than the environment can do. */
   readonly offers?: readonly Capability[];
+  /** Why this fault cannot be injected into its nodes, such as a missing permission, or null. */
+  refuses?(fault: { readonly needs: readonly Capability[]; readonly nodes: NodeSelection }): string | null;
   /** Its nodes dial each other at addresses of their own, whatever `linkAddress` says: past every proxy. */
   readonly dialsDirectly?: true;
   /** Kinds of events that its nodes write, such as `vote`: what checks can read of them. Absent: nobody knows beforehand. */

@@ -14,7 +14,7 @@ export type Offer = Pick<Environment, 'name' | 'offers' | 'lacks' | 'hasProxies'
 export interface Place {
   readonly environment: Offer;
   /** What it says of itself before anything of it is started. */
-  readonly target: Pick<Target, 'name' | 'workloads' | keyof Terms> &
+  readonly target: Pick<Target, 'name' | 'workloads' | 'refuses' | keyof Terms> &
     Partial<
       Pick<
         Target,
@@ -56,6 +56,10 @@ export function whyNotOffered(
   const external = experiment.timeline.find(({ fault }) => fault.commands !== undefined)?.fault.name;
   if (external !== undefined && environment.name === 'simulation') {
     return `Fault "${external}" runs commands, which cannot reach simulated nodes. Run it with --env processes.`;
+  }
+  for (const { fault } of experiment.timeline) {
+    const refusal = target.refuses?.(fault) ?? null;
+    if (refusal !== null) return `Fault "${fault.name}" cannot be injected: ${refusal}.`;
   }
   const needs = needsOf(experiment);
   const withheld = needs.find((need) => target.offers?.includes(need) === false);

@@ -36,7 +36,8 @@ export function withTerms(experiment: Experiment, target: Terms, windowMs: numbe
   const { promises, startsWithinMs, timeoutMs, ratePerSecond } = target;
   if ((promises ?? startsWithinMs ?? timeoutMs ?? ratePerSecond) === undefined) return experiment;
 
-  const terms = { promises, startsWithinMs };
+  const delayedMs = target.restartDelayMs === undefined ? undefined : (startsWithinMs ?? 0) + target.restartDelayMs;
+  const terms = { promises, startsWithinMs: delayedMs ?? startsWithinMs };
   const { workload, baselineMs, recovery, checks, stopConditions } = experiment;
   const rate = ratePerSecond ?? workload.ratePerSecond;
   const loadShare = Math.min(1, rate / workload.ratePerSecond);

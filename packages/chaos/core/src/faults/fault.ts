@@ -26,6 +26,8 @@ export interface Fault {
   readonly undoes?: readonly string[];
   /** Whom it harms; resolved by the injector, and shown to the gate, before anything is done. */
   readonly nodes: NodeSelection;
+  /** It reaches every node of its victims' service in turn. The victims stand for the nodes that are down at once. */
+  readonly rolls?: true;
   /** Added to the time that `inject` and `prove` may each take. */
   readonly timeoutMs?: number;
   /** Its command lines, for a dry run. They may hold secrets, and are in no result. */

@@ -19,6 +19,10 @@ export async function provedState(
   const { processes } = cluster;
   if (processes === undefined) return { proved: false, reason: 'the environment does not show the state of processes' };
 
+  if (wanted === 'gone' && processes.exitOf !== undefined) {
+    return { proved: true, evidence: { exits: await Promise.all(victims.map(processes.exitOf)), ...further } };
+  }
+
   const states = await Promise.all(victims.map((node) => processes.state(node)));
   const wrong = victims.findIndex((_, place) => states[place] !== wanted);
   if (wrong >= 0) return { proved: false, reason: `${victims[wrong]!.name} is ${states[wrong]}, not ${wanted}` };

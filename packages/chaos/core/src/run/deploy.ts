@@ -76,6 +76,7 @@ export async function deploy(request: ExperimentRequest, history: RecordedHistor
   });
   // A simulated node starts in no time.
   const startsWithinMs = cluster.fingerprint === undefined ? startTimeoutMs(target) : 0;
+  const restartsWithinMs = startsWithinMs + (target.restartDelayMs ?? 0);
   // For environments that have no clock before their cluster runs.
   history.startClock(cluster.clock);
 
@@ -83,6 +84,9 @@ export async function deploy(request: ExperimentRequest, history: RecordedHistor
   const interrupt = (): void => cut.abort(signal?.reason);
   if (signal?.aborted) interrupt();
   signal?.addEventListener('abort', interrupt, { once: true });
+  const { lost } = deployed;
+  if (lost?.aborted) cut.abort(lost.reason);
+  lost?.addEventListener('abort', () => cut.abort(lost.reason), { once: true });
 
   cut.signal.addEventListener('abort', () => {
     stage.cutAtNs = cluster.clock.nowNs();
@@ -95,7 +99,7 @@ export async function deploy(request: ExperimentRequest, history: RecordedHistor
   const healing = new RunHealing({
     ...added.healing,
     journal: supervisor.journal(place.journal),
-    startsWithinMs,
+    startsWithinMs: restartsWithinMs,
     clock: cluster.clock,
     undo: (undo, lifted) => cluster.undo(undo, lifted),
   });
@@ -111,7 +115,7 @@ export async function deploy(request: ExperimentRequest, history: RecordedHistor
     supervisor,
     startsWithinMs,
     injector: new FailureInjector({
-      startsWithinMs,
+      startsWithinMs: restartsWithinMs,
       // Each fault of an outage comes again soon: one that waited would hold up all after it.
       ...(experiment.configuration?.isOutage === true ? { bounds: { roomWithinMs: 0 } } : {}),
       cluster,

@@ -4,6 +4,7 @@ import type { Cluster } from '../cluster/cluster.ts';
 import type { RunHealing } from '../cluster/healing.ts';
 import type { HistoryRecorder } from '../cluster/recorder.ts';
 import { withReleasedControls } from '../cluster/released-controls.ts';
+import { serviceIn } from '../cluster/services.ts';
 import { greatestDurationMs, type Schedule } from '../experiment/schedule.ts';
 import { faultCatalogue } from '../faults/catalogue.ts';
 import { describeFault } from '../faults/describe.ts';
@@ -230,7 +231,7 @@ export class FailureInjector {
         phase: 'proved',
         value: {
           nodes: injection.harmed,
-          tolerated: cluster.tolerance,
+          tolerated: serviceIn(cluster, injection.victims[0]?.service).tolerance,
           injectedAtMs: injection.injectedAtMs,
           evidence: proof.evidence,
         },

@@ -1,5 +1,5 @@
 import type { Environment } from '../cluster/environment.ts';
-import { clusterNodesOf } from '../cluster/services.ts';
+import { clusterNodesOf, reachedBy } from '../cluster/services.ts';
 import type { Target } from '../cluster/target.ts';
 import { toleranceOf } from '../cluster/tolerance.ts';
 import type { Experiment } from '../experiment/experiment.ts';
@@ -94,8 +94,10 @@ export class ChaosTestRunner {
 
   #harmsProtected({ timeline }: Experiment): string | null {
     const { protectedNodes } = this.#options.rules ?? defaultSafetyRules;
+    const { services = [] } = this.#options.target;
     for (const { fault } of timeline) {
-      const names = typeof fault.nodes === 'object' && 'names' in fault.nodes ? fault.nodes.names : [];
+      const named = typeof fault.nodes === 'object' && 'names' in fault.nodes ? fault.nodes.names : [];
+      const names = fault.rolls === true ? reachedBy(fault.nodes, services).flatMap(({ nodes }) => nodes) : named;
       const spared = names.find((name) => protectedNodes.includes(name));
       if (spared !== undefined) return `Fault "${fault.name}" harms ${spared}, which the rules protect.`;
     }

@@ -91,12 +91,13 @@ export class Supervisor {
   #watched(control: ProcessControl): ProcessControl {
     const takeDown = async <Result>({ name }: ClusterNode, state: 'paused' | 'dead', signalled: Promise<Result>) => {
       const result = await signalled;
-      this.downtime.begin(name, state);
+      if (state === 'paused' || control.exitOf === undefined) this.downtime.begin(name, state);
       return result;
     };
     return {
       identityOf: (node) => control.identityOf(node),
       state: (node) => control.state(node),
+      exitOf: control.exitOf,
       kill: (node) => takeDown(node, 'dead', control.kill(node)),
       terminate: (node) => takeDown(node, 'dead', control.terminate(node)),
       pause: (node) => takeDown(node, 'paused', control.pause(node)),

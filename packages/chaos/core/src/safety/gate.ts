@@ -71,6 +71,12 @@ export function admitByService(
 ): void {
   const { blastRadius, beyondTolerance, name } = radius.experiment;
   const nodes = counts.reduce((sum, { service }) => sum + service.nodes.length, 0);
+  for (const { service, victims } of counts) {
+    const { budget } = service;
+    if (budget === undefined || victims <= budget.nodes) continue;
+    const message = `"${name}" disrupts ${victims} of the nodes of ${service.name} at once, and ${budget.name} allows ${budget.nodes}.`;
+    throw new BlastRadiusExceeded(message, victims, budget.nodes);
+  }
   if (counts.length === 1) {
     admit({ ...radius, nodes, tolerance: counts[0]!.service.tolerance }, total);
     return;
