@@ -25,6 +25,7 @@ export interface RunFlags {
   readonly dryRun?: true;
   readonly recover?: true;
   readonly keep?: string;
+  readonly compress?: true;
   readonly failOn?: string;
 
   readonly failureRate?: string;
@@ -104,6 +105,7 @@ export function addRunFlags(run: Command): void {
   option('--report <formats>', 'write these beside JSON: html, junit, markdown, csv, with commas between (html)');
   option('--fail-on <what>', 'what makes the run fail: fail, regression, or inconclusive (the default)');
   option('--keep <number>', 'afterwards delete all runs but the newest ones (default: keep all)');
+  option('--compress', 'store histories and logs with gzip, as history.jsonl.gz');
   option('--strict', 'exit with 3 instead of 0 when an experiment could not run here');
 }
 

@@ -21,6 +21,7 @@ import { keepRecords, recordFile } from '../history/keep.ts';
 import { keepOf, prune } from '../history/prune.ts';
 import { type RunHistory, readHistory } from '../history/read.ts';
 import type { Io } from '../io.ts';
+import { compressingPlace } from '../run/compress.ts';
 import { dropData } from '../run/drop-data.ts';
 import { requestFor } from '../run/first-look.ts';
 import { fitting } from '../run/fitting.ts';
@@ -63,7 +64,7 @@ export async function runResolved(asked: RunRequest, flags: RunFlags, io: Io): P
 async function runRequest(asked: RunRequest, flags: RunFlags, io: Io): Promise<number> {
   for (const warning of asked.warnings) io.error(`${warning}\n`);
   const runId = asked.runId ?? newRunId();
-  const directory = runDirectory(asked.out ?? join('results', runId), io.workingDirectory);
+  const directory = runDirectory(asked.out ?? join(asked.results ?? 'results', runId), io.workingDirectory);
   if (flags.dryRun === true) {
     io.out(await plan(asked));
     return 0;
@@ -132,15 +133,13 @@ async function runRequest(asked: RunRequest, flags: RunFlags, io: Io): Promise<n
       version: version(),
       lever,
       place: runPlace({ directory, runId, hasProcesses: environment.name !== 'simulation' }),
-      reporters: [
-        console,
-        ...registry.reporters.all,
-        ...(request.own === null ? [] : [dropData(directory.path), ...(request.own.reporters ?? [])]),
-      ],
+      reporters: [console, ...registry.reporters.all, dropData(directory.path), ...(request.own?.reporters ?? [])],
       metrics: [...registry.metrics.all, ...(request.own?.metrics ?? [])],
       signal: interruption.signal,
     };
-    const suite = new ChaosTestSuite({ ...options, ...maskedOutputs(options, request) });
+    const outputs = maskedOutputs(options, request);
+    const place = compressingPlace(outputs.place, directory.path, request.compress === true);
+    const suite = new ChaosTestSuite({ ...options, ...outputs, place });
     const result = mask.data(await suite.run());
 
     for (const detail of detailsOf(result).filter(({ verdict }) => verdict === 'fail' || verdict === 'aborted')) {

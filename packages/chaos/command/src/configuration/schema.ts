@@ -1,5 +1,6 @@
 import { settingsSchema } from '@qflow/core';
 import * as z from 'zod';
+import { serveFields } from '../serve/fields.ts';
 import { duration } from './duration.ts';
 import { experimentSchema } from './experiments.ts';
 import { faultsSchema } from './faults.ts';
@@ -23,8 +24,10 @@ export const configurationSchema = z.strictObject({
   seed: z.int().min(0).max(0xffff_ffff).optional(),
   out: z.string().min(1).optional(),
   report: z.array(z.string()).optional(),
+  compress: z.boolean().optional().describe('Stores histories and logs with gzip. Default: only under "serve".'),
   strict: z.boolean().optional(),
   ...safetyFields,
+  ...serveFields,
 });
 
 export type Configuration = z.input<typeof configurationSchema>;

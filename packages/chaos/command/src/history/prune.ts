@@ -1,8 +1,8 @@
 import { readdirSync, rmdirSync, rmSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { Misuse } from '@qflow/core';
-import { reportFiles } from '../run/earlier-run.ts';
-import { type KeptRun, type RunHistory, recordsFolder } from './read.ts';
+import { reportFiles, unfinishedFile } from '../run/earlier-run.ts';
+import { type RunHistory, recordsFolder, recordsIn } from './read.ts';
 
 /** @throws Misuse when it is no number of runs */
 export function keepOf(text: string): number {
@@ -18,16 +18,24 @@ export function keepOf(text: string): number {
 export function prune({ runs }: RunHistory, keep: number): number {
   const old = runs.slice(0, -keep);
   const kept = new Set(runs.slice(-keep).map(({ directory }) => directory));
-  for (const run of old) {
-    rmSync(join(run.directory, recordsFolder, `${run.record.id}.json`), { force: true });
-    if (!kept.has(run.directory)) deleteResults(run);
+  for (const { directory, record } of old) {
+    const experiments = record.experiments.map(({ id }) => id);
+    if (kept.has(directory)) deleteRecord(directory, record.id);
+    else deleteRun(directory, record.id, experiments);
   }
   return old.length;
 }
 
-function deleteResults({ record, directory }: KeptRun): void {
+const deleteRecord = (directory: string, runId: string): void =>
+  rmSync(join(directory, recordsFolder, basename(`${runId}.json`)), { force: true });
+
+/** Deletes the files that a run wrote, finished or killed, and then its directory if that is empty. */
+export function deleteRun(directory: string, runId: string, experiments: readonly string[]): void {
+  // Beside a record, the marker belongs to a later run.
+  if (recordsIn(directory).length === 0) rmSync(join(directory, unfinishedFile), { force: true });
+  deleteRecord(directory, runId);
   for (const name of reportFiles) rmSync(join(directory, name), { force: true });
-  for (const { id } of record.experiments) {
+  for (const id of experiments) {
     // An identifier from a file names a folder of two plain words, or nothing.
     if (!/^[a-z][a-z0-9-]*\/[a-z][a-z0-9-]*$/.test(id)) continue;
     rmSync(join(directory, id), { recursive: true, force: true });

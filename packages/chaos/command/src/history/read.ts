@@ -41,6 +41,12 @@ export function readHistory(root: string, most = Number.POSITIVE_INFINITY): RunH
   return { runs: [...runs].sort((one, other) => compare(one.record.startedAt, other.record.startedAt)), strange };
 }
 
+/** The records in the directory of one run, oldest first. */
+export const recordsIn = (directory: string): readonly RunRecord[] =>
+  (runsIn(directory, []) ?? [])
+    .map(({ record }) => record)
+    .sort((one, other) => compare(one.startedAt, other.startedAt));
+
 function newest(root: string, names: readonly string[], most: number): readonly string[] {
   if (names.length <= most) return names;
   const changed = names.map((name) => ({ name, atMs: statSync(join(root, name)).mtimeMs }));

@@ -11,13 +11,16 @@ test('keeps the data of nodes only where something was found, and logs always', 
   const there = (id: string, part: string) => existsSync(join(run, id, 'deployment', part));
 
   for (const [id, verdict] of Object.entries(verdicts)) {
-    for (const part of ['node-1/data', 'logs']) mkdirSync(join(run, id, 'deployment', part), { recursive: true });
+    for (const part of ['node-1/data', 'cluster/node-0/data', 'logs'])
+      mkdirSync(join(run, id, 'deployment', part), { recursive: true });
     dropData(run).onExperimentEnd!({ id, verdict } as ExperimentResult);
   }
 
-  expect(Object.keys(verdicts).map((id) => [there(id, 'node-1'), there(id, 'logs')])).toEqual([
-    [false, true],
-    [true, true],
+  expect(
+    Object.keys(verdicts).map((id) => [there(id, 'node-1'), there(id, 'cluster/node-0/data'), there(id, 'logs')]),
+  ).toEqual([
+    [false, false, true],
+    [true, true, true],
   ]);
   rmSync(run, { recursive: true });
 });

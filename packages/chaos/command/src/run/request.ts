@@ -83,6 +83,10 @@ export interface RunRequest {
   readonly endsOnFailure: boolean;
   /** Absent: a directory of the run's own under `results/`. */
   readonly out?: string;
+  /** In place of `results/`. */
+  readonly results?: string;
+  /** Whether histories and logs are stored with gzip. Undefined: no flag or file says so. */
+  readonly compress?: boolean | undefined;
   /** Absent: a new one. */
   readonly runId?: string;
 }
@@ -182,6 +186,7 @@ export async function resolveRequest(
     formats: told('report', flags.report !== undefined, () =>
       formatsOf(flags.report?.split(',') ?? file.report ?? ['html']),
     ),
+    compress: flags.compress ?? file.compress,
     strict: flags.strict ?? file.strict ?? false,
     endsOnFailure,
     ...(out === undefined ? {} : { out }),
