@@ -7,12 +7,29 @@ import type {
   ResilientBehavior,
 } from '@qflow/core';
 import { categoriesOf } from '@qflow/core';
+import { counted } from './quantities.ts';
 
 /** All experiments of a run, in the order of the categories. */
 export const detailsOf = (result: ChaosTestResults): readonly ExperimentResult[] =>
   categoriesOf(result).flatMap(({ details }) => details);
 
-const urgency = ['fail', 'aborted', 'inconclusive', 'pass', 'not-runnable'] as const;
+export const urgency = ['fail', 'aborted', 'inconclusive', 'pass', 'not-runnable'] as const;
+
+export const hasBroken = ({ verdict }: Pick<ExperimentResult, 'verdict'>): boolean =>
+  verdict === 'fail' || verdict === 'aborted';
+
+export const suiteOf = ({ id }: Pick<ExperimentResult, 'id'>): string => id.split('/')[0] ?? id;
+
+export const verifiedFaults = ({ faults }: ExperimentResult): ExperimentResult['faults'] =>
+  faults.filter(({ injectedAtMs, proof }) => injectedAtMs !== null && proof.proved);
+
+/** The reason of a verdict. That of a pass lists every check, so it is told by its counts. */
+export function outcomeOf(detail: ExperimentResult): string {
+  if (detail.verdict !== 'pass') return detail.reason;
+  const checks = counted(detail.checks.filter(({ verdict }) => verdict === 'pass').length, 'check');
+  const faults = verifiedFaults(detail).length;
+  return `${checks}, ${faults === 0 ? 'no fault' : counted(faults, 'fault')}`;
+}
 
 /** What went wrong at the front; those of one verdict stay in their order. */
 export const worstFirst = (details: readonly ExperimentResult[]): readonly ExperimentResult[] =>
@@ -65,7 +82,7 @@ export const failurePointsOf = (result: ChaosTestResults): readonly FailurePoint
 
 /** The three figures that stand in every overview, by their names in `metrics`. */
 export const headlines = [
-  { metric: 'mttr', title: 'recovery' },
+  { metric: 'mttr', title: 'MTTR' },
   { metric: 'availability', title: 'available' },
   { metric: 'latencyP99Harm', title: 'p99' },
 ] as const;

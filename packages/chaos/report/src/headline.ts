@@ -4,7 +4,7 @@ import { detailsOf } from './details.ts';
 const alone: Readonly<Record<ChaosVerdict, string>> = {
   fail: 'failed',
   aborted: 'was aborted',
-  inconclusive: 'showed nothing',
+  inconclusive: 'was inconclusive',
   pass: 'passed',
   'not-runnable': 'could not be run here',
 };
@@ -19,7 +19,7 @@ export function headline(result: ChaosTestResults): string {
   const of = `of ${totalTests} experiments`;
   if (failed > 0) return `${failed} ${of} failed`;
   if (aborted > 0) return `${aborted} ${of} ${aborted === 1 ? 'was' : 'were'} aborted`;
-  if (inconclusive > 0) return `${inconclusive} ${of} showed nothing, and none failed`;
+  if (inconclusive > 0) return `${passed} passed, ${inconclusive} inconclusive`;
   if (passed === 0) return `None ${of} could be run here`;
   return `${passed} ${of} passed${notRunnable > 0 ? `, and ${notRunnable} could not be run here` : ''}`;
 }

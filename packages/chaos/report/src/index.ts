@@ -1,5 +1,6 @@
 export type { ConsoleOptions, ConsoleReporter } from './console/console.ts';
 export { consoleReporter } from './console/console.ts';
+export { idle, logLine, next, type Status } from './console/status.ts';
 export { formats } from './formats/catalogue.ts';
 export type { ReportFile, ReportFormat } from './formats/format.ts';
 export { resultJsonSchema } from './formats/json.ts';
@@ -7,4 +8,9 @@ export { type Comparison, compared, type FigureChange, type VerdictChange, worse
 export { type RunRecord, recordOf, recordSchema } from './history/record.ts';
 export { type Regression, regressionsIn } from './history/regressions.ts';
 export { type Change, type ExperimentTrend, type PastVerdict, trendOf, trendParameters } from './history/trend.ts';
+export { dashboard, latestVerdicts } from './html/dashboard/dashboard.ts';
+export { verdictOf } from './html/marks.ts';
+export { style } from './html/style.ts';
+export { Markup, markup } from './markup.ts';
+export { duration, share } from './quantities.ts';
 export { type Telemetry, telemetryOf } from './telemetry/otlp.ts';

@@ -31,7 +31,7 @@ function quantity(value: number, unit: string): string {
 }
 
 /** A metric as people read it: `> 3 s` where that is all that is known, `–` where there is nothing to say. */
-export function measured(metric: MeasuredMetric | undefined): string {
+export function measured(metric: Pick<MeasuredMetric, 'value' | 'unit' | 'atLeast'> | undefined): string {
   if (metric === undefined) return '–';
   const { value, unit, atLeast } = metric;
   if (value !== null) return quantity(value, unit);
@@ -43,3 +43,16 @@ export const interval = (metric: MeasuredMetric): string =>
   metric.interval === null
     ? ''
     : `${quantity(metric.interval[0], metric.unit)} … ${quantity(metric.interval[1], metric.unit)}`;
+
+/** `1 outage`, `1,200 requests`. */
+export const counted = (count: number, noun: string): string =>
+  `${count.toLocaleString('en-US')} ${noun}${count === 1 ? '' : 's'}`;
+
+/** `2026-12-22 04:18 UTC`: the same for all readers, wherever they are. */
+export const dateOf = (time: string): string => time.replace(/^(\d{4}-\d\d-\d\d)T(\d\d:\d\d).*Z$/, '$1 $2 UTC');
+
+export function medianOf(values: readonly number[]): number {
+  const sorted = [...values].sort((one, other) => one - other);
+  const middle = (sorted.length - 1) / 2;
+  return (sorted[Math.floor(middle)]! + sorted[Math.ceil(middle)]!) / 2;
+}

@@ -45,7 +45,8 @@ describe('in a browser', unless(whyNoBrowser), () => {
         'The experiment failed',
         'Network cut 3 times.',
         'n6 answered "v194" for r1 23.4 ms after n7 had confirmed "v198" (1.98 s after the network was cut).',
-        'Critical: wrong answers or decisions.',
+        'Critical: wrong results',
+        'MTTR',
       ]) {
         const box = await page.locator('header').getByText(answer).boundingBox();
         expect(box, answer).not.toBeNull();

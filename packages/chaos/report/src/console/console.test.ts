@@ -58,14 +58,21 @@ test('the summary reads as its golden file, and in colours says the same', async
 test('reasons are whole where there is no terminal', () => {
   const text = summary(fixture, { width: undefined, colors: false });
 
-  expect(text).toContain('Both times another node led within 412 ms, and every acknowledged write was still there.');
+  expect(text).toContain(fixture.nodeFailure.details[1]!.reason);
+});
+
+test('a pass takes one short line', () => {
+  const { reporter, text } = recorded(undefined);
+  reporter.onExperimentEnd?.(fixture.nodeFailure.details[0]!);
+
+  expect(text()).toMatch(/^pass nodes\/leader-failure: \d checks, 2 faults\n$/);
 });
 
 test.each([60, 80])('reasons stand whole below their rows on a terminal of %d columns', (width) => {
   const [table = ''] = summary(fixture, { width, colors: false }).split('\n\n');
   const words = table.replace(/\s+/g, ' ');
 
-  for (const { reason } of fixture.nodeFailure.details) {
+  for (const { reason } of fixture.nodeFailure.details.filter(({ verdict }) => verdict !== 'pass')) {
     expect(words).toContain(reason);
   }
   expect(table).not.toContain('…');

@@ -1,4 +1,5 @@
 import type { ExperimentResult, Progress, Reporter } from '@qflow/core';
+import { outcomeOf } from '../details.ts';
 import { paintOf } from './paint.ts';
 import { idle, isNews, logLine, next, statusLine } from './status.ts';
 import { summary } from './summary.ts';
@@ -52,7 +53,7 @@ export function consoleReporter(options: ConsoleOptions): ConsoleReporter {
     },
 
     onExperimentEnd(result: ExperimentResult) {
-      const line = `${result.id}: ${oneLine(result.reason)}`;
+      const line = `${result.id}: ${oneLine(outcomeOf(result))}`;
       const columns = options.columns();
       const room = columns === undefined ? line : fit(line, columns - 2 - result.verdict.length);
       note(`${paint(result.verdict)(result.verdict)} ${room}`);

@@ -1,6 +1,16 @@
 import type { ChaosTestResults, ExperimentResult } from '@qflow/core';
 import picocolors from 'picocolors';
-import { behaviorsSeen, detailsOf, headlineOf, headlines, partsLeftOut, type SeenBehavior } from '../details.ts';
+import { keyMetrics, readingText } from '../analysis/key-metrics.ts';
+import { objectivesOf } from '../analysis/objectives.ts';
+import {
+  behaviorsSeen,
+  detailsOf,
+  headlineOf,
+  headlines,
+  outcomeOf,
+  partsLeftOut,
+  type SeenBehavior,
+} from '../details.ts';
 import { distributionsOf } from '../distributions.ts';
 import { duration, measured } from '../quantities.ts';
 import { readable } from '../story/wording.ts';
@@ -48,6 +58,7 @@ export function summary(result: ChaosTestResults, options: SummaryOptions): stri
     if (detail.verdict !== 'pass') lines.push('', ...notPassed(detail, options, width));
   }
 
+  lines.push('', ...metricLines(result).flatMap((line) => (widthOf(line) <= width ? line : wrap(line, width))));
   lines.push('', ...wrap(totals(result), width), '');
   return lines.join('\n');
 }
@@ -68,7 +79,7 @@ function table(result: ChaosTestResults, options: SummaryOptions, width: number)
     detail.verdict,
     oneLine(detail.id),
     ...headlines.map(({ metric }) => measured(headlineOf(detail, metric))),
-    oneLine(detail.reason),
+    oneLine(outcomeOf(detail)),
   ]);
 
   const last = titles.length - 1;
@@ -95,7 +106,7 @@ function table(result: ChaosTestResults, options: SummaryOptions, width: number)
       const [verdict = '', ...others] = cells(row);
       const rest = fitEnd(others.join(indent), width - widthOf(verdict) - indent.length);
       const line = paint(details[at]?.verdict ?? 'inconclusive')(verdict) + indent + rest;
-      return [line, ...(isNarrow ? paragraph(row[last] ?? '', width) : [])];
+      return [line, ...(isNarrow && row[0] !== 'pass' ? paragraph(row[last] ?? '', width) : [])];
     }),
   ];
 }
@@ -134,6 +145,21 @@ function notPassed(detail: ExperimentResult, options: SummaryOptions, width: num
 
 const paragraph = (text: string, width: number): string[] =>
   wrap(text, width - 2 * indent.length).map((line, at) => `${at === 0 ? indent : indent + indent}${line}`);
+
+/** The tiles of the page, and the objectives that the file sets. */
+function metricLines(result: ChaosTestResults): readonly string[] {
+  const metrics = keyMetrics.map((metric) => {
+    const reading = metric.read(result);
+    const text = readingText(metric, reading);
+    return [metric.title, text ?? '–', text === null ? 'not measured' : metric.basis(reading.n)] as const;
+  });
+  const objectives = objectivesOf(result).flatMap(({ title, text, name, limitMs, status }) =>
+    limitMs === undefined ? [] : [[title, text, `${name} of ${duration(limitMs)} ${status}`] as const],
+  );
+  const rows = [...metrics, ...objectives];
+  const widest = (column: 0 | 1): number => Math.max(...rows.map((row) => widthOf(row[column])));
+  return rows.map(([title, value, note]) => [pad(title, widest(0)), pad(value, widest(1)), note].join(indent));
+}
 
 function totals({
   summary: { totalTests, passed, failed, aborted, inconclusive, notRunnable },

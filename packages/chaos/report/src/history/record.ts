@@ -1,5 +1,6 @@
 import { type ChaosTestResults, verdictSchema } from '@qflow/core';
 import * as z from 'zod';
+import { keyMetrics, readingSchema } from '../analysis/key-metrics.ts';
 import { detailsOf, headlineOf, headlines } from '../details.ts';
 
 /** What later runs know of a run: small, so that a thousand of them are read at once. Fields may be added, none is taken away. */
@@ -18,6 +19,8 @@ export const recordSchema = z.object({
   seed: z.number(),
   settings: z.record(z.string(), z.unknown()),
   exitCode: z.number(),
+  /** The key metrics of the whole run. Absent in records of earlier releases. */
+  metrics: z.record(z.string(), readingSchema).optional(),
   experiments: z.array(
     z.object({
       id: z.string(),
@@ -39,6 +42,7 @@ export const recordOf = (result: ChaosTestResults): RunRecord => {
     ...{ id, startedAt, durationMs, version: result.version, environment, target, seed, settings },
     ...sourceOf(result),
     exitCode: result.exitCode,
+    metrics: Object.fromEntries(keyMetrics.map(({ name, read }) => [name, read(result)])),
     experiments: detailsOf(result).map((detail) => ({
       id: detail.id,
       verdict: detail.verdict,

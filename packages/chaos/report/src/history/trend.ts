@@ -1,5 +1,6 @@
 import type { ChaosVerdict } from '@qflow/core';
 import { headlines } from '../details.ts';
+import { medianOf } from '../quantities.ts';
 import { holm, rankSumTest } from './rank-tests.ts';
 import { areComparable, type RunRecord } from './record.ts';
 
@@ -107,9 +108,3 @@ function flakinessOf(outcomes: readonly Outcome[]): ExperimentTrend['flaky'] {
 const buildOf = ({ version, target }: RunRecord): string => JSON.stringify([version, target.version, target.digest]);
 
 const meanOf = (values: readonly number[]): number => values.reduce((sum, value) => sum + value, 0) / values.length;
-
-function medianOf(values: readonly number[]): number {
-  const sorted = [...values].sort((one, other) => one - other);
-  const middle = (sorted.length - 1) / 2;
-  return (sorted[Math.floor(middle)]! + sorted[Math.ceil(middle)]!) / 2;
-}

@@ -1,6 +1,6 @@
 import type { CheckResult, ExperimentResult, FaultRecord } from '@qflow/core';
 import { recommendationsOf } from '../analysis/recommendations.ts';
-import { headlineOf, headlines } from '../details.ts';
+import { hasBroken, headlineOf, headlines, outcomeOf } from '../details.ts';
 import { distributionsOf } from '../distributions.ts';
 import { type ExperimentTrend, trendParameters } from '../history/trend.ts';
 import { type Markup, markup } from '../markup.ts';
@@ -15,25 +15,25 @@ import { filterClasses } from './filter.ts';
 import { boundList, signOf, verdictOf } from './marks.ts';
 import { seriesParts } from './parts.ts';
 import { proof } from './proof.ts';
+import { smallTimeline } from './small-timeline.ts';
 import { timeline } from './timeline.ts';
 
 const runsShown = 12;
 
-/** Everything known of one experiment. What went wrong is open, the rest one click away. */
-export function experiment(detail: ExperimentResult, trend: ExperimentTrend | undefined): Markup {
-  const { verdict, reason } = detail;
-  const hasBroken = verdict === 'fail' || verdict === 'aborted';
+/** A row of the table, which opens to everything known of the experiment. */
+export function experiment(detail: ExperimentResult, trend: ExperimentTrend | undefined, isOpen: boolean): Markup {
+  const { verdict } = detail;
   const { breaches, ...story } = storyOf(detail);
-  const figures = headlines.flatMap(({ metric, title }) => {
-    const found = headlineOf(detail, metric);
-    return found?.value == null && found?.atLeast === undefined ? [] : [`${title} ${measured(found)}`];
-  });
+  const figures = headlines.map(
+    ({ metric, title }) => markup`<span class="number" title="${title}">${measured(headlineOf(detail, metric))}</span>`,
+  );
 
   return markup`
-<article id="${anchorOf(detail)}" class="${filterClasses(detail)}"><details${hasBroken ? markup` open` : ''}>
-<summary>${verdictOf(verdict)} <h2>${detail.id}</h2> <span class="gist">${hasBroken ? story.seen : readable(reason)}</span>${figures.length === 0 ? '' : markup` <small>${figures.join(' · ')}</small>`}${lastRuns(trend)}</summary>
+<article id="${anchorOf(detail)}" class="${filterClasses(detail)}"><details${isOpen ? markup` open` : ''}>
+<summary class="row">${verdictOf(verdict)}<h2>${detail.id}</h2>${smallTimeline(detail)}${figures}<span class="gist">${hasBroken(detail) ? story.seen : readable(outcomeOf(detail))}${lastRuns(trend)}</span></summary>
+<div class="detail">
 <p><b>${detail.question}</b> <span class="quiet">Expected: ${detail.expectation}</span></p>
-${hasBroken ? told(story) : ''}
+${hasBroken(detail) ? told(story) : verdict === 'pass' ? '' : markup`<p>${story.seen}</p>`}
 ${boundList(boundsOf(detail))}
 ${breaches.map((breach, at) => breachFound(breach, at, detail.faults))}
 ${advice(detail)}
@@ -46,7 +46,7 @@ ${residue(detail)}
 ${faults(detail.faults)}
 ${metrics(detail)}
 ${runData(detail)}
-</details></article>`;
+</div></details></article>`;
 }
 
 /** How it went in the runs before, the newest last. Nothing where it is the first one. */

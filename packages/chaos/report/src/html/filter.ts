@@ -1,9 +1,6 @@
-import type { ChaosVerdict, ExperimentResult } from '@qflow/core';
+import type { ExperimentResult } from '@qflow/core';
+import { suiteOf, urgency } from '../details.ts';
 import { type Markup, markup } from '../markup.ts';
-
-const verdicts: readonly ChaosVerdict[] = ['fail', 'aborted', 'inconclusive', 'pass', 'not-runnable'];
-
-const suiteOf = ({ id }: Pick<ExperimentResult, 'id'>): string => id.split('/')[0] ?? id;
 
 /** Names go into classes and selectors, and an identifier in a stored result may be anything. */
 const suitesOf = (details: readonly ExperimentResult[]): readonly string[] =>
@@ -15,7 +12,7 @@ export const filterClasses = (detail: ExperimentResult): string =>
 
 /** Switches that leave out experiments, without a script. None where there is nothing to choose. */
 export function filter(details: readonly ExperimentResult[]): Markup {
-  const byVerdict = verdicts.map(
+  const byVerdict = urgency.map(
     (verdict) => [verdict, details.filter((one) => one.verdict === verdict).length] as const,
   );
   const bySuite = suitesOf(details).map(
@@ -34,8 +31,8 @@ function choice(name: string, options: readonly (readonly [string, number])[], a
 /** For each switch, what it hides. */
 export const filterStyle = (details: readonly ExperimentResult[]): string =>
   [
-    ...verdicts.map((verdict) => [`only-${verdict}`, verdict]),
+    ...urgency.map((verdict) => [`only-${verdict}`, verdict]),
     ...suitesOf(details).map((suite) => [`only-${suite}`, `in-${suite}`]),
   ]
-    .map(([id, shown]) => `body:has(#${id}:checked) article:not(.${shown}) { display: none; }`)
+    .map(([id, shown]) => `body:has(#${id}:checked) article:not(.${shown}, :target) { display: none; }`)
     .join('\n');

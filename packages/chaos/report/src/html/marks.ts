@@ -4,7 +4,7 @@ import { duration, share } from '../quantities.ts';
 import type { Bound } from '../story/bounds.ts';
 
 /** A sign beside each word, for those who see no colours. */
-const signs: Readonly<Record<ChaosVerdict, string>> = {
+export const signs: Readonly<Record<ChaosVerdict, string>> = {
   pass: '✓',
   fail: '✗',
   aborted: '■',
@@ -13,14 +13,14 @@ const signs: Readonly<Record<ChaosVerdict, string>> = {
 };
 
 /** The sign alone, where many stand in a row. */
-export const signOf = (verdict: ChaosVerdict): Markup => markup`<i class="verdict ${verdict}">${signs[verdict]}</i>`;
+export const signOf = (verdict: ChaosVerdict): Markup => markup`<i class="sign ${verdict}">${signs[verdict]}</i>`;
 
 export const verdictOf = (verdict: ChaosVerdict): Markup =>
   markup`<span class="verdict ${verdict}"><i aria-hidden="true">${signs[verdict]}</i> ${verdict}</span>`;
 
 /** Measured figures beside what they may be, with a tick or a cross. */
-export const boundList = (bounds: readonly Bound[], first: Markup = markup``): Markup =>
-  bounds.length === 0 && first.text === '' ? first : markup`<ul class="bounds">${first}${bounds.map(boundItem)}</ul>`;
+export const boundList = (bounds: readonly Bound[]): Markup =>
+  bounds.length === 0 ? markup`` : markup`<ul class="bounds">${bounds.map(boundItem)}</ul>`;
 
 const boundItem = ({ what, unit, measured, allowed, isKept }: Bound): Markup => {
   const inWords = unit === 'ms' ? duration : share;

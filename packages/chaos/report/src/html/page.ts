@@ -1,14 +1,19 @@
 import { createHash } from 'node:crypto';
 import type { ChaosTestResults } from '@qflow/core';
-import { behaviorsSeen, detailsOf, worstFirst } from '../details.ts';
+import { keyMetrics } from '../analysis/key-metrics.ts';
+import { resilienceScore } from '../analysis/score.ts';
+import { behaviorsSeen, detailsOf, headlines, worstFirst } from '../details.ts';
 import { headline } from '../headline.ts';
 import { type RunRecord, recordOf } from '../history/record.ts';
 import { trendOf } from '../history/trend.ts';
 import { Markup, markup } from '../markup.ts';
-import { duration, measured } from '../quantities.ts';
+import { counted } from '../quantities.ts';
+import { tightestOf } from '../story/bounds.ts';
+import { auditRecord } from './audit.ts';
+import { dashboard } from './dashboard/dashboard.ts';
 import { experiment } from './experiment.ts';
 import { filter, filterStyle } from './filter.ts';
-import { firstLook } from './first-look.ts';
+import { boundList } from './marks.ts';
 import { style } from './style.ts';
 
 /** Nothing is loaded and nothing is run: the one style is allowed by its digest. */
@@ -29,46 +34,35 @@ export function page(result: ChaosTestResults, earlier: readonly RunRecord[]): s
 <style>${new Markup(styles)}</style>
 </head>
 <body>
-${firstLook(result)}
-${filter(details)}
+<nav class="masthead"><b>Qflow Chaos</b><a href="#experiments">Experiments</a><a href="#audit">Audit record</a><a href="#definitions">Definitions</a></nav>
+<header>${dashboard(result, earlier)}</header>
 <main>
+<section id="experiments" class="card"><h2>Experiments</h2>
+${filter(details)}
+<div class="row titles"><span>Verdict</span><span>Experiment</span><span class="legend"><span>fault</span> <span>served</span> <span>not served</span></span>${headlines.map(({ title }) => markup`<span class="number">${title}</span>`)}<span>Result</span></div>
 ${details.map((detail) =>
   experiment(
     detail,
     trends.find(({ id }) => id === detail.id),
+    detail.verdict === 'fail' || details.length === 1,
   ),
 )}
+</section>
+${resilience(result)}
+${auditRecord(result, earlier)}
 </main>
-<footer>
-${resilientBehaviors(result)}
-${about(result)}
+<footer id="definitions" class="card"><h2>Definitions</h2>
+<dl>${keyMetrics.map(({ title, definition }) => markup`<dt>${title}</dt><dd>${definition}</dd>\n`)}</dl>
 </footer>
 </body>
 </html>
 `.text;
 }
 
-function resilientBehaviors(result: ChaosTestResults): Markup {
-  const all = behaviorsSeen(result);
-  if (all.length === 0) return markup``;
-  return markup`<h2>How it held</h2>
-<ul>${all.map(({ behavior, mechanism, experiments }) => markup`<li><b>${behavior}</b>${mechanism === '' ? '' : ` (${mechanism})`} <span class="quiet">${experiments.join(', ')}</span></li>\n`)}</ul>`;
+function resilience(result: ChaosTestResults): Markup {
+  const { value, definition } = resilienceScore(result);
+  if (value === null) return markup``;
+  return markup`<section class="card"><h2 title="${definition}">Resilience: ${value} of 100</h2>
+${boundList(tightestOf(detailsOf(result)))}
+<ul>${behaviorsSeen(result).map(({ behavior, mechanism, experiments }) => markup`<li>${behavior}${mechanism === '' ? '' : ` (${mechanism})`} <small title="${experiments.join(', ')}">${counted(experiments.length, 'experiment')}</small></li>\n`)}</ul></section>`;
 }
-
-const about = ({
-  run,
-  version,
-  exitCode,
-  schemaVersion,
-  summary,
-}: ChaosTestResults): Markup => markup`<h2>About this run</h2>
-<dl>
-<dt>run</dt><dd>${run.id}, ${run.startedAt}</dd>
-<dt>Qflow Chaos</dt><dd>${version}, result schema ${schemaVersion}</dd>
-<dt>target</dt><dd>${run.target.name} ${run.target.version}${run.target.digest === null ? '' : `, digest ${run.target.digest}`}</dd>
-<dt>host</dt><dd>${run.host.cores} cores, ${run.host.kernel}, load ${run.host.load}, longest wait for a core ${duration(run.host.starvedMs)}</dd>
-<dt>seed</dt><dd>${run.seed}</dd>
-${(['availability', 'mttr', 'mtbf'] as const).map((name) => (summary[name].value === null && summary[name].atLeast === undefined ? '' : markup`<dt>${name}</dt><dd>${measured(summary[name])} <span class="quiet">${summary[name].definition} ${summary[name].n} samples.</span></dd>\n`))}
-<dt>settings</dt><dd><code>${JSON.stringify(run.settings)}</code></dd>
-<dt>exit code</dt><dd>${exitCode}</dd>
-</dl>`;

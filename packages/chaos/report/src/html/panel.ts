@@ -58,7 +58,11 @@ const stackHeights = (bars: Panel['bars']): readonly number[] =>
  * An area for each style, from the floor up to where it ends in the pile. The highest is drawn first, and the others hide what
  * is theirs of it: an outline takes a third of the room of so many rectangles.
  */
-function stacked(bars: Panel['bars'], x: (atMs: number) => number, y: (value: number) => number): readonly Markup[] {
+export function stacked(
+  bars: Panel['bars'],
+  x: (atMs: number) => number,
+  y: (value: number) => number,
+): readonly Markup[] {
   const piled = (bars[0]?.values ?? []).map(() => 0);
   const areas = bars.map(({ style, values }) => {
     const before = [...piled];

@@ -1,0 +1,102 @@
+import type { ChaosTestResults, ExperimentResult } from '@qflow/core';
+import * as z from 'zod';
+import { detailsOf, failurePointsOf } from '../details.ts';
+import { counted, measured, medianOf } from '../quantities.ts';
+
+/** `atLeast` stands in for a value that is only known to be greater. `n` counts the samples. */
+export const readingSchema = z.object({ value: z.number().nullable(), atLeast: z.number().optional(), n: z.number() });
+export type Reading = z.infer<typeof readingSchema>;
+
+/** One of the metrics of a whole run that the page and the console both show. */
+export interface KeyMetric {
+  readonly name: string;
+  readonly title: string;
+  readonly unit: 'ms' | 'share' | 'ratio' | 'violation';
+  readonly better: 'lower' | 'higher';
+  readonly definition: string;
+  read(result: ChaosTestResults): Reading;
+  /** The samples behind a reading, in a few words. */
+  basis(samples: number): string;
+}
+
+const readingOf = ({ value, atLeast, n }: Reading): Reading => ({
+  value,
+  n,
+  ...(atLeast === undefined ? {} : { atLeast }),
+});
+
+export const keyMetrics: readonly KeyMetric[] = [
+  {
+    name: 'mttr',
+    title: 'MTTR',
+    unit: 'ms',
+    better: 'lower',
+    definition:
+      'Mean length of an outage. In an outage, timely responses fall below 90 % of their share before the faults. Timely means within ten times the median latency before the faults, or within 50 ms.',
+    // A bound on the MTBF shows that outages were looked for, and that none was found.
+    read: ({ summary }) => (summary.mtbf.atLeast ? { value: 0, n: 0 } : readingOf(summary.mttr)),
+    basis: (samples) => (samples === 0 ? 'no outage' : `mean of ${counted(samples, 'outage')}`),
+  },
+  {
+    name: 'mtbf',
+    title: 'MTBF',
+    unit: 'ms',
+    better: 'higher',
+    definition:
+      'Time without an outage ÷ outages, during faults and recovery. It depends on how often faults were injected, and does not predict failures in normal operation.',
+    read: ({ summary }) => (summary.mtbf.atLeast === 0 ? { value: null, n: 0 } : readingOf(summary.mtbf)),
+    basis: (samples) => (samples === 0 ? 'no outage' : 'under injected faults'),
+  },
+  {
+    name: 'availability',
+    title: 'Availability',
+    unit: 'share',
+    better: 'higher',
+    definition: 'Successful requests ÷ all requests, during faults and recovery. A timeout is no success.',
+    read: ({ summary }) => readingOf(summary.availability),
+    basis: (samples) => `of ${counted(samples, 'request')}`,
+  },
+  {
+    name: 'degradation',
+    title: 'Degradation',
+    unit: 'ratio',
+    better: 'lower',
+    definition:
+      'p99 latency of successful requests during the faults ÷ that before them; the median of the experiments.',
+    read: (result) => medianDegradation(detailsOf(result)),
+    basis: (samples) => (samples === 1 ? 'p99 against baseline' : `p99, median of ${samples}`),
+  },
+  {
+    name: 'consistency',
+    title: 'Consistency',
+    unit: 'violation',
+    better: 'lower',
+    definition:
+      'Failed checks of safety and durability, such as for stale reads, duplicates and lost writes. Inconclusive checks are not counted.',
+    read: violations,
+    basis: (samples) => (samples === 0 ? 'of safety or durability' : `in ${counted(samples, 'check')}`),
+  },
+];
+
+/** A reading as people read it; null where nothing was measured. */
+export function readingText({ unit }: KeyMetric, reading: Reading): string | null {
+  if (reading.value === null && reading.atLeast === undefined) return null;
+  return unit === 'violation' ? counted(reading.value ?? 0, unit) : measured({ ...reading, unit });
+}
+
+function medianDegradation(details: readonly ExperimentResult[]): Reading {
+  const ratios = details.flatMap(({ metrics }) => metrics.degradation?.value ?? []);
+  return { value: ratios.length === 0 ? null : medianOf(ratios), n: ratios.length };
+}
+
+const isAboutData = ({ category }: { readonly category?: string | undefined }): boolean =>
+  category === 'safety' || category === 'durability';
+
+/** Results of earlier releases give a category only in their failure points. */
+function violations(result: ChaosTestResults): Reading {
+  const failed = failurePointsOf(result).filter(isAboutData).length;
+  const decided = detailsOf(result).flatMap(({ checks }) =>
+    checks.filter((check) => isAboutData(check) && check.verdict !== 'inconclusive'),
+  );
+  return { value: failed + decided.length === 0 ? null : failed, n: decided.length };
+}

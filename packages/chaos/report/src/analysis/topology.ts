@@ -1,0 +1,48 @@
+import type { ChaosTestResults, ExperimentResult, FaultRecord } from '@qflow/core';
+import { detailsOf, worstFirst } from '../details.ts';
+
+type Service = NonNullable<ChaosTestResults['run']['services']>[number];
+
+export interface Tested {
+  /** The experiments that injected a fault here, the worst first. */
+  readonly experiments: readonly ExperimentResult[];
+}
+
+export interface Call {
+  readonly from: string;
+  readonly to: string;
+}
+
+export interface Topology {
+  readonly services: readonly (Service & Tested)[];
+  readonly calls: readonly (Call & Tested)[];
+}
+
+/** The services of an application and their calls. A link fault counts for its links, and any other for its nodes. */
+export function topologyOf(result: ChaosTestResults): Topology {
+  const { services = [] } = result.run;
+  const details = worstFirst(detailsOf(result));
+  const testedBy = (hits: (fault: FaultRecord) => boolean): Tested => ({
+    experiments: details.filter(({ faults }) => faults.some((fault) => fault.injectedAtMs !== null && hits(fault))),
+  });
+  return {
+    services: services.map((service) => ({
+      ...service,
+      ...testedBy(({ nodes, links }) => links === undefined && nodes.some((node) => service.nodes.includes(node))),
+    })),
+    calls: services.flatMap((caller) =>
+      services
+        .filter((callee) => callee !== caller && caller.calls.includes(callee.name))
+        .map((callee) => ({
+          from: caller.name,
+          to: callee.name,
+          ...testedBy(({ links = [] }) =>
+            links.some((link) => joins(link, caller, callee) || joins(link, callee, caller)),
+          ),
+        })),
+    ),
+  };
+}
+
+const joins = ({ from, to }: Call, one: Service, other: Service): boolean =>
+  one.nodes.includes(from) && other.nodes.includes(to);

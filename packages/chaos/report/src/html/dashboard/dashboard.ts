@@ -1,0 +1,66 @@
+import type { ChaosTestResults, ChaosVerdict } from '@qflow/core';
+import { topologyOf } from '../../analysis/topology.ts';
+import { detailsOf, verifiedFaults, worstFirst } from '../../details.ts';
+import { headline } from '../../headline.ts';
+import { type RunRecord, recordOf } from '../../history/record.ts';
+import { type Markup, markup } from '../../markup.ts';
+import { counted, dateOf, duration } from '../../quantities.ts';
+import { anchorOf } from '../anchor.ts';
+import { signOf } from '../marks.ts';
+import { failures } from './failures.ts';
+import { grid } from './grid.ts';
+import { serviceMap } from './service-map.ts';
+import { tiles } from './tiles.ts';
+
+/**
+ * The first screen of a run.
+ * @param earlier the runs before it, the oldest first
+ * @param reportUrl the page that has the run's experiments, if it is another one
+ */
+export function dashboard(result: ChaosTestResults, earlier: readonly RunRecord[], reportUrl = ''): Markup {
+  const details = detailsOf(result);
+  const hrefOf = (detail: { readonly id: string }): string => `${reportUrl}#${anchorOf(detail)}`;
+  const cells = details.map((detail) => ({ ...detail, href: hrefOf(detail) }));
+  return markup`<div class="dashboard">
+<div class="overview"><div><h1>${signOf(worstFirst(details)[0]?.verdict ?? 'not-runnable')} ${headline(result)}</h1>
+<p class="quiet">${factsOf(result).join(' · ')}</p></div>
+${counts(details)}</div>
+${failures(result, hrefOf)}
+${tiles(recordOf(result), earlier)}
+<div class="pictures">${serviceMap(topologyOf(result), hrefOf)}${grid('Suites', cells)}</div>
+</div>`;
+}
+
+/** The latest verdict of each experiment in these runs, the oldest first. `reportUrlOf` takes the id of a run. */
+export function latestVerdicts(records: readonly RunRecord[], reportUrlOf: (run: string) => string): Markup {
+  const latest = new Map(records.flatMap((run) => run.experiments.map((one) => [one.id, { one, run }] as const)));
+  return grid(
+    'Latest verdicts',
+    [...latest.values()].map(({ one, run }) => ({ ...one, href: `${reportUrlOf(run.id)}#${anchorOf(one)}` })),
+  );
+}
+
+function factsOf(result: ChaosTestResults): readonly string[] {
+  const { target, environment, audit, durationMs, startedAt } = result.run;
+  return [
+    `${target.name} ${target.version}`,
+    audit?.production === true ? `${environment}, production` : environment,
+    counted(detailsOf(result).flatMap(verifiedFaults).length, 'verified fault'),
+    duration(durationMs),
+    dateOf(startedAt),
+  ];
+}
+
+const countedAs: readonly (readonly [ChaosVerdict, string])[] = [
+  ['pass', 'passed'],
+  ['fail', 'failed'],
+  ['inconclusive', 'inconclusive'],
+  ['aborted', 'aborted'],
+  ['not-runnable', 'not runnable'],
+];
+
+const counts = (details: readonly { readonly verdict: ChaosVerdict }[]): Markup =>
+  markup`<ul class="counts">${countedAs.map(([verdict, word]) => {
+    const count = details.filter((detail) => detail.verdict === verdict).length;
+    return markup`<li class="${count === 0 ? 'untested' : verdict}"><b>${count}</b> ${word}</li>`;
+  })}</ul>`;

@@ -1,0 +1,53 @@
+import type { ChaosTestResults, ExperimentResult, FailurePoint } from '@qflow/core';
+import { recommendationsOf } from '../../analysis/recommendations.ts';
+import { detailsOf, failurePointsOf, hasBroken, worstFirst } from '../../details.ts';
+import { type Markup, markup } from '../../markup.ts';
+import { storyOf } from '../../story/story.ts';
+import { capital } from '../../story/wording.ts';
+import type { HrefOf } from '../anchor.ts';
+import { verdictOf } from '../marks.ts';
+
+/** More would push the tiles off the first screen. */
+const MOST_SHOWN = 3;
+const severities = ['critical', 'major', 'minor'] as const;
+
+const consequences: Readonly<Record<FailurePoint['category'], string>> = {
+  safety: 'wrong results',
+  durability: 'data lost',
+  liveness: 'service stopped',
+  recovery: 'no recovery',
+  residue: 'leftovers',
+  performance: 'too slow or too costly',
+  other: 'a check failed',
+};
+
+/** The gravest failures; without any, the inconclusive experiments. The first comes with its fault and its advice. */
+export function failures(result: ChaosTestResults, hrefOf: HrefOf): Markup {
+  const points = severities.flatMap((severity) =>
+    failurePointsOf(result).filter((point) => point.severity === severity),
+  );
+  const pointOf = ({ id }: ExperimentResult) => points.find(({ experiment }) => experiment === id);
+  const rank = (detail: ExperimentResult): number => severities.indexOf(pointOf(detail)?.severity ?? 'minor');
+  const details = worstFirst(detailsOf(result).toSorted((one, other) => rank(one) - rank(other)));
+  const listed = details.some(hasBroken)
+    ? details.filter(hasBroken)
+    : details.filter(({ verdict }) => verdict === 'inconclusive');
+  const [first] = listed;
+  if (first === undefined) return markup``;
+
+  const next = listed[MOST_SHOWN];
+  const items = listed.slice(0, MOST_SHOWN).map((detail) => {
+    const point = pointOf(detail);
+    const label =
+      point === undefined
+        ? verdictOf(detail.verdict)
+        : markup`<span class="verdict fail">${capital(point.severity)}: ${consequences[point.category]}</span>`;
+    return markup`<li><div><a href="${hrefOf(detail)}">${detail.id}</a> ${label}</div>
+<div><p>${storyOf(detail).seen}</p>${detail === first && detail.verdict === 'fail' ? causeAndAdvice(detail) : ''}</div></li>\n`;
+  });
+  return markup`<section class="card failures ${first.verdict}"><h2>${hasBroken(first) ? 'What broke' : 'Left open'}${next === undefined ? '' : markup` <a href="${hrefOf(next)}">and ${listed.length - MOST_SHOWN} more</a>`}</h2>
+<ul>${items}</ul></section>`;
+}
+
+const causeAndAdvice = (detail: ExperimentResult): Markup =>
+  markup`<p class="quiet">${storyOf(detail).done} ${recommendationsOf(detail)[0]?.what ?? ''}</p>`;

@@ -1,0 +1,46 @@
+export const dashboardStyle = `
+.overview { display: flex; flex-wrap: wrap; gap: 10px 24px; align-items: center; justify-content: space-between; margin: 16px 0; }
+.overview p { margin: 2px 0 0; }
+h1 .sign { display: inline-block; width: 28px; margin-right: 4px; border-radius: 50%; background: var(--tone); color: var(--card); font-size: 16px; line-height: 28px; text-align: center; vertical-align: 3px; }
+.counts { display: flex; list-style: none; margin: 0; padding: 0; color: var(--quiet); font-size: 12px; white-space: nowrap; }
+.counts li { padding: 0 16px; border-left: 1px solid var(--rule); }
+.counts li:first-child { border: 0; padding-left: 0; } .counts li:last-child { padding-right: 0; }
+.counts b { display: block; color: var(--tone); font-size: 24px; line-height: 1.15; } .counts .untested b { font-weight: 400; }
+
+.failures { border-left: 4px solid var(--tone); padding-bottom: 8px; }
+.failures ul { list-style: none; margin: 0; padding: 0; }
+.failures li { display: grid; grid-template-columns: minmax(0, 2fr) minmax(0, 3fr); gap: 2px 16px; padding: 6px 0; border-top: 1px solid var(--rule); }
+.failures li a { font-weight: 600; margin-right: 6px; } .failures p { margin: 0; }
+.failures p, .cells span { display: -webkit-box; -webkit-box-orient: vertical; -webkit-line-clamp: 2; overflow: hidden; }
+
+.tiles { display: flex; flex-wrap: wrap; gap: 12px; }
+.tile { display: flex; flex: 1 1 135px; flex-direction: column; margin: 0; padding: 12px 14px; }
+.card.tile h2 { margin: 0; color: var(--quiet); font-size: 13px; }
+.tile b { font-size: clamp(18px, 2.1vw, 27px); line-height: 1.3; letter-spacing: -0.02em; white-space: nowrap; } .tile.fail b { color: var(--fail); }
+.trend { display: flex; flex-wrap: wrap; align-items: center; justify-content: space-between; min-height: 26px; }
+.trend svg { margin: 0; } .trend circle { fill: var(--blue); } .better { color: var(--pass); } .worse { color: var(--fail); }
+
+.pictures { display: flex; flex-wrap: wrap; gap: 12px; margin: 12px 0; } .pictures .card { margin: 0; }
+.grid { flex: 5 1 420px; }
+.suite { display: grid; grid-template-columns: 88px 1fr; gap: 2px 8px; margin-top: 6px; }
+.suite h3 { margin: 0; font-size: 13px; } .suite h3 small { display: block; }
+.cells { display: grid; grid-template-columns: repeat(auto-fill, minmax(100px, 1fr)); gap: 4px; }
+.cells a { display: flex; gap: 4px; align-items: center; min-height: 40px; padding: 2px 5px; border-radius: 6px; background: var(--tint); color: var(--ink); font-size: 11px; line-height: 1.25; }
+.cells a:hover { outline: 2px solid var(--tone); text-decoration: none; }
+.cells a.fail { background: var(--fail); font-weight: 600; } .cells a.fail, .cells a.fail i { color: var(--card); }
+
+.map { display: flex; flex: 1 1 auto; flex-direction: column; } .map div { margin: auto 0; overflow-x: auto; }
+.map svg { max-width: 100%; height: auto; margin: 4px auto 10px; } .map.wide svg { min-width: 600px; }
+.map rect, .map circle { fill: var(--tint); stroke: var(--tone); } .map a:hover { text-decoration: none; }
+.map .call { fill: none; stroke: var(--tone); stroke-width: 1.5; } .map .fail .call, .map .fail rect { stroke-width: 2; }
+.map .head, .map .sign { fill: var(--tone); text-anchor: middle; } .map .name { font-size: 13px; }
+.map .untested { stroke-dasharray: 4 3; }
+
+@media screen and (max-width: 900px) {
+  .failures li { display: block; } .failures li:first-child p { -webkit-line-clamp: 4; }
+}
+@media screen and (max-width: 600px) {
+  .counts { flex: 1; justify-content: space-between; } .counts li { padding: 0; border: 0; }
+  .tiles { gap: 8px; } .suite { display: block; } .suite h3 small { display: inline; }
+}
+`;
