@@ -23,6 +23,7 @@ export interface RunFlags {
   readonly strict?: true;
   readonly endOnFailure?: true;
   readonly dryRun?: true;
+  readonly details?: true;
   readonly recover?: true;
   readonly keep?: string;
   readonly compress?: true;
@@ -74,6 +75,7 @@ export function addRunFlags(run: Command): void {
   option('--no-shrink', 'with --seeds: do not look for smaller runs');
   option('--config <file>', 'read the same settings from YAML or JSON; flags and variables win over the file');
   option('--dry-run', 'print what the run would do, to whom and how hard; start nothing');
+  option('--details', 'with --dry-run: print the whole plan of each experiment');
 
   option('--recover', 'first undo what earlier runs left on this machine, instead of refusing to start');
 

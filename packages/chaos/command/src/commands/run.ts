@@ -66,9 +66,10 @@ async function runRequest(asked: RunRequest, flags: RunFlags, io: Io): Promise<n
   const runId = asked.runId ?? newRunId();
   const directory = runDirectory(asked.out ?? join(asked.results ?? 'results', runId), io.workingDirectory);
   if (flags.dryRun === true) {
-    io.out(await plan(asked));
+    io.out(await plan(asked, flags.details));
     return 0;
   }
+  if (flags.details === true) throw new Misuse('--details', '--details belongs to a plan; add --dry-run');
   const keep = flags.keep === undefined ? null : keepOf(flags.keep);
   const failOn = failOnFrom(flags.failOn);
   const root = asked.out === undefined ? dirname(directory.path) : directory.path;
@@ -186,7 +187,7 @@ async function asOwnSystemAllows(request: RunRequest): Promise<Allowed> {
   const [first] = experiments;
   if (!wantsAll || strict) return { request, remarks: [], first };
   if (first === undefined) throw new Misuse('--target', `no experiment can be run with ${targetName}: ${obstacles[0]}`);
-  const remark = `Of ${experiments.length + others} experiments ${experiments.length} can be run with ${targetName}; --dry-run says why the others cannot`;
+  const remark = `Of ${experiments.length + others} experiments ${experiments.length} can be run with ${targetName}; --dry-run --details says why the others cannot`;
   return { request: { ...request, experiments }, remarks: others === 0 ? [] : [remark], first, obstacles };
 }
 

@@ -21,8 +21,9 @@ const victimsSchema = z.union(
     count,
     z.array(z.string()).min(1),
     z.strictObject({ role: z.enum(['follower', 'any']), count }),
+    z.strictObject({ service: z.string(), count: count.optional() }),
   ],
-  'must be leader, follower, all, a number, names such as [n1, n2], or { role: follower, count: 2 }',
+  'must be leader, follower, all, a number, names such as [n1, n2] or [db], { service: db }, or { role: follower, count: 2 }',
 );
 
 const entrySchema = z.strictObject({
@@ -93,6 +94,8 @@ export const nameAndOptions = (written: z.input<ReturnType<typeof part>>): [stri
 function selectionOf(victims: z.input<typeof victimsSchema>): NodeSelection {
   if (victims === 'follower') return { role: 'follower', count: 1 };
   if (typeof victims === 'number') return { role: 'any', count: victims };
+  if (typeof victims === 'object' && 'service' in victims)
+    return { role: 'any', service: victims.service, count: victims.count ?? 1 };
   return Array.isArray(victims) ? { names: victims } : victims;
 }
 

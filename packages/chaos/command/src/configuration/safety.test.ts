@@ -62,7 +62,7 @@ test('without a word about it nothing is demanded beyond the settings', async ()
 
 test.each([
   ['safety: { stopAfter: 2 }', 'c.yaml:1:11: unknown setting "safety.stopAfter"'],
-  ['safety: { protectedNodes: [node1] }', 'safety.protectedNodes.0: nodes are called n1, n2 and so on'],
+  ['safety: { protectedNodes: [node 1] }', 'safety.protectedNodes.0: must name a node or a service, such as n1 or db'],
   ['safety: { stopConditions: [{ stop: sometime }] }', 'c.yaml:1:36: safety.stopConditions.0.stop: '],
   ['safety: { stopConditions: [{ stop: probe, probe: a }] }', 'needs above or below'],
   ['alerts: [{ on: [abort] }]', 'c.yaml:1:10: alerts.0: needs a webhook or a command'],

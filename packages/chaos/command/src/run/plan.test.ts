@@ -6,9 +6,9 @@ import { expect, test } from 'vitest';
 import { plan } from './plan.ts';
 import type { RunRequest } from './request.ts';
 
-function planOf(wanted: string, settings: object): Promise<string> {
+function planOf(wanted: string, settings: object, hasDetails = false): Promise<string> {
   const request: Partial<RunRequest> = {
-    experiments: experimentCatalogue.filter(({ name }) => name === wanted),
+    experiments: experimentCatalogue.filter(({ name }) => name.startsWith(wanted)),
     environment: simulation(),
     target: { ...fakeTarget, promises: { failoverMs: 15_000 } },
     settings: settingsSchema.parse(settings),
@@ -16,7 +16,7 @@ function planOf(wanted: string, settings: object): Promise<string> {
     alerts: [],
     seed: 1,
   };
-  return plan(request as RunRequest);
+  return plan(request as RunRequest, hasDetails);
 }
 
 test('a plan shows faults at the intensity of the run', async () => {
@@ -30,4 +30,13 @@ test('a plan shows rounds, the fitted size, and the wait for a failover', async 
   expect(planned).toContain('in rounds of 3.6 s');
   expect(planned).toContain('1 of 10 nodes');
   expect(planned).toMatch(/at 0.5 s: kill 1 node .*waits up to 15 s for a failover/);
+});
+
+test('the plan of all experiments fits two screens, and keeps the limits', async () => {
+  const summary = await planOf('', {});
+
+  expect(summary.split('\n').length).toBeLessThan(50);
+  expect(summary).toMatch(/at worst +\d+ of \d+ nodes at once.*stops at .*host-reserve.*--details/s);
+  expect(await planOf('nodes/', { safetyChecks: false })).toContain('nothing: safetyChecks is off');
+  expect((await planOf('', {}, true)).match(/^ {2}question/gm)).toHaveLength(experimentCatalogue.length);
 });

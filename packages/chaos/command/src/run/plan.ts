@@ -1,5 +1,6 @@
 import {
   ChaosTestRunner,
+  type ClusterNode,
   clusterNodesOf,
   conditionsOf,
   describeFault,
@@ -18,10 +19,11 @@ import {
   toleranceOf,
   worstByService,
 } from '@qflow/core';
+import { type Planned, startLines, summaryOf } from './plan-summary.ts';
 import type { RunRequest } from './request.ts';
 
 /** What a run would do, for a person to read before it is done. Nothing is started to find out. */
-export async function plan(request: RunRequest): Promise<string> {
+export async function plan(request: RunRequest, hasDetails = false): Promise<string> {
   const { experiments, environment, target, settings, seed } = request;
   const runner = new ChaosTestRunner({ ...request, runId: 'dry-run' });
   const parts = [
@@ -33,11 +35,16 @@ export async function plan(request: RunRequest): Promise<string> {
     ...(environment.notes?.(target) ?? []),
     '',
   ];
+  const planned: Planned[] = [];
   for (const experiment of experiments) {
     const found = fitted(experiment, request);
-    const known = typeof found === 'string' ? experiment : found;
-    parts.push(...planOf(known, request, await runner.unrunnable(experiment)), '');
+    planned.push({
+      experiment: typeof found === 'string' ? experiment : found,
+      obstacle: await runner.unrunnable(experiment),
+    });
   }
+  if (planned.length > 1 && !hasDetails) parts.push(...summaryOf(planned, request), '');
+  else parts.push(...planned.flatMap(({ experiment, obstacle }) => [...planOf(experiment, request, obstacle), '']));
   return parts.join('\n');
 }
 
@@ -122,11 +129,11 @@ function demands({ rules, alerts }: RunRequest): readonly string[] {
 }
 
 /** The commands that would run: how nodes are started, and what is done to them. */
-function commandPlan(experiment: Experiment, { environment, target }: RunRequest): readonly string[] {
+function commandPlan(experiment: Experiment, request: RunRequest): readonly string[] {
+  const { environment, target } = request;
   const { commands } = environment;
-  const start = commands && target.commandLine?.(0);
   const lines = [
-    ...(start === undefined ? [] : [`start: ${start}`]),
+    ...startLines(request),
     ...new Set(experiment.timeline.flatMap(ownCommands)),
     ...(commands === undefined ? [] : needsOf(experiment)).flatMap((need) => {
       const command = commands?.[need] ?? harmNamed(need, target.extension?.capabilities)?.command ?? null;
@@ -147,9 +154,11 @@ function conditionsPlan(experiment: Experiment, { rules, settings }: RunRequest)
 }
 
 /** Who may be hit. Which of them is decided when harm is due: it depends on who leads then, and on who is harmed already. */
-function whomPlan(nodes: readonly { readonly name: string }[], protectedNodes: readonly string[]): string {
+function whomPlan(nodes: readonly ClusterNode[], protectedNodes: readonly string[]): string {
   const all = nodes.map(({ name }) => name);
-  const spared = all.filter((name) => protectedNodes.includes(name));
+  const spared = nodes
+    .filter(({ name, service }) => protectedNodes.some((one) => one === name || one === service))
+    .map(({ name }) => name);
   const open = all.filter((name) => !spared.includes(name));
   const rest = spared.length === 0 ? '' : `, never ${spared.join(', ')}`;
   return `${open.join(', ') || 'nobody'}${rest}; the seed picks among them when the harm is due`;

@@ -1,4 +1,5 @@
 import type { Environment } from '../cluster/environment.ts';
+import { serviceNamedBy } from '../cluster/selection.ts';
 import { clusterNodesOf, reachedBy } from '../cluster/services.ts';
 import type { Target } from '../cluster/target.ts';
 import { toleranceOf } from '../cluster/tolerance.ts';
@@ -14,6 +15,7 @@ import { forbidden } from '../safety/admission.ts';
 import { conditionsOf } from '../safety/conditions.ts';
 import { admitByService, BlastRadiusExceeded } from '../safety/gate.ts';
 import { takesTheLast } from '../safety/host-guard.ts';
+import { protectedNodesOf, unknownProtected } from '../safety/protected-nodes.ts';
 import { defaultSafetyRules, type SafetyRules } from '../safety/rules.ts';
 import type { ChaosTestConfig } from '../settings/settings.ts';
 import { type ExperimentOutcome, identity, unharmed } from './experiment-outcome.ts';
@@ -47,13 +49,17 @@ export class ChaosTestRunner {
   readonly #options: RunnerOptions;
 
   constructor(options: RunnerOptions) {
-    this.#options = options;
+    const { rules, target } = options;
+    this.#options =
+      rules === undefined
+        ? options
+        : { ...options, rules: { ...rules, protectedNodes: protectedNodesOf(rules.protectedNodes, target) } };
   }
 
   /** Why the experiment cannot be run with these settings, or null. Nothing is started to find out. */
   async unrunnable(written: Experiment): Promise<string | null> {
     const { environment, target, rules = defaultSafetyRules } = this.#options;
-    const experiment = fitted(written, this.#options);
+    const experiment = unknownProtected(rules.protectedNodes, target) ?? fitted(written, this.#options);
     if (typeof experiment === 'string') return experiment;
     return (
       (await environment.unfit(target)) ??
@@ -98,7 +104,10 @@ export class ChaosTestRunner {
     for (const { fault } of timeline) {
       const named = typeof fault.nodes === 'object' && 'names' in fault.nodes ? fault.nodes.names : [];
       const names = fault.rolls === true ? reachedBy(fault.nodes, services).flatMap(({ nodes }) => nodes) : named;
-      const spared = names.find((name) => protectedNodes.includes(name));
+      const isByRole = fault.nodes === 'leader' || (typeof fault.nodes === 'object' && 'role' in fault.nodes);
+      const service = services.find(({ name }) => (serviceNamedBy(fault.nodes) ?? name) === name);
+      const isServiceSpared = isByRole && service?.nodes.every((name) => protectedNodes.includes(name));
+      const spared = isServiceSpared ? service?.name : names.find((name) => protectedNodes.includes(name));
       if (spared !== undefined) return `Fault "${fault.name}" harms ${spared}, which the rules protect.`;
     }
     return null;

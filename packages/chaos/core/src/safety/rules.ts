@@ -7,8 +7,8 @@ const labels = z.record(z.string().min(1), z.string());
 export const safetyRulesSchema = z.strictObject({
   /** Labels that every node of a cluster has to carry, or nothing of it is harmed. */
   requiredLabels: labels.default({}),
-  /** Names of nodes that nothing may harm. */
-  protectedNodes: z.array(z.string().regex(/^n[1-9]\d*$/, 'nodes are called n1, n2 and so on')).default([]),
+  /** Names of nodes and services that nothing may harm. */
+  protectedNodes: z.array(z.string().regex(/^[\w.-]+$/, 'must name a node or a service, such as n1 or db')).default([]),
   /** Watched in addition to those of each experiment. */
   stopConditions: z.array(stopConditionSchema).default([]),
   /** After so many experiments in a row that were aborted for safety, nothing more is injected in the run. */
