@@ -204,7 +204,7 @@ export default {
       from: { path: '^packages/chaos/environments/src/([^/]+)/', pathNot: '\\.test\\.ts$' },
       to: {
         path: '^packages/chaos/environments/src/[^/]+/',
-        pathNot: '^packages/chaos/environments/src/($1|host|deployment|containers)/',
+        pathNot: '^packages/chaos/environments/src/($1|host|disks|deployment|containers)/',
       },
     },
     {

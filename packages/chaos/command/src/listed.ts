@@ -1,4 +1,8 @@
+import { withStorageSuite } from '@qflow/own-systems';
 import { experimentCatalogue } from '@qflow/suites';
 
 /** What `list` prints. The published package holds it as plain data, and loads no experiment for it. */
-export const experiments = experimentCatalogue.map(({ name, question }) => ({ name, question }));
+export const experiments = withStorageSuite(experimentCatalogue, { workloads: [] }).map(({ name, question }) => ({
+  name,
+  question,
+}));

@@ -1,5 +1,6 @@
 export { createRandom, firstDifference } from '@qflow/simulation';
 export type { DeploymentOptions } from './deployment/safety-net.ts';
+export { tryFuse } from './disks/try-fuse.ts';
 export { type CommandAlertOptions, commandAlert } from './host/alerts/command.ts';
 export { type WebhookOptions, webhook } from './host/alerts/webhook.ts';
 export { hostClock } from './host/clock.ts';

@@ -11,6 +11,7 @@ export { labelsOf, ownLabels } from './labels.ts';
 export type { Naming } from './naming.ts';
 export type { NodePlace } from './place.ts';
 export { type RedisOptions, redis } from './redis/redis.ts';
+export { withStorageSuite } from './storage/suite.ts';
 export { experimentsOf } from './system/experiments-of.ts';
 export { hostedSystem } from './system/hosted-system.ts';
 export { hostingKindOf, hostingKinds } from './system/hostings.ts';

@@ -24,8 +24,11 @@ export async function doctor(flags: DoctorFlags, io: Io): Promise<number> {
     const near = suggestion(asked, environments);
     throw new Misuse('--env', `"${asked}" is no environment that needs anything of this machine${near}`);
   }
-  const { examineHost, lackOf, processes, stateDirectory } = await import('@qflow/environments');
-  const findings = await examineHost(stateDirectory(io.environment));
+  const { examineHost, lackOf, processes, stateDirectory, tryFuse } = await import('@qflow/environments');
+  const findings = [
+    ...(await examineHost(stateDirectory(io.environment))),
+    { what: 'FUSE disks, for power failures and the suite "storage"', neededFor: [], why: await tryFuse() },
+  ];
   const fit = environments.map((name) => ({ environment: name, lacks: lackOf(findings, name) }));
 
   if (flags.json === true) {

@@ -34,6 +34,7 @@ import { type RunDirectory, runDirectory, shownPath } from '../run/run-directory
 import { newRunId } from '../run/run-id.ts';
 import { runPlace } from '../run/run-place.ts';
 import { NotAsDescribed, trial } from '../run/trial.ts';
+import { untestedPowerLine } from '../run/untested-power.ts';
 import { unwritten } from '../run/unwritten.ts';
 import { version } from '../run/version.ts';
 import { thisProgram } from '../runs/build.ts';
@@ -129,7 +130,7 @@ async function runRequest(asked: RunRequest, flags: RunFlags, io: Io): Promise<n
     const options = {
       ...request,
       catalogue: experiments,
-      names: [],
+      names: experiments.map(({ name }) => name),
       runId,
       version: version(),
       lever,
@@ -152,6 +153,8 @@ async function runRequest(asked: RunRequest, flags: RunFlags, io: Io): Promise<n
     const code = exitCode === result.exitCode ? exitCodeUnder(failOn, result, earlier, console.note) : exitCode;
     const reasons = detailsOf(result).flatMap(({ verdict, reason }) => (verdict === 'not-runnable' ? [reason] : []));
     const notRun = notRunLine([...obstacles, ...reasons], asked.experiments.length);
+    const untested = untestedPowerLine(request, detailsOf(result));
+    if (untested !== null) console.note(untested);
     if (notRun !== null) console.note(notRun);
     return code;
   } catch (thrown) {

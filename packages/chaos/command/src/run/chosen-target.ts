@@ -1,6 +1,13 @@
 import { dirname, resolve } from 'node:path';
 import { type Experiment, Misuse, type Registry, type Target } from '@qflow/core';
-import { experimentsOf, exportedSystem, hostedSystem, hostingKindOf, type OwnSystem } from '@qflow/own-systems';
+import {
+  experimentsOf,
+  exportedSystem,
+  hostedSystem,
+  hostingKindOf,
+  type OwnSystem,
+  withStorageSuite,
+} from '@qflow/own-systems';
 import type { Catalogues, TargetModule } from '../catalogues.ts';
 import { openConfiguration } from '../configuration/document.ts';
 import type { Configuration } from '../configuration/schema.ts';
@@ -71,7 +78,14 @@ export function registeredTarget(name: string, catalogues: Catalogues): ChosenTa
   const made = registry.target(name);
   const replayFlags = targetFlags(name);
   if ('target' in made) return own(name, made, replayFlags, catalogues);
-  return { target: made, name, experiments: registry.experiments.all, quickSet, replayFlags, own: null };
+  return {
+    target: made,
+    name,
+    experiments: withStorageSuite(registry.experiments.all, made),
+    quickSet,
+    replayFlags,
+    own: null,
+  };
 }
 
 async function described(

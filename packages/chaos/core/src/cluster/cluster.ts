@@ -8,6 +8,7 @@ import type { ReleasedObservationFields } from './released-fields.ts';
 import type { ResidueFinding } from './residue.ts';
 import type { Service } from './services.ts';
 import type { Lifted, Undo } from './undo.ts';
+import type { VolumeControl } from './volumes.ts';
 
 export type { ClusterNode } from './node.ts';
 
@@ -61,6 +62,7 @@ export interface Cluster {
   readonly commands?: CommandControl;
   readonly processes?: ProcessControl;
   readonly disks?: DiskControl;
+  readonly volumes?: VolumeControl;
   readonly harms?: HarmControl;
   readonly links?: LinkControl;
   /** Controls that the target's extension adds, by name. */

@@ -52,6 +52,8 @@ export interface DeployRequest {
   readonly conditions?: Conditions;
   /** How long the run means to do harm. */
   readonly harmMs?: number;
+  /** The names of the nodes whose data directory has to be on a disk that injects faults. */
+  readonly fuseDisks?: readonly string[];
   /** Unique to the run; part of the name of everything that is made, so that residue has an owner. */
   readonly runId: string;
   /** A directory of this deployment's own, for node data and logs. Absent in simulation. */

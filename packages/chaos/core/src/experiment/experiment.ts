@@ -18,6 +18,8 @@ export interface Experiment {
   readonly name: string;
   readonly question: string;
   readonly expectation: string;
+  /** A run of all experiments leaves it out. */
+  readonly onlyIfNamed?: true;
 
   readonly cluster: {
     readonly nodes: number;

@@ -2,12 +2,12 @@ import type { Checker } from '@qflow/checkers';
 import type { Target } from '../cluster/target.ts';
 import type { Experiment } from './experiment.ts';
 
-/** Replaces each fault that the target cannot suffer by its fallback, where it has one. */
+/** Replaces each fault that the target cannot suffer by its fallback, where it has one. An optional fault is left out instead. */
 export function withFallbacks(experiment: Experiment, { offers }: Pick<Target, 'offers'>): Experiment {
   if (offers === undefined) return experiment;
   const timeline = experiment.timeline.map((entry) => {
     const { needs, fallback } = entry.fault;
-    return fallback === undefined || needs.every((need) => offers.includes(need))
+    return fallback === undefined || entry.ifPossible === true || needs.every((need) => offers.includes(need))
       ? entry
       : { ...entry, fault: fallback };
   });

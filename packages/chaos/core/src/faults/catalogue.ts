@@ -1,8 +1,11 @@
 import * as z from 'zod';
 import { bandwidth, bandwidthSchema } from './bandwidth.ts';
+import { corruptFiles, corruptFilesSchema } from './corrupt-files.ts';
 import { crash, crashSchema } from './crash.ts';
 import { crashLoop, crashLoopSchema } from './crash-loop.ts';
+import { crashPoints, crashPointsSchema } from './crash-points.ts';
 import { damageLog, damageLogSchema } from './damage-log.ts';
+import { diskError, diskErrorSchema } from './disk-error.ts';
 import { exhaustCpu, exhaustCpuSchema } from './exhaust-cpu.ts';
 import type { Fault, FaultData } from './fault.ts';
 import { fewDescriptors, fewDescriptorsSchema } from './few-descriptors.ts';
@@ -16,6 +19,7 @@ import { packetFault, packetFaultSchema } from './packet-fault.ts';
 import { packetLoss, packetLossSchema } from './packet-loss.ts';
 import { partition, partitionSchema } from './partition.ts';
 import { pause, pauseSchema } from './pause.ts';
+import { powerFailure, powerFailureSchema } from './power-failure.ts';
 import { refuseConnections, refuseConnectionsSchema } from './refuse-connections.ts';
 import { relapse, relapseSchema } from './relapse.ts';
 import { resetLinks, resetLinksSchema } from './reset-links.ts';
@@ -31,9 +35,12 @@ import { wipe, wipeSchema } from './wipe.ts';
 
 export {
   bandwidth,
+  corruptFiles,
   crash,
   crashLoop,
+  crashPoints,
   damageLog,
+  diskError,
   exhaustCpu,
   fewDescriptors,
   fullDisk,
@@ -46,6 +53,7 @@ export {
   packetLoss,
   partition,
   pause,
+  powerFailure,
   refuseConnections,
   relapse,
   resetLinks,
@@ -72,6 +80,10 @@ export const faultCatalogue = {
   'slow-disk': { schema: slowDiskSchema, make: slowDisk, examples: [{ syncMs: [20, 20] }] },
   'skew-clock': { schema: skewClockSchema, make: skewClock, examples: [{ aheadMs: 1_000 }] },
   'full-disk': { schema: fullDiskSchema, make: fullDisk },
+  'power-failure': { schema: powerFailureSchema, make: powerFailure },
+  'disk-error': { schema: diskErrorSchema, make: diskError },
+  'crash-points': { schema: crashPointsSchema, make: crashPoints },
+  'corrupt-files': { schema: corruptFilesSchema, make: corruptFiles },
   'few-descriptors': { schema: fewDescriptorsSchema, make: fewDescriptors },
   'little-memory': { schema: littleMemorySchema, make: littleMemory, examples: [{ megabytes: 500 }] },
   'exhaust-cpu': { schema: exhaustCpuSchema, make: exhaustCpu, examples: [{ share: 0.5 }] },

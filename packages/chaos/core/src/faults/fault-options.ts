@@ -15,7 +15,7 @@ export const faultDataSchema = <Kind extends string, Fields extends z.ZodRawShap
   z.strictObject({ kind: z.literal(kind), nodes: nodeSelectionSchema, ...fields });
 
 /** A control that the fault said it needs. @throws Error when the cluster has not got it all the same */
-export function control<Name extends 'processes' | 'disks' | 'harms' | 'links'>(
+export function control<Name extends 'processes' | 'disks' | 'volumes' | 'harms' | 'links'>(
   cluster: Cluster,
   name: Name,
 ): NonNullable<Cluster[Name]> {

@@ -3,16 +3,20 @@ import * as z from 'zod';
 import type { Cluster, ClusterNode } from '../cluster/cluster.ts';
 import { diskFull } from '../cluster/harms/disk-full.ts';
 import { describeSelection } from '../cluster/selection.ts';
+import { diskRule } from './disk-rule.ts';
 import type { Fault } from './fault.ts';
 import { control, type FaultOptions, faultDataSchema, harmEach, leftOn } from './fault-options.ts';
 
 export const fullDiskSchema = faultDataSchema('full-disk', {
   provedWithinMs: z.number().positive().max(9_000).optional(),
+  reboot: z.boolean().optional(),
 });
 
 export interface FullDiskOptions extends FaultOptions {
   /** How long the proof waits for other nodes to write on. Default 6,000. */
   readonly provedWithinMs?: number | undefined;
+  /** Frees the disk after a second, and reboots the node a second later: some losses show only at the next start. */
+  readonly reboot?: boolean | undefined;
 }
 
 /** So often the log of another node has to have changed while that of a victim stayed as it was. */
@@ -27,14 +31,19 @@ const SAYS_WITHIN_MS = 300;
  *
  * The heal gives the disk space again. The node's next life has space, too.
  */
-export function fullDisk({ nodes, provedWithinMs }: FullDiskOptions): Fault {
-  return {
+export function fullDisk({ nodes, provedWithinMs, reboot }: FullDiskOptions): Fault {
+  const byNode: Fault = {
     name: 'full-disk',
     wording: { nodes: 'left without disk space' },
-    data: { kind: 'full-disk', nodes, ...(provedWithinMs === undefined ? {} : { provedWithinMs }) },
+    data: {
+      kind: 'full-disk',
+      nodes,
+      ...(provedWithinMs === undefined ? {} : { provedWithinMs }),
+      ...(reboot && { reboot }),
+    },
     needs: [diskFull.name],
     nodes,
-    describe: () => `fill the disk of ${describeSelection(nodes)}`,
+    describe: () => `fill the disk of ${describeSelection(nodes)}${reboot ? ', free it, and reboot' : ''}`,
 
     async inject(cluster, victims, healing) {
       await harmEach(cluster, victims, healing, diskFull, () => ({}));
@@ -68,6 +77,8 @@ export function fullDisk({ nodes, provedWithinMs }: FullDiskOptions): Fault {
       }
     },
   };
+  const rule = { rule: 'full', value: true, call: 'write that needs new space' } as const;
+  return reboot ? diskRule(byNode, { ...rule, reboot: 'later' }) : { ...byNode, fallback: diskRule(byNode, rule) };
 }
 
 /** Why a victim's disk is not known to be full, or null. */

@@ -3,6 +3,7 @@ import * as z from 'zod';
 import type { Cluster, ClusterNode } from '../cluster/cluster.ts';
 import { diskSlowed } from '../cluster/harms/disk-slowed.ts';
 import { describeSelection } from '../cluster/selection.ts';
+import { diskRule } from './disk-rule.ts';
 import type { Fault } from './fault.ts';
 import { control, type FaultOptions, faultDataSchema, harmEach, leftOn } from './fault-options.ts';
 
@@ -39,7 +40,7 @@ export function slowDisk(asked: SlowDiskOptions): Fault {
   const longerMs = Math.round(least + (most - least) * intensity);
   const isSlow = (tookMs: number): boolean => tookMs >= longerMs - TIMER_MS;
 
-  return {
+  const byNode: Fault = {
     name: 'slow-disk',
     wording: { nodes: 'given slow disks' },
     data: { kind: 'slow-disk', nodes, syncMs: range, intensity },
@@ -91,6 +92,11 @@ export function slowDisk(asked: SlowDiskOptions): Fault {
       return { proved: true, evidence: healed(seen) };
     },
   };
+  const fallback: Fault = {
+    ...diskRule(byNode, { rule: 'slow', value: { syncMs: longerMs }, call: 'sync' }),
+    atIntensity: (wanted) => byNode.atIntensity!(wanted).fallback!,
+  };
+  return { ...byNode, fallback };
 }
 
 /** A type alias: it is JSON, which interfaces never are. */

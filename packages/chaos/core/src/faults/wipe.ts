@@ -1,3 +1,4 @@
+import { WIPE_ON_REQUEST } from '../cluster/harms/disk-wiped.ts';
 import { describeSelection } from '../cluster/selection.ts';
 import type { Fault } from './fault.ts';
 import { control, type FaultOptions, faultDataSchema } from './fault-options.ts';
@@ -7,7 +8,7 @@ export const wipeSchema = faultDataSchema('wipe', {});
 
 /** Kills nodes with SIGKILL and empties their disks. Once started again, they must fetch the state from their peers. */
 export function wipe({ nodes }: FaultOptions): Fault {
-  return {
+  const fault: Fault = {
     name: 'wipe',
     wording: { nodes: 'killed and emptied' },
     data: { kind: 'wipe', nodes },
@@ -37,4 +38,13 @@ export function wipe({ nodes }: FaultOptions): Fault {
       return provedState(cluster, victims, 'gone', { bytesBefore: held, bytesAfter: left });
     },
   };
+  const fallback: Fault = {
+    ...fault,
+    needs: ['processes.kill', 'processes.restart', WIPE_ON_REQUEST],
+    async prove(cluster, victims, held) {
+      const empty = victims.every((_, place) => (held as readonly number[])[place] === 0);
+      return empty ? { proved: false, reason: 'there was no data below {data}' } : fault.prove(cluster, victims, held);
+    },
+  };
+  return { ...fault, fallback };
 }

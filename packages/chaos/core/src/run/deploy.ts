@@ -4,6 +4,7 @@ import { RunHealing } from '../cluster/healing.ts';
 import { startTimeoutMs } from '../cluster/starting.ts';
 import type { Target } from '../cluster/target.ts';
 import type { Experiment } from '../experiment/experiment.ts';
+import { fuseDisksOf } from '../experiment/fuse-disks.ts';
 import { extended } from '../experiment/offer.ts';
 import { scheduleOf } from '../experiment/schedule.ts';
 import type { Probe } from '../experiment/stop-condition.ts';
@@ -62,6 +63,7 @@ export async function deploy(request: ExperimentRequest, history: RecordedHistor
     ...(experiment.cluster.conditions === undefined ? {} : { conditions: experiment.cluster.conditions }),
     seed,
     harmMs: settings.duration ?? experiment.harmMs,
+    fuseDisks: fuseDisksOf(experiment, target),
     runId,
     history,
     ...(place.directory === undefined ? {} : { directory: place.directory }),

@@ -1,12 +1,13 @@
 import { type Checker, FINAL_READS, type History, isNodeEvent, isPhase } from '@qflow/checkers';
 import { messageOf } from '../cluster/bounded.ts';
 import type { ResidueFinding } from '../cluster/residue.ts';
-import { NodeDidNotStart } from '../cluster/starting.ts';
+import type { NodeDidNotStart } from '../cluster/starting.ts';
 import type { Experiment } from '../experiment/experiment.ts';
 import { failoverWaitMs, withHint } from '../experiment/terms.ts';
 import type { ChaosVerdict, CheckResult, FaultRecord, Liveness } from '../result/result.ts';
 import { Halted } from '../safety/lever.ts';
 import { StoppedForSafety } from '../safety/monitor.ts';
+import { DiskEvidence } from './disk-verdict.ts';
 import { Interrupted } from './interrupted.ts';
 import { runCheck } from './run-check.ts';
 import { type Failover, NotStartedAgain, NotSteady, type RecoveryOutcome } from './stage.ts';
@@ -79,6 +80,9 @@ type Judged = CheckResult & {
  */
 export function judge(findings: Findings): Judgement {
   const history = findings.cut === undefined ? findings.history : untilFinalReads(findings.history);
+  const disks = new DiskEvidence(findings.history);
+  const broken = findings.cut instanceof Interrupted ? null : disks.whyBroken();
+  if (broken !== null) return { ...open(broken), checks: [] };
   const judged = [
     // First, since a dead node explains the failures that follow from it.
     ...judgedExits(findings),
@@ -86,14 +90,19 @@ export function judge(findings: Findings): Judgement {
     ...(findings.recovery === null ? [] : [judgedRecovery(findings.recovery, findings)]),
     ...judgedFailovers(findings),
     ...judgedStandstill(findings),
-    ...judgedRestart(findings),
+    ...judgedRestart(findings, disks),
   ]
     .map((check) => whereItCounts(check, findings))
-    .map((check) => (check.isTimed || check.isSized === true ? inItsOwnWorld(check, findings) : check));
+    .map((check) => (check.isTimed || check.isSized === true ? inItsOwnWorld(check, findings) : check))
+    .map((check) => (check.name === STARTS_AGAIN ? check : disks.explain(check, categoryOf(check, findings))));
 
   const checks = judged.map(({ isTimed, isSized, isFinal, isSpare, isUnmet, ...check }) => check);
   return { ...verdictOf(judged, findings), checks };
 }
+
+/** The framework's own checks are all about service, and none is about data. */
+const categoryOf = ({ name }: Judged, { experiment }: Findings): Checker['category'] =>
+  (experiment.checks.find((check) => check.name === name) ?? { category: 'recovery' as const }).category;
 
 function verdictOf(judged: readonly Judged[], findings: Findings): Pick<Judgement, 'verdict' | 'reason'> {
   const { residue, cut, isControlRun, experiment } = findings;
@@ -250,13 +259,17 @@ function judgedExits({ exits = [], experiment }: Findings): readonly Judged[] {
 }
 
 /** A starved host excuses a late start, and no other failure. */
-function judgedRestart({ failedRestart, cut, starvation, experiment }: Findings): readonly Judged[] {
+function judgedRestart(
+  { failedRestart, cut, starvation, experiment }: Findings,
+  disks: DiskEvidence,
+): readonly Judged[] {
   const failed = failedRestart ?? (cut instanceof NotStartedAgain ? (cut.cause ?? cut) : undefined);
-  if (failed === undefined) return [];
-  const isLate = failed instanceof NodeDidNotStart && failed.failure === 'late';
+  const refusal = disks.failedStart(failed);
+  if (refusal === undefined) return [];
+  const { reason, isLate } = refusal;
   if (!isLate && experiment.allowsExits === true) return [];
   const isTimed = isLate && starvation !== null;
-  return [{ name: STARTS_AGAIN, isTimed, isFinal: true, verdict: 'fail', reason: messageOf(failed), evidence: [] }];
+  return [{ name: STARTS_AGAIN, isTimed, isFinal: true, verdict: 'fail', reason, evidence: [] }];
 }
 
 /** A bound that was missed on a starved host says nothing, nor does what a run that was cut short might still have put right. */

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import type { Client, Cluster, ProcessIdentity, ResidueFinding } from '@qflow/core';
 import { createRandom } from '@qflow/simulation';
+import { fileServersOf } from '../disks/volume-control.ts';
 import { hostClock } from '../host/clock.ts';
 import { readHost } from '../host/reading.ts';
 import { type DeployedNodes, observeAt } from './deployed-nodes.ts';
@@ -9,6 +10,7 @@ import { helperPrograms } from './helpers.ts';
 import type { Infrastructure } from './infrastructure.ts';
 import type { NodeProcess } from './node-process.ts';
 import { undoOn } from './undo.ts';
+import { reachedOn } from './volume.ts';
 
 /** The deployment as a run sees it. */
 export function deployedCluster(infrastructure: Infrastructure, deployed: DeployedNodes): Cluster {
@@ -52,11 +54,15 @@ export function deployedCluster(infrastructure: Infrastructure, deployed: Deploy
             : observeAt(found.node, lastEndpointOf(found), prepared, withinMs),
         ),
       ),
-    locate: ({ name }) => ({ url: lastEndpointOf(byName(name)), dataDirectory: byName(name).volume.path }),
+    locate: ({ name }) => ({ url: lastEndpointOf(byName(name)), dataDirectory: reachedOn(byName(name).volume) }),
     undo: (undo, lifted) => undoOn(undo, byName, controls.harms, lifted, runtime.undo),
     uncared: () => (isStopped ? null : watchdog.lost()),
     residue: async () => (isStopped ? leftovers(infrastructure) : controls.harms.residue()),
-    host: readHost(directory, probe, living, () => [...network.processes(), ...helpers.processes()]),
+    host: readHost(directory, probe, living, () => [
+      ...network.processes(),
+      ...helpers.processes(),
+      ...fileServersOf(nodes),
+    ]),
 
     async stop() {
       isStopped = true;

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { type ClusterNode, type LogLine, type Observation, type PreparedTarget, startTimeoutMs } from '@qflow/core';
+import { onItsVolume } from '../disks/node-on-volume.ts';
 import { type ExtensionSlot, extensionSlot } from '../extension-slot.ts';
 import { hostClock } from '../host/clock.ts';
 import { externalNode } from './external-node.ts';
@@ -32,14 +33,14 @@ export function deployedNodes(infrastructure: Infrastructure): DeployedNodes {
   const nodes: readonly NodeProcess[] = slots.map((slot, index) => {
     const { name } = slot.node;
     const isExternal = target.services?.some((service) => service.external && service.nodes.includes(name));
-    return (isExternal ? externalNode : nodeProcess)({
+    const made = (isExternal ? externalNode : nodeProcess)({
       ...slot,
       runtime,
       startsWithinMs: slot.specification.startsWithinMs ?? startTimeoutMs(target),
       logPath: join(logs, name),
       register: journal.register,
       uncared: () => watchdog.lost(),
-      wrap: (program) => network.wrap(index, program),
+      wrap: (program) => network.wrap(index, slot.volume.wrap?.(program, slot.specification.directory) ?? program),
       onListening: (listening) => network.lead(index, listening),
       observe: (endpoint) => observeAt(slot.node, endpoint, prepared, 1_000),
       async onExit(exit) {
@@ -53,6 +54,7 @@ export function deployedNodes(infrastructure: Infrastructure): DeployedNodes {
         await told.forget(nodes[index]!);
       },
     });
+    return onItsVolume(made, history);
   });
   const told = selfHarm(nodes, prepared);
 

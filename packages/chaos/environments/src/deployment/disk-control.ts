@@ -6,6 +6,7 @@ import { DiskUntouched } from '../host/refusals.ts';
 import { nthOf } from '../nth-of.ts';
 import type { NodeProcess } from './node-process.ts';
 import { readSyncs } from './syncs-file.ts';
+import { reachedOn } from './volume.ts';
 
 /** Damages the files of nodes that are not running; never a file outside `directory`, the deployment's own. */
 export function diskControl(
@@ -38,7 +39,7 @@ export function diskControl(
 
   /** What lies beside the log that the target names, and ends as its name does: those among them that have a middle. */
   async function pathOf(node: ClusterNode, which: number | undefined): Promise<string> {
-    const { logFile } = nodeOf(node).specification;
+    const logFile = reachedOn(nodeOf(node).volume, nodeOf(node).specification.logFile);
     if (which === undefined) return logFile;
     const names = (await namesIn(dirname(logFile))).filter((name) => extname(name) === extname(logFile)).toSorted();
     const logs = await Promise.all(names.map((name) => readOne(node, join(dirname(logFile), name))));
@@ -106,7 +107,7 @@ export function diskControl(
 
     files: {
       async damage(node, folder, { removed, swapped }) {
-        const dataDirectory = idle(node).volume.path;
+        const dataDirectory = reachedOn(idle(node).volume);
         const fileOf = (name: string): string => join(dataDirectory, folder, name);
         const outside = [...removed, ...swapped.flat()]
           .map(fileOf)
@@ -124,7 +125,7 @@ export function diskControl(
       },
 
       async digests(node, folder) {
-        const directory = join(nodeOf(node).volume.path, folder);
+        const directory = join(reachedOn(nodeOf(node).volume), folder);
         const found = (await namesIn(directory)).map(async (name) => [name, await digestOf(join(directory, name))]);
         return Object.fromEntries(await Promise.all(found));
       },

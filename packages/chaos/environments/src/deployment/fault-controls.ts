@@ -1,4 +1,5 @@
 import { type Cluster, type ClusterNode, connectionsHeld, type Machine } from '@qflow/core';
+import { volumeFaults } from '../disks/volume-control.ts';
 import { harmOf } from '../harm.ts';
 import { hostClock } from '../host/clock.ts';
 import { identityText, stateOf } from '../host/identity.ts';
@@ -32,6 +33,8 @@ export function faultControls(
     resources?.onExit(name);
   });
   closing.add('the faults in force', () => Promise.all([turns.close(), connections.close(), resources?.close()]));
+  const volumes = volumeFaults(nodes, history);
+  closing.add('the disks', volumes.close);
 
   const shared = { nodes: nodes.map(({ node }) => node), disks, history };
   const machine: Machine = { startHelper, portsOf: (node) => portsOf(nodeOf(node)) };
@@ -41,7 +44,7 @@ export function faultControls(
   const harms = harmOf({
     ...{ ...shared, processes, links, extended, turns },
     own: (name) => told.means(name),
-    others: { ...resources?.means, [connectionsHeld.name]: connections },
+    others: { ...resources?.means, ...volumes.means, [connectionsHeld.name]: connections },
     lives(process) {
       const node = nodes.find(({ identity }) => identityText(identity()) === identityText(process));
       return (node?.state() ?? stateOf(process)) !== 'gone';
@@ -50,6 +53,7 @@ export function faultControls(
   return {
     processes,
     ...releasedMembers(extended.controls, disks),
+    volumes: volumes.control,
     links,
     harms,
     controls: extended.controls,

@@ -1,14 +1,15 @@
 import { clusterNodesOf, type DeployRequest, type PreparedTarget } from '@qflow/core';
+import { FuseVolume } from '../disks/fuse-volume.ts';
 import { type SchedulingProbe, startSchedulingProbe } from '../host/scheduling/probe.ts';
 import type { Closing } from './close-in-reverse.ts';
 import { directoryVolume } from './directory-volume.ts';
 import { jobRunner } from './job.ts';
-import type { Network, OpenNetwork } from './network.ts';
+import type { Network, OpenNetwork, Program } from './network.ts';
 import type { NodeProcess } from './node-process.ts';
 import { processRuntime } from './process-runtime/process-runtime.ts';
 import type { OpenRuntime, Runtime } from './runtime.ts';
 import { type DeploymentOptions, type SafetyNet, spreadSafetyNet } from './safety-net.ts';
-import type { OpenVolume } from './volume.ts';
+import type { OpenVolume, Volume } from './volume.ts';
 
 /** The three choices that make an environment. */
 export interface Platform {
@@ -59,7 +60,11 @@ export async function openInfrastructure(
       if (specification === undefined) {
         throw new Error(`The target "${target.name}" has no command that starts a node as a process`);
       }
-      const opening = openVolume(node, specification.dataDirectory);
+      const { dataDirectory } = specification;
+      const enter = (program: Program) => network.wrap(node.index, program);
+      const opening: Promise<Volume> = request.fuseDisks?.includes(node.name)
+        ? Promise.resolve(new FuseVolume({ directory: dataDirectory, mark, enter }))
+        : openVolume(node, dataDirectory);
       const volume = await closing.hold(`the volume of ${node.name}`, opening, (opened) => opened.close());
       return { node, specification, volume };
     }),

@@ -6,10 +6,13 @@ import {
   type Environment,
   EXTENSION_CONTROLS,
   EXTENSION_HELPERS,
+  FUSE_DISK,
   harms,
   memoryLimited,
   processorTaken,
+  WIPE_ON_REQUEST,
 } from '@qflow/core';
+import { whyNoFuse } from '../disks/mount.ts';
 import { whyNoCpuExhaustion } from '../host/cpu-affinity.ts';
 import { whyNothingIsLimited } from '../host/open-files.ts';
 import { whyThreadsAreUnknown } from '../host/thread-times.ts';
@@ -21,6 +24,7 @@ export function deployedOffers(): readonly Capability[] {
   return harms
     .map(({ name }) => name)
     .filter((name) => !name.startsWith('links.') || name.startsWith('links.message-'))
+    .concat(FUSE_DISK, WIPE_ON_REQUEST)
     .filter((name) => !(name in lacks))
     .concat(EXTENSION_CONTROLS, EXTENSION_HELPERS);
 }
@@ -28,10 +32,11 @@ export function deployedOffers(): readonly Capability[] {
 /** What of it takes more than this machine has, with the reason. */
 export function deployedLacks(): NonNullable<Environment['lacks']> {
   const [unlimited, unknown] = [whyNothingIsLimited(), whyThreadsAreUnknown()];
-  const [noCpu, noClock] = [whyNoCpuExhaustion(), whyNoClockJumps()];
+  const [noCpu, noClock, noFuse] = [whyNoCpuExhaustion(), whyNoClockJumps(), whyNoFuse()];
   return {
     ...(noCpu === null ? {} : { [cpuExhausted.name]: noCpu }),
     ...(noClock === null ? {} : { [clockJumped.name]: noClock }),
+    ...(noFuse === null ? {} : { [FUSE_DISK]: noFuse }),
     ...(unlimited === null ? {} : { [descriptorsExhausted.name]: unlimited, [memoryLimited.name]: unlimited }),
     ...(unknown === null ? {} : { [processorTaken.name]: unknown }),
   };

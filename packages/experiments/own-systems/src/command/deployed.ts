@@ -1,6 +1,14 @@
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Capability, capabilities, type Listening, type PreparedTarget, type PrepareRequest } from '@qflow/core';
+import {
+  type Capability,
+  capabilities,
+  FUSE_DISK,
+  type Listening,
+  type PreparedTarget,
+  type PrepareRequest,
+  WIPE_ON_REQUEST,
+} from '@qflow/core';
 import { type NodePlace, placesFor } from '../place.ts';
 import { answering } from './answering.ts';
 import type { SystemOptions } from './system.ts';
@@ -45,6 +53,8 @@ const deployOffers: readonly Capability[] = [
   'processes.slow',
   'processes.restart',
   'disks.wipe',
+  WIPE_ON_REQUEST,
+  FUSE_DISK,
   'resources.descriptors',
   'resources.memory',
   'resources.connections',

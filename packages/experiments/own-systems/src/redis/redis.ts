@@ -13,10 +13,12 @@ export interface RedisOptions extends WrittenTerms {
   readonly nodes?: number;
   /** So many replicas have to confirm a write (`WAIT`) before it counts as acknowledged. Default 0. */
   readonly confirmedBy?: number;
+  /** Turns the append-only file on, with this policy. Absent: the data is in memory only. */
+  readonly appendfsync?: 'always' | 'everysec' | 'no';
 }
 
 /** Redis with replicas and sentinels, as Debian's package "redis-server" installs it. */
-export function redis({ nodes = 3, confirmedBy = 0, ...terms }: RedisOptions = {}): OwnSystem {
+export function redis({ nodes = 3, confirmedBy = 0, appendfsync, ...terms }: RedisOptions = {}): OwnSystem {
   const whole = new Set<string>();
   const version = versionOf('redis-server');
   return {
@@ -34,7 +36,14 @@ export function redis({ nodes = 3, confirmedBy = 0, ...terms }: RedisOptions = {
       nodes: {
         start: (_, place) => ({
           executable: 'sh',
-          arguments: ['-c', script, 'redis', place.data, serverOf(place, version), sentinelOf(place, version)],
+          arguments: [
+            '-c',
+            script,
+            'redis',
+            place.data,
+            serverOf(place, version, appendfsync),
+            sentinelOf(place, version),
+          ],
         }),
         listensAt: (place) => `redis://${place.address()}`,
         mayLoseDisk: false,
@@ -58,14 +67,14 @@ const bindings = ({ host }: NodePlace, version: string): readonly string[] => [
   ...(Number.parseInt(version, 10) < 7 ? [] : [`bind-source-addr ${host}`]),
 ];
 
-function serverOf(place: NodePlace, version: string): string {
+function serverOf(place: NodePlace, version: string, appendfsync: RedisOptions['appendfsync']): string {
   const [first] = place.nodes;
   return [
     `port ${place.port()}`,
     ...bindings(place, version),
     'protected-mode no',
     'save ""',
-    'appendonly no',
+    ...(appendfsync === undefined ? ['appendonly no'] : ['appendonly yes', `appendfsync ${appendfsync}`]),
     'repl-diskless-sync yes',
     'repl-diskless-sync-delay 0',
     'repl-ping-replica-period 1',

@@ -39,10 +39,18 @@ export function topologyOf(description: Processes): readonly Service[] {
   return definitions.map(([name, service]): Service => {
     const others = definitions.filter(([other]) => other !== name);
     const calls = others.map(([other]) => other).filter((other) => names(textsOf(service), other));
+    const hasData = 'preset' in service || textsOf(service).some((text) => text.includes('{data}'));
     if (name === SERVER) {
       const count = Number(nodes);
       const servers = count === 1 ? [name] : Array.from({ length: count }, (_, index) => `${name}-${index + 1}`);
-      return { name, nodes: servers, role: 'server', tolerance: tolerates ?? Math.floor((count - 1) / 2), calls };
+      return {
+        name,
+        nodes: servers,
+        role: 'server',
+        tolerance: tolerates ?? Math.floor((count - 1) / 2),
+        calls,
+        hasData,
+      };
     }
     const mentions = [...before, ...others.flatMap(([, other]) => textsOf(other))];
     const protocol = protocolBy(name, service, mentions);
@@ -52,6 +60,7 @@ export function topologyOf(description: Processes): readonly Service[] {
       role: names(mentions, name) ? 'dependency' : 'worker',
       tolerance: 0,
       calls,
+      hasData,
       ...(protocol === undefined ? {} : { protocol }),
       ...('url' in service ? { external: true } : {}),
     };

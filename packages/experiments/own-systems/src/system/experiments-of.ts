@@ -1,6 +1,7 @@
 import { type Experiment, register, type Workload } from '@qflow/core';
 import { writesAndLinks, writesAndNodes } from '../experiments/acknowledged-writes.ts';
 import { cpuExhaustion } from '../experiments/cpu-exhaustion.ts';
+import { withStorageSuite } from '../storage/suite.ts';
 import type { OwnSystem } from './own-system.ts';
 
 /** The experiments that a system can be asked: those that everybody is, as far as it serves them, and its own. */
@@ -15,7 +16,7 @@ export function experimentsOf(
 ): readonly Experiment[] {
   const runsSteps = target.offers?.includes('resources.processor') !== false;
   const builtIn = everybodys.map((one) => (one.name === cpuExhaustion.name && !runsSteps ? cpuExhaustion : one));
-  return [...builtIn, writesAndNodes, writesAndLinks, ...experiments].map((written) => {
+  return withStorageSuite([...builtIn, writesAndNodes, writesAndLinks, ...experiments], target).map((written) => {
     const experiment = withoutOthers(written, target);
     return {
       ...experiment,
