@@ -25,6 +25,7 @@ export function callFault({ data, rule, wording, action, shows }: CallFaultParts
     name: data.kind,
     wording: { cluster: wording },
     data,
+    safe: true,
     needs: [capability],
     nodes: data.nodes,
     describe: () => `${action} ${describeSelection(data.nodes)}`,

@@ -74,6 +74,7 @@ export function linkFault(parts: LinkFaultParts): Fault {
     name,
     wording: parts.wording,
     data,
+    ...(rule.kind.endsWith('corruption') ? {} : { safe: true }),
     needs: [`links.${rule.kind}`],
     nodes,
     describe: () => `${what} ${describeShape(shape, way, describeSelection(nodes))}`,

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { runConfigurationSchema } from '../experiment/configuration.ts';
+import { patternSchema } from './pattern.ts';
 
 /** Everything a run found out, as one JSON document: `result.json`. Reports are functions of it and recompute nothing. */
 const json: z.ZodType<unknown> = z.unknown();
@@ -158,6 +159,8 @@ export const detailSchema = z.strictObject({
   /** Rare moments that it came through, by the names of the catalogue of marks. Absent when nothing was run. */
   marks: z.array(z.string()).optional(),
   metrics: z.record(z.string(), metricSchema),
+  /** How the callers of a failed dependency behaved. Absent where no proxy recorded their calls. */
+  patterns: z.array(patternSchema).optional(),
   /** What the charts of a report are drawn from. Absent when metrics were not collected. */
   series: z.array(seriesBucketSchema).optional(),
   /** The series by node and by operation, where there are several. */

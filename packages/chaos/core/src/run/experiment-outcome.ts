@@ -10,6 +10,7 @@ import { operationsUnderHarm } from '../metrics/availability.ts';
 import { measureAll } from '../metrics/catalogue.ts';
 import { type Measured, measured } from '../metrics/measured.ts';
 import { type Outage, observedSpan, outages } from '../metrics/outages.ts';
+import { patternsOf } from '../metrics/patterns/catalogue.ts';
 import { seriesOf, seriesParts } from '../metrics/series.ts';
 import type { ExperimentResult, FailurePoint, FaultRecord, ResilientBehavior } from '../result/result.ts';
 import type { ChaosTestConfig } from '../settings/settings.ts';
@@ -73,6 +74,7 @@ export function closing(
   const { logs } = stage;
   const judged = judgement.checks.map((check) => (logs === undefined ? check : withLogs(check, history, logs)));
   const checks = explained(judged, [...experiment.checks, ...frameworkChecks(stage.liveness)]);
+  const patterns = patternsOf(history, run, stage.history.startNs(), experiment.workload.timeoutMs);
 
   const detail: ExperimentOutcome['detail'] = {
     ...identity(request),
@@ -88,6 +90,7 @@ export function closing(
     marks: marks.filter((mark) => mark.isReached(history)).map(({ name }) => name),
     metrics: settings.metricsCollection ? measureAll(run, request.metrics) : {},
     ...(settings.metricsCollection ? { series: seriesOf(run), seriesParts: seriesParts(run) } : {}),
+    ...(patterns.length === 0 ? {} : { patterns }),
     ...(stage.abort === null ? {} : { abort: stage.abort }),
     residue: residue.map((finding) => ({ ...finding })),
   };

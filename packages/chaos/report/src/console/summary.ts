@@ -12,6 +12,7 @@ import {
   type SeenBehavior,
 } from '../details.ts';
 import { distributionsOf } from '../distributions.ts';
+import { patternsForConsole } from '../patterns/tables.ts';
 import { duration, measured } from '../quantities.ts';
 import { readable } from '../story/wording.ts';
 import { paintOf } from './paint.ts';
@@ -32,7 +33,7 @@ const leastReason = 24;
 export function summary(result: ChaosTestResults, options: SummaryOptions): string {
   const { bold } = picocolors.createColors(options.colors);
   const width = options.width ?? Number.POSITIVE_INFINITY;
-  const lines: string[] = [...table(result, options, width)];
+  const lines: string[] = [...table(result, options, width), ...patternsForConsole(result, width, bold)];
 
   const behaviors = behaviorsSeen(result);
   if (behaviors.length > 0) {

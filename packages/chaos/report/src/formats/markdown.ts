@@ -5,6 +5,7 @@ import { behaviorsSeen, detailsOf, headlineOf, headlines, partsLeftOut, worstFir
 import { distributionsOf } from '../distributions.ts';
 import { headline } from '../headline.ts';
 import { withoutControls } from '../markup.ts';
+import { patternsForMarkdown } from '../patterns/tables.ts';
 import { duration, measured } from '../quantities.ts';
 import { harmInAll } from '../story/harm.ts';
 import { storyOf } from '../story/story.ts';
@@ -44,6 +45,7 @@ function page(result: ChaosTestResults): string {
         `| ${signs[detail.verdict]} ${detail.verdict} | ${text(detail.id)} | ${headlines.map(({ metric }) => text(measured(headlineOf(detail, metric)))).join(' | ')} | ${text(readable(detail.reason))} |`,
     ),
     '',
+    ...patternsForMarkdown(result, text),
     ...section(
       'How it held',
       behaviorsSeen(result).map(

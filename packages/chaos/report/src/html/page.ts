@@ -7,6 +7,7 @@ import { headline } from '../headline.ts';
 import { type RunRecord, recordOf } from '../history/record.ts';
 import { trendOf } from '../history/trend.ts';
 import { Markup, markup } from '../markup.ts';
+import { patternsForHtml } from '../patterns/tables.ts';
 import { counted } from '../quantities.ts';
 import { tightestOf } from '../story/bounds.ts';
 import { auditRecord } from './audit.ts';
@@ -48,7 +49,7 @@ ${details.map((detail) =>
   ),
 )}
 </section>
-${resilience(result)}
+${patternsForHtml(result)}${resilience(result)}
 ${auditRecord(result, earlier)}
 </main>
 <footer id="definitions" class="card"><h2>Definitions</h2>

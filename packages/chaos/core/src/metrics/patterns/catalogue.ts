@@ -1,0 +1,80 @@
+import type { History } from '@qflow/checkers';
+import { recordedLinks } from '../../history/link-traffic.ts';
+import type { PatternFinding } from '../../result/pattern.ts';
+import type { Measured } from '../measured.ts';
+import { bulkhead } from './bulkhead.ts';
+import { circuitBreaker } from './circuit-breaker.ts';
+import { fallback } from './fallback.ts';
+import { faultWindows } from './fault-windows.ts';
+import { notObserved } from './finding.ts';
+import { retries } from './retries.ts';
+import { timeout } from './timeout.ts';
+import { hasFailed, startedIn, type Traffic } from './traffic.ts';
+
+/** Each returns null under a fault that cannot show its pattern. */
+const patterns = [
+  ['timeout', timeout],
+  ['retries', retries],
+  ['circuit-breaker', circuitBreaker],
+  ['bulkhead', bulkhead],
+  ['fallback', fallback],
+] as const;
+
+const NEVER = Number.POSITIVE_INFINITY;
+
+/** The resilience patterns of each caller of the dependency that failed in this experiment. */
+export function patternsOf(
+  history: History,
+  run: Measured,
+  startNs: number,
+  clientTimeoutMs: number,
+): PatternFinding[] {
+  const atMs = (timeNs: number | null): number => (timeNs === null ? NEVER : (timeNs - startNs) / 1e6);
+  const baseline = run.phases.get('baseline');
+
+  return recordedLinks(history).flatMap((link) => {
+    const fault = faultWindows(history, link, atMs);
+    const [first, ...later] = fault?.windows ?? [];
+    if (!fault || !first || !baseline || link.protocol === null) return [];
+    const { under } = fault;
+    // Final reads repeat earlier requests, which would look like retries.
+    const endMs = Math.min(run.phases.get('final-reads')?.fromMs ?? run.endMs, atMs(link.fullAtNs));
+    const calls = link.calls
+      .map((call) => ({ ...call, fromMs: atMs(call.startNs), toMs: atMs(call.endNs) }))
+      .filter(({ fromMs }) => fromMs < endMs);
+    const requests = run.operations
+      .filter(({ node }) => node === link.from)
+      .map(({ f, isServed, dueMs, endedMs }) => ({ f, isServed, fromMs: dueMs, toMs: endedMs ?? NEVER }));
+    // A restart is recorded once the dependency is ready, and callers may reach it earlier.
+    const backMs =
+      under === 'down' ? startedIn(first, calls).find(({ outcome }) => outcome === 'ok')?.fromMs : undefined;
+    const windows = [{ ...first, toMs: backMs ?? first.toMs }, ...later] as const;
+    const traffic: Traffic = {
+      protocol: link.protocol,
+      calls,
+      requests,
+      clientTimeoutMs,
+      baseline,
+      under,
+      windows,
+      endMs,
+    };
+    const hasExited = run.nodeEvents.some(
+      (one) => one.node === link.from && one.event === 'process-exited' && one.atMs < endMs,
+    );
+    const obstacle = hasExited ? 'the caller exited' : obstacleIn(traffic);
+
+    return patterns.flatMap(([pattern, measure]) => {
+      const found = measure(traffic);
+      if (found === null) return [];
+      return { caller: link.from, dependency: link.to, pattern, under, ...(obstacle ? notObserved(obstacle) : found) };
+    });
+  });
+}
+
+function obstacleIn({ calls, baseline, windows: [window], endMs, under, protocol }: Traffic): string | null {
+  if (endMs < window.toMs) return 'the log of calls was full';
+  if ((under === 'error' || under === 'throttled') && protocol !== 'http') return 'the calls are not plain HTTP';
+  const before = startedIn(baseline, calls);
+  return before.filter(hasFailed).length > before.length / 4 ? 'calls were cut short without any fault' : null;
+}
