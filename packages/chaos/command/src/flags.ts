@@ -5,6 +5,7 @@ export interface RunFlags {
   readonly quick?: true;
   readonly env?: string;
   readonly target?: string;
+  readonly sidecarImage?: string;
   readonly seed?: string;
   readonly seeds?: string;
   /** Of `explore`. */
@@ -58,6 +59,7 @@ export function addRunFlags(run: Command): void {
     '--target <name or file>',
     'the system to test: qflow (the default), etcd, redis, or a module of your own; --config takes one described in a file',
   );
+  option('--sidecar-image <image>', 'a ready image for the containers that inject faults in Docker and Kubernetes');
   option('--seed <number>', 'decides every random choice; in simulation one seed gives one run (default: drawn)');
   option('--seeds <range>', 'run every seed of a range such as 1..100, side by side, and sum up; in simulation');
   option('--draw', 'let the seed choose links, limits, load, size and further harm too (on with --seeds)');

@@ -10,6 +10,7 @@ export {
   MAX_COMMAND_TIMEOUT_MS,
   type ProgramExit,
 } from './cluster/commands.ts';
+export type { ComposeProject } from './cluster/compose-project.ts';
 export type { Conditions } from './cluster/conditions.ts';
 export type {
   AppliedRule,

@@ -32,6 +32,7 @@ import { type Mask, maskOf } from '../secrets/mask.ts';
 import { greatestSeed, type SeedRange } from '../seeds/range.ts';
 import { type ChosenTarget, chosenTarget } from './chosen-target.ts';
 import { explorationOf } from './exploration.ts';
+import { withSidecarImage } from './sidecar-image.ts';
 
 /** What is to be run, all of it resolved and known to exist. */
 export interface RunRequest {
@@ -111,7 +112,7 @@ export async function resolveRequest(
 
   const catalogues = await withPlugins(known, flags.config, io);
   const { registry } = catalogues;
-  const chosenOne = await chosenTarget(flags, file, io, catalogues);
+  const chosenOne = withSidecarImage(await chosenTarget(flags, file, io, catalogues), flags.sidecarImage);
   const { target, name: targetName } = chosenOne;
   const namedEnvironment = flags.env ?? file.environment ?? target.environment;
   const environment = namedEnvironment ?? 'processes';

@@ -2,6 +2,7 @@ import type { Json } from '@qflow/checkers';
 import type { ClientSigner, Ports, Verifier } from '@qflow/ports';
 import type { Client, PlannedOperation } from './client.ts';
 import type { Cluster, ClusterNode, Observation, RunClock } from './cluster.ts';
+import type { ComposeProject } from './compose-project.ts';
 import type { Extension } from './extension.ts';
 import type { Capability } from './harms/table.ts';
 import type { Terms } from './promises.ts';
@@ -26,6 +27,10 @@ export interface Target extends Terms {
   readonly services?: readonly Service[] | undefined;
   /** The only environment that can run it, which `--env` then defaults to. */
   readonly environment?: string;
+  /** Its containers, for the `docker` environment. */
+  readonly compose?: ComposeProject;
+  /** The image of the containers that inject faults beside its own. */
+  readonly sidecarImage?: string;
   /** Its nodes run already, and the cluster is attached to: restored in the end, never ended. Absent: it is deployed. */
   readonly attached?: { readonly nodes: number; readonly processes?: readonly AttachedCommand[] };
   /** What may be done to its nodes, where that is less than the environment can do. */

@@ -11,7 +11,7 @@ import {
 } from '@qflow/core';
 import { hostClock } from '../host/clock.ts';
 import { probeLink } from './probe-link.ts';
-import { counterName, linkCapabilities, rulesetOf, TRAFFIC } from './ruleset.ts';
+import { counterName, linkCapabilities, packetLinksOf, rulesetOf, TRAFFIC } from './ruleset.ts';
 import { type Sidecar, type SidecarHost, sidecarPool } from './sidecars.ts';
 import { addressOn } from './topology.ts';
 
@@ -44,7 +44,7 @@ export function containerLinks(network: ContainerNetwork): ContainerLinks {
   const holder = { pid: 1, startTime: randomUUID(), bootId: 'sidecars' };
   let ids = 0;
 
-  const ruledLinks = () => [...rules.values()].flatMap(({ links }) => links);
+  const ruledLinks = () => [...rules.values()].flatMap(packetLinksOf);
   const pool = sidecarPool(network, (node, reason) => {
     if (ruledLinks().some(({ to }) => to === node)) network.onLost(node, `the sidecar of ${node} ended: ${reason}`);
   });
@@ -143,7 +143,8 @@ export function containerLinks(network: ContainerNetwork): ContainerLinks {
     },
 
     rules: async () => [...rules.values()],
-    counters: async (id) => (await countersOn(rules.get(id)?.links ?? [], id)).map(({ counter }) => counter),
+    counters: async (id) =>
+      (await countersOn(rules.has(id) ? packetLinksOf(rules.get(id)!) : [], id)).map(({ counter }) => counter),
     probe: (request) => Promise.all(request.links.map((link) => probe(link, request))),
 
     /** Of an earlier incarnation, the bytes count as they were last read. */

@@ -1,5 +1,5 @@
 import { isIP } from 'node:net';
-import type { AppliedRule, Capability, LinkRule } from '@qflow/core';
+import type { AppliedRule, Capability, DirectedLink, LinkRule } from '@qflow/core';
 import { drawLatency, drawsOf } from '@qflow/links';
 import { FILTER_TABLE, familyOf, PROBE_PORT, VXLAN_PORT } from './agent/kernel.ts';
 import type { Ruleset } from './agent/main.ts';
@@ -8,6 +8,7 @@ import type { Topology } from './topology.ts';
 /** The relay injects these. The others need only nftables. */
 export const relayCapabilities: readonly Capability[] = [
   'links.stall',
+  'links.response-loss',
   'links.delay',
   'links.bandwidth',
   'links.packet-duplication',
@@ -23,6 +24,10 @@ export const linkCapabilities: readonly Capability[] = [
 
 export const TRAFFIC = 'traffic';
 export const counterName = (rule: string, sender: string): string => `c_${rule}_${sender}`.replace(/\W/g, '_');
+
+/** The directions whose packets a rule acts on. Responses travel against the link of their call. */
+export const packetLinksOf = ({ rule, links }: AppliedRule): readonly DirectedLink[] =>
+  rule.kind === 'response-loss' ? links.map(({ from, to }) => ({ from: to, to: from })) : links;
 
 /**
  * The rules of one node. They act on incoming packets: the sender's TCP learns nothing of a loss, and a load balancer on the way
@@ -45,7 +50,9 @@ export function rulesetOf(
       .filter((address) => isIP(address) !== 0);
 
   const incoming = rules.flatMap(({ id, rule, links, seed }) => {
-    const senders = links.filter(({ to }) => to === node).map(({ from }) => from);
+    const senders = packetLinksOf({ id, rule, links, seed })
+      .filter(({ to }) => to === node)
+      .map(({ from }) => from);
     return senders.map((from) => ({
       name: counterName(id, from),
       addresses: addressesOf(from, senders),

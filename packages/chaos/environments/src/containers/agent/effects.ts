@@ -1,5 +1,6 @@
 import type { LinkRule } from '@qflow/core';
-import { FIN, type Packet, RST } from './packet.ts';
+import { PROBE_PORT } from './kernel.ts';
+import { FIN, type Packet, RST, turnIntoReset } from './packet.ts';
 
 /** A rule on the packets of one sender. */
 export interface RelayRule {
@@ -48,7 +49,39 @@ export function effectOf({ rule, draws }: RelayRule, sinceMs: number): Effect {
         frame[frame.length - 1]! ^= 1;
         return [nowMs];
       };
+    case 'response-loss':
+      return responseLoss(draw);
     default:
       throw new Error(`the relay knows no rule "${rule.kind}"`);
   }
+}
+
+/** Most responses have to arrive, or a caller would never get to the last step of a transaction, nor finish a retry. */
+const lossShares = { write: 1 / 3, unknown: 1 / 6, read: 1 / 12, setup: 0 };
+
+/** The first response to a possible write is always lost, so that even rare writes meet the fault. */
+function responseLoss(draw: () => number): Effect {
+  let hasHitWrite = false;
+  return ({ frame, tcp }, nowMs) => {
+    if (tcp === undefined || tcp.payload.length === 0) return null;
+    if (frame.readUInt16BE(tcp.at) === PROBE_PORT) {
+      turnIntoReset(frame, tcp.at);
+      // Only real calls count as effects.
+      return null;
+    }
+    const purpose = purposeOf(tcp.payload.toString('latin1'));
+    const isFirst = !hasHitWrite && (purpose === 'write' || purpose === 'unknown');
+    hasHitWrite ||= isFirst;
+    if (!isFirst && draw() >= lossShares[purpose]) return null;
+    turnIntoReset(frame, tcp.at);
+    return [nowMs];
+  };
+}
+
+/** The relay sees no requests. PostgreSQL's responses tell of the login and of commits; an HTTP response may be to a write. */
+function purposeOf(response: string): keyof typeof lossShares {
+  if (response.startsWith('HTTP/1.')) return 'write';
+  if (response === 'N' || response.startsWith('R\0\0\0')) return 'setup';
+  if (response.slice(-6, -1) !== 'Z\0\0\0\x05') return 'unknown';
+  return /(INSERT|UPDATE|DELETE|MERGE|COPY|CALL|COMMIT)[ \d]*.Z.{4}I$/s.test(response) ? 'write' : 'read';
 }

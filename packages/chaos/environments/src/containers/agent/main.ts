@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import type { RelayRule } from './effects.ts';
 import {
@@ -7,6 +7,7 @@ import {
   EXPIRY_MS,
   FILTER_TABLE,
   nft,
+  PROBE_PORT,
   RELAY_TABLE,
   removeAll,
   renewal,
@@ -29,6 +30,7 @@ export interface Ruleset {
 
 const inTurn = serialQueue();
 const streams = new Map<string, Socket>();
+let opening: Promise<Relay> | undefined;
 let relay: Relay | undefined;
 let renewedMs: number | undefined;
 let isOwner = false;
@@ -56,7 +58,10 @@ const methods = {
 
   configure: ({ commands, relayed, reset, hasFaults }: Ruleset) =>
     inTurn(async () => {
-      if (relayed.length > 0) relay ??= await openRelay();
+      if (relayed.length > 0) {
+        opening ??= openRelay();
+        relay = await opening;
+      }
       relay?.set(relayed);
       const detour = relay === undefined ? [] : detourOf(relayed.flatMap(({ addresses }) => addresses));
       await commit([...commands, ...detour], hasFaults);
@@ -70,6 +75,15 @@ const methods = {
       ([, name, packets, bytes]) => [name, { bytes: Number(bytes), heldBytes: 0, effects: Number(packets) }],
     );
     return Object.fromEntries([...filtered, ...(relay?.counters() ?? [])]);
+  },
+
+  /** The node's TCP ports that others can reach. */
+  listeningPorts(): readonly number[] {
+    const tables = ['/proc/net/tcp', '/proc/net/tcp6'].filter(existsSync).map((path) => readFileSync(path, 'utf8'));
+    return [...tables.join('').matchAll(/ (\w+):(\w{4}) 0+:0000 0A /g)]
+      .filter(([, address = '']) => !/7F$|^0{24}01000000$/.test(address))
+      .map(([, , port = '']) => Number.parseInt(port, 16))
+      .filter((port) => port !== PROBE_PORT);
   },
 
   /** The event `id` carries the stream's data, and null at its end. */

@@ -2,12 +2,12 @@ import { SocketAddress } from 'node:net';
 
 /** Offsets in a VXLAN datagram. */
 export const [ETHERNET_AT, IP_AT] = [8, 22];
-export const [FIN, SYN, RST, ACK] = [1, 2, 4, 16];
+export const [FIN, RST, ACK] = [1, 4, 16];
 
 export interface Packet {
   readonly frame: Buffer;
   readonly source: string;
-  readonly tcp?: { readonly at: number; readonly connection: string; readonly flags: number; readonly payload: Buffer };
+  readonly tcp?: { readonly at: number; readonly flags: number; readonly payload: Buffer };
 }
 
 /** Null for anything but IP. */
@@ -21,8 +21,8 @@ export function packetIn(frame: Buffer): Packet | null {
       : [ipv6Text(ip.subarray(8, 24)), ip[6], 40, 40 + ip.readUInt16BE(4)];
   const segment = ip.subarray(headerBytes, end);
   if (protocol !== 6 || segment.length < 20) return { frame, source };
-  const [connection, payload] = [`${source} ${segment.readUInt32BE(0)}`, segment.subarray((segment[12]! >> 4) * 4)];
-  return { frame, source, tcp: { at: IP_AT + headerBytes, connection, flags: segment[13]!, payload } };
+  const payload = segment.subarray((segment[12]! >> 4) * 4);
+  return { frame, source, tcp: { at: IP_AT + headerBytes, flags: segment[13]!, payload } };
 }
 
 const ipv6Text = (bytes: Buffer): string =>

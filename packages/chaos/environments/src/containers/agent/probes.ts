@@ -1,6 +1,6 @@
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
-import { connect, createServer } from 'node:net';
+import { connect, createServer, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { PROBE_PORT } from './kernel.ts';
 
@@ -29,10 +29,14 @@ const socket = createSocket('udp4', (datagram) => {
 
 export const monotonicMs = (): number => Number(process.hrtime.bigint()) / 1e6;
 
-/** Fails where another sidecar is at work in this network. Neither port ever sends data back. */
+/** Fails where another sidecar is at work in this network. Both ports ignore all but an announced probe. */
 export async function listenForProbes(): Promise<void> {
   await once(socket.bind(PROBE_PORT), 'listening');
-  await once(createServer((connection) => connection.destroy()).listen(PROBE_PORT, '0.0.0.0'), 'listening');
+  const server = createServer((connection) => {
+    connection.on('error', () => undefined).setTimeout(5_000, () => connection.destroy());
+    connection.once('data', (id) => connection.end(expected.get(`${id}`)?.push({ number: 0, tookMs: 0 }) ? id : ''));
+  });
+  await once(server.listen(PROBE_PORT, '0.0.0.0'), 'listening');
 }
 
 export const probeMethods = {
@@ -57,6 +61,16 @@ export const probeMethods = {
     expected.delete(id);
     return arrivals;
   },
+
+  /** Whether a request over TCP gets its response. */
+  call: ({ id, address, withinMs }: Probe) =>
+    new Promise<boolean>((resolve) => {
+      const connection: Socket = connect({ host: address, port: PROBE_PORT }).setTimeout(withinMs, () =>
+        connection.destroy(),
+      );
+      connection.on('error', () => undefined).write(id);
+      connection.on('data', () => resolve(true)).on('close', () => resolve(false));
+    }),
 
   isReset: ({ address, withinMs }: Probe) =>
     tryPort({ host: address, port: PROBE_PORT, withinMs }).then((found) => found === 'refused'),

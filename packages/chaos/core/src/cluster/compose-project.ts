@@ -1,0 +1,27 @@
+/** A Compose project, as the `docker` environment deploys it or attaches to it. */
+export interface ComposeProject {
+  readonly name: string;
+  /** In the order of the target's nodes. */
+  readonly containers: readonly {
+    /** As the Compose file spells it. */
+    readonly service: string;
+    /** The name of a container that runs already. */
+    readonly name?: string;
+    /** Inside the container. */
+    readonly port?: number | undefined;
+  }[];
+  readonly scheme: 'http' | 'https';
+  /** Absent where the run attaches. */
+  readonly deployment?: {
+    readonly directory: string;
+    /** Services that run to their end before the load starts. */
+    readonly jobs: readonly string[];
+    readonly hasBuilds: boolean;
+    /** Paths that containers may write to. They get a copy. */
+    readonly copied: readonly string[];
+    /** Where the run's project differs from the file, for the plan. */
+    readonly notes: readonly string[];
+    /** The Compose model as JSON, with these labels on all that it creates, and with the copies below this path of the engine. */
+    model(labels: Readonly<Record<string, string>>, copies: string): string;
+  };
+}
