@@ -107,7 +107,7 @@ function inPlaceOf(words: readonly string[]): string[] {
   if (words.includes('--seeds')) {
     return ['run', 'nodes/multiple-failures', '--env', 'simulation', '--seeds', '1..1'];
   }
-  return words[0] === 'run' && !words.includes('--dry-run') && !words.includes('--help')
+  return (words[0] === 'run' || words[0] === 'serve') && !words.includes('--dry-run') && !words.includes('--help')
     ? [...filled, '--dry-run']
     : filled;
 }

@@ -18,6 +18,7 @@ import { version } from './run/version.ts';
 import { credentialsOfVariables } from './secrets/credentials.ts';
 import { maskOf } from './secrets/mask.ts';
 import { maskedIo } from './secrets/masked-io.ts';
+import type { ServeFlags } from './serve/flags.ts';
 import { WrongValue } from './wrong-value.ts';
 
 const help = `
@@ -34,6 +35,7 @@ Examples:
   $ qflow-chaos replay results/.../run.json          repeat a simulated run exactly
   $ qflow-chaos run nodes --dry-run                  print the plan; start nothing
   $ qflow-chaos history                              list earlier runs; see also compare and trend
+  $ qflow-chaos serve --config chaos.yaml            run schedules, with an API and a dashboard
   $ qflow-chaos halt "customers complain"            stop and heal every run on this machine
   $ qflow-chaos recover                              undo what a killed run left
   $ qflow-chaos doctor --env namespaces              check what this machine can do
@@ -85,6 +87,10 @@ export async function main(
       const { proxy } = await import('./commands/proxy.ts');
       exitCode = await proxy(flags, io);
     },
+    serve: async (flags) => {
+      const { serve } = await import('./commands/serve.ts');
+      exitCode = await serve(flags, io);
+    },
     doctor: async (flags) => {
       const { doctor } = await import('./commands/doctor.ts');
       exitCode = await doctor(flags, io);
@@ -128,6 +134,7 @@ interface Actions {
   replay(file: string, flags: ReplayFlags): Promise<void>;
   shrink(file: string, flags: ShrinkFlags): Promise<void>;
   proxy(flags: ProxyFlags): Promise<void>;
+  serve(flags: ServeFlags): Promise<void>;
   doctor(flags: DoctorFlags): Promise<void>;
   init(file: string): Promise<void>;
   history(directory: string, flags: HistoryFlags): Promise<void>;
@@ -213,6 +220,18 @@ function programOf(io: Io, actions: Actions): Command {
     .command('resume')
     .description('allow runs again after a halt')
     .action(() => actions.resume());
+
+  program
+    .command('serve')
+    .description('run schedules, with an API and a dashboard; QFLOW_CHAOS_TOKEN sets the token')
+    .option('--config <file>', 'the target, its experiments and the schedules', 'chaos.yaml')
+    .option('--port <number>', '0 takes any free one', '8475')
+    .option('--host <address>', 'listen on this address', '127.0.0.1')
+    .option('--allow-host <names...>', 'accept these names in the Host header too')
+    .option('--out <directory>', 'holds the runs and the audit log (default: "out" of the file, or results)')
+    .option('--keep <number>', "delete the server's runs but the newest ones (default: keep all)")
+    .option('--dry-run', 'print the next ten times of each schedule; start nothing')
+    .action((flags: ServeFlags) => actions.serve(flags));
 
   program
     .command('proxy')

@@ -109,7 +109,7 @@ export function shownPath(path: string, workingDirectory: string): string {
 }
 
 /** Level by level: Node's own recursive making never ends where the system refuses with "no such file" (below /proc). */
-function makeDirectory(path: string): void {
+export function makeDirectory(path: string): void {
   if (statSync(path, { throwIfNoEntry: false }) !== undefined) return;
   makeDirectory(dirname(path));
   mkdirSync(path);

@@ -1,0 +1,32 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { recordsFolder } from '../../history/read.ts';
+import { finalFiles, unfinishedFile } from '../../run/earlier-run.ts';
+import { makeDirectory } from '../../run/run-directory.ts';
+import { WrongValue } from '../../wrong-value.ts';
+import { acquireLease, type Lease } from './lease.ts';
+
+/** Makes the folder, and locks it for this server. @throws WrongValue */
+export async function lockResults(results: string, onLost: () => void): Promise<Lease> {
+  try {
+    if ([recordsFolder, unfinishedFile, ...finalFiles].some((name) => existsSync(join(results, name)))) {
+      throw new Error('it is the directory of a single run');
+    }
+    makeDirectory(results);
+    return await acquireLease(results, 'serve', {
+      onLost,
+      onHeld(holder) {
+        throw new Error(`another server (${holder}) uses it`);
+      },
+    });
+  } catch (thrown) {
+    throw new WrongValue(`${results} cannot hold the results: ${(thrown as Error).message}; name another with --out`);
+  }
+}
+
+/** The run of a killed server lives until it has removed its faults and written its result. */
+export async function untilLastRunHasEnded(results: string, say: (line: string) => void): Promise<void> {
+  let heartbeats = 0;
+  const onHeld = (holder: string) => heartbeats++ === 0 && say(`Waiting for the last run to end (${holder})`);
+  using _lease = await acquireLease(results, 'run', { onHeld });
+}
