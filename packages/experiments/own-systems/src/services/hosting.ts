@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { clusterNodesOf, startTimeoutMs } from '@qflow/core';
+import { clusterNodesOf, reachedBy, type Service, startTimeoutMs, type Target } from '@qflow/core';
 import { lineOf } from '../command/command.ts';
 import { offersOf, unusedIn } from '../command/deployed.ts';
 import { calledAt } from '../http/leader.ts';
@@ -48,6 +48,7 @@ export function servicesHosting(description: WrittenSystem, directory: string): 
       size: byIndex.length,
       tolerance: () => servers.tolerance,
       offers: offersOf({ mayLoseDisk: false }),
+      refuses: refusalsOf(topology),
       startsWithinMs: Math.max(...timeouts),
       ...(hasPeers || services === undefined ? { dialsDirectly: true } : {}),
       // A network namespace has no route to a server outside it.
@@ -66,6 +67,16 @@ export function servicesHosting(description: WrittenSystem, directory: string): 
     },
   };
 }
+
+const refusalsOf =
+  (services: readonly Service[]): NonNullable<Target['refuses']> =>
+  ({ needs, nodes }) => {
+    // The victims of an earlier entry are known only when it is due.
+    const isRelative = typeof nodes === 'object' && ('sameAs' in nodes || 'nextTo' in nodes);
+    const external = reachedBy(nodes, services).find((service) => service.external);
+    if (isRelative || external === undefined || needs.every((need) => need.startsWith('links.'))) return null;
+    return `${external.name} is named by "url", so only its links can fail`;
+  };
 
 function programsOf(description: WrittenSystem, base: string): readonly NeededProgram[] {
   const { before, env } = description;

@@ -53,6 +53,11 @@ const shortForm = either(
   presetName.transform((preset): PresetService => ({ preset, settings: {} })),
   commandSchema
     .refine(([program]) => !program?.includes('://'), 'is a URL; write { url: … } for a service that runs already')
+    .refine(
+      (words) =>
+        !/^(postgres(ql)?|pg|redis|valkey|mysql|mariadb|mongo(db)?|rabbitmq|kafka)([:@]\S+)?$/i.test(words.join(' ')),
+      'the presets are postgres and redis, in the installed version; give any other server a command or a "url"',
+    )
     .transform((start): CommandService => ({ start, env: {} })),
 );
 

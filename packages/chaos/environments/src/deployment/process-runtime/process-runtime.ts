@@ -26,6 +26,8 @@ export const processRuntime: OpenRuntime = ({ mark, size }) => {
       started += 1;
       const tag = tagFor(markVariable, mark, started);
       const spawned = await spawnNode(request, mark, tag);
+      // A prompt fails at once, in place of waiting for the timeout.
+      if (request.isJob === true) spawned.child.stdin?.end();
       giveWay(spawned.identity, niceOf(size));
       const instance = processInstance({ ...spawned.identity, reach: 'group', tag });
       living.add(instance);

@@ -8,7 +8,7 @@ const restWithinMs = 1_000;
 
 /** Stops a tree as a container is stopped. The signal is sent before the first `await`. */
 export async function stopTree(tree: ProcessIdentity, { signal: name, port, graceMs }: StopRequest): Promise<void> {
-  const main = mainProcessesOf(tree, port);
+  const main = mainProcessesOf(tree, name, port);
   for (const process of main) signal(process, name);
   try {
     await Promise.all(main.map((process) => untilState(process, ['gone'], graceMs)));

@@ -1,0 +1,25 @@
+import { appendFileSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { hostClock } from '../host/clock.ts';
+import { timedLog } from './timed-log.ts';
+
+test('a line is dated by the poll that first saw its beginning', async () => {
+  const directory = mkdtempSync(join(tmpdir(), 'timed-log-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const path = join(directory, 'log');
+  const log = timedLog(path);
+  expect(await log.lines()).toEqual([]);
+
+  appendFileSync(path, 'größer\nsec');
+  log.poll();
+  const betweenNs = hostClock.nowNs();
+  appendFileSync(path, 'ond\nthird');
+
+  expect((await log.lines()).map(({ text, timeNs }) => [text, timeNs > betweenNs])).toEqual([
+    ['größer', false],
+    ['second', false],
+    ['third', true],
+  ]);
+});
