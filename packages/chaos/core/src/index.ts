@@ -69,7 +69,7 @@ export type { ResidueFinding } from './cluster/residue.ts';
 export { leaderOf, NoVictim, select } from './cluster/select.ts';
 export type { NodeSelection } from './cluster/selection.ts';
 export { describeSelection } from './cluster/selection.ts';
-export { clusterNodesOf, type Service, serversOf } from './cluster/services.ts';
+export { clusterNodesOf, reachedBy, type Service, serversOf } from './cluster/services.ts';
 export { NodeDidNotStart, startTimeoutMs } from './cluster/starting.ts';
 export type {
   AttachedCommand,
