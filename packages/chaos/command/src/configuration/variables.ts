@@ -59,9 +59,9 @@ export function withVariables(
   }
 
   /** Programs inherit almost no variables: a script gets those that it names, and expands them itself. */
-  function forScripts({ start, before, services, upgrade, inject, verify, undo }: Fields): Fields {
+  function forScripts({ start, before, services, upgrade, inject, verify, undo, invariant, promises }: Fields): Fields {
     const others = Object.values(isFields(services) ? services : {}).map((one) => (isFields(one) ? one.start : one));
-    const scripts = [start, before, ...others, upgrade, inject, verify, undo]
+    const scripts = [start, before, ...others, upgrade, inject, verify, undo, invariant, Object(promises).invariant]
       .map(argumentsOf)
       .flatMap((words) => words.filter((_, at) => isScript(words, at)));
     const names = scripts.flatMap(namesIn).filter((name) => Object.hasOwn(variables, name));

@@ -48,7 +48,7 @@ export function resolved(options: ChaosOptions): Resolved {
     target: chosen.target,
     environment: registry.environment(nameOf(environment ?? chosen.target.environment ?? 'processes')),
     settings: settingsOf(options),
-    catalogue: chosen.experiments,
+    catalogue: (named.length === 0 && catalogue === undefined && chosen.defaults) || chosen.experiments,
     names: named.length > 0 ? named : (catalogue ?? []).map(nameOf),
     seed: options.seed ?? randomInt(greatestSeed + 1),
     runId: options.runId ?? newRunId(),

@@ -1,6 +1,7 @@
 import { dirname, resolve } from 'node:path';
 import { type Experiment, Misuse, type Registry, type Target } from '@qflow/core';
 import {
+  defaultsOf,
   experimentsOf,
   exportedSystem,
   hostedSystem,
@@ -26,6 +27,8 @@ export interface ChosenTarget {
   /** As `--target` takes it. */
   readonly name: string;
   readonly experiments: readonly Experiment[];
+  /** The experiments of a run that names none. Absent: all. */
+  readonly defaults?: readonly Experiment[];
   /** What a first run takes. */
   readonly quickSet: readonly Experiment[];
   /** Without these, a run would be about another system. */
@@ -126,11 +129,15 @@ function own(
   const { target } = system;
   const experiments = experimentsOf(system, registry.experiments.all);
   refuseRepeated(experiments, registry, target);
-  const quick = [...quickSet.map((one) => one.name), 'nodes/acknowledged-writes'];
+  const { all: defaults, quick = [...quickSet.map((one) => one.name), 'nodes/acknowledged-writes'] } = defaultsOf(
+    target,
+    experiments,
+  );
   return {
     target,
     name: typeof name === 'string' ? name : target.name,
     experiments,
+    defaults,
     quickSet: experiments.filter((one) => quick.includes(one.name)),
     replayFlags,
     own: system,

@@ -15,7 +15,7 @@ import {
   suiteOf,
   type Target,
 } from '@qflow/core';
-import { descriptionOf } from '@qflow/own-systems';
+import { applicationOf, descriptionOf } from '@qflow/own-systems';
 import { formats, type ReportFormat } from '@qflow/report';
 import type { Catalogues, TargetModule } from '../catalogues.ts';
 import { fromFile, readConfiguration } from '../configuration/read.ts';
@@ -28,7 +28,7 @@ import { withPlugins } from '../plugins/configured.ts';
 import { configuredFor } from '../runs/one-run.ts';
 import { shellWord } from '../runs/shell-word.ts';
 import { credentialsIn, credentialsOfVariables } from '../secrets/credentials.ts';
-import { type Mask, maskOf } from '../secrets/mask.ts';
+import { growingMask, type Mask } from '../secrets/mask.ts';
 import { greatestSeed, type SeedRange } from '../seeds/range.ts';
 import { type ChosenTarget, chosenTarget } from './chosen-target.ts';
 import { explorationOf } from './exploration.ts';
@@ -137,7 +137,10 @@ export async function resolveRequest(
     flags.quick === true
       ? chosenOne.quickSet
       : told('experiments', names.length > 0, () =>
-          chosen([...(isSimulated ? worlds : []), ...chosenOne.experiments], named),
+          chosen(
+            [...(isSimulated ? worlds : []), ...((named.length === 0 && chosenOne.defaults) || chosenOne.experiments)],
+            named,
+          ),
         );
   const exploration = explorationOf(flags, environment, experiments, io.workingDirectory);
   const { seeds, draws, configuration } = exploration;
@@ -172,7 +175,10 @@ export async function resolveRequest(
     rules: safetyRulesSchema.parse(file.safety ?? {}),
     alerts: alertsOf(file.alerts ?? [], flags.config ?? '--config'),
     probes: probesOf(file.probes ?? {}, flags.config ?? '--config'),
-    mask: maskOf([...credentialsIn([file, descriptionOf(target)]), ...credentialsOfVariables(io.environment)]),
+    mask: growingMask(applicationOf(target)?.secrets ?? new Set(), [
+      ...credentialsIn([file, descriptionOf(target)]),
+      ...credentialsOfVariables(io.environment),
+    ]),
     warnings,
     seed,
     replayFlags: [

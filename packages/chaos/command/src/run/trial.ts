@@ -13,6 +13,7 @@ import {
   serversOf,
   type Workload,
 } from '@qflow/core';
+import { hostCommands } from '@qflow/environments';
 import { NOT_UNDERSTOOD } from '@qflow/own-systems';
 import { maskLogs } from '../secrets/masked-outputs.ts';
 import type { RunRequest } from './request.ts';
@@ -58,16 +59,26 @@ export async function trial(
       await maskLogs(directory, mask);
       throw new NotAsDescribed(thrown instanceof Error ? thrown.message : String(thrown));
     });
+  const commands = hostCommands({ runId, directory });
   try {
-    await Promise.all(serversOf(cluster).map((node) => serves(cluster, node, workload, withinMs, signal)));
+    // The preflight of an application waits for its service, and shows the request that fails.
+    const waiting = workload.settle === undefined ? serversOf(cluster) : [];
+    await Promise.all(waiting.map((node) => serves(cluster, node, workload, withinMs, signal)));
     const readyAfterMs = performance.now() - startMs;
-    const problem = await target.preflight?.({ cluster, workload, promises, scope: 'run', withinMs, signal });
+    const problem = await target.preflight?.({
+      cluster: { ...cluster, commands },
+      workload,
+      promises,
+      scope: 'run',
+      withinMs,
+      signal,
+    });
     if (typeof problem === 'string') throw new NotAsDescribed(problem);
     // Replicas that may lag are compared by the experiments, within the promised time.
     const remark = promises?.consistency === 'eventual' ? null : await disagreement(cluster, workload, signal);
     return { nodes: size, readyAfterMs, remark };
   } finally {
-    await cluster.stop();
+    await Promise.all([cluster.stop(), commands.close()]);
     // Logs of a system that failed are looked at; these are not.
     if (signal.aborted) await maskLogs(directory, mask);
     else rmSync(directory, { recursive: true, force: true });

@@ -85,7 +85,7 @@ const named = (name: string, value: string, withContext: string): readonly strin
 
 /** A placeholder, a switch, another flag or the file of a key: no credential itself, whatever its name. */
 const isSetting = (value: string): boolean =>
-  /\{[\w:-]+\}|^(true|false|yes|no|on|off|none|\$[A-Z_]+|--[a-z-]+|)$|\.(pem|key|crt|json)$/.test(value);
+  /\{[\w.:-]+\}|^(true|false|yes|no|on|off|none|\$[A-Z_]+|--[a-z-]+|)$|\.(pem|key|crt|json)$/.test(value);
 
 const looksGenerated = (value: string): boolean => !isWord(value) && /\d|[A-Z]/.test(value) && !isSetting(value);
 

@@ -56,6 +56,20 @@ export function maskOf(credentials: readonly string[]): Mask {
   return { text, ownText, data: <Value>(value: Value) => data(value, false) as Value };
 }
 
+/** Also masks credentials that are learned during the run, such as the token of a login. */
+export function growingMask(learned: ReadonlySet<string>, credentials: readonly string[]): Mask {
+  let built = { size: 0, mask: maskOf(credentials) };
+  const current = (): Mask => {
+    if (built.size !== learned.size) built = { size: learned.size, mask: maskOf([...credentials, ...learned]) };
+    return built.mask;
+  };
+  return {
+    text: (text) => current().text(text),
+    ownText: (text) => current().ownText(text),
+    data: (value) => current().data(value),
+  };
+}
+
 /** A server echoes a credential as it came, or as its URL or JSON library writes it. Logs are read byte by byte, line by line. */
 function spellings(credential: string): readonly string[] {
   return [credential, decoded(credential), ...credential.split(/\r?\n/)].flatMap((plain) => {

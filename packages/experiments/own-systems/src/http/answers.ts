@@ -2,10 +2,8 @@ import type { Json } from '@qflow/checkers';
 import { MISMATCH, type Outcome } from '@qflow/core';
 import { NOT_UNDERSTOOD } from '../understood.ts';
 import { currentValuesIn, parseBody, reportsAbsence, reportsError, reportsMismatch } from './envelope.ts';
-import type { Exchange } from './exchange.ts';
+import type { Answer, Exchange } from './exchange.ts';
 import type { PlainRequest } from './request-template.ts';
-
-type Answer = Extract<Exchange, { readonly came: 'answer' }>;
 
 const EXCERPT_LENGTH = 160;
 

@@ -3,66 +3,37 @@ import type { Naming } from '../naming.ts';
 import type { Transcribed } from '../read-back.ts';
 import { outcomeOfCas, outcomeOfRead, outcomeOfWrite, transcriptOf } from './answers.ts';
 import type { Elements } from './elements.ts';
-import { ConnectionPool, type Exchange, exchange } from './exchange.ts';
-import { type Asked, askInTurn, type Route, serversInTurn } from './in-turn.ts';
-import type { Called } from './leader.ts';
-import { redirectOf } from './redirect.ts';
-import { type PlainRequest, type RequestTemplate, requestFor } from './request-template.ts';
-import type { Tls } from './tls.ts';
+import { type Route, serversInTurn } from './in-turn.ts';
+import type { RequestTemplate } from './request-template.ts';
+import { type SenderOptions, sender } from './sender.ts';
 
 /** How a system is asked, by the names of operations. */
 export interface HttpTemplates {
   readonly read: RequestTemplate;
-  readonly write: RequestTemplate;
+  readonly write?: RequestTemplate | undefined;
   readonly cas?: RequestTemplate | undefined;
 }
 
-export interface HttpClientOptions {
+export interface HttpClientOptions extends SenderOptions {
   readonly templates: HttpTemplates;
-  readonly headers: Readonly<Record<string, string>>;
   readonly naming: Pick<Naming, 'valuesIn'>;
   readonly elements: Elements;
   /** What stands in an answer where there is nothing. */
   readonly nothing?: string | undefined;
   /** Part of the response to a cas where another value is there. */
   readonly mismatch?: string | undefined;
-  readonly tls?: Tls | undefined;
-  /** How nodes are called where one sends a client to another. */
-  called(): readonly Called[];
 }
-
-/** One that is sent on and on is told nothing. */
-const MOST_REDIRECTS = 3;
 
 /** Speaks HTTP by templates. */
 export function httpClient(
-  { templates, headers, naming, elements, called, nothing, mismatch, tls }: HttpClientOptions,
+  { templates, naming, elements, nothing, mismatch, ...options }: HttpClientOptions,
   request: Route,
 ): Client {
-  const pool = new ConnectionPool();
-  const options = { headers, tls, pool };
+  const { send, close } = sender(options, request);
   const closing = new AbortController();
 
-  async function ask(plain: PlainRequest, withinMs: number): Promise<Asked> {
-    const endMs = performance.now() + withinMs;
-    let asked = await askInTurn(request, plain, withinMs, options);
-    for (let time = 0; time < MOST_REDIRECTS; time++) {
-      const redirect = redirectOf(asked, plain, called());
-      if (redirect === null) break;
-      const { to: node } = redirect;
-      const base = request.endpoints()[serversInTurn(request).find(({ name }) => name === node)?.index ?? -1];
-      const answer: Exchange =
-        base === null || base === undefined
-          ? { came: 'refusal', why: `${node} is down, and was named as the one to ask` }
-          : await exchange(new URL('/', base).href, redirect.request, Math.max(1, endMs - performance.now()), options);
-      asked = { answer, node };
-    }
-    return asked;
-  }
-
   async function read(key: string, withinMs: number): Promise<Transcribed> {
-    const plain = requestFor(templates.read, { key });
-    const { answer, node } = await ask(plain, withinMs);
+    const { request: plain, answer, node } = await send(templates.read, { key }, withinMs);
     return { ...outcomeOfRead(answer, plain, naming.valuesIn, nothing), node, transcript: transcriptOf(answer, plain) };
   }
 
@@ -81,8 +52,8 @@ export function httpClient(
     const template = isGuarded ? templates.cas : templates.write;
     if (template === undefined) return { type: 'fail', error: `the target does not say how to ${f}` };
     const [expected, written] = (Array.isArray(value) ? value : [null, value]) as readonly (string | null)[];
-    const plain = requestFor(template, { key, value: written ?? null, expected: expected ?? null });
-    const { answer, node } = await ask(plain, withinMs);
+    const filling = { key, value: written ?? null, expected: expected ?? null };
+    const { request: plain, answer, node } = await send(template, filling, withinMs);
     const outcome = isGuarded
       ? outcomeOfCas(answer, plain, [expected ?? null, written ?? null], mismatch)
       : outcomeOfWrite(answer, plain, value);
@@ -97,7 +68,7 @@ export function httpClient(
     },
     close() {
       closing.abort();
-      pool.close();
+      close();
     },
   };
 }

@@ -13,12 +13,15 @@ export type Exchange =
       readonly text: string;
       /** Where it sends whoever asked. */
       readonly location?: string;
+      readonly cookies?: readonly string[] | undefined;
       readonly date?: string | undefined;
     }
   /** Nobody took the connection: the request surely did nothing. */
   | { readonly came: 'refusal'; readonly why: string }
   /** It may have arrived, and may still be carried out. */
   | { readonly came: 'silence'; readonly why: string };
+
+export type Answer = Extract<Exchange, { readonly came: 'answer' }>;
 
 /** Errors of a connection that never came to be. */
 const refusals = ['ECONNREFUSED', 'EHOSTUNREACH', 'ENETUNREACH', 'EADDRNOTAVAIL', 'ENOTFOUND'];
@@ -40,6 +43,8 @@ export interface ExchangeOptions {
   readonly headers?: Readonly<Record<string, string>>;
   readonly tls?: Tls | undefined;
   readonly pool?: ConnectionPool;
+  /** The last byte of the body waits for this. */
+  readonly hold?: (() => Promise<void>) | undefined;
 }
 
 /** Sends a request to the system at a base address, once, whatever becomes of it. Never rejects. */
@@ -47,7 +52,7 @@ export function exchange(
   endpoint: string,
   { method, path, body }: PlainRequest,
   withinMs: number,
-  { headers: own = {}, tls, pool }: ExchangeOptions = {},
+  { headers: own = {}, tls, pool, hold }: ExchangeOptions = {},
 ): Promise<Exchange> {
   const url = `${endpoint.replace(/\/$/, '')}${path}`;
   const length =
@@ -84,13 +89,20 @@ export function exchange(
             reason,
             text,
             date: headers.date,
+            cookies: headers['set-cookie'],
             ...(location === undefined ? {} : { location }),
           });
         },
         (error: Error) => over({ came: 'silence', why: `its answer broke off: ${error.message}` }),
       );
     });
-    asked.end(body?.text);
+    if (hold === undefined || body === undefined) return void asked.end(body?.text);
+    const bytes = Buffer.from(body.text);
+    asked.write(bytes.subarray(0, -1));
+    hold().then(
+      () => asked.end(bytes.subarray(-1)),
+      (error) => asked.destroy(error),
+    );
   });
 }
 

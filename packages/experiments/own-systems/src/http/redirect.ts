@@ -16,11 +16,16 @@ const sameAgain = [307, 308];
  * Where the answer leads, if that is another request to a node of the system, which may be sent: a read, or whatever a
  * follower hands on to its leader. Nobody else is ever asked.
  */
-export function redirectOf({ answer, node }: Asked, asked: PlainRequest, nodes: readonly Called[]): Redirect | null {
+export function redirectOf(
+  { answer, node }: Asked,
+  asked: PlainRequest,
+  nodes: readonly Called[],
+  endpoint = 'http://same.invalid',
+): Redirect | null {
   if (answer.came !== 'answer' || answer.location === undefined) return null;
   const isRead = asked.method === 'GET' && answer.status >= 300 && answer.status < 400;
   if (!isRead && !sameAgain.includes(answer.status)) return null;
-  const base = 'http://same.invalid';
+  const base = new URL(endpoint).origin;
   if (!URL.canParse(answer.location, base)) return null;
   const { origin, host, pathname, search } = new URL(answer.location, base);
   const [to, ...others] = origin === base ? [node] : nodesIn(host, nodes);

@@ -8,11 +8,7 @@ export interface RequestTemplate {
 }
 
 /** What stands in the placeholders of a template. Null stands for a value that is not there yet. */
-export interface Filling {
-  readonly key?: string;
-  readonly value?: string | null;
-  readonly expected?: string | null;
-}
+export type Filling = Readonly<Record<string, string | number | null>>;
 
 export interface PlainRequest {
   readonly method: string;
@@ -21,7 +17,9 @@ export interface PlainRequest {
 }
 
 const methods = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE'];
-const pattern = /\{(key|value|expected)\}/g;
+const pattern = /\{(key|value|expected|(?:write|login)\.[\w.@$[\]-]+)\}/g;
+/** A path may begin with a link that the write returned. */
+const link = /^\{(write\.[^}]+)\}/;
 
 /** @throws SyntaxError that says what is wrong, for whoever wrote it */
 export function requestTemplate(text: string, example: string): RequestTemplate {
@@ -29,7 +27,7 @@ export function requestTemplate(text: string, example: string): RequestTemplate 
   if (!methods.includes(method)) {
     throw new SyntaxError(`must be a request such as "${example}", and "${method}" is no method`);
   }
-  if (!path.startsWith('/')) {
+  if (!path.startsWith('/') && !link.test(path)) {
     throw new SyntaxError(`must be a request such as "${example}", with a path that begins with a slash`);
   }
   return { method, path, ...(body === undefined ? {} : { body }) };
@@ -39,22 +37,23 @@ export function requestTemplate(text: string, example: string): RequestTemplate 
 export function holesOf({ path, body = '' }: RequestTemplate): readonly string[] {
   const text = `${path} ${body}`;
   const isGraphQl = /graphql|"query"\s*:|\b(query|mutation)\b[\w\s]*[({]/i.test(text);
-  return [...text.matchAll(isGraphQl ? pattern : /\{([A-Za-z][\w.:-]*)\}/g)].map(([, name]) => name!);
+  return [...text.matchAll(isGraphQl ? pattern : /\{([A-Za-z][\w.:@$[\]-]*)\}/g)].map(([, name]) => name!);
 }
 
 /** Fills a template in. The look of its body decides on content type and escaping: JSON, a form, or plain text. */
 export function requestFor({ method, path, body }: RequestTemplate, filling: Filling): PlainRequest {
-  const textOf = (name: string): string | null => filling[name as keyof Filling] ?? null;
+  const filled = (name: string) => filling[name] ?? (name.startsWith('login.') ? '***' : null);
+  const textOf = (name: string): string | null => filled(name)?.toString() ?? null;
   const urlEncoded = (text: string): string =>
     text.replace(pattern, (_, name) => encodeURIComponent(textOf(name) ?? ''));
-  const request = { method, path: urlEncoded(path) };
+  const request = { method, path: urlEncoded(path.replace(link, (_, name) => pathOf(textOf(name) ?? ''))) };
   if (body === undefined) return request;
 
   const shape = body.replace(pattern, '0');
   if (/^\s*[[{"]/.test(shape)) {
     const text = body.replace(pattern, (_, name, offset) => {
-      const json = JSON.stringify(textOf(name));
-      return endsInsideString(body.slice(0, offset)) && textOf(name) !== null ? json.slice(1, -1) : json;
+      if (!endsInsideString(body.slice(0, offset))) return JSON.stringify(filled(name));
+      return JSON.stringify(String(filled(name))).slice(1, -1);
     });
     return { ...request, body: { type: 'application/json', text } };
   }
@@ -63,5 +62,26 @@ export function requestFor({ method, path, body }: RequestTemplate, filling: Fil
   }
   return { ...request, body: { type: 'text/plain', text: body.replace(pattern, (_, name) => textOf(name) ?? '') } };
 }
+
+/** The host of a link is dropped: requests go to the system under test alone. */
+function pathOf(url: string): string {
+  const { pathname, search } = new URL(url, 'http://server.invalid');
+  return pathname + search;
+}
+
+/** The known placeholders of a header. */
+export const holesIn = (text: string): readonly string[] => [...text.matchAll(pattern)].map(([, name]) => name!);
+
+/** The placeholders that stand for fields of this response, each once. */
+export const fieldsIn = (response: 'write' | 'login', holes: readonly string[]): readonly string[] =>
+  [...new Set(holes)].filter((name) => name.startsWith(`${response}.`));
+
+/** Fills headers in, and leaves out those whose placeholders have no value for this request. */
+export const headersFor = (headers: Readonly<Record<string, string>>, filling: Filling): Record<string, string> =>
+  Object.fromEntries(
+    Object.entries(headers)
+      .filter(([, text]) => holesIn(text).every((name) => name in filling))
+      .map(([header, text]) => [header, text.replace(pattern, (_, name) => String(filling[name]))]),
+  );
 
 const endsInsideString = (json: string): boolean => json.replace(/\\./g, '').split('"').length % 2 === 0;

@@ -1,24 +1,18 @@
 import * as z from 'zod';
+import { applicationPromises, invariantSchema } from '../application/promises.ts';
 import { termsSchema } from '../terms.ts';
-import { holesOf, type RequestTemplate, requestTemplate } from './request-template.ts';
+import { mistakesIn, unknownIn } from './request-rules.ts';
+import { holesOf, requestTemplate } from './request-template.ts';
 import { readBy } from './schema-parts.ts';
 import { tlsSchema } from './tls.ts';
 
 const request = (example: string) =>
   readBy((text) => requestTemplate(text, example), `must be a request such as "${example}"`);
 
-function mistakeIn(template: RequestTemplate, example: string, needed: readonly string[]): string | null {
-  const missing = needed.find((name) => !holesOf(template).includes(name));
-  if (missing !== undefined) return `must have {${missing}} in it, as in "${example}"`;
-  const unknown = holesOf(template).find((name) => !needed.includes(name));
-  const known = needed.map((name) => `{${name}}`).join(' ') || 'no placeholders';
-  return unknown === undefined ? null : `{${unknown}} stands for nothing here; this request takes ${known}`;
-}
-
-/** A request that has these placeholders. */
-export const asking = (example: string, ...needed: readonly string[]) =>
+/** A request without placeholders. */
+export const asking = (example: string) =>
   request(example).superRefine((template, context) => {
-    const message = mistakeIn(template, example, needed);
+    const message = unknownIn(holesOf(template), []);
     if (message !== null) context.addIssue({ code: 'custom', message });
   });
 
@@ -35,8 +29,11 @@ export const requestsSchema = z.object({
     .default('own-system'),
   version: z.coerce.string().default('unknown'),
   read: request('GET /{key}'),
-  write: request('PUT /{key} {value}'),
-  cas: asking('POST /{key}?from={expected} {value}', 'key', 'value', 'expected').optional(),
+  /** Absent: the system is only read. */
+  write: request('PUT /{key} {value}').optional(),
+  /** Sent first, and again after a 401. Other requests take `{login.PATH}` and cookies from its response. */
+  login: asking('POST /session').optional(),
+  cas: request('POST /{key}?from={expected} {value}').optional(),
   /** What stands in the answer to a read where there is nothing, beside 404. */
   nothing: z.string().min(1).optional(),
   /** Part of the response to a cas where another value is there, beside 409 and 412. */
@@ -54,20 +51,16 @@ export const requestsSchema = z.object({
   /** How many faulty nodes it promises to survive. Absent: fewer than half. */
   tolerates: z.int(atOnce).min(0, atOnce).optional(),
   ...termsSchema.shape,
+  promises: termsSchema.shape.promises.unwrap().extend(applicationPromises).optional(),
+  invariant: invariantSchema.optional(),
 });
 
 export type Requests = z.output<typeof requestsSchema>;
 
 /** The rules between the keys of `requestsSchema`, for `superRefine`. */
 export function checkRequests(requests: Requests, context: z.RefinementCtx): void {
-  const rules = [
-    ['read', 'GET /{key}', ['key']],
-    ['write', 'PUT /{key} {value}', ['key', 'value']],
-  ] as const;
-  for (const [key, example, needed] of rules) {
-    const message = mistakeIn(requests[key], example, needed);
-    if (message !== null) context.addIssue({ code: 'custom', path: [key], message });
-  }
+  for (const [key, message] of mistakesIn(requests))
+    context.addIssue({ code: 'custom', path: key.split('.'), message });
 }
 
 /** Whether a description, as it is written, has requests that no key-value store has: ids of its own, or reads alone. */

@@ -1,4 +1,7 @@
 import { type Experiment, register, type Workload } from '@qflow/core';
+import { applicationOf } from '../application/described.ts';
+import { withItems } from '../application/experiment.ts';
+import { appSuite } from '../application/suite.ts';
 import { writesAndLinks, writesAndNodes } from '../experiments/acknowledged-writes.ts';
 import { cpuExhaustion } from '../experiments/cpu-exhaustion.ts';
 import { withStorageSuite } from '../storage/suite.ts';
@@ -16,9 +19,14 @@ export function experimentsOf(
 ): readonly Experiment[] {
   const runsSteps = target.offers?.includes('resources.processor') !== false;
   const builtIn = everybodys.map((one) => (one.name === cpuExhaustion.name && !runsSteps ? cpuExhaustion : one));
-  return withStorageSuite([...builtIn, writesAndNodes, writesAndLinks, ...experiments], target).map((written) => {
-    const experiment = withoutOthers(written, target);
-    return {
+  const { application, isApplication } = applicationOf(target) ?? {};
+  const given = withStorageSuite([...builtIn, writesAndNodes, writesAndLinks, ...experiments], target);
+  const derived = (application === undefined ? [] : appSuite(application)).filter(
+    ({ name }) => !given.some((one) => one.name === name),
+  );
+  return [...derived, ...given].map((written) => {
+    const experiment = written.isOfApplication ? written : withoutOthers(written, target);
+    const served = {
       ...experiment,
       workload: {
         ...(operations === undefined ? experiment.workload : within(experiment.workload, operations)),
@@ -28,6 +36,9 @@ export function experimentsOf(
       // Its own first: whether answers are understood at all tells more than what the others lack.
       checks: [...checks, ...experiment.checks],
     };
+    return application !== undefined && (isApplication || written.isOfApplication)
+      ? withItems(served, application)
+      : served;
   });
 }
 

@@ -1,4 +1,4 @@
-import type { Cluster, Experiment, Target } from '@qflow/core';
+import type { Cluster, Experiment, Metric, Target } from '@qflow/core';
 import type * as z from 'zod';
 import type { Called } from '../http/leader.ts';
 import type { Requests } from '../http/requests.ts';
@@ -18,6 +18,9 @@ export interface Hosting {
   called?(): readonly Called[];
   /** Added to the cause as long as no server has ever responded. */
   readonly hint?: string;
+  /** Sent with every request, unless the description has the same header. */
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly metrics?: readonly Metric[];
   readonly program?: NeededProgram;
   readonly experiments?: readonly Experiment[];
 }

@@ -76,8 +76,8 @@ export function hostCommands(options: Omit<GuardOptions, 'state'> & Partial<Guar
       await written;
     },
 
-    query: async (program, timeoutMs) =>
-      exitWithin(await startProgram(program, { mark: (await guarded()).mark }), timeoutMs),
+    query: async (program, timeoutMs, options) =>
+      exitWithin(await startProgram(program, { mark: (await guarded()).mark }, options), timeoutMs),
 
     async start(program, undo) {
       const [, registration] = [...registrations].findLast(([known]) => isDeepStrictEqual(known, undo)) ?? [];

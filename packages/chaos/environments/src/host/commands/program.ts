@@ -20,6 +20,7 @@ const TAIL_BYTES = 8_192;
 export async function startProgram(
   program: Command,
   labels: Pick<SpawnRequest, 'mark' | 'tag'> = {},
+  { withStdout = false } = {},
 ): Promise<RunningProgram> {
   const { executable, arguments: words = [], environment = {}, directory } = program;
   const stderr = anonymousFile();
@@ -30,7 +31,7 @@ export async function startProgram(
       environment,
       ...(directory === undefined ? {} : { directory }),
       ...labels,
-      stdio: ['ignore', 'ignore', stderr ?? 'ignore'],
+      stdio: ['ignore', withStdout ? (stderr ?? 'ignore') : 'ignore', stderr ?? 'ignore'],
     });
     return {
       identity: { ...identity, reach: 'group' },

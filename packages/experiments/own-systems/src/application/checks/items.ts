@@ -1,0 +1,114 @@
+import {
+  type Checker,
+  fail,
+  type History,
+  inconclusive,
+  linesOf,
+  lossEvidence,
+  pass,
+  type Verdict,
+} from '@qflow/checkers';
+import type { Application } from '../application.ts';
+import { type Expectation, expectationsIn, type ItemPromise, isMet, lastServed } from '../expectations.ts';
+import { type Settlement, settlementIn } from '../settle.ts';
+
+type Described = Pick<Application, 'requests' | 'services'>;
+
+const cures = {
+  missing:
+    'Acknowledge a write only after it is committed, and never swallow an error of the store. Take a job from its queue only after its work is done.',
+  stale:
+    'A cache entry probably outlived a failed invalidation. Give entries a short expiry, or repeat the invalidation until it succeeds.',
+  unreadable: 'Look for a lock without expiry, or for a half-written record of this item.',
+  unfinished:
+    'Store the job in the same transaction as the item (an outbox), and acknowledge it only after its work is done. Let claims and locks expire, and let workers reconnect.',
+  doubled:
+    'A call without a response may have succeeded. Send an idempotency key with every retry and redelivery, and let the receiver drop duplicates.',
+};
+
+const explanations = {
+  kept: {
+    category: 'durability',
+    meaning: 'In the end each item shows its last acknowledged value, or one whose outcome is unknown.',
+  },
+  becomes: { category: 'safety', meaning: 'In the end the read of each acknowledged item has the promised fields.' },
+  once: {
+    category: 'safety',
+    meaning: 'An acknowledged write has exactly one effect, and any other write at most one.',
+  },
+} as const;
+
+const UNREADABLE = 'cannot be read, while other items can';
+
+/** The check of one promise about items. */
+export const itemCheck = (promise: ItemPromise, application: Described): Checker => ({
+  name: promise,
+  ...explanations[promise],
+  advice: (evidence) => cureFor(promise, String(evidence.find((line) => 'problem' in line)?.problem)),
+  check: (history) => judged(promise, history, application),
+});
+
+function cureFor(promise: ItemPromise, problem: string): string {
+  if (promise !== 'kept') return problem.endsWith(' entries') ? cures.doubled : cures.unfinished;
+  if (problem === UNREADABLE) return cures.unreadable;
+  return problem.startsWith('shows an older') ? cures.stale : cures.missing;
+}
+
+function judged(promise: ItemPromise, history: History, application: Described): Verdict {
+  const settlement = settlementIn(history);
+  if (settlement === undefined) return inconclusive('the run ended before the final reads');
+  const all = expectationsIn(history, application).filter((one) => one.promise === promise);
+  if (!all.some(({ write }) => write.outcome === 'ok')) return inconclusive('no write was acknowledged');
+  const total = writesOf(all).length;
+  const share = (some: readonly Expectation[]): string => `${writesOf(some).length} of ${total} items`;
+
+  const broken = all.filter((one) => problemOf(one, settlement) !== null);
+  const [first] = broken;
+  if (first !== undefined && settlement.isProgressing) {
+    return inconclusive(
+      `the application was still working on ${share(broken)}; lower "rate", or raise promises.within`,
+    );
+  }
+  if (first !== undefined) {
+    const problem = problemOf(first, settlement);
+    const last = lastServed(first) ?? first.attempts.at(-1)!;
+    const write = first.write.outcome === 'ok' ? 'an acknowledged write' : 'a write without acknowledgement';
+    const loss = promise === 'kept' ? [lossEvidence(history, writesOf(broken), total)].flat() : [];
+    const evidence = [...linesOf(first.write), ...linesOf(last), { problem }, ...loss];
+    return fail(`the item of ${write} ${problem}; ${share(broken)} stayed wrong`, evidence);
+  }
+
+  const unread = all.filter((one) => !isMet(one));
+  if (unread.length > 0) {
+    const error =
+      unread.flatMap(({ attempts }) => attempts).at(-1)?.completion?.error ?? 'the reads before them failed';
+    return inconclusive(`${share(unread)} could not be read in the end: ${error}`);
+  }
+
+  const late = all.filter((one) => lateAttempt(one, settlement) !== undefined);
+  if (late[0] === undefined) return pass([{ items: total }]);
+  const reason = `${share(late)} came right only after promises.within`;
+  if (settlement.starvation !== null)
+    return inconclusive(`${reason}, but the host was starved (${settlement.starvation})`);
+  // The run's own load may have caused the backlog, so only a stated bound fails.
+  if (application.requests.promises?.within === undefined)
+    return inconclusive(`${reason}; state that bound, or lower "rate"`);
+  return fail(reason, [...linesOf(late[0].write), ...linesOf(lateAttempt(late[0], settlement)!)]);
+}
+
+const writesOf = (expectations: readonly Expectation[]) => [...new Set(expectations.map(({ write }) => write))];
+
+function problemOf(expectation: Expectation, { isServing }: Settlement): string | null {
+  const { promise, attempts, problemIn } = expectation;
+  const last = lastServed(expectation);
+  if (last !== undefined) return problemIn(last);
+  // A rate limit or a refused login says nothing about the item.
+  const errors = attempts.filter(({ completion }) => {
+    const { status, isSent } = completion?.exchange ?? { status: null, isSent: false };
+    return isSent !== false && status !== 401 && status !== 429;
+  });
+  return promise === 'kept' && isServing && errors.length > 1 ? UNREADABLE : null;
+}
+
+const lateAttempt = ({ attempts, problemIn }: Expectation, { deadlineNs }: Settlement) =>
+  attempts.findLast((one) => one.outcome === 'ok' && one.invocation.time > deadlineNs && problemIn(one) !== null);

@@ -1,0 +1,62 @@
+import {
+  type Checker,
+  fail,
+  type History,
+  inconclusive,
+  isDeed,
+  linesOf,
+  type Operation,
+  operations,
+  pass,
+} from '@qflow/checkers';
+import { settlementIn } from '../settle.ts';
+
+const SHARE = 0.95;
+
+/** For an experiment whose faults all hit this service. Each kind of request is judged alone. */
+export const without = (service: string, kinds: readonly ('read' | 'write')[]): Checker => ({
+  name: 'without',
+  meaning: `95 % of the ${kinds.map((kind) => `${kind}s`).join(' and of the ')} are served while ${service} is faulty.`,
+  category: 'liveness',
+  advice: `Give every call to ${service} a short timeout, catch its errors, and go on without it. Switch off any queue in which its client holds calls until it reconnects.`,
+  check(history) {
+    const all = operations(history);
+    const isServed = servedIn(all);
+    const falls = (sent: readonly Operation[]): boolean => sent.filter(isServed).length < SHARE * sent.length;
+    const starvation = settlementIn(history)?.starvation ?? null;
+
+    const verdicts = kinds.map((kind) => {
+      const windows = faultWindows(history).map(([fromNs, toNs]) =>
+        all.filter(({ f, invocation: { time } }) => f === kind && time >= fromNs && time < toNs),
+      );
+      const sent = windows.flat();
+      if (sent.length === 0) return inconclusive(`no ${kind} was sent while ${service} was faulty`);
+      if (!falls(sent)) return pass([{ kind, sent: sent.length, served: sent.filter(isServed).length }]);
+      const failed = sent.filter((one) => !isServed(one));
+      const reason = `${failed.length} of ${sent.length} ${kind}s were not served while ${service} was faulty`;
+      // A starved host explains timeouts, unless they come with every fault.
+      const hasErrors = falls(sent.filter(({ completion }) => completion?.exchange?.status !== undefined));
+      if (starvation === null || hasErrors || windows.every(falls)) return fail(reason, linesOf(failed[0]!));
+      return inconclusive(`${reason}, but the host was starved (${starvation})`);
+    });
+    const worst =
+      verdicts.find(({ verdict }) => verdict === 'fail') ?? verdicts.find(({ verdict }) => verdict !== 'pass');
+    return worst ?? pass(verdicts.flatMap((one) => (one.verdict === 'pass' ? (one.measured ?? []) : [])));
+  },
+});
+
+/** A 404 serves nobody once the item has been seen. */
+function servedIn(all: readonly Operation[]): (operation: Operation) => boolean {
+  const seen = all.filter(({ f, result }) => f === 'read' && typeof result === 'string');
+  const firstSeenAt = new Map(seen.toReversed().map(({ key, completedAt }) => [key, completedAt]));
+  return ({ outcome, key, invokedAt, completion }) =>
+    outcome === 'ok' && (Number(completion?.exchange?.status) < 400 || invokedAt < (firstSeenAt.get(key) ?? Infinity));
+}
+
+function faultWindows({ events }: History): readonly (readonly [fromNs: number, toNs: number])[] {
+  const changes = events.filter(isDeed).filter(({ phase }) => phase !== 'invoked');
+  return changes.flatMap(({ phase, time }, place) => {
+    const next = changes[place + 1];
+    return phase === 'proved' && next?.phase === 'healed' ? [[time, next.time] as const] : [];
+  });
+}

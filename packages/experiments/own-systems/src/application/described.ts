@@ -1,0 +1,28 @@
+import { type Experiment, suiteOf, type Target } from '@qflow/core';
+import type { Application } from './application.ts';
+import { APP_SUITE } from './experiment.ts';
+import { quickNames } from './suite.ts';
+
+interface Described {
+  readonly application: Application;
+  /** False for a key-value store, which gets the suite `app` only by name. */
+  readonly isApplication: boolean;
+  /** Credentials that logins have returned so far. */
+  readonly secrets: ReadonlySet<string>;
+}
+
+/** A symbol, so that it survives `{ ...target }` in a user's module and is never serialised. */
+const described = Symbol.for('qflow-chaos.application');
+
+export const withApplication = (target: Target, value: Described): Target =>
+  Object.assign(target, { [described]: value });
+
+export const applicationOf = (target: Target): Described | undefined => Reflect.get(target, described);
+
+/** The experiments of a run that names none, and the names that `--quick` takes for an application. */
+export function defaultsOf(target: Target, experiments: readonly Experiment[]) {
+  const { application, isApplication } = applicationOf(target) ?? {};
+  if (application === undefined) return { all: experiments };
+  const all = experiments.filter((one) => (isApplication ? suiteOf(one) === APP_SUITE : one.isOfApplication !== true));
+  return isApplication ? { all, quick: quickNames(application) } : { all };
+}

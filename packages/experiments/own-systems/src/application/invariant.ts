@@ -1,0 +1,90 @@
+import { type Checker, fail, inconclusive, isDeed, isNodeEvent, pass } from '@qflow/checkers';
+import { type Cluster, serversOf, type WorkloadRun } from '@qflow/core';
+import { type Application, urlOf } from './application.ts';
+
+const INVARIANT = 'invariant';
+const TIMEOUT_MS = 30_000;
+const POLL_MS = 500;
+const placeholder = /\{([a-z][a-z0-9-]*)(?:\.([a-z]+))?\}/g;
+
+type Exit = { readonly code: number | null; readonly summary: string };
+
+/** Runs the user's command until it exits with 0 or the deadline has passed, and records its last exit. */
+export async function awaitInvariant(
+  application: Application,
+  { cluster, history, signal }: WorkloadRun,
+  deadlineNs: number,
+): Promise<void> {
+  if (application.invariant === undefined) return;
+  const { clock } = cluster;
+  for (;;) {
+    const isLast = clock.nowNs() > deadlineNs;
+    const exit = await exitOf(application, cluster).catch((error: Error) => ({
+      code: null,
+      summary: `did not start: ${error.message}`,
+    }));
+    if (exit.code === 0 || exit.code === null || isLast) {
+      const node = serversOf(cluster)[0]!.name;
+      return history.nodeEvent({ node, event: INVARIANT, value: exit, honest: true, time: clock.nowNs() });
+    }
+    await clock.sleep(POLL_MS, signal);
+  }
+}
+
+async function exitOf(application: Application, cluster: Cluster): Promise<Exit> {
+  const { invariant = [], hosting } = application;
+  if (cluster.commands === undefined)
+    throw new Error('this run has no directory for results, so it starts no commands');
+  const fill = (text: string): Promise<string> => filledIn(text, application, cluster);
+  const [executable = '', ...words] = await Promise.all(invariant.map(fill));
+  const variables = await Promise.all(
+    Object.entries(hosting.env ?? {}).map(async ([name, text]) => [name, await fill(text)]),
+  );
+  const program = {
+    executable,
+    arguments: words,
+    environment: Object.fromEntries(variables),
+    directory: hosting.directory,
+  };
+  return cluster.commands.query(program, TIMEOUT_MS, { withStdout: true });
+}
+
+/** `{db}` and its parts lead past all faults. `{url}`, `{port}` and `{data}` are the server's. Other braces stay, as in SQL. */
+async function filledIn(text: string, application: Application, cluster: Cluster): Promise<string> {
+  const { services } = application;
+  const values = await Promise.all(
+    [...text.matchAll(placeholder)].map(async ([whole, name = '', field]) => {
+      const named = services.find((service) => service.name === name);
+      const [service, part] = named === undefined ? [services[0]!, whole.slice(1, -1)] : [named, field ?? 'url'];
+      if (part === 'data') {
+        return cluster.locate?.(cluster.nodes.find((node) => node.name === service.nodes[0])!).dataDirectory ?? whole;
+      }
+      if (!['url', 'address', 'host', 'port'].includes(part)) return whole;
+      const url = await urlOf(application, service.name, cluster);
+      const { host: address, hostname: host, port } = new URL(url);
+      return { url, address, host, port }[part] ?? whole;
+    }),
+  );
+  return text.replace(placeholder, () => values.shift()!);
+}
+
+export const invariant = (): Checker => ({
+  name: INVARIANT,
+  meaning: 'In the end the command of "invariant" exits with 0.',
+  category: 'safety',
+  advice:
+    'Make changes that belong together in one transaction. Where they span two systems, write an outbox, and make its consumer idempotent.',
+  check({ events }) {
+    const last = events.filter(isNodeEvent).findLast(({ event }) => event === INVARIANT);
+    if (last === undefined) return inconclusive('the run ended before the command was run');
+    const { code, summary } = last.value as Exit;
+    if (code === 0) return pass();
+    if (code === null) return inconclusive(`the command ${summary}`);
+    // The log lines of a fault tell more than those of the idle end.
+    const faults = events.filter((event) => isDeed(event) && event.phase === 'proved').slice(0, 1);
+    return fail(
+      `the command ${summary}`,
+      [...faults, last].map((event) => ({ ...event })),
+    );
+  },
+});

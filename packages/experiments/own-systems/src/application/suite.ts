@@ -1,0 +1,161 @@
+import type { Checker } from '@qflow/checkers';
+import {
+  at,
+  crash,
+  type Experiment,
+  type Fault,
+  httpError,
+  latency,
+  loseResponses,
+  refuseConnections,
+  type Service,
+  stallLinks,
+  terminate,
+  truncateResponses,
+} from '@qflow/core';
+import type { Application } from './application.ts';
+import { called } from './checks/called.ts';
+import { drains } from './checks/drains.ts';
+import { without } from './checks/without.ts';
+import { APP_SUITE, appExperiment } from './experiment.ts';
+import { TIMEOUT_MS } from './workload.ts';
+
+interface Scenario {
+  readonly name: string;
+  /** Completes "Does the application keep its promises when SERVICE …". */
+  readonly when: string;
+  fault(round: number): Fault;
+  /** The length of each round. A single one may miss its moment. */
+  readonly lastsMs: readonly [number, number, number];
+  readonly checks?: readonly Checker[];
+}
+
+const GAP_MS = 500;
+const DELAY_MS = 200;
+/** The first round is long enough to show retries and a circuit breaker. */
+const OUTAGE_MS = [3_000, 1_000, 1_000] as const;
+const BRIEF_MS = [1_500, 1_000, 1_000] as const;
+const RESTART_MS = [300, 300, 300] as const;
+const QUICK_EXPERIMENTS = 4;
+
+/** The suite `app`: it follows from the services and their roles. */
+export function appSuite(application: Application): readonly Experiment[] {
+  const [dependencies, workers, servers] = byRole(application);
+  return [
+    ...dependencies.flatMap((service) =>
+      ofDependency(service, application).map((one) => experimentOf(service, one, application)),
+    ),
+    ...[...workers, ...servers].flatMap((service) =>
+      ofProcess(service, application).map((one) => experimentOf(service, one, application)),
+    ),
+  ];
+}
+
+/** The names of the most telling experiments: first those that test a stated promise, then one for each service. */
+export function quickNames(application: Application): readonly string[] {
+  const { once, without: optional = {} } = application.requests.promises ?? {};
+  const [dependencies, workers, servers] = byRole(application);
+  const named = (services: readonly Service[], scenario: string): string[] =>
+    services.map(({ name }) => `${APP_SUITE}/${name}-${scenario}`);
+  const counted = dependencies.find(({ name }) => name === once?.ask?.service) ?? dependencies[0];
+  const ranked = [
+    ...named(dependencies.slice(0, 1), 'down'),
+    ...named(once === undefined || counted === undefined ? [] : [counted], 'answer-lost'),
+    ...named(
+      dependencies.filter(({ name }) => Object.hasOwn(optional, name)),
+      'silent',
+    ),
+    ...named(workers, 'killed'),
+    ...named(servers, 'stopped'),
+    ...named(dependencies.slice(1), 'down'),
+    ...named(servers, 'killed'),
+    ...named(dependencies, 'answer-lost'),
+  ];
+  return [...new Set(ranked)].slice(0, QUICK_EXPERIMENTS);
+}
+
+function byRole({ services }: Application) {
+  const having = (wanted: Service['role']) => services.filter(({ role = 'server' }) => role === wanted);
+  return [having('dependency'), having('worker'), having('server')] as const;
+}
+
+function ofDependency(service: Service, { requests }: Application): readonly Scenario[] {
+  const nodes = { names: [...service.nodes] };
+  // A fifth of the requests must reach their timeout within the silence, or a missing timeout would not show.
+  const silenceMs = 1.25 * (requests.timeout ?? TIMEOUT_MS);
+  const general: Scenario[] = [
+    service.external === true
+      ? { name: 'down', when: 'refuses connections', fault: () => refuseConnections({ nodes }), lastsMs: OUTAGE_MS }
+      : { name: 'down', when: 'is killed and started again', fault: () => crash({ nodes }), lastsMs: OUTAGE_MS },
+    {
+      name: 'silent',
+      when: 'is silent for longer than a client waits',
+      fault: () => stallLinks({ nodes }),
+      lastsMs: [silenceMs, silenceMs, silenceMs],
+    },
+    {
+      name: 'answer-lost',
+      when: 'does its work, but the response is lost',
+      fault: () => loseResponses({ nodes }),
+      lastsMs: [2_000, 1_500, 1_500],
+    },
+    {
+      name: 'slow',
+      when: `responds ${2 * DELAY_MS} ms late`,
+      fault: () => latency({ nodes, delayMs: DELAY_MS }),
+      lastsMs: BRIEF_MS,
+    },
+  ];
+  const ofHttp: Scenario[] = [
+    { name: '500', when: 'responds with 500', fault: () => httpError({ nodes, status: 500 }), lastsMs: OUTAGE_MS },
+    {
+      name: '429',
+      when: 'responds with 429',
+      fault: () => httpError({ nodes, status: 429, retryAfterSeconds: 1 }),
+      lastsMs: BRIEF_MS,
+    },
+    {
+      name: 'cut-off',
+      when: 'breaks off in the middle of a body',
+      fault: () => truncateResponses({ nodes }),
+      lastsMs: BRIEF_MS,
+    },
+  ];
+  return [...general, ...(service.protocol === 'http' ? ofHttp : [])].map((one) => ({
+    ...one,
+    checks: [called(service)],
+  }));
+}
+
+/** Replicas are hit one at a time. */
+function ofProcess({ nodes, role = 'server', external }: Service, { requests }: Application): readonly Scenario[] {
+  if (external === true) return [];
+  const victim = (round: number) => ({ nodes: { names: [nodes[round % nodes.length]!] } });
+  // Reads alone are judged on staying alive and recovering, and are often too quick to be caught under way.
+  const draining: Checker = requests.write === undefined ? { ...drains(), spare: true } : drains();
+  return [
+    { name: 'killed', when: 'is killed at work', fault: (round) => crash(victim(round)), lastsMs: RESTART_MS },
+    {
+      name: 'stopped',
+      when: 'gets SIGTERM at work',
+      fault: (round) => terminate(victim(round)),
+      lastsMs: RESTART_MS,
+      checks: role === 'server' ? [draining] : [],
+    },
+  ];
+}
+
+function experimentOf(
+  service: Service,
+  { name, when, fault, lastsMs, checks = [] }: Scenario,
+  { requests }: Application,
+): Experiment {
+  const kinds = requests.promises?.without?.[service.name];
+  const startOf = (round: number): number => lastsMs.slice(0, round).reduce((sum, ms) => sum + ms + GAP_MS, 0);
+  return appExperiment({
+    name: `${APP_SUITE}/${service.name}-${name}`,
+    question: `Does the application keep its promises when ${service.name} ${when}?`,
+    timeline: lastsMs.map((ms, round) => at(startOf(round), fault(round), { lastsMs: ms })),
+    checks: [...checks, ...(kinds === undefined ? [] : [without(service.name, kinds)])],
+  });
+}

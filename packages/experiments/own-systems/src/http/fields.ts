@@ -1,0 +1,38 @@
+import type { Json } from '@qflow/checkers';
+import { isComposite, parseBody } from './envelope.ts';
+import type { Answer } from './exchange.ts';
+
+/** A body as JSON or text. An integer beyond 53 bits becomes a string, since a rounded id would name another item. */
+export function documentOf(text: string): Json {
+  if (!/\d{16}/.test(text) || typeof parseBody(text) === 'string') return parseBody(text) as Json;
+  const quoted = (token: string): string =>
+    /^-?\d+$/.test(token) && !Number.isSafeInteger(Number(token)) ? `"${token}"` : token;
+  return JSON.parse(text.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g, quoted));
+}
+
+/** The value at a path such as `data.items.0.id` or `items[0].id`. The path `.` is the whole document. */
+export const valueAt = (document: Json, path: string): Json | undefined =>
+  (path.match(/[^.[\]]+/g) ?? []).reduce<Json | undefined>(
+    (value, name) => (isComposite(value) && Object.hasOwn(value, name) ? Reflect.get(value, name) : undefined),
+    document,
+  );
+
+/** The paths of a document's leaves, with their values. A list counts as a leaf. */
+export const leavesOf = (document: Json, path = ''): readonly (readonly [string, Json])[] =>
+  isComposite(document) && !Array.isArray(document)
+    ? Object.entries(document).flatMap(([name, value]) => leavesOf(value, path === '' ? name : `${path}.${name}`))
+    : [[path, document]];
+
+/** The values of placeholders such as `write.id` in a response, or the first placeholder that it lacks. */
+export function captured(response: Answer, placeholders: readonly string[]): Record<string, string | number> | string {
+  const document = documentOf(response.text);
+  const values: Record<string, string | number> = {};
+  for (const placeholder of placeholders) {
+    const path = placeholder.slice(placeholder.indexOf('.') + 1);
+    const header = path === 'location' ? response.location : undefined;
+    const value = header ?? valueAt(document, path) ?? (path === 'body' ? document : undefined);
+    if (value === '' || (typeof value !== 'string' && typeof value !== 'number')) return placeholder;
+    values[placeholder] = value;
+  }
+  return values;
+}

@@ -1,0 +1,64 @@
+import { transcriptOf } from './answers.ts';
+import type { Answer, Exchange } from './exchange.ts';
+import { captured, documentOf, leavesOf } from './fields.ts';
+import { type Filling, type PlainRequest, type RequestTemplate, requestFor } from './request-template.ts';
+
+export interface Credentials {
+  readonly filling: Filling;
+  readonly headers: Readonly<Record<string, string>>;
+}
+
+/** Begins the error of a request that was not sent for want of credentials. */
+const LOGIN_FAILED = 'the login failed';
+
+/** The login that all clients of one cluster share. */
+export class Session {
+  readonly #request: PlainRequest;
+  readonly #placeholders: readonly string[];
+  readonly #secrets: Set<string>;
+  #current: Credentials | undefined;
+  #pending: Promise<Credentials | string> | undefined;
+
+  /** @param secrets receives every credential, for masking */
+  constructor(login: RequestTemplate, placeholders: readonly string[], secrets: Set<string>) {
+    this.#request = requestFor(login, {});
+    this.#placeholders = placeholders;
+    this.#secrets = secrets;
+  }
+
+  /** The credentials, or why there are none. Concurrent callers wait for one login. */
+  async credentials(send: (request: PlainRequest) => Promise<Exchange>): Promise<Credentials | string> {
+    if (this.#current !== undefined) return this.#current;
+    this.#pending ??= send(this.#request)
+      .then((response) => this.#accept(response))
+      .finally(() => {
+        this.#pending = undefined;
+      });
+    return this.#pending;
+  }
+
+  /** A late 401 for earlier credentials leaves newer ones alone. */
+  expire(rejected: Credentials): void {
+    if (this.#current === rejected) this.#current = undefined;
+  }
+
+  #accept(response: Exchange): Credentials | string {
+    if (response.came !== 'answer' || response.status >= 400)
+      return `${LOGIN_FAILED}: ${transcriptOf(response, this.#request)}`;
+    const filling = captured(response, this.#placeholders);
+    if (typeof filling === 'string')
+      return `${LOGIN_FAILED}: its response has nothing for {${filling}}; ${shapeOf(response)}`;
+
+    const cookies = (response.cookies ?? []).map((cookie) => cookie.split(';')[0]!);
+    const values = [...Object.values(filling), ...cookies.map((cookie) => cookie.slice(cookie.indexOf('=') + 1))];
+    for (const value of values) this.#secrets.add(String(value));
+    this.#current = { filling, headers: cookies.length === 0 ? {} : { cookie: cookies.join('; ') } };
+    return this.#current;
+  }
+}
+
+/** Names alone: the values are credentials that no mask knows yet. */
+function shapeOf({ status, text }: Answer): string {
+  const paths = leavesOf(documentOf(text)).flatMap(([path]) => (path === '' ? [] : path));
+  return `it is a ${status} with ${paths.length === 0 ? 'no JSON fields' : `the fields ${paths.slice(0, 12).join(', ')}`}`;
+}
