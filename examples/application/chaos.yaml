@@ -1,0 +1,7 @@
+target:
+  start: node web.js
+  before: node migrate.js
+  env: { HOST: "{host}", PORT: "{port}", DATABASE_URL: "{db}" }
+  services: { db: postgres }
+  write: 'POST /notes {"text": {value}}'
+  read: GET /notes/{write.id}
