@@ -4,7 +4,7 @@ import type { Target } from '@qflow/core';
 const description = Symbol.for('qflow-chaos.description');
 
 /** Keeps a target's description with it, so that a run can mask the credentials in it. */
-export const withDescription = (described: object, target: Target): Target =>
+export const withDescription = <Described extends object>(described: object, target: Described): Described =>
   Object.assign(target, { [description]: described });
 
 export const descriptionOf = (target: Target): unknown => Reflect.get(target, description);

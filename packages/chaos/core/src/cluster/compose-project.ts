@@ -5,8 +5,8 @@ export interface ComposeProject {
   readonly containers: readonly {
     /** As the Compose file spells it. */
     readonly service: string;
-    /** The name of a container that runs already. */
-    readonly name?: string;
+    /** Of a container that runs already. */
+    readonly id?: string;
     /** Inside the container. */
     readonly port?: number | undefined;
   }[];

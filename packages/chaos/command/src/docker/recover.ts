@@ -1,0 +1,36 @@
+import { labelled, openEngine, sweep } from '@qflow/environments/docker';
+import type { Io } from '../io.ts';
+
+/**
+ * Finds by label what runs of any machine left on the engine, and removes it. A run lives as long as its keeper.
+ * Resolves with the exit code: 0 nothing is left, 5 something may be.
+ */
+export async function recoverDocker(flags: { readonly check?: true; readonly json?: true }, io: Io): Promise<number> {
+  try {
+    const engine = await openEngine();
+    const found = await labelled(engine);
+    const live = found.filter(({ role, state }) => role === 'keeper' && state === 'running').map(({ owner }) => owner);
+    const leftovers = found.filter(({ owner }) => !live.includes(owner));
+    let exitCode = flags.check && leftovers.length > 0 ? 5 : 0;
+    if (flags.json) {
+      io.out(`${JSON.stringify({ leftovers, live }, null, 2)}\n`);
+      return exitCode;
+    }
+    for (const owner of live) io.out(`${owner}: runs now, left alone\n`);
+    if (leftovers.length === 0) io.out('Nothing is left on the Docker engine.\n');
+    for (const owner of new Set(leftovers.map((one) => one.owner))) {
+      const names = leftovers.filter((one) => one.owner === owner).map(({ kind, name }) => `${kind} ${name}`);
+      try {
+        if (!flags.check) await sweep(engine, owner);
+        io.out(`${owner}: ${flags.check ? 'left' : 'removed'} ${names.join(', ')}\n`);
+      } catch (error) {
+        io.out(`${owner}: not recovered: ${(error as Error).message}\n`);
+        exitCode = 5;
+      }
+    }
+    return exitCode;
+  } catch (error) {
+    io.error(`qflow-chaos: ${(error as Error).message}\n`);
+    return 5;
+  }
+}

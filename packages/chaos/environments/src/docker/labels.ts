@@ -1,0 +1,19 @@
+/** On every container, network and volume that a deployment creates, with the deployment's id. Nothing else is ever removed. */
+export const OWNER_LABEL = 'qflow-chaos.deployment';
+export const ROLE_LABEL = 'qflow-chaos.role';
+
+/** The arguments of `docker run` for a container of the framework's own. */
+export function helperRun(
+  { id, image }: { readonly id: string; readonly image: string },
+  role: 'keeper' | 'sidecar' | 'copy',
+  options: readonly string[],
+  [entrypoint = '', ...words]: readonly string[],
+): readonly string[] {
+  return [
+    ...['run', '--interactive', '--user=0', '--log-driver=none', '--no-healthcheck', '--security-opt=label=disable'],
+    ...[`--label=${OWNER_LABEL}=${id}`, `--label=${ROLE_LABEL}=${role}`],
+    ...[...options, `--entrypoint=${entrypoint}`, image, ...words],
+  ];
+}
+
+export const sidecarOptions = ['--rm', '--read-only', '--cap-drop=ALL', '--cap-add=NET_ADMIN'];
