@@ -9,6 +9,7 @@ declare global {
     decode(bytes: Uint8Array): string;
   }
   class AbortSignal {
+    static any(signals: readonly AbortSignal[]): AbortSignal;
     readonly aborted: boolean;
     readonly reason: unknown;
     throwIfAborted(): void;

@@ -54,6 +54,8 @@ export interface DeployRequest {
   readonly harmMs?: number;
   /** The names of the nodes whose data directory has to be on a disk that injects faults. */
   readonly fuseDisks?: readonly string[];
+  /** The capabilities that the experiment uses, for an environment that prepares them in advance. */
+  readonly needs?: readonly Capability[];
   /** Unique to the run; part of the name of everything that is made, so that residue has an owner. */
   readonly runId: string;
   /** A directory of this deployment's own, for node data and logs. Absent in simulation. */

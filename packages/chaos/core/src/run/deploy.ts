@@ -3,6 +3,7 @@ import type { Environment } from '../cluster/environment.ts';
 import { RunHealing } from '../cluster/healing.ts';
 import { startTimeoutMs } from '../cluster/starting.ts';
 import type { Target } from '../cluster/target.ts';
+import { needsOf } from '../experiment/define.ts';
 import type { Experiment } from '../experiment/experiment.ts';
 import { fuseDisksOf } from '../experiment/fuse-disks.ts';
 import { extended } from '../experiment/offer.ts';
@@ -64,6 +65,7 @@ export async function deploy(request: ExperimentRequest, history: RecordedHistor
     seed,
     harmMs: settings.duration ?? experiment.harmMs,
     fuseDisks: fuseDisksOf(experiment, target),
+    needs: needsOf(experiment),
     runId,
     history,
     ...(place.directory === undefined ? {} : { directory: place.directory }),

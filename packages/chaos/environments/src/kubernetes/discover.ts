@@ -1,0 +1,135 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { documentsIn, Kubectl, nullOn } from './kubectl.ts';
+import {
+  type ApiObject,
+  type Budget,
+  type Controller,
+  hasEnded,
+  isOwnedBy,
+  type Labels,
+  OPT_IN_LABEL,
+  type Pod,
+  type ServiceObject,
+  titleOf,
+  ZONE_LABEL,
+} from './objects.ts';
+import { describeMissing, missingRights, type Right, rightsIn } from './rights.ts';
+import { type Admission, admissionOf } from './sidecars.ts';
+import { type Inventory, type Selection, type Workload, workloadsOf } from './workloads.ts';
+
+/** Has either `namespace` or `manifests`. */
+export interface KubernetesOptions extends Selection {
+  readonly context: string;
+  readonly namespace?: string | undefined;
+  /** An absolute path. */
+  readonly manifests?: string | undefined;
+  readonly sidecarImage?: string | undefined;
+  readonly scheme?: 'http' | 'https';
+  /** Faults that cannot expire, and are allowed nevertheless. */
+  readonly allow?: readonly 'keep-down'[] | undefined;
+}
+
+/** All that a plan needs. Finding it changes nothing in the cluster. */
+export interface Discovery {
+  readonly options: KubernetesOptions;
+  readonly workloads: readonly Workload[];
+  /** The objects to deploy; none where the run attaches. */
+  readonly manifests: readonly ApiObject[];
+  readonly pods: readonly Pod[];
+  readonly namespaceLabels: Labels;
+  readonly missing: readonly Right[];
+  readonly admission: Admission;
+  /** The zone of each Kubernetes node that has one. Null without the right to list nodes. */
+  readonly zones: ReadonlyMap<string, string> | null;
+}
+
+type Contents = Omit<Discovery, 'options' | 'missing' | 'zones'>;
+
+/** @throws Error in one line, which may begin with the key at fault */
+export async function discover(options: KubernetesOptions): Promise<Discovery> {
+  const kubectl = new Kubectl(options.context, options.namespace);
+  const reading = Promise.all([
+    options.manifests === undefined ? inNamespace(kubectl, options) : inManifests(options.manifests, options),
+    zonesOf(kubectl),
+  ]);
+  // The list of missing rights says more than the first request that is refused.
+  reading.catch(() => undefined);
+  const missing = await missingRights(kubectl, rightsIn(options.namespace));
+  const essential = missing.filter(({ purpose }) => purpose === 'run');
+  if (essential.length > 0) throw new Error(describeMissing(essential));
+  const [contents, zones] = await reading;
+  return { ...contents, options, missing, zones };
+}
+
+async function inNamespace(kubectl: Kubectl, options: KubernetesOptions): Promise<Contents> {
+  const [namespaceLabels, inventory, matching] = await Promise.all([
+    labelsOfOptedIn(kubectl),
+    inventoryOf(kubectl),
+    kubectl.list<Pod>('pods', options.selector),
+  ]);
+  const workloads = workloadsOf(inventory, options);
+  const pods = matching.filter((pod) => !hasEnded(pod) && workloads.some((one) => isOwnedBy(pod, one.controller)));
+  const admission = await admissionOf(kubectl, pods[0], options.sidecarImage);
+  return { workloads, manifests: [], pods, namespaceLabels, admission };
+}
+
+/** @throws Error unless the namespace has opted in */
+export async function labelsOfOptedIn(kubectl: Kubectl): Promise<Labels> {
+  const { context, namespace } = kubectl;
+  const { labels = {} } = (await kubectl.in(undefined).get<ApiObject>(`namespaces/${namespace}`)).metadata;
+  if (labels[OPT_IN_LABEL] === 'true') return labels;
+  throw new Error(
+    `namespace ${namespace} has not opted in to faults; run "kubectl --context ${context} label namespace ${namespace} ${OPT_IN_LABEL}=true"`,
+  );
+}
+
+async function inventoryOf(kubectl: Kubectl): Promise<Inventory> {
+  const ofKind = async (kind: Controller['kind']) =>
+    (await kubectl.list<Controller>(`${kind.toLowerCase()}s`)).map((item) => ({ ...item, kind }));
+  const [deployments, statefulSets, services, budgets] = await Promise.all([
+    ofKind('Deployment'),
+    ofKind('StatefulSet'),
+    kubectl.list<ServiceObject>('services'),
+    kubectl.list<Budget>('poddisruptionbudgets'),
+  ]);
+  return { controllers: [...deployments, ...statefulSets], services, budgets };
+}
+
+async function inManifests(path: string, options: KubernetesOptions): Promise<Contents> {
+  const manifests = await readManifests(options.context, path);
+  const ofKind = <Item extends ApiObject>(kind: RegExp) =>
+    manifests.filter((object): object is Item => kind.test(`${object.apiVersion}/${object.kind}`));
+  const inventory = {
+    controllers: ofKind<Controller>(/^apps\/v1\/(Deployment|StatefulSet)$/),
+    services: ofKind<ServiceObject>(/^v1\/Service$/),
+    budgets: ofKind<Budget>(/^policy\/v1\/PodDisruptionBudget$/),
+  };
+  const empty = inventory.controllers.find(({ spec }) => !spec?.template?.spec?.containers?.length);
+  if (empty !== undefined) throw new Error(`kubernetes.manifests: ${titleOf(empty)} has no containers`);
+  return { workloads: workloadsOf(inventory, options), manifests, pods: [], namespaceLabels: {}, admission: {} };
+}
+
+/** The objects of a file, a directory or a kustomization, without a namespace. @throws Error unless all fit into one */
+export async function readManifests(context: string, path: string): Promise<readonly ApiObject[]> {
+  const refused = (why: string) => new Error(`kubernetes.manifests: ${why}`);
+  if (!existsSync(path)) throw refused(`there is no file or directory ${path}`);
+  const isKustomization = ['yaml', 'yml'].some((ending) => existsSync(join(path, `kustomization.${ending}`)));
+  const source = isKustomization ? [`--kustomize=${path}`] : ['--recursive', `--filename=${path}`];
+  const output = await new Kubectl(context, 'qflow-chaos-plan')
+    .run(['create', '--dry-run=client', '--validate=false', '--output=json', ...source])
+    .catch(({ message }: Error) => {
+      const [, named] = /namespace from the provided object "(.*?)"/.exec(message) ?? [];
+      throw refused(named ? `an object names the namespace ${named}, but the run creates its own; remove it` : message);
+    });
+  return documentsIn<ApiObject>(output).map((object) => {
+    const { namespace, ...metadata } = object.metadata;
+    if (namespace !== undefined) return { ...object, metadata };
+    throw refused(`${titleOf(object)} belongs to the whole cluster, and would outlive the run; remove it`);
+  });
+}
+
+async function zonesOf(kubectl: Kubectl): Promise<Discovery['zones']> {
+  const nodes = await kubectl.in(undefined).list<ApiObject>('nodes', ZONE_LABEL).catch(nullOn('Forbidden'));
+  return nodes && new Map(nodes.map(({ metadata }) => [metadata.name, metadata.labels![ZONE_LABEL]!]));
+}

@@ -1,0 +1,13 @@
+export { type Discovery, discover, type KubernetesOptions, readManifests } from './discover.ts';
+export { deletePod, evictPod, keepDown, partitionZone, rollingRestart } from './faults.ts';
+export { Kubectl } from './kubectl.ts';
+export { kubernetes } from './kubernetes.ts';
+export { haltIn, haltNamespace, readLease, resumeNamespace } from './lease.ts';
+export { restartMetrics } from './metrics.ts';
+export { leftoversIn, namespacesOf } from './recover.ts';
+export { refusalIn } from './refusals.ts';
+export { rightsIn, rightToCreate, roleOf } from './rights.ts';
+export { parseSelector } from './selector.ts';
+export { securityContextOf } from './sidecars.ts';
+export { Site, siteOf } from './site.ts';
+export type { Workload } from './workloads.ts';
