@@ -10,6 +10,7 @@ import { overload } from './overload.ts';
 import { packets } from './packets.ts';
 import { room } from './room.ts';
 import { safety } from './safety.ts';
+import { serve } from './serve/serve.ts';
 import { simulationSpeed } from './simulation.ts';
 import { start } from './start.ts';
 import { toxiproxy } from './toxiproxy.ts';
@@ -32,6 +33,7 @@ const benches = {
   verdicts,
   nodes: nodeVerdicts,
   safety,
+  serve,
   simulation: simulationSpeed,
   explore: exploreRates,
 } as const;

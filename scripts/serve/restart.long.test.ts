@@ -41,7 +41,7 @@ test.each(['server', 'server and run', 'server, run and watchdogs'])(
       expect([site.hasFault(), found()]).toEqual([false, { leftovers: [], live: [] }]);
       expect((await server.get('runs')).runs).toMatchObject([
         { id: queued.id, verdict: 'aborted', startedAt: null },
-        { id: running.id, verdict: 'aborted' },
+        { id: running.id, verdict: 'aborted', reason: 'the server died before this run finished' },
         ...before,
       ]);
     }

@@ -15,7 +15,7 @@ test('a killed server leaves no fault and no lock, while a living one keeps its 
   await until(() => !site.hasFault());
   const restarted = await site.serve();
 
-  expect(await restarted.get('runs')).toMatchObject({ runs: [{ id: run.id, status: 'finished', verdict: 'aborted' }] });
+  expect(await restarted.get('runs')).toMatchObject({ runs: [{ id: run.id, verdict: 'aborted', exitCode: 143 }] });
   expect(existsSync(join(site.folder, 'results', run.id, 'notes/long-pause/history.jsonl.gz'))).toBe(true);
   restarted.child.kill('SIGTERM');
   expect(await restarted.exited).toBe(0);

@@ -22,7 +22,8 @@ const detailedRun = runSchema.extend({
 const waiting = {
   Prefer: `"wait=SECONDS" holds the response until the run has finished, at most ${MAX_WAIT_SECONDS} s.`,
 };
-const ofOneRun = { parameter: z.string(), refusals: { 404: 'There is no such run, or it has no such file.' } };
+const ofOneRun = { parameter: z.string(), refusals: { 404: 'There is no such run.' } };
+const ofOneFile = { ...ofOneRun, refusals: { ...ofOneRun.refusals, 409: 'The run has no such file, or not yet.' } };
 
 export function runRoutes(service: Service): readonly Route[] {
   const { archive, queue, setup } = service;
@@ -47,8 +48,9 @@ export function runRoutes(service: Service): readonly Route[] {
   }
 
   const file = (name: 'report.html' | 'result.json') => (call: Call) => {
-    const path = archive.fileOf(find(call.parameter), name);
-    if (path === null) throw new Refusal(404, `this run has no ${name}`);
+    const run = find(call.parameter);
+    const path = archive.fileOf(run, name);
+    if (path === null) throw new Refusal(409, `this run is ${run.status}, and has no ${name}`);
     return createReadStream(path);
   };
 
@@ -106,7 +108,7 @@ export function runRoutes(service: Service): readonly Route[] {
       },
     }),
     route({
-      ...ofOneRun,
+      ...ofOneFile,
       id: 'getResult',
       method: 'GET',
       path: '/api/v1/runs/{id}/result',
@@ -115,7 +117,7 @@ export function runRoutes(service: Service): readonly Route[] {
       handle: file('result.json'),
     }),
     route({
-      ...ofOneRun,
+      ...ofOneFile,
       id: 'getReport',
       method: 'GET',
       path: '/api/v1/runs/{id}/report',

@@ -26,7 +26,8 @@ export function overview(all: readonly RunRecord[], archive: Archive): Markup {
   }
   const result = resultOf(latest, archive);
   const tested = new Set(records.flatMap(({ experiments }) => experiments.map(({ id }) => id)));
-  return markup`${result === null ? '' : dashboard(result, records.slice(0, -1), reportUrl(latest.id))}
+  const caption = markup`<p class="caption">Latest complete run <a href="${reportUrl(latest.id)}">Open its report</a></p>`;
+  return markup`${result === null ? '' : [caption, dashboard(result, records.slice(0, -1), reportUrl(latest.id))]}
 ${result === null || tested.size > latest.experiments.length ? latestVerdicts(records, reportUrl) : ''}`;
 }
 

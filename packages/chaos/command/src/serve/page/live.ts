@@ -3,33 +3,40 @@ import type { LiveEvent } from '../events.ts';
 import type { Setup } from '../setup.ts';
 import type { Run } from '../state/run.ts';
 
-interface Second {
+/** Requests per second. */
+interface Sample {
   readonly succeeded: number;
   readonly failed: number;
   readonly hasFault: boolean;
 }
 
-const CHART_SECONDS = 60;
+const CHART_SAMPLES = 60;
+/** A run reports its load twice a second, and its failures as a count. */
+const SAMPLES_PER_SECOND = 2;
 const LOG_LINES = 6;
 
 /** Follows the progress of the running run, so that a page that opens late shows the same as any other. */
 export class LiveView {
   #status = idle;
-  #seconds: readonly Second[] = [];
+  #samples: readonly Sample[] = [];
   #lines: readonly string[] = [];
 
   note(event: LiveEvent): void {
-    if (event.event === 'run-started') [this.#status, this.#seconds, this.#lines] = [idle, [], []];
+    if (event.event === 'run-started') [this.#status, this.#samples, this.#lines] = [idle, [], []];
     if (event.event !== 'progress') return;
     const { progress } = event;
     const line = progress.kind === 'experiment-finished' ? `${progress.id}: ${progress.verdict}` : logLine(progress);
-    if (line !== null) this.#lines = [...this.#lines, line].slice(-LOG_LINES);
+    if (line !== null && progress.kind !== 'phase') this.#lines = [...this.#lines, line].slice(-LOG_LINES);
     if (progress.kind !== 'experiment-finished') this.#status = next(this.#status, progress);
-    if (progress.kind === 'experiment-started') this.#seconds = [];
+    if (progress.kind === 'experiment-started') this.#samples = [];
     if (progress.kind === 'load') {
       const hasFault = this.#status.faults.length > 0;
-      const second = { succeeded: progress.operationsPerSecond, failed: progress.failing, hasFault };
-      this.#seconds = [...this.#seconds, second].slice(-CHART_SECONDS);
+      const sample = {
+        succeeded: progress.operationsPerSecond,
+        failed: progress.failing * SAMPLES_PER_SECOND,
+        hasFault,
+      };
+      this.#samples = [...this.#samples, sample].slice(-CHART_SAMPLES);
     }
   }
 
@@ -41,26 +48,26 @@ export class LiveView {
 <h2>${name} <small>${position || 1} of ${run.experiments.length} · started by ${run.startedBy}</small></h2>
 <p class="quiet">${experiments.find((one) => one.name === name)?.question ?? ''}</p>
 <div class="pair"><div><ul class="counts">
-<li><b>${phase || 'starting'}</b> phase</li>
+<li><b>${phase === 'harm' ? 'faults' : phase || 'starting'}</b> phase</li>
 <li><b>${leftMs === null ? '–' : duration(Math.ceil(leftMs / 1_000) * 1_000)}</b> left</li>
 <li><b>${operationsPerSecond === null ? '–' : Math.round(operationsPerSecond)}</b> succeeded/s</li>
-<li class="${failing > 0 ? 'fail' : ''}"><b>${operationsPerSecond === null ? '–' : failing}</b> failed/s</li>
-</ul>${chart(this.#seconds)}</div>
+<li class="${failing > 0 ? 'fail' : ''}"><b>${operationsPerSecond === null ? '–' : failing * SAMPLES_PER_SECOND}</b> failed/s</li>
+</ul>${chart(this.#samples)}</div>
 <div>${active.length > 0 ? active : markup`<p class="notice untested">No active fault</p>`}
 <ol class="lines">${this.#lines.map((line) => markup`<li>${line.replace(`${name}: `, '')}</li>`)}</ol></div></div>
 </section>`;
   }
 }
 
-function chart(seconds: readonly Second[]): Markup {
-  const top = 1.2 * Math.max(1, ...seconds.map(({ succeeded, failed }) => succeeded + failed));
+function chart(samples: readonly Sample[]): Markup {
+  const top = 1.2 * Math.max(1, ...samples.map(({ succeeded, failed }) => succeeded + failed));
   const bar = (style: string, x: number, width: number, height: number) =>
     markup`<rect class="${style}" x="${x}" y="${top - height}" width="${width}" height="${height}"/>`;
-  const bars = seconds.map(({ succeeded, failed, hasFault }, at) => [
+  const bars = samples.map(({ succeeded, failed, hasFault }, at) => [
     hasFault ? bar('window', at, 1, top) : '',
     failed > 0 ? bar('bar failed', at + 0.15, 0.7, succeeded + failed) : '',
     bar('bar ok', at + 0.15, 0.7, succeeded),
   ]);
-  return markup`<svg viewBox="0 0 ${CHART_SECONDS} ${top}" preserveAspectRatio="none" role="img" aria-label="Requests per second">${bars}</svg>
+  return markup`<svg viewBox="0 0 ${CHART_SAMPLES} ${top}" preserveAspectRatio="none" role="img" aria-label="Requests per second">${bars}</svg>
 <small class="legend"><span>fault</span> <span>succeeded</span> <span>failed</span></small>`;
 }

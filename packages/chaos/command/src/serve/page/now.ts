@@ -12,13 +12,20 @@ export function stateBadge({ store }: Service): Markup {
   return run.abortedBy === null ? badge('running', 'Running') : badge('aborted', 'Stopping');
 }
 
-/** The halt, the schedules that a failure has paused, and the queue. */
-export function notices({ store, setup }: Service): Markup {
+/** The halt, the schedules that a failure has paused, a run that has no report to explain it, and the queue. */
+export function notices({ store, setup, archive }: Service): Markup {
   const notice = (tone: string, title: string, text: string, action: Markup) =>
     markup`<div class="notice ${tone}"><span><b>${title}</b> ${text}</span>${action}</div>`;
   const { halt, pauses, unfinished } = store;
   const failed = setup.schedules.flatMap(({ name }) => pauses.get(name) ?? []).filter(({ run }) => run !== undefined);
   const queued = unfinished.filter(({ status }) => status === 'queued');
+  const last = [...store.runs.values()].at(-1);
+  const hasNoResult =
+    last?.status === 'finished' &&
+    last.verdict !== 'pass' &&
+    !last.abortedBy &&
+    !last.schedule &&
+    !archive.fileOf(last, 'report.html');
   return markup`${[
     halt === null
       ? ''
@@ -31,6 +38,7 @@ export function notices({ store, setup }: Service): Markup {
         button(`schedules/${schedule}/resume`, 'Resume'),
       ),
     ),
+    hasNoResult ? notice('inconclusive', 'The last run has no result:', last.reason ?? '', markup``) : '',
     queued.map(({ id, experiments, startedBy }) =>
       notice('untested', 'Queued:', `${experiments.join(', ')}, by ${startedBy}`, button(`runs/${id}/abort`, 'Cancel')),
     ),
@@ -49,7 +57,8 @@ export function startForm({ setup: { experiments, target } }: Service): Markup {
 <span><b>${name}</b><small>${question}</small></span></label>`,
   );
   return markup`<h2>Experiments</h2><div class="choices">${choices}</div>
-<div class="actions"><small>A run injects faults into ${target}.</small><button id="go" class="primary">Start run</button></div>`;
+<div class="actions"><small>A run injects faults into ${target}.</small>
+<button type="button" data-select-all>Select all</button><button id="go" class="primary">Start run</button></div>`;
 }
 
 export function nextRuns(service: Service): Markup {

@@ -41,7 +41,7 @@ async function draw(path) {
   }
   for (const [id, value] of Object.entries(disabled)) element(id).disabled = value;
   for (const time of document.querySelectorAll('time:empty')) {
-    time.textContent = new Date(time.dateTime).toLocaleString([], { dateStyle: 'medium', timeStyle: 'medium' });
+    time.textContent = new Date(time.dateTime).toLocaleString([], { dateStyle: 'short', timeStyle: 'medium', hourCycle: 'h23' });
   }
 }
 
@@ -94,6 +94,11 @@ document.addEventListener('click', (event) => {
   if (data.offset) {
     offset = data.offset;
     update(true).catch(fail);
+  }
+  if ('selectAll' in data) {
+    const boxes = [...element('start').querySelectorAll('input')];
+    const checked = boxes.some((box) => !box.checked);
+    for (const box of boxes) box.checked = checked;
   }
   if (link) {
     event.preventDefault();
