@@ -26,11 +26,41 @@ test('what it writes can be run, with every line that is commented out', async (
   });
 });
 
-test('takes over how the package of the folder is started', async () => {
-  writeFileSync(join(directory, 'package.json'), JSON.stringify({ scripts: { start: 'node dist/main.js' } }));
-  await init('chaos.yaml', io());
+async function proposedFor(manifest: object, file = 'chaos.yaml') {
+  writeFileSync(join(directory, 'package.json'), JSON.stringify(manifest));
+  await init(file, io());
+  return readConfiguration(file, directory).target;
+}
 
-  expect(written()).toContain('start: node dist/main.js --port {port}');
+test('proposes the services, the migration and the worker of package.json', async () => {
+  const scripts = { start: 'node web.js', 'migrate:down': 'x', 'db:migrate': 'x', 'start:worker': 'tsx worker.ts' };
+
+  expect(await proposedFor({ scripts, dependencies: { pg: '8', bullmq: '5', mongoose: '8' } })).toMatchObject({
+    start: 'node web.js',
+    before: 'npm run db:migrate',
+    env: { PORT: '{port}', DATABASE_URL: '{db}', REDIS_URL: '{redis}' },
+    services: { db: 'postgres', redis: 'redis', worker: 'npm run start:worker' },
+  });
+  expect(written()).toContain('mongodb://');
+  writeFileSync(join(directory, 'all.yaml'), written().replace(/^(\s*)# (\w+: )/gm, '$1$2'));
+  expect(readConfiguration('all.yaml', directory).target).toHaveProperty('login');
+});
+
+test.each(['next start', 'NODE_ENV=production node a.js', 'node a.js && node b.js'])(
+  'leaves "%s" to npm',
+  async (start) => {
+    expect(await proposedFor({ scripts: { start } })).toMatchObject({ start: 'npm start' });
+  },
+);
+
+test('a file in another folder points back at the project', async () => {
+  mkdirSync(join(directory, 'test'));
+
+  expect(await proposedFor({ scripts: { start: 'node .' } }, 'test/chaos.yaml')).toMatchObject({ directory: '..' });
+});
+
+test('a package without a server gets the general template', async () => {
+  expect(await proposedFor({ main: 'missing.js', scripts: null })).toMatchObject({ nodes: 3 });
 });
 
 test('names the schema of the installed package for editors, or writes one', async () => {
