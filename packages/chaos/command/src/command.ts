@@ -5,6 +5,7 @@ import type { DoctorFlags } from './commands/doctor.ts';
 import type { HaltFlags } from './commands/halt.ts';
 import type { HistoryFlags } from './commands/history.ts';
 import type { ListFlags } from './commands/list.ts';
+import type { MergeFlags } from './commands/merge.ts';
 import type { ProxyFlags } from './commands/proxy.ts';
 import type { RecoverFlags } from './commands/recover.ts';
 import type { ReplayFlags } from './commands/replay.ts';
@@ -83,6 +84,10 @@ export async function main(
       const { shrink } = await import('./commands/shrink.ts');
       exitCode = await shrink(file, flags, io, await load());
     },
+    merge: async (sources, flags) => {
+      const { merge } = await import('./commands/merge.ts');
+      exitCode = await merge(sources, flags, io);
+    },
     proxy: async (flags) => {
       const { proxy } = await import('./commands/proxy.ts');
       exitCode = await proxy(flags, io);
@@ -133,6 +138,7 @@ interface Actions {
   resume(): Promise<void>;
   replay(file: string, flags: ReplayFlags): Promise<void>;
   shrink(file: string, flags: ShrinkFlags): Promise<void>;
+  merge(sources: readonly string[], flags: MergeFlags): Promise<void>;
   proxy(flags: ProxyFlags): Promise<void>;
   serve(flags: ServeFlags): Promise<void>;
   doctor(flags: DoctorFlags): Promise<void>;
@@ -191,6 +197,14 @@ function programOf(io: Io, actions: Actions): Command {
       actions.run(names, { ...flags, env: 'simulation', searchFor }),
     );
   addExploreFlags(explore);
+
+  program
+    .command('merge')
+    .description('make one result and report from the shards of a run')
+    .argument('<sources...>', 'directories that hold shards, or logs of runs with --print-shard; - is standard input')
+    .option('--out <directory>', 'write the result to this directory (default: results/<run>)')
+    .option('--report <formats>', 'for experiments, write these beside JSON: html, junit, markdown, csv (html)')
+    .action((sources: string[], flags: MergeFlags) => actions.merge(sources, flags));
 
   program
     .command('coverage')

@@ -14,6 +14,8 @@ export interface RunFlags {
   readonly draw?: boolean;
   readonly runConfiguration?: string;
   readonly against?: string;
+  readonly shard?: string;
+  readonly printShard?: true;
   readonly jobs?: string;
   readonly shrinkWithin?: string;
   /** Commander's `--no-shrink`. */
@@ -69,6 +71,7 @@ export function addRunFlags(run: Command): void {
     '--against <build>',
     'with --seeds: run each seed with the engine of that build too, and fail for what got worse since',
   );
+  addShardFlags(run);
   option('--jobs <number>', 'how many runs of a range go on at once (default: one a core)');
   option(
     '--shrink-within <time>',
@@ -132,6 +135,17 @@ export function addExploreFlags(explore: Command): void {
     .option('--shrink-within <time>', 'how long to look for the smallest run behind each distinct failure (60s)')
     .option('--no-shrink', 'do not look for smaller runs')
     .option('--out <directory>', 'write results and failing runs to this directory (default: results/<run>)');
+  addShardFlags(explore);
+}
+
+function addShardFlags(command: Command): void {
+  command
+    .addOption(
+      new Option('--shard <I/N>', 'run one of N parts, such as 3/8, for "merge" to join; index/8 in an Indexed Job'),
+    )
+    .addOption(
+      new Option('--print-shard', 'also write the shard to standard output, so that "merge" can read it from a log'),
+    );
 }
 
 /** A switch with a value, or the value that is none. */

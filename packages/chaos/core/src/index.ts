@@ -162,6 +162,7 @@ export { armStops } from './run/armed-stop.ts';
 export { choose } from './run/choose.ts';
 export { exitCodeOf, MISUSE_EXIT_CODE } from './run/exit-code.ts';
 export { Interrupted } from './run/interrupted.ts';
+export { mergeResults, type RawFigures } from './run/merge.ts';
 export type { ExperimentPlace, RunPlace } from './run/place.ts';
 export { memoryPlace } from './run/place.ts';
 export type { RunnerOptions } from './run/runner.ts';

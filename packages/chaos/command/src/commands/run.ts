@@ -10,6 +10,7 @@ import {
   Interrupted,
   Misuse,
   printRunFile,
+  type RawFigures,
 } from '@qflow/core';
 import type { Leftover } from '@qflow/environments';
 import { whyMissing } from '@qflow/own-systems';
@@ -19,7 +20,7 @@ import type { RunFlags } from '../flags.ts';
 import { exitCodeUnder, failOnFrom } from '../history/fail-on.ts';
 import { keepRecords, recordFile } from '../history/keep.ts';
 import { keepOf, prune } from '../history/prune.ts';
-import { type RunHistory, readHistory } from '../history/read.ts';
+import { type RunHistory, readHistory, runsCompared } from '../history/read.ts';
 import type { Io } from '../io.ts';
 import { compressingPlace } from '../run/compress.ts';
 import { dropData } from '../run/drop-data.ts';
@@ -43,10 +44,9 @@ import { sizeOf } from '../runs/shrink-run.ts';
 import { maskedError } from '../secrets/mask.ts';
 import { maskedIo } from '../secrets/masked-io.ts';
 import { maskedOutputs } from '../secrets/masked-outputs.ts';
+import { checkEnough, dealt, nameOf } from '../shards/shard.ts';
+import { writeShard } from '../shards/write.ts';
 import { exportTelemetry } from '../telemetry/export.ts';
-
-/** More than any test of the history looks at. */
-const runsCompared = 60;
 
 /** Runs the experiments and writes what came of them. Resolves with the exit code. @throws Misuse before anything is started */
 export async function run(names: readonly string[], flags: RunFlags, io: Io, catalogues: Catalogues): Promise<number> {
@@ -67,7 +67,7 @@ async function runRequest(asked: RunRequest, flags: RunFlags, io: Io): Promise<n
   const runId = asked.runId ?? newRunId();
   const directory = runDirectory(asked.out ?? join(asked.results ?? 'results', runId), io.workingDirectory);
   if (flags.dryRun === true) {
-    io.out(await plan(asked, flags.details));
+    io.out(await plan(await ownPart(asked), flags.details));
     return 0;
   }
   if (flags.details === true) throw new Misuse('--details', '--details belongs to a plan; add --dry-run');
@@ -75,7 +75,7 @@ async function runRequest(asked: RunRequest, flags: RunFlags, io: Io): Promise<n
   const failOn = failOnFrom(flags.failOn);
   const root = asked.out === undefined ? dirname(directory.path) : directory.path;
   const { request, remarks, first, obstacles = [] } = await asOwnSystemAllows(asked);
-  const { experiments, environment, target, seed, mask } = request;
+  const { environment, target, seed, mask, shard } = request;
 
   const { compileSparingly, fileLever, stateDirectory } = await import('@qflow/environments');
   const lever = fileLever(stateDirectory(io.environment));
@@ -96,6 +96,7 @@ async function runRequest(asked: RunRequest, flags: RunFlags, io: Io): Promise<n
     const { seeds } = await import('./seeds.ts');
     return seeds(request, directory, lever, io);
   }
+  const experiments = ofShard(request);
   const leftovers = environment.name === 'simulation' ? [] : await leftoversOf(io);
   if (leftovers.length > 0 && flags.recover !== true) {
     throw new Misuse('--recover', refusal(leftovers));
@@ -109,7 +110,7 @@ async function runRequest(asked: RunRequest, flags: RunFlags, io: Io): Promise<n
     directory.create();
     keepRecords(earlier, directory);
     console.note(
-      `Qflow Chaos ${version()}: ${experiments.length} ${experiments.length === 1 ? 'experiment' : 'experiments'} with ${target.name} ${target.version} on ${environment.name}, seed ${seed}`,
+      `Qflow Chaos ${version()}: ${experiments.length} ${experiments.length === 1 ? 'experiment' : 'experiments'} with ${target.name} ${target.version} on ${environment.name}, seed ${seed}${shard ? `, ${nameOf(shard)}` : ''}`,
     );
 
     for (const remark of remarks) console.note(remark);
@@ -127,9 +128,11 @@ async function runRequest(asked: RunRequest, flags: RunFlags, io: Io): Promise<n
     for (const warning of warningsOf(request.settings)) console.note(warning);
 
     const { registry } = request.catalogues;
+    const figures: RawFigures[] = [];
     const options = {
       ...request,
       catalogue: experiments,
+      onRawFigures: (one: RawFigures) => figures.push(one),
       names: experiments.map(({ name }) => name),
       runId,
       version: version(),
@@ -148,6 +151,7 @@ async function runRequest(asked: RunRequest, flags: RunFlags, io: Io): Promise<n
       console.note(`${detail.id} ${environment.name === 'simulation' ? 'replay' : 'again'}: ${detail.replay}`);
     }
     const exitCode = writtenDown(result, earlier, request, directory, io);
+    writeShard(request, { kind: 'experiments', result, figures }, directory, io);
     await exportTelemetry(result, io.environment, console.note);
     if (keep !== null) prune(readHistory(root), keep);
     const code = exitCode === result.exitCode ? exitCodeUnder(failOn, result, earlier, console.note) : exitCode;
@@ -168,6 +172,16 @@ async function runRequest(asked: RunRequest, flags: RunFlags, io: Io): Promise<n
   } finally {
     interruption.stopListening();
   }
+}
+
+function ofShard({ experiments, shard }: RunRequest): readonly Experiment[] {
+  checkEnough(experiments.length, 'experiments', shard);
+  return dealt(experiments, shard);
+}
+
+/** The request with the experiments of its shard alone. */
+async function ownPart(asked: RunRequest): Promise<RunRequest> {
+  return asked.shard ? { ...asked, experiments: ofShard((await asOwnSystemAllows(asked)).request) } : asked;
 }
 
 interface Allowed {

@@ -23,6 +23,8 @@ import { searchedWorlds } from '../seeds/searched-worlds.ts';
 import { type Shrinking, shrinkAndSave } from '../seeds/shrink-and-save.ts';
 import { type Group, Tally } from '../seeds/tally.ts';
 import { type Worlds, worldsOfSeeds } from '../seeds/worlds.ts';
+import { nameOf } from '../shards/shard.ts';
+import { writeShard } from '../shards/write.ts';
 
 /** Runs many simulated worlds side by side, those of a range of seeds or those that search chooses, and sums up. Resolves with the exit code. */
 export async function seeds(asked: RunRequest, directory: RunDirectory, lever: SafetyLever, io: Io): Promise<number> {
@@ -42,7 +44,7 @@ export async function seeds(asked: RunRequest, directory: RunDirectory, lever: S
     directory.create();
     say(
       `${experiments.length} ${experiments.length === 1 ? 'experiment' : 'experiments'} with ${targetName} ${target.version} ` +
-        `in simulation, ${worlds.what}, ${runs.width} at a time`,
+        `in simulation, ${worlds.what}, ${runs.width} at a time${request.shard ? `, ${nameOf(request.shard)}` : ''}`,
     );
     const tally = new Tally(target.extension?.marks);
     const progress = new Progress(tally, worlds, say);
@@ -68,6 +70,7 @@ export async function seeds(asked: RunRequest, directory: RunDirectory, lever: S
       }
       progress.ended();
     });
+    const isCutShort = ending.signal.aborted;
     progress.tell();
     worlds.end?.(say);
 
@@ -88,18 +91,18 @@ export async function seeds(asked: RunRequest, directory: RunDirectory, lever: S
     const ownCode = exitCodeFor(tally, ending.signal, request.strict);
     // What got worse counts as a failure, also where the run alone only stayed open.
     const exitCode = regressions.length > 0 && (ownCode === 0 || ownCode === 3) ? 1 : ownCode;
-    io.out(printed(tally, saved));
+    const document = documentOf({ request, program, tally, saved, regressions, exitCode });
+    io.out(printed(document));
     if (request.against !== null) io.out(printedRegressions(regressions, tally.runs, uncompared));
     try {
-      directory.write({
-        name: 'seeds.json',
-        content: documentOf({ request, program, tally, saved, regressions, exitCode }),
-      });
+      directory.write({ name: 'seeds.json', content: `${JSON.stringify(document, undefined, 2)}\n` });
+      const state = { isCutShort, hasResidue: tally.hasResidue, uncompared: uncompared.length };
+      writeShard(request, { kind: 'seeds', document, ...state }, directory, io);
     } catch (thrown) {
       return unwritten(thrown, exitCode, io);
     }
     const where = shownPath(join(directory.path, 'seeds.json'), io.workingDirectory);
-    io.out(`\nResults: ${where} (${verdictsOf(tally)})\n`);
+    io.out(`\nResults: ${where} (${verdictsOf(document.verdicts)})\n`);
     return exitCode;
   } finally {
     ending.stop();

@@ -3,6 +3,9 @@ import { join } from 'node:path';
 import { resultSchema } from '@qflow/core';
 import { type RunRecord, recordOf, recordSchema } from '@qflow/report';
 
+/** More than any test of the history looks at. */
+export const runsCompared = 60;
+
 /** The folder in a run's directory with the records of that run, and of those that had the directory before. */
 export const recordsFolder = 'history';
 

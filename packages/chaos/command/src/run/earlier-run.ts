@@ -3,6 +3,7 @@ import { join } from 'node:path';
 
 const resultFile = 'result.json';
 const seedsFile = 'seeds.json';
+export const shardFile = 'shard.json';
 /** Written last: a directory that has one of them holds a whole run, of one seed or of a range of them. */
 export const finalFiles = [resultFile, seedsFile];
 /** Stands in for the result until that is written, so that the directory of a killed run is known as a run's. */
@@ -16,6 +17,7 @@ export const reportFiles = [
   'experiments.csv',
   'resilient-behaviors.csv',
   'failure-points.csv',
+  shardFile,
   resultFile,
 ];
 

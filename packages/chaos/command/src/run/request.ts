@@ -30,6 +30,7 @@ import { shellWord } from '../runs/shell-word.ts';
 import { credentialsIn, credentialsOfVariables } from '../secrets/credentials.ts';
 import { growingMask, type Mask } from '../secrets/mask.ts';
 import { greatestSeed, type SeedRange } from '../seeds/range.ts';
+import { type Shard, shardOf } from '../shards/shard.ts';
 import { type ChosenTarget, chosenTarget } from './chosen-target.ts';
 import { explorationOf } from './exploration.ts';
 import { withSidecarImage } from './sidecar-image.ts';
@@ -74,6 +75,8 @@ export interface RunRequest {
   readonly replayFlags: readonly string[];
   /** With --seeds: the module of another build, with which each run is compared; null: none. */
   readonly against: string | null;
+  /** The part of all this to run here. Absent: the whole. */
+  readonly shard?: Shard | undefined;
   /** How many runs at a time; null: one a core. */
   readonly jobs: number | null;
   /** Real milliseconds to shrink each distinct failure of a range; 0: not at all. */
@@ -152,6 +155,7 @@ export async function resolveRequest(
   const how = configuration ?? (draws ? ('drawn' as const) : ('own' as const));
   return {
     ...exploration,
+    shard: shardOf(flags, file.seed, io),
     catalogues,
     // A range configures each of its runs on its own.
     experiments:
@@ -231,7 +235,7 @@ function seedOf(text: string): number {
 }
 
 /** JSON is always written, and last: a directory that has it holds a whole run. */
-function formatsOf(names: readonly string[]): readonly ReportFormat[] {
+export function formatsOf(names: readonly string[]): readonly ReportFormat[] {
   const known = formats.map(({ name }) => name);
   for (const name of names) {
     if (known.includes(name)) continue;

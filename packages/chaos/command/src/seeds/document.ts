@@ -14,9 +14,9 @@ interface Finished {
 }
 
 /** `seeds.json`: what all runs of a range came to, as one JSON document. */
-export function documentOf({ request, program, tally, saved, regressions, exitCode }: Finished): string {
-  const { experiments, environment, target, targetName, settings, seeds, draws } = request;
-  const document = {
+export function documentOf({ request, program, tally, saved, regressions, exitCode }: Finished) {
+  const { experiments, environment, target, targetName, settings, seeds, draws, shard } = request;
+  return {
     schemaVersion: 1,
     program,
     environment: environment.name,
@@ -24,6 +24,7 @@ export function documentOf({ request, program, tally, saved, regressions, exitCo
     experiments: experiments.map(({ name }) => name),
     seeds,
     ...(request.searchMs === null ? {} : { searchMs: request.searchMs, seed: request.seed }),
+    ...(shard && { shard: `${shard.index}/${shard.count}` }),
     drawn: draws,
     settings,
     runs: tally.runs,
@@ -33,12 +34,11 @@ export function documentOf({ request, program, tally, saved, regressions, exitCo
     notPassed: tally.groups().map((group) => {
       const { experiment, verdict, cause, count, first } = group;
       const { outcome, configuration, seed } = first.file;
-      return { experiment, verdict, cause, count, firstSeed: seed, outcome, configuration, ...saved.get(group) };
+      return { experiment, verdict, cause, count, firstSeed: seed, outcome, configuration, ...saved.get(group)! };
     }),
     ...(request.against === null ? {} : { regressions }),
     suffered: Object.fromEntries(tally.suffered),
     marks: Object.fromEntries(tally.marks),
     exitCode,
   };
-  return `${JSON.stringify(document, undefined, 2)}\n`;
 }

@@ -2,39 +2,65 @@ import type { ChaosVerdict } from '@qflow/core';
 import type { RunReport } from '../runs/one-run.ts';
 import type { Regression } from './regressions.ts';
 import type { Saved } from './saved.ts';
-import type { Group, Tally } from './tally.ts';
+import type { Group } from './tally.ts';
+
+type Counts = Readonly<Record<string, number>>;
+type NotPassed = Omit<Group, 'first'> &
+  Saved & { readonly firstSeed: number; readonly outcome: { readonly reason: string } };
+
+/** The part of `seeds.json` that is printed. */
+interface Summary {
+  readonly verdicts: Counts;
+  readonly notPassed: readonly NotPassed[];
+  readonly suffered: Counts;
+  readonly marks: Counts;
+}
 
 const inOrder: readonly ChaosVerdict[] = ['pass', 'fail', 'aborted', 'inconclusive', 'not-runnable'];
 
 /** Verdict counts in one line. */
-export function verdictsOf(tally: Tally): string {
-  const counted = inOrder.filter((verdict) => tally.count(verdict) > 0);
-  return counted.map((verdict) => `${tally.count(verdict)} ${verdict}`).join(', ') || 'no run ended';
+export function verdictsOf(verdicts: Counts): string {
+  const counted = inOrder.filter((verdict) => verdict in verdicts);
+  return counted.map((verdict) => `${verdicts[verdict]} ${verdict}`).join(', ') || 'no run ended';
 }
 
 /** What all the runs came to, for people. */
-export function printed(tally: Tally, saved: ReadonlyMap<Group, Saved>): string {
-  const lines = ['', `Verdicts: ${verdictsOf(tally)}`];
-  const groups = tally.groups();
+export function printed({ verdicts, notPassed: groups, suffered, marks }: Summary): string {
+  const lines = ['', `Verdicts: ${verdictsOf(verdicts)}`];
   if (groups.length > 0) lines.push('', 'What did not pass, by experiment and cause, with the first seed of each:');
-  for (const group of groups) lines.push(...linesOf(group, saved.get(group)));
+  for (const group of groups) lines.push(...linesOf(group));
 
   const counted = (counts: Iterable<readonly [string, number]>): string =>
     [...counts].map(([name, count]) => `${name} ${count}`).join(', ') || 'none';
-  const reached = [...tally.marks].filter(([, count]) => count > 0);
-  const never = [...tally.marks].filter(([, count]) => count === 0).map(([name]) => name);
-  lines.push('', `Harm, and in how many runs: ${counted(tally.suffered)}`, '', `Marks reached: ${counted(reached)}`);
+  const reached = Object.entries(marks).filter(([, count]) => count > 0);
+  const never = Object.entries(marks)
+    .filter(([, count]) => count === 0)
+    .map(([name]) => name);
+  lines.push(
+    '',
+    `Harm, and in how many runs: ${counted(Object.entries(suffered))}`,
+    '',
+    `Marks reached: ${counted(reached)}`,
+  );
   if (never.length > 0) lines.push(`Never reached: ${never.join(', ')}`);
   return `${lines.join('\n')}\n`;
 }
 
-function linesOf({ experiment, verdict, cause, count, first }: Group, saved: Saved | undefined): readonly string[] {
-  const { seed, outcome } = first.file;
+function linesOf({
+  experiment,
+  verdict,
+  cause,
+  count,
+  firstSeed: seed,
+  outcome,
+  replay,
+  shrunk,
+}: NotPassed): readonly string[] {
   return [
     `${verdict.padEnd(12)} ${experiment}: ${cause}, ${count} ${count === 1 ? 'seed' : 'seeds'}, first ${seed}`,
     `             ${outcome.reason.replace(/\s+/g, ' ')}`,
-    ...(saved === undefined ? [] : [`             replay: ${saved.replay}`]),
-    ...(saved?.shrunk === undefined ? [] : saved.shrunk.lines.map((line) => `             ${line}`)),
+    `             replay: ${replay}`,
+    ...(shrunk === undefined ? [] : shrunk.lines.map((line) => `             ${line}`)),
   ];
 }
 

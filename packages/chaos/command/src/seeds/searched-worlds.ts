@@ -3,6 +3,7 @@ import { createRandom } from '@qflow/environments';
 import type { RunRequest } from '../run/request.ts';
 import type { Program } from '../runs/build.ts';
 import type { RunOrder } from '../runs/one-run.ts';
+import { dealt, nameOf } from '../shards/shard.ts';
 import { firstWorlds, writeCorpus } from './corpus-file.ts';
 import type { Worlds } from './worlds.ts';
 
@@ -11,11 +12,12 @@ const MOST_LOST = 5;
 
 /** Worlds that search chooses by what the ones before have shown, for a while. @throws Misuse for a corpus that cannot be had */
 export async function searchedWorlds(request: RunRequest, program: Program, workingDirectory: string): Promise<Worlds> {
-  const { experiments, target, targetName, settings, rules, seed, searchMs } = request;
+  const { experiments, target, targetName, settings, rules, seed, searchMs, shard } = request;
   const first = await firstWorlds(request, workingDirectory);
   const keeping = typeof request.corpus === 'string' ? keptIn(request.corpus, first, workingDirectory) : null;
   const { registry } = request.catalogues;
-  const search = new Search({ experiments, target, registry, settings, random: createRandom(seed), corpus: first });
+  const random = shard ? createRandom(seed).stream(nameOf(shard)) : createRandom(seed);
+  const search = new Search({ experiments, target, registry, settings, random, corpus: dealt(first, shard) });
   const candidates = new Map<RunOrder, Candidate>();
   const forMs = searchMs ?? 0;
   const endMs = performance.now() + forMs;

@@ -87,18 +87,25 @@ export class Tally {
 
   /** What runs came through, the commonest first, each with how many of them. */
   get suffered(): ReadonlyMap<string, number> {
-    const byName = [...this.#suffered].sort(([one], [other]) => (one < other ? -1 : 1));
-    return new Map(byName.sort(([, one], [, other]) => other - one));
+    return commonestFirst(this.#suffered);
   }
 
-  /** Failures first, then what stayed open; the larger groups first. */
   groups(): readonly Group[] {
-    const rank = ({ verdict }: Group): number => (verdict === 'fail' ? 0 : verdict === 'aborted' ? 1 : 2);
-    return [...this.#groups.values()].sort(
-      (one, other) =>
-        rank(one) - rank(other) || other.count - one.count || (one.experiment < other.experiment ? -1 : 1),
-    );
+    return worstFirst([...this.#groups.values()]);
   }
+}
+
+export function commonestFirst(counts: ReadonlyMap<string, number>): ReadonlyMap<string, number> {
+  const byName = [...counts].sort(([one], [other]) => (one < other ? -1 : 1));
+  return new Map(byName.sort(([, one], [, other]) => other - one));
+}
+
+/** Failures first, then what stayed open; the larger groups first. */
+export function worstFirst<Counted extends Omit<Group, 'first'>>(groups: readonly Counted[]): readonly Counted[] {
+  const rank = ({ verdict }: Counted): number => (verdict === 'fail' ? 0 : verdict === 'aborted' ? 1 : 2);
+  return groups.toSorted(
+    (one, other) => rank(one) - rank(other) || other.count - one.count || (one.experiment < other.experiment ? -1 : 1),
+  );
 }
 
 /** What stands before the particulars: a check's name, or the kind of obstacle. */

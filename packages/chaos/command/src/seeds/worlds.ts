@@ -1,6 +1,7 @@
 import type { RunRequest } from '../run/request.ts';
 import type { Program } from '../runs/build.ts';
 import type { RunOrder, RunReport } from '../runs/one-run.ts';
+import { checkEnough } from '../shards/shard.ts';
 import { type SeedRange, seedsIn } from './range.ts';
 
 /** The worlds that a request has tried, one after the other. */
@@ -18,17 +19,21 @@ export interface Worlds {
   end?(say: (line: string) => void): void;
 }
 
-/** Every experiment with every seed of a range. */
+/** Every experiment with every seed of a range. A shard takes one stretch of these runs. @throws Misuse */
 export function worldsOfSeeds(request: RunRequest, { first, last }: SeedRange, program: Program): Worlds {
-  const { experiments, targetName, settings, rules, draws } = request;
+  const { experiments, targetName, settings, rules, draws, shard } = request;
   const seeds = seedsIn({ first, last });
-  const total = seeds * experiments.length;
-  let given = 0;
+  const all = seeds * experiments.length;
+  checkEnough(all, 'runs', shard);
+  const { index, count } = shard ?? { index: 1, count: 1 };
+  let given = Math.floor((all * (index - 1)) / count);
+  const end = Math.floor((all * index) / count);
+  const total = end - given;
   return {
     what: `seeds ${first} to ${last}, ${draws ? 'each with a configuration drawn from its seed' : 'as written'}`,
     areSeeds: true,
     next() {
-      if (given === total) return null;
+      if (given === end) return null;
       const seed = first + Math.floor(given / experiments.length);
       const { name } = experiments[given % experiments.length]!;
       given += 1;
@@ -37,7 +42,7 @@ export function worldsOfSeeds(request: RunRequest, { first, last }: SeedRange, p
     },
     learn: () => undefined,
     progress: (runs, tookS) => ({
-      done: `${Math.floor(runs / experiments.length)} of ${seeds} seeds, ${runs} of ${total} runs`,
+      done: `${Math.floor(runs / experiments.length)} of ${Math.floor(total / experiments.length)} seeds, ${runs} of ${total} runs`,
       leftS: runs === 0 ? 0 : Math.ceil(((total - runs) / runs) * tookS),
     }),
   };

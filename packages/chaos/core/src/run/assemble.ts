@@ -43,6 +43,42 @@ export function assemble(
   finished: readonly FinishedExperiment[],
   { startedAt, durationMs, interruption }: RunTimes,
 ): ChaosTestResults {
+  return {
+    schemaVersion: 1,
+    version: options.version,
+    run: {
+      id: options.runId,
+      seed: options.seed,
+      environment: options.environment.name,
+      target: { name: options.target.name, version: options.target.version, digest: options.target.digest ?? null },
+      host: hostOf(finished),
+      startedAt,
+      durationMs,
+      settings: { ...options.settings },
+      ...(options.target.services === undefined ? {} : { services: options.target.services.map(serviceRecord) }),
+      ...(options.audit === undefined ? {} : { audit: options.audit }),
+    },
+    ...totalsOf(finished),
+    exitCode: exitCodeOf({
+      verdicts: finished.map(({ result }) => result.verdict),
+      hasResidue: finished.some(({ result }) => result.residue.length > 0),
+      interruption,
+      strict: options.strict ?? false,
+    }),
+  };
+}
+
+const serviceRecord = ({ name, nodes, role = 'server', calls = [], protocol, external }: Service) => ({
+  name,
+  nodes: [...nodes],
+  role,
+  calls: [...calls],
+  ...(protocol === undefined ? {} : { protocol }),
+  ...(external === undefined ? {} : { external }),
+});
+
+/** The experiments by suite, and their summary. */
+export function totalsOf(finished: readonly FinishedExperiment[]) {
   const categories = Object.fromEntries(
     categoryNames.map((category) => [
       category,
@@ -61,41 +97,8 @@ export function assemble(
       ),
     );
 
-  return {
-    schemaVersion: 1,
-    version: options.version,
-    run: {
-      id: options.runId,
-      seed: options.seed,
-      environment: options.environment.name,
-      target: { name: options.target.name, version: options.target.version, digest: options.target.digest ?? null },
-      host: hostOf(finished),
-      startedAt,
-      durationMs,
-      settings: { ...options.settings },
-      ...(options.target.services === undefined ? {} : { services: options.target.services.map(serviceRecord) }),
-      ...(options.audit === undefined ? {} : { audit: options.audit }),
-    },
-    ...categories,
-    ...(suites.length === 0 ? {} : { suites }),
-    summary: summaryOf(finished),
-    exitCode: exitCodeOf({
-      verdicts: finished.map(({ result }) => result.verdict),
-      hasResidue: finished.some(({ result }) => result.residue.length > 0),
-      interruption,
-      strict: options.strict ?? false,
-    }),
-  };
+  return { ...categories, ...(suites.length === 0 ? {} : { suites }), summary: summaryOf(finished) };
 }
-
-const serviceRecord = ({ name, nodes, role = 'server', calls = [], protocol, external }: Service) => ({
-  name,
-  nodes: [...nodes],
-  role,
-  calls: [...calls],
-  ...(protocol === undefined ? {} : { protocol }),
-  ...(external === undefined ? {} : { external }),
-});
 
 function categoryOf(
   category: ChaosTestCategoryResults['category'],

@@ -13,6 +13,7 @@ import { assemble, type FinishedExperiment } from './assemble.ts';
 import { choose } from './choose.ts';
 import type { ExperimentOutcome } from './experiment-outcome.ts';
 import { Interrupted } from './interrupted.ts';
+import type { RawFigures } from './merge.ts';
 import type { RunPlace } from './place.ts';
 import { ChaosTestRunner, type RunnerOptions } from './runner.ts';
 
@@ -34,6 +35,8 @@ export interface SuiteOptions extends Omit<RunnerOptions, 'onProgress'> {
   readonly strict?: boolean;
   /** Flags beside seed, environment and settings without which the replay command would run something else. */
   readonly replayFlags?: readonly string[];
+  /** For merging this result with those of other shards. */
+  onRawFigures?(figures: RawFigures): void;
 }
 
 /** Runs chosen experiments one after another over an environment and a target. */
@@ -87,6 +90,7 @@ export class ChaosTestSuite {
       });
       const one = await this.#one(experiment);
       finished.push(one);
+      this.#options.onRawFigures?.({ id: one.result.id, executionMs: one.executionMs, samples: one.outcome.samples });
       this.#breaker.note(one.result);
       for (const alert of alertsOf(one.result, this.#options.runId, place.calendar())) this.#alerts.raise(alert);
       for (const reporter of reporters) reporter.onExperimentEnd?.(one.result);

@@ -73,6 +73,7 @@ export function patternsOf(
 }
 
 function obstacleIn({ calls, baseline, windows: [window], endMs, under, protocol }: Traffic): string | null {
+  if (calls.length === 0) return 'these links record no single calls';
   if (endMs < window.toMs) return 'the log of calls was full';
   if ((under === 'error' || under === 'throttled') && protocol !== 'http') return 'the calls are not plain HTTP';
   const before = startedIn(baseline, calls);

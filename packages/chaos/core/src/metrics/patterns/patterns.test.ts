@@ -94,3 +94,9 @@ test('a request that never needed the dependency has no fallback', () => {
   expect(fallback(errors(() => ({ ...failing, isServed: true })))?.summary).toBe('write served without it');
   expect(fallback(errors(() => failing))).toMatchObject({ state: 'absent', summary: 'none for write' });
 });
+
+test('repeated cache misses of reads are not matched up as retries', () => {
+  const traffic = errors(() => retrying);
+  const requests = traffic.requests.map((request) => ({ ...request, f: request.f === 'read' ? 'write' : 'read' }));
+  expect(retries({ ...traffic, requests })?.figures).not.toHaveProperty('retries');
+});

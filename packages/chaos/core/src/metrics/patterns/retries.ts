@@ -43,12 +43,16 @@ export function retries(traffic: Traffic): Finding | null {
 }
 
 /** A repetition is a retry only for a kind of call that never repeats without a fault. */
-function chainsOf({ calls, baseline }: Traffic): readonly Chain[] {
+function chainsOf({ calls, requests, baseline }: Traffic): readonly Chain[] {
+  // The workload repeats its reads. A cache hides that, but only until the calls fail.
+  const before = startedIn(baseline, requests);
+  const followsRead = (call: TimedCall) => before.findLast(({ fromMs }) => fromMs <= call.fromMs)?.f === 'read';
   const known = calls.filter(({ isSetup, request }) => !isSetup && request !== 0);
   const unique = [...grouped(startedIn(baseline, known), ({ kind }) => kind)]
     .filter(
       ([, all]) => all.length >= MIN_BASELINE_CALLS && new Set(all.map(({ request }) => request)).size === all.length,
     )
+    .filter(([, all]) => all.filter(followsRead).length < all.length / 3)
     .map(([kind]) => kind);
   return [...grouped(known, ({ request }) => request).values()]
     .filter(([first]) => unique.includes(first!.kind) && hasFailed(first!))

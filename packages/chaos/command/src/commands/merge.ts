@@ -1,0 +1,71 @@
+import { dirname, join } from 'node:path';
+import { Misuse } from '@qflow/core';
+import { consoleReporter, recordOf } from '@qflow/report';
+import { keepRecords, recordFile } from '../history/keep.ts';
+import { readHistory, runsCompared } from '../history/read.ts';
+import type { Io } from '../io.ts';
+import { formatsOf } from '../run/request.ts';
+import { runDirectory, shownPath } from '../run/run-directory.ts';
+import { newRunId } from '../run/run-id.ts';
+import type { ExperimentsPart, SeedsPart } from '../shards/format.ts';
+import { mergeExperiments } from '../shards/merge-experiments.ts';
+import { mergeSeeds } from '../shards/merge-seeds.ts';
+import { type FoundShard, readShards } from '../shards/read.ts';
+import { nameOf } from '../shards/shard.ts';
+
+export interface MergeFlags {
+  readonly out?: string;
+  readonly report?: string;
+}
+
+/** Makes one result of the shards of a run. Resolves with the exit code of the whole run. @throws Misuse */
+export async function merge(sources: readonly string[], flags: MergeFlags, io: Io): Promise<number> {
+  const formats = formatsOf((flags.report ?? 'html').split(','));
+  const shards = await readShards(sources, io);
+  const runId = newRunId();
+  const directory = runDirectory(flags.out || join('results', runId), io.workingDirectory);
+  if (shards.some((shard) => shard.directory === directory.path)) {
+    throw new Misuse('--out', `--out ${flags.out}: holds one of the shards; name another directory`);
+  }
+  const shown = shownPath(directory.path, io.workingDirectory);
+  const earlier = readHistory(flags.out ? directory.path : dirname(directory.path), runsCompared);
+  const gaps = gapsIn(shards);
+  const { count, part } = shards[0]!;
+  directory.create();
+  keepRecords(earlier, directory);
+  io.out(`Merging ${shards.length} of ${count} shards\n`);
+
+  const finish = (names: readonly string[], exitCode: number): number => {
+    io.out(`Results: ${names.map((name) => join(shown, name)).join(', ')}\n`);
+    if (gaps.length > 0) io.error(`qflow-chaos: the run is incomplete: ${gaps.join(', ')}\n`);
+    return exitCode;
+  };
+  if (part.kind === 'seeds') {
+    const { summary, files, exitCode } = mergeSeeds(shards as FoundShard<SeedsPart>[], gaps, shown);
+    io.out(`${summary}\n`);
+    for (const file of files) directory.write(file);
+    return finish(['seeds.json'], exitCode);
+  }
+  const result = mergeExperiments(shards as FoundShard<ExperimentsPart>[], runId, directory.path);
+  await consoleReporter({ write: io.out, columns: io.columns, colors: io.colors }).onRunEnd?.(result);
+  const before = earlier.runs.filter(
+    (run) => !shards.some((shard) => shard.directory && shard.directory === run.directory),
+  );
+  const files = formats.flatMap((format) =>
+    format.render(
+      result,
+      before.map(({ record }) => record),
+    ),
+  );
+  for (const file of [recordFile(recordOf(result)), ...files]) directory.write(file);
+  return finish(files.map(({ name }) => name).reverse(), result.exitCode);
+}
+
+function gapsIn(shards: readonly FoundShard[]): readonly string[] {
+  const { count } = shards[0]!;
+  return Array.from({ length: count }, (_, place) => place + 1).flatMap((index) => {
+    const part = shards.find((shard) => shard.index === index)?.part;
+    if (part === undefined) return `${nameOf({ index, count })} is missing`;
+    return part.kind === 'seeds' && part.isCutShort ? `${nameOf({ index, count })} was cut short` : [];
+  });
+}

@@ -1,0 +1,68 @@
+import { categoriesOf } from '../result/categories-of.ts';
+import type { ChaosTestResults, ExperimentResult } from '../result/result.ts';
+import { type FinishedExperiment, totalsOf } from './assemble.ts';
+import { exitCodeOf } from './exit-code.ts';
+import { type Samples, unharmed } from './experiment-outcome.ts';
+
+/** The raw figures of an experiment, which a summary pools and a result does not hold. */
+export interface RawFigures {
+  readonly id: string;
+  readonly executionMs: number;
+  readonly samples: Samples;
+}
+
+interface Part {
+  readonly result: ChaosTestResults;
+  readonly figures: readonly RawFigures[];
+}
+
+interface WholeRun {
+  readonly runId: string;
+  readonly strict: boolean;
+  /** In their order. One that no part holds is inconclusive, for `reason`. */
+  readonly experiments: readonly Pick<
+    ExperimentResult,
+    'id' | 'question' | 'expectation' | 'clusterSize' | 'reason' | 'replay'
+  >[];
+}
+
+/** One result from those of one or more parts of a run. The parts ran side by side, so the longest gives the duration. */
+export function mergeResults(parts: readonly Part[], { runId, strict, experiments }: WholeRun): ChaosTestResults {
+  const first = parts[0]!.result;
+  const runs = parts.map(({ result }) => result.run);
+  const startedAt = runs.map((run) => run.startedAt).sort()[0]!;
+  const categories = parts.flatMap(({ result }) => categoriesOf(result));
+
+  const finished = experiments.map((planned): FinishedExperiment => {
+    const { id, replay } = planned;
+    const absent = unharmed({ ...planned, seed: first.run.seed, verdict: 'inconclusive' }, first.run.settings as never);
+    const found = categories.flatMap(({ details }) => details).find((detail) => detail.id === id);
+    const raw = parts.flatMap(({ figures }) => figures).find((figures) => figures.id === id);
+    const isOwn = ({ experiment }: { readonly experiment: string }) => experiment === id;
+    return {
+      suite: id.split('/')[0]!,
+      result: found ?? { ...absent.detail, startedAt, artefacts: {}, replay },
+      executionMs: raw?.executionMs ?? 0,
+      outcome: {
+        detail: found ?? absent.detail,
+        samples: raw?.samples ?? absent.samples,
+        resilientBehaviors: categories.flatMap(({ resilientBehaviors }) => resilientBehaviors.filter(isOwn)),
+        failurePoints: categories.flatMap(({ failurePoints }) => failurePoints.filter(isOwn)),
+        host: null,
+      },
+    };
+  });
+
+  const { host } = runs.reduce((worst, run) => (run.host.starvedMs > worst.host.starvedMs ? run : worst));
+  return {
+    ...first,
+    run: { ...first.run, id: runId, host, startedAt, durationMs: Math.max(...runs.map((run) => run.durationMs)) },
+    ...totalsOf(finished),
+    exitCode: exitCodeOf({
+      verdicts: finished.map(({ result }) => result.verdict),
+      hasResidue: finished.some(({ result }) => result.residue.length > 0),
+      interruption: null,
+      strict,
+    }),
+  };
+}
