@@ -17,7 +17,7 @@ let place: string;
 
 beforeAll(async () => {
   place = mkdtempSync(join(tmpdir(), 'documented-'));
-  for (const file of ['chaos.yaml', 'mended.yaml']) {
+  for (const file of ['chaos.yaml', 'unsynced.yaml', 'mended.yaml']) {
     cpSync(join(root, 'examples/own-service', file), join(place, file));
   }
   writeFileSync(join(place, 'proxies.json'), '[]');

@@ -1,5 +1,6 @@
 import { besideEtcd } from './beside-etcd.ts';
 import { blockCopies } from './blocks.ts';
+import { disks } from './disks.ts';
 import { exploreRates } from './explore/rates.ts';
 import { failover } from './failover.ts';
 import { asTable, machine } from './figure.ts';
@@ -30,6 +31,7 @@ const benches = {
   links,
   toxiproxy,
   packets,
+  disks,
   verdicts,
   nodes: nodeVerdicts,
   safety,

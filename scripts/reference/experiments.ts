@@ -1,5 +1,5 @@
 import { type Experiment, misfit, suiteOf } from '@qflow/core';
-import { rollingUpgrade } from '@qflow/own-systems';
+import { rollingUpgrade, withStorageSuite } from '@qflow/own-systems';
 import { experimentCatalogue, quickSet } from '@qflow/suites';
 import { qflow } from '@qflow/targets';
 import {
@@ -17,6 +17,9 @@ export function experimentsPage(): string {
     '```sh\nnpx qflow-chaos run nodes/leader-failure --dry-run    # shows harm, victims, checks and limits; starts nothing\nnpx qflow-chaos run nodes\nnpx qflow-chaos run\n```',
     `\`--quick\` runs ${quickSet.map(({ name }) => code(name)).join(', ')}.`,
     ...suites.flatMap((suite) => [`## ${suite}`, listed(experimentCatalogue.filter((one) => suiteOf(one) === suite))]),
+    '## storage',
+    'These run only when they are named: see [disks](../disks.md).',
+    table(['experiment', 'question', 'expectation'], withStorageSuite([], qflow()).map(asked)),
     '## For systems of your own',
     '[Your own system](../your-own-system.md) is asked these too, and all others that it can answer.',
     table(['experiment', 'question', 'expectation'], [writesAndNodes, writesAndLinks, upgrade()].map(asked)),

@@ -1,6 +1,10 @@
-"""GET and PUT in front of a real store: stores.py PORT STORE ARGUMENT..."""
+"""GET and PUT in front of a real store: stores.py PORT STORE ARGUMENT...
+
+With "rate" for the port, it prints the writes a second of one client instead.
+"""
 import sys
 import threading
+import time
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 
@@ -68,6 +72,14 @@ port, name, *arguments = sys.argv[1:]
 connect = {one.__name__: one for one in (sqlite, postgres, redis, lmdb, leveldb)}[name]
 store = connect(*arguments)
 lock = threading.Lock()
+
+if port == "rate":
+    start, count = time.monotonic(), 0
+    while time.monotonic() < start + 1.5:
+        count += 1
+        store[1](b"%d" % count, b"x" * 100)
+    print(count / (time.monotonic() - start))
+    sys.exit()
 
 
 class Handler(BaseHTTPRequestHandler):

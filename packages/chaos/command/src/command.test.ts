@@ -237,7 +237,8 @@ test.each(['-h', 'halt -h', 'list --help'])('%s prints help', async (line) => {
 test('lists the experiments with their questions', async () => {
   const { out } = await ran('list');
 
-  expect(out).toBe(
+  expect(out).toContain('\nstorage/power-failure      Does the system keep');
+  expect(out.replace(/^storage\/.*\n/gm, '')).toBe(
     `nodes/leader-failure       Is there life after the leader?\nnodes/recovery-and-rejoin  Does it come back?\n`,
   );
 });

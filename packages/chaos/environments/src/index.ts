@@ -1,5 +1,6 @@
 export { createRandom, firstDifference } from '@qflow/simulation';
 export type { DeploymentOptions } from './deployment/safety-net.ts';
+export { startMount, whyNoFuse } from './disks/mount.ts';
 export { tryFuse } from './disks/try-fuse.ts';
 export { type CommandAlertOptions, commandAlert } from './host/alerts/command.ts';
 export { type WebhookOptions, webhook } from './host/alerts/webhook.ts';

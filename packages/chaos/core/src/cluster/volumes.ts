@@ -42,12 +42,13 @@ export type DiskActivity = {
   /** The calls that each rule has affected since it was set, and the first of them in words. */
   readonly hits: { readonly [Rule in keyof DiskRules]?: { readonly count: number; readonly first: string } };
   readonly steps: readonly WriteStep[];
+  readonly rules: DiskRules;
 };
 
 /** Chooses among the states that the crash model allows. */
 export type Crash = {
   /** The unsynced changes that survive. `metadata`: names and sizes, without data. */
-  readonly keep: 'nothing' | 'metadata' | 'random' | 'everything';
+  readonly keep: 'nothing' | 'metadata' | 'random' | 'all';
   readonly filesystem: 'ext4' | 'xfs';
   readonly seed: number;
 };

@@ -17,7 +17,7 @@ export const corruptFilesSchema = faultDataSchema('corrupt-files', {
   how: z.enum(['flip', 'tear']).default('flip'),
   /** Absent: the files that were written under load. */
   files: filesField,
-  /** Where the files hold text that matches, a bit flips in each copy of one such text, and nowhere else. */
+  /** Where the files hold matching text, a bit flips only in the copies of one match: in its first group, if any. */
   match: z
     .string()
     .max(200)
@@ -45,9 +45,8 @@ export function corruptFiles(options: Omit<z.input<typeof corruptFilesSchema>, '
 
     async inject(cluster, victims, healing): Promise<Proof> {
       const disks = new VictimDisks(cluster, victims);
-      await disks.planRestart(healing);
       await disks.until(({ changes }) => changes > 0);
-      const unused = disks.whyUnused(await disks.powerOff('everything'));
+      const unused = disks.whyUnused(await disks.powerOff(healing, 'all'));
       if (unused !== null) return { proved: false, reason: unused };
       const corrupted = [];
       for (const node of disks.nodes) {

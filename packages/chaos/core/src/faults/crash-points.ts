@@ -20,7 +20,7 @@ const state = (keep: State['keep'], filesystem: State['filesystem'] = 'xfs'): St
 /** The crash states after a call, the most revealing first. */
 function statesAfter(operation: DiskOperation): readonly State[] {
   if (operation === 'sync') return [state('nothing')];
-  if (operation === 'write') return [state('random'), state('metadata', 'ext4'), state('everything'), state('nothing')];
+  if (operation === 'write') return [state('random'), state('metadata', 'ext4'), state('all'), state('nothing')];
   return [state('metadata'), state('nothing')];
 }
 
@@ -30,7 +30,7 @@ const RARE = 1 / 10;
 const nthOf = ({ count }: WriteStep): number => Math.min(5, Math.ceil(count / 20));
 
 /** Each step gets its first crash state before any gets its second. */
-export function pointsOf(activity: readonly DiskActivity[], filesystem?: State['filesystem']): readonly Point[] {
+function pointsOf(activity: readonly DiskActivity[], filesystem?: State['filesystem']): readonly Point[] {
   const seen = activity.flatMap(({ steps }) => steps).sort((one, other) => other.count - one.count);
   const steps = seen.filter(
     ({ id, count }, place) => count >= RARE * seen[0]!.count && seen.findIndex((step) => step.id === id) === place,
@@ -68,7 +68,7 @@ export function crashPoints(options: Omit<z.input<typeof crashPointsSchema>, 'ki
         await disks.planRestart(round);
         await disks.set(round, { freeze: { step: step.id, nth: nthOf(step), when: 'after' } });
         await disks.untilHit('freeze');
-        const losses = await disks.powerOff(crash.keep, crash.filesystem);
+        const losses = await disks.powerOff(round, crash.keep, crash.filesystem);
         const at = losses.find(({ hits }) => hits.freeze)?.hits.freeze?.first;
         if (at === undefined) missed.add(step.id);
         else tried.push({ at, ...crash });

@@ -21,12 +21,15 @@ export function diskRule<Rule extends keyof DiskRules>(
   { name, wording, data, nodes, describe }: Pick<Fault, 'name' | 'wording' | 'data' | 'nodes' | 'describe'>,
   { rule, value, call, reboot }: DiskRule<Rule>,
 ): Fault {
+  // Small records take a while to fill their page.
+  const withinMs = rule === 'full' ? 2 * CALL_WITHIN_MS : CALL_WITHIN_MS;
+
   function proofOf(disks: VictimDisks, activity: readonly DiskActivity[]): Proof {
     const hits = activity.flatMap(({ hits: { [rule]: hit } }, place) =>
       hit === undefined ? [] : [{ node: disks.nodes[place]!.name, calls: hit.count, first: hit.first }],
     );
     if (hits.length > 0) return { proved: true, evidence: { hits } };
-    const missed = `${disks.names} made no ${call} within ${CALL_WITHIN_MS / 1_000} s`;
+    const missed = `${disks.names} made no ${call} within ${withinMs / 1_000} s`;
     return { proved: false, reason: disks.whyUnused(activity) ?? missed };
   }
 
@@ -40,13 +43,13 @@ export function diskRule<Rule extends keyof DiskRules>(
       if (rule !== 'slow') await disks.planRestart(healing);
       const inForce = reboot === 'later' ? healing.scope() : healing;
       await disks.set(inForce, { [rule]: value });
-      const proof = proofOf(disks, await disks.untilHit(rule));
+      const proof = proofOf(disks, await disks.untilHit(rule, withinMs));
       if (reboot === undefined) return proof;
 
-      await disks.untilHit('freeze', RUNS_ON_MS);
+      await disks.until(({ hits }) => 'freeze' in hits, RUNS_ON_MS);
       if (reboot === 'later') await inForce.now();
       await disks.until(() => false, reboot === 'later' ? RUNS_ON_MS : RESPONDS_WITHIN_MS);
-      await disks.powerOff('everything');
+      await disks.powerOff(healing, 'all');
       return proof;
     },
 

@@ -14,7 +14,7 @@ export const powerFailureSchema = faultDataSchema('power-failure', {
   /** Whether that call still takes effect. The program never sees it return. */
   when: z.enum(['before', 'after']).default('before'),
   /** The unsynced changes that survive. */
-  keep: z.enum(['nothing', 'metadata', 'random', 'everything']).default('nothing'),
+  keep: z.enum(['nothing', 'metadata', 'random', 'all']).default('nothing'),
   filesystem: z.enum(['xfs', 'ext4']).default('xfs'),
 });
 
@@ -36,13 +36,13 @@ export function powerFailure(options: Omit<z.input<typeof powerFailureSchema>, '
 
     async inject(cluster, victims, healing) {
       const disks = new VictimDisks(cluster, victims);
-      await disks.planRestart(healing);
       if (on === undefined) await disks.until(({ changes }) => changes > 0);
       else {
+        await disks.planRestart(healing);
         await disks.set(healing, { freeze: { operation: on, nth, when, ...(files && { files }) } });
         await disks.untilHit('freeze');
       }
-      return disks.powerOff(keep, filesystem);
+      return disks.powerOff(healing, keep, filesystem);
     },
 
     async prove(cluster, victims, captured) {

@@ -81,8 +81,9 @@ export class VictimDisks {
     }
   }
 
+  /** Also ends when an abort has removed the rule. */
   untilHit(rule: keyof DiskRules, withinMs?: number): Promise<readonly DiskActivity[]> {
-    return this.until(({ hits }) => rule in hits, withinMs);
+    return this.until(({ hits, rules }) => rule in hits || !rules[rule], withinMs);
   }
 
   async running(): Promise<number> {
@@ -90,7 +91,13 @@ export class VictimDisks {
     return states.filter((state) => state !== 'gone').length;
   }
 
-  powerOff(keep: Crash['keep'], filesystem: Crash['filesystem'] = 'xfs'): Promise<readonly PowerLoss[]> {
+  /** @throws HealingClosed after an abort, so that the power stays on */
+  async powerOff(
+    healing: Healing,
+    keep: Crash['keep'],
+    filesystem: Crash['filesystem'] = 'xfs',
+  ): Promise<readonly PowerLoss[]> {
+    await this.planRestart(healing);
     const volumes = control(this.#cluster, 'volumes');
     return this.#each((node) => volumes.powerOff(node, { keep, filesystem, seed: this.#cluster.random.uint32() }));
   }

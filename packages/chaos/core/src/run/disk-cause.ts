@@ -33,7 +33,7 @@ function describeError({ node, hits }: Pick<PowerLoss, 'node' | 'hits'>): string
 
 function describePowerLoss(loss: PowerLoss): string {
   const { node, hits, files, changes, keep } = loss;
-  const isReboot = keep === 'everything' && !hits.freeze;
+  const isReboot = keep === 'all' && !hits.freeze;
   const event =
     describeError(loss) ??
     (isReboot ? `${node} was killed` : `The power of ${node} failed${hits.freeze ? ` ${hits.freeze.first}` : ''}`);
@@ -53,4 +53,20 @@ export function describeDiskEvent({ f, value }: DeedEvent): string | undefined {
   const places = files.map(({ file, atByte }) => `\`${file}\` at byte ${atByte}`);
   const damage = how === 'flip' ? 'a flipped bit in' : 'a torn end of';
   return `${node} started in spite of ${damage} ${listed(places, ' and ')}`;
+}
+
+const safeReplacement =
+  'To replace a file: write a new one, fsync it, rename it, fsync the directory, and then respond.';
+
+/** The usual fix for a failure after this event; undefined where the check's own advice fits. */
+export function adviceAfter({ f, value }: DeedEvent): string | undefined {
+  if (f === diskEvents.corrupted) return 'Store a checksum with each record, and refuse to go on where one is wrong.';
+  const { hits, files: [loss] = [] } = value as Pick<PowerLoss, 'hits'> & Partial<PowerLoss>;
+  if (hits.error)
+    return 'After a failed write or fsync, stop or write the data again: a second fsync does not save it.';
+  if (hits.full) return 'Check each write for errors and for its length, and remove a partial record before the next.';
+  if (loss === undefined) return undefined;
+  if (loss.zeros > 0) return 'At the start, drop an incomplete last record, also one that consists of zeros.';
+  if (loss.cause === 'unsynced-removal') return 'After removing a file, fsync its directory before you respond.';
+  return loss.cause === 'unsynced' ? undefined : safeReplacement;
 }

@@ -3,12 +3,34 @@ import { messageOf } from '../cluster/bounded.ts';
 import { NodeDidNotStart } from '../cluster/starting.ts';
 import { diskEvents } from '../cluster/volumes.ts';
 import type { CheckResult } from '../result/result.ts';
-import { describeDiskEvent } from './disk-cause.ts';
+import { adviceAfter, describeDiskEvent } from './disk-cause.ts';
 
 type Fields = Readonly<Record<'node' | 'reason' | 'damage' | 'refusal' | 'failure', string>>;
 const fieldsOf = ({ value }: DeedEvent): Fields => value as Fields;
 const kinds: readonly string[] = Object.values(diskEvents);
-const labels: Readonly<Record<string, string>> = { durability: 'lost data: ', safety: 'wrong data: ' };
+
+interface FailedStart {
+  readonly reason: string;
+  readonly advice?: string;
+  readonly isLate: boolean;
+}
+
+function subjectOf(
+  { name }: CheckResult,
+  checkers: readonly Checker[],
+): 'lost data' | 'wrong data' | 'service' | 'other' {
+  // The framework's own checks are all about service.
+  const { category, promise } = checkers.find((checker) => checker.name === name) ?? { category: 'recovery' };
+  if (category === 'durability') return 'lost data';
+  // A stale read may come from lost data as well as from wrong data.
+  if (category === 'safety') return promise === 'consistency' ? 'other' : 'wrong data';
+  return category === undefined ? 'other' : 'service';
+}
+
+function adviceOf(cause: DeedEvent): { readonly advice?: string } {
+  const advice = adviceAfter(cause);
+  return advice === undefined ? {} : { advice };
+}
 
 /** The bearing of a run's disk faults on its verdict. Without any, it changes nothing. */
 export class DiskEvidence {
@@ -30,30 +52,41 @@ export class DiskEvidence {
   }
 
   /** A node's failure to start, with its cause. Without `error`: the first start that worked only after a repair. */
-  failedStart(error: unknown): { readonly reason: string; readonly isLate: boolean } | undefined {
+  failedStart(error: unknown): FailedStart | undefined {
     if (error instanceof NodeDidNotStart) {
-      return { reason: this.#describeRefusal(error.node, error.message), isLate: error.failure === 'late' };
+      const isCorrupted = this.#damage.some(
+        (one) => one.f === diskEvents.corrupted && fieldsOf(one).node === error.node,
+      );
+      if (isCorrupted) return undefined;
+      return { ...this.#describeRefusal(error.node, error.message), isLate: error.failure === 'late' };
     }
     if (error !== undefined) return { reason: messageOf(error), isLate: false };
     const repair = this.#events.find((event) => event.f === diskEvents.repaired && fieldsOf(event).damage === 'zeros');
     if (repair === undefined) return undefined;
     const { node, refusal, failure } = fieldsOf(repair);
-    const reason = this.#describeRefusal(node, `Until the run cut the zeros off, ${refusal}`, repair.index);
-    return { reason, isLate: failure === 'late' };
+    const described = this.#describeRefusal(node, `Until the run cut the zeros off, ${refusal}`, repair.index);
+    return { ...described, isLate: failure === 'late' };
   }
 
-  /** Adds the kind of failure and its cause. */
-  explain<Check extends CheckResult>(check: Check, category: Checker['category']): Check {
-    if (check.verdict === 'pass' || this.#damage.length === 0) return check;
-    const label = labels[category ?? ''];
+  /** Adds the kind of each failure, its cause and advice. */
+  explain<Check extends CheckResult>(checks: readonly Check[], checkers: readonly Checker[]): readonly Check[] {
+    if (this.#damage.length === 0) return checks;
     const corruption = this.#damage.findLast(({ f }) => f === diskEvents.corrupted);
-    if (check.verdict !== 'fail') {
-      const isDetected = corruption !== undefined && category === 'durability' && this.#refusesFinalReads();
-      return isDetected ? excused(check) : check;
-    }
-    if (corruption !== undefined && category !== undefined && label === undefined) return excused(check);
-    const cause = corruption ?? this.#causeOf(check, category === 'durability');
-    return { ...check, reason: `${label ?? ''}${check.reason}. ${describeDiskEvent(cause)}` };
+    const wrong = checks.find((check) => check.verdict === 'fail' && subjectOf(check, checkers) === 'wrong data');
+    return checks.map((check) => {
+      const subject = subjectOf(check, checkers);
+      if (check.verdict === 'pass') return check;
+      if (check.verdict !== 'fail') {
+        return corruption && subject === 'lost data' && this.#refusesFinalReads() ? excused(check) : check;
+      }
+      const isRefusal = subject === 'service' || check.evidence.some((line) => Object(line).isRefusal === true);
+      if (corruption && isRefusal) return excused(check);
+      const cause = corruption ?? this.#causeOf(check, subject === 'lost data');
+      // An altered value is also missing, but the alteration is the finding.
+      const label = corruption && subject === 'lost data' && wrong ? `wrong data: ${wrong.reason}; ` : `${subject}: `;
+      const reason = `${subject.endsWith('data') ? label : ''}${check.reason}. ${describeDiskEvent(cause)}`;
+      return { ...check, reason, ...adviceOf(cause) };
+    });
   }
 
   /** A write is lost by the first damage after it. Any other failure shows after the last damage before it. */
@@ -65,9 +98,10 @@ export class DiskEvidence {
     return found ?? this.#damage.at(-1)!;
   }
 
-  #describeRefusal(node: string, refusal: string, before = Number.POSITIVE_INFINITY): string {
+  #describeRefusal(node: string, refusal: string, before = Number.POSITIVE_INFINITY): Omit<FailedStart, 'isLate'> {
     const cause = this.#damage.findLast((event) => fieldsOf(event).node === node && event.index < before);
-    return cause === undefined ? refusal : `needs repair to start. ${describeDiskEvent(cause)}. ${refusal}`;
+    if (cause === undefined) return { reason: refusal };
+    return { reason: `needs repair to start. ${describeDiskEvent(cause)}. ${refusal}`, ...adviceOf(cause) };
   }
 
   #isRestored(event: DeedEvent): boolean {

@@ -10,7 +10,7 @@ export const explained = (results: readonly CheckResult[], checks: readonly Expl
     const check = checks.find(({ name }) => name === result.name);
     if (check === undefined) return result;
     const { meaning, timing, sizing, severity, category = timing || sizing ? 'performance' : undefined } = check;
-    const ofFailure = result.verdict === 'fail' ? { severity, advice: adviceOf(check, result) } : {};
+    const ofFailure = result.verdict === 'fail' ? { severity, advice: result.advice ?? adviceOf(check, result) } : {};
     return { ...result, ...validOnly({ meaning, category, ...ofFailure }) };
   });
 

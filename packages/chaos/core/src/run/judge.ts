@@ -81,9 +81,9 @@ type Judged = CheckResult & {
 export function judge(findings: Findings): Judgement {
   const history = findings.cut === undefined ? findings.history : untilFinalReads(findings.history);
   const disks = new DiskEvidence(findings.history);
-  const broken = findings.cut instanceof Interrupted ? null : disks.whyBroken();
-  if (broken !== null) return { ...open(broken), checks: [] };
-  const judged = [
+  const broken = disks.whyBroken();
+  if (broken !== null) return { ...onBrokenDisk(broken, findings), checks: [] };
+  const found = [
     // First, since a dead node explains the failures that follow from it.
     ...judgedExits(findings),
     ...findings.experiment.checks.map((checker) => judgedBy(checker, history)),
@@ -93,16 +93,24 @@ export function judge(findings: Findings): Judgement {
     ...judgedRestart(findings, disks),
   ]
     .map((check) => whereItCounts(check, findings))
-    .map((check) => (check.isTimed || check.isSized === true ? inItsOwnWorld(check, findings) : check))
-    .map((check) => (check.name === STARTS_AGAIN ? check : disks.explain(check, categoryOf(check, findings))));
+    .map((check) => (check.isTimed || check.isSized === true ? inItsOwnWorld(check, findings) : check));
+  const judged = [
+    ...disks.explain(
+      found.filter(({ name }) => name !== STARTS_AGAIN),
+      findings.experiment.checks,
+    ),
+    ...found.filter(({ name }) => name === STARTS_AGAIN),
+  ];
 
   const checks = judged.map(({ isTimed, isSized, isFinal, isSpare, isUnmet, ...check }) => check);
   return { ...verdictOf(judged, findings), checks };
 }
 
-/** The framework's own checks are all about service, and none is about data. */
-const categoryOf = ({ name }: Judged, { experiment }: Findings): Checker['category'] =>
-  (experiment.checks.find((check) => check.name === name) ?? { category: 'recovery' as const }).category;
+/** No check counts. A safety stop may be the cause, since the watchdog ends file servers, or the consequence. */
+function onBrokenDisk(why: string, { cut }: Findings): Pick<Judgement, 'verdict' | 'reason'> {
+  if (cut instanceof Interrupted || cut instanceof Halted) return { verdict: 'aborted', reason: cut.message };
+  return open(cut instanceof StoppedForSafety ? `${why}; stopped for safety: ${cut.message}` : why);
+}
 
 function verdictOf(judged: readonly Judged[], findings: Findings): Pick<Judgement, 'verdict' | 'reason'> {
   const { residue, cut, isControlRun, experiment } = findings;
@@ -266,10 +274,10 @@ function judgedRestart(
   const failed = failedRestart ?? (cut instanceof NotStartedAgain ? (cut.cause ?? cut) : undefined);
   const refusal = disks.failedStart(failed);
   if (refusal === undefined) return [];
-  const { reason, isLate } = refusal;
+  const { isLate, ...described } = refusal;
   if (!isLate && experiment.allowsExits === true) return [];
   const isTimed = isLate && starvation !== null;
-  return [{ name: STARTS_AGAIN, isTimed, isFinal: true, verdict: 'fail', reason, evidence: [] }];
+  return [{ name: STARTS_AGAIN, isTimed, isFinal: true, verdict: 'fail', ...described, evidence: [] }];
 }
 
 /** A bound that was missed on a starved host says nothing, nor does what a run that was cut short might still have put right. */

@@ -7,6 +7,7 @@ import {
   EXTENSION_CONTROLS,
   EXTENSION_HELPERS,
   FUSE_DISK,
+  harmNamed,
   harms,
   memoryLimited,
   processorTaken,
@@ -41,3 +42,9 @@ export function deployedLacks(): NonNullable<Environment['lacks']> {
     ...(unknown === null ? {} : { [processorTaken.name]: unknown }),
   };
 }
+
+/** For a plan: the capabilities that have no entry in the table. */
+export const deployedCommands: NonNullable<Environment['commands']> = {
+  [FUSE_DISK]: 'mount -t fuse over the data directory of the node, in a mount namespace that ends with the run',
+  [WIPE_ON_REQUEST]: harmNamed('disks.wipe')!.command!,
+};

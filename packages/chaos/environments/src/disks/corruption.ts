@@ -84,11 +84,11 @@ function usedByte(bytes: Buffer, draw: Draw): number {
 /** Stores keep outdated copies of their pages, so a flip in a single copy would mostly go unread. */
 function copiesOfOneMatch(candidates: readonly Candidate[], match: string, draw: Draw): readonly CorruptedFile[] {
   const found = candidates.flatMap(({ file, bytes }) =>
-    Array.from(bytes.toString('latin1').matchAll(new RegExp(match, 'g')), ({ 0: text, index }) => {
-      return { file, text, atByte: index };
+    Array.from(bytes.toString('latin1').matchAll(new RegExp(match, 'dg')), ({ 0: text, index, indices }) => {
+      return { file, text, atByte: indices?.[1]?.[0] ?? index };
     }),
   );
-  const texts = [...new Set(found.map(({ text }) => text))].sort(new Intl.Collator('en', { numeric: true }).compare);
+  const texts = [...new Set(found.map(({ text }) => text))];
   const chosen = texts[inMiddle(texts.length, draw)];
   return found.filter(({ text }) => text === chosen);
 }

@@ -9,7 +9,7 @@ import type { Volume } from '../deployment/volume.ts';
 import { corrupt } from './corruption.ts';
 import { type Mount, type MountOptions, startMount } from './mount.ts';
 
-const idle: DiskActivity = { changes: 0, syncs: 0, hits: {}, steps: [] };
+const idle: DiskActivity = { changes: 0, syncs: 0, hits: {}, steps: [], rules: {} };
 const remove = (path: string): Promise<void> => rm(path, { recursive: true, force: true });
 
 /** Damage that can be taken back if the node refuses to start, so that the rest of its data can still be checked. */
@@ -138,7 +138,7 @@ export class FuseVolume implements Volume {
   /** Saves the data as evidence, before the server is killed with the rest of the cluster. */
   seal(): Promise<unknown> {
     this.#isSealed = true;
-    const saving = this.#inTurn(() => this.#saveCrashState({ keep: 'everything', filesystem: 'xfs', seed: 0 }));
+    const saving = this.#inTurn(() => this.#saveCrashState({ keep: 'all', filesystem: 'xfs', seed: 0 }));
     // `onBroken` has reported the failure.
     return saving.catch(() => undefined);
   }

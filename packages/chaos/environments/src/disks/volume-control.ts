@@ -54,7 +54,7 @@ export function volumeFaults(all: readonly NodeProcess[], history: Pick<HistoryR
       const kill = () => running.signal('SIGKILL');
       await volume.set({ freeze: null });
       // The kernel writes the pages of memory mappings back when their process exits.
-      if (crash.keep === 'everything' && !(await volume.activity()).hits.freeze) await Promise.all([kill(), exit]);
+      if (crash.keep === 'all' && !(await volume.activity()).hits.freeze) await Promise.all([kill(), exit]);
       const { changes, syncs, hits } = await volume.activity();
       const files = await volume.powerOff(crash, kill);
       const loss = { node: name, ...crash, changes, syncs, hits, files: files.slice(0, MAX_RECORDED_FILES) };
@@ -79,7 +79,7 @@ export function volumeFaults(all: readonly NodeProcess[], history: Pick<HistoryR
         const { hits } = await found.volume.activity();
         record(diskEvents.ruleRemoved, { node: name, rule, hits });
         // Only the end of its power releases a frozen disk.
-        if (hits.freeze) await control.powerOff(found.node, { keep: 'everything', filesystem: 'xfs', seed: 0 });
+        if (hits.freeze) await control.powerOff(found.node, { keep: 'all', filesystem: 'xfs', seed: 0 });
       } catch (error) {
         found.volume.onBroken((error as Error).message);
       }

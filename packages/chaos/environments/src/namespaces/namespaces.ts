@@ -1,7 +1,7 @@
 import { type Capability, type Environment, EXTENSION_HELPERS } from '@qflow/core';
 import { deploy } from '../deployment/deploy.ts';
 import { whyNotDeployable } from '../deployment/fitness.ts';
-import { deployedLacks, deployedOffers } from '../deployment/offers.ts';
+import { deployedCommands, deployedLacks, deployedOffers } from '../deployment/offers.ts';
 import type { DeploymentOptions } from '../deployment/safety-net.ts';
 import { spareOfHost } from '../host/spare.ts';
 import { commands } from './commands.ts';
@@ -30,7 +30,7 @@ export function namespaces(options: DeploymentOptions = {}): Environment {
   return {
     name: 'namespaces',
     ...whatIsOffered(),
-    commands,
+    commands: { ...deployedCommands, ...commands },
     hostsServices: true,
     spare: spareOfHost,
     async unfit({ attached }) {

@@ -1,7 +1,7 @@
 import type { Environment } from '@qflow/core';
 import { deploy } from '../deployment/deploy.ts';
 import { whyNotDeployable } from '../deployment/fitness.ts';
-import { deployedLacks, deployedOffers } from '../deployment/offers.ts';
+import { deployedCommands, deployedLacks, deployedOffers } from '../deployment/offers.ts';
 import type { DeploymentOptions } from '../deployment/safety-net.ts';
 import { spareOfHost } from '../host/spare.ts';
 import { attach, describeRestarts } from './attach/attach.ts';
@@ -45,7 +45,7 @@ export function processes(options: DeploymentOptions = {}): Environment {
     ],
     hasProxies: true,
     lacks: deployedLacks(),
-    commands: linkCommands,
+    commands: { ...deployedCommands, ...linkCommands },
     notes: (target) => describeRestarts(target, options),
     hostsServices: true,
     spare: spareOfHost,

@@ -7,7 +7,6 @@ export function noAlteredElements(): Checker {
     name: 'no-altered-elements',
     meaning: 'No set holds an element that no client has tried to add.',
     category: 'safety',
-    advice: 'Store a checksum with each record, and refuse a record whose checksum is wrong.',
     check({ events }) {
       const calls = events.filter(isOperation);
       const adds = calls.filter(({ f }) => f === 'add');

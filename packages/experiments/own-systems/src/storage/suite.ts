@@ -31,8 +31,8 @@ interface Question {
   readonly hitsOne?: true;
 }
 
-/** The part of a written value that follows the run's prefix; see `namingFor`. */
-const WRITTEN_VALUE = String.raw`(?<=-[0-9a-f]{4}\.)[a-z]\d+`;
+/** A value of `namingFor`, or of an application's item. The bit flips behind the prefix by which clients recognise it. */
+const WRITTEN_VALUE = String.raw`(?<=-[0-9a-f]{4}\.)[a-z]\d+|qc[0-9a-f]{12}(?=(v)[12])`;
 
 // Most faults hit all replicas, since a sound one would hide the loss on another.
 const questions: readonly Question[] = [
@@ -125,4 +125,4 @@ const loadFor = ({ workloads }: Subject): Pick<Experiment, 'workload' | 'checks'
         workload: register({ keys: 50, ratePerSecond: 40 }),
         checks: [noLostWrites(), linearizable({ budget: { steps: 10e6 } })],
       }
-    : { workload: set({ ratePerSecond: 100 }), checks: [noAlteredElements(), noLostElements()] };
+    : { workload: set({ ratePerSecond: 50 }), checks: [noAlteredElements(), noLostElements()] };

@@ -19,7 +19,7 @@ const causes: readonly FileLoss['cause'][] = [
 export function crash(disk: Disk, { keep, filesystem, seed }: Crash): readonly FileLoss[] {
   const draw = drawsOf(seed);
   const isExt4 = filesystem === 'ext4';
-  if (keep === 'everything') disk.syncAll();
+  if (keep === 'all') disk.syncAll();
   if (keep === 'metadata') disk.commit(disk.step);
   if (keep === 'random') disk.commit(oftenLast(draw, disk.committed, disk.step));
   if (isExt4) disk.commit(disk.stepBefore(EXT4_COMMIT_SECONDS));

@@ -71,7 +71,7 @@ export class CallLog {
     return id;
   }
 
-  summary(): Omit<DiskActivity, 'hits'> {
+  summary(): Omit<DiskActivity, 'hits' | 'rules'> {
     const steps = [...this.#steps.values()].filter(({ count }) => count > 1);
     return { changes: this.#changes, syncs: this.#syncs, steps };
   }

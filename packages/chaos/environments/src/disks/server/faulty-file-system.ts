@@ -40,7 +40,7 @@ export class FaultyFileSystem {
   }
 
   activity(): DiskActivity {
-    return { ...this.#calls.summary(), hits: Object.fromEntries(this.#hits) };
+    return { ...this.#calls.summary(), hits: Object.fromEntries(this.#hits), rules: this.#rules };
   }
 
   serve(request: Request): void {

@@ -31,7 +31,7 @@ export class FileSystem implements Handlers {
   interrupt = () => OK;
   statfs = () => out.statfsOut(false);
   getattr = out.attrOut;
-  open = () => out.openOut;
+  release = () => OK;
   opendir = () => out.opendirOut(++this.#lastHandle);
   read = (file: Inode, { range }: Request) => file.cached.content.read(range.offset, range.length);
   readlink = (link: Inode) => link.cached.content.read();
@@ -142,8 +142,8 @@ export class FileSystem implements Handlers {
     return OK;
   }
 
-  release(file: Inode | undefined): Response {
-    if (file !== undefined) this.#disk.close(file);
+  flush(file: Inode): Response {
+    this.#disk.close(file);
     return OK;
   }
 

@@ -16,12 +16,12 @@ const opcodes = {
   11: 'rmdir',
   12: 'rename',
   13: 'link',
-  14: 'open',
   15: 'read',
   16: 'write',
   17: 'statfs',
   18: 'release',
   20: 'fsync',
+  25: 'flush',
   26: 'init',
   27: 'opendir',
   28: 'readdir',
@@ -48,7 +48,7 @@ const namesAt: Partial<Record<Opcode, number>> = { mknod: 16, mkdir: 8, rename: 
 
 /** Its body is valid only until the next request is read. */
 export class Request {
-  /** Undefined for a call that this file system does not implement. */
+  /** Undefined for a call that this file system does not implement. Without `open`, the kernel opens files by itself. */
   readonly opcode: Opcode | undefined;
   readonly unique: bigint;
   readonly inode: number;
