@@ -21,5 +21,5 @@ export function headline(result: ChaosTestResults): string {
   if (aborted > 0) return `${aborted} ${of} ${aborted === 1 ? 'was' : 'were'} aborted`;
   if (inconclusive > 0) return `${passed} passed, ${inconclusive} inconclusive`;
   if (passed === 0) return `None ${of} could be run here`;
-  return `${passed} ${of} passed${notRunnable > 0 ? `, and ${notRunnable} could not be run here` : ''}`;
+  return notRunnable > 0 ? `${passed} passed, ${notRunnable} not runnable` : `${passed} ${of} passed`;
 }

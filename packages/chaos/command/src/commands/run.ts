@@ -22,6 +22,8 @@ import { keepRecords, recordFile } from '../history/keep.ts';
 import { keepOf, prune } from '../history/prune.ts';
 import { type RunHistory, readHistory, runsCompared } from '../history/read.ts';
 import type { Io } from '../io.ts';
+import { describeProduction } from '../production/production.ts';
+import { auditOf } from '../run/audit.ts';
 import { compressingPlace } from '../run/compress.ts';
 import { dropData } from '../run/drop-data.ts';
 import { requestFor } from '../run/first-look.ts';
@@ -66,6 +68,7 @@ async function runRequest(asked: RunRequest, flags: RunFlags, io: Io): Promise<n
   for (const warning of asked.warnings) io.error(`${warning}\n`);
   const runId = asked.runId ?? newRunId();
   const directory = runDirectory(asked.out ?? join(asked.results ?? 'results', runId), io.workingDirectory);
+  if (asked.production !== undefined) io.out(`${describeProduction(asked.production)}\n`);
   if (flags.dryRun === true) {
     io.out(await plan(await ownPart(asked), flags.details));
     return 0;
@@ -114,7 +117,8 @@ async function runRequest(asked: RunRequest, flags: RunFlags, io: Io): Promise<n
     );
 
     for (const remark of remarks) console.note(remark);
-    if (first !== undefined) {
+    // The trial would send requests past the guards of production.
+    if (first !== undefined && request.production === undefined) {
       const found = await trial(request, first, runId, interruption.signal);
       console.note(
         `Tried first: ${found.nodes} ${found.nodes === 1 ? 'node serves' : 'nodes serve'} after ${(found.readyAfterMs / 1_000).toFixed(1)} s`,
@@ -136,6 +140,7 @@ async function runRequest(asked: RunRequest, flags: RunFlags, io: Io): Promise<n
       names: experiments.map(({ name }) => name),
       runId,
       version: version(),
+      audit: auditOf(request, io.environment),
       lever,
       place: runPlace({ directory, runId, hasProcesses: environment.name !== 'simulation' }),
       reporters: [console, ...registry.reporters.all, dropData(directory.path), ...(request.own?.reporters ?? [])],

@@ -3,6 +3,7 @@ import { hostingKindOf, hostingKinds } from '@qflow/own-systems';
 import type * as z from 'zod';
 import type { Io } from '../io.ts';
 import { suggestion } from '../nearest.ts';
+import { guardedFile } from '../production/production.ts';
 import { credentialsIn } from '../secrets/credentials.ts';
 import { maskOf } from '../secrets/mask.ts';
 import { allowedAt, namesAt } from './allowed.ts';
@@ -23,7 +24,7 @@ export function readConfiguration(
     wrongIn(configurationSchema, said, []) ??
     (typeof said.target === 'object' ? wrongIn(hostingKindOf(said.target).schema, said.target, ['target']) : undefined);
   // What was read, not what was parsed: parsing fills in defaults, which stand under the variables.
-  if (refused === undefined) return said;
+  if (refused === undefined) return guardedFile(said, file, workingDirectory);
   const message = maskOf(credentialsIn(said)).ownText(refused.message);
   throw new Misuse(file, `${opened.placeOf(refused.path, refused.isKey)}: ${message}`);
 }

@@ -8,10 +8,10 @@ import {
   type Experiment,
   Misuse,
   type Probe,
+  type Production,
   parseDuration,
   resolveSettings,
   type SafetyRules,
-  safetyRulesSchema,
   suiteOf,
   type Target,
 } from '@qflow/core';
@@ -19,12 +19,13 @@ import { applicationOf, descriptionOf } from '@qflow/own-systems';
 import { formats, type ReportFormat } from '@qflow/report';
 import type { Catalogues, TargetModule } from '../catalogues.ts';
 import { fromFile, readConfiguration } from '../configuration/read.ts';
-import { alertsOf, probesOf } from '../configuration/safety.ts';
+import { alertsOf, objectivesOf, probesOf, rulesOf } from '../configuration/safety.ts';
 import { type Configuration, settingNames } from '../configuration/schema.ts';
 import type { RunFlags } from '../flags.ts';
 import type { Io } from '../io.ts';
 import { suggestion } from '../nearest.ts';
 import { withPlugins } from '../plugins/configured.ts';
+import { productionOf } from '../production/production.ts';
 import { configuredFor } from '../runs/one-run.ts';
 import { shellWord } from '../runs/shell-word.ts';
 import { credentialsIn, credentialsOfVariables } from '../secrets/credentials.ts';
@@ -56,6 +57,10 @@ export interface RunRequest {
   readonly wantsAll: boolean;
   readonly settings: ChaosTestConfig;
   readonly rules: SafetyRules;
+  readonly production: Production | undefined;
+  readonly objectives: ReturnType<typeof objectivesOf>;
+  /** Every experiment of the target, chosen or not. */
+  readonly known: readonly Experiment[];
   readonly alerts: readonly AlertChannel[];
   readonly probes: Readonly<Record<string, Probe>>;
   /** Masks the credentials of the file, the target and the environment. */
@@ -124,6 +129,8 @@ export async function resolveRequest(
     throw new Misuse('--env', `this target runs in "${target.environment}", not in "${environment}"; remove ${where}`);
   }
   const settings = settingsOf(flags, io.environment, file);
+  const rules = rulesOf(file.safety);
+  const production = productionOf(file, flags, io.workingDirectory, { target, settings, rules });
   const seed = flags.seed === undefined ? (file.seed ?? randomInt(greatestSeed + 1)) : seedOf(flags.seed);
   const named =
     names.length > 0 ? names : (file.experiments ?? []).map((one) => (typeof one === 'string' ? one : one.name));
@@ -166,7 +173,9 @@ export async function resolveRequest(
     isEnvironmentNamed: namedEnvironment !== undefined,
     // Programs of others run nowhere but on real machines.
     elsewhere: registry.environments.names.flatMap((name) =>
-      name === environment || target.environment !== undefined || (chosenOne.own !== null && name === 'simulation')
+      [environment, 'docker', 'kubernetes'].includes(name) ||
+      target.environment !== undefined ||
+      (chosenOne.own !== null && name === 'simulation')
         ? []
         : [registry.environment(name)],
     ),
@@ -176,7 +185,10 @@ export async function resolveRequest(
     module: chosenOne.module ?? null,
     wantsAll: named.length === 0,
     settings,
-    rules: safetyRulesSchema.parse(file.safety ?? {}),
+    rules,
+    production,
+    objectives: objectivesOf(file.objectives),
+    known: chosenOne.experiments,
     alerts: alertsOf(file.alerts ?? [], flags.config ?? '--config'),
     probes: probesOf(file.probes ?? {}, flags.config ?? '--config'),
     mask: growingMask(applicationOf(target)?.secrets ?? new Set(), [

@@ -44,15 +44,16 @@ function onAtMost(most: number, fault: Fault, tolerance: number): Fault {
   const { nodes } = fault;
   if (typeof nodes !== 'object' || !('role' in nodes)) return fault;
   const count = countOf(nodes, tolerance);
-  return count <= most || count > tolerance ? fault : on({ role: nodes.role, count: most }, fault);
+  return count <= most || count > tolerance ? fault : onNodes({ role: nodes.role, count: most }, fault);
 }
 
-function on(nodes: Extract<NodeSelection, { role: string }>, fault: Fault): Fault {
+/** The same fault with other victims. */
+export function onNodes(nodes: NodeSelection, fault: Fault): Fault {
   return {
     ...fault,
     nodes,
     data: { ...fault.data, nodes },
     describe: () => fault.describe().replace(describeSelection(fault.nodes), describeSelection(nodes)),
-    ...(fault.atIntensity === undefined ? {} : { atIntensity: (level) => on(nodes, fault.atIntensity!(level)) }),
+    ...(fault.atIntensity === undefined ? {} : { atIntensity: (level) => onNodes(nodes, fault.atIntensity!(level)) }),
   };
 }

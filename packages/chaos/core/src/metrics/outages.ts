@@ -74,7 +74,8 @@ export const NO_TELLING = 'there was no harm phase, or nothing was served before
 
 /** From the start of the harm to the end of the load: what availability and outages are about. */
 export function observedSpan(phases: Measured['phases']): Span | undefined {
-  const harm = phases.get('harm');
+  // A production run may be stopped in its ramp.
+  const harm = phases.get('harm') ?? phases.get('ramp');
   if (harm === undefined) return undefined;
   return { fromMs: harm.fromMs, toMs: (phases.get('recovery') ?? phases.get('heal') ?? harm).toMs };
 }

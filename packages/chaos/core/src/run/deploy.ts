@@ -14,6 +14,7 @@ import type { Metric } from '../metrics/metric.ts';
 import type { Progress } from '../result/reporter.ts';
 import { forbidden } from '../safety/admission.ts';
 import { HostWatch } from '../safety/host-watch.ts';
+import { type Production, readOnlyClients } from '../safety/production.ts';
 import { defaultSafetyRules, type SafetyRules } from '../safety/rules.ts';
 import type { ChaosTestConfig } from '../settings/settings.ts';
 import { LogicalProcesses } from '../workloads/logical-processes.ts';
@@ -38,6 +39,7 @@ export interface ExperimentRequest {
   readonly bounds?: Partial<InjectorBounds>;
   /** What the user demands of every run. Default: nothing beyond the settings. */
   readonly rules?: SafetyRules;
+  readonly production?: Production | undefined;
   /** Numbers of the user's own, by the names that stop conditions call them. */
   readonly probes?: Readonly<Record<string, Probe>>;
   /** Figures of the user's own, beside those that every run has. */
@@ -74,9 +76,12 @@ export async function deploy(request: ExperimentRequest, history: RecordedHistor
   });
   const added = withCommands(deployed, place.commands, history);
   const supervisor = new Supervisor(deployed, { target, onFailedRestart: (error) => cut.abort(error) });
+  const members = supervisor.members();
+  const connect = members.client ?? ((node) => deployed.client(node));
   const { cluster, end } = whileItRuns(deployed, {
     ...added.cluster,
-    ...withTimedSignals(supervisor.members(), experiment.workload, () => stage),
+    ...withTimedSignals(members, experiment.workload, () => stage),
+    ...(request.production?.allowWrites === false ? { client: readOnlyClients(connect) } : {}),
   });
   // A simulated node starts in no time.
   const startsWithinMs = cluster.fingerprint === undefined ? startTimeoutMs(target) : 0;

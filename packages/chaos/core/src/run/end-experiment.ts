@@ -5,7 +5,7 @@ import { logsOf } from './log-evidence.ts';
 import { ExperimentOver, type Stage } from './stage.ts';
 
 /** Ends an experiment, whatever became of it: heals, looks for residue, ends the cluster. Never throws; says what is left. */
-export async function putAway(stage: Stage): Promise<readonly ResidueFinding[]> {
+export async function putAway(stage: Stage, interruption?: AbortSignal): Promise<readonly ResidueFinding[]> {
   const { cluster, injector, healing, processes, settings } = stage;
   const { clock } = cluster;
   const found: ResidueFinding[] = [];
@@ -30,6 +30,7 @@ export async function putAway(stage: Stage): Promise<readonly ResidueFinding[]> 
     // Faults that are under way end within their own bounds, and are undone once more when they do.
     await attempt('waiting for the faults to end', recover, 60_000 + stage.startsWithinMs, () => stage.injecting);
     if (cutAtNs !== null && found.length === 0) tellAbort(stage, cutAtNs);
+    if (stage.signals !== undefined) await stage.signals.end(interruption);
     found.push(...healing.residue().filter((finding) => stage.supervisor.isLeftover(finding)));
     await attempt('the scan for residue', recover, 30_000, async () => found.push(...(await cluster.residue())));
   } else if (healing.hasCommands) {

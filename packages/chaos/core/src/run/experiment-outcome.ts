@@ -20,6 +20,7 @@ import { failurePointsOf } from './failure-points.ts';
 import { frameworkChecks } from './framework-checks.ts';
 import { type Judgement, judge } from './judge.ts';
 import { withLogs } from './log-evidence.ts';
+import { budgetMetrics } from './ramp.ts';
 import { resilientBehaviorsOf } from './resilient-behaviors.ts';
 import type { Stage } from './stage.ts';
 
@@ -88,7 +89,7 @@ export function closing(
     ...leftOutOf(stage),
     ...(stage.liveness === null ? {} : { liveness: stage.liveness }),
     marks: marks.filter((mark) => mark.isReached(history)).map(({ name }) => name),
-    metrics: settings.metricsCollection ? measureAll(run, request.metrics) : {},
+    metrics: { ...(settings.metricsCollection ? measureAll(run, request.metrics) : {}), ...budgetMetrics(stage) },
     ...(settings.metricsCollection ? { series: seriesOf(run), seriesParts: seriesParts(run) } : {}),
     ...(patterns.length === 0 ? {} : { patterns }),
     ...(stage.abort === null ? {} : { abort: stage.abort }),

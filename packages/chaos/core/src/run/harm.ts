@@ -14,12 +14,14 @@ export async function harm(stage: Stage): Promise<void> {
     schedule.harmMs * (triesEachAsLeader(stage) ? serversOf(cluster).length : 1),
   );
   stage.enter('harm', harmMs);
+  const isUnwatched = ({ stop }: { readonly stop: string }): boolean =>
+    stage.signals === undefined || stop === 'deadline';
   const watching = new AbortController();
   const watched = monitor(
     {
       cluster,
       experiment,
-      conditions: settings.safetyChecks ? conditionsOf(experiment, rules) : [],
+      conditions: settings.safetyChecks ? conditionsOf(experiment, rules).filter(isUnwatched) : [],
       probes,
       tally: stage.load!.tally,
       host: stage.host,
@@ -69,7 +71,7 @@ export async function heal(stage: Stage): Promise<void> {
 }
 
 /** Rejects with the signal's reason once it is aborted: a fault that hangs must not delay the healing. */
-function whenAborted(signal: AbortSignal): Promise<never> {
+export function whenAborted(signal: AbortSignal): Promise<never> {
   return new Promise((_, reject) => {
     if (signal.aborted) reject(signal.reason);
     signal.addEventListener('abort', () => reject(signal.reason), { once: true });

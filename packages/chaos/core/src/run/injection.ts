@@ -88,7 +88,10 @@ export function recordOf(injection: Injection, cluster: Cluster): FaultRecord {
 function linksOf({ opportunity, victims }: Injection, cluster: Cluster): Pick<FaultRecord, 'links'> {
   if (cluster.nodes.every(({ service }) => service === undefined)) return {};
   try {
-    const links = opportunity.entry.fault.links?.(cluster, victims);
+    const { fault } = opportunity.entry;
+    // A fault on the calls to a dependency does not list their links.
+    const toVictims = cluster.nodes.flatMap(({ name: from }) => victims.map(({ name: to }) => ({ from, to })));
+    const links = fault.links?.(cluster, victims) ?? (fault.cuts && toVictims.filter(({ from, to }) => from !== to));
     return links === undefined ? {} : { links: links.map(({ from, to }) => ({ from: String(from), to: String(to) })) };
   } catch {
     // A plugin's mistake must not keep the result from being written.

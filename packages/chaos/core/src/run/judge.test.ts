@@ -40,7 +40,7 @@ const fault: FaultRecord = {
 const unproved: FaultRecord = { ...fault, proof: { proved: false, reason: 'n1 is running' } };
 const unhealed: FaultRecord = { ...fault, healed: { proved: false, reason: 'n1 is gone' } };
 const left = { kind: 'process', what: 'n1 is paused', remedy: 'resume it' };
-const safety = new StoppedForSafety({ stop: 'deadline', windows: 3 }, 'harm has lasted too long');
+const safety = new StoppedForSafety('harm has lasted too long');
 
 const final: Checker = { ...broken, isFinalOnceFailed: true };
 const spare: Checker = { ...silent, name: 'spare', spare: true };

@@ -8,6 +8,7 @@ import { closing, type ExperimentOutcome, neverDeployed } from './experiment-out
 import { watchForFailure } from './failed-for-good.ts';
 import { finalReads } from './final-reads.ts';
 import { harm, heal } from './harm.ts';
+import { ramp } from './ramp.ts';
 import { recovery } from './recovery.ts';
 import type { Stage } from './stage.ts';
 import { readableNodes } from './steady-service.ts';
@@ -16,7 +17,7 @@ import { watch } from './watch.ts';
 
 /** Runs one experiment through its phases, and judges what it left in the history. Never throws. */
 export async function runExperiment(request: ExperimentRequest): Promise<ExperimentOutcome> {
-  const { place } = request;
+  const { place, production } = request;
   const history = recordHistory(
     place.historyLine && ((line) => place.historyLine!(line)),
     place.historyEvent && ((event) => place.historyEvent!(event)),
@@ -38,13 +39,15 @@ export async function runExperiment(request: ExperimentRequest): Promise<Experim
     const endWatching = watch(stage, request.target.extension?.hooks);
     await baseline(stage);
     void watchForExits(stage);
-    await harm(stage);
+    if (production === undefined || (await ramp(stage, production))) await harm(stage);
     if (request.settings.autoRecovery) {
       await heal(stage);
       await recovery(stage);
       decisive.abort();
       endWatching();
       await finalReads(stage);
+      if (production !== undefined && stage.recovery?.isRecovered)
+        await stage.signals?.hold(production.rampPauseMs, stage.cut.signal);
     }
   } catch (thrown) {
     // Whoever cut the run short has said why; what it broke off says less.
@@ -53,6 +56,6 @@ export async function runExperiment(request: ExperimentRequest): Promise<Experim
     decisive.abort();
   }
 
-  const residue = await putAway(stage);
+  const residue = await putAway(stage, request.signal);
   return closing(request, stage, cut, residue);
 }

@@ -15,6 +15,7 @@ import { forbidden } from '../safety/admission.ts';
 import { conditionsOf } from '../safety/conditions.ts';
 import { admitByService, BlastRadiusExceeded } from '../safety/gate.ts';
 import { takesTheLast } from '../safety/host-guard.ts';
+import { forProduction, type Production } from '../safety/production.ts';
 import { protectedNodesOf, unknownProtected } from '../safety/protected-nodes.ts';
 import { defaultSafetyRules, type SafetyRules } from '../safety/rules.ts';
 import type { ChaosTestConfig } from '../settings/settings.ts';
@@ -34,6 +35,7 @@ export interface RunnerOptions {
   readonly bounds?: Partial<InjectorBounds>;
   /** What the user demands of every run. Default: nothing beyond the settings. */
   readonly rules?: SafetyRules;
+  readonly production?: Production | undefined;
   /** Numbers of the user's own, by the names that stop conditions call them. */
   readonly probes?: Readonly<Record<string, Probe>>;
   /** Figures of the user's own, beside those that every run has. */
@@ -59,7 +61,7 @@ export class ChaosTestRunner {
   /** Why the experiment cannot be run with these settings, or null. Nothing is started to find out. */
   async unrunnable(written: Experiment): Promise<string | null> {
     const { environment, target, rules = defaultSafetyRules } = this.#options;
-    const experiment = unknownProtected(rules.protectedNodes, target) ?? fitted(written, this.#options);
+    const experiment = unknownProtected(rules.protectedNodes, target) ?? fittedToRun(written, this.#options);
     if (typeof experiment === 'string') return experiment;
     return (
       (await environment.unfit(target)) ??
@@ -74,7 +76,9 @@ export class ChaosTestRunner {
   /** Runs it. Never throws: what goes wrong is in the verdict. */
   run(experiment: Experiment, place: ExperimentPlace): Promise<ExperimentOutcome> {
     const { elsewhere, ...options } = this.#options;
-    const found = fitted(experiment, this.#options);
+    const found = fittedToRun(experiment, this.#options);
+    if (typeof found === 'string' && options.production !== undefined)
+      return Promise.resolve(this.notRun(experiment, 'not-runnable', found));
     return runExperiment({ ...options, experiment: typeof found === 'string' ? experiment : found, place });
   }
 
@@ -136,6 +140,12 @@ export class ChaosTestRunner {
       throw thrown;
     }
   }
+}
+
+/** The experiment as this run would have it, with the limits of production, or the reason why it does not fit. */
+export function fittedToRun(written: Experiment, run: Omit<RunnerOptions, 'runId'>): Experiment | string {
+  const found = fitted(written, run);
+  return typeof found === 'string' || run.production === undefined ? found : forProduction(found, run, run.production);
 }
 
 const worstCase = (settings: ChaosTestConfig): ChaosTestConfig =>

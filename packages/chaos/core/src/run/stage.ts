@@ -10,6 +10,7 @@ import type { Progress } from '../result/reporter.ts';
 import type { Liveness } from '../result/result.ts';
 import type { HostWatch } from '../safety/host-watch.ts';
 import type { SafetyRules } from '../safety/rules.ts';
+import type { SignalWatch } from '../safety/signal-watch.ts';
 import type { ChaosTestConfig } from '../settings/settings.ts';
 import type { Load } from '../workloads/driver.ts';
 import type { LogicalProcesses } from '../workloads/logical-processes.ts';
@@ -21,6 +22,7 @@ export const phaseNames = [
   'deploy',
   'steady-state',
   'baseline',
+  'ramp',
   'harm',
   'heal',
   'recovery',
@@ -55,6 +57,8 @@ export interface Stage {
   /** The injections under way, once harm has begun: settled when every fault has ended. */
   injecting: Promise<void>;
   load: Load | null;
+  /** In production, from the ramp on. */
+  signals?: SignalWatch;
   /** Whether any node said who leads when all was well. */
   hasLeaders: boolean;
   /** Index of the node that stands in for an unknown leader in this round. */

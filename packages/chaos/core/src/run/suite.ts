@@ -52,7 +52,10 @@ export class ChaosTestSuite {
   constructor(options: SuiteOptions) {
     this.#options = options;
     this.#experiments = choose(options.catalogue, options.names);
-    this.#breaker = new CircuitBreaker((options.rules ?? defaultSafetyRules).stopAfterAborts);
+    this.#breaker = new CircuitBreaker(
+      (options.rules ?? defaultSafetyRules).stopAfterAborts,
+      options.production !== undefined,
+    );
     this.#alerts = new Alerting(options.alerts ?? [], (progress) => this.#tell(progress));
   }
 

@@ -6,10 +6,13 @@ import type { ExperimentResult } from '../result/result.ts';
  */
 export class CircuitBreaker {
   readonly #afterAborts: number;
+  readonly #isProduction: boolean;
   #aborts = 0;
   #reason: string | null = null;
 
-  constructor(afterAborts: number) {
+  /** @param isProduction any experiment that does not pass opens it */
+  constructor(afterAborts: number, isProduction = false) {
+    this.#isProduction = isProduction;
     this.#afterAborts = afterAborts;
   }
 
@@ -25,6 +28,8 @@ export class CircuitBreaker {
     const [left] = residue;
     if (left !== undefined) {
       this.#reason = `${id} left something behind: ${left.what}`;
+    } else if (this.#isProduction && verdict !== 'pass') {
+      this.#reason = `${id} did not pass, which ends a run in production`;
     } else if (this.#aborts >= this.#afterAborts) {
       const which = this.#aborts === 1 ? 'an experiment was' : `${this.#aborts} experiments in a row were`;
       this.#reason = `${which} aborted, the last one ${id}: ${reason}`;

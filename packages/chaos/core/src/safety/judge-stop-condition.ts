@@ -1,3 +1,4 @@
+import { messageOf } from '../cluster/bounded.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { Experiment } from '../experiment/experiment.ts';
 import type { Probe, StopCondition } from '../experiment/stop-condition.ts';
@@ -51,19 +52,8 @@ export async function violationOf(condition: StopCondition, now: Circumstances):
         reserveTouched('disk', freeDiskBytes, condition.diskBytes)
       );
     }
-    case 'probe': {
-      const probe = now.probes?.[condition.probe];
-      if (probe === undefined) throw new Error(`there is no probe "${condition.probe}"`);
-      const value = await probe();
-      if (!Number.isFinite(value)) throw new Error(`the probe "${condition.probe}" said ${value}, which is no number`);
-      if (condition.above !== undefined && value > condition.above) {
-        return `the probe "${condition.probe}" says ${value}, allowed are at most ${condition.above}`;
-      }
-      if (condition.below !== undefined && value < condition.below) {
-        return `the probe "${condition.probe}" says ${value}, needed are at least ${condition.below}`;
-      }
-      return null;
-    }
+    case 'probe':
+      return probeViolation(condition, now.probes?.[condition.probe]);
     case 'uncared':
       return now.cluster.uncared?.() ?? null;
     case 'deadline': {
@@ -72,6 +62,29 @@ export async function violationOf(condition: StopCondition, now: Circumstances):
       return `harm has lasted ${Math.round(now.nowMs - now.startMs)} ms, allowed are ${Math.round(limitMs)} (${condition.windows} windows)`;
     }
   }
+}
+
+/** A probe found the system unhealthy. That is a reading, whereas any other error of a probe is missing data. */
+export class Unhealthy extends Error {
+  override readonly name = 'Unhealthy';
+}
+
+async function probeViolation(
+  { probe: name, above, below }: Extract<StopCondition, { stop: 'probe' }>,
+  probe: Probe | undefined,
+): Promise<string | null> {
+  if (probe === undefined) throw new Error(`there is no probe "${name}"`);
+  let value: number;
+  try {
+    value = await probe();
+  } catch (thrown) {
+    if (thrown instanceof Unhealthy) return `the probe "${name}" failed: ${thrown.message}`;
+    throw new Error(`${messageOf(thrown)} (no data from the probe "${name}")`);
+  }
+  if (!Number.isFinite(value)) throw new Error(`the probe "${name}" said ${value}, which is no number`);
+  if (above !== undefined && value > above) return `the probe "${name}" says ${value}, allowed are at most ${above}`;
+  if (below !== undefined && value < below) return `the probe "${name}" says ${value}, needed are at least ${below}`;
+  return null;
 }
 
 async function quorumLost({ cluster, experiment }: Circumstances): Promise<string | null> {

@@ -9,9 +9,9 @@ import { violationOf } from './judge-stop-condition.ts';
 /** A stop condition tripped, or could not be judged. */
 export class StoppedForSafety extends Error {
   override readonly name = 'StoppedForSafety';
-  readonly condition: StopCondition;
+  readonly condition: StopCondition | undefined;
 
-  constructor(condition: StopCondition, message: string) {
+  constructor(message: string, condition?: StopCondition) {
     super(message);
     this.condition = condition;
   }
@@ -27,12 +27,13 @@ export interface MonitorOptions {
   /** By the names that conditions call them. */
   readonly probes?: Readonly<Record<string, Probe>>;
   readonly pollMs?: number;
+  onReading?(condition: StopCondition, holds: boolean): void;
   /** Called once, when a condition trips. */
   onStop(reason: StoppedForSafety): void;
 }
 
 /** How long one condition may take to be judged. */
-const JUDGED_WITHIN_MS = 5_000;
+export const JUDGED_WITHIN_MS = 5_000;
 const PROBED_EVERY_MS = 1_000;
 
 /**
@@ -50,7 +51,14 @@ export async function monitor(options: MonitorOptions, signal: AbortSignal): Pro
     end();
     options.onStop(reason);
   };
-  await Promise.all(options.conditions.map((condition) => watch(condition, options, startMs, stop, over.signal)));
+  const ended = new Promise<void>((resolve) => over.signal.addEventListener('abort', resolve, { once: true }));
+  await Promise.all(
+    options.conditions.map((condition) => {
+      const watched = watch(condition, options, startMs, stop, over.signal);
+      // The faults are removed after this, and must not wait for a slow probe.
+      return condition.stop === 'probe' ? Promise.race([watched, ended]) : watched;
+    }),
+  );
   signal.removeEventListener('abort', end);
 }
 
@@ -79,14 +87,15 @@ async function watch(
         violationOf(condition, { ...options, startMs, nowMs }),
       );
     } catch (thrown) {
-      stop(new StoppedForSafety(condition, `${condition.stop} could not be judged: ${messageOf(thrown)}`));
+      stop(new StoppedForSafety(`${condition.stop} could not be judged: ${messageOf(thrown)}`, condition));
       return;
     }
     if (signal.aborted) return;
     sinceMs = violation === null ? null : (sinceMs ?? nowMs);
     if (violation !== null && sinceMs !== null && nowMs - sinceMs >= patienceMs) {
-      stop(new StoppedForSafety(condition, violation));
-      return;
+      stop(new StoppedForSafety(violation, condition));
     }
+    options.onReading?.(condition, violation === null);
+    if (signal.aborted) return;
   }
 }

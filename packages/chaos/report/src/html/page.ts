@@ -40,7 +40,7 @@ export function page(result: ChaosTestResults, earlier: readonly RunRecord[]): s
 <main>
 <section id="experiments" class="card"><h2>Experiments</h2>
 ${filter(details)}
-<div class="row titles"><span>Verdict</span><span>Experiment</span><span class="legend"><span>fault</span> <span>served</span> <span>not served</span></span>${headlines.map(({ title }) => markup`<span class="number">${title}</span>`)}<span>Result</span></div>
+<div class="row titles"><span>Verdict</span><span>Experiment</span><span class="legend"><span>fault</span> <span>ok</span> <span>failed</span></span>${headlines.map(({ title }) => markup`<span class="number">${title}</span>`)}<span>Result</span></div>
 ${details.map((detail) =>
   experiment(
     detail,

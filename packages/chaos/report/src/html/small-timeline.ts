@@ -6,20 +6,18 @@ import { scale } from './scale.ts';
 const WIDTH = 200;
 const FAULT_HEIGHT = 10;
 
-/** The time line of a table row: the requests of each second by their outcome, below a bar for each fault. */
+/** The time line of a table row: the share of each second's requests that failed, below a bar for each fault. */
 export function smallTimeline({ series = [], faults }: ExperimentResult): Markup {
   const [first, last] = [series[0], series.at(-1)];
   if (first === undefined || last === undefined) return markup`<span class="strip"></span>`;
   const x = scale([first.atMs, last.atMs + 1_000], [0, WIDTH]);
-  const busiest = series.reduce((most, { ok, fail, info }) => Math.max(most, ok + fail + info), 0);
-  const y = scale([0, busiest], [panelHeight, FAULT_HEIGHT + 6]);
+  const y = scale([0, 1], [panelHeight, FAULT_HEIGHT + 6]);
+  const shares = series
+    .filter(({ ok, fail, info }) => ok + fail + info > 0)
+    .map(({ atMs, ok, fail, info }) => ({ atMs, value: (fail + info) / (ok + fail + info) }));
   const bars = [
-    { style: 'ok', name: 'served', values: series.map(({ atMs, ok }) => ({ atMs, value: ok })) },
-    {
-      style: 'failed',
-      name: 'not served',
-      values: series.map(({ atMs, fail, info }) => ({ atMs, value: fail + info })),
-    },
+    { style: 'failed', name: 'failed', values: shares },
+    { style: 'ok', name: 'ok', values: shares.map(({ atMs, value }) => ({ atMs, value: 1 - value })) },
   ];
   const windows = faults.map(({ injectedAtMs, healedAtMs }) => {
     if (injectedAtMs === null) return '';

@@ -55,7 +55,7 @@ article { border-top: 1px solid var(--rule); }
 .bounds { display: flex; flex-wrap: wrap; gap: 6px; list-style: none; padding: 0; margin: 12px 0; }
 .bounds li { background: var(--well); border-radius: 6px; padding: 3px 10px; } .kept i { color: var(--pass); } .missed { color: var(--fail); }
 .story { list-style: none; padding: 10px 14px; margin: 12px 0; background: var(--well); border-radius: 8px; }
-.story li { padding-left: 56px; text-indent: -56px; } .story b { display: inline-block; width: 56px; text-indent: 0; }
+.story li { padding-left: 56px; text-indent: -56px; } .story b { display: inline-block; width: 52px; text-indent: 0; }
 .checks, .faults { list-style: none; padding: 0; } .checks li, .faults li { margin: 4px 0; }
 .breach { margin: 16px 0; } .breach h3 { margin-bottom: 2px; }
 .metrics { display: block; } .metrics dt { color: var(--ink); margin-top: 6px; } .metrics dd { color: var(--quiet); font-size: 13px; }
@@ -76,13 +76,13 @@ const media = `
 .signature { display: none; }
 @media (min-width: 1000px) { #audit dl { grid-template-columns: repeat(2, max-content 1fr); } }
 @media (max-width: 1000px) {
-  .row { grid-template-columns: 104px minmax(0, 1fr) 170px repeat(3, 56px); column-gap: 8px; } .legend { font-size: 11px; }
+  .row { grid-template-columns: 104px minmax(0, 1fr) 140px repeat(3, 62px); column-gap: 8px; } .legend { font-size: 11px; }
   .gist { grid-column: 2 / -1; } .titles > :last-child, .pass .gist:not(:has(.runs b)) { display: none; }
 }
 @media screen and (max-width: 680px) {
   body { padding: 0 12px 32px; } h1 { font-size: 21px; } .card { padding: 12px; } .masthead { gap: 0 12px; }
   dl { display: block; } dt { font-size: 12px; } dd { margin-bottom: 6px; } .detail { padding-left: 8px; }
-  .row { grid-template-columns: minmax(0, 1fr) repeat(3, 56px); } .row h2 { grid-column: 2 / -1; } .gist { grid-column: 1 / -1; }
+  .row { grid-template-columns: minmax(0, 1fr) repeat(3, 60px); } .row h2 { grid-column: 2 / -1; } .gist { grid-column: 1 / -1; }
   .titles > :nth-child(-n + 2) { display: none; } .legend { white-space: normal; } .legend span { white-space: nowrap; }
 }
 @page { margin: 14mm; }

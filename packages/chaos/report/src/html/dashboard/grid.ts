@@ -3,6 +3,9 @@ import { suiteOf } from '../../details.ts';
 import { type Markup, markup } from '../../markup.ts';
 import { signOf } from '../marks.ts';
 
+/** A narrow screen shows more cells than these without their names. */
+const MOST_NAMED = 20;
+
 interface Cell {
   readonly id: string;
   readonly verdict: ChaosVerdict;
@@ -17,7 +20,7 @@ export function grid(title: string, cells: readonly Cell[]): Markup {
     const passed = own.filter(({ verdict }) => verdict === 'pass').length;
     return markup`<div class="suite"><h3>${suite} <small>${passed} of ${own.length}</small></h3><div class="cells">${own.map(cell)}</div></div>\n`;
   });
-  return markup`<section class="card grid"><h2>${title}</h2>\n${rows}</section>`;
+  return markup`<section class="card grid${cells.length > MOST_NAMED ? ' dense' : ''}"><h2>${title}</h2>\n${rows}</section>`;
 }
 
 const cell = ({ id, verdict, href }: Cell): Markup =>

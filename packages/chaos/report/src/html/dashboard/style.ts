@@ -17,7 +17,7 @@ h1 .sign { display: inline-block; width: 28px; margin-right: 4px; border-radius:
 .tile { display: flex; flex: 1 1 135px; flex-direction: column; margin: 0; padding: 12px 14px; }
 .card.tile h2 { margin: 0; color: var(--quiet); font-size: 13px; }
 .tile b { font-size: clamp(18px, 2.1vw, 27px); line-height: 1.3; letter-spacing: -0.02em; white-space: nowrap; } .tile.fail b { color: var(--fail); }
-.trend { display: flex; flex-wrap: wrap; align-items: center; justify-content: space-between; min-height: 26px; }
+.trend { display: flex; flex-wrap: wrap; align-items: center; justify-content: space-between; min-height: 26px; margin-top: auto; }
 .trend svg { margin: 0; } .trend circle { fill: var(--blue); } .better { color: var(--pass); } .worse { color: var(--fail); }
 
 .pictures { display: flex; flex-wrap: wrap; gap: 12px; margin: 12px 0; } .pictures .card { margin: 0; }
@@ -38,6 +38,9 @@ h1 .sign { display: inline-block; width: 28px; margin-right: 4px; border-radius:
 
 @media screen and (max-width: 900px) {
   .failures li { display: block; } .failures li:first-child p { -webkit-line-clamp: 4; }
+}
+@media (max-width: 900px) {
+  .dense .cells { grid-template-columns: repeat(11, 1fr); } .dense .cells a { justify-content: center; min-height: 28px; } .dense .cells span { display: none; }
 }
 @media screen and (max-width: 600px) {
   .counts { flex: 1; justify-content: space-between; } .counts li { padding: 0; border: 0; }

@@ -1,0 +1,122 @@
+import { readFileSync } from 'node:fs';
+import { type ChaosTestResults, type ExperimentResult, resultSchema } from '@qflow/core';
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { objectivesOf } from '../../analysis/objectives.ts';
+import { topologyOf } from '../../analysis/topology.ts';
+import { untestedIn } from '../../analysis/untested.ts';
+import { recordOf } from '../../history/record.ts';
+import { layoutOf } from './map-layout.ts';
+import { tiles } from './tiles.ts';
+
+const fixture = resultSchema.parse(
+  JSON.parse(readFileSync(new URL('../../../fixtures/result.json', import.meta.url), 'utf8')),
+);
+const passed = fixture.nodeFailure.details[0]!;
+const audit = { actor: 'a', machine: 'm', production: false, objectives: { rtoMs: 1_000, rpoMs: 500 }, omitted: [] };
+
+function runOf(
+  changes: readonly Partial<ExperimentResult>[],
+  run: Partial<ChaosTestResults['run']> = {},
+): ChaosTestResults {
+  const details = changes.map((change, place) => ({ ...passed, id: `app/e${place}`, ...change }));
+  const failurePoints = details.flatMap(({ id, checks }) =>
+    checks
+      .filter(({ verdict }) => verdict === 'fail')
+      .map(({ category = 'other', evidence }) => ({
+        ...fixture.nodeFailure.failurePoints[0]!,
+        experiment: id,
+        category,
+        evidence,
+      })),
+  );
+  return {
+    ...fixture,
+    run: { ...fixture.run, audit, ...run },
+    nodeFailure: { ...fixture.nodeFailure, details, failurePoints },
+    networkPartition: fixture.byzantineNode,
+  };
+}
+
+const outage = (value: number | null, more = {}) => ({
+  metrics: { longestOutage: { value, unit: 'ms', n: 1, interval: null, definition: '', ...more } },
+});
+const kept = (verdict: 'pass' | 'fail' | 'inconclusive', ...evidence: object[]) => ({
+  checks: [{ name: 'kept', category: 'durability' as const, verdict, evidence }],
+});
+
+test.each<[string, Partial<ExperimentResult>[]]>([
+  ['met', [outage(0), outage(1_000)]],
+  ['missed', [outage(10), outage(1_001)]],
+  ['missed', [outage(null, { atLeast: 2_000 })]],
+  ['not shown', [outage(900), outage(null, { atLeast: 10 })]],
+  ['not shown', [{ ...outage(10), verdict: 'aborted' }]],
+  ['not shown', [{ ...outage(0), faults: [] }]],
+])('the recovery time objective is %s (%#)', (status, details) => {
+  expect(objectivesOf(runOf(details))[0]).toMatchObject({ name: 'RTO', status });
+});
+
+test.each<[string, Partial<ExperimentResult>[]]>([
+  ['met', [kept('pass'), kept('fail', { lostWrites: 3, lostSpanMs: 400 })]],
+  ['missed', [kept('fail', { lostWrites: 9, lostSpanMs: 600 })]],
+  ['not shown', [kept('fail')]],
+  ['not shown', [kept('pass'), kept('inconclusive')]],
+  ['not shown', [{ checks: [] }]],
+])('the recovery point objective is %s (%#)', (status, details) => {
+  expect(objectivesOf(runOf(details))[1]).toMatchObject({ name: 'RPO', status });
+});
+
+test('consistency counts decided checks, and is unknown without one', () => {
+  const reading = (...details: Partial<ExperimentResult>[]) => recordOf(runOf(details)).metrics?.consistency;
+
+  expect(reading(kept('pass'), kept('fail'), kept('inconclusive'))).toEqual({ value: 1, n: 2 });
+  expect(reading(kept('inconclusive'))).toEqual({ value: null, n: 0 });
+});
+
+test('a trend takes only runs of the same experiments', () => {
+  const now = recordOf(runOf([kept('fail')]));
+  const after = (...details: Partial<ExperimentResult>[]) =>
+    tiles(now, [recordOf(runOf(details, { id: 'before' }))]).text;
+
+  expect(after(kept('pass'))).toContain('"worse">▲</i> from 0 violations');
+  expect(after(kept('pass'), kept('pass'))).not.toContain('▲');
+});
+
+test('an experiment with a verdict in an earlier run is not listed as never tested', () => {
+  const now = runOf([{ verdict: 'aborted' }], {
+    audit: { ...audit, omitted: [{ id: 'app/other', reason: 'not chosen' }] },
+  });
+  const never = (earlier: ChaosTestResults) =>
+    untestedIn(now, [recordOf(earlier)]).never.flatMap(({ subjects }) => subjects);
+
+  expect(never(runOf([{}]))).toEqual(['app/other']);
+  expect(never(runOf([{}], { environment: 'simulation' }))).toEqual(['app/e0', 'app/other']);
+});
+
+test('a link fault colours its link, and a node fault its service', () => {
+  const service = (name: string, ...calls: string[]) => ({ name, nodes: [name], role: 'server', calls });
+  const onDb = { ...passed.faults[0]!, nodes: ['db'] };
+  const result = runOf(
+    [{ faults: [onDb] }, { verdict: 'fail', faults: [{ ...onDb, links: [{ from: 'db', to: 'web' }] }] }],
+    {
+      services: [service('web', 'db', 'queue'), service('db'), service('queue')],
+    },
+  );
+  const { services, calls } = topologyOf(result);
+
+  expect(services.map(({ experiments }) => experiments[0]?.verdict)).toEqual([undefined, 'pass', undefined]);
+  expect(calls.map(({ experiments }) => experiments[0]?.verdict)).toEqual(['fail', undefined]);
+});
+
+test('no call passes through a service on the map, even with cycles', () => {
+  const names = ['a', 'b', 'c', 'd', 'e'];
+  const possible = names.flatMap((from) => names.filter((to) => to !== from).map((to) => ({ from, to })));
+  fc.assert(
+    fc.property(fc.subarray(possible), (calls) => {
+      const { slotOf, routeOf } = layoutOf(names, calls);
+      const slots = [...names.map(slotOf), ...calls.flatMap((call) => routeOf(call).slice(1, -1))];
+      expect(new Set(slots.map(({ column, row }) => `${column} ${row}`)).size).toBe(slots.length);
+      for (const { from, to } of calls) expect(slotOf(from).column).not.toBe(slotOf(to).column);
+    }),
+  );
+});
