@@ -65,7 +65,7 @@ describe('clients that others wrote', { ...needs(hasVenv, 'Python: apt-get insta
         [...words, ...filter, '--max-examples', String(seedCount(20, 200))],
         site.folder,
       );
-      console.log(output);
+      console.log(output.slice(output.indexOf('Test cases:')));
       expect(code, output).toBe(0);
     }
     expect(server.output()).not.toContain('a request failed');

@@ -3,6 +3,7 @@ import type { Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { resolve } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setFlagsFromString } from 'node:v8';
 import { exitCodes } from '../exit-codes.ts';
 import { keepOf } from '../history/prune.ts';
 import type { Io } from '../io.ts';
@@ -18,6 +19,9 @@ import { describeEntry } from '../serve/state/audit-log.ts';
 import { lockResults, untilLastRunHasEnded } from '../serve/state/results-folder.ts';
 import { WrongValue } from '../wrong-value.ts';
 
+/** The server mostly waits. Without these, V8 keeps the 35 MB that it took to read a thousand runs. */
+const smallHeap = ['--optimize-for-size', '--semi-space-growth-factor=1', '--no-opt'];
+
 /** Runs the schedules, the API and the page until a signal ends them. Resolves with the exit code. @throws WrongValue */
 export async function serve(flags: ServeFlags, io: Io): Promise<number> {
   const [port, access, host] = [portOf(flags), accessOf(flags, io.environment), realHost(io)];
@@ -32,6 +36,7 @@ export async function serve(flags: ServeFlags, io: Io): Promise<number> {
     return exitCodes.done;
   }
 
+  for (const flag of smallHeap) setFlagsFromString(flag);
   const results = resolve(io.workingDirectory, setup.out);
   const stop = new AbortController();
   const stopped = new Promise<void>((done) => stop.signal.addEventListener('abort', () => done()));

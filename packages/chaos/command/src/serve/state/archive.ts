@@ -27,7 +27,7 @@ export class Archive {
     this.#store = store;
   }
 
-  /** Newest first. */
+  /** Newest first. Each call looks at every folder of the command line. */
   runs(): readonly Run[] {
     this.#folders = new Map(this.#otherFolders().map((name) => [name, this.#read(name)]));
     const others = [...this.#folders.values()].flatMap(({ runs }) => runs);
