@@ -49,7 +49,10 @@ export function environmentCompliance(
 
     function needs(context: TestContext, ...capabilities: Environment['offers']): void {
       const missing = capabilities.filter((capability) => !environment().offers.includes(capability));
-      if (missing.length > 0) context.skip(`${name} does not offer ${missing.join(', ')}`);
+      if (missing.length === 0) return;
+      const skipReason = `${name} does not offer ${missing.join(', ')}`;
+      Object.assign(context.task.meta, { skipReason });
+      context.skip(skipReason);
     }
     const crashes = ['processes.kill', 'processes.restart'] as const;
 
@@ -332,6 +335,13 @@ export function environmentCompliance(
       await cluster.processes!.kill(node);
       await cluster.processes!.start(node);
       await say(node, 'two');
+      if (target().reports?.length === 0) {
+        // Nodes without events, such as containers, speak through their logs.
+        await until(async () => (await cluster.logs!(node)).some(({ text }) => text.includes('"two"')));
+        const said = (await cluster.logs!(node)).filter(({ text }) => /"(one|two)"/.test(text));
+        expect(said.map(({ timeNs }) => timeNs > deeds()[0]!.time)).toEqual([false, true]);
+        return;
+      }
       await cluster.stop();
 
       expect(events('started', node)).toHaveLength(2);
