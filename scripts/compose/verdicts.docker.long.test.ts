@@ -13,7 +13,8 @@ describe('three containers of etcd', () => {
     compose: 'compose.yaml',
     entry: ['n1:2379', 'n2:2379', 'n3:2379'],
     read: `GET /v2/keys/{key}${query}`,
-    write: 'PUT /v2/keys/{key}?value={value}',
+    write: 'PUT /v2/keys/{key} value={value}',
+    headers: { 'content-type': 'application/x-www-form-urlencoded' },
     leader: 'GET /v2/stats/self',
     promises: { failover: '5s' },
   });

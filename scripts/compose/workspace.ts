@@ -12,7 +12,7 @@ if (!DOCKER_HOST) throw new Error('These tests use only the engine that QFLOW_TE
 
 export const withSidecar = ['--sidecar-image', 'localhost/bed/sidecar:1'];
 export const notes = { write: 'POST /notes {"text": {value}}', read: 'GET /notes/{write.id}' };
-export const shop = { compose: 'compose.yaml', entry: 'web_app:3000', ...notes };
+export const shop = { compose: 'compose.yaml', entry: 'web_app:3000', rate: 10, ...notes };
 
 /** A copy of one of the folders here, with `docker` and the tool to run in it. */
 export function workspace(folder: 'shop' | 'etcd' | 'application') {
