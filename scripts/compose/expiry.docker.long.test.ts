@@ -113,6 +113,17 @@ test('the watchdog removes the project of a killed tool', async () => {
   await vi.waitFor(expectRestored, { timeout: 60_000, interval: 500 });
 });
 
+test('an attached container that crashes of a fault runs again in the end', async () => {
+  const { up, run, read, write, results } = workspace('shop');
+  write('web.env', `${read('web.env')}BUG=crash\n`);
+  write('compose.override.yaml', { services: { web_app: { restart: 'no' } } });
+  up();
+  const { output } = await run({ target: attached }, 'app/store-down');
+
+  expect(results(), output).toMatchObject([{ verdict: 'fail', reason: expect.stringContaining('exit code 1') }]);
+  await vi.waitFor(expectServing, promised);
+});
+
 test('a fault that could not be undone on an attached project is not runnable', async () => {
   const { up, run, docker } = workspace('shop');
   up();

@@ -2,7 +2,7 @@ import { type Client, type Cluster, clusterNodesOf, harming, type ProcessIdentit
 import { createRandom } from '@qflow/simulation';
 import { agentCommand } from '../containers/agent-session.ts';
 import { containerCalls } from '../containers/container-calls.ts';
-import { type ContainerNetwork, containerLinks } from '../containers/container-links.ts';
+import { type ContainerLinks, type ContainerNetwork, containerLinks } from '../containers/container-links.ts';
 import type { Closing } from '../deployment/close-in-reverse.ts';
 import { linkMeans } from '../harm.ts';
 import { hostClock } from '../host/clock.ts';
@@ -32,7 +32,7 @@ export async function openCluster(site: Site, closing: Closing): Promise<Cluster
 
   const containers: readonly Container[] = (await containersOf(site)).map((found, index) =>
     followContainer(site, nodes[index]!, found, {
-      onChange: () => void links.refresh().catch(({ message }: Error) => lose(message)),
+      onChange: () => void followChange(links).catch(({ message }: Error) => lose(message)),
       // A limit would outlive the exit, and hit the next incarnation.
       onExit: () => removeLimits(nodes[index]!.name),
     }),
@@ -139,6 +139,17 @@ export async function openCluster(site: Site, closing: Closing): Promise<Cluster
   for (const container of containers) container.setServing(true);
   await refuseFailed(site, await Promise.all(containers.map(({ refresh }) => refresh())));
   return cluster;
+}
+
+/** A sidecar cannot join a container that has just exited again. The event of that exit arrives before long. */
+async function followChange(links: ContainerLinks, attempts = 4): Promise<void> {
+  try {
+    await links.refresh();
+  } catch (error) {
+    if (attempts === 1) throw error;
+    await hostClock.sleep(250);
+    await followChange(links, attempts - 1);
+  }
 }
 
 /** Until then a restart policy may help a service that starts before its dependency, as it does with `up`. */

@@ -50,7 +50,7 @@ export function lifecycle({ request, logs, keeper }: Site, containers: readonly 
     onRunning();
     await container.restore('down');
     for (const endMs = performance.now() + withinMs; ; await sleep(POLL_MS)) {
-      const isReady = (await state(node)) === 'running' && (await access.isReady(container));
+      const isReady = (await state(node)) === 'running' && (await access.isReady(container).catch(() => false));
       const exit = container.exits[before];
       if (exit !== undefined) throw new NodeDidNotStart(node, exit.how + (await logs.quote(container.id)), 'exited');
       if (isReady) return container.setServing(true);

@@ -38,7 +38,7 @@ async function restore(key: string): Promise<void> {
   const undo = undos.get(key);
   if (undo === undefined) return;
   await send(undo).catch((error: Error) => {
-    if (!/not paused|not running|no such container/i.test(error.message)) throw error;
+    if (!/not paused|not running|no such container|marked for removal/i.test(error.message)) throw error;
   });
   if (undos.get(key) === undo) undos.delete(key);
   save();
@@ -63,8 +63,15 @@ const methods = {
   async follow(container: readonly string[]): Promise<void> {
     const filters = JSON.stringify({ type: ['container'], event: ['start', 'kill', 'die'], container });
     const lines = createInterface({ input: await open([`GET /events?filters=${encodeURIComponent(filters)}`]) });
+    const signalled = new Set<string>();
     lines.on('line', (line) => {
       const { Action, Actor } = JSON.parse(line);
+      if (Action === 'kill') signalled.add(Actor.ID);
+      // A crash may be the effect of a fault, while a container that somebody else has stopped stays down.
+      if (Action === 'die' && !signalled.delete(Actor.ID)) {
+        undos.set(`${Actor.ID} down`, [`POST /containers/${Actor.ID}/start`]);
+        save();
+      }
       emit(`${Actor.ID} ${Action}`, Action === 'die' ? Number(Actor.Attributes.exitCode) : null);
     });
     lines.on('close', () => {
@@ -79,7 +86,7 @@ export default function main(lines: AsyncIterable<string>): Promise<void> {
   return serve(lines, methods, async () => {
     await Promise.allSettled([...undos.keys()].map(restore));
     // A container may fail to start until its memory limit is back.
-    for (const key of undos.keys()) await restore(key);
+    for (const key of [...undos.keys()]) await restore(key);
     await send([`DELETE /containers/${hostname()}?force=true&v=true`]);
   });
 }
