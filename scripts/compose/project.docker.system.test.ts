@@ -11,7 +11,7 @@ test("a run beside the owner's project shares nothing with it, and leaves nothin
   ];
   const before = owners();
   const target = { ...shop, compose: { file: 'compose.yaml', profiles: ['workers'] } };
-  const { output } = await run(withFaults(target, 'store', 1, { latency: { delayMs: 100 } }, 'crash'));
+  const { output } = await run(withFaults(target, 'store', 1, { latency: { delayMs: 300 } }, 'crash'));
 
   expect(results(), output).toMatchObject([{ verdict: 'pass' }]);
   expect(owners()).toEqual(before);
