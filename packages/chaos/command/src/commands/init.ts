@@ -2,6 +2,7 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { Misuse } from '@qflow/core';
 import { installedSchema, schemaFileName, schemaText } from '../configuration/json-schema.ts';
+import { fromComposeFile } from '../init/compose-file.ts';
 import { fromPackageJson } from '../init/package-json.ts';
 import type { Proposer } from '../init/proposal.ts';
 import { applicationTemplate, storeTemplate } from '../init/templates.ts';
@@ -9,7 +10,7 @@ import type { Io } from '../io.ts';
 import { shellWord } from '../runs/shell-word.ts';
 
 /** The first that recognizes the project wins. */
-const proposers: readonly Proposer[] = [fromPackageJson];
+const proposers: readonly Proposer[] = [fromComposeFile, fromPackageJson];
 
 /** Writes a commented configuration for a system of the user's own. Resolves with the exit code. @throws Misuse */
 export async function init(file: string, io: Pick<Io, 'workingDirectory' | 'out'>): Promise<number> {

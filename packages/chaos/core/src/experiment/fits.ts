@@ -141,7 +141,7 @@ function withHarm(experiment: Experiment, place: Place, size: number): Experimen
       : { beyondTolerance: { ...beyondTolerance, nodes: Math.min(beyondTolerance.nodes, size) } }),
     timeline,
   };
-  return without(leftOut, services === undefined ? { ...sized, timeline: apart(sized, tolerance) } : sized);
+  return without(leftOut, (services?.length ?? 1) === 1 ? { ...sized, timeline: apart(sized, tolerance) } : sized);
 }
 
 /** With the checks that find something to judge, if those that answer the question are among them. */
