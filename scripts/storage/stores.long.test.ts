@@ -35,7 +35,9 @@ describe('real stores', { ...needs(hasClients, 'the packages of .ci/install'), .
       // LMDB writes through a mapping, which a full disk does not refuse. LevelDB loses writes after one.
       const names = durability.filter((name) => !(['LMDB', 'LevelDB'].includes(store) && name.endsWith('full-disk')));
       const run = startRun({ ...safe, seed }, ...names);
-      const checks = (await run.results()).map((one) => one.checks.find(({ name }) => name === 'no-lost-elements'));
+      const checks = (await run.results()).map((one) =>
+        one.checks.find(({ name }) => ['no-lost-elements', 'kept'].includes(name)),
+      );
 
       expect(await run.verdicts()).toEqual(
         names.map((name) => (store === 'Redis' && name.endsWith('crash-points') ? needsRepair : 'pass')),

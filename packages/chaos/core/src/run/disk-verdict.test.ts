@@ -12,8 +12,8 @@ const corrupted: Event = [diskEvents.corrupted, { how: 'flip', files: [{ file: '
 const repaired = (damage: string): Event => [diskEvents.repaired, { damage, refusal: 'n1 did not start' }];
 const outage = { recovery: { isRecovered: false, missing: 'no write', withinMs: 1, reachedAfterMs: {} } } as const;
 
-const failing = (category?: Checker['category']) => ({
-  experiment: { checks: [{ name: 'check', ...(category && { category }), check: () => fail('found', []) }] },
+const failing = (category?: Checker['category'], evidence: { found: string }[] = []) => ({
+  experiment: { checks: [{ name: 'check', ...(category && { category }), check: () => fail('found', evidence) }] },
 });
 
 function verdictAfter(given: readonly Event[], findings: Partial<Findings> = {}): string {
@@ -50,7 +50,9 @@ test('tells lost data, wrong data and a need for repair apart, each with its cau
   const failedRestart = new NodeDidNotStart({ name: 'n1', index: 0 }, 'exit code 1', 'exited');
 
   expect(verdictAfter([powerOff], failing('durability'))).toContain(`fail: check: lost data: found. ${cause}`);
-  expect(verdictAfter([powerOff], failing('safety'))).toContain(`fail: check: wrong data: found. ${cause}`);
+  expect(verdictAfter([powerOff], failing('safety', [{ found: 'd1' }]))).toContain(
+    `fail: check: wrong data: found. ${cause}`,
+  );
   expect(verdictAfter([powerOff], { failedRestart })).toContain(`fail: starts-again: needs repair to start. ${cause}`);
   expect(verdictAfter([powerOff, repaired('zeros')])).toContain('fail: starts-again: needs repair to start');
   expect(verdictAfter([], failing('durability'))).toBe('fail: check: found');

@@ -16,15 +16,15 @@ interface FailedStart {
 }
 
 function subjectOf(
-  { name }: CheckResult,
+  { name, evidence }: CheckResult,
   checkers: readonly Checker[],
 ): 'lost data' | 'wrong data' | 'service' | 'other' {
+  // The evidence of an altered value has the value that was `found`.
+  if (evidence.some((line) => 'found' in Object(line))) return 'wrong data';
   // The framework's own checks are all about service.
-  const { category, promise } = checkers.find((checker) => checker.name === name) ?? { category: 'recovery' };
+  const { category } = checkers.find((checker) => checker.name === name) ?? { category: 'recovery' };
   if (category === 'durability') return 'lost data';
-  // A stale read may come from lost data as well as from wrong data.
-  if (category === 'safety') return promise === 'consistency' ? 'other' : 'wrong data';
-  return category === undefined ? 'other' : 'service';
+  return category === undefined || category === 'safety' ? 'other' : 'service';
 }
 
 function adviceOf(cause: DeedEvent): { readonly advice?: string } {
@@ -89,13 +89,13 @@ export class DiskEvidence {
     });
   }
 
-  /** A write is lost by the first damage after it. Any other failure shows after the last damage before it. */
+  /** The latest lost write points to the first damage after it. Any other failure points to the last damage before it. */
   #causeOf({ evidence }: CheckResult, isLoss: boolean): DeedEvent {
-    const { index = isLoss ? 0 : Number.POSITIVE_INFINITY } = Object(evidence[0]) as { readonly index?: number };
-    const found = isLoss
-      ? this.#damage.find((event) => event.index > index)
-      : this.#damage.findLast((event) => event.index < index);
-    return found ?? this.#damage.at(-1)!;
+    const last = this.#damage.at(-1)!;
+    const lines = evidence.map((line) => Object(line) as { readonly type?: string; readonly index: number });
+    if (!isLoss) return this.#damage.findLast(({ index }) => index < (lines[0]?.index ?? 0)) ?? last;
+    const writes = lines.filter(({ type, index }) => type === 'invoke' && index < last.index);
+    return this.#damage.find(({ index }) => writes.every((write) => write.index < index)) ?? last;
   }
 
   #describeRefusal(node: string, refusal: string, before = Number.POSITIVE_INFINITY): Omit<FailedStart, 'isLate'> {

@@ -16,7 +16,7 @@ export function noAlteredElements(): Checker {
         // The history does not hold the probes that precede the load.
         const altered = value.find((one) => typeof one === 'string' && !added.has(one) && !one.startsWith('probe-'));
         if (altered !== undefined)
-          return fail(`${node} returned "${altered}", which no client wrote`, [{ index, altered }]);
+          return fail(`${node} returned "${altered}", which no client wrote`, [{ index, found: altered }]);
       }
       return pass();
     },
