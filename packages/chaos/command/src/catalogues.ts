@@ -1,6 +1,6 @@
 import { corePlugin, type Experiment, type Plugin, Registry } from '@qflow/core';
 import { namespaces, processes, simulation } from '@qflow/environments';
-import { etcd, redis } from '@qflow/own-systems';
+import { etcd, promiseChecks, redis } from '@qflow/own-systems';
 import { anythingAtOnce, quickSet } from '@qflow/suites';
 import { qflowPlugin } from '@qflow/targets/qflow';
 import { suitesPlugin } from './plugins/suites.ts';
@@ -33,6 +33,7 @@ const builtIn: readonly Plugin[] = [
   { name: 'environments', environments: { processes, namespaces, simulation } },
   suitesPlugin,
   qflowPlugin,
+  { name: 'applications', checks: promiseChecks },
   { name: 'etcd', targets: { etcd } },
   { name: 'redis', targets: { redis } },
 ];

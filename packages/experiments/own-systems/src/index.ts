@@ -1,3 +1,4 @@
+export { promiseChecks } from './application/checks/by-name.ts';
 export { applicationOf, defaultsOf } from './application/described.ts';
 export type { AttachOptions } from './command/attached.ts';
 export { type CommandOptions, command } from './command/command.ts';

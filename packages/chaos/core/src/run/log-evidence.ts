@@ -10,8 +10,10 @@ const READ_WITHIN_MS = 10_000;
 const BEFORE_NS = 1e9;
 const AFTER_NS = 3e9;
 const LINES_PER_NODE = 4;
+/** Lines that neither name the item nor look like an error only fill up to this number. */
+const PLAIN_LINES = 2;
 const LINE_LENGTH = 240;
-const alarming = /error|exception|fatal|panic|fail|refused|timed? ?out/i;
+const alarming = /error|exception|fatal|panic|failed|refused|econn|timed? ?out/i;
 
 /** The output of each node. A log that cannot be read costs no verdict. */
 export async function logsOf(cluster: Cluster): Promise<Logs> {
@@ -55,7 +57,8 @@ function mostTelling(lines: readonly LogLine[], { time, key }: Evidence): readon
   const distinct = new Map<string, LogLine>();
   for (const line of ranked) {
     const message = shortened(line.text).replace(/\w*\d\w*/g, '');
-    if (distinct.size < LINES_PER_NODE && !distinct.has(message)) distinct.set(message, line);
+    if (distinct.size < (rank(line) < 2 ? LINES_PER_NODE : PLAIN_LINES) && !distinct.has(message))
+      distinct.set(message, line);
   }
   const chosen = new Set(distinct.values());
   return near.filter((line) => chosen.has(line));

@@ -9,6 +9,8 @@ export const harmIn = ({ faults, clusterSize }: Pick<ExperimentResult, 'faults' 
   inWords(faults, (hits) => {
     const distinct = new Set(hits).size;
     const again = hits.length > distinct ? `, ${hits.length} times in all` : '';
+    // The name of a service tells more than a count.
+    if (hits.some((name) => !/^n\d+$/.test(name))) return [listed([...new Set(hits)]), again];
     return [clusterSize === 1 ? 'the only node' : `${distinct} of ${clusterSize} nodes`, again];
   });
 
@@ -69,6 +71,19 @@ export function harmDone({
 /** Its node stopped itself at an event first, and was harmed as it stood there: when it stopped, the record does not say. */
 const isArmed = ({ asked }: FaultRecord): boolean =>
   typeof asked === 'object' && asked !== null && 'when' in asked && asked.when !== null;
+
+/** A moment by the nearest fault, which may come after it: a write can be lost to a crash that follows. */
+export function nearFault(atMs: number, faults: readonly FaultRecord[]): string {
+  const done = faults.filter(isDone);
+  const onNodes = done.filter(({ wording }) => wording !== undefined && 'nodes' in wording);
+  const distanceMs = ({ injectedAtMs, healedAtMs }: FaultRecord): number =>
+    Math.max(0, injectedAtMs! - atMs, atMs - (healedAtMs ?? atMs));
+  const [nearest] = (onNodes.length > 0 ? onNodes : done).toSorted((one, other) => distanceMs(one) - distanceMs(other));
+  if (nearest === undefined) return 'before any fault';
+  if (distanceMs(nearest) === 0) return `when ${harmDone(nearest)}`;
+  const offsetMs = atMs - nearest.injectedAtMs!;
+  return `${duration(Math.abs(offsetMs))} ${offsetMs < 0 ? 'before' : 'after'} ${harmDone(nearest)}`;
+}
 
 /** A moment of the run by the harm next to it: `20 ms after n3 was killed`, or `before any harm`. */
 export function sinceHarm(atMs: number, faults: readonly FaultRecord[]): string {

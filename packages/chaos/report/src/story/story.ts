@@ -1,7 +1,8 @@
 import type { ExperimentResult } from '@qflow/core';
 import { afterwards } from './afterwards.ts';
 import { type Breach, breachesOf } from './breach.ts';
-import { harmIn, sinceHarm } from './harm.ts';
+import { harmIn, nearFault, sinceHarm } from './harm.ts';
+import { trailOf } from './trail.ts';
 import { capital, readable } from './wording.ts';
 
 /** What happened in an experiment, as three sentences: what was done, what was seen, what came of it. */
@@ -22,10 +23,7 @@ export function storyOf(detail: ExperimentResult): Story {
     ...(harm.length === 0 ? ['nothing was done to it'] : harm),
     ...(unproved === 0 ? [] : [`${unproved} more not proved`]),
   ];
-  // Some checks say it themselves.
-  const isTold = first?.atMs == null || first.sentence.includes(' after the start');
-  const when = isTold ? '' : ` (${sinceHarm(first.atMs, detail.faults)})`;
-  const seen = first === undefined ? readable(detail.reason) : `${first.sentence}${when}`;
+  const seen = first === undefined ? readable(detail.reason) : `${first.sentence}${momentOf(first, detail)}`;
   // A breach is retold from its evidence, which would drop the key that changes a default.
   const [hint = ''] = / \([^()]*promises\.[^()]*\)$/.exec(first?.check?.reason ?? '') ?? [];
   return {
@@ -34,6 +32,13 @@ export function storyOf(detail: ExperimentResult): Story {
     after: sentence(afterwards(detail).join('; ')),
     breaches,
   };
+}
+
+function momentOf({ check, steps: [step], atMs, sentence: told }: Breach, { faults }: ExperimentResult): string {
+  // Some checks say it themselves.
+  if (atMs === null || told.includes(' after the start')) return '';
+  if (step === undefined || trailOf(check).requests.length === 0) return ` (${sinceHarm(atMs, faults)})`;
+  return `. The ${step.operation?.f ?? 'request'} was sent ${nearFault(step.fromMs, faults)}`;
 }
 
 const sentence = (text: string): string => (text === '' ? '' : `${capital(text).replace(/\.$/, '')}.`);

@@ -60,7 +60,7 @@ export function itemClient(application: Application, ids: Ids, sender: Sender): 
         return outcomeOf(sent, 'fail', (response) => counted(application, response, key));
       }
       if (f === 'ping') {
-        return outcomeOf(await sender.send(ready ?? { method: 'OPTIONS', path: '/' }, {}, withinMs), 'fail', () => ({
+        return outcomeOf(await sender.send(ready ?? { method: 'GET', path: '/' }, {}, withinMs), 'fail', () => ({
           value: null,
         }));
       }

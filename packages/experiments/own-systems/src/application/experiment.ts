@@ -2,6 +2,7 @@ import type { Checker } from '@qflow/checkers';
 import { type Experiment, experiment, register } from '@qflow/core';
 import { answersUnderstood } from '../understood.ts';
 import type { Application } from './application.ts';
+import { frameworkChecks } from './checks/by-name.ts';
 import { itemCheck } from './checks/items.ts';
 import { invariant } from './invariant.ts';
 import { atWork } from './signals.ts';
@@ -35,6 +36,7 @@ const ofStores = [
   'no-lost-writes',
   'no-lost-elements',
   'set-full',
+  'no-altered-elements',
   'no-misplaced-values',
   'eventually-consistent',
 ];
@@ -47,7 +49,7 @@ export function withItems(written: Experiment, application: Application): Experi
 
   const loadShare = Math.min(1, workload.ratePerSecond / written.workload.ratePerSecond);
   const others = written.checks
-    .filter(({ name }) => !ofStores.includes(name))
+    .filter(({ name }) => ![...ofStores, ...frameworkChecks].includes(name))
     .map((check) => check.relaxedTo?.({ loadShare }) ?? check);
   const checks = [...promisesOf(application), ...others];
   return {

@@ -27,6 +27,8 @@ interface Scenario {
   fault(round: number): Fault;
   /** The length of each round. A single one may miss its moment. */
   readonly lastsMs: readonly [number, number, number];
+  /** The victim's calls are delayed around each signal. */
+  readonly isSlowed?: boolean;
   readonly checks?: readonly Checker[];
 }
 
@@ -35,7 +37,9 @@ const DELAY_MS = 200;
 /** The first round is long enough to show retries and a circuit breaker. */
 const OUTAGE_MS = [3_000, 1_000, 1_000] as const;
 const BRIEF_MS = [1_500, 1_000, 1_000] as const;
-const RESTART_MS = [300, 300, 300] as const;
+const RESTART_MS = [500, 500, 500] as const;
+/** Between two calls a process has work half done, but on loopback only for microseconds. A delay lets a signal meet that state. */
+const slowing = { delayMs: 20, leadMs: 100, lastsMs: 600 };
 const QUICK_EXPERIMENTS = 4;
 
 /** The suite `app`: it follows from the services and their roles. */
@@ -128,26 +132,43 @@ function ofDependency(service: Service, { requests }: Application): readonly Sce
 }
 
 /** Replicas are hit one at a time. */
-function ofProcess({ nodes, role = 'server', external }: Service, { requests }: Application): readonly Scenario[] {
+function ofProcess(
+  { nodes, role = 'server', external, calls = [] }: Service,
+  { requests, hosting }: Application,
+): readonly Scenario[] {
   if (external === true) return [];
   const victim = (round: number) => ({ nodes: { names: [nodes[round % nodes.length]!] } });
+  // A container loses its link rules when it ends, so there the removal of the delay could not be verified.
+  const isSlowed = calls.length > 0 && (hosting.target.environment ?? 'processes') === 'processes';
   // Reads alone are judged on staying alive and recovering, and are often too quick to be caught under way.
   const draining: Checker = requests.write === undefined ? { ...drains(), spare: true } : drains();
   return [
-    { name: 'killed', when: 'is killed at work', fault: (round) => crash(victim(round)), lastsMs: RESTART_MS },
+    {
+      name: 'killed',
+      when: 'is killed at work',
+      fault: (round) => crash(victim(round)),
+      isSlowed,
+      lastsMs: RESTART_MS,
+    },
     {
       name: 'stopped',
       when: 'gets SIGTERM at work',
       fault: (round) => terminate(victim(round)),
+      isSlowed: isSlowed && role === 'worker',
       lastsMs: RESTART_MS,
       checks: role === 'server' ? [draining] : [],
     },
   ];
 }
 
+const slowed = (atMs: number, fault: Fault, lastsMs: number) => [
+  at(atMs, latency({ nodes: fault.nodes, delayMs: slowing.delayMs }), { lastsMs: slowing.lastsMs, ifPossible: true }),
+  at(atMs + slowing.leadMs, fault, { lastsMs }),
+];
+
 function experimentOf(
   service: Service,
-  { name, when, fault, lastsMs, checks = [] }: Scenario,
+  { name, when, fault, lastsMs, isSlowed, checks = [] }: Scenario,
   { requests }: Application,
 ): Experiment {
   const kinds = requests.promises?.without?.[service.name];
@@ -155,7 +176,9 @@ function experimentOf(
   return appExperiment({
     name: `${APP_SUITE}/${service.name}-${name}`,
     question: `Does the application keep its promises when ${service.name} ${when}?`,
-    timeline: lastsMs.map((ms, round) => at(startOf(round), fault(round), { lastsMs: ms })),
+    timeline: lastsMs.flatMap((ms, round) =>
+      isSlowed ? slowed(startOf(round), fault(round), ms) : at(startOf(round), fault(round), { lastsMs: ms }),
+    ),
     checks: [...checks, ...(kinds === undefined ? [] : [without(service.name, kinds)])],
   });
 }

@@ -72,10 +72,12 @@ function judged(promise: ItemPromise, history: History, application: Described):
   if (first !== undefined) {
     const problem = problemOf(first, settlement);
     const last = lastServed(first) ?? first.attempts.at(-1)!;
-    const write = first.write.outcome === 'ok' ? 'an acknowledged write' : 'a write without acknowledgement';
     const loss = promise === 'kept' ? [lossEvidence(history, writesOf(broken), total)].flat() : [];
     const evidence = [...linesOf(first.write), ...linesOf(last), { problem }, ...loss];
-    return fail(`the item of ${write} ${problem}; ${share(broken)} stayed wrong`, evidence);
+    const item = first.write.outcome === 'ok' ? 'an acknowledged item' : 'an unacknowledged item';
+    const mayComeLater = application.requests.promises?.within === undefined && !problem?.endsWith(' entries');
+    const hint = mayComeLater ? ' (promises.within sets the wait)' : '';
+    return fail(`${item} ${problem}; ${share(broken)} stayed wrong${hint}`, evidence);
   }
 
   const unread = all.filter((one) => !isMet(one));

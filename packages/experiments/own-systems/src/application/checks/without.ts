@@ -29,7 +29,7 @@ export const without = (service: string, kinds: readonly ('read' | 'write')[]): 
       const windows = faultWindows(history).map(([fromNs, toNs]) =>
         all.filter(({ f, invocation: { time } }) => f === kind && time >= fromNs && time < toNs),
       );
-      const sent = windows.flat();
+      const sent = [...new Set(windows.flat())];
       if (sent.length === 0) return inconclusive(`no ${kind} was sent while ${service} was faulty`);
       if (!falls(sent)) return pass([{ kind, sent: sent.length, served: sent.filter(isServed).length }]);
       const failed = sent.filter((one) => !isServed(one));
@@ -55,8 +55,8 @@ function servedIn(all: readonly Operation[]): (operation: Operation) => boolean 
 
 function faultWindows({ events }: History): readonly (readonly [fromNs: number, toNs: number])[] {
   const changes = events.filter(isDeed).filter(({ phase }) => phase !== 'invoked');
-  return changes.flatMap(({ phase, time }, place) => {
-    const next = changes[place + 1];
+  return changes.flatMap(({ f, phase, time }, place) => {
+    const next = changes.slice(place + 1).find((change) => change.f === f);
     return phase === 'proved' && next?.phase === 'healed' ? [[time, next.time] as const] : [];
   });
 }
