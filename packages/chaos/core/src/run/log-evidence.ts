@@ -13,6 +13,8 @@ const LINES_PER_NODE = 4;
 /** Lines that neither name the item nor look like an error only fill up to this number. */
 const PLAIN_LINES = 2;
 const LINE_LENGTH = 240;
+const errorMessage = /(error|exception|fatal|panic)\w*( \[\w+\])?:|unhandled/i;
+const stackFrame = /^\s+(at |File ")/;
 const alarming = /error|exception|fatal|panic|failed|refused|econn|timed? ?out/i;
 
 /** The output of each node. A log that cannot be read costs no verdict. */
@@ -27,7 +29,10 @@ export async function logsOf(cluster: Cluster): Promise<Logs> {
 /** Adds to a failed check the log lines of the moment of its first evidence, as `{ type: 'log', node, time, text }`. */
 export function withLogs(check: CheckResult, history: History, logs: Logs): CheckResult {
   if (check.verdict !== 'fail') return check;
-  const evidence = [...check.evidence, ...(check.name === RECOVERS ? lastFailure(history) : [])] as Evidence[];
+  const evidence = [
+    ...check.evidence,
+    ...(check.name === RECOVERS ? lastFailure(history, check.reason) : []),
+  ] as Evidence[];
   const moment = evidence.find(({ time }) => typeof time === 'number');
   if (moment === undefined) return check;
   const lines = [...logs].flatMap(([node, all]) =>
@@ -36,10 +41,12 @@ export function withLogs(check: CheckResult, history: History, logs: Logs): Chec
   return { ...check, evidence: [...evidence, ...lines] };
 }
 
-function lastFailure(history: History): readonly Evidence[] {
-  const last = operations(history).findLast(
+/** The last failed request of the load, if possible of the kind that the reason names. */
+function lastFailure(history: History, reason = ''): readonly Evidence[] {
+  const failed = operations(history).filter(
     ({ outcome, invocation }) => outcome !== 'ok' && invocation.due !== undefined,
   );
+  const last = failed.findLast(({ f }) => reason.includes(` ${f}`)) ?? failed.at(-1);
   return last === undefined ? [] : linesOf(last);
 }
 
@@ -47,7 +54,9 @@ function lastFailure(history: History): readonly Evidence[] {
 function mostTelling(lines: readonly LogLine[], { time, key }: Evidence): readonly LogLine[] {
   const offsetNs = ({ timeNs }: LogLine): number => timeNs - Number(time);
   const namesItem = ({ text }: LogLine): boolean => typeof key === 'string' && text.includes(key);
-  const rank = (line: LogLine): number => (namesItem(line) ? 0 : alarming.test(line.text) ? 1 : 2);
+  const isAlarming = ({ text }: LogLine): boolean => alarming.test(text) && !stackFrame.test(text);
+  const rank = (line: LogLine): number =>
+    [namesItem(line), errorMessage.test(line.text), isAlarming(line), true].indexOf(true);
   const near = lines.filter(
     (line) => namesItem(line) || (offsetNs(line) >= -BEFORE_NS && offsetNs(line) <= AFTER_NS && /\w/.test(line.text)),
   );
@@ -57,7 +66,7 @@ function mostTelling(lines: readonly LogLine[], { time, key }: Evidence): readon
   const distinct = new Map<string, LogLine>();
   for (const line of ranked) {
     const message = shortened(line.text).replace(/\w*\d\w*/g, '');
-    if (distinct.size < (rank(line) < 2 ? LINES_PER_NODE : PLAIN_LINES) && !distinct.has(message))
+    if (distinct.size < (rank(line) < 3 ? LINES_PER_NODE : PLAIN_LINES) && !distinct.has(message))
       distinct.set(message, line);
   }
   const chosen = new Set(distinct.values());

@@ -22,3 +22,7 @@ test('of a log, the last line that is not empty', () => {
   expect(endOfOutput('starting\nno such configuration file\n\n')).toBe('starting | no such configuration file');
   expect(endOfOutput('\n')).toBe('');
 });
+
+test('an exception is named above a long list of its properties', () => {
+  expect(endOfOutput(`Error: connection lost\n${'  field: 1,\n'.repeat(200)}}\n`)).toBe('Error: connection lost');
+});

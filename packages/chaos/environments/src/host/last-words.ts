@@ -20,10 +20,10 @@ export function followOutput(paths: readonly string[]): () => string {
 
 /** The last lines in one. Stack frames are left out, and an exception before those lines is kept. */
 export function endOfOutput(text: string): string {
-  const lines = text
-    .split('\n')
-    .slice(-60)
-    .filter((line) => !/^\s+at |^Node\.js v\d|^[\s^{}]*$/.test(line));
+  const all = text.split('\n');
+  // Indented lines do not count: Node.js prints an error's properties below it, and those may be hundreds.
+  const from = all.flatMap((line, place) => (/^\S/.test(line) ? place : [])).at(-60) ?? 0;
+  const lines = all.slice(from).filter((line) => !/^\s+at |^Node\.js v\d|^[\s^{}]*$/.test(line));
   const error = lines.findLastIndex((line) => /^(Uncaught )?([\w.]*(Error|Exception)\b.*|panic): /.test(line));
   const after = lines.slice(error + 1).filter((line) => error < 0 || !/^\s/.test(line));
   return [...(error < 0 ? [] : [lines[error]!]), ...after.slice(-tailLines)]

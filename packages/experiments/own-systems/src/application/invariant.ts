@@ -69,7 +69,7 @@ async function filledIn(text: string, application: Application, cluster: Cluster
 }
 
 export const invariant = (): Checker => ({
-  name: INVARIANT,
+  name: 'invariant',
   meaning: 'In the end the command of "invariant" exits with 0.',
   category: 'safety',
   advice:

@@ -4,7 +4,7 @@ import type { Service } from '@qflow/core';
 /** An application that never calls a dependency, or calls it past the faults, survives all of them. */
 export const called = ({ name, nodes }: Service): Checker => ({
   name: 'called',
-  meaning: `The links to ${name} carried traffic; else its faults show nothing.`,
+  meaning: 'The links to the faulty dependency carried traffic, where that is counted; else the run is inconclusive.',
   category: 'liveness',
   check({ events }) {
     const links = events

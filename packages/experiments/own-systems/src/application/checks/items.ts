@@ -28,13 +28,19 @@ const cures = {
 
 const explanations = {
   kept: {
-    category: 'durability',
+    name: 'kept',
     meaning: 'In the end each item shows its last acknowledged value, or one whose outcome is unknown.',
+    category: 'durability',
   },
-  becomes: { category: 'safety', meaning: 'In the end the read of each acknowledged item has the promised fields.' },
-  once: {
+  becomes: {
+    name: 'becomes',
+    meaning: 'In the end the read of each acknowledged item has the promised fields.',
     category: 'safety',
+  },
+  once: {
+    name: 'once',
     meaning: 'An acknowledged write has exactly one effect, and any other write at most one.',
+    category: 'safety',
   },
 } as const;
 
@@ -42,7 +48,6 @@ const UNREADABLE = 'cannot be read, while other items can';
 
 /** The check of one promise about items. */
 export const itemCheck = (promise: ItemPromise, application: Described): Checker => ({
-  name: promise,
   ...explanations[promise],
   advice: (evidence) => cureFor(promise, String(evidence.find((line) => 'problem' in line)?.problem)),
   check: (history) => judged(promise, history, application),
@@ -73,7 +78,9 @@ function judged(promise: ItemPromise, history: History, application: Described):
     const problem = problemOf(first, settlement);
     const last = lastServed(first) ?? first.attempts.at(-1)!;
     const loss = promise === 'kept' ? [lossEvidence(history, writesOf(broken), total)].flat() : [];
-    const evidence = [...linesOf(first.write), ...linesOf(last), { problem }, ...loss];
+    // Under a corrupted disk, refusing to serve an item is no failure.
+    const isRefusal = broken.every((one) => problemOf(one, settlement) === UNREADABLE);
+    const evidence = [...linesOf(first.write), ...linesOf(last), { problem, isRefusal }, ...loss];
     const item = first.write.outcome === 'ok' ? 'an acknowledged item' : 'an unacknowledged item';
     const mayComeLater = application.requests.promises?.within === undefined && !problem?.endsWith(' entries');
     const hint = mayComeLater ? ' (promises.within sets the wait)' : '';

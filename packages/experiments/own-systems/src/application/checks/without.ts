@@ -16,7 +16,7 @@ const SHARE = 0.95;
 /** For an experiment whose faults all hit this service. Each kind of request is judged alone. */
 export const without = (service: string, kinds: readonly ('read' | 'write')[]): Checker => ({
   name: 'without',
-  meaning: `95 % of the ${kinds.map((kind) => `${kind}s`).join(' and of the ')} are served while ${service} is faulty.`,
+  meaning: '95 % of the promised requests are served while that service is faulty.',
   category: 'liveness',
   advice: `Give every call to ${service} a short timeout, catch its errors, and go on without it. Switch off any queue in which its client holds calls until it reconnects.`,
   check(history) {
