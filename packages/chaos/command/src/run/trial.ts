@@ -17,6 +17,7 @@ import { hostCommands } from '@qflow/environments';
 import { NOT_UNDERSTOOD } from '@qflow/own-systems';
 import { maskLogs } from '../secrets/masked-outputs.ts';
 import type { RunRequest } from './request.ts';
+import { sustainableRate } from './sustainable-rate.ts';
 
 /** How long a system may take until it serves through every node, and then until all nodes say the same. */
 const bounds = { servesWithinMs: 15_000, agreesWithinMs: 2_000 };
@@ -34,6 +35,8 @@ export interface Trial {
   readonly readyAfterMs: number;
   /** What is strange, and may be right all the same. */
   readonly remark: string | null;
+  /** In place of a default that would overload the system. */
+  readonly ratePerSecond?: number;
 }
 
 /**
@@ -74,6 +77,13 @@ export async function trial(
       signal,
     });
     if (typeof problem === 'string') throw new NotAsDescribed(problem);
+    const isMeasured =
+      workload.settle !== undefined && target.ratePerSecond === undefined && target.attached === undefined;
+    const ratePerSecond = isMeasured ? await sustainableRate(cluster, workload, signal) : null;
+    if (ratePerSecond !== null) {
+      const remark = `the application responds slowly, so it gets ${ratePerSecond} requests a second, not ${workload.ratePerSecond}; "rate" overrides that`;
+      return { nodes: size, readyAfterMs, remark, ratePerSecond };
+    }
     // Replicas that may lag are compared by the experiments, within the promised time.
     const remark = promises?.consistency === 'eventual' ? null : await disagreement(cluster, workload, signal);
     return { nodes: size, readyAfterMs, remark };

@@ -1,4 +1,4 @@
-import { operations } from '@qflow/checkers';
+import { type History, operations } from '@qflow/checkers';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { ProcessControl } from '../cluster/controls.ts';
 import { serversOf } from '../cluster/services.ts';
@@ -9,7 +9,9 @@ import { LIVES } from './judge.ts';
 import type { Stage } from './stage.ts';
 
 const POLL_MS = 500;
-const IDLE_ATTEMPTS = 3;
+/** Enough timeouts for a server to work off the requests that it has queued. */
+const IDLE_ATTEMPTS = 5;
+const QUEUEING_MS = 400;
 
 export function workloadRunOf({ cluster, history, cut, experiment, processes, host }: Stage): WorkloadRun {
   const { timeoutMs, ratePerSecond } = experiment.workload;
@@ -50,6 +52,20 @@ export async function watchForExits(stage: Stage): Promise<void> {
     if (supervisor.unexpectedExits({ events }).length > 0) return cut.abort(new FailedForGood(LIVES));
     await cluster.clock.sleep(POLL_MS, cut.signal).catch(() => undefined);
   }
+}
+
+/** Why the load alone explains a missing recovery, or null: latencies that climb before any fault show a growing queue. */
+export function overloadIn(history: History): string | null {
+  const latenciesMs = operations(history).flatMap(({ phase, outcome, invocation, completion }) =>
+    phase === 'baseline' && outcome === 'ok' ? (completion!.time - invocation.time) / 1e6 : [],
+  );
+  const third = Math.floor(latenciesMs.length / 3);
+  // The least of each third, since a queue delays every request and noise only some.
+  const [first, second, last] = [0, 1, 2].map((part) =>
+    Math.round(Math.min(...latenciesMs.slice(part * third, (part + 1) * third))),
+  );
+  if (!(first! < second! && second! < last! && last! > first! + QUEUEING_MS)) return null;
+  return `the application cannot keep up with the load: before any fault its latency rose from ${first} ms to ${last} ms; lower "rate"`;
 }
 
 /** Repeats the last failed read and write, one request at a time. A starved host does not explain failures without load. */

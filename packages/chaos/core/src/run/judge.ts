@@ -193,7 +193,8 @@ function judgedRecovery(recovery: RecoveryOutcome, { liveness, experiment }: Fin
     const reason = `it never came to rest after the healing: ${recovery.forGood}`;
     return { ...base, isTimed: false, verdict: 'fail', reason, evidence: [{ ...recovery }] };
   }
-  const stalled = liveness === null || liveness.madeProgress ? '' : `; the system ${liveness.summary}`;
+  const stalled =
+    liveness === null || liveness.madeProgress || base.name === RECOVERS ? '' : `; the system ${liveness.summary}`;
   const reason = `${recovery.withinMs} ms after the healing ${recovery.missing}${stalled}`;
   const evidence = [{ ...recovery }, ...(liveness === null ? [] : [{ ...liveness }])];
   return {

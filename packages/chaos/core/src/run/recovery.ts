@@ -2,10 +2,10 @@ import type { Observation } from '../cluster/cluster.ts';
 import { digestsOf } from '../cluster/released-observation.ts';
 import { serversOf } from '../cluster/services.ts';
 import { SUCCESS_TOLERANCE } from '../metrics/outages.ts';
-import { failsWhenIdle } from './application.ts';
+import { failsWhenIdle, overloadIn } from './application.ts';
 import { notConverged } from './convergence.ts';
 import { livenessOf } from './liveness.ts';
-import type { RecoveryOutcome, Stage } from './stage.ts';
+import { NotSteady, type RecoveryOutcome, type Stage } from './stage.ts';
 import { steadyService } from './steady-service.ts';
 
 const POLL_MS = 50;
@@ -83,8 +83,10 @@ export async function recovery(stage: Stage): Promise<void> {
     await reach('converged', () => notConverged(stage));
   // An earlier recovery that was missed stands, whatever came later.
   stage.recovery ??= outcomeOf(missing, tookMs(), withinMs, reachedAfterMs);
-  if (experiment.isOfApplication === true && !stage.recovery.isRecovered && (await failsWhenIdle(stage))) {
-    stage.recovery = { ...stage.recovery, isRefusal: true };
+  if (experiment.isOfApplication === true && !stage.recovery.isRecovered) {
+    const overload = overloadIn(stage.history.soFar());
+    if (overload !== null) throw new NotSteady(overload);
+    if (await failsWhenIdle(stage)) stage.recovery = { ...stage.recovery, isRefusal: true };
   }
   // Late or not, what is read in the end says what is lost, and not what is still on its way.
   const isVirtual = experiment.isStorm === true && cluster.fingerprint !== undefined;

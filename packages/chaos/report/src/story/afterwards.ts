@@ -27,7 +27,9 @@ function service({ liveness, checks }: ExperimentResult): readonly string[] {
   const allowed = duration(withinMs);
   if (!madeProgress) {
     const why = could ? ', although enough nodes were there' : `: ${readable(summary.replace(/^.*?could not: /, ''))}`;
-    return [`nothing was served in the ${allowed} after the last healing${why}`];
+    // An application has no quorum that would explain it.
+    const isApplication = checks.some(({ name }) => name === 'recovers');
+    return [`nothing was served in the ${allowed} after the last healing${isApplication ? '' : why}`];
   }
   const recovery = checks.find(({ name }) => isRecovery(name));
   const [found] = (recovery?.evidence ?? []) as readonly { readonly tookMs?: number }[];

@@ -109,7 +109,8 @@ function found(application: Application, response: Answer, key: string): Reading
   const document = documentOf(text);
   const valuesIn = (part: string) =>
     [valueFor(key, 2), valueFor(key, 1)].filter((one) => part.toLowerCase().includes(one));
-  const [value] = currentValuesIn(text, valuesIn);
+  // A value with a flipped bit is wrong data, which tells more than a missing item.
+  const [value = new RegExp(`${key}[a-uw-z][12]`).exec(text)?.[0]] = currentValuesIn(text, valuesIn);
   if (value === undefined)
     return saysNothing || reportsAbsence(document) || !reportsError(document) ? { value: null } : null;
 

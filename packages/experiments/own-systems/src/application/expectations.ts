@@ -18,6 +18,8 @@ export interface Expectation {
   problemIn(attempt: Operation): string | null;
 }
 
+export const ALTERED = 'shows a value that was never written';
+
 export const lastServed = ({ attempts }: Expectation): Operation | undefined =>
   attempts.findLast(({ outcome }) => outcome === 'ok');
 
@@ -78,7 +80,7 @@ function byItem(history: History): readonly Operation[][] {
 
 function wrongValue({ result }: Operation, acknowledged: Operation, writes: readonly Operation[]): string | null {
   const source = writes.find(({ value }) => value === result);
-  if (source === undefined) return 'is missing';
+  if (source === undefined) return result === null ? 'is missing' : ALTERED;
   if (source === acknowledged || source.outcome === 'info') return null;
   return source.outcome === 'ok' ? 'shows an older value' : 'shows the value of a refused write';
 }

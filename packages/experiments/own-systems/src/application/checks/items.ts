@@ -9,7 +9,7 @@ import {
   type Verdict,
 } from '@qflow/checkers';
 import type { Application } from '../application.ts';
-import { type Expectation, expectationsIn, type ItemPromise, isMet, lastServed } from '../expectations.ts';
+import { ALTERED, type Expectation, expectationsIn, type ItemPromise, isMet, lastServed } from '../expectations.ts';
 import { type Settlement, settlementIn } from '../settle.ts';
 
 type Described = Pick<Application, 'requests' | 'services'>;
@@ -80,7 +80,12 @@ function judged(promise: ItemPromise, history: History, application: Described):
     const loss = promise === 'kept' ? [lossEvidence(history, writesOf(broken), total)].flat() : [];
     // Under a corrupted disk, refusing to serve an item is no failure.
     const isRefusal = broken.every((one) => problemOf(one, settlement) === UNREADABLE);
-    const evidence = [...linesOf(first.write), ...linesOf(last), { problem, isRefusal }, ...loss];
+    const evidence = [
+      ...linesOf(first.write),
+      ...linesOf(last),
+      { problem, isRefusal, ...(problem === ALTERED && { found: last.result }) },
+      ...loss,
+    ];
     const item = first.write.outcome === 'ok' ? 'an acknowledged item' : 'an unacknowledged item';
     const mayComeLater = application.requests.promises?.within === undefined && !problem?.endsWith(' entries');
     const hint = mayComeLater ? ' (promises.within sets the wait)' : '';
