@@ -47,7 +47,7 @@ export function deployedNodes(infrastructure: Infrastructure): DeployedNodes {
         for (const listener of exitListeners) listener(name);
         // Checks go by the order of the history, so a node's last events come before its exit.
         events[index]?.read();
-        for (const { poll } of outputs[index]!) poll();
+        for (const output of outputs[index]!) output.onExit();
         const time = hostClock.nowNs();
         history.nodeEvent({ node: name, event: 'process-exited', value: { ...exit }, honest: true, time });
         network.leave(index);

@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { hostClock } from '../host/clock.ts';
 import { timedLog } from './timed-log.ts';
 
-test('a line is dated by the poll that first saw its beginning', async () => {
+test('a line is dated by the poll that first saw its beginning, and ends with its process', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'timed-log-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const path = join(directory, 'log');
@@ -16,10 +16,13 @@ test('a line is dated by the poll that first saw its beginning', async () => {
   log.poll();
   const betweenNs = hostClock.nowNs();
   appendFileSync(path, 'ond\nthird');
+  log.onExit();
+  appendFileSync(path, 'restarted');
 
   expect((await log.lines()).map(({ text, timeNs }) => [text, timeNs > betweenNs])).toEqual([
     ['größer', false],
     ['second', false],
     ['third', true],
+    ['restarted', true],
   ]);
 });

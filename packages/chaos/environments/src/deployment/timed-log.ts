@@ -11,10 +11,18 @@ export function timedLog(path: string) {
   const sizeOf = (): number => statSync(path, { throwIfNoEntry: false })?.size ?? 0;
   const marks = [{ size: sizeOf(), timeNs: hostClock.nowNs() }];
 
+  /** Sizes at which a process ended, perhaps within a line. */
+  const exits: number[] = [];
+
   function poll(): void {
     const size = sizeOf();
     if (size > marks.at(-1)!.size) marks.push({ size, timeNs: hostClock.nowNs() });
     if (marks.length > keptMarks) marks.shift();
+  }
+
+  function onExit(): void {
+    poll();
+    exits.push(marks.at(-1)!.size);
   }
 
   async function lines(): Promise<readonly LogLine[]> {
@@ -29,13 +37,14 @@ export function timedLog(path: string) {
     for (const { size, timeNs } of known) {
       while (from < Math.min(size - start, bytes.length)) {
         const newline = bytes.indexOf('\n', from);
-        const to = newline < 0 ? bytes.length : newline;
+        const exit = exits.find((at) => at > start + from) ?? end;
+        const to = Math.min(newline < 0 ? bytes.length : newline, exit - start);
         found.push({ timeNs, text: bytes.toString('utf8', from, to) });
-        from = to + 1;
+        from = to === newline ? to + 1 : to;
       }
     }
     return found;
   }
 
-  return { poll, lines };
+  return { poll, onExit, lines };
 }
