@@ -15,7 +15,7 @@ const sound = experiment({
   question: 'Does it survive a crash?',
   expectation: 'It does.',
   cluster: { nodes: 4 },
-  workload: register({ ratePerSecond: 10, keys: 1, timeoutMs: 300 }),
+  workload: register({ ratePerSecond: 25, keys: 1, timeoutMs: 300 }),
   baselineMs: 500,
   harmMs: 500,
   timeline: [at(100, crash({ nodes: { role: 'any', count: 1 } }), { lastsMs: 300 })],

@@ -21,7 +21,7 @@ export function patternRows(result: ChaosTestResults): readonly PatternRow[] {
       const name = pattern.replace('-', ' ');
       const shown = telling(found);
       if (shown.length > 0) return shown.map(({ summary, experiment }) => [link, name, summary, experiment]);
-      const [{ summary = 'no fault that shows it was injected', experiment = '' } = {}] = found;
+      const [{ summary = 'no experiment of this run can show it', experiment = '' } = {}] = found;
       return [[link, name, `not observed: ${summary}`, experiment]];
     }),
   );

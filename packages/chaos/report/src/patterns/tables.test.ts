@@ -19,7 +19,7 @@ detailsOf(result)[0]!.patterns = [
 
 test('the table has all five patterns, and both sides of one that depends on the fault', () => {
   expect(patternRows(result).map(([, , finding]) => finding)).toEqual([
-    ...Array(4).fill('not observed: no fault that shows it was injected'),
+    ...Array(4).fill('not observed: no experiment of this run can show it'),
     'read served without it',
     'none for read',
   ]);

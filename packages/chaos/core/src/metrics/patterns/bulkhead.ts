@@ -22,9 +22,15 @@ export function bulkhead(traffic: Traffic): Finding | null {
 
   const leastMs = promptMs(traffic);
   const calls = traffic.calls.filter(
-    (call) => call.fromMs < window.toMs && call.toMs > window.fromMs && lengthOf(call) > leastMs,
+    (call) =>
+      call.fromMs < window.toMs &&
+      call.toMs > (call.outcome === 'ok' ? window.toMs : window.fromMs) &&
+      lengthOf(call) > leastMs,
   );
-  const waiting = startedIn(window, requests).filter((request) => lengthOf(request) > leastMs);
+  const slow = startedIn(window, requests).filter((request) => lengthOf(request) > leastMs);
+  // Much shorter waits than those of the first requests come from the machine.
+  const firstMs = Math.max(...slow.slice(0, 4).map(lengthOf));
+  const waiting = slow.filter((request) => lengthOf(request) >= firstMs / 2);
   // From the first timeout on, the timeout or a breaker bounds the calls as well.
   const toMs = Math.min(window.toMs, ...[...calls, ...waiting].map((span) => span.toMs));
   const held = calls.filter(({ fromMs }) => fromMs < toMs);

@@ -1,7 +1,7 @@
 import type { History } from '@qflow/checkers';
 import { recordedLinks } from '../../history/link-traffic.ts';
 import type { PatternFinding } from '../../result/pattern.ts';
-import type { Measured } from '../measured.ts';
+import type { Measured, Span } from '../measured.ts';
 import { bulkhead } from './bulkhead.ts';
 import { circuitBreaker } from './circuit-breaker.ts';
 import { fallback } from './fallback.ts';
@@ -9,7 +9,7 @@ import { faultWindows } from './fault-windows.ts';
 import { notObserved } from './finding.ts';
 import { retries } from './retries.ts';
 import { timeout } from './timeout.ts';
-import { hasFailed, startedIn, type Traffic } from './traffic.ts';
+import { hasFailed, startedIn, type TimedCall, type Traffic } from './traffic.ts';
 
 /** Each returns null under a fault that cannot show its pattern. */
 const patterns = [
@@ -20,6 +20,7 @@ const patterns = [
   ['fallback', fallback],
 ] as const;
 
+const MAX_LAG_MS = 1_000;
 const NEVER = Number.POSITIVE_INFINITY;
 
 /** The resilience patterns of each caller of the dependency that failed in this experiment. */
@@ -45,10 +46,14 @@ export function patternsOf(
     const requests = run.operations
       .filter(({ node }) => node === link.from)
       .map(({ f, isServed, dueMs, endedMs }) => ({ f, isServed, fromMs: dueMs, toMs: endedMs ?? NEVER }));
-    // A restart is recorded once the dependency is ready, and callers may reach it earlier.
-    const backMs =
-      under === 'down' ? startedIn(first, calls).find(({ outcome }) => outcome === 'ok')?.fromMs : undefined;
-    const windows = [{ ...first, toMs: backMs ?? first.toMs }, ...later] as const;
+    const windows = [
+      asSeen(
+        first,
+        under,
+        calls.filter(({ toMs }) => toMs > baseline.toMs),
+      ),
+      ...later,
+    ] as const;
     const traffic: Traffic = {
       protocol: link.protocol,
       calls,
@@ -70,6 +75,15 @@ export function patternsOf(
       return { caller: link.from, dependency: link.to, pattern, under, ...(obstacle ? notObserved(obstacle) : found) };
     });
   });
+}
+
+/** An injection is recorded once it is in force, and a restart once the dependency is ready. Calls meet both earlier. */
+function asSeen(window: Span, under: Traffic['under'], calls: Traffic['calls']): Span {
+  const failed = calls.find(hasFailed);
+  const fromMs = Math.min(window.fromMs, Math.max(window.fromMs - MAX_LAG_MS, failed?.fromMs ?? NEVER));
+  const isBack = (call: TimedCall) => call.outcome === 'ok' && call.fromMs > (failed?.toMs ?? 0);
+  const back = under === 'down' ? startedIn(window, calls).find(isBack) : undefined;
+  return { fromMs, toMs: back?.fromMs ?? window.toMs };
 }
 
 function obstacleIn({ calls, baseline, windows: [window], endMs, under, protocol }: Traffic): string | null {

@@ -17,7 +17,7 @@ const failures: Readonly<Record<string, Traffic['under']>> = {
   'links.response-loss': 'lossy',
   'links.http-truncation': 'lossy',
 };
-const removals = ['processes.restart', 'links.remove'];
+const removals = ['processes.restart', 'links.remove', 'healed'];
 
 function failureOf(f: string, status = 0): Traffic['under'] | undefined {
   return status === 429 ? 'throttled' : status >= 500 ? 'error' : failures[f];
@@ -31,8 +31,12 @@ export function faultWindows(
 ): { readonly under: Traffic['under']; readonly windows: readonly Span[] } | null {
   const events = history.events
     .filter(isDeed)
-    .filter(({ phase }) => phase === 'invoked')
-    .map(({ f, time, value }) => ({ ...(value as FaultEvent), f, atMs: atMs(time) }));
+    .filter(({ phase }) => phase !== 'proved')
+    .map(({ f, phase, time, value }) => ({
+      ...(value as FaultEvent),
+      f: phase === 'healed' ? phase : f,
+      atMs: atMs(time),
+    }));
   const injections = events.filter(({ f }) => !removals.includes(f));
   const isOnLink = ({ node, links = [] }: FaultEvent): boolean =>
     node === to ||

@@ -8,6 +8,7 @@ import {
   startedIn,
   type TimedCall,
   type Traffic,
+  within,
 } from './traffic.ts';
 
 /** The attempts at one call, of which the first failed. */
@@ -92,15 +93,11 @@ function ofRate(traffic: Traffic): Finding | null {
     (one, other) => other.length - one.length,
   );
   const usual = startedIn(baseline, calls).filter(({ kind }) => kind === failed[0]?.kind).length;
-  const [before, during] = [startedIn(baseline, requests), startedIn(late, requests)];
+  const [before, during] = [within(baseline, requests), startedIn(late, requests)];
   // A call that a cache usually saves gets more frequent without any retry.
   const isRegular = usual >= 0.9 * (before.length / grouped(before, ({ f }) => f).size);
-  if (
-    usual < MIN_BASELINE_CALLS ||
-    !isRegular ||
-    during.length < 0.8 * before.length * (lengthOf(late) / lengthOf(baseline))
-  )
-    return null;
+  const isSameLoad = during.length / lengthOf(late) >= (0.8 * before.length) / lengthOf(baseline);
+  if (usual < MIN_BASELINE_CALLS || !isRegular || !isSameLoad) return null;
 
   const callFactor = Math.round((10 * (failed.length / during.length)) / (usual / before.length)) / 10;
   if (callFactor >= 1.5)

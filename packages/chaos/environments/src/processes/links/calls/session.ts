@@ -76,7 +76,9 @@ export class Session {
 
   /** Delivers bytes that complete these calls, or resets the connection in their place. */
   respond(bytes: Buffer, completed: readonly Completed[]): void {
-    if (completed.some(({ purpose }) => this.loses(purpose))) {
+    // One decision for each purpose, or a long pipeline would never get through.
+    const purposes = new Set(completed.map(({ purpose }) => purpose));
+    if ([...purposes].some((purpose) => this.loses(purpose))) {
       this.wire.reset();
       return;
     }
