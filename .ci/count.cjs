@@ -43,6 +43,8 @@ function outcomesIn(file) {
 }
 
 const outcomes = process.argv.slice(2).flatMap((word) => {
+  if (word.startsWith('--skipped='))
+    return [{ name: 'a step', status: 'skipped', why: word.replace('--skipped=', '') }];
   const [, step] = /^--failed=(.*)$/s.exec(word) ?? [];
   return step === undefined ? outcomesIn(word) : [{ name: step, status: 'failed', why: 'its exit code was not 0' }];
 });

@@ -49,10 +49,7 @@ export function environmentCompliance(
 
     function needs(context: TestContext, ...capabilities: Environment['offers']): void {
       const missing = capabilities.filter((capability) => !environment().offers.includes(capability));
-      if (missing.length === 0) return;
-      const skipReason = `${name} does not offer ${missing.join(', ')}`;
-      Object.assign(context.task.meta, { skipReason });
-      context.skip(skipReason);
+      if (missing.length > 0) context.skip(`${name} does not offer ${missing.join(', ')}`);
     }
     const crashes = ['processes.kill', 'processes.restart'] as const;
 

@@ -88,11 +88,20 @@ export function resourceFaults({ keeper, engine }: Site, containers: readonly Co
       ...lasting('memory', async (container, { megabytes }: { megabytes: number }) => {
         const { Memory, MemorySwap, MemoryReservation } = container.original;
         // A limit cannot be removed, only raised to all that the engine has.
-        const before = { Memory: Memory || engine.memoryBytes, MemorySwap: MemorySwap || -1, MemoryReservation };
+        const before = {
+          Memory: Memory || engine.memoryBytes,
+          MemorySwap: MemorySwap || 2 * engine.memoryBytes,
+          MemoryReservation,
+        };
         for (let margin = 0; ; margin += 1) {
           const wanted = Math.round((await heldBytes(container)) + (megabytes + margin) * MEGABYTE);
           const bytes = Math.min(Math.max(LEAST_BYTES, wanted), before.Memory);
-          const limit = { Memory: bytes, MemorySwap: bytes, MemoryReservation: Math.min(MemoryReservation, bytes) };
+          // Unlimited swap stays, since an update cannot bring it back.
+          const limit = {
+            Memory: bytes,
+            MemorySwap: MemorySwap < 0 ? MemorySwap : bytes,
+            MemoryReservation: Math.min(MemoryReservation, bytes),
+          };
           try {
             return await container.inject('memory', ['update', limit], ['update', before]);
           } catch (error) {
