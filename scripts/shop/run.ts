@@ -4,11 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { root } from '../workspaces.ts';
 
-const as = (role: string) => [
-  process.execPath,
-  join(root, 'packages/experiments/own-systems/dist/testing/shop-process/main.js'),
-  role,
-];
+const as = (role: string) => [process.execPath, join(root, 'scripts/shop/shop.mjs'), role];
 
 const shops = {
   plain: { services: { db: as('store') }, env: {} },

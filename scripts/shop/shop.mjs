@@ -1,18 +1,17 @@
 // A shop for tests: `store`, `web`, `worker` or `audit`, by the first argument. The variable BUG plants one bug.
 import { randomUUID } from 'node:crypto';
 import { appendFileSync, readFileSync } from 'node:fs';
-import { createServer, type IncomingMessage } from 'node:http';
+import { createServer } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 const { BUG, PORT, DATA, DB, CACHE } = process.env;
-type Reply = readonly [status: number, body?: unknown];
 
-function serve(handle: (request: IncomingMessage, body: string) => Promise<Reply>): void {
+function serve(handle) {
   const server = createServer(async (request, response) => {
     const [status, body = null] = await text(request)
       .then((sent) => handle(request, sent))
-      .catch((error): Reply => {
+      .catch((error) => {
         console.error(`${request.url} (${request.headers['x-session']}) failed: ${error.message}`);
         return [500];
       });
@@ -22,7 +21,7 @@ function serve(handle: (request: IncomingMessage, body: string) => Promise<Reply
 }
 
 /** POST sets several keys at once; GET reads a key, or lists a prefix that ends in a colon. */
-function store(): void {
+function store() {
   const log = `${DATA}/log`;
   const lines = readFileSync(log, { encoding: 'utf8', flag: 'a+' }).split('\n').slice(0, -1);
   const data = Object.assign({}, ...lines.map((line) => JSON.parse(line)));
@@ -36,16 +35,16 @@ function store(): void {
   });
 }
 
-async function call<Value>(url: string | undefined, changes?: object): Promise<Value> {
+async function call(url, changes) {
   const signal = BUG === 'no-timeout' ? null : AbortSignal.timeout(url?.startsWith(`${CACHE}`) ? 300 : 2_000);
   const response = await fetch(`${url}`, { signal, ...(changes && { method: 'POST', body: JSON.stringify(changes) }) });
   if (!response.ok) throw new Error(`status ${response.status}`);
-  return (await response.json()) as Value;
+  return response.json();
 }
 
 let freeConnections = 5;
 
-async function pooled<Value>(work: () => Promise<Value>): Promise<Value> {
+async function pooled(work) {
   if (BUG !== 'pool-leak') return work();
   while (freeConnections === 0) await sleep(50);
   freeConnections -= 1;
@@ -54,10 +53,9 @@ async function pooled<Value>(work: () => Promise<Value>): Promise<Value> {
   return value;
 }
 
-const cache = <Value>(path: string, changes?: object) =>
-  CACHE === undefined ? null : call<Value>(CACHE + path, changes).catch(() => null);
+const cache = (path, changes) => (CACHE === undefined ? null : call(CACHE + path, changes).catch(() => null));
 
-async function put(key: string, item: string): Promise<Reply> {
+async function put(key, item) {
   const [order, job] = [{ [`order:${key}`]: item }, { [`job:${key}`]: true }];
   for (const changes of BUG === 'dual-write' ? [order, job] : [{ ...order, ...job }])
     await pooled(() => call(DB, changes));
@@ -65,8 +63,8 @@ async function put(key: string, item: string): Promise<Reply> {
   return [202];
 }
 
-async function get(key: string): Promise<Reply> {
-  const hit = await cache<{ item: string; atMs: number }>(`/${key}`);
+async function get(key) {
+  const hit = await cache(`/${key}`);
   if (hit !== null && (BUG === 'stale-cache' || Date.now() - hit.atMs < 2_000)) return [200, { order: hit }];
   const item = await pooled(() => call(`${DB}/order:${key}`));
   if (item === null) return [404];
@@ -74,7 +72,7 @@ async function get(key: string): Promise<Reply> {
   return [200, { order: { item } }];
 }
 
-function web(): void {
+function web() {
   const session = `session-${randomUUID()}`;
   serve(async ({ method, url = '', headers }, body) => {
     if (url === '/login') return [200, { session }];
@@ -83,24 +81,24 @@ function web(): void {
   });
 }
 
-async function work(): Promise<void> {
-  const jobs = await call<string[]>(`${DB}/job:`);
+async function work() {
+  const jobs = await call(`${DB}/job:`);
   if (jobs.length === 0) return sleep(50);
   if (BUG === 'eternal-lock') {
     if (await call(`${DB}/lock`)) return sleep(50);
     await call(DB, { lock: true });
   }
-  const receiptOf = (job: string) => `receipt:${job.slice(4)}:${BUG === 'no-idempotency' ? randomUUID() : 1}`;
+  const receiptOf = (job) => `receipt:${job.slice(4)}:${BUG === 'no-idempotency' ? randomUUID() : 1}`;
   await call(DB, Object.fromEntries(jobs.map((job) => [receiptOf(job), true])));
   await call(DB, Object.fromEntries([...jobs, 'lock'].map((key) => [key, null])));
 }
 
-async function worker(): Promise<void> {
+async function worker() {
   for (;;) await work().catch(() => sleep(100));
 }
 
-async function audit(): Promise<void> {
-  const [orders, receipts] = await Promise.all([call<string[]>(`${DB}/order:`), call<string[]>(`${DB}/receipt:`)]);
+async function audit() {
+  const [orders, receipts] = await Promise.all([call(`${DB}/order:`), call(`${DB}/receipt:`)]);
   console.log(`${orders.length} orders, ${receipts.length} receipts`);
   process.exitCode = orders.length === receipts.length ? 0 : 1;
 }
