@@ -1,8 +1,10 @@
 import { corePlugin, type Experiment, type Plugin, Registry } from '@qflow/core';
 import { namespaces, processes, simulation } from '@qflow/environments';
+import { docker } from '@qflow/environments/docker';
 import { etcd, promiseChecks, redis } from '@qflow/own-systems';
 import { anythingAtOnce, quickSet } from '@qflow/suites';
 import { qflowPlugin } from '@qflow/targets/qflow';
+import { kubernetesPlugin } from './kubernetes/plugin.ts';
 import { suitesPlugin } from './plugins/suites.ts';
 
 /** A module of the user's that exports a target. */
@@ -30,7 +32,8 @@ export interface Catalogues extends Sources {
 
 const builtIn: readonly Plugin[] = [
   corePlugin,
-  { name: 'environments', environments: { processes, namespaces, simulation } },
+  { name: 'environments', environments: { processes, namespaces, simulation, docker } },
+  kubernetesPlugin,
   suitesPlugin,
   qflowPlugin,
   { name: 'applications', checks: promiseChecks },

@@ -14,6 +14,7 @@ import type { TrendFlags } from './commands/trend.ts';
 import { endings, exitCodes } from './exit-codes.ts';
 import { addExploreFlags, addRunFlags, plainSwitch, type RunFlags } from './flags.ts';
 import type { Io } from './io.ts';
+import { addKubernetes, type PlaceFlags } from './kubernetes/flags.ts';
 import { suggestion } from './nearest.ts';
 import { version } from './run/version.ts';
 import { credentialsOfVariables } from './secrets/credentials.ts';
@@ -75,7 +76,7 @@ export async function main(
       const { halt } = await import('./commands/halt.ts');
       exitCode = await halt(reason, flags, io);
     },
-    resume: async () => (await import('./commands/halt.ts')).resume(io),
+    resume: async (flags) => (await import('./commands/halt.ts')).resume(io, flags),
     replay: async (file, flags) => {
       const { replay } = await import('./commands/replay.ts');
       exitCode = await replay(file, flags, io, await load());
@@ -135,7 +136,7 @@ interface Actions {
   coverage(words: readonly string[]): Promise<void>;
   recover(directories: readonly string[], flags: RecoverFlags): Promise<void>;
   halt(reason: string | undefined, flags: HaltFlags): Promise<void>;
-  resume(): Promise<void>;
+  resume(flags: PlaceFlags): Promise<void>;
   replay(file: string, flags: ReplayFlags): Promise<void>;
   shrink(file: string, flags: ShrinkFlags): Promise<void>;
   merge(sources: readonly string[], flags: MergeFlags): Promise<void>;
@@ -221,6 +222,7 @@ function programOf(io: Io, actions: Actions): Command {
     .option('--check', 'only list what is left; exit with 5 when something is')
     .option('--json', 'print the list of --check as JSON')
     .option('--force', 'give up what cannot be undone or verified, and list it')
+    .option('--env <environment>', 'docker: also find by label what any run left on the Docker engine')
     .action((directories: string[], flags: RecoverFlags) => actions.recover(directories, flags));
 
   program
@@ -233,7 +235,7 @@ function programOf(io: Io, actions: Actions): Command {
   program
     .command('resume')
     .description('allow runs again after a halt')
-    .action(() => actions.resume());
+    .action((flags: PlaceFlags) => actions.resume(flags));
 
   program
     .command('serve')
@@ -266,6 +268,8 @@ function programOf(io: Io, actions: Actions): Command {
     .description('check what this machine can do, and tell how to get the rest')
     .option('--env <environment>', 'exit with 3 unless this environment runs here (processes)')
     .option('--json', 'print JSON')
+    .option('--config <file>', 'check the cluster that this file describes, and print the Role for it')
+    .option('--sidecar-image <image>', 'try this ready image for the containers that inject faults')
     .action((flags: DoctorFlags) => actions.doctor(flags));
 
   const among = ['--in <directory>', 'the directory that holds the runs', 'results'] as const;
@@ -298,6 +302,8 @@ function programOf(io: Io, actions: Actions): Command {
     .option('--config <file>', "with the experiments of this file's plugins and target")
     .option('--target <name or file>', 'with the experiments of this target')
     .action((flags: ListFlags) => actions.list(flags));
+
+  addKubernetes(program, async (words, flags) => (await import('./kubernetes/job.ts')).job(words, flags, io));
 
   const known = version();
   for (const command of [program, ...program.commands]) command.version(known, '--version, -v', 'print the version');

@@ -2,9 +2,12 @@ import { type EnvironmentName, Misuse } from '@qflow/core';
 import type { Finding } from '@qflow/environments';
 import type { Io } from '../io.ts';
 import { suggestion } from '../nearest.ts';
+import { checkSidecarImage } from '../run/sidecar-image.ts';
 
 export interface DoctorFlags {
   readonly env?: string;
+  readonly config?: string;
+  readonly sidecarImage?: string;
   readonly json?: true;
 }
 
@@ -18,10 +21,14 @@ const usual: EnvironmentName = 'processes';
  * needs here, 3 it does not. @throws Misuse
  */
 export async function doctor(flags: DoctorFlags, io: Io): Promise<number> {
+  if (flags.env === 'kubernetes' || (flags.env === undefined && flags.config !== undefined)) {
+    return (await import('../kubernetes/doctor.ts')).doctorOfCluster(flags, io);
+  }
   const asked = flags.env ?? usual;
+  if (asked === 'docker') return doctorDocker(flags, io);
   const environment = environments.find((name) => name === asked);
   if (environment === undefined) {
-    const near = suggestion(asked, environments);
+    const near = suggestion(asked, [...environments, 'docker']);
     throw new Misuse('--env', `"${asked}" is no environment that needs anything of this machine${near}`);
   }
   const { examineHost, lackOf, processes, stateDirectory, tryFuse } = await import('@qflow/environments');
@@ -47,6 +54,19 @@ export async function doctor(flags: DoctorFlags, io: Io): Promise<number> {
     }
   }
   return fit.some(({ environment: name, lacks }) => name === environment && lacks !== null) ? 3 : 0;
+}
+
+/** Only on request, since it starts containers. */
+async function doctorDocker({ json, sidecarImage }: DoctorFlags, io: Io): Promise<number> {
+  checkSidecarImage(sidecarImage);
+  const { lackOf } = await import('@qflow/environments');
+  const { examineDocker } = await import('@qflow/environments/docker');
+  const findings = await examineDocker(sidecarImage);
+  const lacks = lackOf(findings, 'docker');
+  const lines = [...findings.map(lineOf), '', `--env docker ${lacks === null ? 'runs' : 'does not run'} here.`];
+  const data = { findings, environments: [{ environment: 'docker', lacks }] };
+  io.out(`${json ? JSON.stringify(data, null, 2) : lines.join('\n')}\n`);
+  return lacks === null ? 0 : 3;
 }
 
 function lineOf({ what, why, remedy, neededFor }: Finding): string {

@@ -1,7 +1,8 @@
 import { Misuse } from '@qflow/core';
 import type { Io } from '../io.ts';
+import { namesCluster, type PlaceFlags } from '../kubernetes/flags.ts';
 
-export interface HaltFlags {
+export interface HaltFlags extends PlaceFlags {
   readonly check?: true;
   readonly json?: true;
 }
@@ -17,6 +18,10 @@ export async function halt(reason: string | undefined, flags: HaltFlags, io: Io)
   if (flags.check === true && reason !== undefined) {
     throw new Misuse('--check', '--check only tells and a reason halts; leave out one of them');
   }
+  if (namesCluster(flags)) {
+    const { haltCluster } = await import('../kubernetes/halt.ts');
+    return haltCluster(flags.check === true ? null : (reason ?? 'qflow-chaos halt'), flags, io);
+  }
   const pulled = flags.check === true ? lever.halted() : await lever.halt(reason ?? 'qflow-chaos halt');
   const { live } = findLeftovers(state);
   if (flags.json === true) {
@@ -31,7 +36,8 @@ export async function halt(reason: string | undefined, flags: HaltFlags, io: Io)
 }
 
 /** Lets runs start again. */
-export async function resume(io: Io): Promise<void> {
+export async function resume(io: Io, flags: PlaceFlags = {}): Promise<void> {
+  if (namesCluster(flags)) return (await import('../kubernetes/halt.ts')).resumeCluster(flags, io);
   const { fileLever, stateDirectory } = await import('@qflow/environments');
   const lifted = await fileLever(stateDirectory(io.environment)).resume();
   io.out(lifted === null ? 'Nothing was halted.\n' : `Lifted what was halted since ${lifted.at}: ${lifted.reason}\n`);

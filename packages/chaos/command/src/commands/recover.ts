@@ -2,9 +2,11 @@ import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { Misuse } from '@qflow/core';
 import type { Io } from '../io.ts';
+import { namesCluster, type PlaceFlags } from '../kubernetes/flags.ts';
 import { describeLeftover, findingsOf, undoLeftovers } from '../run/leftovers.ts';
 
-export interface RecoverFlags {
+export interface RecoverFlags extends PlaceFlags {
+  readonly env?: string;
   readonly json?: true;
   readonly check?: true;
   readonly force?: true;
@@ -15,12 +17,27 @@ export async function recover(directories: readonly string[], flags: RecoverFlag
   if (flags.check === true && flags.force === true) {
     throw new Misuse('--force', '--check only lists and --force undoes; leave out one of them');
   }
+  if (flags.json === true && flags.check !== true)
+    throw new Misuse('--json', '--json belongs to --check, which lists what is left');
+  if (namesCluster(flags)) {
+    if (directories.length > 0 || flags.force === true) {
+      throw new Misuse('--context', 'directories and --force apply to this machine, not to a cluster; leave them out');
+    }
+    return (await import('../kubernetes/recover.ts')).recoverCluster(flags, io);
+  }
+  if (flags.env !== undefined) {
+    if (flags.env !== 'docker' || directories.length > 0) {
+      throw new Misuse('--env', '--env takes only "docker", and no directory; leave it out to recover this machine');
+    }
+    const { env, ...others } = flags;
+    const { recoverDocker } = await import('../docker/recover.ts');
+    return Math.max(await recoverDocker(flags, io), flags.json ? 0 : await recover([], others, io));
+  }
   const asked = directories.map((directory) => existing(directory, io.workingDirectory));
   const { findLeftovers, stateDirectory } = await import('@qflow/environments');
   const { leftovers, live } = findLeftovers(stateDirectory(io.environment), asked);
 
   if (flags.json === true) {
-    if (flags.check !== true) throw new Misuse('--json', '--json belongs to --check, which lists what is left');
     io.out(`${JSON.stringify({ leftovers, live }, null, 2)}\n`);
     return leftovers.length === 0 ? 0 : 5;
   }

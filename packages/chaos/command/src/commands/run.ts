@@ -7,6 +7,7 @@ import {
   type Experiment,
   type ExperimentResult,
   exitCodeOf,
+  Halted,
   Interrupted,
   Misuse,
   printRunFile,
@@ -22,6 +23,7 @@ import { keepRecords, recordFile } from '../history/keep.ts';
 import { keepOf, prune } from '../history/prune.ts';
 import { type RunHistory, readHistory, runsCompared } from '../history/read.ts';
 import type { Io } from '../io.ts';
+import { type Reservation, reserve } from '../kubernetes/reserve.ts';
 import { describeProduction } from '../production/production.ts';
 import { auditOf } from '../run/audit.ts';
 import { compressingPlace } from '../run/compress.ts';
@@ -107,8 +109,14 @@ async function runRequest(asked: RunRequest, flags: RunFlags, io: Io): Promise<n
   if (environment.name !== 'simulation') compileSparingly();
   const console = consoleReporter({ write: io.out, columns: io.columns, colors: io.colors });
   const interruption = listen(io, console.note);
+  let reservation: Reservation | undefined;
   try {
     if (!(await undoLeftovers(leftovers, false, console.note))) return 5;
+    reservation = await reserve(
+      target,
+      { runId, directory: directory.path, signal: interruption.signal },
+      console.note,
+    );
     const earlier = readHistory(root, runsCompared);
     directory.create();
     keepRecords(earlier, directory);
@@ -119,7 +127,7 @@ async function runRequest(asked: RunRequest, flags: RunFlags, io: Io): Promise<n
     for (const remark of remarks) console.note(remark);
     // The trial would send requests past the guards of production.
     if (first !== undefined && request.production === undefined) {
-      const found = await trial(request, first, runId, interruption.signal);
+      const found = await trial(request, first, runId, reservation.signal);
       console.note(
         `Tried first: ${found.nodes} ${found.nodes === 1 ? 'node serves' : 'nodes serve'} after ${(found.readyAfterMs / 1_000).toFixed(1)} s`,
       );
@@ -145,7 +153,7 @@ async function runRequest(asked: RunRequest, flags: RunFlags, io: Io): Promise<n
       place: runPlace({ directory, runId, hasProcesses: environment.name !== 'simulation' }),
       reporters: [console, ...registry.reporters.all, dropData(directory.path), ...(request.own?.reporters ?? [])],
       metrics: [...registry.metrics.all, ...(request.own?.metrics ?? [])],
-      signal: interruption.signal,
+      signal: reservation.signal,
     };
     const outputs = maskedOutputs(options, request);
     const place = compressingPlace(outputs.place, directory.path, request.compress === true);
@@ -165,16 +173,24 @@ async function runRequest(asked: RunRequest, flags: RunFlags, io: Io): Promise<n
     const untested = untestedPowerLine(request, detailsOf(result));
     if (untested !== null) console.note(untested);
     if (notRun !== null) console.note(notRun);
-    return code;
+    return (await reservation.release()) ? code : 5;
   } catch (thrown) {
     const { aborted, reason } = interruption.signal;
     if (aborted && reason instanceof Interrupted) {
       return exitCodeOf({ verdicts: [], hasResidue: false, interruption: reason.signal, strict: false });
     }
+    const stop = reservation?.signal.reason ?? thrown;
+    if (stop instanceof Halted) {
+      io.error(
+        `qflow-chaos: ${stop.message}. No fault was injected; "qflow-chaos resume --config FILE" allows runs again\n`,
+      );
+      return 4;
+    }
     if (!(thrown instanceof NotAsDescribed)) throw thrown;
     io.error(`qflow-chaos: nothing was harmed, since the system does not serve: ${mask.text(thrown.message)}\n`);
     return 3;
   } finally {
+    await reservation?.release();
     interruption.stopListening();
   }
 }

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { hostingKinds } from '@qflow/own-systems';
 import * as z from 'zod';
+import { hostingKinds } from '../hostings.ts';
 import { configurationSchema } from './schema.ts';
 
 export const schemaFileName = 'chaos.schema.json';

@@ -1,6 +1,6 @@
 import { Misuse } from '@qflow/core';
-import { hostingKindOf, hostingKinds } from '@qflow/own-systems';
 import type * as z from 'zod';
+import { hostingKindOf, hostingKinds } from '../hostings.ts';
 import type { Io } from '../io.ts';
 import { suggestion } from '../nearest.ts';
 import { guardedFile } from '../production/production.ts';

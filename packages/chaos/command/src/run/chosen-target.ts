@@ -5,7 +5,6 @@ import {
   experimentsOf,
   exportedSystem,
   hostedSystem,
-  hostingKindOf,
   type OwnSystem,
   withStorageSuite,
 } from '@qflow/own-systems';
@@ -13,6 +12,7 @@ import type { Catalogues, TargetModule } from '../catalogues.ts';
 import { openConfiguration } from '../configuration/document.ts';
 import type { Configuration } from '../configuration/schema.ts';
 import type { RunFlags } from '../flags.ts';
+import { hostingKindOf } from '../hostings.ts';
 import type { Io } from '../io.ts';
 import { exportsOf, isModule } from '../module/load.ts';
 import { suggestion } from '../nearest.ts';
@@ -43,7 +43,7 @@ export const defaultTarget = 'qflow';
 
 /** Flag over file over Qflow. @throws Misuse */
 export async function chosenTarget(
-  flags: Pick<RunFlags, 'target' | 'config'>,
+  flags: Pick<RunFlags, 'target' | 'config' | 'sidecarImage'>,
   file: Pick<Configuration, 'target'>,
   { workingDirectory }: Pick<Io, 'workingDirectory'>,
   catalogues: Catalogues,
@@ -59,7 +59,8 @@ export async function chosenTarget(
     const { placeOf } = openConfiguration(config, workingDirectory);
     return `${placeOf(['target', ...path])}: ${['target', ...path].join('.')}`;
   };
-  if (typeof said !== 'string') return own(said.name, await described(said, base, placed), byFile, catalogues);
+  if (typeof said !== 'string')
+    return own(said.name, await described(said, base, placed, flags.sidecarImage), byFile, catalogues);
 
   if (targets.has(said)) return registeredTarget(said, catalogues);
   if (isModule(said)) {
@@ -95,8 +96,9 @@ async function described(
   said: object,
   base: string,
   placed: (...path: readonly string[]) => string,
+  sidecarImage: string | undefined,
 ): Promise<OwnSystem> {
-  const kind = hostingKindOf(said);
+  const kind = hostingKindOf(said, sidecarImage);
   try {
     const description = kind.schema.parse(said);
     const system = hostedSystem(description, await kind.host(description, base));

@@ -74,7 +74,7 @@ export function rollingRestart({ nodes }: FaultOptions): Fault {
   const service = typeof nodes === 'object' && 'role' in nodes ? nodes.service : undefined;
   return {
     name: 'rolling-restart',
-    wording: { cluster: 'rolling restart' },
+    wording: { cluster: 'service redeployed' },
     data: { kind: 'rolling-restart', nodes },
     needs: ['pods.rolling-restart', 'processes.restart'],
     rolls: true,
@@ -102,7 +102,7 @@ export function partitionZone({ nodes, zone }: FaultOptions & { readonly zone?: 
   const { safe, ...cut } = partition({ nodes, shape: 'aside' });
   // Pods move, so a plan knows no zones. The gate counts the cut when it is injected.
   function membersOf(cluster: Pick<Cluster, 'nodes' | 'controls'>, [victim]: readonly ClusterNode[]) {
-    if (cluster.controls === undefined) return [];
+    if (cluster.controls === undefined) return [victim!];
     const wanted = zone ?? podsOf(cluster).zoneOf(victim!);
     const members = cluster.nodes.filter((node) => wanted !== undefined && podsOf(cluster).zoneOf(node) === wanted);
     if (members.length > 0 && members.length < cluster.nodes.length) return members;

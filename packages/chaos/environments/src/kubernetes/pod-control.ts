@@ -188,12 +188,14 @@ export class PodControl implements ProcessControl {
         // An interrupted run has nothing to undo here, and need not sit out the back-off.
         if (!signal.aborted) throw new NodeDidNotStart(node, message, failure);
       });
-    await waitFor(() => (replica.state === 'gone' ? replica.obstacle : null), LONGEST_BACK_OFF_MS, null);
+    // A container that exits at once may never be seen running.
+    const hasStarted = (id = replica.status?.containerID): boolean => id !== undefined && id !== replica.endedContainer;
+    await waitFor(() => (hasStarted() ? null : replica.obstacle), LONGEST_BACK_OFF_MS, null);
     if (wasDown && !signal.aborted) this.#record('processes.restart', node, replica.pod);
     onRunning?.();
     // Readiness may depend on a peer that another fault still holds.
     const isHeldUp = async () =>
-      replicas.some((other) => other !== replica && other.state !== 'running') || hasLinkRules();
+      replica.state === 'running' && (replicas.some(({ state }) => state !== 'running') || hasLinkRules());
     await waitFor(async () => ((await isHeldUp()) ? null : replica.obstacle), startsWithinMs, 'late');
   }
 

@@ -23,6 +23,9 @@ export const applicationOf = (target: Target): Described | undefined => Reflect.
 export function defaultsOf(target: Target, experiments: readonly Experiment[]) {
   const { application, isApplication } = applicationOf(target) ?? {};
   if (application === undefined) return { all: experiments };
-  const all = experiments.filter((one) => (isApplication ? suiteOf(one) === APP_SUITE : one.isOfApplication !== true));
+  const isOfHosting = ({ name }: Experiment) => application.hosting.experiments?.some((one) => one.name === name);
+  const all = experiments.filter((one) =>
+    isApplication ? suiteOf(one) === APP_SUITE : one.isOfApplication !== true || isOfHosting(one),
+  );
   return isApplication ? { all, quick: quickNames(application) } : { all };
 }

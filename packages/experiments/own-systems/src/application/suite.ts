@@ -50,7 +50,9 @@ export function appSuite(application: Application): readonly Experiment[] {
       ofDependency(service, application).map((one) => experimentOf(service, one, application)),
     ),
     ...[...workers, ...servers].flatMap((service) =>
-      ofProcess(service, application).map((one) => experimentOf(service, one, application)),
+      ofProcess(service, application)
+        .filter(({ name }) => name !== 'stopped' || application.hosting.stopScenario === undefined)
+        .map((one) => experimentOf(service, one, application)),
     ),
   ];
 }
@@ -70,7 +72,7 @@ export function quickNames(application: Application): readonly string[] {
       'silent',
     ),
     ...named(workers, 'killed'),
-    ...named(servers, 'stopped'),
+    ...named(servers, application.hosting.stopScenario ?? 'stopped'),
     ...named(dependencies.slice(1), 'down'),
     ...named(servers, 'killed'),
     ...named(dependencies, 'answer-lost'),

@@ -21,6 +21,8 @@ export interface Hosting {
   /** Sent with every request, unless the description has the same header. */
   readonly headers?: Readonly<Record<string, string>>;
   readonly metrics?: readonly Metric[];
+  /** The scenario among its experiments that replaces `stopped`, where no request can be aimed at the node that stops. */
+  readonly stopScenario?: string;
   readonly program?: NeededProgram;
   readonly experiments?: readonly Experiment[];
 }

@@ -1,0 +1,27 @@
+# Gives the kubelets localhost/bed/qflow-chaos:1: the sidecar image, kubectl and the package. It stands in for the Dockerfile,
+# whose base image cannot be pulled. Run it in the repository's root.
+set -euo pipefail
+. "$BED_PARTS/room.sh"
+only_in_room
+work=$(mktemp -d -p "$BED_ROOM")
+package=$work/root/opt/qflow-chaos
+mkdir -p "$package/node_modules/@chainsafe" "$work/root/usr/bin"
+
+node scripts/package.mjs
+cp -r package.json dist "$package"
+cp -r node_modules/@chainsafe/blst* "$package/node_modules/@chainsafe"
+cp -L "$(command -v kubectl)" "$work/root/usr/bin"
+for library in $(ldd "$(command -v kubectl)" "$package"/node_modules/@chainsafe/*gnu/*.node 2>/dev/null | grep -o ' /lib/\S*'); do
+  install -D "$library" "$work/root$library"
+done
+printf '#!/bin/sh\nexec node /opt/qflow-chaos/dist/command/qflow-chaos.cjs "$@"\n' >"$work/root/usr/bin/qflow-chaos"
+chmod -R a+rx "$work/root"
+
+cd "$work"
+tar -xf "$BED_HOME/images/sidecar.tar" layer.tar config.json
+tar -C root -cf tool.tar .
+sed -i "s/\"\]}}\$/\", \"sha256:$(sha256sum tool.tar | cut -d' ' -f1)\"]}}/" config.json
+echo '[{"Config": "config.json", "RepoTags": ["localhost/bed/qflow-chaos:1"], "Layers": ["layer.tar", "tool.tar"]}]' >manifest.json
+tar -cf image.tar manifest.json config.json layer.tar tool.tar
+for node in "$BED_ROOM"/node[0-9]*; do room_run "$node" ctr --namespace k8s.io images import "$work/image.tar" >/dev/null; done
+rm -rf "$work"
