@@ -32,8 +32,7 @@ export function resourceFaults({ keeper, engine }: Site, containers: readonly Co
   const periodsBefore = new Map<Container, number>();
 
   /** Without the file cache that the kernel can drop, as `docker stats` counts. */
-  async function heldBytes(container: Container): Promise<number> {
-    const { usage = 0, stats: parts = {} } = (await stats(container)).memory_stats;
+  function heldBytes({ memory_stats: { usage = 0, stats: parts = {} } }: Stats): number {
     return usage - (parts.total_inactive_file ?? parts.inactive_file ?? 0);
   }
 
@@ -94,7 +93,7 @@ export function resourceFaults({ keeper, engine }: Site, containers: readonly Co
           MemoryReservation,
         };
         for (let margin = 0; ; margin += 1) {
-          const wanted = Math.round((await heldBytes(container)) + (megabytes + margin) * MEGABYTE);
+          const wanted = Math.round(heldBytes(await stats(container)) + (megabytes + margin) * MEGABYTE);
           const bytes = Math.min(Math.max(LEAST_BYTES, wanted), before.Memory);
           // Unlimited swap stays, since an update cannot bring it back.
           const limit = {
@@ -111,10 +110,11 @@ export function resourceFaults({ keeper, engine }: Site, containers: readonly Co
         }
       }),
       async account(node) {
-        const { limit = 0 } = (await stats(of(node))).memory_stats;
+        const found = await stats(of(node));
+        const { limit = 0 } = found.memory_stats;
         const isLimited = limit > 0 && limit < engine.memoryBytes - MEGABYTE;
         return {
-          held: Math.round((await heldBytes(of(node))) / MEGABYTE),
+          held: Math.round(heldBytes(found) / MEGABYTE),
           limit: isLimited ? Math.round(limit / MEGABYTE) : null,
         };
       },
