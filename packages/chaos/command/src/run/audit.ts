@@ -1,5 +1,5 @@
 import { hostname, userInfo } from 'node:os';
-import { type ChaosTestResults, fittedToRun } from '@qflow/core';
+import { type ChaosTestResults, type Experiment, fitted, fittedToRun } from '@qflow/core';
 import type { Io } from '../io.ts';
 import type { RunRequest } from './request.ts';
 
@@ -33,11 +33,11 @@ function omittedFrom(request: RunRequest) {
   const chosen = new Set(request.experiments.map(({ name }) => name));
   return request.known
     .filter(({ name }) => !chosen.has(name))
-    .map((experiment) => {
-      const found = fittedToRun(experiment, request);
-      return {
-        id: experiment.name,
-        reason: typeof found === 'string' ? `not-runnable: ${found}` : 'not part of this run',
-      };
-    });
+    .map((experiment) => ({ id: experiment.name, reason: whyOmitted(experiment, request) }));
+}
+
+function whyOmitted(experiment: Experiment, request: RunRequest): string {
+  if (typeof fitted(experiment, request) === 'string') return 'does not fit this target or environment';
+  const guarded = fittedToRun(experiment, request);
+  return typeof guarded === 'string' ? guarded : 'not part of this run';
 }

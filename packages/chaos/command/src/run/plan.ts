@@ -117,13 +117,13 @@ function holdOf({ awaitsFailover, fault }: TimelineEntry, promises: RunRequest['
 }
 
 /** What the user demands of every run, and who is told. */
-function demands({ rules, alerts }: RunRequest): readonly string[] {
+function demands({ rules, alerts, production }: RunRequest): readonly string[] {
   const { requiredLabels, protectedNodes, stopAfterAborts } = rules;
   const labels = Object.entries(requiredLabels).map(([name, value]) => `${name}=${value}`);
   return [
     ...(labels.length > 0 ? [`Harms only nodes that carry ${labels.join(', ')}`] : []),
     ...(protectedNodes.length > 0 ? [`Never harms ${protectedNodes.join(', ')}`] : []),
-    `Injects nothing more after ${stopAfterAborts} aborts in a row`,
+    `Injects nothing more after ${production ? 'an experiment that does not pass' : `${stopAfterAborts} aborts in a row`}`,
     ...alerts.map(({ name, on }) => `Tells ${name} of ${on.join(', ')}`),
   ];
 }

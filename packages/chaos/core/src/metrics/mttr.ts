@@ -22,7 +22,9 @@ export const longestOutage: Metric = {
   unit: 'ms',
   definition: 'Length of the longest outage; 0 without one.',
   measure(run) {
-    const found = outages(run);
+    // An objective holds in the ramp of a production run too.
+    const phases = new Map([...run.phases].filter(([phase]) => phase !== 'harm' || !run.phases.has('ramp')));
+    const found = outages({ ...run, phases });
     if (found === null) return nothing(NO_TELLING);
     const value = found.reduce((longest, { fromMs, toMs }) => Math.max(longest, toMs - fromMs), 0);
     if (found.every(({ isOver }) => isOver)) return { value, n: found.length, interval: null };

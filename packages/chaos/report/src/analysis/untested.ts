@@ -54,7 +54,10 @@ const undecided = (result: ChaosTestResults): readonly Entry[] => [
     if (!isDecided(detail)) return [[detail.id, `${detail.verdict}: ${detail.reason}`]];
     return result.run.settings.failureRate === 0 ? [[detail.id, 'control run without faults']] : [];
   }),
-  ...(result.run.audit?.omitted ?? []).map(({ id, reason }): Entry => [id, reason]),
+  // A merged result has the list of its first shard.
+  ...(result.run.audit?.omitted ?? [])
+    .filter(({ id }) => detailsOf(result).every((detail) => detail.id !== id))
+    .map(({ id, reason }): Entry => [id, reason]),
 ];
 
 const byReason = (entries: readonly Entry[]): readonly Gap[] =>

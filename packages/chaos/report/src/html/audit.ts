@@ -26,7 +26,7 @@ ${table(
   started.map((detail) => experimentRow(detail, objectives)),
 )}
 <h3>Never tested</h3>
-<p><small>${scope} that have no pass or failure, in this run or in the ${counted(earlier.length, 'earlier run')} read from its results folder. Failures that no experiment covers are not listed.</small></p>
+<p><small>${scope} that have no pass or failure in this run${earlier.length === 0 ? '' : `, or in the ${counted(earlier.length, 'earlier run')} read from its results folder`}. Failures that no experiment covers are not listed.</small></p>
 ${gaps(never)}
 <h3>Further gaps of this run</h3>
 ${gaps(notNow)}
@@ -37,14 +37,15 @@ ${gaps(notNow)}
 function identity(result: ChaosTestResults): Markup {
   const { id, audit, target, host, environment, startedAt, durationMs, seed, settings } = result.run;
   const build = [audit?.build ?? [], target.digest === null ? [] : `digest ${target.digest}`].flat().join(', ');
+  const badSeconds = detailsOf(result).reduce((sum, { metrics }) => sum + (metrics.badSeconds?.value ?? 0), 0);
   const facts = {
     Run: id,
     Outcome: `${headline(result)}; exit code ${result.exitCode}`,
     'Run by': audit === undefined ? 'not recorded' : `${audit.actor} on ${audit.machine}`,
     When: `${dateOf(startedAt)}, for ${duration(durationMs)}`,
-    System: `${target.name} ${target.version}`,
+    System: `${target.name}, version ${target.version}`,
     Build: build || 'not recorded',
-    Environment: `${environment}${audit?.production === true ? ', with production guards' : ''}`,
+    Environment: `${environment}${audit?.production === true ? `, with production guards; ${counted(badSeconds, 'bad second')}` : ''}`,
     Tool: `Qflow Chaos ${result.version}, seed ${seed}`,
     Machine: `${host.cores} cores, ${host.kernel}, load ${host.load}, longest wait for a core ${duration(host.starvedMs)}`,
     Settings: Object.entries(settings)

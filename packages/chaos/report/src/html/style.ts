@@ -41,7 +41,7 @@ const experiments = `
 .filter label { position: relative; padding: 2px 10px; border: 1px solid var(--rule); border-radius: 12px; }
 .filter input { position: absolute; inset: 0; width: 100%; height: 100%; margin: 0; appearance: none; border-radius: 12px; cursor: pointer; }
 .filter label:has(:checked) { background: var(--ink); color: var(--card); }
-.row { display: grid; grid-template-columns: 108px minmax(0, 1fr) 190px repeat(3, 68px) minmax(0, 1fr); gap: 2px 14px; align-items: center; padding: 6px 4px; }
+.row { display: grid; grid-template-columns: 112px minmax(0, 1fr) 190px repeat(3, 68px) minmax(0, 1fr); gap: 2px 14px; align-items: center; padding: 6px 4px; }
 .row::-webkit-details-marker { display: none; } summary.row:hover, :target > details > .row { background: var(--well); }
 .row h2 { margin: 0; font-size: 13px; } .row .verdict { justify-self: start; }
 .row h2::before { content: "▸ "; color: var(--quiet); } [open] > .row h2::before { content: "▾ "; }
@@ -73,10 +73,10 @@ tspan.ok, tspan.p50, tspan.p99 { fill: var(--blue); } tspan.failed { fill: var(-
 `;
 
 const media = `
-.signature { display: none; }
+.signature { display: none; } #audit td:nth-child(2):last-child { width: 35%; }
 @media (min-width: 1000px) { #audit dl { grid-template-columns: repeat(2, max-content 1fr); } }
 @media (max-width: 1000px) {
-  .row { grid-template-columns: 104px minmax(0, 1fr) 140px repeat(3, 62px); column-gap: 8px; } .legend { font-size: 11px; }
+  .row { grid-template-columns: 112px minmax(0, 1fr) 140px repeat(3, 62px); column-gap: 8px; } .legend { font-size: 11px; }
   .gist { grid-column: 2 / -1; } .titles > :last-child, .pass .gist:not(:has(.runs b)) { display: none; }
 }
 @media screen and (max-width: 680px) {
@@ -87,7 +87,7 @@ const media = `
 }
 @page { margin: 14mm; }
 @media print {
-  body { max-width: none; padding: 0; background: none; font-size: 12px; print-color-adjust: exact; } table { font-size: 10.5px; } th, td { padding: 3px 10px 3px 0; }
+  body { max-width: none; padding: 0; background: none; font-size: 12px; print-color-adjust: exact; } table, td .verdict { font-size: 10.5px; } th, td { padding: 3px 10px 3px 0; }
   .filter, .masthead a, #audit h2 a { display: none; } .tile { flex-basis: 100px; } .scrolls { overflow: visible; }
   main > .card, footer.card { padding: 0; border: 0; }
   h2, h3, [open] > summary { break-after: avoid; } svg, tr, .story, .suite, .row, .signature { break-inside: avoid; }

@@ -43,7 +43,7 @@ export function latestVerdicts(records: readonly RunRecord[], reportUrlOf: (run:
 function factsOf(result: ChaosTestResults): readonly string[] {
   const { target, environment, audit, durationMs, startedAt } = result.run;
   return [
-    `${target.name} ${target.version}`,
+    target.version === 'unknown' ? target.name : `${target.name} ${target.version}`,
     audit?.production === true ? `${environment}, production` : environment,
     counted(detailsOf(result).flatMap(verifiedFaults).length, 'verified fault'),
     duration(durationMs),
