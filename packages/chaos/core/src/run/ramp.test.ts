@@ -16,9 +16,19 @@ import { ChaosTestSuite } from './suite.ts';
 
 const nodes = { role: 'any', count: 2 } as const;
 
+/** Another node dies of the pause, and stays down. */
+const cascade: Fault = {
+  ...pause({ nodes: { names: ['n2'] } }),
+  async inject(cluster, victims, healing) {
+    await cluster.processes!.kill(cluster.nodes[6]!);
+    return pause({ nodes }).inject(cluster, victims, healing);
+  },
+};
+
 /** The state of the run when a signal is read. */
 interface Moment {
   injected: number;
+  verified: number;
   removed: number;
   sinceRemovalMs: number;
 }
@@ -44,7 +54,7 @@ function optionsOf({
 }: Setup) {
   const environment = fakeEnvironment(flaws);
   const { clock } = environment;
-  const seen = { injected: 0, removed: 0, removedAtNs: 0, charged: [] as number[] };
+  const seen = { injected: 0, verified: 0, removed: 0, removedAtNs: 0, charged: [] as number[] };
   const definition = {
     question: 'Does it survive?',
     expectation: 'It does.',
@@ -86,6 +96,7 @@ function optionsOf({
         onProgress(progress) {
           if (progress.kind !== 'fault') return;
           if (progress.stage === 'injected') seen.injected += 1;
+          if (progress.stage === 'proved') seen.verified += 1;
           if (progress.stage === 'healed')
             Object.assign(seen, { removed: seen.removed + 1, removedAtNs: clock.nowNs() });
         },
@@ -120,7 +131,7 @@ test('a fault begins on one instance, mildly and briefly, and grows while the si
 test.each([1, 2, 3])(
   'a breach in step %d removes the fault without waiting for another probe, and ends the run',
   async (step) => {
-    const found = await run({ errors: ({ injected, removed }) => Number(injected === step && removed < step) });
+    const found = await run({ errors: ({ verified, removed }) => Number(verified === step && removed < step) });
 
     expect(found).toMatchObject({ injected: step, removed: step, charged: [1], first: { verdict: 'aborted' } });
     expect(found.first.abort?.harmRemovedMs).toBeLessThan(20);
@@ -159,12 +170,7 @@ test.each<[string, Setup, number, string]>([
   ],
   ['a step had no effect', { fault: crash({ nodes }), flaws: { killDoesNothing: true } }, 1, 'could not verify'],
   ['a step lost writes', { fault: crash({ nodes }), flaws: { losesWrites: true } }, 1, 'linearizable'],
-  [
-    'the system does not recover',
-    { fault: crash({ nodes: 'leader' }), flaws: { neverFailsOver: true } },
-    1,
-    'back-to-steady-state',
-  ],
+  ['the system does not recover', { fault: cascade }, 1, 'n7 does not answer'],
   [
     'a workload hides its writes',
     { allowWrites: false, changes: { workload: { ...register(), isReadOnly: true } } },
