@@ -8,7 +8,7 @@ test.each([
   ['no-timeout', 'app/cache-silent', 'cached', /without: \d+ of \d+ reads were not served/],
   ['no-idempotency', 'app/db-answer-lost', 'queued', /once: .* has \d+ entries/],
   ['eternal-lock', 'app/worker-killed', 'queued', /once: an acknowledged item has no entry/],
-  ['dual-write', 'app/server-killed', 'queued', /invariant: .* \d+ orders, \d+ receipts/],
+  ['dual-write', 'app/server-killed', 'queued', /invariant: .*"\d+ orders, \d+ receipts/],
   ['pool-leak', 'app/db-500', 'plain', /recovers: /],
 ] as const)('%s fails %s, and the sound shop passes', (bug, experiment, shop, reason) => {
   const broken = runShop(shop, experiment, bug);

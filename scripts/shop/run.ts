@@ -29,7 +29,8 @@ export function runShop(shop: keyof typeof shops, experiment: string, bug = 'non
     env: { ...shops[shop].env, BUG: bug, PORT: '{port}', DATA: '{data}', DB: '{db}' },
     login: 'POST /login',
     headers: { 'x-session': '{login.session}' },
-    write: 'PUT /{key} {"item": {value}}',
+    // With `once`, a POST writes each key only once.
+    write: `${shop === 'queued' ? 'POST' : 'PUT'} /{key} {"item": {value}}`,
     read: 'GET /{key}',
   };
   try {

@@ -77,7 +77,7 @@ function web() {
   serve(async ({ method, url = '', headers }, body) => {
     if (url === '/login') return [200, { session }];
     if (headers['x-session'] !== session) return [401];
-    return method === 'PUT' ? put(url.slice(1), JSON.parse(body).item) : get(url.slice(1));
+    return method !== 'GET' ? put(url.slice(1), JSON.parse(body).item) : get(url.slice(1));
   });
 }
 

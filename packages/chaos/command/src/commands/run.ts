@@ -126,8 +126,9 @@ async function runRequest(asked: RunRequest, flags: RunFlags, io: Io): Promise<n
 
     for (const remark of remarks) console.note(remark);
     // The trial would send requests past the guards of production.
-    if (first !== undefined && request.production === undefined) {
-      const found = await trial(request, first, runId, reservation.signal);
+    const isTried = first !== undefined && request.production === undefined;
+    const found = isTried ? await trial(request, first, runId, reservation.signal) : undefined;
+    if (found !== undefined) {
       console.note(
         `Tried first: ${found.nodes} ${found.nodes === 1 ? 'node serves' : 'nodes serve'} after ${(found.readyAfterMs / 1_000).toFixed(1)} s`,
       );
@@ -143,6 +144,7 @@ async function runRequest(asked: RunRequest, flags: RunFlags, io: Io): Promise<n
     const figures: RawFigures[] = [];
     const options = {
       ...request,
+      target: found?.ratePerSecond === undefined ? target : { ...target, ratePerSecond: found.ratePerSecond },
       catalogue: experiments,
       onRawFigures: (one: RawFigures) => figures.push(one),
       names: experiments.map(({ name }) => name),
