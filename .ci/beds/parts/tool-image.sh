@@ -7,7 +7,7 @@ work=$(mktemp -d -p "$BED_ROOM")
 package=$work/root/opt/qflow-chaos
 mkdir -p "$package/node_modules/@chainsafe" "$work/root/usr/bin"
 
-node scripts/package.mjs
+npm run --silent prepack
 cp -r package.json dist "$package"
 cp -r node_modules/@chainsafe/blst* "$package/node_modules/@chainsafe"
 cp -L "$(command -v kubectl)" "$work/root/usr/bin"

@@ -116,7 +116,9 @@ test.each([
 
   await kubectl(`delete pods --selector=${selector} --wait=false`);
 
-  expect(await running.details()).toMatchObject([{ verdict: 'inconclusive', reason: expect.stringContaining(reason) }]);
+  const [result] = await running.details();
+  expect(result).toMatchObject({ verdict: 'inconclusive', reason: expect.stringContaining(reason) });
+  expect(result?.metrics).toEqual({});
 });
 
 test('the opt-in, Pod Security, budgets, the blast radius and rights each refuse with their reason', async () => {

@@ -1,4 +1,4 @@
-import { type roleOf, securityContextOf } from '@qflow/environments/kubernetes';
+import { NEVER_READY, type roleOf, securityContextOf } from '@qflow/environments/kubernetes';
 
 export const CONFIG_DIRECTORY = '/etc/qflow-chaos';
 const ACCOUNT_DIRECTORY = '/var/run/secrets/kubernetes.io/serviceaccount';
@@ -88,6 +88,7 @@ function podOf({ name, image, args, files, role, secret }: JobPlan): object {
   };
   return {
     restartPolicy: 'Never',
+    readinessGates: NEVER_READY,
     ...(role === undefined ? { automountServiceAccountToken: false } : { serviceAccountName: name }),
     // A Service named qflow-chaos would otherwise set variables that look like settings.
     enableServiceLinks: false,

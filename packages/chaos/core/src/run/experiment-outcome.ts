@@ -75,6 +75,9 @@ export function closing(
   const { logs } = stage;
   const judged = judgement.checks.map((check) => (logs === undefined ? check : withLogs(check, history, logs)));
   const checks = explained(judged, [...experiment.checks, ...frameworkChecks(stage.liveness)]);
+  // Requests that the environment has lost are no outage of the system.
+  const isLost = cut !== undefined && cut === stage.cluster.lost?.reason;
+  const isMeasured = settings.metricsCollection && !isLost;
   const patterns = patternsOf(history, run, stage.history.startNs(), experiment.workload.timeoutMs);
 
   const detail: ExperimentOutcome['detail'] = {
@@ -89,8 +92,8 @@ export function closing(
     ...leftOutOf(stage),
     ...(stage.liveness === null ? {} : { liveness: stage.liveness }),
     marks: marks.filter((mark) => mark.isReached(history)).map(({ name }) => name),
-    metrics: { ...(settings.metricsCollection ? measureAll(run, request.metrics) : {}), ...budgetMetrics(stage) },
-    ...(settings.metricsCollection ? { series: seriesOf(run), seriesParts: seriesParts(run) } : {}),
+    metrics: { ...(isMeasured ? measureAll(run, request.metrics) : {}), ...budgetMetrics(stage) },
+    ...(isMeasured ? { series: seriesOf(run), seriesParts: seriesParts(run) } : {}),
     ...(patterns.length === 0 ? {} : { patterns }),
     ...(stage.abort === null ? {} : { abort: stage.abort }),
     residue: residue.map((finding) => ({ ...finding })),
@@ -99,7 +102,7 @@ export function closing(
     detail,
     resilientBehaviors: resilientBehaviorsOf(detail, run, mechanisms),
     failurePoints: failurePointsOf(detail),
-    samples: samplesOf(run),
+    samples: isLost ? noSamples : samplesOf(run),
     host: stage.host.reading ?? null,
   };
 }

@@ -4,7 +4,7 @@ export { Kubectl } from './kubectl.ts';
 export { kubernetes } from './kubernetes.ts';
 export { haltIn, haltNamespace, readLease, resumeNamespace } from './lease.ts';
 export { restartMetrics } from './metrics.ts';
-export type { ApiObject } from './objects.ts';
+export { type ApiObject, NEVER_READY } from './objects.ts';
 export { leftoversIn, namespacesOf } from './recover.ts';
 export { refusalIn } from './refusals.ts';
 export { rightsIn, rightToCreate, roleOf } from './rights.ts';

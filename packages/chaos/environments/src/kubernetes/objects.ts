@@ -7,6 +7,8 @@ export const OPT_IN_LABEL = 'qflow-chaos/allowed';
 /** Marks the objects that a run has created. Its value is `namespace`, `relay` or `lease`. */
 export const PART_LABEL = 'qflow-chaos/part';
 export const ZONE_LABEL = 'topology.kubernetes.io/zone';
+/** For the tool's own pods: a ready one would count as healthy in a budget that covers the whole namespace. */
+export const NEVER_READY = [{ conditionType: 'qflow-chaos/serves' }];
 
 export interface ApiObject {
   readonly apiVersion?: string;

@@ -1,7 +1,7 @@
 import { agentCommand } from '../containers/agent-session.ts';
 import { type Sidecar, sidecarSession } from '../containers/sidecars.ts';
 import { type Kubectl, nullOn } from './kubectl.ts';
-import { isReady, PART_LABEL, type Pod, whyNotReady } from './objects.ts';
+import { NEVER_READY, PART_LABEL, type Pod, whyNotReady } from './objects.ts';
 import { deleteRelay } from './recover.ts';
 import { DEFAULT_IMAGE, idleCommand, SIDECAR_STARTS_WITHIN_MS, securityContextOf, whyNotStarted } from './sidecars.ts';
 import { until } from './watch.ts';
@@ -30,6 +30,9 @@ export interface RelayPod {
   remove(): Promise<unknown>;
 }
 
+const isUp = ({ metadata, status }: Pod): boolean =>
+  metadata.deletionTimestamp === undefined && status.containerStatuses?.every(({ ready }) => ready) === true;
+
 export function relayPod(kubectl: Kubectl, options: RelayOptions): RelayPod {
   const { image = DEFAULT_IMAGE, imagePullSecrets, owner } = options;
   // Quotas demand limits, and the level "restricted" of Pod Security demands the rest.
@@ -38,6 +41,7 @@ export function relayPod(kubectl: Kubectl, options: RelayOptions): RelayPod {
     metadata: { generateName: 'qflow-chaos-relay-', labels: { [PART_LABEL]: 'relay' }, ownerReferences: [owner] },
     spec: {
       restartPolicy: 'Never',
+      readinessGates: NEVER_READY,
       automountServiceAccountToken: false,
       terminationGracePeriodSeconds: 1,
       imagePullSecrets,
@@ -61,14 +65,14 @@ export function relayPod(kubectl: Kubectl, options: RelayOptions): RelayPod {
     }
     const now = await read();
     const status = now.status.containerStatuses?.find(({ name }) => name === 'relay');
-    return whyNotStarted(status, image) === null && isReady(now) ? null : whyNotReady(now);
+    return whyNotStarted(status, image) === null && isUp(now) ? null : whyNotReady(now);
   }
 
   return {
     remove,
     async connect(onLost, signal) {
       const known = pod && (await read().catch(nullOn('NotFound')));
-      if (!known || !isReady(known)) {
+      if (!known || !isUp(known)) {
         await remove();
         pod = undefined;
         await until(obstacle, { withinMs: SIDECAR_STARTS_WITHIN_MS, everyMs: 300, signal });
