@@ -46,7 +46,7 @@ test('every fault is verified with the printed Role, and pods outside the select
     single('loss', { 'packet-loss': { share: 0.3 } }),
     single('latency', { latency: { delayMs: 100 } }),
   ];
-  describe(notes, { cluster: { allow: ['keep-down'] }, experiments });
+  describe({ ...notes, rate: 5 }, { cluster: { allow: ['keep-down'] }, experiments });
   await rolledOut();
   await restrictTo((await chaos('doctor --config chaos.json')).out);
   const outside = () => kubectl('get pods --selector=app=web-admin --output=json');

@@ -39,7 +39,7 @@ export function clusterNodesOf({ services }: HasServices, size: number): readonl
   if (services === undefined) return Array.from({ length: size }, (_, index) => ({ name: `n${index + 1}`, index }));
   return services
     .flatMap(({ name: service, nodes }) => nodes.map((name) => ({ name, service })))
-    .map((node, index) => ({ ...node, index }));
+    .map(({ name, service }, index) => ({ name, service, index }));
 }
 
 /** A cluster that lists no services is a single one. */
@@ -77,7 +77,8 @@ export function mistakeInServices(services: readonly Service[]): string | null {
     const invalid = names.find((name) => !/^[a-z][a-z0-9-]{0,31}$/.test(name));
     if (invalid !== undefined)
       return `"${invalid}" must be up to 32 lower-case letters, digits and hyphens, a letter first`;
-    const taken = names.find((name, place) => name === CLIENTS || names.indexOf(name) !== place);
+    const free = new Set(names);
+    const taken = names.find((name) => name === CLIENTS || !free.delete(name));
     if (taken !== undefined) return `the name "${taken}" is taken`;
   }
   const wrong = services.find(({ nodes, tolerance }) => {

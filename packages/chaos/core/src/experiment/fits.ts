@@ -100,6 +100,9 @@ function withMoments(experiment: Experiment, { environment, target }: Place): Ex
 /** In this size, with as much of the harm as the target can suffer here. */
 function withHarm(experiment: Experiment, place: Place, size: number): Experiment | string {
   const { target } = place;
+  // First, because listing the links of a thousand nodes takes seconds.
+  const refused = experiment.timeline.find(({ fault, ifPossible }) => ifPossible !== true && target.refuses?.(fault));
+  if (refused !== undefined) return whyNotOffered({ timeline: [refused] }, place)!;
   const written = experiment.cluster.nodes;
   const known = toleranceIn(place, size);
   const tolerance = known ?? 0;

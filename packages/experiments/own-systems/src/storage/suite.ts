@@ -100,7 +100,8 @@ function experimentOf(asked: Question, target: Subject, service: Service | undef
     question: `Does ${service?.name ?? 'the system'} ${asked.question}?`,
     expectation: asked.expectation ?? 'It starts again without repair, and has every acknowledged write.',
     onlyIfNamed: true,
-    cluster: { nodes },
+    // A definition has at most 64 nodes; it is fitted to a larger target later.
+    cluster: { nodes: Math.min(nodes, 64) },
     ...(isTolerated
       ? {}
       : {
