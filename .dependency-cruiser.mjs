@@ -165,7 +165,7 @@ export default {
         // Each entry of a package.json is an index of its own.
         pathNot: [
           '^packages/$1/src/',
-          '^packages/[^/]+/[^/]+/src/(compliance/|processes/toxiproxy/|qflow/)?index\\.ts$',
+          '^packages/[^/]+/[^/]+/src/(compliance/|docker/|kubernetes/|processes/toxiproxy/|qflow/)?index\\.ts$',
         ],
       },
     },

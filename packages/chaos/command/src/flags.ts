@@ -139,13 +139,12 @@ export function addExploreFlags(explore: Command): void {
 }
 
 function addShardFlags(command: Command): void {
-  command
-    .addOption(
-      new Option('--shard <I/N>', 'run one of N parts, such as 3/8, for "merge" to join; index/8 in an Indexed Job'),
-    )
-    .addOption(
-      new Option('--print-shard', 'also write the shard to standard output, so that "merge" can read it from a log'),
-    );
+  command.addOption(
+    new Option('--shard <I/N>', 'run one of N parts, such as 3/8, for "merge" to join; index/8 in an Indexed Job'),
+  );
+  command.addOption(
+    new Option('--print-shard', 'also write the shard to standard output, so that "merge" can read it from a log'),
+  );
 }
 
 /** A switch with a value, or the value that is none. */

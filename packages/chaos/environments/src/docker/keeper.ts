@@ -15,7 +15,7 @@ export interface Deployment {
 
 const ENTRY = 'docker/keeper/main.js';
 
-/** Its container is named after the project, which keeps a second run away from that project. */
+/** Its container is named after the project, which locks a second run out of that project. */
 export async function startKeeper(deployment: Deployment, project: string): Promise<Keeper> {
   const { engine } = deployment;
   const socket = `--mount=type=bind,source=${engine.socket},target=/engine.sock`;

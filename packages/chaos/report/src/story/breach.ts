@@ -27,12 +27,6 @@ export function breachesOf(detail: ExperimentResult): readonly Breach[] {
     .sort((one, other) => (one.atMs ?? Number.MAX_VALUE) - (other.atMs ?? Number.MAX_VALUE));
 }
 
-/** Who and what the evidence names: nodes that answered or spoke, and the keys that were asked for. */
-export function affectedBy(breaches: readonly Breach[]): readonly string[] {
-  const steps = breaches.flatMap((breach) => breach.steps);
-  return [...new Set([...steps.map(({ node }) => node), ...steps.flatMap(({ operation }) => operation?.key ?? [])])];
-}
-
 function sentenceOf({ reason, evidence }: CheckResult, steps: readonly Step[], { faults }: ExperimentResult): string {
   if (reason === undefined) return 'it does not hold, and no reason was given';
   const told = reason.startsWith('no order of the operations') ? contradiction(steps) : undefined;

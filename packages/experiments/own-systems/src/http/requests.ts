@@ -62,12 +62,3 @@ export function checkRequests(requests: Requests, context: z.RefinementCtx): voi
   for (const [key, message] of mistakesIn(requests))
     context.addIssue({ code: 'custom', path: key.split('.'), message });
 }
-
-/** Whether a description, as it is written, has requests that no key-value store has: ids of its own, or reads alone. */
-export const hasApplicationRequests = ({
-  read,
-  write,
-}: {
-  readonly read?: unknown;
-  readonly write?: unknown;
-}): boolean => typeof read === 'string' && (write === undefined ? !read.includes('{key}') : read.includes('{write.'));
