@@ -28,7 +28,7 @@ test.each([
 ])('a real process that stores in $file is killed: $words', ({ file, status, words }) => {
   const cwd = mkdtempSync(join(tmpdir(), 'qflow-real-run-'));
   onTestFinished(() => rmSync(cwd, { recursive: true }));
-  cpSync(new URL('../../../../examples/own-service/mended.mjs', import.meta.url), join(cwd, 'store.mjs'));
+  cpSync(new URL('../../../../examples/own-service/unsynced.mjs', import.meta.url), join(cwd, 'store.mjs'));
   writeFileSync(join(cwd, 'target.mjs'), moduleWith(file));
 
   const ran = spawnSync(process.execPath, [entry, 'run', 'nodes/crash', '--target', 'target.mjs', '--seed', '1'], {
