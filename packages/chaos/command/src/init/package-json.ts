@@ -82,7 +82,9 @@ export const fromPackageJson: Proposer = (project, fromFile) => {
 function startOf(manifest: Manifest, project: string): string | undefined {
   const script = ['start:prod', 'start', 'serve'].find((name) => name in manifest.scripts);
   if (script !== undefined) return commandOf(manifest, script);
-  const file = [manifest.main, 'server.js'].find((name) => name && existsSync(join(project, name)));
+  const file = [manifest.main, 'server.js', 'app.js', 'web.js', 'index.js'].find(
+    (name) => name && existsSync(join(project, name)),
+  );
   return file && `node ${/\s/.test(file) ? `"${file}"` : file}`;
 }
 
