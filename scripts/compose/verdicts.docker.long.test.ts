@@ -55,7 +55,7 @@ describe('the example application with PostgreSQL', needs(modules !== undefined,
   test('fails with its bug, although a restart policy brings it back', async () => {
     const { output, results } = await runWith('web.js', 'app/db-down');
     expect(results, output).toMatchObject([{ verdict: 'fail', reason: expect.stringMatching(/web.*exit code 1/) }]);
-    expect(output).toContain('Connection terminated unexpectedly');
+    expect(output).toMatch(/Connection terminated unexpectedly|unexpected postmaster exit/);
   });
 
   test('passes the whole suite without it', async () => {

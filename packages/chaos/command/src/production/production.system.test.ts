@@ -49,7 +49,7 @@ test('a query gives one fresh number, or no data', withPrometheus, async () => {
 test('a breach resumes the paused process and spends the budget, and no write was sent', async () => {
   let isBreached = (): boolean => false;
   const url = await serving((_, response) => response.end(isBreached() ? '1' : '0'));
-  const { node, run } = await liveSystem({ url }, { badSecondsPerWeek: 1 }, '60s');
+  const { node, run, setSafety } = await liveSystem({ url }, {}, '60s');
   const first = run();
   isBreached = () => first.output().includes(': proved') && !first.output().includes('cut short');
 
@@ -57,6 +57,8 @@ test('a breach resumes the paused process and spends the budget, and no write wa
   expect(first.output()).toContain('the probe "errors" says 1');
   await expect.poll(node.output, patiently).toContain('resumed');
 
+  // Only now: the outage of the paused node is charged too, and would spend this budget before the probe is breached.
+  setSafety({ badSecondsPerWeek: 1 });
   const second = run('--out', 'elsewhere');
   expect(await second.exited, second.output()).toBe(4);
   expect(second.output()).toContain('budget of 1 bad seconds');

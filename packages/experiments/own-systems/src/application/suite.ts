@@ -171,11 +171,11 @@ const slowed = (atMs: number, fault: Fault, lastsMs: number) => [
 function experimentOf(
   service: Service,
   { name, when, fault, lastsMs, isSlowed, checks = [] }: Scenario,
-  { requests }: Application,
+  { requests, hosting }: Application,
 ): Experiment {
   const kinds = requests.promises?.without?.[service.name];
   const startOf = (round: number): number => lastsMs.slice(0, round).reduce((sum, ms) => sum + ms + GAP_MS, 0);
-  return appExperiment({
+  const experiment = appExperiment({
     name: `${APP_SUITE}/${service.name}-${name}`,
     question: `Does the application keep its promises when ${service.name} ${when}?`,
     timeline: lastsMs.flatMap((ms, round) =>
@@ -183,4 +183,13 @@ function experimentOf(
     ),
     checks: [...checks, ...(kinds === undefined ? [] : [without(service.name, kinds)])],
   });
+  return (hosting.target.environment ?? 'processes') === 'processes' ? experiment : withoutCalled(experiment);
+}
+
+/** A pass has to say that nothing showed the dependency to be in use. */
+function withoutCalled(experiment: Experiment): Experiment {
+  const checks = experiment.checks.filter(({ name }) => name !== 'called');
+  if (checks.length === experiment.checks.length) return experiment;
+  const why = 'traffic between containers is not counted, so an unused dependency passes too';
+  return { ...experiment, checks, leftOut: [{ what: 'called', why }] };
 }

@@ -24,7 +24,7 @@ export function experimentsOf(
   const derived = (application === undefined ? [] : appSuite(application)).filter(
     ({ name }) => !given.some((one) => one.name === name),
   );
-  return [...derived, ...given].map((written) => {
+  return (isApplication ? [...derived, ...given] : [...given, ...derived]).map((written) => {
     const experiment = written.isOfApplication ? written : withoutOthers(written, target);
     const served = {
       ...experiment,

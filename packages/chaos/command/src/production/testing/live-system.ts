@@ -43,9 +43,11 @@ export async function liveSystem(probe: object, safety: object = {}, lasts = '4s
       },
     ],
   };
-  writeFileSync(join(cwd, 'chaos.yaml'), JSON.stringify(file));
+  const setSafety = (more: object) =>
+    writeFileSync(join(cwd, 'chaos.yaml'), JSON.stringify({ ...file, safety: { ...file.safety, ...more } }));
+  setSafety({});
   const env = { ...process.env, XDG_STATE_HOME: join(cwd, 'state') };
   const run = (...flags: string[]) =>
     owned(spawn(process.execPath, [entry, 'run', '--config', 'chaos.yaml', ...flags], { cwd, env }));
-  return { node, run };
+  return { node, run, setSafety };
 }
