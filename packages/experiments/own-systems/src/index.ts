@@ -11,7 +11,7 @@ export { placeholders } from './http/placeholders.ts';
 export type { RequestTemplate } from './http/request-template.ts';
 export { checkRequests, requestsSchema } from './http/requests.ts';
 export { type WrittenSystem, writtenSystemSchema } from './http/schema.ts';
-export { httpSystem } from './http/target.ts';
+export { httpSystem, writtenSystem } from './http/target.ts';
 export { wordsOf } from './http/words.ts';
 export { labelsOf, ownLabels } from './labels.ts';
 export type { Naming } from './naming.ts';

@@ -4,7 +4,7 @@ import { processHosting } from '../command/hosting.ts';
 import { withDescription } from '../description.ts';
 import { hostedSystem } from '../system/hosted-system.ts';
 import type { OwnSystem } from '../system/own-system.ts';
-import { writtenSystemSchema } from './schema.ts';
+import { type WrittenSystem, writtenSystemSchema } from './schema.ts';
 
 /**
  * A system that is asked over HTTP, said as the `target:` of a configuration file says it.
@@ -16,8 +16,12 @@ export function httpSystem(
   const { data, error } = writtenSystemSchema.safeParse(description);
   const issue = error?.issues[0];
   if (data !== undefined) {
-    const system = hostedSystem(data, processHosting(data, '.'));
+    const system = writtenSystem(data, '.');
     return { ...system, target: withDescription(description, system.target) };
   }
   throw new TypeError(`${issue?.path.join('.') || 'the system'}: ${issue?.message}`);
 }
+
+/** The same for a parsed description. @param base where relative paths start */
+export const writtenSystem = (system: WrittenSystem, base: string): ReturnType<typeof httpSystem> =>
+  hostedSystem(system, processHosting(system, base));
