@@ -7,7 +7,10 @@ test('faults in an attached namespace ramp up, and a breach removes them', { tim
   const { describe, run, rolledOut } = await testNamespace(deployment('web'));
   await rolledOut();
   const output = (): string => started.said.out + started.said.error;
-  describe({ ...notes, write: undefined, read: 'GET /notes/1' }, await guardsFor({ 'qflow-chaos/allowed': 'true' }, output));
+  describe(
+    { ...notes, write: undefined, read: 'GET /notes/1' },
+    await guardsFor({ 'qflow-chaos/allowed': 'true' }, output),
+  );
   const started = run('');
 
   expectRampAndStop(await started.details(), output());
