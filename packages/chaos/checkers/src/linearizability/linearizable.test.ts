@@ -38,7 +38,15 @@ test('fails on a stale read, with the operations that show it and no others', ()
 });
 
 test('says what the state could have been when a swap cannot have happened', () => {
-  const history = historyOf('1 invoke write 1', '1 ok write 1', '2 invoke cas [2,3]', '2 ok cas [2,3]');
+  // A repeated value leaves the history to the search.
+  const history = historyOf(
+    '1 invoke write 1',
+    '1 ok write 1',
+    '1 invoke write 1',
+    '1 ok write 1',
+    '2 invoke cas [2,3]',
+    '2 ok cas [2,3]',
+  );
   expect(linearizable().check(history)).toMatchObject({
     verdict: 'fail',
     reason: 'no order of the operations explains "cas 2 → 3" by process 2, when the state could only be 1',

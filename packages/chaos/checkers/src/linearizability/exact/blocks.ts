@@ -7,6 +7,8 @@ import { violation } from './chain.ts';
 export interface Block {
   /** What is current while the block lasts. */
   readonly name: Json;
+  /** The value at its end, where the block changes it. */
+  readonly lastName?: Json;
   /** The first completion and the last invocation among its operations. */
   readonly firstEnd: number;
   readonly lastBegin: number;
@@ -47,7 +49,7 @@ export function inSomeOrder<Kind extends Block>(
   return { linearizable: true };
 
   function both(reason: string, one: Kind, other: Kind): Decision {
-    const involved = witnessesOf(...witnesses(one), ...witnesses(other));
+    const involved = new Set([...witnesses(one), ...witnesses(other)]);
     return violation(
       reason,
       [...involved].sort((a, b) => a.invokedAt - b.invokedAt),
@@ -60,4 +62,5 @@ export function witnessesOf(...operations: readonly (Operation | undefined)[]): 
   return [...new Set(operations)].filter((operation) => operation !== undefined);
 }
 
-const show = ({ name }: Block): string => JSON.stringify(name);
+const show = ({ name, lastName }: Block): string =>
+  JSON.stringify(name) + (lastName === undefined ? '' : ` (later ${JSON.stringify(lastName)})`);

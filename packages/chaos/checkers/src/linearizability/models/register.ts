@@ -1,5 +1,6 @@
 import type { Json } from '../../history/history.ts';
 import { givenBy } from '../../history/operations.ts';
+import { casChains } from '../exact/cas-chains.ts';
 import { registerZones } from '../exact/register-zones.ts';
 import type { Call, Model } from './model.ts';
 
@@ -67,7 +68,7 @@ export function register({
       return [...values.values()];
     },
 
-    decide: (operations, calls) => registerZones(operations, calls, initial),
+    decide: (operations, calls) => registerZones(operations, calls, initial) ?? casChains(operations, calls, initial),
 
     // Where a refusal tells that the value differs, even a value that nobody reads has to be there.
     ...(refusedCas === 'nothing' ? { parts: partsOf } : {}),
