@@ -79,6 +79,11 @@ describe('silent-while-full', () => {
     expect(check([0, said('n2', 'vote')], failed, [7, killed], late, vote, freed).verdict).toBe('inconclusive');
   });
 
+  test('does not judge a FUSE disk, where a vote may have found room', () => {
+    const onFuse = deed('full-disk', 'proved', { nodes: ['n1'], evidence: { hits: [{ node: 'n1', calls: 1 }] } });
+    expect(check(failed, [10, onFuse], [15, said('n1', 'vote')]).verdict).toBe('inconclusive');
+  });
+
   test('is inconclusive when no disk was full', () => {
     expect(check(failed).verdict).toBe('inconclusive');
   });

@@ -36,7 +36,9 @@ export function silentWhileFull({ isBusy = true }: SilentWhileFullOptions = {}):
 
     check(history) {
       // A node refuses its own writes, so that the harm ends with its process.
-      const windows = deedWindows(history, 'full-disk', 'disks.free', 'processes.kill', 'processes.terminate');
+      const windows = deedWindows(history, 'full-disk', 'disks.free', 'processes.kill', 'processes.terminate').filter(
+        refusesAllWrites,
+      );
       const broken = windows.flatMap((window) => brokenIn(history, window, isBusy) ?? []);
       if (broken[0] !== undefined) return broken[0];
       return windows.length > 0
@@ -44,6 +46,11 @@ export function silentWhileFull({ isBusy = true }: SilentWhileFullOptions = {}):
         : inconclusive('no disk was full');
     },
   };
+}
+
+/** A FUSE disk, whose evidence is `hits`, still takes writes within a used page. With `reboot` it is free again before the proof. */
+function refusesAllWrites({ proved }: DeedWindow): boolean {
+  return (proved.value as { readonly evidence?: { readonly hits?: unknown } } | null)?.evidence?.hits === undefined;
 }
 
 function brokenIn(history: History, window: DeedWindow, isBusy: boolean): Verdict | null {
