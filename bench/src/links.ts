@@ -39,8 +39,9 @@ async function ofOneProxy(): Promise<Figure[]> {
         await post(`${api}/proxies/p/toxics`, { name: 'up', type: 'latency', stream: 'upstream', attributes });
         await post(`${api}/proxies/p/toxics`, { name: 'down', type: 'latency', stream: 'downstream', attributes });
       }
+      figures.push(await addedLatency(direct, proxied, delayMs));
       for (const connections of [1, 10, 50]) {
-        figures.push(...(await besideDirect(direct, proxied, connections, delayMs)));
+        figures.push(await throughput(direct, proxied, connections, delayMs));
       }
     }
     return figures;
@@ -50,28 +51,30 @@ async function ofOneProxy(): Promise<Figure[]> {
   }
 }
 
-async function besideDirect(direct: number, proxied: number, connections: number, delayMs: number): Promise<Figure[]> {
-  const what = `${connections} ${connections === 1 ? 'connection' : 'connections'}, ${delayMs === 0 ? 'no fault' : `${delayMs} ms each way`}`;
-  const [straight, through] = [await roundTrips(direct, connections), await roundTrips(proxied, connections)];
+const faultOf = (delayMs: number): string => (delayMs === 0 ? 'no fault' : `${delayMs} ms each way`);
+
+/** One connection only: several would queue in this process, and that wait hides the proxy's share. */
+async function addedLatency(direct: number, proxied: number, delayMs: number): Promise<Figure> {
+  const [straightMs, throughMs] = [await medianRoundTripMs(direct), await medianRoundTripMs(proxied)];
+  return {
+    what: `1 connection, ${faultOf(delayMs)}: added to a round trip${delayMs === 0 ? '' : ', beyond the delay'} (p50)`,
+    measured: throughMs - straightMs - 2 * delayMs,
+    unit: 'ms',
+    ...(delayMs === 0 ? { reach: { bound: 0.2, side: 'at most' as const } } : {}),
+    samples: pings,
+    note: `direct ${straightMs.toFixed(3)} ms, proxied ${throughMs.toFixed(3)} ms`,
+  };
+}
+
+async function throughput(direct: number, proxied: number, connections: number, delayMs: number): Promise<Figure> {
   const [straightMb, throughMb] = [await poured(direct, connections), await poured(proxied, connections)];
-  const addedMs = quantile(through, 0.5) - quantile(straight, 0.5) - 2 * delayMs;
-  return [
-    {
-      what: `${what}: added to a round trip${delayMs === 0 ? '' : ', beyond what was asked'} (p50)`,
-      measured: addedMs,
-      unit: 'ms',
-      ...(connections === 1 && delayMs === 0 ? { reach: { bound: 0.2, side: 'at most' as const } } : {}),
-      samples: through.length,
-      note: `direct ${quantile(straight, 0.5).toFixed(3)} ms, proxied ${quantile(through, 0.5).toFixed(3)} ms`,
-    },
-    {
-      what: `${what}: throughput`,
-      measured: throughMb,
-      unit: 'MB/s',
-      samples: 1,
-      note: `direct ${straightMb.toFixed(0)} MB/s`,
-    },
-  ];
+  return {
+    what: `${connections} ${connections === 1 ? 'connection' : 'connections'}, ${faultOf(delayMs)}: throughput`,
+    measured: throughMb,
+    unit: 'MB/s',
+    samples: 1,
+    note: `direct ${straightMb.toFixed(0)} MB/s`,
+  };
 }
 
 /** A connection that is open: its first byte has been there and back, or says that nothing comes back. */
@@ -83,23 +86,19 @@ async function opened(port: number, kind: 0 | 1): Promise<Socket> {
   return socket;
 }
 
-async function roundTrips(port: number, connections: number): Promise<readonly number[]> {
-  const sockets = await Promise.all(Array.from({ length: connections }, () => opened(port, 0)));
+async function medianRoundTripMs(port: number): Promise<number> {
+  const socket = await opened(port, 0);
   const tookMs: number[] = [];
   const message = Buffer.alloc(64);
-  await Promise.all(
-    sockets.map(async (socket) => {
-      for (let count = 0; count < Math.ceil(pings / connections); count += 1) {
-        const startMs = performance.now();
-        const answered = once(socket, 'data');
-        socket.write(message);
-        await answered;
-        tookMs.push(performance.now() - startMs);
-      }
-      socket.destroy();
-    }),
-  );
-  return tookMs;
+  for (let count = 0; count < pings; count += 1) {
+    const startMs = performance.now();
+    const answered = once(socket, 'data');
+    socket.write(message);
+    await answered;
+    tookMs.push(performance.now() - startMs);
+  }
+  socket.destroy();
+  return quantile(tookMs, 0.5);
 }
 
 async function poured(port: number, connections: number): Promise<number> {

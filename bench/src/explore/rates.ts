@@ -20,8 +20,8 @@ interface Searched {
 export async function exploreRates(): Promise<Figure[]> {
   const own = [usualWorld.name, '--target', join(import.meta.dirname, 'world.js')];
   return [
-    { ...(await rateOf('worlds of 10 s and 200 operations', own)), reach: { bound: 3_000, side: 'at least' } },
-    await rateOf('storms', ['distributed/everything']),
+    { ...(await rateOf('scenarios of 10 s and 200 operations', own)), reach: { bound: 3_000, side: 'at least' } },
+    await rateOf('swarm tests', ['distributed/everything']),
   ];
 }
 
