@@ -24,6 +24,9 @@ const FREED_WITHIN_MS = 30_000;
 
 const lacksSpace = (error: string): boolean => /disk|storage-failed/.test(error);
 
+/** An upload of unknown outcome may have left no pin, and an unpin of unknown outcome may have removed it. */
+const isUnpinned = (error: string): boolean => error.includes('is not pinned');
+
 /** Adds files of 1 MiB until every node refuses one. Then it lists and unpins them, and adds another. */
 export async function fillAndEmpty(store: Store, maxFiles: number): Promise<StoreCycle> {
   const prefix = `fill-${store.clock.nowNs()}`;
@@ -62,7 +65,7 @@ async function retry(
   const endNs = clock.nowNs() + withinMs * 1e6;
   for (let turn = 0; ; turn++) {
     const outcome = await send(nodes[turn % nodes.length]!, operation);
-    if (outcome.type === 'ok') return null;
+    if (outcome.type === 'ok' || isUnpinned(outcome.error)) return null;
     if (turn + 1 >= nodes.length && clock.nowNs() >= endNs)
       return { step, error: outcome.error, isRefusal: lacksSpace(outcome.error) };
     await clock.sleep(PAUSE_MS);

@@ -43,6 +43,8 @@ test.each<[string, Record<string, Outcome>, string]>([
       clock: { nowNs: () => nowNs, sleep },
       async send(_node, { f, key }) {
         if (f in responses) return responses[f]!;
+        if (f === 'keep' && key!.includes('-1/')) return { type: 'info', error: 'timeout' };
+        if (f === 'unpin' && !files.has(key)) return { type: 'fail', error: 'conflict: this block is not pinned' };
         if (f === 'keep' && files.size === 3) return full;
         if (f === 'keep') files.add(key);
         if (f === 'unpin') files.delete(key);
