@@ -22,7 +22,7 @@ export interface Checker {
    * that nobody wants to see through may end there. Absent: a later event may still put it right.
    */
   readonly isFinalOnceFailed?: true;
-  /** That a run gave it nothing to judge says nothing against the run. Absent: then nothing was shown. */
+  /** A run that gave it nothing to judge may still pass. An `inconclusive` with `decided` counts all the same: the checker gave up. */
   readonly spare?: true;
   /**
    * Kinds of node events without which it can judge nothing, such as `vote`. Absent: it reads what clients and the

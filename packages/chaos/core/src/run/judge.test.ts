@@ -71,6 +71,11 @@ test('a check that a run need not give anything to judge leaves it as it is, unl
   expect(verdictOf([holds, { ...crashing, spare: true }]).verdict).toBe('inconclusive');
 });
 
+test('a spare check that gave up makes the run inconclusive', () => {
+  const gaveUp: Checker = { ...spare, check: () => inconclusive('too many steps', { events: 7 }) };
+  expect(verdictOf([holds, gaveUp])).toMatchObject({ verdict: 'inconclusive', reason: 'spare: too many steps' });
+});
+
 test('in a storm it is enough that some of the harm was proved', () => {
   const storm = { checks: [holds], isStorm: true } as const;
 

@@ -186,8 +186,11 @@ function judgedBy(checker: Checker, history: History): Judged {
         return { ...base, verdict: 'pass', evidence: [...(found.measured ?? [])] };
       case 'fail':
         return { ...base, verdict: 'fail', reason: found.reason, evidence: [...found.evidence] };
-      case 'inconclusive':
-        return { ...base, isUnmet: reads.length > 0, verdict: 'inconclusive', reason: found.reason, evidence: [] };
+      case 'inconclusive': {
+        // A checker that gave up had evidence to judge, which may hold a violation.
+        const excuses = found.decided === undefined ? { isUnmet: reads.length > 0 } : { isSpare: false };
+        return { ...base, ...excuses, verdict: 'inconclusive', reason: found.reason, evidence: [] };
+      }
     }
   } catch (thrown) {
     const reason = `the checker crashed: ${messageOf(thrown)}`;

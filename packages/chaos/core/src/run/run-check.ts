@@ -11,10 +11,11 @@ export function runCheck(checker: Checker, history: History): Verdict {
     result.catch(() => undefined);
     throw new TypeError('it returned a promise; a check must return its verdict synchronously');
   }
-  const { verdict, reason = 'the check gave no reason', evidence, measured } = Object(result);
+  const { verdict, reason = 'the check gave no reason', evidence, measured, decided } = Object(result);
   if (verdict === 'pass') return { verdict, measured: evidenceOf(measured) };
   if (verdict === 'fail') return { verdict, reason: String(reason), evidence: evidenceOf(evidence) };
-  if (verdict === 'inconclusive') return { verdict, reason: String(reason) };
+  if (verdict === 'inconclusive')
+    return { verdict, reason: String(reason), ...(Number.isInteger(decided?.events) && { decided }) };
   const shown = JSON.stringify(result)?.slice(0, 80) ?? typeof result;
   throw new TypeError(`it returned ${shown}; return pass(), fail(reason, evidence) or inconclusive(reason)`);
 }

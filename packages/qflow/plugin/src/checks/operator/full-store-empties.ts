@@ -19,7 +19,7 @@ export function fullStoreEmpties(): Checker {
       const worst = cycles.find(({ stuck }) => stuck?.isRefusal) ?? cycles.find(({ stuck }) => stuck !== null);
       if (!worst?.stuck) return pass(cycles);
       const reason = `the store was full after ${worst.files} files, and ${worst.stuck.step} kept failing: ${worst.stuck.error}`;
-      return worst.stuck.isRefusal ? fail(reason, [worst]) : inconclusive(reason);
+      return worst.stuck.isRefusal ? fail(reason, [worst]) : inconclusive(reason, { events: 0 });
     },
   };
 }

@@ -21,7 +21,7 @@ export function removedMemberRefuses(): Checker {
       const open = responses.find(({ type }) => type === 'info');
       return open === undefined
         ? pass([{ refusals: responses.length }])
-        : inconclusive(`a ${open.write} write has no known outcome: ${open.error}`);
+        : inconclusive(`a ${open.write} write has no known outcome: ${open.error}`, { events: 0 });
     },
   };
 }
