@@ -317,7 +317,12 @@ export function createNode(
         answer(known);
         return nothing;
       }
-      const reason = refusal(asked, bytes);
+      let reason = refusal(asked, bytes);
+      if (reason === null && request.operation.kind === 'create-flow') {
+        revise();
+        // Proposing the revision may hit a disk error, after which the driver would drop this request.
+        if (driver.isFailing) reason = refusal(asked, bytes);
+      }
       if (reason !== null) {
         if (reason === 'forged') {
           forged();
@@ -331,9 +336,6 @@ export function createNode(
         driver.submit(bytes);
         answer(early);
         return nothing;
-      }
-      if (request.operation.kind === 'create-flow') {
-        revise();
       }
       const withdraw = waiting.add(asked, answer);
       driver.submit(bytes);

@@ -64,6 +64,14 @@ test('a 65th version retires the oldest one that no execution uses', () => {
   expect(executions.slice(0, 2).map((execution) => cluster.status(execution))).toEqual(['completed', 'aborted']);
 });
 
+test('a leader whose disk fails while it proposes the revision refuses the flow', () => {
+  const cluster = new FlowCluster({ sandbox });
+  const { leader } = cluster.nodes[0]!.status();
+  cluster.world.disk(leader).failWrites('EIO');
+
+  expect(() => cluster.ask({ kind: 'create-flow', flow: waiting }, leader)).toThrow('"reason":"storage-failed"');
+});
+
 /** Announces itself with this question, as a node of the release before the revision does. */
 function announcing(question: number, ports: Ports): Ports {
   const codec = messageCodec(ports.crypto.hash);
