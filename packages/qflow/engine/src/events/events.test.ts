@@ -269,6 +269,19 @@ describe('the bounds of broadcast', () => {
     expect(cluster.payloads(1).slice(-2)).toEqual(['alone', 'again']);
   });
 
+  test('a node reports a gap before it stores it, so that a crash cannot hide the gap', () => {
+    const cluster = new BroadcastCluster({ settings: { keptEvents: 10 } });
+    cluster.part([3]);
+    cluster.wait(1_000);
+    for (let number = 0; number < 25; number += 1) cluster.say(0, `${number}`);
+    cluster.world.disk(3).failWrites('EIO');
+    cluster.heal([3]);
+    cluster.wait(10_000);
+
+    expect(cluster.payloads(3)).toEqual([]);
+    expect(cluster.said('events-missed').map(({ node }) => node)).toContain(3);
+  });
+
   test('the log is made shorter, and places stay what they were', () => {
     const cluster = new BroadcastCluster({ settings: { keptEvents: 10 } });
     for (let number = 1; number <= 50; number += 1) {

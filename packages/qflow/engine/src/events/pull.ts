@@ -72,7 +72,7 @@ export function takeForgotten(turn: BroadcastTurn): void {
       raise(core.forgotten, forgotten);
       append(turn, { type: 'forgotten', clock: forgotten, place: lastPlace(core) });
       turn.do({ type: 'sync' });
-      turn.trace('events-missed', { peer, after: lastPlace(core) });
+      turn.do({ type: 'warn', event: 'events-missed', value: { peer, after: lastPlace(core) } });
       turn.setTimer('compare', core.settings.compareMs);
     }
   }

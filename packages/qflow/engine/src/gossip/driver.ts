@@ -78,6 +78,13 @@ export function createGossip<Asked, Record, Message, Answer extends { readonly o
       return;
     }
     const effects = parts.step(input);
+    for (const effect of effects) {
+      if (effect.type === 'warn') trace.emit(effect.event, effect.value);
+    }
+    // A failpoint on a warning may have stopped the node.
+    if (!isRunning) {
+      return;
+    }
     writes.make([() => store(effects), () => compact(effects)], () => {
       parts.onStored?.();
       for (const effect of effects) {
@@ -168,6 +175,7 @@ export function createGossip<Asked, Record, Message, Answer extends { readonly o
       case 'set-timer':
         setTimer(effect.timer, effect.delayMs);
         break;
+      case 'warn':
       case 'append':
       case 'sync':
       case 'compact':

@@ -18,6 +18,8 @@ export type GossipEffect<Record, Message, Answer> =
   /** These records say all that the log does. */
   | { readonly type: 'compact'; readonly records: readonly Record[] }
   | { readonly type: 'trace'; readonly event: string; readonly value: Json }
+  /** A trace that goes out before the turn's records are stored: a crash may repeat it, but cannot hide it. */
+  | { readonly type: 'warn'; readonly event: string; readonly value: Json }
   | { readonly type: 'answer'; readonly ticket: number; readonly answer: Answer }
   | { readonly type: 'send'; readonly to: NodeIndex; readonly message: Message }
   | { readonly type: 'set-timer'; readonly timer: GossipTimer; readonly delayMs: number };
