@@ -25,7 +25,7 @@ export function asTable(figures: readonly Figure[]): string {
 
 function marginOf(measured: number, { bound, side }: NonNullable<Figure['reach']>): string {
   if (bound === 0) return measured === 0 ? 'kept' : 'missed';
-  if (measured === 0 && side === 'at most') return 'kept';
+  if (measured <= 0 && side === 'at most') return 'kept';
   return rounded(side === 'at most' ? bound / measured : measured / bound);
 }
 

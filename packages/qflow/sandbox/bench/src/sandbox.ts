@@ -1,5 +1,5 @@
 // What a step costs. Prints a page for docs/inside/figures.md:
-//   npx tsc -b packages/qflow/sandbox/bench && node packages/qflow/sandbox/bench/dist/sandbox.js
+//   npm run build && node packages/qflow/sandbox/bench/dist/sandbox.js
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { cpus, loadavg } from 'node:os';
