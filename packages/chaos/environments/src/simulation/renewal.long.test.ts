@@ -64,6 +64,17 @@ test('what nodes keep of each link adds up, and is named', async () => {
   expect(bySet).toMatchObject({ piles: [{ what: 'the number of maps and sets' }] });
 });
 
+test('functions that stop growing are no leak', async () => {
+  let links = 0;
+  await pilesWhere(() => () => void links++);
+  const listeners: (() => number)[] = [];
+  const bounded = await pilesWhere(() => (peer) => {
+    if (listeners.length < links) listeners.push(() => peer);
+  });
+
+  expect(bounded).toMatchObject({ piles: [] });
+});
+
 test('maps and sets are the usual ones, also while they are counted', async () => {
   const early = new Map([[1, 2]]);
   class Own extends Map<number, number> {}
