@@ -76,8 +76,12 @@ async function effortsOf(by: keyof typeof ways, time: number): Promise<readonly 
     for (let storm = await nextStorm(program); storm !== null; storm = await nextStorm(program)) {
       const { seed } = storm;
       await tryInStorm(storm, suspects, effects);
-      for (const { name } of bugs.filter((bug) => effects.get(keyOf(bug.name, seed))?.kind === 'found')) {
-        console.log(`${name} is found by ${by} in world ${seed}, after ${sumUpTo(seed, events)} events`);
+      for (const { name } of bugs) {
+        const effect = effects.get(keyOf(name, seed));
+        if (effect?.kind !== 'found') continue;
+        console.log(
+          `${name} is found by ${by} in scenario ${seed}, after ${sumUpTo(seed, events)} events: ${effect.reason}`,
+        );
       }
     }
   });
