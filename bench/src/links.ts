@@ -1,6 +1,5 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { connect, type Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
@@ -9,6 +8,7 @@ import type { DirectedLink } from '@qflow/core';
 import { measuredCluster, usageOf } from './cluster.ts';
 import { type Figure, quantile } from './figure.ts';
 import { linksInNamespaces } from './links-in-namespaces.ts';
+import { opened, roundTrips } from './peer-connections.ts';
 
 const pings = 400;
 const pouredMs = 1_500;
@@ -77,32 +77,10 @@ async function throughput(direct: number, proxied: number, connections: number, 
   };
 }
 
-/** A connection that is open: its first byte has been there and back, or says that nothing comes back. */
-async function opened(port: number, kind: 0 | 1): Promise<Socket> {
-  const socket = connect({ host: '127.0.0.1', port, noDelay: true });
-  await once(socket, 'connect');
-  socket.write(Buffer.of(kind));
-  if (kind === 0) await once(socket, 'data');
-  return socket;
-}
-
-async function medianRoundTripMs(port: number): Promise<number> {
-  const socket = await opened(port, 0);
-  const tookMs: number[] = [];
-  const message = Buffer.alloc(64);
-  for (let count = 0; count < pings; count += 1) {
-    const startMs = performance.now();
-    const answered = once(socket, 'data');
-    socket.write(message);
-    await answered;
-    tookMs.push(performance.now() - startMs);
-  }
-  socket.destroy();
-  return quantile(tookMs, 0.5);
-}
+const medianRoundTripMs = async (port: number): Promise<number> => quantile(await roundTrips(port, 1, pings), 0.5);
 
 async function poured(port: number, connections: number): Promise<number> {
-  const sockets = await Promise.all(Array.from({ length: connections }, () => opened(port, 1)));
+  const sockets = await opened(port, connections, 1);
   const chunk = Buffer.alloc(64 * 1024, 1);
   const startMs = performance.now();
   const counts = await Promise.all(

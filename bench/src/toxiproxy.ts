@@ -1,11 +1,11 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { connect, type Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { Worker } from 'node:worker_threads';
 import { type Figure, quantile } from './figure.ts';
+import { opened, roundTrips } from './peer-connections.ts';
 
 const rounds = 5;
 const pings = 2_000;
@@ -97,7 +97,7 @@ async function side(subjects: readonly Subject[], connections: number, peer: Wor
   for (let round = 0; round < rounds; round += 1) {
     for (const [place, { port }] of subjects.entries()) {
       measured[place]!.mbPerSecond.push(await poured(port, connections, peer));
-      measured[place]!.roundTripMs.push(quantile(await roundTrips(port, connections), 0.5));
+      measured[place]!.roundTripMs.push(quantile(await roundTrips(port, connections, pings), 0.5));
     }
   }
   const [ours, other] = measured.map(({ mbPerSecond, roundTripMs }) => ({
@@ -125,19 +125,6 @@ async function side(subjects: readonly Subject[], connections: number, peer: Wor
   ];
 }
 
-async function opened(port: number, connections: number, kind: 0 | 1): Promise<readonly Socket[]> {
-  return Promise.all(
-    Array.from({ length: connections }, async () => {
-      const socket = connect({ host: '127.0.0.1', port, noDelay: true });
-      socket.on('error', () => undefined);
-      await once(socket, 'connect');
-      socket.write(Buffer.of(kind));
-      if (kind === 0) await once(socket, 'data');
-      return socket;
-    }),
-  );
-}
-
 async function poured(port: number, connections: number, peer: Worker): Promise<number> {
   const sockets = await opened(port, connections, 1);
   const chunk = Buffer.alloc(64 * 1024, 1);
@@ -162,25 +149,6 @@ async function poured(port: number, connections: number, peer: Worker): Promise<
   for (const socket of sockets) socket.destroy();
   await sleep(50);
   return (after - before) / 1e3 / (toMs - fromMs);
-}
-
-async function roundTrips(port: number, connections: number): Promise<readonly number[]> {
-  const sockets = await opened(port, connections, 0);
-  const message = Buffer.alloc(64);
-  const tookMs: number[] = [];
-  await Promise.all(
-    sockets.map(async (socket) => {
-      for (let count = 0; count < pings / connections; count += 1) {
-        const startMs = performance.now();
-        const answered = once(socket, 'data');
-        socket.write(message);
-        await answered;
-        tookMs.push(performance.now() - startMs);
-      }
-      socket.destroy();
-    }),
-  );
-  return tookMs;
 }
 
 async function ask(url: string, method: string, body?: object): Promise<unknown> {
