@@ -21,6 +21,14 @@ test.each([
   expect(removedMemberRefuses().check(recorded(operatorEvents.removedMember, probe)).verdict).toBe(verdict);
 });
 
+test('a timeout says that the check gave up, so that the run cannot pass', () => {
+  const probe = { node: 'n1', isReady: false, responses: [{ write: 'document', type: 'info', error: 'timeout' }] };
+  const cycle = { files: 3, refusal: 'full', stuck: { step: 'unpinning', error: 'timeout', isRefusal: false } };
+
+  expect(removedMemberRefuses().check(recorded(operatorEvents.removedMember, probe))).toHaveProperty('decided');
+  expect(fullStoreEmpties().check(recorded(operatorEvents.storeCycle, cycle))).toHaveProperty('decided');
+});
+
 const served: Outcome = { type: 'ok', value: null };
 const full: Outcome = { type: 'fail', error: 'the disk is full' };
 
