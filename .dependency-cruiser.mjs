@@ -1,4 +1,4 @@
-// Who may import whom, as data. ARCHITECTURE.md gives the reasons; scripts/borders.system.test.ts plants a breach of every rule.
+// Who may import whom, as data. ARCHITECTURE.md gives the reasons; tests/borders.system.test.ts plants a breach of every rule.
 
 import { Visitor } from '@swc/core/Visitor.js';
 
@@ -8,6 +8,25 @@ Visitor.prototype.visitStatement = function (statement) {
   if (statement.type !== 'UsingDeclaration') return visitStatement.call(this, statement);
   return { ...statement, decls: this.visitVariableDeclarators(statement.decls) };
 };
+
+const belowPlatforms = [
+  'world/ports',
+  'world/simulation',
+  'chaos/checkers',
+  'chaos/core',
+  'chaos/host',
+  'chaos/environments',
+  'chaos/systems',
+];
+const belowRunner = [
+  ...belowPlatforms,
+  'chaos/report',
+  'chaos/suites',
+  'chaos/kubernetes',
+  'chaos/compose',
+  'qflow/plugin',
+  'qflow/target',
+];
 
 /** Place of a package → the places whose index it may import. Tests may import any index. */
 const mayImport = {
@@ -19,27 +38,29 @@ const mayImport = {
   'qflow/node': ['world/ports', 'qflow/engine', 'qflow/sandbox'],
   'chaos/checkers': [],
   'chaos/core': ['world/ports', 'world/links', 'chaos/checkers'],
-  'chaos/environments': ['world/ports', 'world/links', 'world/simulation', 'chaos/core', 'chaos/checkers'],
-  'qflow/plugin': ['world/ports', 'chaos/core', 'chaos/checkers'],
   'chaos/report': ['chaos/core'],
+  'chaos/host': ['world/ports', 'chaos/core'],
+  'chaos/environments': [
+    'world/ports',
+    'world/links',
+    'world/simulation',
+    'chaos/core',
+    'chaos/checkers',
+    'chaos/host',
+  ],
+  'qflow/plugin': ['world/ports', 'chaos/core', 'chaos/checkers'],
+  'chaos/suites': ['qflow/plugin', 'chaos/core', 'chaos/checkers'],
+  'chaos/systems': ['chaos/core', 'chaos/checkers', 'chaos/host'],
+  'chaos/kubernetes': belowPlatforms,
+  'chaos/compose': belowPlatforms,
+  'chaos/runner': belowRunner,
+  'chaos/search': [...belowRunner, 'chaos/runner'],
+  'chaos/serve': ['chaos/core', 'chaos/report', 'chaos/host', 'chaos/runner', 'chaos/search'],
+  'chaos/command': [...belowRunner, 'chaos/runner', 'chaos/search', 'chaos/serve'],
   'facades/chaos-core': ['facades/chaos'],
   'facades/chaos': ['qflow/plugin', 'chaos/core'],
-  'chaos/command': [
-    'qflow/plugin',
-    'world/ports',
-    'world/simulation',
-    'qflow/engine',
-    'qflow/node',
-    'chaos/checkers',
-    'chaos/core',
-    'chaos/environments',
-    'chaos/report',
-    'experiments/own-systems',
-    'experiments/targets',
-    'experiments/catalogue',
-  ],
-  'experiments/own-systems': ['chaos/core', 'chaos/checkers'],
-  'experiments/targets': [
+  'facades/own-systems': ['chaos/systems', 'chaos/compose'],
+  'qflow/target': [
     'qflow/plugin',
     'world/ports',
     'world/links',
@@ -47,10 +68,9 @@ const mayImport = {
     'qflow/node',
     'chaos/core',
     'chaos/checkers',
-    'experiments/own-systems',
+    'chaos/systems',
   ],
-  'experiments/catalogue': ['qflow/plugin', 'chaos/core', 'chaos/checkers'],
-  'experiments/testkit': [
+  'qflow/testkit': [
     'qflow/plugin',
     'world/ports',
     'world/simulation',
@@ -59,8 +79,8 @@ const mayImport = {
     'chaos/checkers',
     'chaos/core',
     'chaos/environments',
-    'experiments/targets',
-    'experiments/catalogue',
+    'qflow/target',
+    'chaos/suites',
   ],
 };
 /** Packages without a platform → the libraries that they may use: none of these reads time, randomness or files. */
@@ -73,7 +93,7 @@ const pureLibraries = {
   'chaos/checkers': [],
   'chaos/core': ['zod', 'fastest-levenshtein'],
   'qflow/plugin': ['zod'],
-  'experiments/catalogue': [],
+  'chaos/suites': [],
 };
 
 /** Libraries that only the engine's host imports: they never cross a port. */
@@ -91,20 +111,45 @@ const hostLibraries = [
 ];
 
 /** Compliance suites and shorthand for tests: they may use test libraries, and only tests reach them. */
-const forTests = ['\\.test\\.ts$', '/compliance/', '/kill-points/', '/testing/', '^packages/experiments/testkit/'];
+const forTests = ['\\.test\\.ts$', '/compliance/', '/testing/', '^packages/qflow/testkit/'];
 /** Commands of a pure package: files, streams and exit codes are theirs. */
 const commands = '^packages/chaos/checkers/src/command/';
 
-/** Folders of the framework's core, the lowest floor first. */
-const floors = [
-  ['cluster', 'settings'],
-  ['faults', 'history', 'workloads'],
-  ['experiment'],
-  ['result'],
-  ['metrics', 'safety'],
-  ['plugin'],
-  ['exploration', 'run'],
-];
+/** Package → its folders, the lowest floor first. */
+export const floors = {
+  'chaos/core': [
+    ['cluster', 'settings'],
+    ['faults', 'history', 'workloads'],
+    ['experiment'],
+    ['result'],
+    ['metrics', 'safety'],
+    ['plugin'],
+    ['exploration', 'run'],
+  ],
+  'chaos/systems': [
+    ['system'],
+    ['command', 'http', 'operations'],
+    ['application', 'experiments'],
+    ['database'],
+    ['presets'],
+    ['description'],
+  ],
+  'chaos/kubernetes': [['environment'], ['description'], ['jobs']],
+  'chaos/compose': [['description', 'docker']],
+  'chaos/runner': [
+    ['module', 'terminal'],
+    ['results', 'secrets'],
+    ['probes', 'telemetry'],
+    ['configuration'],
+    ['plugins', 'production'],
+    ['request'],
+    ['shards'],
+    ['run'],
+  ],
+  'chaos/search': [['coverage'], ['runs'], ['search', 'seeds']],
+  'chaos/serve': [['schedules', 'state'], ['serve'], ['page'], ['http']],
+  'chaos/command': [['docker', 'init', 'kubernetes', 'library', 'serve'], ['commands']],
+};
 
 /** Folders of experiments; what several share lies beside them. */
 const suites = '(nodes|network|resources|distributed|byzantine)';
@@ -117,7 +162,7 @@ const borders = Object.entries(mayImport).map(([name, allowed]) => ({
   severity: 'error',
   comment: `${name} may import ${allowed.length > 0 ? allowed.join(', ') : 'no other package'}`,
   // The test kit is made for tests as a whole; its own border holds all the same.
-  from: { path: `^packages/${name}/src/`, ...(name === 'experiments/testkit' ? {} : { pathNot: forTests }) },
+  from: { path: `^packages/${name}/src/`, ...(name === 'qflow/testkit' ? {} : { pathNot: forTests }) },
   to: { path: '^packages/[^/]+/[^/]+/src/', pathNot: `^packages/${either([name, ...allowed])}/src/` },
 }));
 
@@ -132,16 +177,18 @@ const pureBorders = Object.entries(pureLibraries).map(([name, allowed]) => ({
   },
 }));
 
-const floorBorders = floors.map((folders, floor) => ({
-  name: `floor-of-${folders.join('-')}`,
-  severity: 'error',
-  comment: `${folders.join(' and ')} may import from the floors below, and not from each other`,
-  from: { path: `^packages/chaos/core/src/${either(folders)}/`, pathNot: forTests },
-  to: {
-    path: `^packages/chaos/core/src/${either(floors.slice(floor).flat())}/`,
-    pathNot: '^packages/chaos/core/src/$1/',
-  },
-}));
+const floorBorders = Object.entries(floors).flatMap(([place, all]) =>
+  all
+    .map((folders, floor) => ({
+      name: `floor-of-${place.replace('/', '-')}-${folders.join('-')}`,
+      severity: 'error',
+      comment: `${folders.join(' and ')} may import from the floors below, and not from each other`,
+      from: { path: `^packages/${place}/src/${either(folders)}/`, pathNot: forTests },
+      to: { path: `^packages/${place}/src/${either(all.slice(floor).flat())}/`, pathNot: `^packages/${place}/src/$1/` },
+    }))
+    // One folder alone on the top floor may import all others.
+    .filter((_, floor) => all.slice(floor).flat().length > 1),
+);
 
 export default {
   forbidden: [
@@ -165,7 +212,7 @@ export default {
         // Each entry of a package.json is an index of its own.
         pathNot: [
           '^packages/$1/src/',
-          '^packages/[^/]+/[^/]+/src/(compliance/|docker/|kubernetes/|processes/toxiproxy/|qflow/)?index\\.ts$',
+          '^packages/[^/]+/[^/]+/src/(compliance/|containers/|containers/agent/|processes/toxiproxy/|qflow/|results/|secrets/|terminal/)?index\\.ts$',
         ],
       },
     },
@@ -195,31 +242,31 @@ export default {
       severity: 'error',
       comment: 'what harms a node lies in the program that experiments start, and `qflow` reaches none of it',
       from: { path: '^packages/qflow/node/src/main\\.ts$' },
-      to: { path: '^packages/(chaos|experiments|world/simulation)/', reachable: true },
+      to: { path: '^packages/(chaos|qflow/target|qflow/testkit|world/simulation)/', reachable: true },
     },
     {
       name: 'environments-are-strangers',
       severity: 'error',
-      comment: 'an environment knows no other; what several need lives in host, deployment and containers',
+      comment: 'an environment knows no other; what several need lives in deployment, disks and containers',
       from: { path: '^packages/chaos/environments/src/([^/]+)/', pathNot: '\\.test\\.ts$' },
       to: {
         path: '^packages/chaos/environments/src/[^/]+/',
-        pathNot: '^packages/chaos/environments/src/($1|host|disks|deployment|containers)/',
+        pathNot: '^packages/chaos/environments/src/($1|disks|deployment|containers)/',
       },
     },
     {
       name: 'targets-are-strangers',
       severity: 'error',
       comment: 'a target knows no other',
-      from: { path: '^packages/experiments/targets/src/([^/]+)/', pathNot: '\\.test\\.ts$' },
-      to: { path: '^packages/experiments/targets/src/[^/]+/', pathNot: '^packages/experiments/targets/src/$1/' },
+      from: { path: '^packages/qflow/target/src/([^/]+)/', pathNot: '\\.test\\.ts$' },
+      to: { path: '^packages/qflow/target/src/[^/]+/', pathNot: '^packages/qflow/target/src/$1/' },
     },
     {
       name: 'experiments-are-strangers',
       severity: 'error',
       comment: 'an experiment is read on its own: what two share is a fault, a workload or a check',
-      from: { path: `^packages/experiments/catalogue/src/${suites}/`, pathNot: ['\\.test\\.ts$', '/index\\.ts$'] },
-      to: { path: `^packages/experiments/catalogue/src/${suites}/` },
+      from: { path: `^packages/chaos/suites/src/${suites}/`, pathNot: ['\\.test\\.ts$', '/index\\.ts$'] },
+      to: { path: `^packages/chaos/suites/src/${suites}/` },
     },
     {
       name: 'tests-are-not-shipped',
@@ -254,7 +301,7 @@ export default {
     // TypeScript 7 has no compiler API, without which the default parser silently sees no module at all.
     parser: 'swc',
     tsPreCompilationDeps: true,
-    exclude: { path: '(^|/)(dist|fixtures)/' },
+    exclude: { path: '(^|/)(dist|fixtures|released)/' },
     doNotFollow: { path: 'node_modules' },
     enhancedResolveOptions: {
       exportsFields: ['exports'],

@@ -1,8 +1,8 @@
 import { configDefaults, defineConfig } from 'vitest/config';
-import { SkipReporter } from './scripts/tests/skip-reporter.ts';
+import { SkipReporter } from './tests/support/skip-reporter.ts';
 
 /** The file name decides the tier: see "Tests" in CONTRIBUTING.md. */
-const named = (ending: string): string[] => [`packages/*/*/src/**/*${ending}`, `scripts/**/*${ending}`];
+const named = (ending: string): string[] => [`packages/*/*/src/**/*${ending}`, `tests/**/*${ending}`];
 
 /** These tests exist only where a variable names an engine or a cluster for them, as .ci/beds/test does. */
 const withoutBed = [
@@ -40,7 +40,7 @@ export default defineConfig({
     testTimeout: 120_000,
     hookTimeout: 120_000,
     expect: { poll: { timeout: 30_000 } },
-    setupFiles: ['scripts/tests/same-properties.ts'],
+    setupFiles: ['tests/support/same-properties.ts'],
     reporters: ['default', new SkipReporter(), ...(report === undefined ? [] : ['json'])],
     ...(report === undefined ? {} : { outputFile: { json: report } }),
     projects: [

@@ -15,7 +15,7 @@ const root = join(import.meta.dirname, '../..');
 type Wrap = (executable: string, ...words: string[]) => [string, readonly string[]];
 /** Resolves with the synced writes a second of one client. */
 type Load = (wrap: Wrap, data: string) => Promise<number>;
-const stores = join(root, 'scripts/storage/stores.py');
+const stores = join(root, 'tests/storage/stores.py');
 const python = '/usr/bin/python3';
 
 const embedded =

@@ -1,10 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { type ChaosTestResults, categoriesOf, type EnvironmentName, type Experiment } from '@qflow/core';
-import { exportedSystem, type OwnSystem } from '@qflow/own-systems';
-import { catalogues } from './catalogues.ts';
+import { CALLER, catalogues, overridden } from '@qflow/runner';
+import { exportedSystem, type OwnSystem } from '@qflow/systems';
 import { quietIo } from './library/quiet-io.ts';
-import { CALLER, overridden } from './plugins/overridden.ts';
 
 export interface ChaosTestOptions {
   /** A configuration file (`chaos.yaml`), a module, the name of a target, or the system itself. */
@@ -33,7 +32,7 @@ export function chaosTest(options: ChaosTestOptions): (context?: TestContext) =>
     const { experiments = [], environment, seed } = options;
     const out = options.out ?? join('results', `test-${new Date().toISOString().replace(/[:.]/g, '-')}-${process.pid}`);
     const said: string[] = [];
-    const { run } = await import('./commands/run.ts');
+    const { run } = await import('@qflow/search');
     const flags = {
       ...(await targetFlagsOf(options.target)),
       ...(environment === undefined ? {} : { env: environment }),

@@ -13,11 +13,11 @@ import { join } from 'node:path';
 import { agreement } from '@qflow/checkers';
 import { at, corePlugin, crash, experiment, type Plugin, Registry, register, resultSchema } from '@qflow/core';
 import { processes, simulation } from '@qflow/environments';
+import type { Catalogues } from '@qflow/runner';
+import type { EndingSignal, Io } from '@qflow/runner/terminal';
 import { qflow } from '@qflow/targets';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import type { Catalogues } from './catalogues.ts';
 import { main } from './command.ts';
-import type { EndingSignal, Io } from './io.ts';
 
 let place: string;
 beforeEach(() => {

@@ -1,5 +1,8 @@
+import type { Catalogues } from '@qflow/runner';
+import { credentialsOfVariables, maskedIo, maskOf } from '@qflow/runner/secrets';
+import type { Io, RunFlags } from '@qflow/runner/terminal';
+import { endings, exitCodes, suggestion, version, WrongValue } from '@qflow/runner/terminal';
 import { Command, CommanderError } from 'commander';
-import type { Catalogues } from './catalogues.ts';
 import type { CompareFlags } from './commands/compare.ts';
 import type { DoctorFlags } from './commands/doctor.ts';
 import type { HaltFlags } from './commands/halt.ts';
@@ -11,17 +14,9 @@ import type { RecoverFlags } from './commands/recover.ts';
 import type { ReplayFlags } from './commands/replay.ts';
 import type { ShrinkFlags } from './commands/shrink.ts';
 import type { TrendFlags } from './commands/trend.ts';
-import { endings, exitCodes } from './exit-codes.ts';
-import { addExploreFlags, addRunFlags, plainSwitch, type RunFlags } from './flags.ts';
-import type { Io } from './io.ts';
+import { addExploreFlags, addRunFlags, plainSwitch } from './flags.ts';
 import { addKubernetes, type PlaceFlags } from './kubernetes/flags.ts';
-import { suggestion } from './nearest.ts';
-import { version } from './run/version.ts';
-import { credentialsOfVariables } from './secrets/credentials.ts';
-import { maskOf } from './secrets/mask.ts';
-import { maskedIo } from './secrets/masked-io.ts';
 import type { ServeFlags } from './serve/flags.ts';
-import { WrongValue } from './wrong-value.ts';
 
 const help = `
 Examples:
@@ -57,7 +52,7 @@ export async function main(
   given?: () => Promise<Catalogues>,
 ): Promise<number> {
   const io = maskedIo(streams, maskOf(credentialsOfVariables(streams.environment)));
-  const load = given ?? (async () => (await import('./catalogues.ts')).catalogues());
+  const load = given ?? (async () => (await import('./commands/run.ts')).catalogues());
   let exitCode: number = exitCodes.done;
   const program = programOf(io, {
     run: async (names, flags) => {
@@ -109,9 +104,11 @@ export async function main(
     compare: async (names, flags) => (await import('./commands/compare.ts')).compare(names, flags, io),
     trend: async (names, flags) => (await import('./commands/trend.ts')).trend(names, flags, io),
     list: async (flags) => {
-      const { list, experimentsFor } = await import('./commands/list.ts');
+      const { list } = await import('./commands/list.ts');
       const isBuiltIn = given === undefined && flags.config === undefined && flags.target === undefined;
-      list(isBuiltIn ? (await import('./listed.ts')).experiments : await experimentsFor(flags, io, await load()), io);
+      if (isBuiltIn) return list((await import('./listed.ts')).experiments, io);
+      const { experimentsFor } = await import('./commands/list-target.ts');
+      list(await experimentsFor(flags, io, await load()), io);
     },
   });
 

@@ -19,7 +19,7 @@ export {
 // Writing an experiment
 
 export { at, every, experiment, inTurn, seconds, when } from '@qflow/core';
-export { rollingUpgrade } from '@qflow/own-systems';
+export { rollingUpgrade } from '@qflow/systems';
 
 // Faults
 
@@ -59,7 +59,6 @@ export {
   truncateResponses,
   wipe,
 } from '@qflow/core';
-export { failover, operatorStep } from '@qflow/own-systems';
 export {
   busySteps,
   damageBlocks,
@@ -73,6 +72,7 @@ export {
   runawaySteps,
   strangers,
 } from '@qflow/plugin';
+export { failover, operatorStep } from '@qflow/systems';
 
 // Workloads
 
@@ -113,7 +113,7 @@ export {
   type OwnSystem,
   postgres,
   redis,
-} from '@qflow/own-systems';
+} from '@qflow/systems';
 export { qflow } from '@qflow/targets';
 
 // Environments

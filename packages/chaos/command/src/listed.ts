@@ -1,5 +1,5 @@
-import { withStorageSuite } from '@qflow/own-systems';
 import { experimentCatalogue } from '@qflow/suites';
+import { withStorageSuite } from '@qflow/systems';
 
 /** What `list` prints. The published package holds it as plain data, and loads no experiment for it. */
 export const experiments = withStorageSuite(experimentCatalogue, { name: 'any', workloads: [] }).map(

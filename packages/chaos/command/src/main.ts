@@ -1,10 +1,8 @@
 #!/usr/bin/env node
 import { isMainThread } from 'node:worker_threads';
+import type { EndingSignal, Io } from '@qflow/runner/terminal';
+import { exitCodes, stopEndlessRuns, watchNpmParent } from '@qflow/runner/terminal';
 import { main } from './command.ts';
-import { exitCodes } from './exit-codes.ts';
-import type { EndingSignal, Io } from './io.ts';
-import { watchNpmParent } from './run/npm-parent.ts';
-import { stopEndlessRuns } from './runs/endless-limit.ts';
 
 // Whoever reads the output may go away (`| head`): the run, and above all its healing, goes on.
 for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined);
@@ -44,6 +42,5 @@ if (isMainThread) {
   process.exitCode = await main(process.argv.slice(2), io);
   setTimeout(() => process.exit(), 1_000).unref();
 } else {
-  const { serve } = await import('./runs/serve.ts');
-  await serve();
+  await import('./thread.ts');
 }

@@ -6,12 +6,12 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { linearizable, parseHistory } from '@qflow/checkers';
 import { resultSchema } from '@qflow/core';
-import { readUndoJournal } from '@qflow/environments';
+import { readUndoJournal } from '@qflow/host';
 import { formats } from '@qflow/report';
+import { readConfiguration } from '@qflow/runner';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { unless } from '../../../../scripts/tests/needs.ts';
+import { unless } from '../../../../tests/support/needs.ts';
 import { main } from './command.ts';
-import { readConfiguration } from './configuration/read.ts';
 
 // Users have files like these, so the archives are never regenerated. Their histories lack most node events, to stay small.
 

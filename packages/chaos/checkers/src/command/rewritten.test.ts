@@ -1,6 +1,6 @@
 import { gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
-import { seedCount } from '../../../../../scripts/tests/seeds.ts';
+import { seedCount } from '../../../../../tests/support/seeds.ts';
 import { encodeEvent } from '../history/encode.ts';
 import { HISTORIES } from '../testing/every-model.ts';
 import { randomOf } from '../testing/random.ts';

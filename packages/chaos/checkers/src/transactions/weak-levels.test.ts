@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { seedCount } from '../../../../../scripts/tests/seeds.ts';
+import { seedCount } from '../../../../../tests/support/seeds.ts';
 import type { History, Json, OperationEvent } from '../history/history.ts';
 import { type Random, randomOf } from '../testing/random.ts';
 import { storeHistory } from '../testing/stores.ts';

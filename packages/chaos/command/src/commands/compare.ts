@@ -1,9 +1,9 @@
 import { resolve } from 'node:path';
 import { Misuse } from '@qflow/core';
 import { compared, type FigureChange, type RunRecord, targetTitle, worsening } from '@qflow/report';
-import { readHistory } from '../history/read.ts';
-import type { Io } from '../io.ts';
-import { suggestion } from '../nearest.ts';
+import { readHistory } from '@qflow/runner/results';
+import type { Io } from '@qflow/runner/terminal';
+import { suggestion } from '@qflow/runner/terminal';
 import { tellStrange } from './history.ts';
 
 export interface CompareFlags {

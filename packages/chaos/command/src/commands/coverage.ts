@@ -5,12 +5,10 @@ import { constants, tmpdir } from 'node:os';
 import { join, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Misuse } from '@qflow/core';
-import { coverageOptions } from '@qflow/environments';
-import type { Lines } from '../coverage/lines.ts';
-import { printedCoverage } from '../coverage/print.ts';
-import { readCoverage } from '../coverage/read.ts';
-import { isLibrary, rootOf } from '../coverage/root.ts';
-import type { Io } from '../io.ts';
+import { coverageOptions } from '@qflow/host';
+import type { Io } from '@qflow/runner/terminal';
+import type { Lines } from '@qflow/search';
+import { isLibrary, printedCoverage, readCoverage, rootOf } from '@qflow/search';
 
 const wholeFlag = '--all';
 

@@ -1,8 +1,9 @@
+import { examineDocker } from '@qflow/compose';
 import { type EnvironmentName, Misuse } from '@qflow/core';
 import type { Finding } from '@qflow/environments';
-import type { Io } from '../io.ts';
-import { suggestion } from '../nearest.ts';
-import { checkSidecarImage } from '../run/sidecar-image.ts';
+import { checkSidecarImage } from '@qflow/runner';
+import type { Io } from '@qflow/runner/terminal';
+import { suggestion } from '@qflow/runner/terminal';
 
 export interface DoctorFlags {
   readonly env?: string;
@@ -60,7 +61,6 @@ export async function doctor(flags: DoctorFlags, io: Io): Promise<number> {
 async function doctorDocker({ json, sidecarImage }: DoctorFlags, io: Io): Promise<number> {
   checkSidecarImage(sidecarImage);
   const { lackOf } = await import('@qflow/environments');
-  const { examineDocker } = await import('@qflow/environments/docker');
   const findings = await examineDocker(sidecarImage);
   const lacks = lackOf(findings, 'docker');
   const lines = [...findings.map(lineOf), '', `--env docker ${lacks === null ? 'runs' : 'does not run'} here.`];

@@ -1,5 +1,6 @@
 import { Misuse } from '@qflow/core';
-import type { Io } from '../io.ts';
+import { fileLever, findLeftovers, stateDirectory } from '@qflow/host';
+import type { Io } from '@qflow/runner/terminal';
 import { namesCluster, type PlaceFlags } from '../kubernetes/flags.ts';
 
 export interface HaltFlags extends PlaceFlags {
@@ -12,7 +13,6 @@ export interface HaltFlags extends PlaceFlags {
  * code; with `--check` it is 4 while runs are halted. @throws Misuse
  */
 export async function halt(reason: string | undefined, flags: HaltFlags, io: Io): Promise<number> {
-  const { fileLever, findLeftovers, stateDirectory } = await import('@qflow/environments');
   const state = stateDirectory(io.environment);
   const lever = fileLever(state);
   if (flags.check === true && reason !== undefined) {
@@ -38,7 +38,6 @@ export async function halt(reason: string | undefined, flags: HaltFlags, io: Io)
 /** Lets runs start again. */
 export async function resume(io: Io, flags: PlaceFlags = {}): Promise<void> {
   if (namesCluster(flags)) return (await import('../kubernetes/halt.ts')).resumeCluster(flags, io);
-  const { fileLever, stateDirectory } = await import('@qflow/environments');
   const lifted = await fileLever(stateDirectory(io.environment)).resume();
   io.out(
     lifted === null

@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { resultSchema } from '@qflow/core';
 import { type RunRecord, recordOf } from '@qflow/report';
+import { readHistory } from '@qflow/runner/results';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { main } from '../command.ts';
-import { readHistory } from '../history/read.ts';
 
 const fixture = readFileSync(new URL('../../../report/fixtures/result.json', import.meta.url), 'utf8');
 const [first] = [recordOf(resultSchema.parse(JSON.parse(fixture)))];

@@ -1,9 +1,7 @@
 import { resolve } from 'node:path';
 import { type RunRecord, targetTitle } from '@qflow/report';
-import { keepOf, prune } from '../history/prune.ts';
-import { readHistory, type Strange } from '../history/read.ts';
-import type { Io } from '../io.ts';
-import { shownPath } from '../run/run-directory.ts';
+import { keepOf, prune, readHistory, type Strange, shownPath } from '@qflow/runner/results';
+import type { Io } from '@qflow/runner/terminal';
 
 export interface HistoryFlags {
   readonly keep?: string;

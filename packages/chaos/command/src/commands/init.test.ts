@@ -1,8 +1,8 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { readConfiguration } from '@qflow/runner';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { readConfiguration } from '../configuration/read.ts';
 import { init } from './init.ts';
 
 let directory: string;

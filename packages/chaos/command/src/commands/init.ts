@@ -1,13 +1,13 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { Misuse } from '@qflow/core';
-import { installedSchema, schemaFileName, schemaText } from '../configuration/json-schema.ts';
+import { installedSchema, schemaFileName, schemaText } from '@qflow/runner';
+import type { Io } from '@qflow/runner/terminal';
+import { shellWord } from '@qflow/runner/terminal';
 import { fromComposeFile } from '../init/compose-file.ts';
 import { fromPackageJson } from '../init/package-json.ts';
 import type { Proposer } from '../init/proposal.ts';
 import { applicationTemplate, storeTemplate } from '../init/templates.ts';
-import type { Io } from '../io.ts';
-import { shellWord } from '../runs/shell-word.ts';
 
 /** The first that recognizes the project wins. */
 const proposers: readonly Proposer[] = [fromComposeFile, fromPackageJson];

@@ -1,17 +1,19 @@
 import { dirname, join } from 'node:path';
 import { Misuse } from '@qflow/core';
 import { consoleReporter, recordOf } from '@qflow/report';
-import { keepRecords, recordFile } from '../history/keep.ts';
-import { readHistory, runsCompared } from '../history/read.ts';
-import type { Io } from '../io.ts';
-import { formatsOf } from '../run/request.ts';
-import { runDirectory, shownPath } from '../run/run-directory.ts';
-import { newRunId } from '../run/run-id.ts';
-import type { ExperimentsPart, SeedsPart } from '../shards/format.ts';
-import { mergeExperiments } from '../shards/merge-experiments.ts';
-import { mergeSeeds } from '../shards/merge-seeds.ts';
-import { type FoundShard, readShards } from '../shards/read.ts';
-import { nameOf } from '../shards/shard.ts';
+import type { ExperimentsPart, SeedsPart } from '@qflow/runner';
+import { type FoundShard, formatsOf, mergeExperiments, nameOf, readShards } from '@qflow/runner';
+import {
+  keepRecords,
+  newRunId,
+  readHistory,
+  recordFile,
+  runDirectory,
+  runsCompared,
+  shownPath,
+} from '@qflow/runner/results';
+import type { Io } from '@qflow/runner/terminal';
+import { mergeSeeds } from '@qflow/search';
 
 export interface MergeFlags {
   readonly out?: string;

@@ -1,9 +1,9 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { EndingSignal, Io } from '@qflow/runner/terminal';
 import { expect, test } from 'vitest';
 import { main } from '../command.ts';
-import type { EndingSignal, Io } from '../io.ts';
 
 function terminal(): Io & { readonly said: () => string; signal(): void } {
   let said = '';

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { ProxyServer } from '@qflow/environments/toxiproxy';
-import type { Io } from '../io.ts';
-import { WrongValue } from '../wrong-value.ts';
+import type { Io } from '@qflow/runner/terminal';
+import { WrongValue } from '@qflow/runner/terminal';
 
 export interface ProxyFlags {
   readonly port?: string;

@@ -1,9 +1,10 @@
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { Misuse } from '@qflow/core';
-import type { Io } from '../io.ts';
+import { findLeftovers, stateDirectory } from '@qflow/host';
+import { describeLeftover, findingsOf, undoLeftovers } from '@qflow/runner';
+import type { Io } from '@qflow/runner/terminal';
 import { namesCluster, type PlaceFlags } from '../kubernetes/flags.ts';
-import { describeLeftover, findingsOf, undoLeftovers } from '../run/leftovers.ts';
 
 export interface RecoverFlags extends PlaceFlags {
   readonly env?: string;
@@ -34,7 +35,6 @@ export async function recover(directories: readonly string[], flags: RecoverFlag
     return Math.max(await recoverDocker(flags, io), flags.json ? 0 : await recover([], others, io));
   }
   const asked = directories.map((directory) => existing(directory, io.workingDirectory));
-  const { findLeftovers, stateDirectory } = await import('@qflow/environments');
   const { leftovers, live } = findLeftovers(stateDirectory(io.environment), asked);
 
   if (flags.json === true) {

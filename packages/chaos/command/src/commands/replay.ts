@@ -1,15 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { exitCodeOf, Interrupted, Misuse, parseRunFile, type RunFile } from '@qflow/core';
-import type { Catalogues } from '../catalogues.ts';
-import type { Io } from '../io.ts';
-import { withPlugins } from '../plugins/configured.ts';
-import { listen } from '../run/interruption.ts';
-import { breachOf } from '../runs/breach.ts';
-import { thisProgram } from '../runs/build.ts';
-import { oneRun } from '../runs/one-run.ts';
-import { comparison, orderOf } from '../runs/replay-order.ts';
-import { moduleFor, withModule } from '../runs/with-module.ts';
+import type { Catalogues } from '@qflow/runner';
+import { oneRun, thisProgram, withPlugins } from '@qflow/runner';
+import type { Io } from '@qflow/runner/terminal';
+import { listen } from '@qflow/runner/terminal';
+import { breachOf, comparison, moduleFor, orderOf, withModule } from '@qflow/search';
 
 export interface ReplayFlags {
   readonly target?: string;

@@ -18,13 +18,13 @@ import {
 } from '@qflow/core';
 import { simulation } from '@qflow/environments';
 import { qflowParts } from '@qflow/plugin';
+import type { Catalogues } from '@qflow/runner';
+import type { EndingSignal, Io } from '@qflow/runner/terminal';
 import { qflow } from '@qflow/targets';
 import { brokenQflow } from '@qflow/testkit';
 import { build } from 'esbuild';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import type { Catalogues } from '../catalogues.ts';
 import { main } from '../command.ts';
-import type { EndingSignal, Io } from '../io.ts';
 
 let place: string;
 beforeEach(() => {

@@ -4,20 +4,23 @@ import type { AddressInfo } from 'node:net';
 import { resolve } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
-import { exitCodes } from '../exit-codes.ts';
-import { keepOf } from '../history/prune.ts';
-import type { Io } from '../io.ts';
-import { describeSchedule } from '../schedules/describe.ts';
-import type { Host } from '../serve/context.ts';
+import { keepOf } from '@qflow/runner/results';
+import type { Io } from '@qflow/runner/terminal';
+import { exitCodes, WrongValue } from '@qflow/runner/terminal';
+import type { Host, Setup } from '@qflow/serve';
+import {
+  describeEntry,
+  describeSchedule,
+  httpServer,
+  inUrl,
+  isLoopback,
+  lockResults,
+  openService,
+  realHost,
+  type Service,
+  untilLastRunHasEnded,
+} from '@qflow/serve';
 import { accessOf, portOf, type ServeFlags } from '../serve/flags.ts';
-import { realHost } from '../serve/host.ts';
-import { inUrl, isLoopback } from '../serve/http/guard.ts';
-import { httpServer } from '../serve/http/server.ts';
-import { openService, type Service } from '../serve/service.ts';
-import type { Setup } from '../serve/setup.ts';
-import { describeEntry } from '../serve/state/audit-log.ts';
-import { lockResults, untilLastRunHasEnded } from '../serve/state/results-folder.ts';
-import { WrongValue } from '../wrong-value.ts';
 
 /** The server mostly waits. Without these, V8 keeps the 35 MB that it took to read a thousand runs. */
 const smallHeap = ['--optimize-for-size', '--semi-space-growth-factor=1', '--no-opt'];

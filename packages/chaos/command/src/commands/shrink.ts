@@ -1,17 +1,12 @@
 import { basename, dirname, resolve } from 'node:path';
 import { Misuse } from '@qflow/core';
-import type { Catalogues } from '../catalogues.ts';
-import type { Io } from '../io.ts';
-import { withPlugins } from '../plugins/configured.ts';
-import { fileWriter } from '../run/run-directory.ts';
-import { thisProgram } from '../runs/build.ts';
-import { oneRun } from '../runs/one-run.ts';
-import { orderOf } from '../runs/replay-order.ts';
-import { moduleFor, withModule } from '../runs/with-module.ts';
-import { shrinkOne } from '../seeds/shrink-and-save.ts';
-import { shrinkTimeOf } from '../seeds/shrink-time.ts';
+import { fileLever, stateDirectory } from '@qflow/host';
+import type { Catalogues } from '@qflow/runner';
+import { oneRun, shrinkTimeOf, thisProgram, withPlugins } from '@qflow/runner';
+import { fileWriter } from '@qflow/runner/results';
+import type { Io } from '@qflow/runner/terminal';
+import { endingOf, moduleFor, openRuns, orderOf, shrinkOne, withModule } from '@qflow/search';
 import { type ReplayFlags, readRunFile } from './replay.ts';
-import { endingOf, openRuns } from './seeds.ts';
 
 export interface ShrinkFlags extends ReplayFlags {
   readonly within?: string;
@@ -24,7 +19,6 @@ export async function shrink(file: string, flags: ShrinkFlags, io: Io, known: Ca
   const catalogues = await withModule(extended, moduleFor(recorded, flags.target, io.workingDirectory));
   const withinMs = shrinkTimeOf(flags.within, '--within');
   const program = thisProgram();
-  const { fileLever, stateDirectory } = await import('@qflow/environments');
   const runs = openRuns(1, io, catalogues);
   const say = (line: string): void => io.error(`${line}\n`);
   const ending = endingOf(io, fileLever(stateDirectory(io.environment)), say, () => void runs.close());

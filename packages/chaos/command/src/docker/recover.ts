@@ -1,5 +1,5 @@
-import { labelled, openEngine, sweep } from '@qflow/environments/docker';
-import type { Io } from '../io.ts';
+import { labelled, openEngine, sweep } from '@qflow/compose';
+import type { Io } from '@qflow/runner/terminal';
 
 /**
  * Finds by label what runs of any machine left on the engine, and removes it. A run lives as long as its keeper.

@@ -1,4 +1,4 @@
-import { placeholders } from '@qflow/own-systems';
+import { placeholders } from '@qflow/systems';
 import type { Proposal } from './proposal.ts';
 
 export const applicationTemplate = ({

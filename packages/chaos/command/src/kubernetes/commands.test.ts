@@ -1,8 +1,8 @@
+import { descriptionSchema } from '@qflow/kubernetes';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
+import { notes } from '../../../../../tests/kubernetes/manifests.ts';
 import { main } from '../command.ts';
-import { descriptionSchema } from './schema.ts';
-import { notes } from './testing/manifests.ts';
 
 async function command(line: string) {
   let text = '';

@@ -1,8 +1,7 @@
 import { Misuse } from '@qflow/core';
-import { type Discovery, discover, refusalIn } from '@qflow/environments/kubernetes';
+import { type Discovery, discover, optionsOf, refusalIn } from '@qflow/kubernetes';
+import type { Io } from '@qflow/runner/terminal';
 import { stringify } from 'yaml';
-import type { Io } from '../io.ts';
-import { optionsOf } from './hosting.ts';
 import { requiredPlaceIn, roleFor } from './place.ts';
 
 interface Flags {

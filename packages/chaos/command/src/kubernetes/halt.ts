@@ -1,5 +1,5 @@
-import { haltIn, haltNamespace, readLease, resumeNamespace } from '@qflow/environments/kubernetes';
-import type { Io } from '../io.ts';
+import { haltIn, haltNamespace, readLease, resumeNamespace } from '@qflow/kubernetes';
+import type { Io } from '@qflow/runner/terminal';
 import type { PlaceFlags } from './flags.ts';
 import { asMisuse, namespacesFor } from './place.ts';
 

@@ -1,15 +1,13 @@
 import { randomInt } from 'node:crypto';
 import { Misuse } from '@qflow/core';
+import { CONFIG_DIRECTORY, IMAGE, jobObjects, kubeconfigFor, NAME } from '@qflow/kubernetes';
+import { greatestSeed, openConfiguration } from '@qflow/runner';
+import type { Io, RunFlags } from '@qflow/runner/terminal';
 import { Command } from 'commander';
 import { stringify } from 'yaml';
-import { openConfiguration } from '../configuration/document.ts';
-import { addExploreFlags, addRunFlags, plainSwitch, type RunFlags } from '../flags.ts';
-import type { Io } from '../io.ts';
-import { greatestSeed } from '../seeds/range.ts';
+import { addExploreFlags, addRunFlags, plainSwitch } from '../flags.ts';
 import type { JobFlags } from './flags.ts';
-import { CONFIG_DIRECTORY, jobObjects, kubeconfigFor } from './job-objects.ts';
 import { manifestsOf, type Place, placeIn, roleFor } from './place.ts';
-import { IMAGE, NAME } from './schema.ts';
 
 const forms: Readonly<Record<keyof JobFlags, readonly [RegExp, string]>> = {
   image: [IMAGE, 'the name of an image'],

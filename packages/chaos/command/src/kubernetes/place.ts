@@ -1,12 +1,20 @@
 import { dirname, resolve } from 'node:path';
 import { Misuse } from '@qflow/core';
-import { Kubectl, namespacesOf, readManifests, rightsIn, rightToCreate, roleOf } from '@qflow/environments/kubernetes';
+import {
+  type Description,
+  descriptionSchema,
+  Kubectl,
+  NAME,
+  namespacesOf,
+  readManifests,
+  rightsIn,
+  rightToCreate,
+  roleOf,
+} from '@qflow/kubernetes';
+import { openConfiguration, withVariables } from '@qflow/runner';
+import type { Io } from '@qflow/runner/terminal';
 import * as z from 'zod';
-import { openConfiguration } from '../configuration/document.ts';
-import { withVariables } from '../configuration/variables.ts';
-import type { Io } from '../io.ts';
 import type { PlaceFlags } from './flags.ts';
-import { type Description, descriptionSchema, NAME } from './schema.ts';
 
 const placeSchema = z.object({ kubernetes: descriptionSchema.shape.kubernetes, entry: descriptionSchema.shape.entry });
 

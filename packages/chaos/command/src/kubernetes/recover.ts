@@ -1,5 +1,5 @@
-import { leftoversIn } from '@qflow/environments/kubernetes';
-import type { Io } from '../io.ts';
+import { leftoversIn } from '@qflow/kubernetes';
+import type { Io } from '@qflow/runner/terminal';
 import type { PlaceFlags } from './flags.ts';
 import { asMisuse, namespacesFor } from './place.ts';
 

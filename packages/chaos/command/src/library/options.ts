@@ -10,9 +10,9 @@ import {
   type System,
   type Target,
 } from '@qflow/core';
+import { settingNames } from '@qflow/runner';
+import { suggestion } from '@qflow/runner/terminal';
 import * as z from 'zod';
-import { settingNames } from '../configuration/schema.ts';
-import { suggestion } from '../nearest.ts';
 
 type Settings = { readonly [Name in keyof ChaosTestConfig]?: ChaosTestConfig[Name] | undefined };
 

@@ -1,4 +1,4 @@
-import type { Io } from '../io.ts';
+import type { Io } from '@qflow/runner/terminal';
 
 /** For runs inside a caller's process: prints nothing, collects errors in `errors`, and leaves the process's signals alone. */
 export const quietIo = (errors: string[], signal?: AbortSignal): Io => ({

@@ -8,14 +8,19 @@ import {
   type System,
   type Target,
 } from '@qflow/core';
-import { type Catalogues, catalogues } from '../catalogues.ts';
-import { guarded } from '../plugins/guarded.ts';
-import { CALLER, overridden } from '../plugins/overridden.ts';
-import { validPlugin } from '../plugins/validate.ts';
-import { defaultTarget, registeredTarget } from '../run/chosen-target.ts';
-import { newRunId } from '../run/run-id.ts';
-import { version } from '../run/version.ts';
-import { greatestSeed } from '../seeds/range.ts';
+import {
+  CALLER,
+  type Catalogues,
+  catalogues,
+  defaultTarget,
+  greatestSeed,
+  guarded,
+  overridden,
+  registeredTarget,
+  validPlugin,
+} from '@qflow/runner';
+import { newRunId } from '@qflow/runner/results';
+import { version } from '@qflow/runner/terminal';
 import { type ChaosOptions, settingsOf, validate } from './options.ts';
 
 export interface Resolved {

@@ -1,7 +1,6 @@
 import { type ChaosTestResults, type Reporter, safetyRulesSchema } from '@qflow/core';
-import { runResolved } from '../commands/run.ts';
-import { guarded } from '../plugins/guarded.ts';
-import { resolveRequest } from '../run/request.ts';
+import { guarded, resolveRequest } from '@qflow/runner';
+import { runResolved } from '@qflow/search';
 import type { ChaosOptions } from './options.ts';
 import { quietIo } from './quiet-io.ts';
 import { resolved } from './resolve.ts';

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
-import type { Io } from '../io.ts';
-import { WrongValue } from '../wrong-value.ts';
-import { type Access, hostnameOf, inUrl, isLoopback } from './http/guard.ts';
+import type { Io } from '@qflow/runner/terminal';
+import { WrongValue } from '@qflow/runner/terminal';
+import { type Access, hostnameOf, inUrl, isLoopback } from '@qflow/serve';
 
 export interface ServeFlags {
   readonly config: string;

@@ -12,10 +12,10 @@ import type {
   ChaosVerdict,
   ExperimentResult,
 } from '../result/result.ts';
-import { exitCodeOf } from './exit-code.ts';
-import type { ExperimentOutcome } from './experiment-outcome.ts';
 import type { Interrupted } from './interrupted.ts';
 import type { RunnerOptions } from './runner.ts';
+import { exitCodeOf } from './verdict/exit-code.ts';
+import type { ExperimentOutcome } from './verdict/experiment-outcome.ts';
 
 export interface FinishedExperiment {
   readonly suite: string;

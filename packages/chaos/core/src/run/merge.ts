@@ -1,8 +1,8 @@
 import { categoriesOf } from '../result/categories-of.ts';
 import type { ChaosTestResults, ExperimentResult } from '../result/result.ts';
 import { type FinishedExperiment, totalsOf } from './assemble.ts';
-import { exitCodeOf } from './exit-code.ts';
-import { type Samples, unharmed } from './experiment-outcome.ts';
+import { exitCodeOf } from './verdict/exit-code.ts';
+import { type Samples, unharmed } from './verdict/experiment-outcome.ts';
 
 /** The raw figures of an experiment, which a summary pools and a result does not hold. */
 export interface RawFigures {

@@ -1,21 +1,21 @@
 import { messageOf } from '../cluster/bounded.ts';
 import type { ResidueFinding } from '../cluster/residue.ts';
 import { recordHistory } from '../history/record.ts';
-import { watchForExits } from './application.ts';
-import { baseline } from './baseline.ts';
-import { deploy, type ExperimentRequest } from './deploy.ts';
-import { putAway } from './end-experiment.ts';
-import { NeverEnds } from './endless.ts';
-import { closing, type ExperimentOutcome, neverDeployed } from './experiment-outcome.ts';
-import { watchForFailure } from './failed-for-good.ts';
-import { finalReads } from './final-reads.ts';
-import { harm, heal } from './harm.ts';
-import { ramp } from './ramp.ts';
-import { recovery } from './recovery.ts';
+import { watchForExits } from './phases/application.ts';
+import { baseline } from './phases/baseline.ts';
+import { deploy, type ExperimentRequest } from './phases/deploy.ts';
+import { putAway } from './phases/end-experiment.ts';
+import { finalReads } from './phases/final-reads.ts';
+import { harm, heal } from './phases/harm.ts';
+import { ramp } from './phases/ramp.ts';
+import { recovery } from './phases/recovery.ts';
+import { readableNodes } from './phases/steady-service.ts';
+import { steadyState } from './phases/steady-state.ts';
+import { watch } from './phases/watch.ts';
 import type { Stage } from './stage.ts';
-import { readableNodes } from './steady-service.ts';
-import { steadyState } from './steady-state.ts';
-import { watch } from './watch.ts';
+import { NeverEnds } from './verdict/endless.ts';
+import { closing, type ExperimentOutcome, neverDeployed } from './verdict/experiment-outcome.ts';
+import { watchForFailure } from './verdict/failed-for-good.ts';
 
 /** Runs one experiment through its phases, and judges what it left in the history. Never throws. */
 export async function runExperiment(request: ExperimentRequest): Promise<ExperimentOutcome> {

@@ -19,10 +19,10 @@ import { forProduction, type Production } from '../safety/production.ts';
 import { protectedNodesOf, unknownProtected } from '../safety/protected-nodes.ts';
 import { defaultSafetyRules, type SafetyRules } from '../safety/rules.ts';
 import type { ChaosTestConfig } from '../settings/settings.ts';
-import { type ExperimentOutcome, identity, unharmed } from './experiment-outcome.ts';
-import type { InjectorBounds } from './injector.ts';
+import type { InjectorBounds } from './injection/injector.ts';
 import type { ExperimentPlace } from './place.ts';
 import { runExperiment } from './run-experiment.ts';
+import { type ExperimentOutcome, identity, unharmed } from './verdict/experiment-outcome.ts';
 
 export interface RunnerOptions {
   readonly environment: Environment;

@@ -13,8 +13,8 @@ import { worstByService } from '../experiment/worst-by-service.ts';
 import { pause } from '../faults/pause.ts';
 import { settingsSchema } from '../settings/settings.ts';
 import { register } from '../workloads/register.ts';
-import type { Injection } from './injection.ts';
-import { Victims } from './victims.ts';
+import type { Injection } from './injection/injection.ts';
+import { Victims } from './injection/victims.ts';
 
 const web = { name: 'web', nodes: ['web-1', 'web-2', 'web-3'], tolerance: 2 };
 const db = { name: 'db', nodes: ['db-1', 'db-2'], tolerance: 1 };

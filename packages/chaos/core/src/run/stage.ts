@@ -14,8 +14,8 @@ import type { SignalWatch } from '../safety/signal-watch.ts';
 import type { ChaosTestConfig } from '../settings/settings.ts';
 import type { Load } from '../workloads/driver.ts';
 import type { LogicalProcesses } from '../workloads/logical-processes.ts';
-import type { FailureInjector } from './injector.ts';
-import type { Supervisor } from './supervisor.ts';
+import type { FailureInjector } from './injection/injector.ts';
+import type { Supervisor } from './injection/supervisor.ts';
 
 /** The parts of an experiment: what each phase finds when it begins. */
 export const phaseNames = [

@@ -11,11 +11,11 @@ import { defaultSafetyRules } from '../safety/rules.ts';
 import { flagsOf } from '../settings/flags.ts';
 import { assemble, type FinishedExperiment } from './assemble.ts';
 import { choose } from './choose.ts';
-import type { ExperimentOutcome } from './experiment-outcome.ts';
 import { Interrupted } from './interrupted.ts';
 import type { RawFigures } from './merge.ts';
 import type { RunPlace } from './place.ts';
 import { ChaosTestRunner, type RunnerOptions } from './runner.ts';
+import type { ExperimentOutcome } from './verdict/experiment-outcome.ts';
 
 export interface SuiteOptions extends Omit<RunnerOptions, 'onProgress'> {
   /** Every experiment there is; `names` chooses among them. */

@@ -1,9 +1,7 @@
 import type { ChildProcessWithoutNullStreams } from 'node:child_process';
 import { EventEmitter } from 'node:events';
 import { readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { entryFile } from '../host/entry-file.ts';
 import { LEASE_MS, type Methods } from './agent/serve.ts';
 
 /** The first line of input is the agent's code, so that an image holds only programs and fits every version. */
@@ -30,7 +28,7 @@ export interface Agent<Served extends Methods> {
 /** Generous, because the first response waits for the container's start. */
 const SILENCE_MS = 30_000;
 
-/** Speaks to `agentCommand` through the program that runs it, such as `docker run -i`. `entry` is a file below dist/. */
+/** Speaks to `agentCommand` through the program that runs it, such as `docker run -i`. `entry` is the path of the agent's bundle. */
 export function agentSession<Served extends Methods>(
   child: ChildProcessWithoutNullStreams,
   entry: string,
@@ -40,7 +38,7 @@ export function agentSession<Served extends Methods>(
   let [requests, errors, silentMs] = [0, '', 0];
   let endReason: string | undefined;
 
-  child.stdin.on('error', () => undefined).write(`${moduleUrl(entryFile(entry))}\n`);
+  child.stdin.on('error', () => undefined).write(`${moduleUrl(entry)}\n`);
   child.stderr.on('data', (text) => {
     errors = `${errors}${text}`.slice(-2_000);
   });
@@ -105,11 +103,5 @@ function messageIn(line: string) {
   }
 }
 
-/** The module with all that it imports, as one URL: the container needs no writable file. */
-function moduleUrl(file: string): string {
-  const source = readFileSync(file, 'utf8').replace(
-    /from ['"](\.[^'"]+)['"]/g,
-    (_, path: string) => `from '${moduleUrl(join(dirname(file), path))}'`,
-  );
-  return `data:text/javascript;base64,${Buffer.from(source).toString('base64')}`;
-}
+/** The module as a URL: the container needs no writable file. */
+const moduleUrl = (file: string): string => `data:text/javascript;base64,${readFileSync(file).toString('base64')}`;

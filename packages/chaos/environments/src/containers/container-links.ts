@@ -9,7 +9,7 @@ import {
   type ProbeRequest,
   RuleRefused,
 } from '@qflow/core';
-import { hostClock } from '../host/clock.ts';
+import { hostClock } from '@qflow/host';
 import { probeLink } from './probe-link.ts';
 import { counterName, linkCapabilities, packetLinksOf, rulesetOf, TRAFFIC } from './ruleset.ts';
 import { type Sidecar, type SidecarHost, sidecarPool } from './sidecars.ts';

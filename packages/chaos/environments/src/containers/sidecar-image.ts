@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { findProgram } from '../host/find-program.ts';
+import { findProgram } from '@qflow/host';
 
 /** `node` and `nft` are required. The relay needs `ip`, `tc` and `ethtool`; `ss` resets idle connections. */
 export const sidecarPrograms = ['node', 'nft', 'ip', 'tc', 'ethtool', 'ss'] as const;

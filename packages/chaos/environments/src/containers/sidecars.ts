@@ -1,4 +1,5 @@
 import type { ChildProcessWithoutNullStreams } from 'node:child_process';
+import { entryFile } from '@qflow/host';
 import type { SidecarMethods } from './agent/main.ts';
 import { type Agent, agentSession } from './agent-session.ts';
 import type { Topology } from './topology.ts';
@@ -14,7 +15,7 @@ export interface SidecarHost extends Topology {
 }
 
 export const sidecarSession = (child: ChildProcessWithoutNullStreams): Agent<SidecarMethods> =>
-  agentSession(child, 'containers/agent/main.js');
+  agentSession(child, entryFile(import.meta.url, 'containers/agent/bundle.js'));
 
 /** One sidecar for each incarnation of a node, started on first use. `onEnd` hears of those that end by themselves. */
 export function sidecarPool(host: SidecarHost, onEnd: (node: string, reason: string) => void) {

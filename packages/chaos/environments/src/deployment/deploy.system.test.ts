@@ -11,16 +11,16 @@ import {
   type Target,
   wipe,
 } from '@qflow/core';
+import type { ProcessExit } from '@qflow/host';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { unless } from '../../../../../scripts/tests/needs.ts';
+import { unless } from '../../../../../tests/support/needs.ts';
 import { fakeTarget } from '../compliance/fake-target.ts';
 import { liveHistory } from '../compliance/live-history.ts';
-import type { ProcessExit } from '../host/spawned-process.ts';
 import { namespaces } from '../namespaces/namespaces.ts';
-import { openDirectNetwork } from '../processes/kill-points/direct-network.ts';
 import { processes } from '../processes/processes.ts';
 import { deploy } from './deploy.ts';
 import type { Runtime, StartedInstance } from './runtime.ts';
+import { openDirectNetwork } from './testing/direct-network.ts';
 import type { OpenVolume } from './volume.ts';
 
 const services = [

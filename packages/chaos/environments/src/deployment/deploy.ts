@@ -1,6 +1,5 @@
 import { type Cluster, type DeployRequest, startTimeoutMs } from '@qflow/core';
-import { hostClock } from '../host/clock.ts';
-import { untilReady } from '../host/ready.ts';
+import { hostClock, untilReady } from '@qflow/host';
 import { createClosing } from './close-in-reverse.ts';
 import { deployedCluster } from './deployed-cluster.ts';
 import { type DeployedNodes, deployedNodes } from './deployed-nodes.ts';

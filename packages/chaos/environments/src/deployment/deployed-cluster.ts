@@ -1,9 +1,8 @@
 import { existsSync } from 'node:fs';
 import type { Client, Cluster, ProcessIdentity, ResidueFinding } from '@qflow/core';
+import { hostClock, readHost } from '@qflow/host';
 import { createRandom } from '@qflow/simulation';
 import { fileServersOf } from '../disks/volume-control.ts';
-import { hostClock } from '../host/clock.ts';
-import { readHost } from '../host/reading.ts';
 import { type DeployedNodes, observeAt } from './deployed-nodes.ts';
 import { faultControls } from './fault-controls.ts';
 import { helperPrograms } from './helpers.ts';

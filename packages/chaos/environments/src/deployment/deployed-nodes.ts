@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { type ClusterNode, type LogLine, type Observation, type PreparedTarget, startTimeoutMs } from '@qflow/core';
+import { hostClock } from '@qflow/host';
 import { onItsVolume } from '../disks/node-on-volume.ts';
 import { type ExtensionSlot, extensionSlot } from '../extension-slot.ts';
-import { hostClock } from '../host/clock.ts';
 import { externalNode } from './external-node.ts';
 import type { Infrastructure } from './infrastructure.ts';
 import { followEvents } from './node-events.ts';

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { basename, dirname, extname, join, relative } from 'node:path';
 import type { ClusterNode, DiskControl, HistoryRecorder, LogRecord } from '@qflow/core';
-import { DiskUntouched } from '../host/refusals.ts';
+import { DiskUntouched } from '@qflow/host';
 import { nthOf } from '../nth-of.ts';
 import type { NodeProcess } from './node-process.ts';
 import { readSyncs } from './syncs-file.ts';

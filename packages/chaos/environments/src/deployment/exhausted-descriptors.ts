@@ -1,7 +1,5 @@
 import type { ClusterNode, ProcessIdentity } from '@qflow/core';
-import { stateOf } from '../host/identity.ts';
-import { limitOpenFiles, openFilesOf, restoreOpenFiles } from '../host/open-files.ts';
-import { NodeIsDown } from '../host/refusals.ts';
+import { limitOpenFiles, NodeIsDown, openFilesOf, restoreOpenFiles, stateOf } from '@qflow/host';
 import { type Crowd, crowdAt } from './idle-connections.ts';
 import type { NodeProcess } from './node-process.ts';
 import type { Outsider } from './outsider.ts';

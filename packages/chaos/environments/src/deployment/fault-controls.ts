@@ -1,8 +1,7 @@
 import { type Cluster, type ClusterNode, connectionsHeld, type Machine } from '@qflow/core';
+import { hostClock, identityText, stateOf } from '@qflow/host';
 import { volumeFaults } from '../disks/volume-control.ts';
 import { harmOf } from '../harm.ts';
-import { hostClock } from '../host/clock.ts';
-import { identityText, stateOf } from '../host/identity.ts';
 import { releasedMembers, withReleasedFolder } from '../released-extension.ts';
 import { slowing } from '../turns.ts';
 import type { DeployedNodes } from './deployed-nodes.ts';

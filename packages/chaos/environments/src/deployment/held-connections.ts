@@ -1,6 +1,5 @@
 import type { ClusterNode, Listening, ProcessIdentity } from '@qflow/core';
-import { stateOf } from '../host/identity.ts';
-import { NodeIsDown } from '../host/refusals.ts';
+import { NodeIsDown, stateOf } from '@qflow/host';
 import { type Crowd, crowdAt } from './idle-connections.ts';
 import type { NodeProcess } from './node-process.ts';
 import type { Outsider } from './outsider.ts';

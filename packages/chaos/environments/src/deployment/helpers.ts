@@ -1,7 +1,6 @@
 import { createInterface } from 'node:readline';
 import type { Machine, PreparedTarget, ProcessIdentity } from '@qflow/core';
-import { signal } from '../host/signals.ts';
-import { spawnProcess } from '../host/spawned-process.ts';
+import { signal, spawnProcess } from '@qflow/host';
 
 export interface Helpers extends Pick<Machine, 'startHelper'> {
   processes(): readonly ProcessIdentity[];

@@ -1,6 +1,6 @@
 import { clusterNodesOf, type DeployRequest, type PreparedTarget } from '@qflow/core';
+import { type SchedulingProbe, startSchedulingProbe } from '@qflow/host';
 import { FuseVolume } from '../disks/fuse-volume.ts';
-import { type SchedulingProbe, startSchedulingProbe } from '../host/scheduling/probe.ts';
 import type { Closing } from './close-in-reverse.ts';
 import { directoryVolume } from './directory-volume.ts';
 import { jobRunner } from './job.ts';

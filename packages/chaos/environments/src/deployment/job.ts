@@ -1,8 +1,6 @@
 import { join } from 'node:path';
 import type { PrepareRequest } from '@qflow/core';
-import { followOutput } from '../host/last-words.ts';
-import { startsWithinHint } from '../host/ready.ts';
-import { describeExit } from '../host/spawned-process.ts';
+import { describeExit, followOutput, startsWithinHint } from '@qflow/host';
 import type { Runtime } from './runtime.ts';
 import type { SafetyNet } from './safety-net.ts';
 

@@ -1,5 +1,5 @@
 import type { JournalEntry, ProcessIdentity, Undo } from '@qflow/core';
-import { openSyncedLines } from '../host/synced-lines.ts';
+import { openSyncedLines } from '@qflow/host';
 
 /** Which processes have to end with the deployment, for the watchdog and for a later recovery. */
 export interface DeploymentJournal {

@@ -1,6 +1,5 @@
 import type { ClusterNode, Means, MemoryHeld, ProcessIdentity } from '@qflow/core';
-import { stateOf } from '../host/identity.ts';
-import { limitMemory, memoryOf, restoreMemory } from '../host/memory-limit.ts';
+import { limitMemory, memoryOf, restoreMemory, stateOf } from '@qflow/host';
 import type { NodeProcess } from './node-process.ts';
 
 const megabyte = 2 ** 20;

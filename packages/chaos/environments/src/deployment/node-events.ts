@@ -1,8 +1,8 @@
 import { closeSync, readSync } from 'node:fs';
 import type { HistoryRecorder } from '@qflow/core';
+import { fromMachineNs, hostClock } from '@qflow/host';
 import type { Json } from '@qflow/ports';
 import type { ExtensionSlot } from '../extension-slot.ts';
-import { fromMachineNs, hostClock } from '../host/clock.ts';
 import { fileAfter, openIfThere } from './turned-over.ts';
 
 /** Reads what one node writes of itself, across its restarts. */

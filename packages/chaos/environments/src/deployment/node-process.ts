@@ -8,9 +8,7 @@ import {
   type ProcessState,
   type Undo,
 } from '@qflow/core';
-import { followOutput } from '../host/last-words.ts';
-import { NodeIsUp } from '../host/refusals.ts';
-import { describeExit, type ProcessExit } from '../host/spawned-process.ts';
+import { describeExit, followOutput, NodeIsUp, type ProcessExit } from '@qflow/host';
 import type { Program } from './network.ts';
 import { type NodeStart, untilIdle, untilStarted } from './node-start.ts';
 import type { Instance, Runtime, StartedInstance } from './runtime.ts';

@@ -1,7 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type ClusterNode, NodeDidNotStart, type Observation } from '@qflow/core';
-import { startsWithinHint } from '../host/ready.ts';
-import { describeExit, type ProcessExit } from '../host/spawned-process.ts';
+import { describeExit, type ProcessExit, startsWithinHint } from '@qflow/host';
 
 /** One attempt to start a node. */
 export interface NodeStart {

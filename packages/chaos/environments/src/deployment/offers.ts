@@ -13,11 +13,8 @@ import {
   processorTaken,
   WIPE_ON_REQUEST,
 } from '@qflow/core';
+import { whyNoClockJumps, whyNoCpuExhaustion, whyNothingIsLimited, whyThreadsAreUnknown } from '@qflow/host';
 import { whyNoFuse } from '../disks/mount.ts';
-import { whyNoCpuExhaustion } from '../host/cpu-affinity.ts';
-import { whyNothingIsLimited } from '../host/open-files.ts';
-import { whyThreadsAreUnknown } from '../host/thread-times.ts';
-import { whyNoClockJumps } from '../host/wall-clock/wall-clock.ts';
 
 /** The harm of the table that can be done to any cluster on this machine, whatever network is between its nodes. */
 export function deployedOffers(): readonly Capability[] {

@@ -1,7 +1,7 @@
 import type { ClusterNode, HistoryRecorder, ProcessControl, ProcessIdentity, ProcessState } from '@qflow/core';
+import type { ProcessSignal } from '@qflow/host';
+import { NodeIsDown } from '@qflow/host';
 import type { Json } from '@qflow/ports';
-import { NodeIsDown } from '../host/refusals.ts';
-import type { ProcessSignal } from '../host/signals.ts';
 import type { NodeProcess } from './node-process.ts';
 
 /** The default of `docker stop`. */

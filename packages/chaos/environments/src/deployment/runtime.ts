@@ -9,8 +9,7 @@ import type {
   ResidueFinding,
   Undo,
 } from '@qflow/core';
-import type { ProcessSignal, StopSignal } from '../host/signals.ts';
-import type { ProcessExit } from '../host/spawned-process.ts';
+import type { ProcessExit, ProcessSignal, StopSignal } from '@qflow/host';
 import type { SlowedProcess } from '../turns.ts';
 
 /** Runs the nodes of one deployment. Readiness, restarts and the history are the deployment's job. */

@@ -1,14 +1,20 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { DeployRequest } from '@qflow/core';
-import { identityOf } from '../host/identity.ts';
-import { closeEntries, openEntries } from '../host/journal-lines.ts';
-import { markOf } from '../host/marks.ts';
-import { privateDirectoryOf, removeRunRecord, writeRunRecord } from '../host/run-records.ts';
-import { removeSharedMemory } from '../host/shared-memory.ts';
-import { stateDirectory } from '../host/state-directory.ts';
-import { endsWithCluster } from '../host/undo-lifetime.ts';
-import { startWatchdog, type Watchdog } from '../host/watchdog/watchdog.ts';
+import {
+  closeEntries,
+  endsWithCluster,
+  identityOf,
+  markOf,
+  openEntries,
+  privateDirectoryOf,
+  removeRunRecord,
+  removeSharedMemory,
+  startWatchdog,
+  stateDirectory,
+  type Watchdog,
+  writeRunRecord,
+} from '@qflow/host';
 import type { Closing } from './close-in-reverse.ts';
 import { type DeploymentJournal, openDeploymentJournal } from './journal.ts';
 

@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { ProcessState } from '@qflow/core';
+import { readHarmFile } from '@qflow/host';
 import { expect, onTestFinished, test } from 'vitest';
-import { readHarmFile } from '../host/harm-file.ts';
 import type { NodeProcess } from './node-process.ts';
 import { selfHarm } from './self-harm.ts';
 

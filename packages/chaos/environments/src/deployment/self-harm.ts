@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import type { HarmFile, Lifted, Means, PreparedTarget } from '@qflow/core';
+import { readHarmFile, writeHarmFile } from '@qflow/host';
 import type { Json } from '@qflow/ports';
-import { readHarmFile, writeHarmFile } from '../host/harm-file.ts';
 import type { NodeProcess } from './node-process.ts';
 
 /** Rules on the messages that a node sends. They outlive it: its next life begins with them. */

@@ -1,8 +1,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { hostClock } from '@qflow/host';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { hostClock } from '../host/clock.ts';
 import { readSyncs } from './syncs-file.ts';
 
 let directory: string;

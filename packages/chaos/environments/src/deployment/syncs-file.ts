@@ -1,6 +1,6 @@
 import { open } from 'node:fs/promises';
 import type { Sync } from '@qflow/core';
-import { fromMachineNs } from '../host/clock.ts';
+import { fromMachineNs } from '@qflow/host';
 
 /** Room for several hundred syncs. */
 const tailBytes = 32 * 1024;

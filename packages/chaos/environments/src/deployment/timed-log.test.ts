@@ -1,8 +1,8 @@
 import { appendFileSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { hostClock } from '@qflow/host';
 import { expect, onTestFinished, test } from 'vitest';
-import { hostClock } from '../host/clock.ts';
 import { timedLog } from './timed-log.ts';
 
 test('a line is dated by the poll that first saw its beginning, and ends with its process', async () => {

@@ -1,7 +1,7 @@
 import { createReadStream, statSync } from 'node:fs';
 import { buffer } from 'node:stream/consumers';
 import type { LogLine } from '@qflow/core';
-import { hostClock } from '../host/clock.ts';
+import { hostClock } from '@qflow/host';
 
 const keptBytes = 4 * 1024 * 1024;
 const keptMarks = 20_000;

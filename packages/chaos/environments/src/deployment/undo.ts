@@ -1,5 +1,5 @@
 import type { Harming, Lifted, Undo } from '@qflow/core';
-import { undoProcess } from '../host/undo-executors.ts';
+import { undoProcess } from '@qflow/host';
 import type { NodeProcess } from './node-process.ts';
 
 /** Undoes one thing on a cluster that this framework runs. Idempotent; what was captured decides, not what is there now. */

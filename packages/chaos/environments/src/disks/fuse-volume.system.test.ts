@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { unless } from '../../../../../scripts/tests/needs.ts';
+import { unless } from '../../../../../tests/support/needs.ts';
 import { FuseVolume } from './fuse-volume.ts';
 import { whyNoFuse } from './mount.ts';
 

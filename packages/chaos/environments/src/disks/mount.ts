@@ -3,10 +3,8 @@ import { accessSync, constants } from 'node:fs';
 import { resolve } from 'node:path';
 import { text } from 'node:stream/consumers';
 import type { ProcessIdentity } from '@qflow/core';
+import { describeExit, entryFile, findProgram, type SpawnedProcess, spawnProcess } from '@qflow/host';
 import type { Program } from '../deployment/network.ts';
-import { entryFile } from '../host/entry-file.ts';
-import { findProgram } from '../host/find-program.ts';
-import { describeExit, type SpawnedProcess, spawnProcess } from '../host/spawned-process.ts';
 import type { Commands } from './server/commands.ts';
 
 /** The server holds the data in memory, up to three times. */
@@ -70,7 +68,7 @@ export async function startMount(options: MountOptions): Promise<Mount> {
   const unshare = (...words: readonly string[]) => enter({ executable: tool('unshare'), arguments: words });
   // A user namespace has a single user, so root goes without one: its programs may switch to another user.
   const isPrivileged = await succeeds(unshare(...spaces, 'true'));
-  const server = [process.execPath, entryFile('disks/server/main.js'), directory, String(capBytes)];
+  const server = [process.execPath, entryFile(import.meta.url, 'disks/server/main.js'), directory, String(capBytes)];
   const spawned = await spawnProcess({
     ...unshare(...(isPrivileged ? [] : userSpace), ...spaces, '--', ...server),
     environment: { UV_THREADPOOL_SIZE: '1', UV_USE_IO_URING: '0' },

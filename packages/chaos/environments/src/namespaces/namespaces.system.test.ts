@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, test } from 'vitest';
-import { unless } from '../../../../../scripts/tests/needs.ts';
+import { unless } from '../../../../../tests/support/needs.ts';
 import { environmentCompliance } from '../compliance/environment-compliance.ts';
 import { fakeTarget } from '../compliance/fake-target.ts';
 import { linkCompliance } from '../compliance/link-compliance.ts';

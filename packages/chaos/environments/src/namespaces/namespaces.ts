@@ -1,9 +1,9 @@
 import { type Capability, type Environment, EXTENSION_HELPERS } from '@qflow/core';
+import { spareOfHost } from '@qflow/host';
 import { deploy } from '../deployment/deploy.ts';
 import { whyNotDeployable } from '../deployment/fitness.ts';
 import { deployedCommands, deployedLacks, deployedOffers } from '../deployment/offers.ts';
 import type { DeploymentOptions } from '../deployment/safety-net.ts';
-import { spareOfHost } from '../host/spare.ts';
 import { commands } from './commands.ts';
 import { openNamespacedNetwork } from './network.ts';
 import { lackOf } from './preflight/finding.ts';

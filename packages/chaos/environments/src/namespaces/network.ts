@@ -1,10 +1,8 @@
 import { readdirSync, readlinkSync } from 'node:fs';
 import { createServer } from 'node:net';
 import type { ProcessIdentity, ResidueFinding } from '@qflow/core';
+import { entryFile, processesMarked, spawnProcess } from '@qflow/host';
 import type { Network, OpenNetwork, Program } from '../deployment/network.ts';
-import { entryFile } from '../host/entry-file.ts';
-import { processesMarked } from '../host/marked-processes.ts';
-import { spawnProcess } from '../host/spawned-process.ts';
 import { addressOf } from './address.ts';
 import { askOver } from './ask.ts';
 import { linkControl } from './link-control.ts';
@@ -17,7 +15,14 @@ export const openNamespacedNetwork: OpenNetwork = async ({ names, services, mark
   const places = placesOf(names);
   const { child, identity, exited } = await spawnProcess({
     executable: 'unshare',
-    arguments: ['--user', '--map-root-user', '--net', '--', process.execPath, entryFile('namespaces/network/main.js')],
+    arguments: [
+      '--user',
+      '--map-root-user',
+      '--net',
+      '--',
+      process.execPath,
+      entryFile(import.meta.url, 'namespaces/network/main.js'),
+    ],
     environment: { PATH: systemPath() },
     mark,
     stdio: ['ignore', 'ignore', 'inherit', 'ipc'],

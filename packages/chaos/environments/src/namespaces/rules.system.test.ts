@@ -11,7 +11,7 @@ import {
   type Target,
 } from '@qflow/core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { unless } from '../../../../../scripts/tests/needs.ts';
+import { unless } from '../../../../../tests/support/needs.ts';
 import { fakeTarget } from '../compliance/fake-target.ts';
 import { liveHistory } from '../compliance/live-history.ts';
 import { namespaces } from './namespaces.ts';

@@ -11,19 +11,22 @@ import {
   type PreparedTarget,
   type Target,
 } from '@qflow/core';
+import {
+  entryFile,
+  markOf,
+  processesMarked,
+  readLines,
+  readUndoJournal,
+  signal,
+  spawnProcess,
+  unfinished,
+} from '@qflow/host';
 import { afterAll, afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { needs } from '../../../../../scripts/tests/needs.ts';
+import { needs } from '../../../../../tests/support/needs.ts';
 import { environmentCompliance } from '../compliance/environment-compliance.ts';
 import { fakeTarget } from '../compliance/fake-target.ts';
 import { linkCompliance } from '../compliance/link-compliance.ts';
 import { liveHistory } from '../compliance/live-history.ts';
-import { entryFile } from '../host/entry-file.ts';
-import { processesMarked } from '../host/marked-processes.ts';
-import { markOf } from '../host/marks.ts';
-import { signal } from '../host/signals.ts';
-import { spawnProcess } from '../host/spawned-process.ts';
-import { readLines } from '../host/synced-lines.ts';
-import { readUndoJournal, unfinished } from '../host/undo-journal.ts';
 import { processes } from './processes.ts';
 
 // A state directory of its own: what a user's runs left is none of a test's business.
@@ -201,9 +204,9 @@ test('the last events of a node stand before its end in the history', async () =
 
 /** Stands for the framework: deploys a cluster, stops one of its nodes, and waits for its own death. */
 const framework = `
-  const { processes } = await import(${JSON.stringify(entryFile('processes/processes.js'))});
-  const { fakeTarget } = await import(${JSON.stringify(entryFile('compliance/fake-target.js'))});
-  const { liveHistory } = await import(${JSON.stringify(entryFile('compliance/live-history.js'))});
+  const { processes } = await import(${JSON.stringify(entryFile(import.meta.url, 'processes/processes.js'))});
+  const { fakeTarget } = await import(${JSON.stringify(entryFile(import.meta.url, 'compliance/fake-target.js'))});
+  const { liveHistory } = await import(${JSON.stringify(entryFile(import.meta.url, 'compliance/live-history.js'))});
   const [directory, state] = process.argv.slice(1);
   const cluster = await processes({ state }).deploy({
     target: fakeTarget(), size: 4, seed: 1, runId: 'processes-test', directory, history: liveHistory(),

@@ -1,9 +1,9 @@
 import type { Environment } from '@qflow/core';
+import { spareOfHost } from '@qflow/host';
 import { deploy } from '../deployment/deploy.ts';
 import { whyNotDeployable } from '../deployment/fitness.ts';
 import { deployedCommands, deployedLacks, deployedOffers } from '../deployment/offers.ts';
 import type { DeploymentOptions } from '../deployment/safety-net.ts';
-import { spareOfHost } from '../host/spare.ts';
 import { attach, describeRestarts } from './attach/attach.ts';
 import { openProxiedNetwork } from './proxied-network.ts';
 

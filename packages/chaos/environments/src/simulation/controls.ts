@@ -7,9 +7,9 @@ import type {
   ProcessControl,
   RunClock,
 } from '@qflow/core';
+import { DiskUntouched, NodeIsDown } from '@qflow/host';
 import type { Json, Random } from '@qflow/ports';
 import type { World } from '@qflow/simulation';
-import { DiskUntouched, NodeIsDown } from '../host/refusals.ts';
 import { nthOf } from '../nth-of.ts';
 import type { SlowedProcess } from '../turns.ts';
 import type { SimulatedNode } from './simulated-node.ts';

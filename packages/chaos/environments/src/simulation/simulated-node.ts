@@ -15,9 +15,9 @@ import {
   rareEvent,
   stopArmed,
 } from '@qflow/core';
+import { NodeDidNotStart, NodeIsUp } from '@qflow/host';
 import type { Json } from '@qflow/ports';
 import type { DiskFailure, Traced, World } from '@qflow/simulation';
-import { NodeDidNotStart, NodeIsUp } from '../host/refusals.ts';
 import type { ClientLinks } from './client-links.ts';
 import { type CauseOfDeath, causeOfDeath, mortal } from './die-of-exceptions.ts';
 import { type Counted, countHoldings } from './holdings.ts';

@@ -8,11 +8,11 @@ import {
   harms,
   type Observation,
 } from '@qflow/core';
+import { untilReady } from '@qflow/host';
 import { callRuleKinds } from '@qflow/links';
 import { createWorld, idealVoters, type WorldSettings } from '@qflow/simulation';
 import { extensionSlot } from '../extension-slot.ts';
 import { harmOf } from '../harm.ts';
-import { untilReady } from '../host/ready.ts';
 import { releasedMembers, withReleasedFolder } from '../released-extension.ts';
 import { slowing } from '../turns.ts';
 import { clientLinks } from './client-links.ts';

@@ -5,8 +5,8 @@ import { pathToFileURL } from 'node:url';
 import { resultSchema } from '@qflow/core';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { launchBrowser, whyNoBrowser } from '../../../../../scripts/tests/browser.ts';
-import { unless } from '../../../../../scripts/tests/needs.ts';
+import { launchBrowser, whyNoBrowser } from '../../../../../tests/support/browser.ts';
+import { unless } from '../../../../../tests/support/needs.ts';
 import { html } from '../formats/html.ts';
 
 /** `REPORT_PICTURES=FOLDER` keeps the pictures that the tests take, to be looked at. */

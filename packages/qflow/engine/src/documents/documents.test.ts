@@ -2,7 +2,7 @@ import type { Network } from '@qflow/ports';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { applyUpdate, Doc, encodeStateAsUpdate } from 'yjs';
-import { seedCount } from '../../../../../scripts/tests/seeds.ts';
+import { seedCount } from '../../../../../tests/support/seeds.ts';
 import { decode, encode } from '../codec/codec.ts';
 import { type DocumentAnswer, documentBounds } from './document.ts';
 import { type DocumentMessage, documentMessageCodec } from './message.ts';

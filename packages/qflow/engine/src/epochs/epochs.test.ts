@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { seedCount } from '../../../../../scripts/tests/seeds.ts';
+import { seedCount } from '../../../../../tests/support/seeds.ts';
 import { defaultSnapshots } from '../configuration.ts';
 import { consensusLogName } from '../consensus/vote-log.ts';
 import type { Operation } from '../ledger/request.ts';

@@ -1,7 +1,7 @@
 import type { Network } from '@qflow/ports';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { seedCount } from '../../../../../scripts/tests/seeds.ts';
+import { seedCount } from '../../../../../tests/support/seeds.ts';
 import { decode, encode } from '../codec/codec.ts';
 import { broadcastBounds } from './event.ts';
 import { type BroadcastMessage, broadcastMessageCodec } from './message.ts';

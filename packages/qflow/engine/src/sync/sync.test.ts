@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { seedCount } from '../../../../../scripts/tests/seeds.ts';
+import { seedCount } from '../../../../../tests/support/seeds.ts';
 import type { Message } from '../consensus/messages.ts';
 import { contradictions } from '../consensus/testing/small-cluster.ts';
 import { consensusLogName } from '../consensus/vote-log.ts';

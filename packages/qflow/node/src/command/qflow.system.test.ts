@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type Result, verifyAnswer } from '@qflow/engine';
 import { afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { needs } from '../../../../../scripts/tests/needs.ts';
+import { needs } from '../../../../../tests/support/needs.ts';
 import { proofFromJson } from '../api/answer-json.ts';
 import { clusterVerifier } from '../crypto/cluster-crypto.ts';
 import { logRecords } from '../storage/log-file.ts';

@@ -2,7 +2,7 @@ import { createHash, verify } from 'node:crypto';
 import { ED25519_TORSION_SUBGROUP, ed25519 } from '@noble/curves/ed25519.js';
 import { bytesToNumberLE, numberToBytesLE } from '@noble/curves/utils.js';
 import { describe, expect, test } from 'vitest';
-import { needs } from '../../../../../scripts/tests/needs.ts';
+import { needs } from '../../../../../tests/support/needs.ts';
 import { ed25519With } from './ed25519.ts';
 import { publicKeyOfBytes } from './identity.ts';
 import { sha256 } from './sha256.ts';

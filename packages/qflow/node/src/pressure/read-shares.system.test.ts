@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { needs } from '../../../../../scripts/tests/needs.ts';
+import { needs } from '../../../../../tests/support/needs.ts';
 import { garbageCollection } from './collect-garbage.ts';
 import { shareReader } from './read-shares.ts';
 

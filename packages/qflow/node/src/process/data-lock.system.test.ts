@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import { needs } from '../../../../../scripts/tests/needs.ts';
+import { needs } from '../../../../../tests/support/needs.ts';
 import { DataDirectoryInUse, lockDataDirectory } from './data-lock.ts';
 import { within } from './holder-socket.ts';
 

@@ -8,7 +8,7 @@ import { caught, type StepRunnerSubject, stepRunnerChecks, stepRunnerCompliance 
 import { createSandbox, prepareEngine } from '@qflow/sandbox';
 import { type BuildOptions, build } from 'esbuild';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { needs } from '../../../../../scripts/tests/needs.ts';
+import { needs } from '../../../../../tests/support/needs.ts';
 import { builtEngine } from './in-place.ts';
 import { createStepPool, type StepPool, type StepPoolSettings } from './step-pool.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { seedCount } from '../../../../../../scripts/tests/seeds.ts';
+import { seedCount } from '../../../../../../tests/support/seeds.ts';
 import { spendingOf } from '../../budget/budget.ts';
 import type { Json } from '../../history/history.ts';
 import { operations } from '../../history/operations.ts';

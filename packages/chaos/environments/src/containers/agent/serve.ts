@@ -1,4 +1,4 @@
-// The files of this folder are sent into a container and run there. They import only each other and Node's built-in modules.
+// The files of this folder run in a container. scripts/agents.mjs bundles them into the one module that is sent there.
 
 /** An agent that hears nothing for this long removes its faults and exits: a lost laptop closes no connection. */
 export const LEASE_MS = 8_000;

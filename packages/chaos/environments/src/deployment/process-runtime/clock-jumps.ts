@@ -1,5 +1,5 @@
 import type { Means, ProcessIdentity } from '@qflow/core';
-import { setWallClock, wallClockOffset } from '../../host/wall-clock/wall-clock.ts';
+import { setWallClock, wallClockOffset } from '@qflow/host';
 import type { ServingNode } from '../runtime.ts';
 
 export function clockJumps(nodes: readonly ServingNode[]): Means {

@@ -1,8 +1,13 @@
 import type { ProcessIdentity } from '@qflow/core';
-import { affinitiesOf, ownCores, setAffinity } from '../../host/cpu-affinity.ts';
-import { membersOf } from '../../host/identity.ts';
-import { procFiles } from '../../host/others-load.ts';
-import { type SpawnedProcess, spawnProcess } from '../../host/spawned-process.ts';
+import {
+  affinitiesOf,
+  membersOf,
+  ownCores,
+  procFiles,
+  type SpawnedProcess,
+  setAffinity,
+  spawnProcess,
+} from '@qflow/host';
 import type { Outsider } from '../outsider.ts';
 import type { ServingNode } from '../runtime.ts';
 

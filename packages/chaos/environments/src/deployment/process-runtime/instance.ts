@@ -1,6 +1,5 @@
 import type { ProcessIdentity } from '@qflow/core';
-import { membersOf, stateOf } from '../../host/identity.ts';
-import { resume, signal, signalKnown, untilReaped, untilState } from '../../host/signals.ts';
+import { membersOf, resume, signal, signalKnown, stateOf, untilReaped, untilState } from '@qflow/host';
 import type { Instance } from '../runtime.ts';
 import { stopTree } from './stop.ts';
 

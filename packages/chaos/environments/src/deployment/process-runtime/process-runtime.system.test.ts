@@ -1,10 +1,9 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { identityOf, stateOf, tagWrapper } from '@qflow/host';
 import { afterAll, describe, expect, test } from 'vitest';
-import { needs } from '../../../../../../scripts/tests/needs.ts';
-import { identityOf, stateOf } from '../../host/identity.ts';
-import { tagWrapper } from '../../host/tags.ts';
+import { needs } from '../../../../../../tests/support/needs.ts';
 import { processRuntime } from './process-runtime.ts';
 
 const place = mkdtempSync(join(tmpdir(), 'runtime-'));

@@ -1,14 +1,21 @@
 import { closeSync, createWriteStream, openSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ProcessIdentity, Undo } from '@qflow/core';
-import { membersOf, stateOf } from '../../host/identity.ts';
-import { processesMarked } from '../../host/marked-processes.ts';
-import { markVariable } from '../../host/marks.ts';
-import { giveWay, niceOf } from '../../host/scheduling/give-way.ts';
-import { signal } from '../../host/signals.ts';
-import { type ProcessExit, type SpawnedProcess, spawnProcess } from '../../host/spawned-process.ts';
-import { tagFor, tagOf } from '../../host/tags.ts';
-import { undoProcess } from '../../host/undo-executors.ts';
+import {
+  giveWay,
+  markVariable,
+  membersOf,
+  niceOf,
+  type ProcessExit,
+  processesMarked,
+  type SpawnedProcess,
+  signal,
+  spawnProcess,
+  stateOf,
+  tagFor,
+  tagOf,
+  undoProcess,
+} from '@qflow/host';
 import type { Instance, OpenRuntime, StartRequest } from '../runtime.ts';
 import { processInstance } from './instance.ts';
 import { processResources } from './resources.ts';

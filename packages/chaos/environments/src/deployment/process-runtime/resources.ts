@@ -6,9 +6,7 @@ import {
   memoryLimited,
   processorTaken,
 } from '@qflow/core';
-import { holdingsNow } from '../../host/holdings.ts';
-import { serverAmong } from '../../host/sockets.ts';
-import { threadTimesOf } from '../../host/thread-times.ts';
+import { holdingsNow, serverAmong, threadTimesOf } from '@qflow/host';
 import { exhaustedDescriptors } from '../exhausted-descriptors.ts';
 import { limitedMemory } from '../limited-memory.ts';
 import type { Resources, ServingNode } from '../runtime.ts';

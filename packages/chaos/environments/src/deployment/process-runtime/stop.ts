@@ -1,6 +1,5 @@
 import type { ProcessIdentity } from '@qflow/core';
-import { mainProcessesOf } from '../../host/main-processes.ts';
-import { signal, untilState } from '../../host/signals.ts';
+import { mainProcessesOf, signal, untilState } from '@qflow/host';
 import type { StopRequest } from '../runtime.ts';
 
 /** Time for wrappers to pass on the exit code, and for children to notice that their parent has gone. */

@@ -1,6 +1,6 @@
 import type { ChildProcess } from 'node:child_process';
 import type { LinkProbe, ProbeRequest } from '@qflow/core';
-import { entryFile } from '../../host/entry-file.ts';
+import { entryFile } from '@qflow/host';
 import type { Namespaces } from './namespaces.ts';
 import type { ProbeAnswer, ProbeOrder } from './probe-end/messages.ts';
 import { inNetworkOf, spawnHere } from './programs.ts';
@@ -21,7 +21,7 @@ export async function openProber({ places, pidOf }: Namespaces): Promise<Prober>
       const program = [
         ...inNetworkOf(pidOf(place)),
         process.execPath,
-        entryFile('namespaces/network/probe-end/main.js'),
+        entryFile(import.meta.url, 'namespaces/network/probe-end/main.js'),
       ];
       return [place.name, await probeEnd(spawnHere(program, ['ignore', 'ignore', 'inherit', 'ipc']))] as const;
     }),

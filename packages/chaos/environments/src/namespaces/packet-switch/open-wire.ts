@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
 import type { ProcessIdentity } from '@qflow/core';
-import { type SpawnedProcess, SpawnFailed, spawnProcess } from '../../host/spawned-process.ts';
+import { type SpawnedProcess, SpawnFailed, spawnProcess } from '@qflow/host';
 import { usualWire, type WireNode, type WireSettings, wireCommands } from './wire.ts';
 
 /** This host cannot lay the wire, or not this one. */

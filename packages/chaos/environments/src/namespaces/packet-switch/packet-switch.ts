@@ -1,7 +1,6 @@
 import { createInterface } from 'node:readline';
 import type { ProcessIdentity } from '@qflow/core';
-import { entryFile } from '../../host/entry-file.ts';
-import { spawnProcess } from '../../host/spawned-process.ts';
+import { entryFile, spawnProcess } from '@qflow/host';
 import type { SwitchCounters, SwitchReply, SwitchRequest, SwitchSettings } from './messages.ts';
 import type { PlacedRule } from './rule-on-pair.ts';
 
@@ -42,7 +41,11 @@ export async function startPacketSwitch({
   seed = 0,
   ...settings
 }: PacketSwitchSettings): Promise<PacketSwitch> {
-  const [executable, ...words] = [...enter, process.execPath, entryFile('namespaces/packet-switch/main.js')] as const;
+  const [executable, ...words] = [
+    ...enter,
+    process.execPath,
+    entryFile(import.meta.url, 'namespaces/packet-switch/main.js'),
+  ] as const;
   const { child, identity, exited } = await spawnProcess({
     executable: executable!,
     arguments: words,

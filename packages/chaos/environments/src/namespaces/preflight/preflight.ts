@@ -1,11 +1,14 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { whyNoCpuExhaustion } from '../../host/cpu-affinity.ts';
-import { whyIdentitiesAreUnknown } from '../../host/identity.ts';
-import { whyNothingIsLimited } from '../../host/open-files.ts';
-import { whyOthersAreUnknown } from '../../host/others-load.ts';
-import { whyMemoryIsUnknown } from '../../host/reading.ts';
-import { stateDirectory, whyStateIsUnwritable } from '../../host/state-directory.ts';
-import { tryClockJump } from '../../host/wall-clock/wall-clock.ts';
+import {
+  stateDirectory,
+  tryClockJump,
+  whyIdentitiesAreUnknown,
+  whyMemoryIsUnknown,
+  whyNoCpuExhaustion,
+  whyNothingIsLimited,
+  whyOthersAreUnknown,
+  whyStateIsUnwritable,
+} from '@qflow/host';
 import { type Attempt, attempts } from './attempts.ts';
 import { cgroups } from './cgroups.ts';
 import { type Finding, install } from './finding.ts';

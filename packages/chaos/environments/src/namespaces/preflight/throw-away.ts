@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
-import { spawnProcess } from '../../host/spawned-process.ts';
+import { spawnProcess } from '@qflow/host';
 import { systemPath } from '../system-path.ts';
 import type { Command } from './attempts.ts';
 

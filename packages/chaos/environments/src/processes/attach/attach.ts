@@ -12,19 +12,24 @@ import {
   startTimeoutMs,
   type Target,
 } from '@qflow/core';
+import {
+  hostClock,
+  identityOf,
+  isAnyStopped,
+  membersOf,
+  nodesToStart,
+  readHost,
+  startSchedulingProbe,
+  stateDirectory,
+  stateOf,
+  undoProcess,
+  untilReady,
+} from '@qflow/host';
 import { createRandom } from '@qflow/simulation';
 import { type Closing, createClosing } from '../../deployment/close-in-reverse.ts';
 import { processControl } from '../../deployment/process-control.ts';
 import { type DeploymentOptions, spreadSafetyNet } from '../../deployment/safety-net.ts';
 import { undoOn } from '../../deployment/undo.ts';
-import { hostClock } from '../../host/clock.ts';
-import { identityOf, isAnyStopped, membersOf, stateOf } from '../../host/identity.ts';
-import { readHost } from '../../host/reading.ts';
-import { untilReady } from '../../host/ready.ts';
-import { startSchedulingProbe } from '../../host/scheduling/probe.ts';
-import { stateDirectory } from '../../host/state-directory.ts';
-import { undoProcess } from '../../host/undo-executors.ts';
-import { nodesToStart } from '../../host/watchdog/reap.ts';
 import { slowing } from '../../turns.ts';
 import { type AttachedNode, type AttachedNodeOptions, attachedNode } from './attached-node.ts';
 import { planRestart } from './restart-plan.ts';

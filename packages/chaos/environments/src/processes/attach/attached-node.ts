@@ -8,17 +8,23 @@ import {
   type Observation,
   type ProcessIdentity,
 } from '@qflow/core';
+import type { Recipe } from '@qflow/host';
+import {
+  describeExit,
+  followOutput,
+  type Launch,
+  membersOf,
+  openOutput,
+  type ProcessExit,
+  settle,
+  standingFor,
+  startService,
+  writeWholeFile,
+} from '@qflow/host';
 import type { NodeProcess } from '../../deployment/node-process.ts';
 import { untilStarted } from '../../deployment/node-start.ts';
 import { processInstance } from '../../deployment/process-runtime/instance.ts';
 import type { SafetyNet } from '../../deployment/safety-net.ts';
-import { membersOf } from '../../host/identity.ts';
-import { followOutput } from '../../host/last-words.ts';
-import { type Launch, settle, standingFor, startService } from '../../host/launch.ts';
-import type { Recipe } from '../../host/restart/recipe.ts';
-import { openOutput } from '../../host/restart/service-files.ts';
-import { describeExit, type ProcessExit } from '../../host/spawned-process.ts';
-import { writeWholeFile } from '../../host/whole-file.ts';
 import { planRestart } from './restart-plan.ts';
 
 /** A node that somebody else runs. */

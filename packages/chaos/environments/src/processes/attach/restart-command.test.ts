@@ -1,6 +1,5 @@
+import { type ProcessContext, variablesIn, wrappedCommand } from '@qflow/host';
 import { expect, test } from 'vitest';
-import { type ProcessContext, variablesIn } from '../../host/restart/process-context.ts';
-import { wrappedCommand } from '../../host/restart/recipe.ts';
 import { restartCommand } from './restart-command.ts';
 
 const root: ProcessContext = {

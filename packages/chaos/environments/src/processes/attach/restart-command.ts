@@ -1,10 +1,8 @@
 import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
 import type { StartCommand } from '@qflow/core';
-import { findProgram } from '../../host/find-program.ts';
-import type { ProcessContext } from '../../host/restart/process-context.ts';
-import type { Recipe } from '../../host/restart/recipe.ts';
-import { inherited } from '../../host/spawned-process.ts';
+import type { ProcessContext, Recipe } from '@qflow/host';
+import { findProgram, inherited } from '@qflow/host';
 
 /** Programs that choose the user or the namespaces themselves, and need the privileges of the caller for that. */
 const switchers = /^(su|sudo|doas|runuser|setpriv|gosu|su-exec|chpst|start-stop-daemon|chroot|nsenter|unshare)$/;

@@ -2,13 +2,17 @@ import { spawnSync } from 'node:child_process';
 import { accessSync, closeSync, constants, existsSync, realpathSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { AttachedCommand, ProcessIdentity, StartCommand } from '@qflow/core';
-import { findProgram } from '../../host/find-program.ts';
-import { processTable } from '../../host/process-tables/of-this-machine.ts';
-import { contextOf, type ProcessContext } from '../../host/restart/process-context.ts';
-import { type Recipe, wrappedCommand } from '../../host/restart/recipe.ts';
-import { openOutput } from '../../host/restart/service-files.ts';
-import { listenerAmong } from '../../host/sockets.ts';
-import { inherited } from '../../host/spawned-process.ts';
+import {
+  contextOf,
+  findProgram,
+  inherited,
+  listenerAmong,
+  openOutput,
+  type ProcessContext,
+  processTable,
+  type Recipe,
+  wrappedCommand,
+} from '@qflow/host';
 import { restartCommand } from './restart-command.ts';
 
 /** The way to restart a running service, with a summary that holds no secret; or the reason not to kill it. */

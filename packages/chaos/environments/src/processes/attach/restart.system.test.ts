@@ -3,20 +3,24 @@ import { once } from 'node:events';
 import { chmodSync, mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import {
+  contextOf,
+  entryFile,
+  findLeftovers,
+  findProgram,
+  identityOf,
+  programOf,
+  readRunRecords,
+  recover,
+  signal,
+} from '@qflow/host';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { needs } from '../../../../../../scripts/tests/needs.ts';
-import { entryFile } from '../../host/entry-file.ts';
-import { findProgram } from '../../host/find-program.ts';
-import { identityOf, programOf } from '../../host/identity.ts';
-import { findLeftovers, recover } from '../../host/recovery.ts';
-import { contextOf } from '../../host/restart/process-context.ts';
-import { readRunRecords } from '../../host/run-records.ts';
-import { signal } from '../../host/signals.ts';
+import { needs } from '../../../../../../tests/support/needs.ts';
 
 /** Attaches and kills the service. It restores it at the end of its input. */
 const framework = `
-  const { processes, openUndoJournal } = await import(${JSON.stringify(entryFile('index.js'))});
-  const { liveHistory } = await import(${JSON.stringify(entryFile('compliance/live-history.js'))});
+  const { processes, openUndoJournal } = await import(${JSON.stringify(entryFile(import.meta.url, 'index.js'))});
+  const { liveHistory } = await import(${JSON.stringify(entryFile(import.meta.url, 'compliance/live-history.js'))});
   const [place, pid] = process.argv.slice(1);
   const start = { executable: 'sh', arguments: ['service.sh'], environment: { ADDED: 'by env' }, directory: place };
   const attach = () => ({ pid: Number(pid), pidFile: place + '/pid', endpoint: 'none', start });

@@ -1,8 +1,5 @@
 import type { AttachedCommand, ClusterNode, ProcessIdentity } from '@qflow/core';
-import { identityOf, isAnyStopped, stateOf } from '../../host/identity.ts';
-import { variableOf } from '../../host/marked-processes.ts';
-import { markVariable } from '../../host/marks.ts';
-import { processTable } from '../../host/process-tables/of-this-machine.ts';
+import { identityOf, isAnyStopped, markVariable, processTable, stateOf, variableOf } from '@qflow/host';
 
 /** A process that is not taken for a node, and why. */
 export class AttachRefused extends Error {

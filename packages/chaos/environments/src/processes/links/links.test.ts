@@ -1,6 +1,5 @@
+import { signal, stateOf } from '@qflow/host';
 import { afterEach, expect, test } from 'vitest';
-import { stateOf } from '../../host/identity.ts';
-import { signal } from '../../host/signals.ts';
 import { type Links, openLinks } from './links.ts';
 
 let links: Links;

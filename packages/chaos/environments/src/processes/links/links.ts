@@ -1,8 +1,5 @@
 import { type CallControl, CLIENTS, type DirectedLink, type ProcessIdentity, type Service } from '@qflow/core';
-import { fromMachineNs } from '../../host/clock.ts';
-import { sparingOptions } from '../../host/compile-sparingly.ts';
-import { entryFile } from '../../host/entry-file.ts';
-import { spawnProcess } from '../../host/spawned-process.ts';
+import { entryFile, fromMachineNs, sparingOptions, spawnProcess } from '@qflow/host';
 import type { RuleCounter } from './active-rules.ts';
 import type { Address, LinkEnds, LinkTraffic } from './link.ts';
 import type { LinksReply, LinksRequest, OpenedLink } from './messages.ts';
@@ -44,7 +41,7 @@ export async function openLinks(
 ): Promise<Links> {
   const { child, identity, exited } = await spawnProcess({
     executable: process.execPath,
-    arguments: [...sparingOptions, entryFile('processes/links/main.js')],
+    arguments: [...sparingOptions, entryFile(import.meta.url, 'processes/links/main.js')],
     environment: {},
     mark,
     stdio: ['ignore', 'ignore', 'inherit', 'ipc'],

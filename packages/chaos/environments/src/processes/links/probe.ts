@@ -1,6 +1,6 @@
 import { Worker } from 'node:worker_threads';
 import type { DirectedLink, LinkProbe, ProbeRequest } from '@qflow/core';
-import { entryFile } from '../../host/entry-file.ts';
+import { entryFile } from '@qflow/host';
 import type { Links } from './links.ts';
 import type { ProbedWay, ProbeOrder, ProbeReply, WayMeasured } from './probe-messages.ts';
 
@@ -18,7 +18,7 @@ export function linkProber(links: Links): LinkProber {
   let asked = 0;
 
   async function start(): Promise<Worker> {
-    const worker = new Worker(entryFile('processes/links/probe-worker.js'));
+    const worker = new Worker(entryFile(import.meta.url, 'processes/links/probe-worker.js'));
     worker.unref();
     const listening = await new Promise<ProbeReply>((resolve, reject) => {
       worker.once('message', resolve);

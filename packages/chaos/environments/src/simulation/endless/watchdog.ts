@@ -1,7 +1,7 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { threadId, Worker } from 'node:worker_threads';
 import { NeverEnds } from '@qflow/core';
-import { entryFile } from '../../host/entry-file.ts';
+import { entryFile } from '@qflow/host';
 import { framesOf } from './frames.ts';
 import { type EndlessRun, slots, type WatchdogData } from './protocol.ts';
 
@@ -37,7 +37,10 @@ export class Watchdog {
   private constructor(limitCpuMs: number) {
     const statFile = existsSync(THREAD_STAT) ? realpathSync(THREAD_STAT) : null;
     const workerData: WatchdogData = { shared: this.#shared, threadId, statFile, limitCpuMs };
-    this.#worker = new Worker(entryFile('simulation/endless/watchdog-worker.js'), { workerData, execArgv: [] });
+    this.#worker = new Worker(entryFile(import.meta.url, 'simulation/endless/watchdog-worker.js'), {
+      workerData,
+      execArgv: [],
+    });
     this.#worker.on('error', ({ message }) => process.emitWarning(`endless runs are not detected: ${message}`));
     this.#worker.unref();
   }

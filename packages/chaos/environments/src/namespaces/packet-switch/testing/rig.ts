@@ -1,7 +1,6 @@
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
-import { entryFile } from '../../../host/entry-file.ts';
-import { type SpawnedProcess, spawnProcess } from '../../../host/spawned-process.ts';
+import { entryFile, type SpawnedProcess, spawnProcess } from '@qflow/host';
 import { openWire, type Wire, WireNotLaid } from '../open-wire.ts';
 import { type PacketSwitch, startPacketSwitch } from '../packet-switch.ts';
 import { type WireNode, wireNodes } from '../wire.ts';
@@ -73,7 +72,7 @@ async function startPeer(wire: Wire, { name, address }: WireNode): Promise<Peer>
   const [executable, ...words] = [
     ...wire.enter(name),
     process.execPath,
-    entryFile('namespaces/packet-switch/testing/peer/main.js'),
+    entryFile(import.meta.url, 'namespaces/packet-switch/testing/peer/main.js'),
     address,
   ] as const;
   const { child, exited }: SpawnedProcess = await spawnProcess({

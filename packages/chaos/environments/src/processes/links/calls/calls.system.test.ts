@@ -11,9 +11,9 @@ import {
   refuseConnections,
   truncateResponses,
 } from '@qflow/core';
+import { hostClock } from '@qflow/host';
 import { createRandom } from '@qflow/links';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
-import { hostClock } from '../../../host/clock.ts';
 import { linkControl } from '../link-control.ts';
 import { type Links, openLinks } from '../links.ts';
 

@@ -1,9 +1,0 @@
-import type { RunOrder, RunReport } from './one-run.ts';
-
-/** From the command to a thread that runs: one at a time. */
-export type ToThread = RunOrder;
-
-/** Back from it: what came of the order, or why it cannot be had. */
-export type FromThread =
-  | { readonly report: RunReport }
-  | { readonly refused: { readonly where: string; readonly why: string } };

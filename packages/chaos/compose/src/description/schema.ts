@@ -1,0 +1,54 @@
+import { checkRequests, either, readBy, requestsSchema } from '@qflow/systems';
+import * as z from 'zod';
+
+const oneOrMore = <Output>(one: z.ZodType<Output, string>) =>
+  either(
+    Array.isArray,
+    z.array(one).min(1, 'must not be empty'),
+    one.transform((value) => [value]),
+  );
+
+const path = z.string('must be the path of a file, such as compose.yaml').min(1);
+const name = z.string('must be a name').regex(/^\w[\w.-]*$/, 'must be a name as Compose has them');
+
+const entryWanted = 'must be a service and the port inside its container, such as web:3000';
+const entry = readBy((text) => {
+  const [, service, port] = /^([\w.-]+):([1-9]\d{0,4})$/.exec(text) ?? [];
+  if (service === undefined || Number(port) > 65_535) throw new Error(entryWanted);
+  return { service, port: Number(port) };
+}, entryWanted);
+
+const longForm = z
+  .strictObject(
+    {
+      file: oneOrMore(path).optional(),
+      profiles: oneOrMore(name).optional(),
+      envFile: oneOrMore(path).optional(),
+      /** One-shot services that no other waits for. Absent: told by their names. */
+      jobs: z.array(name).optional(),
+      /** A project that runs already. */
+      project: name.optional(),
+    },
+    'must be a Compose file, a list of them, { file: FILE } or { project: NAME }',
+  )
+  .refine(({ file, project }) => file !== undefined || project !== undefined, 'needs "file" or "project"')
+  .refine(
+    ({ project, ...rest }) => project === undefined || Object.keys(rest).length === 0,
+    '"project" attaches to a running project, and takes no other key',
+  );
+
+export type ComposeSource = z.output<typeof longForm>;
+
+export const composeSchema = z
+  .strictObject({
+    ...requestsSchema.shape,
+    compose: either(
+      (said) => typeof said === 'string' || Array.isArray(said),
+      oneOrMore(path).transform((file): ComposeSource => ({ file })),
+      longForm,
+    ),
+    entry: oneOrMore(entry),
+  })
+  .superRefine(checkRequests);
+
+export type ComposeDescription = z.output<typeof composeSchema>;

@@ -1,0 +1,78 @@
+import { once } from 'node:events';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { type ClusterNode, NodeDidNotStart, type ProcessControl, startTimeoutMs } from '@qflow/core';
+import { NodeIsDown, NodeIsUp, startsWithinHint } from '@qflow/host';
+import type { Access } from './access.ts';
+import type { Container } from './container.ts';
+import { stateOf } from './inspection.ts';
+import type { Site } from './project.ts';
+
+const POLL_MS = 25;
+
+/** Kills, stops, pauses and starts containers. Docker applies no restart policy after `kill` or `stop`. */
+export function lifecycle({ request, logs, keeper }: Site, containers: readonly Container[], access: Access) {
+  const of = ({ index }: ClusterNode): Container => containers[index]!;
+  const state = async (node: ClusterNode) => stateOf(await of(node).refresh());
+  const record = (action: string, node: ClusterNode): void =>
+    request.history.deed({
+      f: `processes.${action}`,
+      value: { node: node.name, process: { ...of(node).identity() } },
+      phase: 'invoked',
+    });
+
+  async function begin(action: string, node: ClusterNode): Promise<Container> {
+    if ((await state(node)) === 'gone') throw new NodeIsDown(node, action);
+    if (action !== 'terminate') record(action, node);
+    return of(node);
+  }
+
+  async function end(action: 'kill' | 'terminate', node: ClusterNode) {
+    const container = await begin(action, node);
+    const [beganMs, before] = [performance.now(), container.exits.length];
+    container.setServing(false);
+    const signalled = once(keeper.events, `${container.id} kill`);
+    const ending = container.inject('down', [action === 'kill' ? 'kill' : 'stop'], ['start']);
+    // A request is held open until shortly after this record, and a busy engine may send the signal much later than asked.
+    if (action === 'terminate') await Promise.race([signalled, ending]).then(() => record(action, node));
+    await ending;
+    const tookMs = performance.now() - beganMs;
+    while ((await state(node)) !== 'gone' || container.exits.length === before) await sleep(POLL_MS);
+    return { exitCode: container.exits[before]!.exitCode, tookMs };
+  }
+
+  /** Resolves once the node serves again, under the rules of its links. */
+  async function restart(node: ClusterNode, onRunning: () => void = () => undefined): Promise<void> {
+    const container = of(node);
+    const [before, withinMs] = [container.exits.length, startTimeoutMs(request.target)];
+    container.setServing(false);
+    await container.inject('down', ['start'], ['start']);
+    onRunning();
+    await container.restore('down');
+    for (const endMs = performance.now() + withinMs; ; await sleep(POLL_MS)) {
+      const isReady = (await state(node)) === 'running' && (await access.isReady(container).catch(() => false));
+      const exit = container.exits[before];
+      if (exit !== undefined) throw new NodeDidNotStart(node, exit.how + (await logs.quote(container.id)), 'exited');
+      if (isReady) return container.setServing(true);
+      if (performance.now() > endMs) {
+        const why = `it did not serve within ${withinMs / 1_000} s (${startsWithinHint})`;
+        throw new NodeDidNotStart(node, why + (await logs.quote(container.id)), 'late');
+      }
+    }
+  }
+
+  const processes: ProcessControl = {
+    state,
+    identityOf: (node) => of(node).identity(),
+    kill: async (node) => void (await end('kill', node)),
+    terminate: (node) => end('terminate', node),
+    pause: async (node) => (await begin('pause', node)).inject('pause', ['pause'], ['unpause']),
+    resume: async (node) => (await begin('resume', node)).restore('pause'),
+    async start(node) {
+      const found = await state(node);
+      if (found !== 'gone') throw new NodeIsUp(node, found);
+      await restart(node);
+      record('restart', node);
+    },
+  };
+  return { processes, restart };
+}

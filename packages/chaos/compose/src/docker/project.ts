@@ -1,0 +1,128 @@
+import { existsSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { ComposeProject, DeployRequest } from '@qflow/core';
+import { startsWithinHint } from '@qflow/host';
+import { type Inspection, inspect, serviceOf } from './inspection.ts';
+import type { Deployment, Keeper } from './keeper.ts';
+import { helperRun, OWNER_LABEL } from './labels.ts';
+import type { Logs } from './logs.ts';
+
+/** A deployment with its project. */
+export interface Site extends Deployment {
+  readonly request: DeployRequest;
+  readonly project: ComposeProject;
+  readonly keeper: Keeper;
+  readonly logs: Logs;
+}
+
+/** For pulls, builds and copies. */
+const PREPARE_MS = 3_600_000;
+/** The first health check comes after 30 s, unless the file says otherwise. */
+const UP_MS = 120_000;
+const built = new WeakSet<ComposeProject>();
+
+/** The containers of the target's nodes, in their order, once all are healthy and all jobs are done. @throws Error in one line */
+export async function containersOf(site: Site): Promise<readonly Inspection[]> {
+  const { containers, deployment } = site.project;
+  if (deployment === undefined) {
+    const found = await Promise.all(containers.map(({ id = '' }) => inspect(site.keeper, id)));
+    await refuseFailed(site, found);
+    return found;
+  }
+  const all = await up(site, deployment);
+  return containers.map(({ service }, index) => {
+    const replica = containers.slice(0, index).filter((one) => one.service === service).length;
+    return all.filter((one) => serviceOf(one) === service)[replica]!;
+  });
+}
+
+/** All containers of the run's own project, jobs too. */
+export async function ownContainers({ keeper, id }: Site): Promise<readonly Inspection[]> {
+  const filters = encodeURIComponent(JSON.stringify({ label: [`com.docker.compose.project=${id}`] }));
+  const listed = (await keeper.call('send', [`GET /containers/json?all=true&filters=${filters}`])) as Inspection[];
+  const all = await Promise.all(listed.map(({ Id }) => inspect(keeper, Id)));
+  return all.sort((one, other) => one.Name.localeCompare(other.Name, 'en', { numeric: true }));
+}
+
+async function up(site: Site, deployment: NonNullable<ComposeProject['deployment']>): Promise<readonly Inspection[]> {
+  const { engine, id, project, request } = site;
+  const input = deployment.model({ [OWNER_LABEL]: id }, await copy(site, deployment.copied));
+  const base = ['compose', '--project-name', id, '--project-directory', deployment.directory, '--file', '-'];
+  const compose = (words: readonly string[], timeoutMs: number) =>
+    engine.run([...base, ...words], { input, timeoutMs, signal: request.signal });
+
+  if (!built.has(project)) {
+    if (deployment.hasBuilds) await compose(['build'], PREPARE_MS);
+    // Pulls missing images, which takes no time from the start.
+    await compose(['create'], PREPARE_MS);
+    built.add(project);
+  }
+  const withinMs = request.target.startsWithinMs ?? UP_MS;
+  const endMs = performance.now() + withinMs;
+  const failure = await compose(['up', '--detach'], withinMs).then(
+    () => null,
+    (error: Error) => error,
+  );
+  const isPending = (one: Inspection): boolean =>
+    deployment.jobs.includes(serviceOf(one))
+      ? one.State.Status !== 'exited'
+      : one.State.Status !== 'running' || one.State.Health?.Status === 'starting';
+
+  for (; ; await sleep(100)) {
+    request.signal?.throwIfAborted();
+    const all = await ownContainers(site);
+    await refuseFailed(site, all);
+    const pending = all.filter(isPending);
+    const late = performance.now() > endMs && (pending.find(({ State }) => State.Status !== 'created') ?? pending[0]);
+    if (late) {
+      const goal = deployment.jobs.includes(serviceOf(late))
+        ? 'counts among "compose.jobs", and has not ended'
+        : 'is not ready';
+      throw new Error(
+        `${serviceOf(late)} ${goal} after ${withinMs / 1_000} s (${startsWithinHint})${await site.logs.quote(late.Id)}`,
+      );
+    }
+    if (failure !== null) throw failure;
+    if (pending.length === 0) return all;
+  }
+}
+
+export const jobHint = '(list a one-shot service under "compose.jobs")';
+
+export async function refuseFailed({ project, logs }: Site, containers: readonly Inspection[]): Promise<void> {
+  for (const container of containers) {
+    const [service, { Status, ExitCode, Health }] = [serviceOf(container), container.State];
+    if (Status === 'exited' && !(ExitCode === 0 && project.deployment?.jobs.includes(service))) {
+      throw new Error(
+        `${service} exited with code ${ExitCode}${ExitCode === 0 ? ` ${jobHint}` : ''}${await logs.quote(container.Id)}`,
+      );
+    }
+    if (Status === 'paused') throw new Error(`${service} is paused; resume it with "docker unpause"`);
+    // After a pause Docker calls a container unhealthy until its next check, without any failure.
+    if (Status === 'running' && Health?.Status === 'unhealthy' && Health.FailingStreak > 0) {
+      const output = Health.Log.at(-1)?.Output.trim().replace(/\s+/g, ' ').slice(-300);
+      throw new Error(
+        `${service} is unhealthy: its health check fails${output ? ` with "${output}"` : ''}${await logs.quote(container.Id)}`,
+      );
+    }
+  }
+}
+
+/** Copies on the engine's side, with owners and modes, into a volume. Resolves with the path of that volume there. */
+async function copy(site: Site, paths: readonly string[]): Promise<string> {
+  if (paths.length === 0) return '';
+  const volume = { Name: `${site.id}-copies`, Labels: { [OWNER_LABEL]: site.id } };
+  const { Mountpoint } = (await site.keeper.call('send', ['POST /volumes/create', volume])) as { Mountpoint: string };
+  for (const [index, path] of paths.entries()) {
+    // As with `up`, a missing source becomes an empty directory.
+    if (site.engine.isLocal && !existsSync(path)) continue;
+    const source = `--mount=type=bind,"source=${path.replaceAll('"', '""')}",target=/source,readonly`;
+    const options = ['--rm', '--network=none', source, `--volume=${volume.Name}:/copies`];
+    const words = helperRun(site, 'copy', options, ['cp', '-a', '/source', `/copies/${index}`]);
+    await site.engine.run(words, { timeoutMs: PREPARE_MS, signal: site.request.signal }).catch(({ message }: Error) => {
+      if (!message.includes('source path does not exist'))
+        throw new Error(`the bind mount ${path} cannot be copied (${message}); mount it read-only`);
+    });
+  }
+  return Mountpoint;
+}

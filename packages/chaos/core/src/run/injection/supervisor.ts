@@ -1,0 +1,144 @@
+import { type History, isNodeEvent, type NodeEvent } from '@qflow/checkers';
+import type { Cluster, ClusterNode } from '../../cluster/cluster.ts';
+import type { ProcessControl } from '../../cluster/controls.ts';
+import type { Journal } from '../../cluster/journal.ts';
+import type { ResidueFinding } from '../../cluster/residue.ts';
+import { NodeDidNotStart } from '../../cluster/starting.ts';
+import type { Target } from '../../cluster/target.ts';
+import type { Lifted, Undo } from '../../cluster/undo.ts';
+import { Downtime } from './downtime.ts';
+
+/** A node that exited by itself. `how` has the exit code and the end of its output. */
+export interface UnexpectedExit {
+  readonly event: NodeEvent;
+  readonly how: string;
+}
+
+interface SupervisorOptions {
+  readonly target: Pick<Target, 'attached' | 'startsWithinMs'>;
+  onFailedRestart(error: NodeDidNotStart): void;
+}
+
+/** Knows which nodes the run has taken down, and so tells the effects of faults from the failures of nodes. */
+export class Supervisor {
+  readonly downtime: Downtime;
+  readonly #cluster: Cluster;
+  readonly #options: SupervisorOptions;
+  /** Times in which a fault means a node to end: from the registration of its restart until that restart. */
+  readonly #planned: { readonly node: string; readonly fromNs: number; toNs: number }[] = [];
+  readonly #failedRestarts = new Map<string, NodeDidNotStart>();
+
+  constructor(cluster: Cluster, options: SupervisorOptions) {
+    this.#cluster = cluster;
+    this.#options = options;
+    this.downtime = new Downtime(cluster);
+  }
+
+  /** Members to use in place of the cluster's own. A simulation gets none, since each further `await` changes its replay. */
+  members(): Partial<Cluster> {
+    const cluster = this.#cluster;
+    if (cluster.processes === undefined || cluster.fingerprint !== undefined) return {};
+    return {
+      processes: this.#watched(cluster.processes),
+      client: (node) => this.downtime.watched(cluster.client(node)),
+      undo: (undo, lifted) => this.#undo(undo, lifted),
+    };
+  }
+
+  /** The journal, read along for planned restarts. The watchdog's deadlines grow by slow starts, behind which undos queue. */
+  journal(journal: Journal): Journal {
+    const { clock, nodes } = this.#cluster;
+    const startsMs = (this.#options.target.startsWithinMs ?? 0) * nodes.length;
+    return {
+      write: (entry) => {
+        if (entry.entry !== 'registered') return journal.write(entry);
+        const { undo, notAfterMs } = entry;
+        if (undo.undo === 'processes.start') {
+          this.#planned.push({ node: undo.node, fromNs: clock.nowNs(), toNs: Number.POSITIVE_INFINITY });
+        }
+        return journal.write(notAfterMs === undefined ? entry : { ...entry, notAfterMs: notAfterMs + startsMs });
+      },
+    };
+  }
+
+  unexpectedExits({ events }: History): readonly UnexpectedExit[] {
+    return events.flatMap((event) => {
+      if (!isNodeEvent(event) || event.event !== 'process-exited') return [];
+      const { unexpected: how } = (event.value ?? {}) as { readonly unexpected?: unknown };
+      const isPlanned = this.#planned.some(({ node, fromNs, toNs }) => {
+        return node === event.node && fromNs <= event.time && event.time <= toNs;
+      });
+      return typeof how === 'string' && !isPlanned ? [{ event, how }] : [];
+    });
+  }
+
+  /** The first node that failed to restart, even if the run had been cut short by then. */
+  failedRestart(): NodeDidNotStart | undefined {
+    return [...this.#failedRestarts.values()][0];
+  }
+
+  /** A deployed node that does not restart is no leftover: the run would have ended it anyway. */
+  isLeftover({ kind, what }: ResidueFinding): boolean {
+    if (kind !== 'processes.start' || this.#options.target.attached !== undefined) return true;
+    return ![...this.#failedRestarts.values()].some(({ message }) => what.endsWith(message));
+  }
+
+  /** Starts every node that is gone. */
+  async restartExited(): Promise<void> {
+    await Promise.all(this.#cluster.nodes.map(({ name }) => this.#undo({ undo: 'processes.start', node: name })));
+  }
+
+  #watched(control: ProcessControl): ProcessControl {
+    const takeDown = async <Result>({ name }: ClusterNode, state: 'paused' | 'dead', signalled: Promise<Result>) => {
+      const result = await signalled;
+      if (state === 'paused' || control.exitOf === undefined) this.downtime.begin(name, state);
+      return result;
+    };
+    return {
+      identityOf: (node) => control.identityOf(node),
+      state: (node) => control.state(node),
+      exitOf: control.exitOf,
+      kill: (node) => takeDown(node, 'dead', control.kill(node)),
+      terminate: (node) => takeDown(node, 'dead', control.terminate(node)),
+      pause: (node) => takeDown(node, 'paused', control.pause(node)),
+      resume: (node) => {
+        this.downtime.end(node.name);
+        return control.resume(node);
+      },
+      start: (node) => this.#start(node.name, () => control.start(node)),
+    };
+  }
+
+  async #undo(undo: Undo, lifted?: Lifted): Promise<void> {
+    const cluster = this.#cluster;
+    if (undo.undo !== 'processes.start') {
+      for (const { name } of cluster.nodes.filter((node) => this.#mayResume(undo, node))) this.downtime.end(name);
+      return cluster.undo(undo, lifted);
+    }
+    const failed = this.#failedRestarts.get(undo.node);
+    // Only a service that has to outlive the run is worth another wait.
+    if (failed !== undefined && this.#options.target.attached === undefined) throw failed;
+    try {
+      await this.#start(undo.node, () => cluster.undo(undo, lifted));
+    } catch (error) {
+      if (error instanceof NodeDidNotStart && error.failure !== null && (cluster.uncared?.() ?? null) === null) {
+        this.#failedRestarts.set(undo.node, error);
+        this.#options.onFailedRestart(error);
+      }
+      throw error;
+    }
+  }
+
+  #mayResume(undo: Undo, node: ClusterNode): boolean {
+    if (undo.undo === 'processes.resume') return this.#cluster.processes?.identityOf(node).pid === undo.process.pid;
+    return 'on' in undo && undo.on === node.name;
+  }
+
+  async #start(node: string, start: () => Promise<void>): Promise<void> {
+    this.downtime.end(node);
+    await start();
+    const nowNs = this.#cluster.clock.nowNs();
+    for (const planned of this.#planned.filter((one) => one.node === node))
+      planned.toNs = Math.min(planned.toNs, nowNs);
+  }
+}

@@ -1,0 +1,34 @@
+import { isOperation, type OperationEvent } from '@qflow/checkers';
+import { onlyReads } from '../../cluster/client.ts';
+import type { RecordedHistory } from '../../history/record.ts';
+
+export interface Request {
+  readonly invocation: OperationEvent;
+  /** Absent while the request is open. */
+  completion?: OperationEvent;
+}
+
+/** Follows a growing history. The returned function gives all requests that were sent since this call, in order. */
+export function requestsFromNow(history: Pick<RecordedHistory, 'soFar'>): () => readonly Request[] {
+  const requests: Request[] = [];
+  const open = new Map<number, Request>();
+  let position = history.soFar().events.length;
+  return () => {
+    const { events } = history.soFar();
+    for (const event of events.slice(position).filter(isOperation)) {
+      const request = open.get(event.process);
+      if (event.type === 'invoke') {
+        const sent = { invocation: event };
+        requests.push(sent);
+        open.set(event.process, sent);
+      } else if (request !== undefined) {
+        request.completion = event;
+      }
+    }
+    position = events.length;
+    return requests;
+  };
+}
+
+export const isAcknowledgedWrite = ({ invocation, completion }: Request): boolean =>
+  !onlyReads(invocation) && completion?.type === 'ok';

@@ -1,0 +1,74 @@
+import { SUCCESS_TOLERANCE } from '../../metrics/outages.ts';
+
+/** One request after the last fault. */
+export interface Sample {
+  readonly kind: 'reads' | 'writes';
+  /** When it was sent, in milliseconds since the last fault was removed. */
+  readonly atMs: number;
+  /** Null while it is open. */
+  readonly isServed: boolean | null;
+  /** Its response came long before the timeout. */
+  readonly isPrompt?: boolean;
+}
+
+interface Demand {
+  /** Steady service lasts at least so long, */
+  readonly forMs: number;
+  /** and begins within this time. */
+  readonly withinMs: number;
+  readonly baselineShare: number;
+}
+
+export type Steadiness =
+  | { readonly afterMs: number }
+  /** `isRefusal`: the system had served again, and then went back to prompt errors. */
+  | { readonly missing: string; readonly isRefusal: boolean };
+
+const SLICE_MS = 500;
+const kinds = ['writes', 'reads'] as const;
+
+/**
+ * When steady service began, why it did not begin in time, or null while that is open. Service is steady if reads and writes
+ * each succeed about as often as in the baseline, with no half second of outage. After a relapse it has to last twice as long.
+ */
+export function steadiness(
+  samples: readonly Sample[],
+  nowMs: number,
+  { forMs, withinMs, baselineShare }: Demand,
+): Steadiness | null {
+  const knownMs = samples.reduce(
+    (least, { atMs, isServed }) => (isServed === null ? Math.min(least, atMs) : least),
+    nowMs,
+  );
+  const slices = Array.from({ length: Math.floor(knownMs / SLICE_MS) }, (): Sample[] => []);
+  for (const sample of samples) slices[Math.floor(sample.atMs / SLICE_MS)]?.push(sample);
+
+  const outages = slices.map((slice) => kindBelow(baselineShare / 2, slice));
+  const lastOutage = outages.findLastIndex((kind) => kind !== undefined);
+  const firstGood = slices.findIndex((slice) => slice.length > 0 && slice.every(({ isServed }) => isServed));
+  const hasRelapsed = firstGood >= 0 && firstGood < lastOutage;
+  const needed = Math.ceil(forMs / SLICE_MS) * (hasRelapsed ? 2 : 1);
+
+  let lacking = outages[lastOutage];
+  for (let first = lastOutage + 1; first * SLICE_MS <= withinMs; first++) {
+    if (first + needed > slices.length) return null;
+    lacking = kindBelow(SUCCESS_TOLERANCE * baselineShare, slices.slice(first).flat());
+    if (lacking === undefined) return { afterMs: first * SLICE_MS };
+  }
+  const sent = slices.flat().filter(({ kind }) => kind === lacking);
+  const failed = sent.filter(({ isServed }) => !isServed);
+  const lastMs = Math.round(failed.at(-1)?.atMs ?? 0);
+  return {
+    missing: `${lacking} are not served steadily: ${failed.length} of ${sent.length} failed, the last after ${lastMs} ms`,
+    isRefusal: hasRelapsed && failed.every(({ isPrompt }) => isPrompt),
+  };
+}
+
+/** A single error is no trend, however few the requests. */
+function kindBelow(share: number, samples: readonly Sample[]): Sample['kind'] | undefined {
+  return kinds.find((wanted) => {
+    const sent = samples.filter(({ kind }) => kind === wanted);
+    const served = sent.filter(({ isServed }) => isServed).length;
+    return sent.length - served > 1 && served < share * sent.length;
+  });
+}

@@ -1,0 +1,82 @@
+import type { ClusterNode } from '../../cluster/cluster.ts';
+import { serversOf } from '../../cluster/services.ts';
+import { isServed } from '../../workloads/driver.ts';
+import type { Stage } from '../stage.ts';
+import { requestsFromNow } from './requests.ts';
+import { type Sample, type Steadiness, steadiness } from './steadiness.ts';
+import { tellHoldings } from './tell-holdings.ts';
+
+/** Service has to last so long to count as steady. A shorter fault window shortens it. */
+const STEADY_MS = 5_000;
+const APPLICATION_STEADY_MS = 3_000;
+const LEAST_REQUESTS = 10;
+const POLL_MS = 100;
+const POLLS_PER_RESOURCE_SAMPLE = 10;
+
+/** The `set` workload only writes until its final read, so a register that nobody wrote is read beside it. */
+const read = { f: 'read', key: 'r1', value: null };
+
+/** The nodes that serve that read before any fault: the same is expected of them afterwards. */
+export async function readableNodes(stage: Stage, workloads: readonly string[]): Promise<readonly ClusterNode[]> {
+  const { experiment, cluster } = stage;
+  const isNeeded = experiment.terms?.promises !== undefined && experiment.workload.name === 'set';
+  if (!isNeeded || !workloads.includes('register')) return [];
+  const servers = serversOf(cluster);
+  const served = await Promise.all(servers.map(async (node) => (await reads(stage, node)) || reads(stage, node)));
+  return servers.filter((_, place) => served[place]);
+}
+
+/** Waits until reads and writes are each served steadily. Resolves with the time at which that began, or with its lack. */
+export async function steadyService(stage: Stage): Promise<Steadiness> {
+  const { cluster, experiment, schedule, readable, cut } = stage;
+  const { ratePerSecond, timeoutMs } = experiment.workload;
+  const startNs = cluster.clock.nowNs();
+  const sinceStartMs = (timeNs = cluster.clock.nowNs()): number => (timeNs - startNs) / 1e6;
+  const steadyMs = experiment.isOfApplication === true ? APPLICATION_STEADY_MS : STEADY_MS;
+  const demand = {
+    forMs: Math.max(Math.min(steadyMs, schedule.harmMs), (LEAST_REQUESTS / ratePerSecond) * 1_000),
+    withinMs: experiment.recovery.withinMs,
+    baselineShare: stage.baselineShare ?? 1,
+  };
+  const requests = requestsFromNow(stage.history);
+  const probes: Sample[] = [];
+  const watchesResources = experiment.checks.some(({ reads }) => reads?.includes('resources'));
+  for (let poll = 0; ; poll++) {
+    if (watchesResources && poll % POLLS_PER_RESOURCE_SAMPLE === 0) await tellHoldings(stage);
+    const node = readable[probes.length % readable.length];
+    if (node !== undefined && probes.length <= (sinceStartMs() / 1_000) * (ratePerSecond / 2)) {
+      const probe: Sample = { kind: 'reads', atMs: sinceStartMs(), isServed: null };
+      probes.push(probe);
+      void reads(stage, node).then((isServed) =>
+        Object.assign(probe, { isServed, isPrompt: sinceStartMs() - probe.atMs < timeoutMs / 2 }),
+      );
+    }
+    await cluster.clock.sleep(POLL_MS, cut.signal);
+
+    const sent = requests().map(
+      ({ invocation, completion }): Sample => ({
+        kind: invocation.f === 'read' ? 'reads' : 'writes',
+        atMs: sinceStartMs(invocation.time),
+        isPrompt: completion !== undefined && (completion.time - invocation.time) / 1e6 < timeoutMs / 2,
+        isServed: completion === undefined ? null : isServed(completion as Parameters<typeof isServed>[0]),
+      }),
+    );
+    // A client that ignores its timeout must not hold up the verdict.
+    const overdueMs = sinceStartMs() - 2 * timeoutMs;
+    const samples = [...sent, ...probes].map((one) =>
+      one.isServed === null && one.atMs < overdueMs ? { ...one, isServed: false } : one,
+    );
+    const found = steadiness(samples, sinceStartMs(), demand);
+    if (found !== null) return found;
+  }
+}
+
+/** Kept out of the history, whose checks expect the operations of one workload. */
+async function reads({ cluster, experiment }: Stage, node: ClusterNode): Promise<boolean> {
+  try {
+    const client = cluster.client(node);
+    return isServed(await client.apply(read, experiment.workload.timeoutMs).finally(() => client.close()));
+  } catch {
+    return false;
+  }
+}

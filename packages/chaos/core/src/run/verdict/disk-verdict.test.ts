@@ -1,0 +1,78 @@
+import { type Checker, fail, type History, type Json, pass } from '@qflow/checkers';
+import { expect, test } from 'vitest';
+import { NodeDidNotStart } from '../../cluster/starting.ts';
+import { diskEvents } from '../../cluster/volumes.ts';
+import { type Findings, judge } from './judge.ts';
+
+type Event = readonly [f: string, value: Readonly<Record<string, Json>>];
+
+const renamed = { file: 'items.json', cause: 'renamed-early', bytes: 12_288, zeros: 0 };
+const powerOff: Event = [diskEvents.powerOff, { keep: 'nothing', changes: 9, hits: {}, files: [renamed] }];
+const corrupted: Event = [diskEvents.corrupted, { how: 'flip', files: [{ file: 'log', atByte: 7 }] }];
+const repaired = (damage: string): Event => [diskEvents.repaired, { damage, refusal: 'n1 did not start' }];
+const outage = { recovery: { isRecovered: false, missing: 'no write', withinMs: 1, reachedAfterMs: {} } } as const;
+
+const failing = (category?: Checker['category'], evidence: { found: string }[] = []) => ({
+  experiment: { checks: [{ name: 'check', ...(category && { category }), check: () => fail('found', evidence) }] },
+});
+
+function verdictAfter(given: readonly Event[], findings: Partial<Findings> = {}): string {
+  const events = given.map(([f, value], index): History['events'][number] => {
+    return {
+      index,
+      time: index,
+      process: 'nemesis',
+      type: 'info',
+      phase: 'invoked',
+      f,
+      value: { node: 'n1', ...value },
+    };
+  });
+  const { verdict, reason } = judge({
+    experiment: { checks: [{ name: 'check', check: () => pass() }] },
+    history: { events },
+    ...{
+      isControlRun: false,
+      faults: [],
+      recovery: null,
+      liveness: null,
+      residue: [],
+      starvation: null,
+      cut: undefined,
+    },
+    ...findings,
+  });
+  return `${verdict}: ${reason}`;
+}
+
+test('tells lost data, wrong data and a need for repair apart, each with its cause', () => {
+  const cause = 'The power of n1 failed: `items.json` was renamed before it was synced; 12 KiB were lost';
+  const failedRestart = new NodeDidNotStart({ name: 'n1', index: 0 }, 'exit code 1', 'exited');
+
+  expect(verdictAfter([powerOff], failing('durability'))).toContain(`fail: check: lost data: found. ${cause}`);
+  expect(verdictAfter([powerOff], failing('safety', [{ found: 'd1' }]))).toContain(
+    `fail: check: wrong data: found. ${cause}`,
+  );
+  expect(verdictAfter([powerOff], { failedRestart })).toContain(`fail: starts-again: needs repair to start. ${cause}`);
+  expect(verdictAfter([powerOff, repaired('zeros')])).toContain('fail: starts-again: needs repair to start');
+  expect(verdictAfter([], failing('durability'))).toBe('fail: check: found');
+});
+
+test('a refusal to start or to serve is no failure while the data is corrupted', () => {
+  expect(verdictAfter([corrupted, repaired('corruption')])).toMatch(/^pass/);
+  expect(verdictAfter([corrupted], outage)).toMatch(/^pass/);
+  expect(verdictAfter([corrupted, repaired('corruption')], outage)).toMatch(/^fail/);
+  expect(verdictAfter([powerOff], outage)).toMatch(/^fail/);
+});
+
+test.each(['durability', 'safety', undefined] as const)('corruption excuses no check of category %s', (category) => {
+  expect(verdictAfter([corrupted], failing(category))).toMatch(/^fail: .*a flipped bit in `log` at byte 7/);
+});
+
+test('a broken test disk makes any result inconclusive', () => {
+  const broken: Event = [diskEvents.broken, { reason: 'killed' }];
+
+  for (const findings of [{}, failing('durability')]) {
+    expect(verdictAfter([powerOff, broken], findings)).toBe('inconclusive: the test disk of n1 failed: killed');
+  }
+});

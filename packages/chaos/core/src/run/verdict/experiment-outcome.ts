@@ -1,0 +1,217 @@
+import { type History, isPhase } from '@qflow/checkers';
+import { messageOf } from '../../cluster/bounded.ts';
+import type { HostReading } from '../../cluster/cluster.ts';
+import type { HistoryRecorder } from '../../cluster/recorder.ts';
+import type { ResidueFinding } from '../../cluster/residue.ts';
+import { asksForLeader } from '../../cluster/selection.ts';
+import { serversOf } from '../../cluster/services.ts';
+import type { LeftOut } from '../../experiment/experiment.ts';
+import { operationsUnderHarm } from '../../metrics/availability.ts';
+import { measureAll } from '../../metrics/catalogue.ts';
+import { type Measured, measured } from '../../metrics/measured.ts';
+import { type Outage, observedSpan, outages } from '../../metrics/outages.ts';
+import { patternsOf } from '../../metrics/patterns/catalogue.ts';
+import { seriesOf, seriesParts } from '../../metrics/series.ts';
+import type { ExperimentResult, FailurePoint, FaultRecord, ResilientBehavior } from '../../result/result.ts';
+import type { ChaosTestConfig } from '../../settings/settings.ts';
+import type { ExperimentRequest } from '../phases/deploy.ts';
+import { budgetMetrics } from '../phases/ramp.ts';
+import type { Stage } from '../stage.ts';
+import { diagnosed } from './diagnosis.ts';
+import { explained } from './explain.ts';
+import { failurePointsOf } from './failure-points.ts';
+import { frameworkChecks } from './framework-checks.ts';
+import { type Judgement, judge } from './judge.ts';
+import { withLogs } from './log-evidence.ts';
+import { resilientBehaviorsOf } from './resilient-behaviors.ts';
+
+/** What one experiment came to, with the raw samples that the summary of a run pools. */
+export interface ExperimentOutcome {
+  /** All but what only the run knows: when it began by the calendar, where its artefacts lie. */
+  readonly detail: Omit<ExperimentResult, 'startedAt' | 'artefacts' | 'replay'>;
+  readonly resilientBehaviors: readonly ResilientBehavior[];
+  readonly failurePoints: readonly FailurePoint[];
+  readonly samples: Samples;
+  readonly host: HostReading | null;
+}
+
+/** Raw figures, pooled over experiments. Times in milliseconds. */
+export interface Samples {
+  readonly outages: readonly Outage[];
+  readonly observedMs: number;
+  readonly due: number;
+  readonly served: number;
+}
+
+export const noSamples: Samples = { outages: [], observedMs: 0, due: 0, served: 0 };
+
+/** Freezes the history, judges it, measures it, and puts the result together. */
+export function closing(
+  request: ExperimentRequest,
+  stage: Stage,
+  cut: unknown,
+  residue: readonly ResidueFinding[],
+): ExperimentOutcome {
+  const { experiment, settings } = request;
+  const { marks = [], mechanisms } = request.target.extension ?? {};
+  stage.history.phase('judgement');
+  const history = stage.history.frozen();
+  const run = measured(history, stage.history.startNs());
+  const { supervisor } = stage;
+  const checked = (fault: FaultRecord): FaultRecord => supervisor.downtime.checked(fault, stage.history.startNs());
+  const found = judge({
+    experiment,
+    history,
+    isControlRun: stage.schedule.isControlRun,
+    faults: stage.injector.usedRecords().map(checked),
+    exits: supervisor.unexpectedExits(history),
+    failedRestart: supervisor.failedRestart(),
+    recovery: stage.recovery,
+    liveness: stage.liveness,
+    falseHealth: stage.falseHealth,
+    failovers: stage.failovers,
+    residue,
+    starvation: stage.host.starvation(),
+    cut,
+  });
+  const judgement = diagnosed(found, history, request.target.extension);
+  const { logs } = stage;
+  const judged = judgement.checks.map((check) => (logs === undefined ? check : withLogs(check, history, logs)));
+  const checks = explained(judged, [...experiment.checks, ...frameworkChecks(stage.liveness)]);
+  // Requests that the environment has lost are no outage of the system.
+  const isLost = cut !== undefined && cut === stage.cluster.lost?.reason;
+  const isMeasured = settings.metricsCollection && !isLost;
+  const patterns = patternsOf(history, run, stage.history.startNs(), experiment.workload.timeoutMs);
+
+  const detail: ExperimentOutcome['detail'] = {
+    ...identity(request),
+    ...withoutRecovery({ ...judgement, checks }, settings),
+    fingerprint: stage.cluster.fingerprint?.() ?? null,
+    settings: resolved(stage),
+    durationMs: run.endMs,
+    startNs: stage.history.startNs(),
+    phases: phasesOf(history, run),
+    faults: stage.injector.records().map(checked),
+    ...leftOutOf(stage),
+    ...(stage.liveness === null ? {} : { liveness: stage.liveness }),
+    marks: marks.filter((mark) => mark.isReached(history)).map(({ name }) => name),
+    metrics: { ...(isMeasured ? measureAll(run, request.metrics) : {}), ...budgetMetrics(stage) },
+    ...(isMeasured ? { series: seriesOf(run), seriesParts: seriesParts(run) } : {}),
+    ...(patterns.length === 0 ? {} : { patterns }),
+    ...(stage.abort === null ? {} : { abort: stage.abort }),
+    residue: residue.map((finding) => ({ ...finding })),
+  };
+  return {
+    detail,
+    resilientBehaviors: resilientBehaviorsOf(detail, run, mechanisms),
+    failurePoints: failurePointsOf(detail),
+    samples: isLost ? noSamples : samplesOf(run),
+    host: stage.host.reading ?? null,
+  };
+}
+
+/** The cluster did not come up: nothing was harmed, nothing is shown. */
+export function neverDeployed(
+  request: ExperimentRequest,
+  history: HistoryRecorder,
+  thrown: unknown,
+): ExperimentOutcome {
+  const judgement = judge({
+    experiment: { checks: [] },
+    history: history.frozen(),
+    isControlRun: false,
+    faults: [],
+    recovery: null,
+    liveness: null,
+    residue: [],
+    starvation: null,
+    cut: thrown ?? new Error('unknown'),
+  });
+  const reason =
+    judgement.verdict === 'inconclusive' ? `the cluster did not start: ${messageOf(thrown)}` : judgement.reason;
+  const outcome = unharmed({ ...identity(request), ...judgement, reason }, request.settings);
+  return { ...outcome, detail: { ...outcome.detail, checks: [...explained(judgement.checks, frameworkChecks(null))] } };
+}
+
+/** An outcome of an experiment that was not begun, or not further than its deployment. */
+export function unharmed(
+  detail: ReturnType<typeof identity> & Pick<ExperimentResult, 'verdict' | 'reason'>,
+  settings: ChaosTestConfig,
+): ExperimentOutcome {
+  return {
+    detail: {
+      ...detail,
+      fingerprint: null,
+      settings: { ...settings },
+      durationMs: 0,
+      phases: [],
+      faults: [],
+      checks: [],
+      metrics: {},
+      residue: [],
+    },
+    resilientBehaviors: [],
+    failurePoints: [],
+    samples: noSamples,
+    host: null,
+  };
+}
+
+/** What an experiment's result says of it before it is run. */
+export const identity = ({ experiment, seed }: Pick<ExperimentRequest, 'experiment' | 'seed'>) => ({
+  id: experiment.name,
+  question: experiment.question,
+  expectation: experiment.expectation,
+  seed,
+  clusterSize: experiment.cluster.nodes,
+  ...(experiment.configuration === undefined ? {} : { configuration: experiment.configuration }),
+});
+
+/** What the target gave no evidence of, could not suffer, or did not tell: absent where it was all there. */
+function leftOutOf({ experiment, hasLeaders, cluster }: Stage): Pick<ExperimentResult, 'leftOut'> {
+  const { leftOut = [], timeline } = experiment;
+  const isLeaderless =
+    !hasLeaders && serversOf(cluster).length > 1 && timeline.some(({ fault }) => asksForLeader(fault.nodes));
+  const all = [...leftOut, ...(isLeaderless ? [leaderless] : [])];
+  return all.length === 0 ? {} : { leftOut: all };
+}
+
+const leaderless: LeftOut = {
+  what: 'the choice of the leader',
+  why: 'no node says who leads; one after the other was hit in its place',
+};
+
+/** Without automatic recovery the second half of an experiment does not take place, and nothing can pass. */
+function withoutRecovery(judgement: Judgement, { autoRecovery }: ChaosTestConfig) {
+  const checks = judgement.checks.map((check) => ({ ...check }));
+  if (autoRecovery || judgement.verdict === 'fail' || judgement.verdict === 'aborted') return { ...judgement, checks };
+  const reason = 'autoRecovery is off: the faults were not removed, so recovery and final reads were left out';
+  return { verdict: 'inconclusive' as const, reason, checks };
+}
+
+/** What the settings came to for this experiment. */
+const resolved = ({ settings, schedule, experiment, cluster, baselineShare }: Stage) => ({
+  ...settings,
+  duration: settings.duration ?? schedule.harmMs,
+  blastRadius: settings.blastRadius ?? experiment.blastRadius ?? cluster.tolerance / cluster.nodes.length,
+  baselineShare,
+});
+
+function phasesOf(history: History, run: Measured): ExperimentResult['phases'] {
+  return history.events.filter(isPhase).map(({ phase }) => {
+    const { fromMs, toMs } = run.phases.get(phase)!;
+    return { phase, startedAtMs: fromMs, endedAtMs: toMs };
+  });
+}
+
+function samplesOf(run: Measured): Samples {
+  const observed = observedSpan(run.phases);
+  const due = operationsUnderHarm(run);
+  const found = outages(run);
+  return {
+    outages: found ?? [],
+    observedMs: observed === undefined || found === null ? 0 : observed.toMs - observed.fromMs,
+    due: due.length,
+    served: due.filter(({ isServed }) => isServed).length,
+  };
+}

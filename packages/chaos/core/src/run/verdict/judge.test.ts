@@ -1,0 +1,277 @@
+import {
+  type Checker,
+  fail,
+  type History,
+  type HistoryEvent,
+  historyFrom,
+  inconclusive,
+  isOperation,
+  pass,
+} from '@qflow/checkers';
+import { describe, expect, test } from 'vitest';
+import type { FaultRecord } from '../../result/result.ts';
+import { StoppedForSafety } from '../../safety/monitor.ts';
+import { Interrupted } from '../interrupted.ts';
+import { NotSteady } from '../stage.ts';
+import { type Findings, judge } from './judge.ts';
+
+const holds: Checker = { name: 'holds', check: () => pass() };
+const broken: Checker = { name: 'broken', check: () => fail('n1 and n2 disagree', [{ node: 'n1' }]) };
+const silent: Checker = { name: 'silent', check: () => inconclusive('nothing to judge') };
+const slow: Checker = { name: 'slow', timing: true, check: () => fail('it took 9 s', []) };
+const crashing: Checker = {
+  name: 'crashing',
+  check() {
+    throw new Error('out of memory');
+  },
+};
+
+const fault: FaultRecord = {
+  fault: 'crash',
+  description: 'kill the leader with SIGKILL',
+  nodes: ['n1'],
+  asked: {},
+  effective: {},
+  injectedAtMs: 1,
+  healedAtMs: 2,
+  proof: { proved: true },
+  healed: { proved: true },
+};
+const unproved: FaultRecord = { ...fault, proof: { proved: false, reason: 'n1 is running' } };
+const unhealed: FaultRecord = { ...fault, healed: { proved: false, reason: 'n1 is gone' } };
+const left = { kind: 'process', what: 'n1 is paused', remedy: 'resume it' };
+const safety = new StoppedForSafety('the faults have lasted too long');
+
+const final: Checker = { ...broken, isFinalOnceFailed: true };
+const spare: Checker = { ...silent, name: 'spare', spare: true };
+
+const verdictOf = (checks: readonly Checker[], more: Partial<Findings> = {}) =>
+  judge({
+    experiment: { checks },
+    history: { events: [] },
+    isControlRun: false,
+    faults: [fault],
+    recovery: { isRecovered: true, tookMs: 10, reachedAfterMs: {} },
+    liveness: null,
+    residue: [],
+    starvation: null,
+    cut: undefined,
+    ...more,
+  });
+
+test('passes when every check holds and every fault is proved and healed', () => {
+  expect(verdictOf([holds])).toMatchObject({
+    verdict: 'pass',
+    reason: 'holds, back-to-steady-state hold under 1 verified fault',
+  });
+});
+
+test('a check that a run need not give anything to judge leaves it as it is, unless it breaks down', () => {
+  expect(verdictOf([holds, spare]).verdict).toBe('pass');
+  expect(verdictOf([holds, { ...crashing, spare: true }]).verdict).toBe('inconclusive');
+});
+
+test('a spare check that gave up makes the run inconclusive', () => {
+  const gaveUp: Checker = { ...spare, check: () => inconclusive('too many steps', { events: 7 }) };
+  expect(verdictOf([holds, gaveUp])).toMatchObject({ verdict: 'inconclusive', reason: 'spare: too many steps' });
+});
+
+test('in a storm it is enough that some of the harm was proved', () => {
+  const storm = { checks: [holds], isStorm: true } as const;
+
+  expect(verdictOf([], { experiment: storm, faults: [fault, unproved] }).verdict).toBe('pass');
+  expect(verdictOf([], { experiment: storm, faults: [unproved] }).verdict).toBe('inconclusive');
+});
+
+test.each<[string, readonly Checker[], Partial<Findings>, string, string]>([
+  ['a violation', [holds, broken], {}, 'fail', 'broken: n1 and n2 disagree'],
+  ['a violation under unproved harm', [broken], { faults: [unproved] }, 'fail', 'broken'],
+  ['a violation for good in a run that was aborted', [final], { cut: safety }, 'fail', 'broken'],
+  ['what an aborted run might have put right', [broken], { cut: safety }, 'aborted', 'the faults have lasted too long'],
+  ['a violation on a starved host', [broken], { starvation: '9000 ms without running' }, 'fail', 'broken'],
+  ['residue', [holds], { residue: [left] }, 'fail', 'something was left behind: n1 is paused'],
+  ['an abort', [holds, silent], { cut: safety }, 'aborted', 'stopped for safety: the faults have lasted too long'],
+  ['Ctrl-C', [holds], { cut: new Interrupted('SIGINT') }, 'aborted', 'SIGINT'],
+  ['no steady state', [silent], { cut: new NotSteady('n2 did not serve') }, 'inconclusive', 'no steady state: n2'],
+  ['a framework that failed', [holds], { cut: new Error('oops') }, 'inconclusive', 'oops'],
+  [
+    'unproved harm',
+    [holds],
+    { faults: [fault, unproved] },
+    'inconclusive',
+    'a fault was not verified: kill the leader',
+  ],
+  ['unproved healing', [holds], { faults: [unhealed] }, 'inconclusive', 'the removal of a fault was not verified'],
+  ['silence', [holds, silent], {}, 'inconclusive', 'silent: nothing to judge'],
+  ['a checker that crashes', [holds, crashing], {}, 'inconclusive', 'the checker crashed: out of memory'],
+  ['a missed bound', [slow], {}, 'fail', 'slow: it took 9 s'],
+  [
+    'a missed bound on a starved host',
+    [slow],
+    { starvation: '9000 ms without running' },
+    'inconclusive',
+    'the host was starved',
+  ],
+  ['a missed bound in a run that was cut short', [slow], { cut: new Error('x') }, 'inconclusive', 'cut short'],
+])('%s', (_, checks, findings, verdict, reason) => {
+  expect(verdictOf(checks, findings)).toMatchObject({ verdict, reason: expect.stringContaining(reason) });
+});
+
+test('a system that does not come back within the bound fails', () => {
+  const recovery = { isRecovered: false, missing: 'n3 does not answer', withinMs: 500, reachedAfterMs: {} } as const;
+
+  expect(verdictOf([holds], { recovery })).toMatchObject({
+    verdict: 'fail',
+    reason: 'back-to-steady-state: 500 ms after the healing n3 does not answer',
+  });
+  expect(verdictOf([holds], { recovery, starvation: '9000 ms without running' })).toMatchObject({
+    verdict: 'inconclusive',
+  });
+});
+
+test('whoever was not read any more when a run was cut short has lost nothing', () => {
+  const read: Checker = {
+    ...final,
+    check: ({ events }) => (events.some(isOperation) ? final.check({ events }) : { verdict: 'pass' }),
+  };
+  const history = historyFrom([
+    { index: 0, time: 0, type: 'phase', phase: 'final-reads' },
+    { index: 1, time: 1, process: 1, f: 'read', value: null, type: 'invoke' },
+  ]);
+
+  expect(verdictOf([read], { history }).verdict).toBe('fail');
+  expect(verdictOf([read], { history, cut: new Interrupted('SIGINT') }).verdict).toBe('aborted');
+});
+
+test('a control run passes on safety alone, and says that it was one', () => {
+  const timed: Checker = { ...silent, timing: true };
+
+  expect(verdictOf([holds, timed], { isControlRun: true, faults: [] })).toMatchObject({
+    verdict: 'pass',
+    reason: expect.stringContaining('control run'),
+  });
+});
+
+describe('a system that serves nobody any more', () => {
+  type Told = { readonly nodes: readonly string[]; readonly tolerated: number };
+  const operation = { process: 1, f: 'read', value: null } as const;
+  const deed = (phase: 'proved' | 'healed', value: Told) =>
+    ({ process: 'nemesis', type: 'info', f: 'crash', phase, value }) as const;
+  const after = (harmed: readonly string[], healedAtMs: number, more: readonly object[] = []) =>
+    historyFrom(
+      [
+        { time: 0, type: 'phase', phase: 'harm' },
+        { time: 100, ...operation, type: 'invoke' },
+        { time: 200, ...operation, type: 'ok' },
+        { time: 300, ...deed('proved', { nodes: harmed, tolerated: 1 }) },
+        { time: 900, ...operation, type: 'invoke' },
+        ...more,
+        { time: healedAtMs, type: 'phase', phase: 'heal' },
+      ].map((event, index) => ({ ...event, index, time: event.time * 1e6 }) as HistoryEvent),
+    );
+  const waiting: FaultRecord = { ...unproved, injectedAtMs: null };
+  const judged = (history: History, more: Partial<Findings> = {}) =>
+    verdictOf([holds], { history, faults: [fault, waiting], ...more });
+
+  test('has failed, though further harm never found its moment', () => {
+    expect(judged(after(['n1'], 12_000))).toMatchObject({
+      verdict: 'fail',
+      reason:
+        'serves-under-harm: none of 1 operations was served in 11800 ms before the healing, and only n1 had got a fault',
+    });
+  });
+
+  test.each<[string, History, Partial<Findings>]>([
+    ['more was harmed than is tolerated', after(['n1', 'n2'], 12_000), {}],
+    ['its links were harmed', after([], 12_000), {}],
+    ['it had little time', after(['n1'], 5_000), {}],
+    ['something was served', after(['n1'], 12_000, [{ time: 9_000, ...operation, type: 'ok' }]), {}],
+    ['nobody knows what harm was done', after(['n1'], 12_000), { faults: [fault, unproved] }],
+    ['the host was starved', after(['n1'], 12_000), { starvation: '9000 ms without running' }],
+  ])('has not where %s', (_, history, more) => {
+    expect(judged(history, more)).toMatchObject({ verdict: 'inconclusive', reason: expect.stringContaining('fault') });
+  });
+});
+
+describe('in a drawn world', () => {
+  const late: Checker = {
+    name: 'late',
+    timing: true,
+    check: () => ({ verdict: 'fail', reason: 'too slow', evidence: [] }),
+  };
+  const configuration = {
+    nodes: 4,
+    clients: 4,
+    conditions: null,
+    workload: null,
+    baselineMs: 1_000,
+    harmMs: 1_000,
+    timeline: [],
+    isTimed: false,
+  };
+  const missed = { isRecovered: false, missing: 'nothing is served', withinMs: 1_000, reachedAfterMs: {} } as const;
+  const liveness = {
+    withinMs: 1_000,
+    firstServedAfterMs: null,
+    madeProgress: false,
+    needed: 3,
+    alive: [],
+    able: [],
+    connected: [],
+    could: true,
+    summary: 'made no progress, although it could have',
+  };
+
+  test('a missed bound of time decides nothing, and a violation decides all the same', () => {
+    const experiment = { checks: [late], configuration };
+
+    expect(verdictOf([], { experiment })).toMatchObject({
+      verdict: 'inconclusive',
+      reason: expect.stringContaining("the experiment's own scenario"),
+    });
+    expect(verdictOf([], { experiment: { checks: [late, broken], configuration } }).verdict).toBe('fail');
+    expect(
+      verdictOf([], { experiment: { checks: [late], configuration: { ...configuration, isTimed: true } } }),
+    ).toMatchObject({ verdict: 'fail' });
+  });
+
+  test('a moment that no node came to leaves the run as it is, and so does harm that showed nowhere', () => {
+    const waiting: Checker = { ...silent, reads: ['elected'] };
+    const drawn = { experiment: { checks: [holds, waiting], configuration } };
+
+    expect(verdictOf([], drawn).verdict).toBe('pass');
+    expect(verdictOf([], { ...drawn, faults: [fault, unproved] }).verdict).toBe('pass');
+    expect(verdictOf([], { ...drawn, faults: [unproved] }).verdict).toBe('inconclusive');
+    expect(verdictOf([], { experiment: { checks: [holds, silent], configuration } }).verdict).toBe('inconclusive');
+    expect(verdictOf([holds, waiting]).verdict).toBe('inconclusive');
+  });
+
+  test('a size beyond a bound that fits the own load decides nothing in a drawn world', () => {
+    const { timing: _, ...checker } = late;
+    const large = { ...checker, sizing: true } as const;
+
+    expect(verdictOf([], { experiment: { checks: [large], configuration } }).verdict).toBe('inconclusive');
+    expect(verdictOf([], { experiment: { checks: [large] } }).verdict).toBe('fail');
+  });
+
+  test('a system that never comes to rest fails, wherever it runs', () => {
+    const recovery = { ...missed, forGood: 'n2 is at height 3, n1 at height 9' };
+
+    expect(verdictOf([], { experiment: { checks: [holds], configuration }, recovery })).toMatchObject({
+      verdict: 'fail',
+      reason: 'back-to-steady-state: it never came to rest after the healing: n2 is at height 3, n1 at height 9',
+    });
+  });
+
+  test('a system that stands still for good fails', () => {
+    const experiment = { checks: [holds], configuration };
+
+    expect(verdictOf([], { experiment, recovery: missed, liveness })).toMatchObject({
+      verdict: 'fail',
+      reason: expect.stringContaining('although it could have'),
+    });
+    expect(verdictOf([], { experiment, recovery: missed, liveness: { ...liveness, madeProgress: true } }).verdict).toBe(
+      'inconclusive',
+    );
+  });
+});

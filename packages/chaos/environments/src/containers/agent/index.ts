@@ -1,0 +1,1 @@
+export { emit, serialQueue, serve } from './serve.ts';

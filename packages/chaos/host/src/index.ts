@@ -1,0 +1,81 @@
+export { type CommandAlertOptions, commandAlert } from './alerts/command.ts';
+export { commandProbe, webProbe } from './alerts/probes.ts';
+export { type WebhookOptions, webhook } from './alerts/webhook.ts';
+export { fromMachineNs, hostClock } from './machine/clock.ts';
+export { compileSparingly, sparingOptions } from './machine/compile-sparingly.ts';
+export { affinitiesOf, ownCores, setAffinity, whyNoCpuExhaustion } from './machine/cpu-affinity.ts';
+export { holdingsNow } from './machine/holdings.ts';
+export { limitMemory, memoryOf, restoreMemory } from './machine/memory-limit.ts';
+export { limitOpenFiles, openFilesOf, restoreOpenFiles, whyNothingIsLimited } from './machine/open-files.ts';
+export { procFiles, whyOthersAreUnknown } from './machine/others-load.ts';
+export { readHost, whyMemoryIsUnknown } from './machine/reading.ts';
+export { giveWay, niceOf } from './machine/scheduling/give-way.ts';
+export { type SchedulingProbe, startSchedulingProbe } from './machine/scheduling/probe.ts';
+export { spareOfHost } from './machine/spare.ts';
+export { threadTimesOf, whyThreadsAreUnknown } from './machine/thread-times.ts';
+export { setWallClock, tryClockJump, wallClockOffset, whyNoClockJumps } from './machine/wall-clock/wall-clock.ts';
+export { entryFile, hostProgram } from './processes/entry-file.ts';
+export { findProgram } from './processes/find-program.ts';
+export {
+  identityOf,
+  identityText,
+  isAnyStopped,
+  membersOf,
+  programOf,
+  stateOf,
+  whyIdentitiesAreUnknown,
+} from './processes/identity.ts';
+export { endOfOutput, followOutput } from './processes/last-words.ts';
+export { type Launch, settle, standingFor, startService } from './processes/launch.ts';
+export { mainProcessesOf } from './processes/main-processes.ts';
+export { processesMarked, variableOf } from './processes/marked-processes.ts';
+export { markOf, markVariable } from './processes/marks.ts';
+export { processTable } from './processes/process-tables/of-this-machine.ts';
+export { ClusterNotReady, startsWithinHint, untilReady } from './processes/ready.ts';
+export { DiskUntouched, NodeDidNotStart, NodeIsDown, NodeIsUp } from './processes/refusals.ts';
+export { contextOf, type ProcessContext, variablesIn } from './processes/restart/process-context.ts';
+export { type Recipe, wrappedCommand } from './processes/restart/recipe.ts';
+export { openOutput } from './processes/restart/service-files.ts';
+export {
+  type ProcessSignal,
+  ProcessStuck,
+  resume,
+  type StopSignal,
+  signal,
+  signalKnown,
+  untilReaped,
+  untilState,
+} from './processes/signals.ts';
+export { listenerAmong, serverAmong } from './processes/sockets.ts';
+export {
+  coverageOptions,
+  describeExit,
+  inherited,
+  type ProcessExit,
+  type SpawnedProcess,
+  SpawnFailed,
+  spawnProcess,
+} from './processes/spawned-process.ts';
+export { tagFor, tagOf, tagWrapper } from './processes/tags.ts';
+export { hostCommands } from './undo/commands/host-commands.ts';
+export { readHarmFile, writeHarmFile } from './undo/harm-file.ts';
+export { closeEntries, openEntries } from './undo/journal-lines.ts';
+export { type Found, findLeftovers, isNothing, type Leftover, type Recovered, recover } from './undo/recovery.ts';
+export { privateDirectoryOf, readRunRecords, removeRunRecord, writeRunRecord } from './undo/run-records.ts';
+export { fileLever } from './undo/safety-lever.ts';
+export { removeSharedMemory } from './undo/shared-memory.ts';
+export { stateDirectory, whyStateIsUnwritable } from './undo/state-directory.ts';
+export { openSyncedLines, readLines } from './undo/synced-lines.ts';
+export { isProcessUndo, type ProcessUndo, undoProcess } from './undo/undo-executors.ts';
+export {
+  openUndoJournal,
+  type ReadUndoJournal,
+  type Registered,
+  readUndoJournal,
+  type UndoJournal,
+  unfinished,
+} from './undo/undo-journal.ts';
+export { endsWithCluster } from './undo/undo-lifetime.ts';
+export { nodesToStart } from './undo/watchdog/reap.ts';
+export { startWatchdog, type Watchdog } from './undo/watchdog/watchdog.ts';
+export { writeWholeFile } from './undo/whole-file.ts';

@@ -1,0 +1,44 @@
+import { stateOf } from '../processes/identity.ts';
+import type { OpenEntry } from './journal-lines.ts';
+import { isIdentity } from './run-records.ts';
+import { processUndoIn } from './undo-executors.ts';
+
+/** Kinds of released journals, from before `lift`. Their faults were all inside the cluster or the framework. */
+const releasedKinds: readonly unknown[] = [
+  'processes.hasten',
+  'trace.disarm',
+  'disks.wipe',
+  'disks.hasten',
+  'clocks.correct',
+  'disks.free',
+  'resources.restore',
+  'links.remove',
+  'byzantine.relent',
+  'steps.abort',
+];
+
+/** Lifts that released journals hold without `endsWithCluster`. */
+const releasedLifts = /^(links\..+|processes\.slow|disks\.flip|steps\.run-away)$/;
+
+/**
+ * Whether the fault of this entry is gone, once the cluster's processes are verified to be ended or restored.
+ * Any other entry stays open until its own undo is verified.
+ */
+export function endsWithCluster({ undo }: OpenEntry): boolean {
+  switch (undo.undo) {
+    case 'processes.start':
+      return typeof undo.node === 'string';
+    case 'processes.end':
+    case 'processes.resume':
+    case 'processes.launch':
+      return processUndoIn(undo) !== null;
+    case 'lift':
+      return (
+        undo.endsWithCluster === true ||
+        (typeof undo.harm === 'string' && releasedLifts.test(undo.harm)) ||
+        (isIdentity(undo.process) && stateOf(undo.process) === 'gone')
+      );
+    default:
+      return releasedKinds.includes(undo.undo);
+  }
+}

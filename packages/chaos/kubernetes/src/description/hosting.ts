@@ -1,0 +1,58 @@
+import { resolve } from 'node:path';
+import type { HostingKind } from '@qflow/systems';
+import { discover, type KubernetesOptions } from '../environment/discover.ts';
+import { restartMetrics } from '../environment/metrics.ts';
+import { Site } from '../environment/site.ts';
+import { podExperiments } from './experiments.ts';
+import { type Description, descriptionSchema } from './schema.ts';
+
+/** Scheduling, image pulls and the period of a readiness probe all come on top of a program's own start. */
+const STARTS_WITHIN_MS = 90_000;
+
+export function optionsOf(
+  description: Pick<Description, 'kubernetes' | 'entry' | 'tolerates' | 'tls'>,
+  base: string,
+  image: string | undefined,
+): KubernetesOptions {
+  const { kubernetes, entry, tolerates, tls } = description;
+  const [service = '', port = ''] = entry.split(':');
+  return {
+    ...kubernetes,
+    manifests: kubernetes.manifests && resolve(base, kubernetes.manifests),
+    sidecarImage: image ?? kubernetes.sidecarImage,
+    scheme: tls === undefined ? 'http' : 'https',
+    entry: { service, port },
+    tolerates,
+  };
+}
+
+/** Discovery uses the environment's code, so this hosting lives with the command, which may import both. */
+export const kubernetesHosting = (sidecarImage?: string): HostingKind<Description> => ({
+  key: 'kubernetes',
+  schema: descriptionSchema,
+
+  async host(description, base) {
+    const site = new Site(await discover(optionsOf(description, base, sidecarImage)));
+    const { route, controller } = site.discovery.workloads[0]!;
+    return {
+      target: { ...site.target, startsWithinMs: description.startsWithin ?? STARTS_WITHIN_MS },
+      directory: base,
+      // A kept connection would stay with one pod, and could meet its close at a shutdown, which no server can prevent.
+      headers: {
+        host: `${route!.service}:${route!.port}`,
+        ...(controller.kind === 'Deployment' ? { connection: 'close' } : {}),
+      },
+      experiments: podExperiments(site.discovery, description.promises),
+      stopScenario: 'rolling-restart',
+      metrics: restartMetrics,
+      called: () =>
+        site.replicas
+          .filter(({ workload }) => workload.service.role === 'server')
+          .map(({ node: { name }, pod }) => {
+            const short = `${pod?.metadata.name}.${pod?.spec.subdomain}`;
+            const long = ['', '.svc', '.svc.cluster.local'].map((end) => `${short}.${pod?.metadata.namespace}${end}`);
+            return { name, signs: [pod?.metadata.name ?? name, pod?.status.podIP ?? name, short, ...long] };
+          }),
+    };
+  },
+});

@@ -1,0 +1,115 @@
+import { Misuse } from '@qflow/core';
+import type * as z from 'zod';
+import { credentialsIn } from '../secrets/credentials.ts';
+import { maskOf } from '../secrets/mask.ts';
+import type { Io } from '../terminal/io.ts';
+import { suggestion } from '../terminal/nearest.ts';
+import { allowedAt, namesAt } from './allowed.ts';
+import { openConfiguration, type Path } from './document.ts';
+import { guardedFile } from './guarded-file.ts';
+import { hostingKindOf, hostingKinds } from './hostings.ts';
+import { isPreset, presetSchemaOf } from './preset.ts';
+import { type Configuration, configurationSchema } from './schema.ts';
+import { withVariables } from './variables.ts';
+
+/** Reads and checks a configuration file. @throws Misuse with the file, line and column of what is wrong */
+export function readConfiguration(
+  file: string,
+  workingDirectory: string,
+  variables: Io['environment'] = {},
+  warn: (line: string) => void = () => undefined,
+): Configuration {
+  const opened = openConfiguration(file, workingDirectory);
+  const said = withVariables(opened, variables, warn) as Configuration;
+  const refused =
+    wrongIn(configurationSchema, said, []) ??
+    (typeof said.target === 'object' ? wrongIn(schemaOf(said.target), said.target, ['target']) : undefined);
+  // What was read, not what was parsed: parsing fills in defaults, which stand under the variables.
+  if (refused === undefined) return guardedFile(said, file, workingDirectory);
+  const message = maskOf(credentialsIn(said)).ownText(refused.message);
+  throw new Misuse(file, `${opened.placeOf(refused.path, refused.isKey)}: ${message}`);
+}
+
+const schemaOf = (target: object): z.ZodType =>
+  isPreset(target) ? presetSchemaOf(target.preset) : hostingKindOf(target).schema;
+
+/**
+ * What `use` makes of a setting that a file has; what it refuses is told with the place in the file.
+ * @param file absent where the setting is not from a file
+ */
+export function fromFile<Value>(
+  file: string | undefined,
+  workingDirectory: string,
+  path: Path,
+  use: () => Value,
+): Value {
+  try {
+    return use();
+  } catch (thrown) {
+    if (file === undefined || !(thrown instanceof Misuse)) throw thrown;
+    const { said, placeOf } = openConfiguration(file, workingDirectory);
+    const value = valueAt(said, path);
+    // Of a list, the entry that it is about.
+    const entry = Array.isArray(value) ? value.findIndex((one) => thrown.message.includes(`"${one}"`)) : -1;
+    const whole = entry < 0 ? path : [...path, entry];
+    throw new Misuse(thrown.where, `${placeOf(whole)}: ${path.join('.')}: ${thrown.message}`);
+  }
+}
+
+interface Wrong {
+  readonly path: Path;
+  /** What is wrong is the name of the setting. */
+  readonly isKey: boolean;
+  readonly message: string;
+}
+
+/** What is wrong in the part of the file at `within`, which has to be as a schema says; undefined when nothing is. */
+export function wrongIn(schema: z.ZodType, said: unknown, within: Path): Wrong | undefined {
+  const issues = schema.safeParse(said, { error: () => UNSAID }).error?.issues.flatMap(withinUnion) ?? [];
+  // A name that is misspelt is missing as well: that it is there tells more.
+  const issue = issues.find(({ code }) => code === 'unrecognized_keys') ?? issues[0];
+  if (issue === undefined) return undefined;
+  const own = issue.path.filter((part) => typeof part !== 'symbol');
+  const path = [...within, ...own];
+  if (issue.code === 'unrecognized_keys') {
+    const [key = ''] = issue.keys;
+    const known = namesAt(schema, own, said);
+    if (path.length === 0 && hostingKinds.some((kind) => Object.hasOwn(kind.schema.shape, key))) {
+      return { path: [key], isKey: true, message: `unknown setting "${key}"; it belongs under "target"` };
+    }
+    const near = suggestion(key, known) || (known.length === 0 ? '' : `; known are ${known.join(', ')}`);
+    return { path: [...path, key], isKey: true, message: `unknown setting "${[...path, key].join('.')}"${near}` };
+  }
+  const allowed = issue.message === UNSAID ? allowedAt(schema, own, said) : null;
+  const message =
+    allowed === null
+      ? issue.message.replace(UNSAID, 'it cannot be that')
+      : `must be ${allowed}${whatIs(valueAt(said, own), path)}`;
+  return { path, isKey: false, message: `${path.length > 0 ? path.join('.') : 'the configuration'}: ${message}` };
+}
+
+/** Where one alternative has the type of the value, its issues say more than the union's. */
+function withinUnion(issue: z.core.$ZodIssue): readonly z.core.$ZodIssue[] {
+  if (issue.code !== 'invalid_union' || issue.message !== UNSAID) return [issue];
+  const [only, ...others] = issue.errors.filter(
+    (all) => !all.some(({ code, path }) => code === 'invalid_type' && path.length === 0),
+  );
+  if (only === undefined || others.length > 0) return [issue];
+  return only.flatMap((inner) => withinUnion({ ...inner, path: [...issue.path, ...inner.path] }));
+}
+
+/** In place of what the schema's library would say, where the schema has no words of its own. */
+const UNSAID = '(unsaid)';
+
+const valueAt = (said: unknown, path: Path): unknown =>
+  path.reduce((value, part) => (value as Readonly<Record<string | number, unknown>> | null | undefined)?.[part], said);
+
+/** Where people keep what nobody else may read. */
+const secretive: ReadonlySet<string | number> = new Set(['alerts', 'faults', 'probes', 'target']);
+
+/** A value that stands in one line tells what is wrong with it. */
+function whatIs(value: unknown, [first = '']: Path): string {
+  if (value === undefined) return ', and is not there';
+  if (secretive.has(first)) return '';
+  return typeof value === 'object' && value !== null ? '' : `, and is ${JSON.stringify(value)}`;
+}

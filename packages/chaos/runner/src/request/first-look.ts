@@ -1,0 +1,29 @@
+import { misfit } from '@qflow/core';
+import type { Catalogues } from '../plugins/catalogues.ts';
+import type { Io } from '../terminal/io.ts';
+import type { RunFlags } from '../terminal/run-flags.ts';
+import { type RunRequest, resolveRequest } from './request.ts';
+
+/**
+ * What was asked for; of the quick set, where no environment is named and none of it can run on real processes here, the
+ * same in simulation, and that is said: a first look shows something on every machine. @throws Misuse
+ */
+export async function requestFor(
+  names: readonly string[],
+  flags: RunFlags,
+  io: Io,
+  catalogues: Catalogues,
+): Promise<RunRequest> {
+  const request = await resolveRequest(names, flags, io, catalogues);
+  const why = flags.quick === true && !request.isEnvironmentNamed ? await whyNothingRuns(request) : null;
+  if (why === null) return request;
+  io.out(`The quick set runs in simulation, since it cannot run on real processes here: ${why.replace(/\.$/, '')}.\n`);
+  return resolveRequest(names, { ...flags, env: 'simulation' }, io, catalogues);
+}
+
+/** Null when one of them can run. */
+async function whyNothingRuns({ experiments, environment, target }: RunRequest): Promise<string | null> {
+  const unfit = await environment.unfit(target);
+  const obstacles = experiments.map((one) => misfit(one, environment, target));
+  return unfit ?? (obstacles.includes(null) ? null : (obstacles[0] ?? null));
+}

@@ -1,0 +1,273 @@
+import { randomInt } from 'node:crypto';
+import {
+  type AlertChannel,
+  type ChaosTestConfig,
+  categoryOfSuite,
+  choose,
+  type Environment,
+  type Experiment,
+  Misuse,
+  type Probe,
+  type Production,
+  parseDuration,
+  resolveSettings,
+  type SafetyRules,
+  suiteOf,
+  type Target,
+} from '@qflow/core';
+import { formats, type ReportFormat } from '@qflow/report';
+import { applicationOf, descriptionOf } from '@qflow/systems';
+import { openConfiguration } from '../configuration/document.ts';
+import { fromFile, readConfiguration } from '../configuration/read.ts';
+import { alertsOf, objectivesOf, probesOf, rulesOf } from '../configuration/safety.ts';
+import { type Configuration, settingNames } from '../configuration/schema.ts';
+import type { Catalogues, TargetModule } from '../plugins/catalogues.ts';
+import { withPlugins } from '../plugins/configured.ts';
+import { productionOf } from '../production/production.ts';
+import { credentialsIn, credentialsOfVariables } from '../secrets/credentials.ts';
+import { growingMask, type Mask } from '../secrets/mask.ts';
+import type { Io } from '../terminal/io.ts';
+import { suggestion } from '../terminal/nearest.ts';
+import type { RunFlags } from '../terminal/run-flags.ts';
+import { shellWord } from '../terminal/shell-word.ts';
+import { type ChosenTarget, chosenTarget } from './chosen-target.ts';
+import { experimentInFile, isExperimentFile, withExtending } from './experiment-files.ts';
+import { type Exploration, explorationOf, runsInSimulation } from './exploration.ts';
+import { configuredFor } from './one-run.ts';
+import { greatestSeed } from './seed-range.ts';
+import { type Shard, shardOf } from './shard.ts';
+import { withSidecarImage } from './sidecar-image.ts';
+
+/** What is to be run, all of it resolved and known to exist. */
+export interface RunRequest extends Exploration {
+  /** With the plugins of the configuration file. */
+  readonly catalogues: Catalogues;
+  readonly experiments: readonly Experiment[];
+  readonly environment: Environment;
+  /** Whether anybody has named it. */
+  readonly isEnvironmentNamed: boolean;
+  /** The other environments, which may offer what this one does not. */
+  readonly elsewhere: readonly Environment[];
+  readonly target: Target;
+  /** Its name in the catalogue. */
+  readonly targetName: string;
+  /** The system with what belongs to it, where others made it; null for Qflow. */
+  readonly own: ChosenTarget['own'];
+  /** The module that exports it, if one does. */
+  readonly module: TargetModule | null;
+  /** Nobody named experiments: whatever fits is wanted. */
+  readonly wantsAll: boolean;
+  readonly settings: ChaosTestConfig;
+  readonly rules: SafetyRules;
+  readonly production: Production | undefined;
+  readonly objectives: ReturnType<typeof objectivesOf>;
+  /** Every experiment of the target, chosen or not. */
+  readonly known: readonly Experiment[];
+  readonly alerts: readonly AlertChannel[];
+  readonly probes: Readonly<Record<string, Probe>>;
+  /** Masks the credentials of the file, the target and the environment. */
+  readonly mask: Mask;
+  /** About the configuration file. */
+  readonly warnings: readonly string[];
+  readonly seed: number;
+  /** The part of all this to run here. Absent: the whole. */
+  readonly shard?: Shard | undefined;
+  readonly formats: readonly ReportFormat[];
+  readonly strict: boolean;
+  /** Each experiment ends as soon as a check has failed for good. */
+  readonly endsOnFailure: boolean;
+  /** Absent: a directory of the run's own under `results/`. */
+  readonly out?: string;
+  /** In place of `results/`. */
+  readonly results?: string;
+  /** Whether histories and logs are stored with gzip. Undefined: no flag or file says so. */
+  readonly compress?: boolean | undefined;
+  /** Absent: a new one. */
+  readonly runId?: string;
+}
+
+/** Flag over variable over file over default. Starts nothing and makes nothing. @throws Misuse */
+export async function resolveRequest(
+  names: readonly string[],
+  flags: RunFlags,
+  io: Pick<Io, 'environment' | 'workingDirectory'>,
+  known: Catalogues,
+): Promise<RunRequest> {
+  if (flags.quick === true && names.length > 0) {
+    throw new Misuse('--quick', '--quick chooses the experiments itself; leave out the flag or the names');
+  }
+  const warnings: string[] = [];
+  const file =
+    flags.config === undefined
+      ? {}
+      : readConfiguration(flags.config, io.workingDirectory, io.environment, (line) => warnings.push(line));
+  const out = flags.out ?? file.out;
+  if (out === '') throw new Misuse('--out', '--out needs the name of a directory');
+
+  const catalogues = await withPlugins(known, flags.config, io);
+  const { registry } = catalogues;
+  const system = withSidecarImage(await chosenTarget(flags, file, io, catalogues), flags.sidecarImage);
+  const chosenOne = withExtending(system, file, catalogues, () =>
+    openConfiguration(flags.config!, io.workingDirectory),
+  );
+  const { target, name: targetName } = chosenOne;
+  const prefersSimulation = flags.searchFor !== undefined && (await runsInSimulation(target));
+  const namedEnvironment =
+    flags.env ?? (prefersSimulation ? 'simulation' : undefined) ?? file.environment ?? target.environment;
+  const environment = namedEnvironment ?? 'processes';
+  if (environment !== (target.environment ?? environment)) {
+    const where = flags.env === undefined ? '"environment"' : '--env';
+    throw new Misuse('--env', `this target runs in "${target.environment}", not in "${environment}"; remove ${where}`);
+  }
+  const settings = settingsOf(flags, io.environment, file);
+  const rules = rulesOf(file.safety);
+  const production = productionOf(file, flags, io.workingDirectory, { target, settings, rules });
+  const seed = flags.seed === undefined ? (file.seed ?? randomInt(greatestSeed + 1)) : seedOf(flags.seed);
+  const inFiles = new Map(
+    names
+      .filter(isExperimentFile)
+      .map((path) => [path, experimentInFile(path, io.workingDirectory, chosenOne, catalogues)]),
+  );
+  const withFiles = (others: readonly Experiment[]): readonly Experiment[] => {
+    const loaded = [...inFiles.values()];
+    return [...others.filter(({ name }) => !loaded.some((one) => one.name === name)), ...loaded];
+  };
+  const named =
+    names.length > 0
+      ? [...new Set(names.map((name) => inFiles.get(name)?.name ?? name))]
+      : (file.experiments ?? []).map((one) => (typeof one === 'string' ? one : one.name));
+  /** What a flag or an argument says is not from the file. */
+  const told = <Value>(setting: keyof Configuration, isSaidElsewhere: boolean, use: () => Value): Value =>
+    fromFile(isSaidElsewhere ? undefined : flags.config, io.workingDirectory, [setting], use);
+  const isGenerated = flags.draw ?? (flags.seeds ?? flags.searchFor) !== undefined;
+  const hasWorlds = (environment === 'simulation' || isGenerated) && chosenOne.own === null;
+  const { worlds = [] } = catalogues;
+  const unreal = hasWorlds ? undefined : worlds.find(({ name }) => named.includes(name));
+  if (unreal !== undefined) {
+    throw new Misuse(unreal.name, `${unreal.name} runs on Qflow in simulation, or with --seeds; add --env simulation`);
+  }
+  const experiments =
+    flags.quick === true
+      ? chosenOne.quickSet
+      : told('experiments', names.length > 0, () =>
+          chosen(
+            withFiles([
+              ...(hasWorlds ? worlds : []),
+              ...((named.length === 0 && chosenOne.defaults) || chosenOne.experiments),
+            ]),
+            named,
+          ),
+        );
+  const exploration = explorationOf(flags, { environment, target, seed }, experiments, io.workingDirectory);
+  const { seeds, draws, configuration } = exploration;
+  const [firstFile] = inFiles.keys();
+  if (firstFile !== undefined && (environment === 'simulation' || draws)) {
+    const remedy = draws ? 'use "run", with --no-draw beside --seeds' : 'list it under "experiments" of --config';
+    throw new Misuse(firstFile, `${firstFile}: a file runs as it is written, and outside simulation; ${remedy}`);
+  }
+  const endsOnFailure = flags.endOnFailure === true;
+  if (endsOnFailure && seeds !== null) {
+    throw new Misuse('--end-on-failure', '--end-on-failure ends single runs; leave it out with --seeds');
+  }
+  const configFlag = `--config ${shellWord(flags.config ?? '')}`;
+  const how = configuration ?? (draws ? ('drawn' as const) : ('own' as const));
+  return {
+    ...exploration,
+    shard: shardOf(flags, file.seed, io),
+    catalogues,
+    // A range configures each of its runs on its own.
+    experiments:
+      seeds === null && !exploration.isRealSearch
+        ? experiments.map((own) => configuredFor({ configuration: how, settings, seed }, own, target, registry))
+        : experiments,
+    environment: told('environment', flags.env !== undefined, () => registry.environment(environment)),
+    isEnvironmentNamed: namedEnvironment !== undefined,
+    // Programs of others run nowhere but on real machines.
+    elsewhere: registry.environments.names.flatMap((name) =>
+      [environment, 'docker', 'kubernetes'].includes(name) ||
+      target.environment !== undefined ||
+      (chosenOne.own !== null && name === 'simulation')
+        ? []
+        : [registry.environment(name)],
+    ),
+    target,
+    targetName,
+    own: chosenOne.own,
+    module: chosenOne.module ?? null,
+    wantsAll: named.length === 0,
+    settings,
+    rules,
+    production,
+    objectives: objectivesOf(file.objectives),
+    known: chosenOne.experiments,
+    alerts: alertsOf(file.alerts ?? [], flags.config ?? '--config'),
+    probes: probesOf(file.probes ?? {}, flags.config ?? '--config'),
+    mask: growingMask(applicationOf(target)?.secrets ?? new Set(), [
+      ...credentialsIn([file, descriptionOf(target)]),
+      ...credentialsOfVariables(io.environment),
+    ]),
+    warnings,
+    seed,
+    replayFlags: [
+      ...[...inFiles.keys()].map(shellWord),
+      ...chosenOne.replayFlags,
+      ...exploration.replayFlags,
+      ...(endsOnFailure ? ['--end-on-failure'] : []),
+      // Flags say all that a file may say, but for its rules of safety and its plugins.
+      ...((file.safety === undefined && catalogues.config === undefined) || chosenOne.replayFlags.includes(configFlag)
+        ? []
+        : [configFlag]),
+    ],
+    formats: told('report', flags.report !== undefined, () =>
+      formatsOf(flags.report?.split(',') ?? file.report ?? ['html']),
+    ),
+    compress: flags.compress ?? file.compress,
+    strict: flags.strict ?? file.strict ?? false,
+    endsOnFailure,
+    ...(out === undefined ? {} : { out }),
+  };
+}
+
+function chosen(experiments: readonly Experiment[], names: readonly string[]): readonly Experiment[] {
+  const suites = experiments.map(suiteOf);
+  const empty = names.find((name) => Object.hasOwn(categoryOfSuite, name) && !suites.includes(name));
+  if (empty === undefined) return choose(experiments, names);
+  throw new Misuse(empty, `there is no experiment in the suite "${empty}" yet; see qflow-chaos list`);
+}
+
+function settingsOf(flags: RunFlags, variables: Io['environment'], file: Configuration): ChaosTestConfig {
+  const { failureRate, duration, intensity, blastRadius, safetyChecks, autoRecovery, metricsCollection } = flags;
+  const asked = { failureRate, duration, intensity, blastRadius, safetyChecks, autoRecovery, metricsCollection };
+  const given = Object.entries(asked).filter(([, value]) => value !== undefined);
+
+  const inFile: Record<string, unknown> = Object.fromEntries(
+    Object.entries(file).filter(([name]) => settingNames.includes(name)),
+  );
+  if (typeof file.duration === 'string') inFile.duration = parseDuration(file.duration, 'ms');
+
+  return resolveSettings({
+    flags: Object.fromEntries(given.map(([name, value]) => [name, String(value)])),
+    variables,
+    file: { path: flags.config ?? '--config', settings: inFile },
+  });
+}
+
+function seedOf(text: string): number {
+  const seed = /^\d{1,10}$/.test(text) ? Number(text) : Number.NaN;
+  if (seed <= greatestSeed) return seed;
+  throw new Misuse('--seed', `--seed is "${text}"; allowed is a whole number from 0 to ${greatestSeed}`);
+}
+
+/** JSON is always written, and last: a directory that has it holds a whole run. */
+export function formatsOf(names: readonly string[]): readonly ReportFormat[] {
+  const known = formats.map(({ name }) => name);
+  for (const name of names) {
+    if (known.includes(name)) continue;
+    throw new Misuse(
+      '--report',
+      `there is no report format "${name}"${suggestion(name, known) || `; known are ${known.join(', ')}`}`,
+    );
+  }
+  const isJson = ({ name }: ReportFormat) => name === 'json';
+  return [...formats.filter((format) => !isJson(format) && names.includes(format.name)), ...formats.filter(isJson)];
+}

@@ -1,0 +1,33 @@
+import { type ChaosTestResults, Misuse } from '@qflow/core';
+import { recordOf, regressionsIn, trendOf } from '@qflow/report';
+import { suggestion } from '../terminal/nearest.ts';
+import type { RunHistory } from './read.ts';
+
+const choices = ['fail', 'inconclusive', 'regression'] as const;
+/** What makes a run end with an exit code that is not 0. */
+export type FailOn = (typeof choices)[number];
+
+/** @throws Misuse */
+export function failOnFrom(text: string = 'inconclusive'): FailOn {
+  const found = choices.find((choice) => choice === text);
+  if (found !== undefined) return found;
+  const near = suggestion(text, choices) || `; allowed are ${choices.join(', ')}`;
+  throw new Misuse('--fail-on', `--fail-on is "${text}"${near}`);
+}
+
+/** Aborts, residue and signals are never excused: only what failed or stayed open is. */
+export function exitCodeUnder(
+  failOn: FailOn,
+  result: ChaosTestResults,
+  { runs }: RunHistory,
+  note: (line: string) => void,
+): number {
+  const { exitCode } = result;
+  if (failOn === 'inconclusive' || ![0, 1, 3].includes(exitCode)) return exitCode;
+  if (failOn === 'fail') return exitCode === 1 ? 1 : 0;
+
+  const found = regressionsIn(trendOf([...runs.map(({ record }) => record), recordOf(result)]));
+  for (const { experiment, why } of found) note(`Regression: ${experiment} ${why}`);
+  if (found.length === 0 && exitCode === 1) note('No regression: what fails has failed before.');
+  return found.length > 0 ? 1 : 0;
+}

@@ -1,0 +1,82 @@
+import { createReadStream, createWriteStream } from 'node:fs';
+import { rename, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { pipeline } from 'node:stream/promises';
+import type { AlertChannel, Reporter, RunPlace } from '@qflow/core';
+import type { RunRequest } from '../request/request.ts';
+import { namesIn } from '../results/read.ts';
+import type { Mask } from '../secrets/mask.ts';
+
+interface Outputs {
+  readonly reporters: readonly Reporter[];
+  readonly alerts: readonly AlertChannel[];
+  readonly place: RunPlace;
+}
+
+/** Every way out of a running suite, masked. */
+export const maskedOutputs = (
+  { reporters, alerts, place }: Outputs,
+  { mask, own }: Pick<RunRequest, 'mask' | 'own'>,
+): Outputs => ({
+  reporters: reporters.map((reporter) => maskedReporter(reporter, mask)),
+  alerts: alerts.map((channel) => maskedChannel(channel, mask)),
+  place: maskedPlace(place, mask, own !== null),
+});
+
+const maskedReporter = (reporter: Reporter, mask: Mask): Reporter => ({
+  name: reporter.name,
+  onProgress: (progress) => reporter.onProgress?.(mask.data(progress)),
+  onExperimentEnd: (result) => reporter.onExperimentEnd?.(mask.data(result)),
+  onRunEnd: (result) => reporter.onRunEnd?.(mask.data(result)),
+});
+
+const maskedChannel = (channel: AlertChannel, mask: Mask): AlertChannel => ({
+  ...channel,
+  send: (alert) => channel.send(mask.data(alert)),
+});
+
+/** Masks the history as it is written. Nodes write their logs themselves, so these are masked once the nodes have ended. */
+const maskedPlace = (place: RunPlace, mask: Mask, isForeign: boolean): RunPlace => ({
+  ...place,
+  async open(experiment) {
+    const opened = await place.open(experiment);
+    return {
+      ...opened,
+      historyLine(line) {
+        // Qflow's histories are large, and hold foreign text only in the events of faults.
+        const mayHoldSecrets = isForeign || line.includes('"nemesis"');
+        opened.historyLine?.(mayHoldSecrets ? JSON.stringify(mask.data(JSON.parse(line))) : line);
+      },
+      close: () => opened.close().finally(() => opened.directory && maskLogs(opened.directory, mask)),
+    };
+  },
+});
+
+/** Masks the nodes' standard output and error. A log that cannot be rewritten, as on a full disk, is deleted. */
+export async function maskLogs(deployment: string, mask: Mask): Promise<void> {
+  const folder = join(deployment, 'logs');
+  for (const log of namesIn(folder, 'files').map((name) => join(folder, name))) {
+    const part = `${log}.part`;
+    try {
+      // Latin-1 keeps every byte that is no credential, also in a log that is no UTF-8.
+      const output = createWriteStream(part, { encoding: 'latin1', mode: 0o600 });
+      await pipeline(maskedLines(createReadStream(log, 'latin1'), mask), output);
+      await rename(part, log);
+    } catch {
+      await Promise.all([log, part].map((path) => rm(path, { force: true })));
+    }
+  }
+}
+
+const MAX_LINE_BYTES = 16 * 2 ** 20;
+
+/** Whole lines, so that no credential is split between two chunks. */
+async function* maskedLines(chunks: AsyncIterable<string>, mask: Mask): AsyncGenerator<string> {
+  let pending = '';
+  for await (const chunk of chunks) {
+    const end = pending.length > MAX_LINE_BYTES ? chunk.length : chunk.lastIndexOf('\n') + 1;
+    if (end > 0) yield mask.text(pending + chunk.slice(0, end));
+    pending = end > 0 ? chunk.slice(end) : pending + chunk;
+  }
+  yield mask.text(pending);
+}

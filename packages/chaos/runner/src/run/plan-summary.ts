@@ -1,0 +1,163 @@
+import {
+  clusterNodesOf,
+  conditionsOf,
+  describeFault,
+  describeStop,
+  type Experiment,
+  scheduleOf,
+  toleranceOf,
+  worstByService,
+} from '@qflow/core';
+import type { RunRequest } from '../request/request.ts';
+import { causeOf } from './not-run.ts';
+
+export interface Planned {
+  readonly experiment: Experiment;
+  /** Why it cannot run. */
+  readonly obstacle: string | null;
+}
+
+const WIDTH = 120;
+/** More experiments than this are listed by suite. */
+const MOST_ROWS = 24;
+const MOST_REASONS = 4;
+
+/** The plan of many experiments in two screens. The commands and stop conditions of the user are never shortened. */
+export function summaryOf(planned: readonly Planned[], request: RunRequest): readonly string[] {
+  const runnable = planned.filter(({ obstacle }) => obstacle === null).map(({ experiment }) => experiment);
+  return [
+    ...(runnable.length > MOST_ROWS ? bySuite(runnable) : oneByOne(runnable, request)),
+    ...notRunnable(planned),
+    '',
+    ...(runnable.length === 0 ? [] : [...safety(runnable, request), '']),
+    'For timelines, checks, undo steps and every reason, name one experiment or add --details.',
+  ];
+}
+
+/** The command of each service, or else that of the first node. */
+export function startLines({ target, environment }: RunRequest): readonly string[] {
+  if (environment.commands === undefined) return [];
+  const nodes = clusterNodesOf(target, target.attached?.nodes ?? 1);
+  return nodes.flatMap(({ name, service, index }) => {
+    const isReplica = service !== undefined && nodes[index - 1]?.service === service;
+    const line = isReplica ? undefined : target.commandLine?.(index);
+    return line === undefined ? [] : `${service ?? (nodes.length > 1 ? name : 'start')}: ${line}`;
+  });
+}
+
+/** Every draw uses its opportunity: the worst that any seed could choose. */
+const worstSchedule = (experiment: Experiment, { settings }: RunRequest) =>
+  scheduleOf(experiment, settings, { unit: () => 0 });
+
+function oneByOne(experiments: readonly Experiment[], request: RunRequest): readonly string[] {
+  const column = Math.max(...experiments.map(({ name }) => name.length)) + 2;
+  return experiments.map((experiment) => {
+    const faults = worstSchedule(experiment, request).opportunities.map(({ entry }) => entry.fault);
+    const described = unique(faults.map(describeFault)).join('; ') || 'no fault';
+    const text = column + described.length <= WIDTH ? described : unique(faults.map(({ name }) => name)).join(', ');
+    return experiment.name.padEnd(column) + text;
+  });
+}
+
+function bySuite(experiments: readonly Experiment[]): readonly string[] {
+  const names = experiments.map(({ name }) => name.split('/'));
+  const faults = experiments.flatMap(({ timeline }) => timeline.map(({ fault }) => fault.name));
+  return [
+    ...unique(names.map(([suite]) => suite)).flatMap((suite) =>
+      listed(
+        `${suite}/`,
+        names.filter(([one]) => one === suite).map((parts) => parts.slice(1).join('/')),
+      ),
+    ),
+    ...listed('faults', unique(faults)),
+  ];
+}
+
+function notRunnable(planned: readonly Planned[]): readonly string[] {
+  const blocked = planned.flatMap(({ experiment: { name }, obstacle }) =>
+    obstacle === null ? [] : { name, obstacle },
+  );
+  if (blocked.length <= MOST_REASONS) return blocked.map(({ name, obstacle }) => `${name} — not runnable: ${obstacle}`);
+  const groupOf = (obstacle: string): string => {
+    const elsewhere = /Run it with (--env .*)\.$/.exec(obstacle)?.[1];
+    return elsewhere === undefined ? causeOf(obstacle) : `possible with ${elsewhere}`;
+  };
+  const lines = unique(blocked.map(({ obstacle }) => groupOf(obstacle))).map((group) => {
+    const members = blocked.filter(({ obstacle }) => groupOf(obstacle) === group);
+    const reasons = unique(members.map(({ obstacle }) => obstacle));
+    return `${members.length} ${group}, such as ${members[0]!.name}${reasons.length === 1 ? `: ${reasons[0]}` : ''}`;
+  });
+  return ['', ...labelled('not runnable', lines)];
+}
+
+function safety(experiments: readonly Experiment[], request: RunRequest): readonly string[] {
+  const { environment, target } = request;
+  const commands = experiments
+    .flatMap(({ timeline }) => timeline)
+    .flatMap(({ fault: { name, commands: own } }) =>
+      own === undefined
+        ? []
+        : [`${name}: ${own.inject}`, `${name}, verify: ${own.verify}`, `${name}, undo: ${own.undo}`],
+    );
+  const beyond = experiments.filter(({ beyondTolerance }) => beyondTolerance !== undefined).length;
+  const watchdog = `if the framework dies, its watchdog ${target.attached === undefined ? 'ends the cluster' : 'restores the nodes'}; if both die, run qflow-chaos recover`;
+  return [
+    ...labelled('commands', [...startLines(request), ...unique(commands)]),
+    ...listed('at worst', worstOf(experiments, request)),
+    ...labelled(
+      '',
+      beyond === 0 ? [] : [`${beyond} of the experiments may exceed the faults that the target tolerates`],
+    ),
+    ...labelled('stops at', stopsOf(experiments, request)),
+    ...labelled('undo', [
+      request.settings.autoRecovery
+        ? 'each fault is undone within its experiment'
+        : 'autoRecovery is off: faults stay until the cluster is ended or restored',
+      ...(environment.name === 'simulation' ? [] : [watchdog]),
+    ]),
+  ];
+}
+
+/** For each service, the greatest share of its nodes that are faulty at once. */
+function worstOf(experiments: readonly Experiment[], request: RunRequest): readonly string[] {
+  const { target } = request;
+  const all = experiments
+    .flatMap((experiment) => {
+      const { nodes } = experiment.cluster;
+      const topology = {
+        nodes: clusterNodesOf(target, nodes),
+        tolerance: toleranceOf(target, nodes) ?? 0,
+        services: target.services,
+      };
+      return worstByService(worstSchedule(experiment, request), topology);
+    })
+    .map(({ service, victims }) => ({ name: service.name, size: service.nodes.length, victims }));
+  const worstFirst = all.toSorted((one, other) => other.victims / other.size - one.victims / one.size);
+  return unique(all.map(({ name }) => name)).map((name) => {
+    const { victims, size } = worstFirst.find((one) => one.name === name)!;
+    return `${victims} of ${size} nodes ${target.services === undefined ? 'at once' : `of ${name}`}`;
+  });
+}
+
+function stopsOf(experiments: readonly Experiment[], { rules, settings }: RunRequest): readonly string[] {
+  if (!settings.safetyChecks) return ['nothing: safetyChecks is off'];
+  const each = experiments.map((experiment) =>
+    conditionsOf(experiment, rules).map((condition) => `${condition.stop}: ${describeStop(condition)}`),
+  );
+  const all = unique(each.flat());
+  const shared = all.filter((line) => each.every((lines) => lines.includes(line)));
+  const others = unique(all.filter((line) => !shared.includes(line)).map((line) => line.split(':')[0]));
+  return others.length === 0 ? shared : [...shared, `depending on the experiment: ${others.join(', ')}`];
+}
+
+const LABEL = 14;
+
+const labelled = (label: string, lines: readonly string[]): readonly string[] =>
+  lines.map((line, index) => `${(index === 0 ? label : '').padEnd(LABEL - 1)} ${line}`);
+
+function listed(label: string, items: readonly string[]): readonly string[] {
+  const lines = items.join(', ').match(new RegExp(`\\S.{0,${WIDTH - LABEL - 2}}(,|$)|\\S+`, 'g'));
+  return labelled(label, lines ?? []);
+}
+
+const unique = <Item>(items: readonly Item[]): readonly Item[] => [...new Set(items)];

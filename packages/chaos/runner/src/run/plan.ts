@@ -1,0 +1,190 @@
+import {
+  ChaosTestRunner,
+  type ClusterNode,
+  clusterNodesOf,
+  conditionsOf,
+  describeFault,
+  describeStop,
+  type Experiment,
+  failoverWaitMs,
+  fitted,
+  greatestDurationMs,
+  harmNamed,
+  limitOf,
+  needsOf,
+  offersOf,
+  scheduleOf,
+  stopArmed,
+  type TimelineEntry,
+  toleranceOf,
+  worstByService,
+} from '@qflow/core';
+import { targetTitle } from '@qflow/report';
+import type { RunRequest } from '../request/request.ts';
+import { type Planned, startLines, summaryOf } from './plan-summary.ts';
+
+/** What a run would do, for a person to read before it is done. Nothing is started to find out. */
+export async function plan(request: RunRequest, hasDetails = false): Promise<string> {
+  const { experiments, environment, target, settings, seed } = request;
+  const runner = new ChaosTestRunner({ ...request, runId: 'dry-run' });
+  const parts = [
+    `Would run ${experiments.length} ${experiments.length === 1 ? 'experiment' : 'experiments'} with ${targetTitle(target)} on ${environment.name}, seed ${seed}. Nothing is started.`,
+    `Settings: ${Object.entries(settings)
+      .map(([name, value]) => `${name} ${value}`)
+      .join(', ')}`,
+    ...demands(request),
+    ...(environment.notes?.(target) ?? []),
+    '',
+  ];
+  const planned: Planned[] = [];
+  for (const experiment of experiments) {
+    const found = fitted(experiment, request);
+    planned.push({
+      experiment: typeof found === 'string' ? experiment : found,
+      obstacle: await runner.unrunnable(experiment),
+    });
+  }
+  if (planned.length > 1 && !hasDetails) parts.push(...summaryOf(planned, request), '');
+  else parts.push(...planned.flatMap(({ experiment, obstacle }) => [...planOf(experiment, request, obstacle), '']));
+  return parts.join('\n');
+}
+
+function planOf(experiment: Experiment, request: RunRequest, obstacle: string | null): readonly string[] {
+  const { environment, target, settings } = request;
+  const { nodes } = experiment.cluster;
+  // What is unknown stands in the obstacle.
+  const tolerance = toleranceOf(target, nodes) ?? 0;
+  // Every draw uses its opportunity: the worst that any seed could choose.
+  const schedule = scheduleOf(experiment, settings, { unit: () => 0 });
+  const topology = { nodes: clusterNodesOf(target, nodes), tolerance, services: target.services };
+  const harmMs = settings.duration ?? experiment.harmMs;
+  const stretch = schedule.harmMs / experiment.harmMs;
+  // The entries as the run injects them: at its intensity.
+  const entries = [...new Set(schedule.opportunities.map(({ entry }) => entry))];
+  const promises = tolerance === 0 ? undefined : experiment.terms?.promises;
+  const worst = worstByService(schedule, topology).map(({ service, victims }) => {
+    const count = `${victims} of ${service.nodes.length} nodes`;
+    return target.services === undefined
+      ? `${count} faulty at once; allowed ${limitOf({ nodes, tolerance, experiment, ceiling: settings.blastRadius })}`
+      : `${count} of ${service.name}, which survives ${service.tolerance}`;
+  });
+
+  return [
+    `${experiment.name}${obstacle === null ? '' : ` — not runnable: ${obstacle}`}`,
+    `  question  ${experiment.question}`,
+    `  cluster   ${nodes} nodes, survives ${tolerance}; ${experiment.workload.ratePerSecond} operations a second of the workload "${experiment.workload.name}"`,
+    `  faults    ${seconds(harmMs)} long${settings.failureRate === 0 ? ', but a control run: failureRate is 0' : ''}`,
+    ...(harmMs > schedule.harmMs
+      ? [
+          `            in ${experiment.injectsOnce === true ? 'one round' : 'rounds'} of ${seconds(schedule.harmMs)}, followed by recovery`,
+        ]
+      : []),
+    ...(experiment.order === 'drawn' ? ['            one after the other; the seed decides their order, such as'] : []),
+    ...entries.map((entry) => `            ${entryOf(entry, stretch, settings.failureRate)}${holdOf(entry, promises)}`),
+    `  victims   ${whomPlan(topology.nodes, request.rules.protectedNodes)}`,
+    ...commandPlan(experiment, request),
+    ...undoPlan(experiment, request),
+    ...conditionsPlan(experiment, request),
+    `  at worst  ${worst.join('; ')}${experiment.beyondTolerance === undefined ? '' : ` (${experiment.beyondTolerance.why})`}`,
+    `  needs     ${
+      needsOf(experiment)
+        .map((need) => `${need}${offersOf(environment, target).includes(need) ? '' : ' (not offered)'}`)
+        .join(', ') || 'nothing'
+    }`,
+    `  checks    ${experiment.checks.map(({ name }) => name).join(', ')}; recovery within ${seconds(experiment.recovery.withinMs)}`,
+    ...(experiment.leftOut ?? []).map(
+      ({ what, why }, place) => `  ${place === 0 ? 'left out' : '        '}  ${what}: ${why}`,
+    ),
+  ];
+}
+
+function entryOf({ starts, fault, lastsMs, repeats }: TimelineEntry, stretch: number, failureRate: number): string {
+  const moment =
+    'atMs' in starts
+      ? `at ${seconds(starts.atMs * stretch)}`
+      : `from ${seconds(starts.afterMs * stretch)}, at ${starts.when.event}${starts.when.nth > 1 ? ` no. ${starts.when.nth}` : ''}`;
+  const end = lastsMs === undefined ? 'healed with the rest at the end' : `healed after ${seconds(lastsMs * stretch)}`;
+  const again =
+    repeats === undefined
+      ? ''
+      : `; up to ${repeats.times} times more, every ${seconds(repeats.everyMs * stretch)}, each with probability ${failureRate}`;
+  return `${moment}: ${describeFault(fault)}, ${end}${again}`;
+}
+
+function holdOf({ awaitsFailover, fault }: TimelineEntry, promises: RunRequest['target']['promises']): string {
+  if (awaitsFailover !== true || promises === undefined) return '';
+  const rounds = fault.nodes === 'leader' ? ', and runs once for each node if none names a leader' : '';
+  return `; the timeline waits up to ${seconds(failoverWaitMs(promises))} for a failover${rounds}`;
+}
+
+/** What the user demands of every run, and who is told. */
+function demands({ rules, alerts, production }: RunRequest): readonly string[] {
+  const { requiredLabels, protectedNodes, stopAfterAborts } = rules;
+  const labels = Object.entries(requiredLabels).map(([name, value]) => `${name}=${value}`);
+  return [
+    ...(labels.length > 0 ? [`Injects faults only into nodes that carry ${labels.join(', ')}`] : []),
+    ...(protectedNodes.length > 0 ? [`Never injects a fault into ${protectedNodes.join(', ')}`] : []),
+    `Injects nothing more after ${production ? 'an experiment that does not pass' : `${stopAfterAborts} aborts in a row`}`,
+    ...alerts.map(({ name, on }) => `Tells ${name} of ${on.join(', ')}`),
+  ];
+}
+
+/** The commands that would run: how nodes are started, and what is done to them. */
+function commandPlan(experiment: Experiment, request: RunRequest): readonly string[] {
+  const { environment, target } = request;
+  const { commands } = environment;
+  const lines = [
+    ...startLines(request),
+    ...new Set(experiment.timeline.flatMap(ownCommands)),
+    ...(commands === undefined ? [] : needsOf(experiment)).flatMap((need) => {
+      const command = commands?.[need] ?? harmNamed(need, target.extension?.capabilities)?.command ?? null;
+      return command === null ? [] : [`${need}: ${command}`];
+    }),
+  ];
+  return lines.map((line, place) => `  ${place === 0 ? 'commands' : '        '}  ${line}`);
+}
+
+const ownCommands = ({ fault: { name, commands } }: TimelineEntry): readonly string[] =>
+  commands === undefined ? [] : [`${name}: ${commands.inject}`, `${name}, verify: ${commands.verify}`];
+
+function conditionsPlan(experiment: Experiment, { rules, settings }: RunRequest): readonly string[] {
+  if (!settings.safetyChecks) return ['  stops at  nothing: safetyChecks is off'];
+  return conditionsOf(experiment, rules).map(
+    (condition, place) => `  ${place === 0 ? 'stops at' : '        '}  ${condition.stop}: ${describeStop(condition)}`,
+  );
+}
+
+/** Who may be hit. Which of them is decided when harm is due: it depends on who leads then, and on who is harmed already. */
+function whomPlan(nodes: readonly ClusterNode[], protectedNodes: readonly string[]): string {
+  const all = nodes.map(({ name }) => name);
+  const spared = nodes
+    .filter(({ name, service }) => protectedNodes.some((one) => one === name || one === service))
+    .map(({ name }) => name);
+  const open = all.filter((name) => !spared.includes(name));
+  const rest = spared.length === 0 ? '' : `, never ${spared.join(', ')}`;
+  return `${open.join(', ') || 'nobody'}${rest}; the seed picks among them when the fault is due`;
+}
+
+/** How each fault is undone, by whom at the latest, and what happens when the framework cannot. */
+function undoPlan(experiment: Experiment, { settings, environment, target }: RunRequest): readonly string[] {
+  const { harmMs, opportunities } = scheduleOf(experiment, settings, { unit: () => 0 });
+  const plans = opportunities
+    .filter(({ leftOut }) => leftOut === null)
+    .map((opportunity) => {
+      const { starts, fault } = opportunity.entry;
+      const needs = [...('when' in starts ? [stopArmed.name] : []), ...fault.needs];
+      // Last in, first out.
+      const how = needs.reverse().flatMap((need) => harmNamed(need, target.extension?.capabilities)?.undone ?? []);
+      if (fault.commands !== undefined) how.unshift(fault.commands.undo);
+      return `${fault.name}: ${[...new Set(how)].join(', then ')}; at the latest after ${seconds(greatestDurationMs(opportunity, harmMs))}`;
+    });
+  if (plans.length === 0) return [];
+  return [
+    ...[...new Set(plans)].map((line, place) => `  ${place === 0 ? 'undo' : '    '}      ${line}`),
+    ...(environment.name === 'simulation'
+      ? []
+      : ['            if the framework dies, its watchdog ends the cluster; if both die, run qflow-chaos recover']),
+  ];
+}
+
+const seconds = (milliseconds: number): string => `${Number((milliseconds / 1000).toFixed(3))} s`;

@@ -1,0 +1,125 @@
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { memoryPlace, resultSchema } from '@qflow/core';
+import { recordOf } from '@qflow/report';
+import { descriptionOf, httpSystem } from '@qflow/systems';
+import { expect, onTestFinished, test } from 'vitest';
+import { maskedOutputs, maskLogs } from '../run/masked-outputs.ts';
+import type { Io } from '../terminal/io.ts';
+import { credentialsIn, credentialsOfVariables } from './credentials.ts';
+import { maskOf } from './mask.ts';
+import { maskedIo } from './masked-io.ts';
+
+const secret = 'made-up-7';
+const maskFor = (configuration: unknown) => maskOf(credentialsIn(configuration));
+const usual = { nodes: 1, start: 'store {port}', read: 'GET /{key}', write: 'PUT /{key} {value}' };
+
+test.each([
+  { headers: { authorization: `Bearer ${secret}` } },
+  { headers: { Authorization: `Basic ${btoa(`ada:${secret}`)}` } },
+  { headers: { 'x-anything': secret } },
+  { headers: { cookie: `theme=dark; session=${secret}` } },
+  { read: `GET /{key}?a=1&k=${secret}` },
+  { write: `POST /{key} {"apiKey": "${secret}", "value": {value}}` },
+  { nodes: [{ url: `http://ada:${secret}@127.0.0.1:1` }] },
+  { env: { DATABASE_URL: `redis://:${secret}@127.0.0.1` } },
+  { env: { PGPASSWORD: secret } },
+  { start: `store --quiet --requirepass '${secret}'` },
+  { start: ['store', '--token', secret] },
+  { start: `store --set=db.password=${secret}` },
+  { command: ['curl', '-H', `X-Api-Key: ${secret}`] },
+  { webhook: { url: `https://hooks.example/services/${secret}` } },
+  descriptionOf({ ...httpSystem({ ...usual, headers: { 'x-key': secret } }).target }),
+])('finds the credential in %j', (configuration) => {
+  expect(maskFor(configuration).ownText(`unknown: ${secret}.`)).toBe('unknown: ***.');
+});
+
+test('settings are no credentials', () => {
+  const configuration = {
+    headers: { 'content-type': 'application/json', 'x-reads': 'linearizable' },
+    read: 'GET /kv?key={key}&consistency=linearizable',
+    start: ['store', '--auth', '--port', '{port}', '--key-file', 'tls/node1', '--auth=false'],
+  };
+
+  expect(credentialsIn(configuration)).toEqual([]);
+  expect(credentialsOfVariables({ PWD: '/srv/shop1', GIT_AUTHOR_NAME: 'Ada Lovelace', API_TOKEN: secret })).toEqual([
+    secret,
+  ]);
+});
+
+test('masks a credential that is encoded, or cut off by an excerpt', () => {
+  const odd = 'Ab3/+ "é"=0123456789';
+  const { text } = maskOf([odd]);
+
+  expect(text(`${encodeURIComponent(odd)} ${JSON.stringify(odd)} ${odd.slice(0, 11)}…`)).toBe('*** "***" ***…');
+});
+
+test('masks unknown credentials by their syntax, and no key of the workload', () => {
+  expect(maskOf([]).text('pg://ada:p@ss@db/?key=k1&access_token=x with Bearer abcdefg1')).toBe(
+    'pg://ada:***@db/?key=k1&access_token=*** with Bearer ***',
+  );
+});
+
+test.each(['pass', 'fail', 'nodes', 'leader-failure', 'safety', '2026', '1'])(
+  'the password "%s" changes no verdict or name',
+  (password) => {
+    const fixture = new URL('../../../report/fixtures/result.json', import.meta.url);
+    const result = resultSchema.parse(JSON.parse(readFileSync(fixture, 'utf8')));
+    const withoutReasons = (value: unknown) => JSON.stringify(value, (name, part) => (name === 'reason' ? null : part));
+
+    const masked = resultSchema.parse(maskFor({ env: { PASSWORD: password } }).data(result));
+
+    expect(withoutReasons(recordOf(masked))).toBe(withoutReasons(recordOf(result)));
+  },
+);
+
+test('a plain word is masked in the error of an operation, and nowhere else in it', () => {
+  const operation = { process: 1, type: 'fail', f: 'read', key: 'read', value: ['read'], error: 'read is already bad' };
+
+  expect(maskOf(['read']).data(operation)).toEqual({ ...operation, error: '*** is already bad' });
+});
+
+test('masks a log across chunks, and keeps its other bytes', async () => {
+  const deployment = mkdtempSync(join(tmpdir(), 'qflow-logs-'));
+  onTestFinished(() => rmSync(deployment, { recursive: true }));
+  const log = join(deployment, 'logs/n1.err');
+  const content = (word: string) => Buffer.concat([Buffer.alloc(65_530, 0xff), Buffer.from(`\n${word}\n${word}`)]);
+  mkdirSync(join(deployment, 'logs'));
+  writeFileSync(log, content('mädé-up-7'));
+
+  await maskLogs(deployment, maskOf(['mädé-up-7']));
+
+  expect(readFileSync(log).equals(content('***'))).toBe(true);
+});
+
+test.each([
+  ['error', true, 'no\ufffdok\n'],
+  ['out', false, 'no\ufffdok\n'],
+  ['out', true, '\u001b[31mno\ufffdok\n'],
+] as const)('%s with colors %s passes no foreign terminal codes', (stream, colors, shown) => {
+  const written: string[] = [];
+  const io = { colors, columns: () => undefined, [stream]: (text: string) => written.push(text) } as unknown as Io;
+
+  maskedIo(io, maskOf([]))[stream]('\u001b[31mno\u001b[2J\rok\n');
+
+  expect(written).toEqual([shown]);
+});
+
+test('alerts and reporters get masked copies', async () => {
+  const received: unknown[] = [];
+  const receive = async (value: unknown) => void received.push(value);
+  const { alerts, reporters } = maskedOutputs(
+    {
+      alerts: [{ name: 'a', on: ['abort'], send: receive }],
+      reporters: [{ name: 'r', onProgress: receive }],
+      place: memoryPlace(),
+    },
+    { mask: maskOf([secret]), own: null },
+  );
+
+  await alerts[0]?.send({ event: 'abort', run: 'r', experiment: 'nodes/a', at: '', reason: secret });
+  reporters[0]?.onProgress?.({ kind: 'cut', id: 'nodes/a', reason: secret });
+
+  expect(received).toMatchObject([{ reason: '***' }, { reason: '***' }]);
+});

@@ -1,0 +1,36 @@
+import { join, relative } from 'node:path';
+import { type ChaosTestResults, categoriesOf, mergeResults } from '@qflow/core';
+import { nameOf } from '../request/shard.ts';
+import type { ExperimentsPart } from './format.ts';
+import type { FoundShard } from './read.ts';
+
+/** The result of the whole run, to be written into `out`. The experiments of a missing shard are inconclusive. */
+export function mergeExperiments(
+  shards: readonly FoundShard<ExperimentsPart>[],
+  runId: string,
+  out: string,
+): ChaosTestResults {
+  const { count, run, part } = shards[0]!;
+  const [sample] = categoriesOf(part.result).flatMap(({ details }) => details);
+  const experiments = part.planned.map((planned, place) => ({
+    ...planned,
+    reason: `${nameOf({ index: (place % count) + 1, count })} is missing`,
+    replay: sample?.replay.replace(sample.id, planned.id) ?? '',
+  }));
+  return mergeResults(
+    shards.map((shard) => seenFrom(out, shard)),
+    { runId, strict: run.strict, experiments },
+  );
+}
+
+/** Histories and logs stay in the shard's directory. */
+function seenFrom(out: string, { part, directory }: FoundShard<ExperimentsPart>): ExperimentsPart {
+  const result = structuredClone(part.result);
+  for (const detail of categoriesOf(result).flatMap(({ details }) => details)) {
+    const paths = Object.entries(detail.artefacts);
+    detail.artefacts = directory
+      ? Object.fromEntries(paths.map(([name, path]) => [name, relative(out, join(directory, path))]))
+      : {};
+  }
+  return { ...part, result };
+}

@@ -1,0 +1,12 @@
+export type { Lines } from './coverage/lines.ts';
+export { printedCoverage } from './coverage/print.ts';
+export { readCoverage } from './coverage/read.ts';
+export { isLibrary, rootOf } from './coverage/root.ts';
+export { run, runResolved } from './run.ts';
+export { breachOf } from './runs/breach.ts';
+export { comparison, orderOf } from './runs/replay-order.ts';
+export { serve } from './runs/serve.ts';
+export { moduleFor, withModule } from './runs/with-module.ts';
+export { mergeSeeds } from './seeds/merge-seeds.ts';
+export { endingOf, openRuns } from './seeds/seeds.ts';
+export { shrinkOne } from './seeds/shrink-and-save.ts';

@@ -1,0 +1,161 @@
+import { FINAL_READS } from '@qflow/checkers';
+import { type Cluster, rehearsal } from '@qflow/core';
+import { expect, test } from 'vitest';
+import { httpSystem } from '../description/target.ts';
+import { type PlainRequest, requestFor } from '../http/request-template.ts';
+import type { Sender } from '../http/sender.ts';
+import { readOf, writeOf } from './application.ts';
+import { itemCheck } from './checks/items.ts';
+import { itemClient } from './client.ts';
+import { applicationOf } from './described.ts';
+import type { ItemPromise } from './expectations.ts';
+import { firstItem } from './preflight.ts';
+import { settle } from './settle.ts';
+import { items, lifecycles } from './workload.ts';
+
+type Reply = readonly [status: number, body?: unknown, location?: string];
+const server = { name: 'server', index: 0 };
+const byId = { write: 'POST /notes {value}', read: 'GET /{write.id}' };
+const byKey = { write: 'PUT /{key} {value}', read: 'GET /{key}', services: {} };
+
+/** An application that is a function, on virtual time. */
+function applicationWith(description: object, respond: (request: PlainRequest, seconds: number) => Reply) {
+  const { application } = applicationOf(httpSystem({ start: 'web {port}', ...byId, ...description }).target)!;
+  let nowNs = 0;
+  const sleep = async (ms: number) => {
+    nowNs += ms * 1e6;
+  };
+  const send: Sender['send'] = async (template, filling) => {
+    const request = requestFor(template, filling);
+    const [status, body = '', location] = respond(request, nowNs / 1e9);
+    const text = typeof body === 'string' ? body : JSON.stringify(body);
+    return {
+      request,
+      node: server.name,
+      answer: { came: 'answer', status, reason: '', text, ...(location && { location }) },
+    };
+  };
+  const client = itemClient(application, new Map(), { send, close: () => undefined });
+  const cluster = { nodes: [server], clock: { nowNs: () => nowNs, sleep }, client: () => client } as unknown as Cluster;
+  const { signal } = new AbortController();
+  return {
+    client,
+    preflight: () =>
+      firstItem(application, { cluster, workload: items(application), scope: 'run', withinMs: 5_000, signal }),
+    async verdict(promise: ItemPromise, writes = [writeOf('a'), writeOf('b')]) {
+      const run = rehearsal(cluster, 1_000, signal);
+      for (const write of writes) await run.apply(server, write);
+      run.history.phase(FINAL_READS);
+      await settle(application, run, 10e9);
+      return itemCheck(promise, application).check(run.history.soFar());
+    },
+  };
+}
+
+/** Its ids are the written values. */
+const notes = (promises: object, read: (value: string, seconds: number) => Reply) =>
+  applicationWith({ promises }, ({ body, path }, seconds) =>
+    body ? [202, { id: body.text }] : read(path.slice(1), seconds),
+  );
+
+test.each<[string, string, (text: string, seconds: number) => Reply]>([
+  ['pass', 'lies deep in a document', (text) => [200, { data: [{ text }] }]],
+  ['pass', 'is missing until a worker is done', (text, seconds) => (seconds < 9 ? [404] : [200, { text }])],
+  ['fail', 'stays missing', () => [404]],
+  ['fail', 'shows the value of another', () => [200, { text: 'av1' }]],
+  ['fail', 'alone cannot be read', () => [500]],
+  ['inconclusive', 'is behind a rate limit', () => [429]],
+])('kept says %s of an item that %s', async (verdict, _, read) => {
+  const application = notes({}, (text, seconds) => (text === 'av1' ? [200, text] : read(text, seconds)));
+
+  expect(await application.verdict('kept')).toMatchObject({ verdict });
+});
+
+test('kept claims no loss where nothing can be read', async () => {
+  expect(await notes({}, () => [503]).verdict('kept')).toMatchObject({ verdict: 'inconclusive' });
+});
+
+test.each([
+  [200, 'av2', 'pass'],
+  [200, 'av1', 'fail'],
+  [500, 'av1', 'pass'],
+  [500, 'av2', 'pass'],
+  [429, 'av1', 'pass'],
+  [429, 'av2', 'fail'],
+])('after a second write that got %i, the value %s is a %s', async (status, value, verdict) => {
+  const application = applicationWith(byKey, ({ body }) =>
+    body ? [body.text === 'av2' ? status : 200] : [200, value],
+  );
+
+  expect(await application.verdict('kept', [writeOf('a'), writeOf('a', 2)])).toMatchObject({ verdict });
+});
+
+test.each([
+  [9, undefined, 'pass'],
+  [11, undefined, 'inconclusive'],
+  [11, '10s', 'fail'],
+  [99, undefined, 'fail'],
+])('a backlog that is done after %i s, with the bound %s, is a %s', async (lastSeconds, within, verdict) => {
+  const application = notes({ becomes: { job: { state: 'done' } }, within }, (text, seconds) => [
+    200,
+    { text, job: { state: seconds < (text === 'av1' ? 9 : lastSeconds) ? 'new' : 'done' } },
+  ]);
+
+  expect(await application.verdict('becomes')).toMatchObject({ verdict });
+});
+
+test.each([
+  [200, 1, 'pass'],
+  [200, 0, 'fail'],
+  [200, 2, 'fail'],
+  [500, 0, 'pass'],
+  [500, 2, 'fail'],
+])('a write that got %i and has %i effects is a %s', async (status, effects, verdict) => {
+  const once = { ask: 'GET /charges', count: 'charges' };
+  const application = applicationWith({ ...byKey, promises: { once } }, ({ body }) =>
+    body ? [body.text === 'bv1' ? status : 200] : [200, { charges: ['av1', ...Array(effects).fill('bv1')] }],
+  );
+
+  expect(await application.verdict('once')).toMatchObject({ verdict });
+});
+
+test.each<[string, Reply, string]>([
+  ['GET /n/{write.id}', [201, '{"id": 9007199254740993}'], 'GET /n/9007199254740993'],
+  ['GET /n/{write.rows[0].id}', [200, { rows: [{ id: 'a/b' }] }], 'GET /n/a%2Fb'],
+  ['GET /n/{write.body}', [200, 'x7\n'], 'GET /n/x7'],
+  ['GET {write.location}', [303, '', 'https://shop.example/n/7?full=1'], 'GET /n/7?full=1'],
+  ['POST /find {"id": {write.id}}', [200, { id: 0 }], 'POST /find {"id": 0}'],
+])('%s takes its id from the write', async (read, reply, request) => {
+  const { client } = applicationWith({ read }, () => reply);
+  await client.apply(writeOf('a'), 1_000);
+
+  expect(await client.apply(readOf('a'), 1_000)).toMatchObject({ exchange: { request } });
+});
+
+test('the first item shows the request and response at which a description is wrong', async () => {
+  const sound = (text: string): Reply => [200, { text, state: 'new' }];
+
+  expect(await notes({}, sound).preflight()).toBeNull();
+  expect(await notes({}, () => [404]).preflight()).toMatch(
+    /is missing.*POST \/notes \w+ → 202 .*, then GET \/\w+ → 404/,
+  );
+  expect(await notes({ becomes: { state: 'done' } }, sound).preflight()).toMatch(
+    /state "new", not "done".*promises\.becomes/,
+  );
+  expect(await applicationWith({}, () => [201, { uuid: 1 }]).preflight()).toContain(
+    '→ 201 {"uuid":1}, which has nothing for {write.id}',
+  );
+});
+
+test('a key is read between its two writes, and never written a third time', () => {
+  const next = lifecycles(true);
+  const lives = new Map<string | undefined, string>();
+  for (let sequence = 0; sequence < 200; sequence++) {
+    const { f, key, onOutcome } = next(sequence);
+    lives.set(key, (lives.get(key) ?? '') + f[0]);
+    onOutcome?.({ type: 'ok', value: 'seen' });
+  }
+
+  expect([...lives.values()].filter((life) => !/^w(rw)?r*$/.test(life))).toEqual([]);
+  expect([...lives.values()].filter((life) => life.startsWith('wrw')).length).toBeGreaterThan(30);
+});

@@ -1,0 +1,101 @@
+import {
+  ABORTED,
+  type Client,
+  type ClientRequest,
+  messageOf,
+  type Outcome,
+  onlyReads,
+  type PlannedOperation,
+} from '@qflow/core';
+import { perform } from '../operations/perform.ts';
+import type { Naming } from '../system/naming.ts';
+import { Deadline, TimedOut } from './deadline.ts';
+import { type DatabaseOptions, errorKinds } from './options.ts';
+import type { Lease, Pool } from './pool.ts';
+
+type Driver<Connection> = Pick<DatabaseOptions<Connection>, 'operations' | 'classify' | 'promises'>;
+
+/** `skipped`: the node did nothing with the request, so another may get it. */
+type Attempt = Outcome | { readonly type: 'skipped'; readonly error: string };
+
+/** A set is read only without faults, and takes longer the longer the run was. */
+const WHOLE_SET_WITHIN_MS = 60_000;
+const readsWholeSet = ({ f, key = '' }: PlannedOperation): boolean => f === 'read' && key.endsWith('elements');
+
+/** The clients of one cluster. A request goes to a second node only if the first has surely not executed it. */
+export function clientsOf<Connection>(
+  { operations, classify, promises }: Driver<Connection>,
+  poolAt: (endpoint: string) => Pool<Connection>,
+): (request: Omit<ClientRequest, 'name'>, naming: Naming) => Client {
+  /** Tried second: in a fixed order, a paused node could stand between every new client and the leader. */
+  let lastServed = 0;
+
+  return ({ first, endpoints }, naming) => {
+    const context = { naming, isolation: promises?.isolation };
+    /** A lock may belong to the session, so its connection stays with this client until the next request, the release. */
+    let holder:
+      | { readonly index: number; readonly pool: Pool<Connection>; readonly lease: Lease<Connection> }
+      | undefined;
+
+    let cancel: (() => void) | undefined;
+
+    async function send(index: number, operation: PlannedOperation, deadline: Deadline): Promise<Attempt> {
+      const endpoint = endpoints()[index];
+      const pool = holder?.pool ?? (endpoint ? poolAt(endpoint) : undefined);
+      if (pool === undefined) return { type: 'skipped', error: 'it is down' };
+      const lease = holder?.lease ?? (await pool.acquire(deadline).catch(messageOf));
+      holder = undefined;
+      if (typeof lease === 'string') return { type: 'skipped', error: lease };
+      const isLong = readsWholeSet(operation);
+      const responseBy = isLong ? new Deadline(Math.max(deadline.leftMs, WHOLE_SET_WITHIN_MS)) : deadline;
+      if (isLong) cancel = () => pool.discard(lease);
+      try {
+        // `classify` never sees the timeout, whose outcome is always unknown.
+        const attempt = await responseBy.race(
+          perform(operations, lease.connection, operation, context).catch((error) => classified(error, classify)),
+        );
+        if (attempt.type === 'ok' && operation.f === 'acquire') holder = { index, pool, lease };
+        else if (attempt.type === 'info') pool.discard(lease);
+        else pool.release(lease);
+        return attempt;
+      } catch (error) {
+        pool.discard(lease);
+        if (!(error instanceof TimedOut)) pool.discardIdle();
+        return { type: onlyReads(operation) ? 'fail' : 'info', error: messageOf(error) };
+      } finally {
+        cancel = undefined;
+      }
+    }
+
+    return {
+      async apply(operation, withinMs) {
+        const deadline = new Deadline(withinMs);
+        const causes: string[] = [];
+        for (const index of new Set([holder?.index ?? first, lastServed, ...endpoints().keys()])) {
+          const node = `n${index + 1}`;
+          const attempt = await send(index, operation, deadline);
+          if (attempt.type === 'ok') lastServed = index;
+          if (attempt.type !== 'skipped') return { ...attempt, node };
+          causes.push(`${node}: ${attempt.error}`);
+          // A timer may fire a little early.
+          if (deadline.leftMs < 5) break;
+        }
+        return { type: 'fail', error: causes.join('; ') };
+      },
+      close() {
+        cancel?.();
+        holder?.pool.discard(holder.lease);
+      },
+    };
+  };
+}
+
+/** @throws the error itself, unless the operation has surely had no effect */
+function classified(error: unknown, classify: Driver<never>['classify']): Attempt {
+  const kind = classify?.(Object(error));
+  if (!kind) throw error;
+  if (!errorKinds.includes(kind))
+    throw new TypeError(`classify returned "${kind}", not one of ${errorKinds.join(', ')}`);
+  if (kind === 'aborted') return { type: 'fail', error: ABORTED };
+  return { type: kind === 'not-leader' ? 'skipped' : 'fail', error: messageOf(error) };
+}

@@ -1,0 +1,75 @@
+import * as z from 'zod';
+import { tellsWhereToListen } from '../http/placeholders.ts';
+import { checkRequests, requestsSchema } from '../http/requests.ts';
+import { either } from '../http/schema-parts.ts';
+import { commandSchema, processKeys } from './command-schema.ts';
+import { mistakeInProcesses } from './services/mistakes.ts';
+import { servicesSchema } from './services/schema.ts';
+
+const runningNode = z.strictObject({
+  url: z.url({ protocol: /^https?$/, error: 'must be an address such as http://10.0.0.1:8080' }),
+  /** Whom to harm: the number of a process, or a file that it stands in. */
+  pid: z.union([z.int().positive(), z.string().min(1)], 'must be the number of a process, or a file that it stands in'),
+  /** How it is started again once it was killed. Absent: it is never ended. */
+  start: commandSchema.optional(),
+});
+
+/** The `target:` part of a configuration file: a system that is asked over HTTP. */
+export const writtenSystemSchema = z
+  .strictObject({
+    ...requestsSchema.shape,
+    /** How many are started, or those that run already. */
+    nodes: either(
+      Array.isArray,
+      z.array(runningNode).min(1).max(64),
+      z
+        .int('must be how many nodes to start, or a list of those that run already, each with its url and pid')
+        .min(1)
+        .max(64),
+    ).default(1),
+    start: commandSchema.optional(),
+    ...processKeys,
+    /** Runs once in each deployment, after the dependencies are ready. */
+    before: commandSchema.optional(),
+    services: servicesSchema.optional(),
+    /** The same nodes with another build. */
+    upgrade: commandSchema.optional(),
+    /** Whether the first build reads what the next one wrote. */
+    downgrade: z.boolean('must be true or false: whether nodes may go back to "start" after "upgrade"').optional(),
+
+    /** Nodes that the run starts listen on ::1. */
+    ipv6: z.boolean('must be true or false').optional(),
+    labels: z.record(z.string(), z.string()).default({}),
+  })
+  .superRefine(checkRequests)
+  .superRefine((description, context) => {
+    const { nodes, start, upgrade, downgrade, env, port, ipv6 } = description;
+    const refuse = (path: string, message: string): void => context.addIssue({ code: 'custom', path: [path], message });
+    for (const key of (['services', 'before', 'stopSignal'] as const).filter((one) => description[one] !== undefined)) {
+      if (Array.isArray(nodes))
+        return refuse(key, 'needs a server that the run starts; replace the list of "nodes" by "start"');
+      if (upgrade !== undefined) return refuse('upgrade', `cannot be combined with "${key}"; remove one of them`);
+    }
+    // A key that failed to parse has no value to look into.
+    const mistake = context.issues.length === 0 ? mistakeInProcesses(description) : undefined;
+    if (mistake !== undefined) return context.addIssue({ code: 'custom', ...mistake });
+    if (downgrade !== undefined && upgrade === undefined)
+      refuse('downgrade', 'says whether nodes change back after "upgrade", which is not there');
+    if (Array.isArray(nodes)) {
+      if (start !== undefined) refuse('start', 'these nodes run already; say it at each node, where it may be killed');
+      if (ipv6 !== undefined) refuse('ipv6', 'these nodes run already; write their "url" as http://[::1]:8080');
+      if (upgrade !== undefined)
+        refuse('upgrade', 'these nodes run already, and only those that a run starts are upgraded');
+      return;
+    }
+    if (start === undefined) return refuse('nodes', 'how are they started? Add "start: COMMAND"');
+    const said = [...start, ...Object.values(env)];
+    if (port === undefined && !said.some(tellsWhereToListen)) {
+      refuse(
+        'start',
+        'must tell each node where to listen: put {port} or {address} in it, or in "env"; or say which port it always takes, as in "port: 8080"',
+      );
+    }
+  });
+
+export type WrittenSystem = z.output<typeof writtenSystemSchema>;

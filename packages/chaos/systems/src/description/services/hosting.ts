@@ -1,0 +1,106 @@
+import { resolve } from 'node:path';
+import { clusterNodesOf, reachedBy, type Service, startTimeoutMs, type Target } from '@qflow/core';
+import { lineOf } from '../../command/command.ts';
+import { offersOf, unusedIn } from '../../command/deployed.ts';
+import type { Hosting } from '../../http/hosting.ts';
+import { calledAt } from '../../http/leader.ts';
+import { holesOf } from '../../http/request-template.ts';
+import { presets } from '../../presets/catalogue.ts';
+import { ownLabels } from '../../system/labels.ts';
+import { type NodePlace, placesFor } from '../../system/place.ts';
+import { type NeededProgram, whyMissing } from '../../system/program.ts';
+import type { WrittenSystem } from '../schema.ts';
+import { addressOf } from './external.ts';
+import { prepareServices } from './prepare.ts';
+import type { WrittenService } from './schema.ts';
+import { definitionsOf, SERVER, textsOf, topologyOf } from './topology.ts';
+
+/** A key-value store without services keeps the node names n1, n2 and so on. */
+const isApplication = ({ services, read }: WrittenSystem): boolean =>
+  services !== undefined || holesOf(read).some((name) => name !== 'key') || holesOf(read).length === 0;
+
+export const needsServicesHosting = (description: WrittenSystem): boolean =>
+  description.start !== undefined &&
+  description.upgrade === undefined &&
+  (isApplication(description) || description.before !== undefined || description.stopSignal !== undefined);
+
+/** Hosts a server with its dependencies and workers as processes of this machine. */
+export function servicesHosting(description: WrittenSystem, directory: string): Hosting {
+  const definitions = definitionsOf(description);
+  const topology = topologyOf(description);
+  const services = isApplication(description) ? topology : undefined;
+  const byIndex = clusterNodesOf({ services: topology }, 0).map(({ service }) => definitions.get(service!)!);
+  const servers = topology[0]!;
+  const hasPeers =
+    servers.nodes.length > 1 && textsOf(byIndex[0]!).some((text) => /\{(peers|peer-urls|nodes)[:}]/.test(text));
+  const timeouts = [description, ...byIndex].map((one) =>
+    startTimeoutMs({ startsWithinMs: 'url' in one ? 0 : (one.startsWithin ?? description.startsWithin) }),
+  );
+  const program = programsOf(description, directory).find((needed) => whyMissing(needed) !== null);
+  let places: readonly NodePlace[] = [];
+
+  return {
+    directory,
+    called: () => calledAt(places.slice(0, servers.nodes.length)),
+    ...(program === undefined ? {} : { program }),
+    target: {
+      services,
+      size: byIndex.length,
+      tolerance: () => servers.tolerance,
+      offers: offersOf({ mayLoseDisk: false }),
+      refuses: refusalsOf(topology),
+      startsWithinMs: Math.max(...timeouts),
+      ...(hasPeers || services === undefined ? { dialsDirectly: true } : {}),
+      // A network namespace has no route to a server outside it.
+      ...(topology.some(({ external }) => external) ? { environment: 'processes' } : {}),
+      labels: async () => ({ origin: 'run', ...ownLabels(), ...description.labels }),
+      commandLine: (index) =>
+        describe(byIndex[index]!) +
+        (index === 0 && description.before ? ` (before it: ${line(description.before)})` : ''),
+
+      async prepare(request) {
+        const dataOf = (index: number): string => unusedIn(resolve(request.directory ?? '', `node-${index + 1}`));
+        const ports = byIndex.map((service) => ('start' in service ? service.port : undefined));
+        places = await placesFor({ ...request, services }, dataOf, ports);
+        return prepareServices({ description, services, directory, places }, request);
+      },
+    },
+  };
+}
+
+const refusalsOf =
+  (services: readonly Service[]): NonNullable<Target['refuses']> =>
+  ({ needs, nodes }) => {
+    // The victims of an earlier entry are known only when it is due.
+    const isRelative = typeof nodes === 'object' && ('sameAs' in nodes || 'nextTo' in nodes);
+    const external = reachedBy(nodes, services).find((service) => service.external);
+    if (isRelative || external === undefined || needs.every((need) => need.startsWith('links.'))) return null;
+    return `${external.name} is named by "url", so only its links can fail`;
+  };
+
+function programsOf(description: WrittenSystem, base: string): readonly NeededProgram[] {
+  const { before, env } = description;
+  const ofServices = [...definitionsOf(description)].flatMap(([name, service]): readonly NeededProgram[] => {
+    const saidIn = name === SERVER ? {} : { saidIn: `target.services.${name}` };
+    if ('url' in service) return [];
+    if ('preset' in service) return [{ ...presets[service.preset].program(), ...saidIn }];
+    const [program = ''] = service.start;
+    // `before` may build the program.
+    const isKnownLater = 'PATH' in service.env || (before !== undefined && program.includes('/'));
+    return isKnownLater ? [] : [{ name: program, directory: resolve(base, service.directory ?? '.'), ...saidIn }];
+  });
+  if (before === undefined || 'PATH' in env) return ofServices;
+  return [...ofServices, { name: before[0]!, directory: base, saidIn: 'target.before' }];
+}
+
+function describe(service: WrittenService): string {
+  if ('start' in service) return line(service.start);
+  if ('preset' in service) {
+    const settings = Object.entries(service.settings).map(([name, value]) => `${name}=${value}`);
+    return line([presets[service.preset].program().name, ...settings]);
+  }
+  const { host, port } = addressOf(service.url);
+  return `(runs already at ${host}:${port}; the run writes to it, and only its links fail)`;
+}
+
+const line = ([executable = '', ...words]: readonly string[]): string => lineOf({ executable, arguments: words });

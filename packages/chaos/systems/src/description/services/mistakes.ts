@@ -1,0 +1,92 @@
+import { CLIENTS } from '@qflow/core';
+import { placeholders, tellsWhereToListen, unknownIn } from '../../http/placeholders.ts';
+import { presets } from '../../presets/catalogue.ts';
+import { referencesIn } from './references.ts';
+import { definitionsOf, type Processes, SERVER, textsOf, topologyOf } from './topology.ts';
+
+type Path = (string | number)[];
+
+interface Mistake {
+  readonly path: Path;
+  readonly message: string;
+}
+
+/** Names of other placeholders, nodes and logs. */
+const reserved = new RegExp(
+  `^(${SERVER}(-\\d+)?|${CLIENTS}|before|initdb|key|value|expected|write|login|events|url|pid)$`,
+);
+
+/** The first mistake in the services and placeholders of a description. */
+export const mistakeInProcesses = (description: Processes): Mistake | undefined =>
+  inNames(description)[0] ?? inPlaceholders(description)[0] ?? inServices(description)[0];
+
+const inNames = ({ services = {} }: Processes): readonly Mistake[] =>
+  Object.keys(services).flatMap((name) => {
+    const path = ['services', name];
+    if (!/^[a-z][a-z0-9-]{0,31}$/.test(name)) {
+      return { path, message: 'the name must be up to 32 lower-case letters, digits and hyphens, a letter first' };
+    }
+    const isTaken = reserved.test(name) || Object.hasOwn(placeholders, `{${name}}`);
+    return isTaken ? { path, message: `the name "${name}" is reserved; choose another` } : [];
+  });
+
+function inPlaceholders(description: Processes): readonly Mistake[] {
+  const { nodes, services } = description;
+  const names = services === undefined ? [] : [...Object.keys(services), SERVER];
+  const known = [...names.map((name) => `{${name}}`), ...Object.keys(placeholders)];
+  const texts = [
+    ...placedTexts([], description),
+    ...(typeof nodes === 'number' ? [] : nodes).flatMap((node, index) => placedTexts(['nodes', index], node)),
+    ...Object.entries(services ?? {}).flatMap(([name, one]) =>
+      'start' in one ? placedTexts(['services', name], one) : [],
+    ),
+  ];
+  return texts.flatMap(({ path, text }) => {
+    const references = services === undefined ? [] : referencesIn(text);
+    const hasKnownForm = ({ part }: (typeof references)[number]) => [undefined, 'host', 'port'].includes(part);
+    const wrong = references.find((one) => names.includes(one.name) && !hasKnownForm(one));
+    if (wrong !== undefined) {
+      const { whole, name } = wrong;
+      return {
+        path,
+        message: `${whole} stands for nothing; a service has {${name}}, {${name}.host} and {${name}.port}`,
+      };
+    }
+    const strangers = references.filter((one) => !names.includes(one.name) && hasKnownForm(one));
+    const unknown = [...unknownIn(text), ...strangers.map(({ whole }) => whole)].find(
+      (whole) => !known.includes(whole),
+    );
+    return unknown === undefined
+      ? []
+      : { path, message: `${unknown} stands for nothing; known are ${known.join(' ')}` };
+  });
+}
+
+const placedTexts = (path: Path, keys: Partial<Pick<Processes, 'start' | 'upgrade' | 'before' | 'env'>>) => [
+  ...(['start', 'upgrade', 'before'] as const).map((key) => ({
+    path: [...path, key],
+    text: keys[key]?.join(' ') ?? '',
+  })),
+  ...Object.entries(keys.env ?? {}).map(([name, text]) => ({ path: [...path, 'env', name], text })),
+];
+
+function inServices(description: Processes): readonly Mistake[] {
+  const definitions = definitionsOf(description);
+  const [, ...others] = topologyOf(description);
+  return others.flatMap(({ name, role }) => {
+    const [service, path] = [definitions.get(name)!, ['services', name]];
+    if ('start' in service) {
+      const needsPort = role === 'dependency' || service.ready !== undefined;
+      const hasPort = service.port !== undefined || textsOf(service).some(tellsWhereToListen);
+      const message = 'must be told where to listen: put {port} in its command or in "env", or give its fixed "port"';
+      return needsPort && !hasPort ? { path, message } : [];
+    }
+    if (role === 'worker')
+      return { path, message: `no service is told its address; put {${name}} in "env" or in a command` };
+    if ('url' in service) return [];
+    const fixed = Object.keys(service.settings).find((key) => presets[service.preset].fixedSettings.test(key));
+    return fixed === undefined
+      ? []
+      : { path: [...path, 'settings', fixed], message: 'the preset sets this itself; remove it' };
+  });
+}

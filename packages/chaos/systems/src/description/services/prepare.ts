@@ -1,0 +1,128 @@
+import { writeFileSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import {
+  type CommandSpecification,
+  type PreparedTarget,
+  type PrepareRequest,
+  type Service,
+  startTimeoutMs,
+} from '@qflow/core';
+import { HttpObserver } from '../../http/observe.ts';
+import { filledIn } from '../../http/placeholders.ts';
+import { presets } from '../../presets/catalogue.ts';
+import { probe } from '../../presets/ping.ts';
+import type { Command } from '../../presets/preset.ts';
+import type { NodePlace } from '../../system/place.ts';
+import type { WrittenSystem } from '../schema.ts';
+import { addressOf, movedTo } from './external.ts';
+import { withServices } from './references.ts';
+import type { CommandService, WrittenService } from './schema.ts';
+import { definitionsOf, SERVER, textsOf } from './topology.ts';
+
+export interface Deployment {
+  readonly description: WrittenSystem;
+  readonly services: readonly Service[] | undefined;
+  /** The target's working directory. */
+  readonly directory: string;
+  readonly places: readonly NodePlace[];
+}
+
+interface ServiceNode {
+  readonly place: NodePlace;
+  readonly service: WrittenService;
+  /** The URL at which it listens. */
+  readonly url: string;
+}
+
+const beforeWithinMs = 120_000;
+
+/** Creates the data of the presets, and gives each node a command in which the other services have the addresses of its links. */
+export async function prepareServices(
+  deployment: Deployment,
+  { run, linkAddress }: PrepareRequest,
+): Promise<PreparedTarget> {
+  if (run === undefined || linkAddress === undefined) throw new Error('Services need --env processes or namespaces');
+  const { description, services, directory } = deployment;
+  const nodes = nodesOf(deployment);
+  for (const { service, place } of nodes) {
+    if ('preset' in service) await presets[service.preset].initialize?.(place.data, run);
+  }
+
+  function commandOf(service: CommandService, place: NodePlace, urlOf: (callee: ServiceNode) => string): Command {
+    const fill = (text: string): string =>
+      withServices(filledIn(text, place), (name) => {
+        const callee = nodes.find((node) => node.place.service === name);
+        return callee && urlOf(callee);
+      });
+    const [executable = '', ...words] = service.start.map(fill);
+    const variables = Object.entries(service.env).map(([name, value]) => [name, fill(value)]);
+    // Python would hold back the log lines that explain a failure.
+    const environment = { PYTHONUNBUFFERED: '1', ...Object.fromEntries(variables) };
+    return { executable, arguments: words, environment, directory: resolve(directory, service.directory ?? '.') };
+  }
+
+  const processOf = ({ service, place, url }: ServiceNode): Command & Partial<CommandSpecification> => {
+    if ('url' in service) return { executable: '', arguments: [], environment: {} };
+    const startsWithinMs = startTimeoutMs({ startsWithinMs: service.startsWithin ?? description.startsWithin });
+    if ('preset' in service) {
+      const { command, stopSignal } = presets[service.preset];
+      return { ...command(place.data, place.port(), service.settings), stopSignal, startsWithinMs };
+    }
+    const overLink = (callee: ServiceNode): string =>
+      callee.place.service === place.service ? url : movedTo(callee.url, linkAddress(place.index, callee.place.index));
+    const role = services?.find(({ name }) => name === place.service)?.role;
+    const isWorker = role === 'worker' && service.ready === undefined;
+    return {
+      ...commandOf(service, place, overLink),
+      stopSignal: service.stopSignal ?? 'SIGTERM',
+      startsWithinMs,
+      isWorker,
+    };
+  };
+
+  return {
+    command: (index) => ({ ...locationOf(nodes[index]!), ...processOf(nodes[index]!) }),
+    observe: async (node, endpoint, withinMs) => ({ node, ...(await observe(nodes[node.index]!, endpoint, withinMs)) }),
+
+    async before(endpoints) {
+      const { before: start, env, startsWithin = 0 } = description;
+      if (start === undefined) return;
+      const command = commandOf({ start, env }, nodes[0]!.place, ({ place, url }) => endpoints[place.index] ?? url);
+      await run({ name: 'before', command, withinMs: Math.max(beforeWithinMs, startsWithin) });
+    },
+  };
+}
+
+function nodesOf({ description, places }: Deployment): readonly ServiceNode[] {
+  const definitions = definitionsOf(description);
+  return places.map((own) => {
+    const { service: name = SERVER } = own;
+    const service = definitions.get(name)!;
+    const place = { ...own, nodes: places.filter((peer) => peer.service === own.service) };
+    if ('url' in service) return { place, service, url: service.url };
+    if ('preset' in service) return { place, service, url: presets[service.preset].url(place.port()) };
+    // In a namespace, a program that is not told its address listens on loopback, or everywhere.
+    const knowsHost = place.host === '::1' || textsOf(service).some((text) => /\{(host|address)\}/.test(text));
+    const scheme = name === SERVER && description.tls !== undefined ? 'https' : 'http';
+    return { place, service, url: `${scheme}://${knowsHost ? place.address() : `127.0.0.1:${place.port()}`}` };
+  });
+}
+
+function locationOf({ place: { data }, url }: ServiceNode): Omit<CommandSpecification, keyof Command> {
+  const eventsFile = join(dirname(data), 'events.jsonl');
+  writeFileSync(eventsFile, '');
+  const listening = { link: addressOf(url), endpoint: url };
+  return { dataDirectory: data, logFile: join(data, 'log'), eventsFile, listening, listens: () => null };
+}
+
+function observe({ service, place, url }: ServiceNode, endpoint: string, withinMs: number) {
+  if ('preset' in service) return probe(addressOf(endpoint), presets[service.preset].ping, withinMs);
+  if ('url' in service || service.ready === undefined) {
+    return probe(addressOf(endpoint), endpoint === url ? 'open' : 'open-behind-gateway', withinMs);
+  }
+  return new HttpObserver({ ready: service.ready, headers: {}, called: () => [] }).observe(
+    endpoint,
+    withinMs,
+    place.name,
+  );
+}

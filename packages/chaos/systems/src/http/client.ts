@@ -1,0 +1,74 @@
+import type { Client, PlannedOperation } from '@qflow/core';
+import type { Naming } from '../system/naming.ts';
+import type { Transcribed } from '../system/read-back.ts';
+import { outcomeOfCas, outcomeOfRead, outcomeOfWrite, transcriptOf } from './answers.ts';
+import type { Elements } from './elements.ts';
+import { type Route, serversInTurn } from './in-turn.ts';
+import type { RequestTemplate } from './request-template.ts';
+import { type SenderOptions, sender } from './sender.ts';
+
+/** How a system is asked, by the names of operations. */
+export interface HttpTemplates {
+  readonly read: RequestTemplate;
+  readonly write?: RequestTemplate | undefined;
+  readonly cas?: RequestTemplate | undefined;
+}
+
+export interface HttpClientOptions extends SenderOptions {
+  readonly templates: HttpTemplates;
+  readonly naming: Pick<Naming, 'valuesIn'>;
+  readonly elements: Elements;
+  /** What stands in an answer where there is nothing. */
+  readonly nothing?: string | undefined;
+  /** Part of the response to a cas where another value is there. */
+  readonly mismatch?: string | undefined;
+}
+
+/** Speaks HTTP by templates. */
+export function httpClient(
+  { templates, naming, elements, nothing, mismatch, ...options }: HttpClientOptions,
+  request: Route,
+): Client {
+  const { send, close } = sender(options, request);
+  const closing = new AbortController();
+
+  async function read(key: string, withinMs: number): Promise<Transcribed> {
+    const { request: plain, answer, node } = await send(templates.read, { key }, withinMs);
+    return { ...outcomeOfRead(answer, plain, naming.valuesIn, nothing), node, transcript: transcriptOf(answer, plain) };
+  }
+
+  async function readSet(set: string, withinMs: number): Promise<Transcribed> {
+    let last: Transcribed | undefined;
+    const readOne = async (key: string): Promise<Transcribed> => {
+      last = await read(key, withinMs);
+      return last;
+    };
+    const whole = await elements.read(set, readOne, withinMs, closing.signal);
+    return { node: serversInTurn(request)[0]!.name, transcript: last?.transcript ?? '', ...whole };
+  }
+
+  async function write({ f, key = '', value }: PlannedOperation, withinMs: number): Promise<Transcribed> {
+    const isGuarded = f === 'cas';
+    const template = isGuarded ? templates.cas : templates.write;
+    if (template === undefined) return { type: 'fail', error: `the target does not say how to ${f}` };
+    const [expected, written] = (Array.isArray(value) ? value : [null, value]) as readonly (string | null)[];
+    const filling = { key, value: written ?? null, expected: expected ?? null };
+    const { request: plain, answer, node } = await send(template, filling, withinMs);
+    const outcome = isGuarded
+      ? outcomeOfCas(answer, plain, [expected ?? null, written ?? null], mismatch)
+      : outcomeOfWrite(answer, plain, value);
+    return { ...outcome, node, transcript: transcriptOf(answer, plain) };
+  }
+
+  return {
+    async apply({ f, key = '', value }, withinMs) {
+      if (f === 'add') return write({ f: 'write', key: elements.add(key, String(value)), value }, withinMs);
+      if (f !== 'read') return write({ f, key, value }, withinMs);
+      return elements.has(key) ? readSet(key, withinMs) : read(key, withinMs);
+    },
+    close() {
+      closing.abort();
+      close();
+    },
+  };
+}

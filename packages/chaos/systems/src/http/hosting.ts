@@ -1,0 +1,41 @@
+import type { Cluster, Experiment, Metric, Target } from '@qflow/core';
+import type * as z from 'zod';
+import type { NeededProgram } from '../system/program.ts';
+import type { Called } from './leader.ts';
+import type { Requests } from './requests.ts';
+
+/** How a described system runs. The description's requests and promises add the clients and the checks. */
+export interface Hosting {
+  /** Its `observe` is used for dependencies and workers. Servers are observed by the `ready` request. */
+  readonly target: Omit<Target, 'name' | 'version' | 'workloads' | 'preflight'>;
+  /** Base of relative paths, and the working directory of `invariant`. */
+  readonly directory: string;
+  /** Variables for `invariant`, with their placeholders still in them. */
+  readonly env?: Readonly<Record<string, string>>;
+  /** The URL at which this machine reaches a service past all faults. Default: `Cluster.locate` of its first node. */
+  urlOf?(service: string, cluster: Cluster): string | Promise<string>;
+  /** The names and addresses by which responses refer to nodes. Default: the node names. */
+  called?(): readonly Called[];
+  /** Added to the cause as long as no server has ever responded. */
+  readonly hint?: string;
+  /** Sent with every request, unless the description has the same header. */
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly metrics?: readonly Metric[];
+  /** The scenario among its experiments that replaces `stopped`, where no request can be aimed at the node that stops. */
+  readonly stopScenario?: string;
+  readonly program?: NeededProgram;
+  readonly experiments?: readonly Experiment[];
+}
+
+/** One way to host a description. */
+export interface HostingKind<Description extends Requests = Requests> {
+  /** The key under `target:` that selects it. */
+  readonly key: string;
+  /** The whole description: a strict object with `requestsSchema.shape`, refined by `checkRequests`. */
+  readonly schema: z.ZodType<Description> & { readonly shape: z.ZodRawShape };
+  /**
+   * Starts nothing. An error is shown at the key that its message begins with, as in "entry: ...", or else at `key`.
+   * @param base where relative paths start
+   */
+  host(description: Description, base: string): Hosting | Promise<Hosting>;
+}

@@ -1,0 +1,4 @@
+import { postgres } from './postgres/service.ts';
+import { redis } from './redis/service.ts';
+
+export const presets = { postgres, redis };

@@ -1,0 +1,25 @@
+import { delimiter, join, resolve } from 'node:path';
+import { isProgram, namesIn } from '../system/program.ts';
+
+export const homebrew = ['/opt/homebrew', '/usr/local', '/home/linuxbrew/.linuxbrew'];
+
+/**
+ * The first folder that has all these programs: in PATH, in the active conda environment, or among the usual places.
+ * @param usual folders, in which one `*` stands for a version; the newest comes first
+ */
+export function folderWith(programs: readonly string[], usual: readonly string[]): string | undefined {
+  const { PATH = '', CONDA_PREFIX } = process.env;
+  return [...PATH.split(delimiter), CONDA_PREFIX ? join(CONDA_PREFIX, 'bin') : '', ...usual.flatMap(versionsOf)]
+    .filter((folder) => folder !== '')
+    .map((folder) => resolve(folder))
+    .find((folder) => programs.every((name) => isProgram(join(folder, name))));
+}
+
+function versionsOf(pattern: string): readonly string[] {
+  const [, parent, prefix = '', rest = ''] = /^(.*)\/([^/]*)\*(.*)$/.exec(pattern) ?? [];
+  if (parent === undefined) return [pattern];
+  return namesIn(parent)
+    .filter((name) => name.startsWith(prefix))
+    .sort((one, other) => other.localeCompare(one, 'en', { numeric: true }))
+    .map((name) => join(parent, name, rest));
+}

@@ -1,0 +1,47 @@
+import { connect } from 'node:net';
+import type { Listening, Observation } from '@qflow/core';
+
+type Readiness = Omit<Observation, 'node'>;
+
+/** One request in a server's own protocol. */
+export interface Ping {
+  readonly request: Uint8Array;
+  /** Why the first bytes of the response mean "not ready", or null. */
+  whyNotReady(response: string): string | null;
+}
+
+/**
+ * Whether a TCP server is ready. `open` takes an accepted connection as the answer. A gateway accepts every connection, and resets
+ * it if the server refuses, so `open-behind-gateway` waits for that.
+ */
+export function probe(
+  address: Listening['link'],
+  by: Ping | 'open' | 'open-behind-gateway',
+  withinMs: number,
+): Promise<Readiness> {
+  return new Promise((resolve) => {
+    const socket = connect(address).setEncoding('latin1');
+    const ping = typeof by === 'string' ? undefined : by;
+    const settle = (cause: string | null): void => {
+      resolve(cause === null ? { answered: true } : { answered: false, cause });
+      // A reset would crash a server that has no error handler on its sockets.
+      socket.end().unref();
+    };
+    const timer = setTimeout(() => {
+      settle(ping === undefined && !socket.connecting ? null : `no response within ${withinMs} ms`);
+      socket.destroy();
+    }, withinMs).unref();
+
+    socket.once('connect', () => {
+      if (by === 'open') settle(null);
+      else if (ping === undefined) socket.end();
+      else socket.write(ping.request);
+    });
+    socket.on('data', (response: string) => settle(ping?.whyNotReady(response) ?? null));
+    socket.on('error', ({ code, message }: NodeJS.ErrnoException) => settle(code ?? message));
+    socket.once('close', () => {
+      clearTimeout(timer);
+      settle(ping === undefined ? null : 'it closed the connection');
+    });
+  });
+}

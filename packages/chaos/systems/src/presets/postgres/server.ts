@@ -1,0 +1,79 @@
+import { appendFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { ServerSettings } from '../../database/settings.ts';
+import type { NeededProgram } from '../../system/program.ts';
+import { reclaim, withoutRoot } from '../../system/without-root.ts';
+import { folderWith, homebrew } from '../installed.ts';
+import type { Command } from '../preset.ts';
+import { restoreSnapshot, type Snapshot, takeSnapshot } from '../snapshot.ts';
+
+const usual = [
+  '/usr/lib/postgresql/*/bin',
+  '/usr/pgsql-*/bin',
+  '/usr/libexec/postgresql*',
+  '/usr/local/pgsql/bin',
+  ...homebrew.map((prefix) => `${prefix}/opt/postgresql*/bin`),
+  '/Applications/Postgres.app/Contents/Versions/*/bin',
+];
+
+const pathOf = (program: string): string => join(folderWith(['postgres', 'initdb', program], usual) ?? '', program);
+
+export const program = (name = 'postgres'): NeededProgram => ({
+  name: pathOf(name),
+  install: '"apt-get install postgresql" (Debian) or "brew install postgresql@17" (macOS)',
+});
+
+export const fixedSettings =
+  /^(listen.addresses|port|data.directory|unix.socket.directories|(dynamic.)?shared.memory.type)$/i;
+
+const commandOf = (words: readonly string[], data: string): Command => ({
+  executable: '/bin/sh',
+  arguments: withoutRoot(words, data, { program: pathOf('postgres'), dataVariable: 'PGDATA' }),
+  environment: { PGDATA: data, LC_ALL: 'C', PATH: `${process.env.PATH}:/usr/bin:/bin` },
+  directory: '/',
+});
+
+const initdbOptions = ['--username=postgres', '--auth=trust', '--encoding=UTF8', '--no-sync', '--wal-segsize=1'];
+
+/** The output of each initdb program: it takes seconds, and every experiment needs a new database. */
+const templates = new Map<string, Snapshot>();
+
+const fixed = {
+  // The path of a socket has at most 107 bytes.
+  unix_socket_directories: '',
+  // Files in the data directory, in place of POSIX segments that outlive a kill.
+  dynamic_shared_memory_type: 'mmap',
+};
+
+/** Every directory is a copy of the first, so any of them can be the standby of another. */
+export async function initialize(data: string, run: (initdb: Command) => Promise<void>): Promise<void> {
+  const template = templates.get(pathOf('initdb'));
+  if (template !== undefined) return restoreSnapshot(template, data);
+  await run(commandOf([pathOf('initdb'), ...initdbOptions], data));
+  // With --env namespaces, callers have addresses of their own.
+  appendFileSync(join(data, 'pg_hba.conf'), 'host all all all trust\nhost replication all all trust\n');
+  templates.set(pathOf('initdb'), takeSnapshot(data));
+  reclaim(data);
+}
+
+/** A former primary is replaced by a copy of the new one. The signal file comes last, so a copy that was cut short starts over. */
+const asStandby = `copy=$1 primary=$2; shift 2
+until [ -e "$PGDATA/standby.signal" ]; do
+  find "\${PGDATA:?}/" -mindepth 1 -delete &&
+    "$copy" -D "$PGDATA/" -d "$primary" --checkpoint=fast &&
+    : >"$PGDATA/standby.signal" || sleep 0.2
+done
+exec "$@"`;
+
+/** @param primary the connection string of the server to follow */
+export function serverCommand(
+  { data, host, port }: { readonly data: string; readonly host: string; readonly port: number },
+  settings: ServerSettings,
+  primary?: string,
+): Command {
+  const all = { shared_buffers: '32MB', ...settings, ...fixed, listen_addresses: host, port };
+  const server = [pathOf('postgres'), ...Object.entries(all).flatMap(([name, value]) => ['-c', `${name}=${value}`])];
+  if (primary === undefined) return commandOf(server, data);
+  const standby = ['/bin/sh', '-c', asStandby, 'standby', pathOf('pg_basebackup'), primary];
+  return commandOf([...standby, ...server, '-c', `primary_conninfo=${primary}`], data);
+}

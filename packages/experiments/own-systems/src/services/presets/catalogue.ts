@@ -1,4 +1,0 @@
-import { postgres } from './postgres.ts';
-import { redis } from './redis.ts';
-
-export const presets = { postgres, redis };

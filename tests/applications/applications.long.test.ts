@@ -1,0 +1,49 @@
+import { execFileSync, spawnSync } from 'node:child_process';
+import { cpSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { seedCount } from '../support/seeds.ts';
+import { root } from '../workspaces.ts';
+
+vi.setConfig({ testTimeout: 900_000, hookTimeout: 600_000 });
+
+const cwd = mkdtempSync(join(tmpdir(), 'applications-'));
+afterAll(() => rmSync(cwd, { recursive: true, force: true }));
+beforeAll(() => {
+  cpSync(import.meta.dirname, cwd, { recursive: true });
+  execFileSync('npm', ['install', '--ignore-scripts', '--no-audit', '--loglevel=error'], { cwd });
+  execFileSync('python3', ['-m', 'venv', 'venv'], { cwd });
+  execFileSync(join(cwd, 'venv/bin/pip'), ['install', '--quiet', '--requirement', 'requirements.txt'], { cwd });
+});
+
+const main = join(root, 'packages/chaos/command/dist/main.js');
+const seeds = Array.from({ length: seedCount(1, 3) }, (_, index) => index + 1);
+
+describe.each([
+  ['pool-error', 'app/db-down', 'lives'],
+  ['no-reconnect', 'app/db-down', 'recovers'],
+  ['lost-job', 'app/worker-killed', 'becomes'],
+  ['double-charge', 'app/payments-answer-lost', 'once'],
+  ['cache-outage', 'app/cache-silent', 'without'],
+  ['early-exit', 'app/server-stopped', 'drains'],
+])('%s', (folder, experiment, check) => {
+  const run = (name: string, seed: number, FIXED: '0' | '1') =>
+    spawnSync(process.execPath, [main, 'run', name, '--config', `${folder}/chaos.yaml`, `--seed=${seed}`], {
+      cwd,
+      encoding: 'utf8',
+      env: { ...process.env, XDG_STATE_HOME: cwd, FIXED },
+    });
+
+  test.each(seeds)(`the bug fails ${check} in ${experiment}, seed %i`, (seed) => {
+    expect(run(experiment, seed, '0')).toMatchObject({
+      status: 1,
+      stdout: expect.stringContaining(`${experiment}: ${check}:`),
+    });
+  });
+
+  test.each(seeds)('the twin passes the whole suite, seed %i', (seed) => {
+    const { status, stdout } = run('app', seed, '1');
+    expect(status, stdout).toBe(0);
+  });
+});

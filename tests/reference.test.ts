@@ -1,0 +1,35 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { checksPage } from './reference/checks.ts';
+import { exitCodesPage } from './reference/exit-codes.ts';
+import { experimentsPage } from './reference/experiments.ts';
+import { faultsPage } from './reference/faults.ts';
+import { libraryPage } from './reference/library.ts';
+import { settingsPage } from './reference/settings.ts';
+import { whatWorksWherePage } from './reference/what-works-where.ts';
+import { root } from './workspaces.ts';
+
+const pages = {
+  experiments: experimentsPage,
+  faults: faultsPage,
+  'what-works-where': whatWorksWherePage,
+  checks: checksPage,
+  library: libraryPage,
+  settings: settingsPage,
+  'exit-codes': exitCodesPage,
+};
+
+test.each(Object.entries(pages))(
+  'the page of %s is what the catalogues say; "npx vitest run tests/reference.test.ts -u" prints it anew',
+  async (name, print) => {
+    await expect(await print()).toMatchFileSnapshot(join(root, 'docs/testing/reference', `${name}.md`));
+  },
+);
+
+test('every pinned export is in the reference', () => {
+  const names = readFileSync(join(root, 'packages/chaos/command/exports.txt'), 'utf8').trim().split('\n');
+  const printed = libraryPage();
+
+  expect(names.filter((name) => !printed.includes(`\`${name}\``))).toEqual([]);
+});

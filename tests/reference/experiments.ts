@@ -1,0 +1,36 @@
+import { type Experiment, suiteOf } from '@qflow/core';
+import { experimentCatalogue, quickSet } from '@qflow/suites';
+import { rollingUpgrade, withStorageSuite } from '@qflow/systems';
+import { qflow } from '@qflow/targets';
+import { writesAndLinks, writesAndNodes } from '../../packages/chaos/systems/src/experiments/acknowledged-writes.ts';
+import { code, page, table } from './markdown.ts';
+
+export function experimentsPage(): string {
+  const suites = [...new Set(experimentCatalogue.map(suiteOf))];
+  return page(
+    '# Experiments',
+    'Each experiment puts one question to a cluster, injects faults, and judges the recorded history. *Faults* is the length of the fault phase; start, baseline and recovery come on top. Sizes and bounds are those for Qflow; [what works where](what-works-where.md) lists the other targets. Run one, a suite or all:',
+    '```sh\nnpx qflow-chaos run nodes/leader-failure --dry-run    # shows faults, victims, checks and limits; starts nothing\nnpx qflow-chaos run nodes\nnpx qflow-chaos run\n```',
+    `\`--quick\` runs ${quickSet.map(({ name }) => code(name)).join(', ')}.`,
+    ...suites.flatMap((suite) => [`## ${suite}`, listed(experimentCatalogue.filter((one) => suiteOf(one) === suite))]),
+    '## storage',
+    'These run only when they are named: see [disks](../disks.md).',
+    table(['experiment', 'question', 'expectation'], withStorageSuite([], qflow()).map(asked)),
+    '## For systems of your own',
+    '[Your own system](../your-own-system.md) also gets these. [Applications](../applications.md#experiments) get the suite `app`.',
+    table(['experiment', 'question', 'expectation'], [writesAndNodes, writesAndLinks, upgrade()].map(asked)),
+  );
+}
+
+const asked = ({ name, question, expectation }: Experiment): readonly string[] => [code(name), question, expectation];
+
+const listed = (experiments: readonly Experiment[]): string =>
+  table(
+    ['experiment', 'question', 'expectation', 'nodes', 'faults'],
+    experiments.map((one) => [...asked(one), String(one.cluster.nodes), `${one.harmMs / 1_000} s`]),
+  );
+
+function upgrade(): Experiment {
+  const start = () => ({ executable: 'node', arguments: [] });
+  return rollingUpgrade({ nodes: 3, start, next: start }).experiment;
+}

@@ -1,0 +1,62 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+import { main } from '../../packages/chaos/command/src/command.ts';
+import { contentOf } from '../../packages/chaos/runner/src/run/trial.ts';
+
+const directory = mkdtempSync(join(tmpdir(), 'trial-'));
+afterAll(() => rmSync(directory, { recursive: true }));
+
+/** Runs what can be asked of one node whose program handles each request so. */
+async function ranWith(handler: string) {
+  writeFileSync(
+    join(directory, 'server.mjs'),
+    `import { createServer } from 'node:http';
+    createServer(${handler}).listen(process.argv[2]);`,
+  );
+  writeFileSync(
+    join(directory, 'chaos.yaml'),
+    `target:
+      nodes: 1
+      start: node server.mjs {port}
+      read: GET /{key}
+      write: PUT /{key} {value}`,
+  );
+  const said: string[] = [];
+  const exitCode = await main(['run', '--config', 'chaos.yaml'], {
+    environment: { ...process.env, XDG_STATE_HOME: join(directory, 'state') },
+    workingDirectory: directory,
+    colors: false,
+    columns: () => undefined,
+    out: (text) => void said.push(text),
+    error: (text) => void said.push(text),
+    onSignal: () => () => undefined,
+  });
+  return { exitCode, said: said.join('') };
+}
+
+test('an answer that nobody understands is shown once, before anything is harmed, and shows nothing', async () => {
+  const { exitCode, said } = await ranWith(
+    `({ method }, response) => {
+    if (method === 'GET') response.writeHead(404).end();
+    else response.writeHead(303, { location: '/ok' }).end('moved');
+  }`,
+  );
+
+  expect(exitCode).toBe(3);
+  expect(said).toMatch(/no fault was injected, .*: PUT \/\S+ was answered with 303 See Other to \/ok and "moved"/);
+  expect(said.match(/303/g)).toHaveLength(1);
+});
+
+test('nodes agree on a set in whatever order they tell it', () => {
+  expect(contentOf(['e2', 'e1'])).toBe(contentOf(['e1', 'e2']));
+  expect(contentOf(['e1'])).not.toBe(contentOf(['e1', 'e2']));
+});
+
+test('a program that ends at once is told with what it said', async () => {
+  const { exitCode, said } = await ranWith('process.exit(7)');
+
+  expect(exitCode).toBe(3);
+  expect(said).toMatch(/n1 did not start: it ended with exit code 7/);
+});

@@ -1,0 +1,46 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { qflowExtension, qflowParts } from '@qflow/plugin';
+import { expect, test } from 'vitest';
+import { root } from './workspaces.ts';
+
+/** Tests and their rigs try Qflow's faults too. Readers of released formats must keep the stored names. */
+const exempt = /\.test\.ts$|(^|\/)(compliance|testing)\/|(^|\/)released-[\w-]+\.ts$/;
+const readsReleasedFormat = /^const released[A-Z]/;
+
+const terms =
+  /\b(seats?|witness(es)?|run ?aways?|liars?|lying|ledger|genesis|validators?|quarantined?|of (a )?flows?)\b/;
+/** The simulated disk has an operation `replace`, and a link rule is of the kind `flood`. */
+const homonyms = ['replace', 'flood'];
+const names = [
+  '@qflow/plugin',
+  qflowParts.name,
+  ...Object.keys({ ...qflowParts.faults, ...qflowParts.workloads, ...qflowExtension.mechanisms }),
+  ...[...qflowExtension.capabilities!, ...qflowExtension.marks!].map(({ name }) => name),
+].filter((name) => !homonyms.includes(name));
+
+function namesQflow(line: string): boolean {
+  const words = line.replaceAll(/(?<=[a-z])(?=[A-Z])|[_-]/g, ' ').toLowerCase();
+  return terms.test(words) || /\.(blocks|documents)\b/.test(line) || names.some((name) => line.includes(`'${name}'`));
+}
+
+test.each(['core', 'host', 'environments'])('%s names nothing that only Qflow has', (place) => {
+  const directory = join(root, 'packages/chaos', place, 'src');
+  const files = readdirSync(directory, { recursive: true, encoding: 'utf8' }).filter(
+    (file) => file.endsWith('.ts') && !exempt.test(file),
+  );
+  const found = files.flatMap((file) =>
+    readFileSync(join(directory, file), 'utf8')
+      .split('\n')
+      .filter((line) => namesQflow(line) && !readsReleasedFormat.test(line))
+      .map((line) => `${file}: ${line.trim()}`),
+  );
+
+  expect(files.length).toBeGreaterThan(50);
+  expect(found, 'move these to packages/qflow/plugin').toEqual([]);
+});
+
+test.each(['SeatControl', 'LASTING_LIARS', "name === 'flows'", "needs.includes('byzantine.lie')", 'disks.blocks'])(
+  'the search finds %s',
+  (line) => expect(namesQflow(line)).toBe(true),
+);
