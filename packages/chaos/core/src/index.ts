@@ -1,5 +1,6 @@
 export { messageOf } from './cluster/bounded.ts';
 export type { Call, CallControl, CallProbe, CallProtocol, CallTraffic } from './cluster/calls.ts';
+export { type Cause, causeOf, errorAndCauseOf, measuredCause, NOT_UNDERSTOOD } from './cluster/cause.ts';
 export type { Client, Outcome, PlannedOperation } from './cluster/client.ts';
 export { ABORTED, MISMATCH, onlyReads } from './cluster/client.ts';
 export type { Cluster, ClusterNode, Holdings, HostReading, LogLine, Observation, RunClock } from './cluster/cluster.ts';

@@ -36,7 +36,7 @@ function operation(fields: Fields, index: number, time: number, line: number): O
       `type must be invoke, ok, fail, info, event or phase, not ${show(fields.type ?? undefined)}`,
     );
   }
-  const { process, f, key, node, error, due } = fields;
+  const { process, f, key, node, error, cause, code, due } = fields;
   const value = ordered(fields.value ?? null);
   if (
     value === fields.value &&
@@ -61,12 +61,14 @@ function operation(fields: Fields, index: number, time: number, line: number): O
     ...(number === undefined && process != null ? { client: nameOf(process) } : {}),
     ...(node == null ? {} : { node: textOf(node) }),
     ...(error == null ? {} : { error: textOf(error) }),
+    ...(isCause(cause) ? { cause } : {}),
+    ...(typeof code === 'string' ? { code } : {}),
     ...(typeof due === 'number' ? { due } : {}),
   };
 }
 
 /** Whether no field has to be changed. Index, time and type were looked at before. */
-function isPlain({ process, f, key, node, error, due, client }: Fields): boolean {
+function isPlain({ process, f, key, node, error, cause, code, due, client }: Fields): boolean {
   return (
     typeof process === 'number' &&
     numberOfProcess(process) !== undefined &&
@@ -75,6 +77,8 @@ function isPlain({ process, f, key, node, error, due, client }: Fields): boolean
     isTextOrAbsent(key) &&
     isTextOrAbsent(node) &&
     isTextOrAbsent(error) &&
+    (cause === undefined || isCause(cause)) &&
+    isTextOrAbsent(code) &&
     (due === undefined || typeof due === 'number') &&
     client === undefined
   );
@@ -96,6 +100,11 @@ function ordered(value: Json): Json {
 }
 
 const isTextOrAbsent = (value: Json | undefined): boolean => value === undefined || typeof value === 'string';
+
+const CAUSES: readonly unknown[] = ['timeout', 'refused', 'reset', 'status', 'not-understood', 'other'];
+
+/** Other recorders may have a field of this name with a meaning of their own. */
+const isCause = (value: unknown): value is NonNullable<OperationEvent['cause']> => CAUSES.includes(value);
 
 const TYPES = ['invoke', 'ok', 'fail', 'info'] as const;
 

@@ -18,6 +18,13 @@ export interface OperationEvent {
   readonly node?: string;
   /** Why it ended in `fail` or `info`. */
   readonly error?: string;
+  /**
+   * The kind of that error. `timeout`: no response in time; `refused`: no connection; `reset`: the connection broke;
+   * `status`: the system responded with an error; `not-understood`: the response does not tell what became of the operation.
+   */
+  readonly cause?: 'timeout' | 'refused' | 'reset' | 'status' | 'not-understood' | 'other';
+  /** The error's name for programs, where the system or the client has one. */
+  readonly code?: string;
   /** The request and its response as text, with the facts that the client took from them. */
   readonly exchange?: { readonly request: string; readonly response: string; readonly [fact: string]: Json };
   /** Nanoseconds: when an open-loop schedule wanted it to start, on the same clock. */

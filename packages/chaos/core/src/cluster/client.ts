@@ -6,11 +6,17 @@ export interface PlannedOperation {
   readonly value: Json;
 }
 
-/** `ok`: it happened, with this value; `fail`: it surely did not; `info`: it may have, or may yet. */
+/**
+ * `ok`: it happened, with this value; `fail`: it surely did not; `info`: it may have, or may yet.
+ * Checks read `cause` and `code`, never the wording of `error`.
+ */
 export type Outcome = Pick<OperationEvent, 'exchange'> &
   (
     | { readonly type: 'ok'; readonly value: Json; readonly node?: string }
-    | { readonly type: 'fail' | 'info'; readonly error: string; readonly node?: string }
+    | ({ readonly type: 'fail' | 'info'; readonly error: string; readonly node?: string } & Pick<
+        OperationEvent,
+        'cause' | 'code'
+      >)
   );
 
 /**

@@ -1,4 +1,5 @@
 import { messageOf } from '../cluster/bounded.ts';
+import { errorAndCauseOf, measuredCause } from '../cluster/cause.ts';
 import type { Client, Outcome, PlannedOperation } from '../cluster/client.ts';
 import type { Cluster, ClusterNode } from '../cluster/cluster.ts';
 import type { HistoryRecorder } from '../cluster/recorder.ts';
@@ -86,7 +87,7 @@ export class LogicalProcesses {
     const process = this.#numbered++;
     const asked = { process, f, ...(key === undefined ? {} : { key }), value };
     this.#history.operation({ ...asked, type: 'invoke', due: dueNs });
-    this.#history.operation({ ...asked, type: 'fail', error: 'shed: too many operations are open' });
+    this.#history.operation({ ...asked, type: 'fail', error: 'shed: too many operations are open', cause: 'other' });
   }
 
   /** Closes what a burst has left: of the free clients one stays at each node, as there was before the load. */
@@ -113,22 +114,26 @@ export class LogicalProcesses {
     this.#history.operation({ ...asked, type: 'invoke', value, node: process.node.name, ...due });
     this.#open.add(process);
 
+    const sentNs = this.#cluster.clock.nowNs();
     // A client promises not to throw; one that does has told nobody what became of the operation.
-    const outcome = await process.client
+    const told = await process.client
       .apply({ f, ...(key === undefined ? {} : { key }), value }, timeoutMs)
-      .catch((thrown): Outcome => ({ type: 'info', error: messageOf(thrown) }));
+      .catch((thrown): Outcome => ({ type: 'info', ...errorAndCauseOf(thrown) }));
+    const tookMs = (this.#cluster.clock.nowNs() - sentNs) / 1e6;
+    const outcome = told.type === 'ok' ? told : { ...told, cause: measuredCause(told, tookMs, timeoutMs) };
 
     this.#history.operation({
       ...asked,
       type: outcome.type,
       value: outcome.type === 'ok' ? outcome.value : value,
       node: outcome.node ?? process.node.name,
-      ...(outcome.type === 'ok' ? {} : { error: outcome.error }),
+      ...(outcome.type === 'ok' ? {} : { error: outcome.error, cause: outcome.cause }),
+      ...(outcome.type === 'ok' || outcome.code === undefined ? {} : { code: outcome.code }),
       ...(outcome.exchange === undefined ? {} : { exchange: outcome.exchange }),
     });
     if (isFollowUp) return outcome;
 
-    let last = outcome;
+    let last: Outcome = outcome;
     if (followUp !== undefined) {
       await followUp(outcome, {
         sleep: (ms) => this.#cluster.clock.sleep(ms),

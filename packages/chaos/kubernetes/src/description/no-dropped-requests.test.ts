@@ -28,6 +28,7 @@ test.each([
   [[200, 'invoked', 'ECONNRESET', 'healed'], 'fail pass'],
   [[200, 'invoked', 502, 'healed'], 'fail pass'],
   [[200, 'invoked', 'no answer within 2000 ms', 'healed'], 'pass fail'],
+  [[200, 'invoked', '503 Service Unavailable and "upstream timeout, retry within 5 ms"', 'healed'], 'fail pass'],
   [[500, 'invoked', 500, 'healed'], 'inconclusive pass'],
   [[200, 'invoked', 'healed'], 'inconclusive inconclusive'],
 ])('%j: %s', (words, verdicts) => {

@@ -9,9 +9,9 @@ import {
   operations,
   pass,
 } from '@qflow/checkers';
+import { causeOf } from '@qflow/core';
 
-const isTimeout = ({ completion }: Operation): boolean =>
-  completion === undefined || /within \d+ ms|time.?out/i.test(completion.error ?? '');
+const isTimeout = ({ completion }: Operation): boolean => completion === undefined || causeOf(completion) === 'timeout';
 
 /** A status below 500 is the application's decision, such as a rate limit. */
 const isDropped = ({ outcome, completion }: Operation): boolean =>

@@ -1,7 +1,7 @@
 import { type Checker, inconclusive, isOperation, pass } from '@qflow/checkers';
+import { causeOf, NOT_UNDERSTOOD } from '@qflow/core';
 
-/** Begins the error of an operation whose answer a client could make nothing of. */
-export const NOT_UNDERSTOOD = 'answer not understood';
+export { NOT_UNDERSTOOD };
 
 /** Every answer of the system said what became of the operation: where one did not, the run shows nothing. */
 export function answersUnderstood(): Checker {
@@ -10,9 +10,9 @@ export function answersUnderstood(): Checker {
     meaning: 'Every answer of the system said what became of the operation: where one did not, the run shows nothing.',
     category: 'safety',
     check({ events }) {
-      const strange = events.find((event) => isOperation(event) && event.error?.startsWith(NOT_UNDERSTOOD));
+      const strange = events.find((event) => isOperation(event) && causeOf(event) === 'not-understood');
       if (strange === undefined || !isOperation(strange)) return pass();
-      return inconclusive(strange.error!.slice(NOT_UNDERSTOOD.length + 2));
+      return inconclusive(strange.error!.replace(`${NOT_UNDERSTOOD}: `, ''));
     },
   };
 }

@@ -1,5 +1,6 @@
 import { type Checker, type DeedEvent, FINAL_READS, type History, isDeed, operations } from '@qflow/checkers';
 import { messageOf } from '../../cluster/bounded.ts';
+import { causeOf } from '../../cluster/cause.ts';
 import { NodeDidNotStart } from '../../cluster/starting.ts';
 import { diskEvents } from '../../cluster/volumes.ts';
 import type { CheckResult } from '../../result/result.ts';
@@ -118,10 +119,10 @@ export class DiskEvidence {
 
   /** A timeout is no refusal: the machine may have been busy. */
   #refusesFinalReads(): boolean {
-    const errors = operations(this.#history).flatMap(({ phase, completion }) =>
-      phase === FINAL_READS ? (completion?.error ?? []) : [],
+    const causes = operations(this.#history).flatMap(({ phase, completion }) =>
+      phase === FINAL_READS ? (causeOf(completion ?? {}) ?? []) : [],
     );
-    return errors.length > 0 && !errors.some((error) => /time(d )?out|within/i.test(error));
+    return causes.length > 0 && !causes.includes('timeout');
   }
 }
 
