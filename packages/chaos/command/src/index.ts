@@ -132,7 +132,7 @@ export {
   stateDirectory,
   webhook,
   webProbe,
-} from '@qflow/environments';
+} from '@qflow/host';
 
 // Results and metrics
 

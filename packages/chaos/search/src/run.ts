@@ -10,6 +10,7 @@ import {
   Halted,
   Interrupted,
   Misuse,
+  type Obstacle,
   printRunFile,
   type RawFigures,
 } from '@qflow/core';
@@ -199,8 +200,8 @@ async function runRequest(asked: RunRequest, flags: RunFlags, io: Io): Promise<n
     await exportTelemetry(result, io.environment, console.note);
     if (keep !== null) prune(readHistory(root), keep);
     const code = exitCode === result.exitCode ? exitCodeUnder(failOn, result, earlier, console.note) : exitCode;
-    const reasons = detailsOf(result).flatMap(({ verdict, reason }) => (verdict === 'not-runnable' ? [reason] : []));
-    const notRun = notRunLine([...obstacles, ...reasons], asked.experiments.length);
+    const kinds = detailsOf(result).flatMap(({ obstacle }) => obstacle ?? []);
+    const notRun = notRunLine([...obstacles.map(({ kind }) => kind), ...kinds], asked.experiments.length);
     const untested = untestedPowerLine(request, detailsOf(result));
     if (untested !== null) console.note(untested);
     if (notRun !== null) console.note(notRun);
@@ -240,7 +241,7 @@ interface Allowed {
   readonly request: RunRequest;
   readonly remarks: readonly string[];
   /** Why each experiment that was taken from the request cannot be run. */
-  readonly obstacles?: readonly string[];
+  readonly obstacles?: readonly Obstacle[];
   /** The first that can be run with a system that others made. */
   readonly first?: Experiment | undefined;
 }
@@ -256,7 +257,8 @@ async function asOwnSystemAllows(request: RunRequest, searching: SearchPlan | nu
   const others = obstacles.length;
   const [first] = experiments;
   if (!wantsAll || strict) return { request, remarks: [], first };
-  if (first === undefined) throw new Misuse('--target', `no experiment can be run with ${targetName}: ${obstacles[0]}`);
+  if (first === undefined)
+    throw new Misuse('--target', `no experiment can be run with ${targetName}: ${obstacles[0]?.reason}`);
   const remark = `Of ${experiments.length + others} experiments ${experiments.length} can be run with ${targetName}; --dry-run --details says why the others cannot`;
   return { request: { ...request, experiments }, remarks: others === 0 ? [] : [remark], first, obstacles };
 }

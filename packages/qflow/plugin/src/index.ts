@@ -3,6 +3,7 @@ export { type Lies, type LiesTold, liesSchema, lying } from './capabilities/lyin
 export { seatsReplaced } from './capabilities/seats-replaced.ts';
 export type { StrangersOrders } from './capabilities/strangers-knocking.ts';
 export { type StrangersAnswered, strangersKnocking } from './capabilities/strangers-knocking.ts';
+export { DISK_FULL, FORGED } from './checks/codes.ts';
 export * from './checks/index.ts';
 export type {
   BlockDisks,

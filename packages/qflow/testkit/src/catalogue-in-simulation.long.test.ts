@@ -8,7 +8,7 @@ import { drawnBy, simulatedExperiments } from './simulated-experiments.ts';
 /**
  * Seeds of drawn worlds: few, so that this takes half a minute of processor time, and such that each mark is reached, most of
  * them by several runs. An experiment that is not named has seed 1. `qflow-chaos run --env simulation --seeds 1..1000` does
- * more, and `every-experiment.test.ts` runs each experiment as it is written.
+ * more, and `every-experiment.system.test.ts` runs each experiment as it is written.
  */
 const seedsOf: Readonly<Record<string, readonly number[]>> = {
   'nodes/single-failure': [2],

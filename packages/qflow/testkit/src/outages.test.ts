@@ -3,16 +3,18 @@ import { simulation } from '@qflow/environments';
 import { anythingAtOnce } from '@qflow/suites';
 import { qflow } from '@qflow/targets';
 import { expect, test } from 'vitest';
+import { seedCount } from '../../../../tests/support/seeds.ts';
 import { runOnce } from './detection/run.ts';
 import { drawnBy } from './simulated-experiments.ts';
 
 test('the engine survives outages with crash loops, and each ends about when it is meant to', async () => {
   const outages = [];
-  for (let seed = 0; outages.length < 3 && seed < 200; seed++) {
+  const count = seedCount(1, 3);
+  for (let seed = 0; outages.length < count && seed < 200; seed++) {
     const experiment = drawnBy(seed, anythingAtOnce);
     if (experiment.timeline.some(({ fault }) => fault.name === 'crash-loop')) outages.push({ seed, experiment });
   }
-  expect(outages).toHaveLength(3);
+  expect(outages).toHaveLength(count);
 
   for (const outage of outages) {
     const { result } = await runOnce({ ...outage, environment: simulation(), target: qflow() });

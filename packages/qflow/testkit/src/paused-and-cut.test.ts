@@ -3,6 +3,7 @@ import { at, experiment, latency, partition, pause, register, type TimelineEntry
 import { simulation } from '@qflow/environments';
 import { qflow } from '@qflow/targets';
 import { expect, test } from 'vitest';
+import { seedCount } from '../../../../tests/support/seeds.ts';
 import { runOnce } from './detection/run.ts';
 
 const n2 = { nodes: { names: ['n2'] } };
@@ -55,7 +56,7 @@ test.each<readonly [string, readonly TimelineEntry[]]>([
 
 test('a node that is armed for a cut is not paused before the cut', async () => {
   const armed = when('vote', partition(n2), { afterMs: 0, nth: 20, ...brief });
-  for (let seed = 1; seed <= 8; seed += 1) {
+  for (let seed = 1; seed <= seedCount(2, 8); seed += 1) {
     const { faults } = await run([armed, at(10, pause(anyNode), brief)], seed);
 
     expect(faults[1]?.nodes, `seed ${seed}`).not.toEqual(['n2']);

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { seedCount } from '../../../../../tests/support/seeds.ts';
 import type { History, Json, OperationEvent } from '../history/history.ts';
 import { linearizableHistory, registerScript, withLies } from '../testing/object-histories.ts';
 import { randomOf } from '../testing/random.ts';
@@ -23,7 +24,7 @@ const shifted: Change = (event) => ({ ...event, index: event.index * 3 + 5, time
 const otherProcesses: Change = (event) => ({ ...event, process: 100_000 - event.process });
 
 test('registers are judged alike under other names, times and processes', () => {
-  for (let seed = 0; seed < 400; seed += 1) {
+  for (let seed = 0; seed < seedCount(100, 400); seed += 1) {
     const random = randomOf(seed);
     const script = registerScript(4, { cas: seed % 2 === 0, unique: seed % 3 === 0 });
     const shape = { operations: 60, clients: 5, crashRate: 0.02 };
@@ -40,7 +41,7 @@ test('registers are judged alike under other names, times and processes', () => 
 });
 
 test('independent keys are judged alike whatever their order, and one bad key makes all bad', () => {
-  for (let seed = 0; seed < 200; seed += 1) {
+  for (let seed = 0; seed < seedCount(50, 200); seed += 1) {
     const random = randomOf(seed);
     const parts = ['x', 'y', 'z'].map((key, place) => {
       const shape = { operations: 30, clients: 4, key };
@@ -68,7 +69,7 @@ test.each([
   ['list-append', listAppend()],
   ['rw-register', rwRegister()],
 ] as const)('%s is judged alike under other names, times and processes', (workload, checker) => {
-  for (let seed = 0; seed < 120; seed += 1) {
+  for (let seed = 0; seed < seedCount(30, 120); seed += 1) {
     const random = randomOf(seed);
     const fault = (['none', 'snapshot', 'lost-update', 'stale-read'] as const)[seed % 4]!;
     const shape = { transactions: 60, clients: 5, keys: 3, writesPerKey: 20, steps: 3, crashRate: 0.02 };

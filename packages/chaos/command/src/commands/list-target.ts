@@ -1,4 +1,4 @@
-import type { Experiment } from '@qflow/core';
+import { type Experiment, fit, Obstacle } from '@qflow/core';
 import {
   type Catalogues,
   chosenTarget,
@@ -8,12 +8,33 @@ import {
   withPlugins,
 } from '@qflow/runner';
 import type { Io } from '@qflow/runner/terminal';
-import type { ListFlags } from './list.ts';
+import type { Listed, ListFlags } from './list.ts';
 
-/** The experiments that `run` can name with these flags. A plain `list` does not load this file. @throws Misuse */
-export async function experimentsFor(flags: ListFlags, io: Io, known: Catalogues): Promise<readonly Experiment[]> {
+/**
+ * The experiments that `run` can name with these flags: first those that fit the target, then the others with a mark.
+ * A plain `list` does not load this file. @throws Misuse
+ */
+export async function experimentsFor(flags: ListFlags, io: Io, known: Catalogues): Promise<readonly Listed[]> {
   const file = flags.config === undefined ? {} : readConfiguration(flags.config, io.workingDirectory, io.environment);
   const catalogues = await withPlugins(known, flags.config, io);
   const open = () => openConfiguration(flags.config!, io.workingDirectory);
-  return withExtending(await chosenTarget(flags, file, io, catalogues), file, catalogues, open).experiments;
+  const { target, experiments } = withExtending(
+    await chosenTarget(flags, file, io, catalogues),
+    file,
+    catalogues,
+    open,
+  );
+  const environment = catalogues.registry.environment(target.environment ?? file.environment ?? 'processes');
+
+  const markOf = (experiment: Experiment): readonly [rank: number, mark: string] => {
+    const found = fit(experiment, { environment, target });
+    if (found instanceof Obstacle && found.kind !== 'environment') return [3, '[does not fit this target] '];
+    if (experiment.inapplicable !== undefined)
+      return [2, `[needs ${experiment.about === 'peers' ? '' : 'a '}${experiment.about}] `];
+    return found instanceof Obstacle ? [1, `[not with --env ${environment.name}] `] : [0, ''];
+  };
+  return experiments
+    .map((experiment) => ({ experiment, mark: markOf(experiment) }))
+    .toSorted((one, other) => one.mark[0] - other.mark[0])
+    .map(({ experiment: { name, question }, mark }) => ({ name, question: `${mark[1]}${question}` }));
 }

@@ -56,7 +56,7 @@ export class RunHealing implements Healing {
   readonly #entries: Entry[] = [];
   /** Those of no scope. */
   readonly #own: Entry[] = [];
-  readonly #residue = new Map<number, ResidueFinding>();
+  readonly #residue = new Map<number, ResidueFinding & { readonly thrown: unknown }>();
   #registered = 0;
   #closed = false;
   #queue: Promise<void> = Promise.resolve();
@@ -113,9 +113,9 @@ export class RunHealing implements Healing {
     return lifted.some((atNs) => atNs === null) ? null : lifted.reduce((last, atNs) => Math.max(last!, atNs!), null);
   }
 
-  /** What could not be undone, or not be written down. */
-  residue(): readonly ResidueFinding[] {
-    return [...this.#residue.values()];
+  /** What could not be undone, or not be written down. `counts` gets the exception of each. */
+  residue(counts: (thrown: unknown) => boolean = () => true): readonly ResidueFinding[] {
+    return [...this.#residue.values()].flatMap(({ thrown, ...finding }) => (counts(thrown) ? finding : []));
   }
 
   get #notAfterMs(): number {
@@ -168,7 +168,7 @@ export class RunHealing implements Healing {
       this.#residue.delete(entry.id);
     } catch (thrown) {
       entry.state = 'failed';
-      this.#report(entry, messageOf(thrown));
+      this.#report(entry, messageOf(thrown), thrown);
     }
     if (entry.undo.undo === 'command') return;
     try {
@@ -179,16 +179,17 @@ export class RunHealing implements Healing {
       );
     } catch (thrown) {
       // The undo stays in the journal as unfinished, so a later recovery repeats it, which harms nothing.
-      this.#report(entry, `the journal could not be written: ${messageOf(thrown)}`);
+      this.#report(entry, `the journal could not be written: ${messageOf(thrown)}`, thrown);
     }
   }
 
-  #report(entry: Entry, reason: string): void {
+  #report(entry: Entry, reason: string, thrown: unknown): void {
     const action = entry.undo.undo === 'command' ? `removing ${kindOf(entry.undo)} from` : `${entry.undo.undo} of`;
     this.#residue.set(entry.id, {
       kind: entry.undo.undo,
       what: `${action} ${ownerOf(entry.undo)} failed: ${reason}`,
       remedy: 'run "qflow-chaos recover"',
+      thrown,
     });
   }
 }

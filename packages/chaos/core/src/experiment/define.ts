@@ -23,6 +23,7 @@ const definitionSchema = z.object({
     ),
   question: z.string().min(1),
   expectation: z.string().min(1),
+  about: z.enum(['leader', 'quorum', 'peers']).optional(),
   cluster: z.object({ nodes: z.int().min(1).max(64) }),
   blastRadius: share.optional(),
   beyondTolerance: z.object({ nodes: z.int().positive(), why: z.string().min(1) }).optional(),

@@ -22,6 +22,12 @@ export interface Experiment {
   readonly onlyIfNamed?: true;
   /** Why the target's promises leave its question open. It is not runnable then. */
   readonly notPromised?: string;
+  /** The subject of its question. On a target without that it runs only by its full name, and the question stays open. */
+  readonly about?: 'leader' | 'quorum' | 'peers';
+  /** Set by the run: why the question does not apply to the target. */
+  readonly inapplicable?: string;
+  /** Set by the run: a suite or the default chose this inapplicable experiment, so it is not runnable. */
+  readonly isUnnamed?: true;
 
   readonly cluster: {
     readonly nodes: number;

@@ -1,6 +1,7 @@
 import type { Checker } from '@qflow/checkers';
 import type { Target } from '../cluster/target.ts';
 import type { Experiment } from './experiment.ts';
+import { Obstacle } from './obstacle.ts';
 
 /** Replaces each fault that the target cannot suffer by its fallback, where it has one. An optional fault is left out instead. */
 export function withFallbacks(experiment: Experiment, { offers }: Pick<Target, 'offers'>): Experiment {
@@ -15,13 +16,13 @@ export function withFallbacks(experiment: Experiment, { offers }: Pick<Target, '
 }
 
 /** After a fault that suspends liveness only safety is judged. A node may even exit, as some do on a wrong clock. */
-export function withinSafety(experiment: Experiment): Experiment | string {
+export function withinSafety(experiment: Experiment): Experiment | Obstacle {
   const fault = experiment.timeline.find((entry) => entry.fault.traits?.includes('suspends-liveness'))?.fault;
   if (fault === undefined) return experiment;
   const why = `only safety is judged under ${fault.name}`;
   const isLiveness = ({ timing, category }: Checker): boolean => timing === true || category === 'liveness';
   const checks = experiment.checks.filter((check) => !isLiveness(check));
-  if (checks.length === 0) return `It has no check of safety, and ${why}.`;
+  if (checks.length === 0) return new Obstacle('other', `It has no check of safety, and ${why}.`);
   const leftOut = experiment.checks.filter(isLiveness).map(({ name }) => ({ what: name, why }));
   return {
     ...experiment,

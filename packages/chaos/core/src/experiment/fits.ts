@@ -6,6 +6,8 @@ import { describeFault } from '../faults/describe.ts';
 import { whyBlind, whyUnknown } from './evidence.ts';
 import type { Experiment, LeftOut } from './experiment.ts';
 import { withFallbacks, withinSafety } from './fallbacks.ts';
+import { withOpenQuestion } from './needs.ts';
+import { Obstacle } from './obstacle.ts';
 import { type Offer, type Place, whyNotOffered } from './offer.ts';
 import { withinRadius } from './radius.ts';
 import { apart, whyNotAmong } from './resize.ts';
@@ -28,49 +30,69 @@ export function misfit(
  * its question can do without: harm that this target cannot suffer here, and checks of what its nodes do not tell.
  */
 export function fitted(experiment: Experiment, place: Place): Experiment | string {
+  const found = fit(experiment, place);
+  return found instanceof Obstacle ? found.reason : found;
+}
+
+const ofTarget = (reason: string): Obstacle => new Obstacle('target', reason);
+
+/** As `fitted`, with the obstacle as data. */
+export function fit(experiment: Experiment, place: Place): Experiment | Obstacle {
   const { target } = place;
   const { workload } = experiment;
   if (!target.workloads.includes(workload.name)) {
-    return `The workload "${workload.name}" is not one that target "${target.name}" serves (it serves ${target.workloads.join(', ')}).`;
+    return ofTarget(
+      `The workload "${workload.name}" is not one that target "${target.name}" serves (it serves ${target.workloads.join(', ')}).`,
+    );
   }
-  if (experiment.notPromised !== undefined) return experiment.notPromised;
+  if (experiment.notPromised !== undefined) return ofTarget(experiment.notPromised);
   const timed = withMoments(withFallbacks(experiment, target), place);
-  const harmed = typeof timed === 'string' ? timed : withSize(timed, place);
-  const safe = typeof harmed === 'string' ? harmed : withinSafety(harmed);
-  const judged = typeof safe === 'string' ? safe : withEvidence(safe, place);
-  return typeof judged === 'string' ? judged : withTerms(judged, target, place.settings?.duration ?? judged.harmMs);
+  const harmed = timed instanceof Obstacle ? timed : withSize(timed, place);
+  const safe = harmed instanceof Obstacle ? harmed : withinSafety(harmed);
+  const judged = safe instanceof Obstacle ? safe : withEvidence(safe, place);
+  if (judged instanceof Obstacle) return judged;
+  if (experiment.isUnnamed === true) {
+    return new Obstacle(
+      'name',
+      `Its question does not apply: ${experiment.inapplicable}. Give its full name to inject its faults all the same.`,
+    );
+  }
+  return withOpenQuestion(withTerms(judged, target, place.settings?.duration ?? judged.harmMs));
 }
 
 /** A cluster grows up to this size to fit a blast radius. */
 const MOST_NODES = 10;
 
 /** In the smallest size that fits the user's blast radius. Where none does, in its usual size: the gate then says why not. */
-function withSize(experiment: Experiment, place: Place): Experiment | string {
+function withSize(experiment: Experiment, place: Place): Experiment | Obstacle {
   const { target, settings } = place;
   if (target.services !== undefined) return withServices(experiment, place, target.services);
   const given = target.attached?.nodes ?? target.size;
   const least = given ?? experiment.cluster.nodes;
   const usual = withHarm(experiment, place, least);
   const radius = settings?.blastRadius;
-  if (radius === undefined || typeof usual === 'string') return usual;
+  if (radius === undefined || usual instanceof Obstacle) return usual;
   // A configuration is replayed as it stands. A question about too many faults has no answer with fewer.
   if (experiment.configuration !== undefined || experiment.beyondTolerance !== undefined) return usual;
 
   const most = given !== undefined || experiment.cluster.isFixed === true ? least : Math.max(least, MOST_NODES);
   for (let size = least; size <= most; size++) {
     const sized = withHarm(experiment, place, size);
-    const fit = typeof sized === 'string' ? null : withinRadius(sized, radius, toleranceIn(place, size) ?? 0);
-    if (fit !== null) return fit;
+    const within = sized instanceof Obstacle ? null : withinRadius(sized, radius, toleranceIn(place, size) ?? 0);
+    if (within !== null) return within;
   }
   return usual;
 }
 
-function withServices(experiment: Experiment, place: Place, services: readonly Service[]): Experiment | string {
+function withServices(experiment: Experiment, place: Place, services: readonly Service[]): Experiment | Obstacle {
   const { target, environment } = place;
   const mistake = mistakeInServices(services);
-  if (mistake !== null) return `The services of target "${target.name}" are not valid: ${mistake}.`;
+  if (mistake !== null) return ofTarget(`The services of target "${target.name}" are not valid: ${mistake}.`);
   if (environment.hostsServices !== true) {
-    return `Target "${target.name}" has services, which the "${environment.name}" environment does not run.`;
+    return new Obstacle(
+      'environment',
+      `Target "${target.name}" has services, which the "${environment.name}" environment does not run.`,
+    );
   }
   return withHarm(experiment, place, services.flatMap(({ nodes }) => nodes).length);
 }
@@ -79,14 +101,15 @@ const toleranceIn = ({ target }: Place, size: number): number | null =>
   toleranceOf({ tolerance: (nodes) => target.tolerance?.(nodes) ?? Number.NaN }, size);
 
 /** Where nobody tells of a moment, the harm that was to come at it comes at its time, if it may. */
-function withMoments(experiment: Experiment, { environment, target }: Place): Experiment | string {
+function withMoments(experiment: Experiment, { environment, target }: Place): Experiment | Obstacle {
   const isArmed = [environment.offers, target.offers].every((offers) => offers?.includes('trace.arm') !== false);
   const leftOut: LeftOut[] = [];
   const timeline: TimelineEntry[] = [];
   for (const entry of experiment.timeline) {
     const event = 'when' in entry.starts ? entry.starts.when.event : null;
     const unknown = event === null || event === anyEvent || event === rareEvent ? null : whyUnknown(event, target);
-    if (unknown !== null && entry.orAtOnce !== true) return `The timeline waits for a moment, and ${unknown}.`;
+    if (unknown !== null && entry.orAtOnce !== true)
+      return ofTarget(`The timeline waits for a moment, and ${unknown}.`);
     const why = unknown ?? (event === null || isArmed ? null : 'nodes cannot be told to stop there');
     if (why === null || entry.orAtOnce !== true) {
       timeline.push(entry);
@@ -99,7 +122,7 @@ function withMoments(experiment: Experiment, { environment, target }: Place): Ex
 }
 
 /** In this size, with as much of the harm as the target can suffer here. */
-function withHarm(experiment: Experiment, place: Place, size: number): Experiment | string {
+function withHarm(experiment: Experiment, place: Place, size: number): Experiment | Obstacle {
   const { target } = place;
   // First, because listing the links of a thousand nodes takes seconds.
   const refused = experiment.timeline.find(({ fault, ifPossible }) => ifPossible !== true && target.refuses?.(fault));
@@ -116,16 +139,18 @@ function withHarm(experiment: Experiment, place: Place, size: number): Experimen
     const isAsWritten = size === written && services === undefined && !dependsOnTarget(entry.fault.nodes);
     const strange = isAsWritten && entry.ifPossible !== true ? null : whyNotAmong(topology, entry);
     if (strange !== null && entry.ifPossible !== true) {
-      if (size === written) return `It does not fit target "${target.name}": ${strange}.`;
-      return `It is written for ${written} nodes, target "${target.name}" has ${size}, and ${strange}.`;
+      if (size === written) return ofTarget(`It does not fit target "${target.name}": ${strange}.`);
+      return ofTarget(`It is written for ${written} nodes, target "${target.name}" has ${size}, and ${strange}.`);
     }
-    const why = strange ?? (entry.ifPossible === true ? whyNotOffered({ timeline: [entry] }, place) : null);
+    const why =
+      strange ?? (entry.ifPossible === true ? (whyNotOffered({ timeline: [entry] }, place)?.reason ?? null) : null);
     if (why === null) timeline.push(entry);
     else leftOut.push(...[describeFault(entry.fault), ...(entry.judgedBy ?? [])].map((what) => ({ what, why })));
   }
   const withheld = whyNotOffered({ timeline }, place);
   if (withheld !== null) return withheld;
-  if (timeline.length === 0 && leftOut[0] !== undefined) return `None of its faults can be injected: ${leftOut[0].why}`;
+  if (timeline.length === 0 && leftOut[0] !== undefined)
+    return ofTarget(`None of its faults can be injected: ${leftOut[0].why}`);
   const checks = experiment.checks
     .filter(({ name }) => !leftOut.some(({ what }) => what === name))
     .map((check) => (known === null ? check : (check.tolerating?.(known) ?? check)));
@@ -149,7 +174,7 @@ function withHarm(experiment: Experiment, place: Place, size: number): Experimen
 }
 
 /** With the checks that find something to judge, if those that answer the question are among them. */
-function withEvidence(experiment: Experiment, { target }: Place): Experiment | string {
+function withEvidence(experiment: Experiment, { target }: Place): Experiment | Obstacle {
   const { checks, answeredBy } = experiment;
   const blind = checks.flatMap((check) => {
     const why = whyBlind(check, target);
@@ -157,7 +182,7 @@ function withEvidence(experiment: Experiment, { target }: Place): Experiment | s
   });
   const unanswered = blind.find(({ what }) => answeredBy?.includes(what) !== false);
   if (unanswered !== undefined) {
-    return `Its question is answered by the check "${unanswered.what}", and ${unanswered.why}.`;
+    return ofTarget(`Its question is answered by the check "${unanswered.what}", and ${unanswered.why}.`);
   }
   const names = blind.map(({ what }) => what);
   return without(blind, { ...experiment, checks: checks.filter(({ name }) => !names.includes(name)) });

@@ -6,6 +6,7 @@ import type { Target } from '../cluster/target.ts';
 import type { ChaosTestConfig } from '../settings/settings.ts';
 import { needsOf } from './define.ts';
 import type { Experiment } from './experiment.ts';
+import { Obstacle } from './obstacle.ts';
 
 /** What an environment can do, without the environment. */
 export type Offer = Pick<Environment, 'name' | 'offers' | 'lacks' | 'hasProxies' | 'hostsServices'>;
@@ -54,22 +55,32 @@ const callCapabilities = ['links.refuse', 'links.response-loss', 'links.http-err
 export function whyNotOffered(
   experiment: Pick<Experiment, 'timeline'>,
   { environment, target, elsewhere = [] }: Place,
-): string | null {
+): Obstacle | null {
   const external = experiment.timeline.find(({ fault }) => fault.commands !== undefined)?.fault.name;
   if (external !== undefined && environment.name === 'simulation') {
-    return `Fault "${external}" runs commands, which cannot reach simulated nodes. Run it with --env processes.`;
+    return new Obstacle(
+      'environment',
+      `Fault "${external}" runs commands, which cannot reach simulated nodes. Run it with --env processes.`,
+      ['processes'],
+    );
   }
   for (const { fault } of experiment.timeline) {
     const refusal = target.refuses?.(fault) ?? null;
-    if (refusal !== null) return `Fault "${fault.name}" cannot be injected: ${refusal}.`;
+    if (refusal !== null) return new Obstacle('target', `Fault "${fault.name}" cannot be injected: ${refusal}.`);
     if (fault.needs.some((need) => callCapabilities.includes(need)) && (target.services?.length ?? 1) === 1) {
-      return `Fault "${fault.name}" acts on calls between services, and target "${target.name}" has only one service.`;
+      return new Obstacle(
+        'target',
+        `Fault "${fault.name}" acts on calls between services, and target "${target.name}" has only one service.`,
+      );
     }
   }
   const needs = needsOf(experiment);
   const withheld = needs.find((need) => target.offers?.includes(need) === false);
   if (withheld !== undefined) {
-    return `The timeline needs ${withheld}, which cannot be done to nodes of target "${target.name}" so that it can be undone.`;
+    return new Obstacle(
+      'target',
+      `The timeline needs ${withheld}, which cannot be done to nodes of target "${target.name}" so that it can be undone.`,
+    );
   }
 
   const isPast = ({ hasProxies }: Offer, need: Capability): boolean =>
@@ -87,7 +98,9 @@ export function whyNotOffered(
     .map(({ name }) => name);
   const remedy = places.length > 0 ? `Run it with --env ${places.join(' or ')}.` : 'No environment here offers it.';
   const reason = environment.lacks?.[missing];
-  return reason === undefined
-    ? `${who} needs ${missing}, which the "${environment.name}" environment does not offer${past}. ${remedy}`
-    : `${who} needs ${missing}, which cannot be done on this machine: ${reason}. ${remedy}`;
+  const lack =
+    reason === undefined
+      ? `${who} needs ${missing}, which the "${environment.name}" environment does not offer${past}. ${remedy}`
+      : `${who} needs ${missing}, which cannot be done on this machine: ${reason}. ${remedy}`;
+  return new Obstacle('environment', lack, places);
 }

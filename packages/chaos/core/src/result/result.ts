@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { runConfigurationSchema } from '../experiment/configuration.ts';
+import { obstacleKinds } from '../experiment/obstacle.ts';
 import { patternSchema } from './pattern.ts';
 
 /** Everything a run found out, as one JSON document: `result.json`. Reports are functions of it and recompute nothing. */
@@ -62,6 +63,8 @@ export const checkResultSchema = z.strictObject({
   advice: z.string().optional(),
   verdict: z.enum(['pass', 'fail', 'inconclusive']),
   reason: z.string().optional(),
+  /** It missed a bound while the host was starved, so it is inconclusive. */
+  isHostStarved: z.literal(true).optional(),
   evidence: z.array(json),
 });
 
@@ -154,6 +157,8 @@ export const detailSchema = z.strictObject({
   checks: z.array(checkResultSchema),
   /** What of the experiment could not be had of this target, though its question was answered without, and why. Absent: nothing. */
   leftOut: z.array(z.strictObject({ what: z.string(), why: z.string() })).optional(),
+  /** The kind of reason why it was not runnable. Absent in results up to 0.2.0. */
+  obstacle: z.enum(obstacleKinds).optional(),
   /** Absent when the run did not get as far as its recovery. */
   liveness: livenessSchema.optional(),
   /** Rare moments that it came through, by the names of the catalogue of marks. Absent when nothing was run. */

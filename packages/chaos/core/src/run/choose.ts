@@ -6,14 +6,16 @@ import { nearest } from '../settings/nearest.ts';
 
 /** The experiments that names stand for: `suite/experiment`, or a suite for all of its own; none for all. @throws Misuse */
 export function choose(catalogue: readonly Experiment[], names: readonly string[]): readonly Experiment[] {
-  if (names.length === 0) return catalogue.filter(({ onlyIfNamed }) => onlyIfNamed !== true);
+  const marked = (one: Experiment): Experiment =>
+    one.inapplicable === undefined || names.includes(one.name) ? one : { ...one, isUnnamed: true };
+  if (names.length === 0) return catalogue.filter(({ onlyIfNamed }) => onlyIfNamed !== true).map(marked);
   const chosen = new Set<Experiment>();
   for (const name of names) {
     const found = meantBy(name, catalogue);
     if (found.length === 0) throw unknown(name, catalogue);
     for (const experiment of found) chosen.add(experiment);
   }
-  return catalogue.filter((experiment) => chosen.has(experiment));
+  return catalogue.filter((experiment) => chosen.has(experiment)).map(marked);
 }
 
 function meantBy(name: string, catalogue: readonly Experiment[]): readonly Experiment[] {

@@ -4,7 +4,8 @@ import { clusterNodesOf, reachedBy } from '../cluster/services.ts';
 import type { Target } from '../cluster/target.ts';
 import { toleranceOf } from '../cluster/tolerance.ts';
 import type { Experiment } from '../experiment/experiment.ts';
-import { fitted } from '../experiment/fits.ts';
+import { fit } from '../experiment/fits.ts';
+import { Obstacle } from '../experiment/obstacle.ts';
 import type { Offer } from '../experiment/offer.ts';
 import { scheduleOf } from '../experiment/schedule.ts';
 import type { Probe } from '../experiment/stop-condition.ts';
@@ -60,16 +61,21 @@ export class ChaosTestRunner {
 
   /** Why the experiment cannot be run with these settings, or null. Nothing is started to find out. */
   async unrunnable(written: Experiment): Promise<string | null> {
+    return (await this.obstacle(written))?.reason ?? null;
+  }
+
+  /** The same as data. */
+  async obstacle(written: Experiment): Promise<Obstacle | null> {
     const { environment, target, rules = defaultSafetyRules } = this.#options;
-    const experiment = unknownProtected(rules.protectedNodes, target) ?? fittedToRun(written, this.#options);
-    if (typeof experiment === 'string') return experiment;
+    const experiment =
+      Obstacle.of('rules', unknownProtected(rules.protectedNodes, target)) ?? fitToRun(written, this.#options);
+    if (experiment instanceof Obstacle) return experiment;
     return (
-      (await environment.unfit(target)) ??
-      this.#unprobed(experiment) ??
-      this.#harmsProtected(experiment) ??
+      Obstacle.of('environment', await environment.unfit(target)) ??
+      Obstacle.of('rules', this.#unprobed(experiment) ?? this.#harmsProtected(experiment)) ??
       this.#beyondRadius(experiment) ??
-      (await takesTheLast(experiment, environment)) ??
-      (await forbidden(rules, target, experiment.cluster.nodes))
+      Obstacle.of('environment', await takesTheLast(experiment, environment)) ??
+      Obstacle.of('rules', await forbidden(rules, target, experiment.cluster.nodes))
     );
   }
 
@@ -117,12 +123,15 @@ export class ChaosTestRunner {
     return null;
   }
 
-  #beyondRadius(experiment: Experiment): string | null {
+  #beyondRadius(experiment: Experiment): Obstacle | null {
     const { target, settings, rules = defaultSafetyRules } = this.#options;
     const { nodes } = experiment.cluster;
     const tolerance = toleranceOf(target, nodes);
     if (tolerance === null) {
-      return `Target "${target.name}" does not say how many of ${nodes} faulty nodes it survives, so no blast radius can be kept.`;
+      return new Obstacle(
+        'target',
+        `Target "${target.name}" does not say how many of ${nodes} faulty nodes it survives, so no blast radius can be kept.`,
+      );
     }
     // Whichever repetitions the seed will choose: the most that the timeline could do.
     const topology = { nodes: clusterNodesOf(target, nodes), tolerance, services: target.services };
@@ -130,13 +139,16 @@ export class ChaosTestRunner {
     const worst = Math.max(...counts.map(({ victims }) => victims));
     const spared = rules.protectedNodes.filter((name) => topology.nodes.some((node) => node.name === name));
     if (spared.length > 0 && worst > nodes - spared.length) {
-      return `It affects ${worst} of ${nodes} nodes at once, and the rules protect ${spared.join(', ')}.`;
+      return new Obstacle(
+        'rules',
+        `It affects ${worst} of ${nodes} nodes at once, and the rules protect ${spared.join(', ')}.`,
+      );
     }
     try {
       admitByService({ experiment, ceiling: settings.blastRadius }, counts, worst);
       return null;
     } catch (thrown) {
-      if (thrown instanceof BlastRadiusExceeded) return thrown.message;
+      if (thrown instanceof BlastRadiusExceeded) return new Obstacle('blast-radius', thrown.message);
       throw thrown;
     }
   }
@@ -144,8 +156,15 @@ export class ChaosTestRunner {
 
 /** The experiment as this run would have it, with the limits of production, or the reason why it does not fit. */
 export function fittedToRun(written: Experiment, run: Omit<RunnerOptions, 'runId'>): Experiment | string {
-  const found = fitted(written, run);
-  return typeof found === 'string' || run.production === undefined ? found : forProduction(found, run, run.production);
+  const found = fitToRun(written, run);
+  return found instanceof Obstacle ? found.reason : found;
+}
+
+function fitToRun(written: Experiment, run: Omit<RunnerOptions, 'runId'>): Experiment | Obstacle {
+  const found = fit(written, run);
+  if (found instanceof Obstacle || run.production === undefined) return found;
+  const guarded = forProduction(found, run, run.production);
+  return typeof guarded === 'string' ? new Obstacle('rules', guarded) : guarded;
 }
 
 const worstCase = (settings: ChaosTestConfig): ChaosTestConfig =>

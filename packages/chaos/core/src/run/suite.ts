@@ -127,13 +127,14 @@ export class ChaosTestSuite {
     let artefacts: Readonly<Record<string, string>> = {};
     let outcome: ExperimentOutcome;
     try {
-      const obstacle = await runner.unrunnable(experiment);
+      const obstacle = await runner.obstacle(experiment);
       if (this.#cut.signal.aborted) {
         outcome = runner.notRun(experiment, 'aborted', `not started: ${messageOf(this.#cut.signal.reason)}`);
       } else if (this.#breaker.openSince !== null) {
         outcome = runner.notRun(experiment, 'aborted', `not started: ${this.#breaker.openSince}`);
       } else if (obstacle !== null) {
-        outcome = runner.notRun(experiment, 'not-runnable', obstacle);
+        outcome = runner.notRun(experiment, 'not-runnable', obstacle.reason);
+        outcome = { ...outcome, detail: { ...outcome.detail, obstacle: obstacle.kind } };
       } else {
         const room = await place.open(experiment.name);
         outcome = await runner.run(experiment, room);

@@ -24,6 +24,7 @@ async function drive(
   let clients = 0;
   let closed = 0;
   const cluster = {
+    clock,
     nodes: [
       { name: 'n1', index: 0 },
       { name: 'n2', index: 1 },
@@ -205,7 +206,10 @@ test('a client that cannot be made has surely asked nothing', async () => {
   const client = (): never => {
     throw new Error('no address');
   };
-  const processes = new LogicalProcesses({ nodes: [{ name: 'n1', index: 0 }], client } as unknown as Cluster, history);
+  const processes = new LogicalProcesses(
+    { nodes: [{ name: 'n1', index: 0 }], clock: virtualClock(), client } as unknown as Cluster,
+    history,
+  );
 
-  expect(await processes.apply({ f: 'write', value: 1 }, 100)).toEqual({ type: 'fail', error: 'no address' });
+  expect(await processes.apply({ f: 'write', value: 1 }, 100)).toMatchObject({ type: 'fail', error: 'no address' });
 });

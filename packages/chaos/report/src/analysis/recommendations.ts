@@ -18,7 +18,7 @@ export function recommendationsOf(detail: ExperimentResult): readonly Recommenda
     what: `Clean up: ${remedy}`,
     because: `left behind: ${readable(what)}`,
   }));
-  const starved = checks.find(({ reason }) => reason?.startsWith('the host was starved'));
+  const starved = checks.find(({ isHostStarved }) => isHostStarved);
   const fromHost =
     verdict === 'inconclusive' && starved !== undefined
       ? [

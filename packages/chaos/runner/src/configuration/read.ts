@@ -50,7 +50,7 @@ export function fromFile<Value>(
     const { said, placeOf } = openConfiguration(file, workingDirectory);
     const value = valueAt(said, path);
     // Of a list, the entry that it is about.
-    const entry = Array.isArray(value) ? value.findIndex((one) => thrown.message.includes(`"${one}"`)) : -1;
+    const entry = Array.isArray(value) ? value.indexOf(thrown.where) : -1;
     const whole = entry < 0 ? path : [...path, entry];
     throw new Misuse(thrown.where, `${placeOf(whole)}: ${path.join('.')}: ${thrown.message}`);
   }

@@ -56,7 +56,7 @@ test('a command fault counts as destructive until the file declares it safe', as
   const obstacle = async (declaration: object) => {
     const faults = { hot: { inject: 'true', verify: 'true', undo: 'true', ...declaration } };
     const experiments = [{ name: 'own/hot', timeline: [{ fault: 'hot' }], checks: ['linearizable'] }];
-    return (await fitting(await resolved({ faults, experiments }))).obstacles[0];
+    return (await fitting(await resolved({ faults, experiments }))).obstacles[0]?.reason;
   };
 
   expect(await obstacle({})).toContain('may destroy data');

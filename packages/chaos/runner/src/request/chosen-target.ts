@@ -1,5 +1,5 @@
 import { dirname, resolve } from 'node:path';
-import { type Experiment, Misuse, type Registry, type Target } from '@qflow/core';
+import { type Experiment, Misuse, type Registry, type Target, withNeedsOf } from '@qflow/core';
 import {
   defaultsOf,
   experimentsOf,
@@ -90,7 +90,7 @@ export function registeredTarget(name: string, catalogues: Catalogues): ChosenTa
   return {
     target: made,
     name,
-    experiments: withStorageSuite(registry.experiments.all, made),
+    experiments: withStorageSuite(registry.experiments.all, made).map((one) => withNeedsOf(made, one)),
     quickSet,
     replayFlags,
     own: null,

@@ -1,4 +1,4 @@
-import { ChaosTestRunner, type Experiment } from '@qflow/core';
+import { ChaosTestRunner, type Experiment, type Obstacle } from '@qflow/core';
 import type { RunRequest } from './request.ts';
 
 /** Those of the experiments that can be run with this system here, and why each of the others cannot. */
@@ -7,9 +7,9 @@ export async function fitting(
     RunRequest,
     'experiments' | 'environment' | 'target' | 'settings' | 'seed' | 'rules' | 'probes' | 'elsewhere'
   >,
-): Promise<{ readonly experiments: readonly Experiment[]; readonly obstacles: readonly string[] }> {
+): Promise<{ readonly experiments: readonly Experiment[]; readonly obstacles: readonly Obstacle[] }> {
   const runner = new ChaosTestRunner({ ...request, runId: 'fitting' });
-  const obstacles = await Promise.all(request.experiments.map((experiment) => runner.unrunnable(experiment)));
+  const obstacles = await Promise.all(request.experiments.map((experiment) => runner.obstacle(experiment)));
   const experiments = request.experiments.filter((_, place) => obstacles[place] === null);
   return { experiments, obstacles: obstacles.filter((one) => one !== null) };
 }

@@ -264,7 +264,7 @@ export function formatsOf(names: readonly string[]): readonly ReportFormat[] {
   for (const name of names) {
     if (known.includes(name)) continue;
     throw new Misuse(
-      '--report',
+      name,
       `there is no report format "${name}"${suggestion(name, known) || `; known are ${known.join(', ')}`}`,
     );
   }

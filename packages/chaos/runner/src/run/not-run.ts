@@ -1,22 +1,22 @@
-/** Kinds of obstacle, told by the wording of their reasons; the first match counts. */
-const causes: readonly (readonly [RegExp, string])[] = [
-  [/ a blast radius of /, 'too large for the blast radius'],
-  [/ the rules /, 'forbidden by the safety rules'],
-  [/ environment does not offer|this machine/i, 'not possible in this environment'],
-  [/target "/i, 'not applicable to this target'],
-];
+import type { Obstacle } from '@qflow/core';
 
-export const causeOf = (reason: string): string =>
-  causes.find(([wording]) => wording.test(reason))?.[1] ?? 'for other reasons';
+export const obstacleWords: Readonly<Record<Obstacle['kind'], string>> = {
+  target: 'not applicable to this target',
+  name: 'about a leader, a quorum or peers that this target lacks',
+  environment: 'not possible in this environment',
+  'blast-radius': 'too large for the blast radius',
+  rules: 'forbidden by the safety rules',
+  other: 'for other reasons',
+};
 
 /** The last line of a run: how many experiments did not run, and why. Null if all did. */
-export function notRunLine(reasons: readonly string[], total: number): string | null {
-  if (reasons.length === 0) return null;
+export function notRunLine(kinds: readonly Obstacle['kind'][], total: number): string | null {
+  if (kinds.length === 0) return null;
   const counts = new Map<string, number>();
-  for (const reason of reasons) {
-    const cause = causeOf(reason);
+  for (const kind of kinds) {
+    const cause = obstacleWords[kind];
     counts.set(cause, (counts.get(cause) ?? 0) + 1);
   }
   const why = [...counts].sort(([, one], [, other]) => other - one).map(([cause, count]) => `${count} ${cause}`);
-  return `${reasons.length} of ${total} did not run: ${why.join(', ')}. --dry-run --details gives each reason.`;
+  return `${kinds.length} of ${total} did not run: ${why.join(', ')}. --dry-run --details gives each reason.`;
 }

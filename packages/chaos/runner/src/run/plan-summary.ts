@@ -4,17 +4,18 @@ import {
   describeFault,
   describeStop,
   type Experiment,
+  type Obstacle,
   scheduleOf,
   toleranceOf,
   worstByService,
 } from '@qflow/core';
 import type { RunRequest } from '../request/request.ts';
-import { causeOf } from './not-run.ts';
+import { obstacleWords } from './not-run.ts';
 
 export interface Planned {
   readonly experiment: Experiment;
   /** Why it cannot run. */
-  readonly obstacle: string | null;
+  readonly obstacle: Obstacle | null;
 }
 
 const WIDTH = 120;
@@ -77,14 +78,13 @@ function notRunnable(planned: readonly Planned[]): readonly string[] {
   const blocked = planned.flatMap(({ experiment: { name }, obstacle }) =>
     obstacle === null ? [] : { name, obstacle },
   );
-  if (blocked.length <= MOST_REASONS) return blocked.map(({ name, obstacle }) => `${name} — not runnable: ${obstacle}`);
-  const groupOf = (obstacle: string): string => {
-    const elsewhere = /Run it with (--env .*)\.$/.exec(obstacle)?.[1];
-    return elsewhere === undefined ? causeOf(obstacle) : `possible with ${elsewhere}`;
-  };
+  if (blocked.length <= MOST_REASONS)
+    return blocked.map(({ name, obstacle }) => `${name} — not runnable: ${obstacle.reason}`);
+  const groupOf = ({ kind, elsewhere }: Obstacle): string =>
+    elsewhere.length === 0 ? obstacleWords[kind] : `possible with --env ${elsewhere.join(' or ')}`;
   const lines = unique(blocked.map(({ obstacle }) => groupOf(obstacle))).map((group) => {
     const members = blocked.filter(({ obstacle }) => groupOf(obstacle) === group);
-    const reasons = unique(members.map(({ obstacle }) => obstacle));
+    const reasons = unique(members.map(({ obstacle }) => obstacle.reason));
     return `${members.length} ${group}, such as ${members[0]!.name}${reasons.length === 1 ? `: ${reasons[0]}` : ''}`;
   });
   return ['', ...labelled('not runnable', lines)];

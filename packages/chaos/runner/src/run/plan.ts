@@ -41,11 +41,14 @@ export async function plan(request: RunRequest, hasDetails = false): Promise<str
     const found = fitted(experiment, request);
     planned.push({
       experiment: typeof found === 'string' ? experiment : found,
-      obstacle: await runner.unrunnable(experiment),
+      obstacle: await runner.obstacle(experiment),
     });
   }
   if (planned.length > 1 && !hasDetails) parts.push(...summaryOf(planned, request), '');
-  else parts.push(...planned.flatMap(({ experiment, obstacle }) => [...planOf(experiment, request, obstacle), '']));
+  else
+    parts.push(
+      ...planned.flatMap(({ experiment, obstacle }) => [...planOf(experiment, request, obstacle?.reason ?? null), '']),
+    );
   return parts.join('\n');
 }
 

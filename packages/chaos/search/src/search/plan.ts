@@ -82,7 +82,7 @@ function byOwnGenerator({ base, nodes }: Space, seed: number, request: RunReques
 async function asWritten(request: RunRequest): Promise<SearchPlan> {
   const { experiments: runnable, obstacles } = await fitting(request);
   const [first] = runnable;
-  if (first === undefined) throw new Misuse('--seeds', `no experiment can be run here: ${obstacles[0]}`);
+  if (first === undefined) throw new Misuse('--seeds', `no experiment can be run here: ${obstacles[0]?.reason}`);
   const experiments = request.wantsAll && !request.strict ? runnable : request.experiments;
   const seeds = request.seeds!;
   return {
@@ -109,7 +109,7 @@ function describeSpaces(spaces: readonly Space[], { catalogues, environment }: R
     catalogues.registry.faults.pluginOf(kind) === 'kubernetes' && environment.name !== 'kubernetes';
   const byReason = new Map<string, string[]>();
   for (const [kind, why] of new Map(spaces.flatMap(({ leftOut }) => [...leftOut]))) {
-    const reason = /Run it with --env .*/.exec(why)?.[0] ?? why;
+    const reason = why.elsewhere.length === 0 ? why.reason : `Run it with --env ${why.elsewhere.join(' or ')}.`;
     if (!kinds.includes(kind) && !isForeign(kind)) byReason.set(reason, [...(byReason.get(reason) ?? []), kind]);
   }
   return [

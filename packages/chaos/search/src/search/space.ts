@@ -1,4 +1,12 @@
-import { ChaosTestRunner, clusterNodesOf, type Experiment, fittedToRun, Misuse, type Target } from '@qflow/core';
+import {
+  ChaosTestRunner,
+  clusterNodesOf,
+  type Experiment,
+  fittedToRun,
+  Misuse,
+  Obstacle,
+  type Target,
+} from '@qflow/core';
 import type { RunRequest } from '@qflow/runner';
 import { extending, isInvariant, scopeOf, sizeOf, suitesPlugin } from '@qflow/runner';
 import { suggestion } from '@qflow/runner/terminal';
@@ -14,10 +22,10 @@ export interface Space {
   /** By kind of fault. Empty where the experiment has its own generator. */
   readonly actions: ReadonlyMap<string, readonly Action[]>;
   /** Why each other kind is left out. */
-  readonly leftOut: ReadonlyMap<string, string>;
+  readonly leftOut: ReadonlyMap<string, Obstacle>;
   readonly durationsMs: readonly number[];
   /** Why the guards of the run refuse a scenario, or null. */
-  refusal(scenario: Scenario): Promise<string | null>;
+  refusal(scenario: Scenario): Promise<Obstacle | null>;
 }
 
 /** The size of a cluster that has none of its own. */
@@ -35,11 +43,11 @@ export const experimentOf = (scenario: Scenario, name: string, request: RunReque
 export async function spacesOf(request: RunRequest): Promise<readonly Space[]> {
   const { target, wantsAll, onlyFaults, skippedFaults } = request;
   const runner = new ChaosTestRunner({ ...request, runId: 'fitting' });
-  const refusal = async (scenario: Scenario): Promise<string | null> => {
+  const refusal = async (scenario: Scenario): Promise<Obstacle | null> => {
     try {
-      return await runner.unrunnable(experimentOf(scenario, scenario.base, request));
+      return await runner.obstacle(experimentOf(scenario, scenario.base, request));
     } catch (thrown) {
-      if (thrown instanceof Misuse) return thrown.message;
+      if (thrown instanceof Misuse) return new Obstacle('other', thrown.message);
       throw thrown;
     }
   };
@@ -52,7 +60,9 @@ export async function spacesOf(request: RunRequest): Promise<readonly Space[]> {
     const { isFixed, nodes: written } = base.cluster;
     const nodes = sizeOf(target, isFixed || !wantsAll ? written : Math.min(written, USUAL_NODES));
     const empty = { base: base.name, seed: 0, nodes, steps: [] };
-    const obstacle = base.checks.some(isInvariant) ? await refusal(empty) : 'It has no check of safety or durability.';
+    const obstacle = base.checks.some(isInvariant)
+      ? ((await refusal(empty))?.reason ?? null)
+      : 'It has no check of safety or durability.';
     if (obstacle !== null) {
       obstacles.push(`${base.name}: ${obstacle}`);
       continue;
@@ -71,10 +81,13 @@ export async function spacesOf(request: RunRequest): Promise<readonly Space[]> {
     const offer = await offerOf(hasGenerator ? new Map() : usages, base, empty, request, refusal);
     const missing = onlyFaults?.find((kind) => !offer.actions.has(kind));
     if (missing !== undefined)
-      throw new Misuse('--faults', `--faults ${missing}: ${offer.leftOut.get(missing) ?? 'it reaches no node here'}`);
+      throw new Misuse(
+        '--faults',
+        `--faults ${missing}: ${offer.leftOut.get(missing)?.reason ?? 'it reaches no node here'}`,
+      );
     if (hasGenerator || offer.actions.size > 0)
       spaces.set(key, { base, nodes, checks, ...offer, durationsMs: durationsOf(target, fit), refusal });
-    else obstacles.unshift(`no fault is left. ${[...offer.leftOut.values()][0] ?? 'Skip fewer faults.'}`);
+    else obstacles.unshift(`no fault is left. ${[...offer.leftOut.values()][0]?.reason ?? 'Skip fewer faults.'}`);
   }
   if (spaces.size > 0) return [...spaces.values()];
   throw new Misuse('--target', `no scenario can be generated for ${request.targetName}: ${obstacles[0]}`);
@@ -139,11 +152,11 @@ async function offerOf(
     return trait === undefined ? null : `It has the trait ${trait}; name it in --faults.`;
   };
   const actions = new Map<string, readonly Action[]>();
-  const leftOut = new Map<string, string>();
+  const leftOut = new Map<string, Obstacle>();
   for (const [kind, usage] of usages) {
     for (const action of actionsOf(kind, usage, services, base)) {
       const scenario = { ...empty, steps: [{ ...action, gapMs: 0, forMs: 1_000 }] };
-      const why = (await refusal(scenario)) ?? whyUnpromised(scenario);
+      const why = (await refusal(scenario)) ?? Obstacle.of('other', whyUnpromised(scenario));
       if (why === null) actions.set(kind, [...(actions.get(kind) ?? []), action]);
       else leftOut.set(kind, why);
     }

@@ -19,6 +19,7 @@ export const containment = experiment({
   question: 'Do the others keep out nodes that lie together in every way they can?',
   expectation:
     'Each Byzantine node is in quarantine within three seconds, and no honest node ever is. Flows take little longer than before.',
+  about: 'quorum',
 
   cluster: { nodes: 7 },
   // As many flows as seven nodes with their workers carry on two cores, and enough of all to compare the slowest.

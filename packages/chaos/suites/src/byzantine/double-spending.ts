@@ -11,6 +11,7 @@ export const doubleSpending = experiment({
   question: 'Can a client spend the same money twice through several nodes at once?',
   expectation:
     'At most one of the transfers succeeds, also while nodes cannot reach each other. No money appears or disappears.',
+  about: 'peers',
 
   cluster: { nodes: 4 },
   workload: spending({ purses, attempts, opening, ratePerSecond: 50 }),

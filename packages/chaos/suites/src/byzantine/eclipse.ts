@@ -24,6 +24,7 @@ export const eclipse = experiment({
   question: 'Can Byzantine nodes eclipse a restarted node that reaches only them?',
   expectation:
     'It knows that it is alone, and answers nothing about the ledger. Once its links are whole it finds the others.',
+  about: 'quorum',
 
   cluster: { nodes: 4, isFixed: true },
   beyondTolerance: {

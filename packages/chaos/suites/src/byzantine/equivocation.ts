@@ -17,6 +17,7 @@ export const equivocation = experiment({
   question: 'Can a node that proposes different blocks to different peers make them disagree?',
   expectation:
     'The others agree and go on. Two contradictory signatures of the Byzantine node prove what it did, and put it into quarantine.',
+  about: 'quorum',
 
   cluster: { nodes: 4 },
   workload: register({ keys: 3, ratePerSecond: 40 }),

@@ -16,6 +16,7 @@ export const forgedMessages = experiment({
   name: 'byzantine/forged-messages',
   question: 'Can a node vote, propose or send requests in the name of others?',
   expectation: 'The others refuse all that it forges or alters, and they blame the forger alone.',
+  about: 'quorum',
 
   cluster: { nodes: 4 },
   workload: register({ keys: 3, ratePerSecond: 40 }),

@@ -13,6 +13,7 @@ export const historyRewriting = experiment({
   name: 'byzantine/history-rewriting',
   question: 'Can Byzantine nodes with all old keys tell another history to a node that begins with an empty disk?',
   expectation: 'It trusts the epoch that it was told of, refuses what older keys have signed, and catches up.',
+  about: 'quorum',
 
   cluster: { nodes: 4 },
   beyondTolerance: { nodes: 2, why: 'the node that begins is faulty besides the Byzantine nodes' },

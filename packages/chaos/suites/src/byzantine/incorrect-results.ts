@@ -16,6 +16,7 @@ export const incorrectResults = experiment({
   question: 'Can as many Byzantine nodes as the cluster tolerates pass off a false result when they agree on it?',
   expectation:
     'Only true results take effect. The Byzantine nodes are quarantined, and every flow completes within five seconds.',
+  about: 'quorum',
 
   cluster: { nodes: 7 },
   // As many as seven nodes with their workers carry on two cores: a backlog would say nothing about liars.

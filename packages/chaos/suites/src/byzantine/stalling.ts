@@ -17,6 +17,7 @@ export const stalling = experiment({
   name: 'byzantine/stalling',
   question: 'Can a node delay the others by keeping back the messages that they wait for?',
   expectation: 'They go on without it within three seconds, skip it as a leader, and accuse nobody.',
+  about: 'quorum',
 
   cluster: { nodes: 4, isFixed: true },
   workload: register({ keys: 3, ratePerSecond: 40 }),

@@ -13,6 +13,7 @@ export const sybil = experiment({
   name: 'byzantine/sybil',
   question: 'Can an attacker with sixty identities get a say in the cluster?',
   expectation: 'Only members count. They find each other again despite the unknown peers.',
+  about: 'quorum',
 
   cluster: { nodes: 4 },
   workload: register({ keys: 3, ratePerSecond: 25, timeoutMs: 5_000 }),

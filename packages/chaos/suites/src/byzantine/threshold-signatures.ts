@@ -18,6 +18,7 @@ export const thresholdSignatures = experiment({
   question: 'What do the others do when one node spoils its share of their common signature, or gives none?',
   expectation:
     'Their combined signatures always hold, and they name the culprit. Without a quorum of shares they sign nothing.',
+  about: 'quorum',
 
   cluster: { nodes: 4 },
   beyondTolerance: { nodes: 3, why: 'what two shares of three come to is part of the question' },

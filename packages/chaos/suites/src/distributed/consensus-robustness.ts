@@ -17,6 +17,7 @@ export const consensusRobustness = experiment({
   question: 'Does the consensus survive several kinds of failure at the same time?',
   expectation:
     'Nodes decide the same, each height once, and only what was proposed. They serve again within three seconds.',
+  about: 'quorum',
 
   // Two may fail at once.
   cluster: { nodes: 7 },

@@ -9,6 +9,7 @@ export const crdtConflicts = experiment({
   name: 'distributed/crdt-conflicts',
   question: 'Do all nodes settle on the same value when they change the same entry at once?',
   expectation: 'All nodes show the same value in the end. No acknowledged change is replaced by an older one.',
+  about: 'peers',
 
   cluster: { nodes: 4 },
   workload: documents({

@@ -8,6 +8,7 @@ export const eventOrdering = experiment({
   name: 'distributed/event-ordering',
   question: 'Does every node deliver a cause before its effects when links delay, reorder and cut off messages?',
   expectation: 'Every node delivers every event once, after all that its publisher had seen, and misses none.',
+  about: 'peers',
 
   cluster: { nodes: 4 },
   workload: broadcast({ ratePerSecond: 60 }),

@@ -7,6 +7,7 @@ export const gossipReliability = experiment({
   question: 'Does what a node publishes reach the other nodes soon while messages are lost and nodes restart?',
   expectation:
     'Two seconds later 99 % of the running nodes have it. In the end all have it, and the links carry it a few times at most.',
+  about: 'peers',
 
   cluster: { nodes: 7 },
   workload: broadcast({ ratePerSecond: 50, readShare: 0.6, payloadBytes: 200 }),

@@ -16,6 +16,7 @@ export const ipfsStorageReliability = experiment({
   question: 'Does content by its identifier outlive disks that lose or swap it, and nodes that die or lie?',
   expectation:
     'Each client gets the right bytes, or the error that no holder can be reached. In the end every node gives every block.',
+  about: 'peers',
 
   cluster: { nodes: 7 },
   beyondTolerance: {

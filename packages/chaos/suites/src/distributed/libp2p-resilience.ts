@@ -17,6 +17,7 @@ export const libp2pResilience = experiment({
   question: 'Do nodes find each other again when connections break, fall silent, or end with their peers?',
   expectation:
     'Both ends give up a silent connection within four seconds. All connections come back, and the cluster serves meanwhile.',
+  about: 'peers',
 
   cluster: { nodes: 4 },
   workload: register({ keys: 3, ratePerSecond: 40 }),

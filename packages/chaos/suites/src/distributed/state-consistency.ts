@@ -57,6 +57,7 @@ export const stateConsistency = experiment({
   question: 'Do all nodes show the same state, whatever fails and whatever had failed before?',
   expectation:
     'Many kinds of fault follow each other in any order. Every read returns the latest write, and nodes at equal heights have equal states.',
+  about: 'peers',
 
   cluster: { nodes: 4 },
   workload: register({ keys: 2, ratePerSecond: 80, mix: { read: 6, write: 3, cas: 1 } }),

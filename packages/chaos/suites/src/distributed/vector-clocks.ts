@@ -8,6 +8,7 @@ export const vectorClocks = experiment({
   name: 'distributed/vector-clocks',
   question: 'Do the clocks of events still tell which event came first after nodes were restarted?',
   expectation: 'Each clock counts exactly what the publisher of its event had seen, and no clock ever goes back.',
+  about: 'peers',
 
   cluster: { nodes: 4 },
   workload: broadcast({ ratePerSecond: 60 }),

@@ -19,6 +19,7 @@ export const asymmetricPartition = experiment({
   name: 'network/asymmetric-partition',
   question: 'Does the cluster go on when a node, even its leader, can only send or only receive?',
   expectation: 'The other nodes serve again within two seconds, and never make two blocks final at one height.',
+  about: 'peers',
 
   cluster: { nodes: 7 },
   workload: register({ keys: 3, ratePerSecond: 50 }),

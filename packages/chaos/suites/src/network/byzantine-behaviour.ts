@@ -16,6 +16,7 @@ export const byzantineBehaviour = experiment({
   name: 'network/byzantine-behaviour',
   question: 'Can a node that alters, repeats and reorders its messages hide behind poor links?',
   expectation: 'The others refuse what it alters, blame it and nobody else, and go on.',
+  about: 'quorum',
 
   cluster: { nodes: 4 },
   workload: register({ keys: 3, ratePerSecond: 40 }),

@@ -17,6 +17,7 @@ export const congestion = experiment({
   question: 'Can nodes still agree over narrow links that are full of bulk data?',
   expectation:
     'Blocks become final at least every two seconds. Queues stay bounded, and a node that lost its disk still recovers.',
+  about: 'peers',
 
   cluster: { nodes: 4 },
   workload: register({ keys: 60, ratePerSecond: 20, valueBytes: 2_000 }),

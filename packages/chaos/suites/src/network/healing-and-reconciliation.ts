@@ -7,6 +7,7 @@ export const healingAndReconciliation = experiment({
   question: 'After a long partition, does the cluster have every change that either side acknowledged?',
   expectation:
     'Both sides accept changes to documents, and every node has them all within ten seconds after the heal. Only the side with a quorum changes the ledger.',
+  about: 'peers',
 
   cluster: { nodes: 7 },
   workload: documents({ documents: 3, ratePerSecond: 30, register: { keys: 2, ratePerSecond: 10 } }),

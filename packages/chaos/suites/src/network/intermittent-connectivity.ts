@@ -13,6 +13,7 @@ export const intermittentConnectivity = experiment({
   name: 'network/intermittent-connectivity',
   question: 'Does the cluster lose or repeat requests when its links fail and return faster than anybody notices?',
   expectation: 'It serves at least half of the requests, carries out each once, and loses no acknowledged write.',
+  about: 'peers',
 
   cluster: { nodes: 7 },
   workload: register({ keys: 3, ratePerSecond: 50 }),

@@ -15,6 +15,7 @@ export const latencySpikes = experiment({
   question: 'Does the cluster stop while its network is slower than its leader timeout?',
   expectation:
     'Nodes give leaders more time, and serve something within eight seconds. Five seconds after the heal they serve as before.',
+  about: 'peers',
 
   cluster: { nodes: 4, isFixed: true },
   workload: register({ keys: 3, ratePerSecond: 30 }),

@@ -21,6 +21,7 @@ export const multiRegionPartition = experiment({
   question: 'What do three distant regions do when one of them, or the link between two, is gone?',
   expectation:
     'The others serve again within three seconds, unless the region of three nodes is gone. Then no operation succeeds.',
+  about: 'peers',
 
   cluster: { nodes: 7 },
   beyondTolerance: {

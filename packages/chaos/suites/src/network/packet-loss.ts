@@ -17,6 +17,7 @@ export const packetLossExperiment = experiment({
   question:
     'Does the cluster stay correct when its network loses packets, and loses, doubles and reorders whole messages?',
   expectation: 'It becomes slower and stays correct: it serves over half of the requests, and carries out each once.',
+  about: 'peers',
 
   cluster: { nodes: 7 },
   workload: register({ keys: 3, ratePerSecond: 40 }),

@@ -17,6 +17,7 @@ export const partitionDuringConsensus = experiment({
   name: 'network/partition-during-consensus',
   question: 'Does it matter at which step of the consensus the network fails?',
   expectation: 'No height ever gets two final blocks, also when the cut-off node returns after the others went on.',
+  about: 'quorum',
 
   cluster: { nodes: 4 },
   workload: register({ keys: 3, ratePerSecond: 60 }),

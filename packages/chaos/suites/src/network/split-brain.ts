@@ -18,6 +18,7 @@ export const splitBrain = experiment({
   question: 'Can both sides of a partition believe that they are the system?',
   expectation:
     'The side with a quorum serves again within three seconds. Where neither side has a quorum, no operation succeeds.',
+  about: 'peers',
 
   cluster: { nodes: 7 },
   beyondTolerance: { nodes: 7, why: 'what four and three do, of whom neither is a quorum, is half of the question' },

@@ -11,6 +11,7 @@ export const cascadingFailures = experiment({
   question: 'What does the cluster do when nodes die one after another, and each leaves its clients to the next?',
   expectation:
     'It survives two deaths within three seconds. Without a quorum it confirms nothing. Once all nodes are back, nothing is lost.',
+  about: 'peers',
 
   cluster: { nodes: 7 },
   beyondTolerance: {

@@ -18,6 +18,7 @@ export const failureDuringConsensus = experiment({
   name: 'nodes/failure-during-consensus',
   question: 'Does it matter at which step of the consensus a proposer or a voter is killed?',
   expectation: 'At no step does a node contradict itself or another, and no final block is lost.',
+  about: 'quorum',
 
   cluster: { nodes: 4 },
   workload: register({ keys: 3, ratePerSecond: 60 }),

@@ -15,6 +15,7 @@ export const failureDuringStateSync = experiment({
   name: 'nodes/failure-during-state-sync',
   question: 'Does a node recover from a lost disk when it is killed again and again while it fetches the state?',
   expectation: 'It resumes where it died, reaches the state of the others, and votes again within ten seconds.',
+  about: 'peers',
 
   cluster: { nodes: 4 },
   workload: register({ keys: 3, ratePerSecond: 50 }),

@@ -13,6 +13,7 @@ export const leaderFailure = experiment({
   question:
     'Does the cluster keep every acknowledged write when it loses its leader in mid-proposal, and then the next one?',
   expectation: 'Another node leads within three seconds each time, and no acknowledged write is lost.',
+  about: 'leader',
 
   cluster: { nodes: 7 },
   workload: register({ keys: 3, ratePerSecond: 50 }),

@@ -12,6 +12,7 @@ export const multipleFailures = experiment({
   name: 'nodes/multiple-failures',
   question: 'Does the cluster keep every acknowledged write when as many nodes as it tolerates die at once?',
   expectation: 'The other nodes serve again within three seconds, and no acknowledged write is lost.',
+  about: 'peers',
 
   cluster: { nodes: 7 },
   workload: register({ keys: 3, ratePerSecond: 50 }),

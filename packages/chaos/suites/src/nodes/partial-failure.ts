@@ -22,6 +22,7 @@ export const partialFailure = experiment({
   question: 'Does one slow node slow down all the others?',
   expectation:
     'The others skip the slow node as a leader. 99 of 100 operations at the others take at most fifteen times as long.',
+  about: 'peers',
 
   cluster: { nodes: 4, isFixed: true },
   workload: register({ keys: 3, ratePerSecond: 50 }),

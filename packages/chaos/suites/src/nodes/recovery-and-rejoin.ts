@@ -16,6 +16,7 @@ export const recoveryAndRejoin = experiment({
   question: 'Does a killed node come back as a full member that stands by the votes it has cast?',
   expectation:
     'It catches up and votes again within ten seconds, also after its log was damaged. It never uses damaged data.',
+  about: 'peers',
 
   cluster: { nodes: 4 },
   workload: register({ keys: 3, ratePerSecond: 50 }),

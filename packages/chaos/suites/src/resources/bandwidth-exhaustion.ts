@@ -17,6 +17,7 @@ export const bandwidthExhaustion = experiment({
   question: 'Can nodes still agree while they copy the blocks of a lost disk over narrow links?',
   expectation:
     'Blocks of the ledger become final at least every two seconds. Queues stay bounded, and all copies come back.',
+  about: 'peers',
 
   cluster: { nodes: 4 },
   workload: blocks({

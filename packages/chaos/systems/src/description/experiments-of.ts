@@ -1,8 +1,8 @@
-import { type Experiment, register, type Workload } from '@qflow/core';
+import { type Experiment, register, type Workload, withNeedsOf } from '@qflow/core';
 import { applicationOf } from '../application/described.ts';
 import { withItems } from '../application/experiment.ts';
 import { appSuite } from '../application/suite.ts';
-import { writesAndLinks, writesAndNodes } from '../experiments/acknowledged-writes.ts';
+import { writesAndLinks, writesAndLoneNodes, writesAndNodes } from '../experiments/acknowledged-writes.ts';
 import { portableExperiments } from '../experiments/portable.ts';
 import { withStorageSuite } from '../experiments/storage/suite.ts';
 import type { OwnSystem } from '../system/own-system.ts';
@@ -19,7 +19,11 @@ export function experimentsOf(
 ): readonly Experiment[] {
   const builtIn = portableExperiments(target, everybodys, experiments);
   const { application, isApplication } = applicationOf(target) ?? {};
-  const given = withStorageSuite([...builtIn, writesAndNodes, writesAndLinks, ...experiments], target);
+  const areIndependent = isApplication === true && application?.requests.leader === undefined;
+  const marked = (one: Experiment): Experiment => withNeedsOf(target, one, areIndependent);
+  const hasLeader = marked({ ...writesAndNodes, about: 'leader' }).inapplicable === undefined;
+  const writes = [hasLeader ? writesAndNodes : writesAndLoneNodes, writesAndLinks];
+  const given = withStorageSuite([...builtIn, ...writes, ...experiments], target).map(marked);
   const derived = (application === undefined ? [] : appSuite(application)).filter(
     ({ name }) => !given.some((one) => one.name === name),
   );

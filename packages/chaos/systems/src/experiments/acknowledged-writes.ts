@@ -22,8 +22,15 @@ export const writesAndNodes = experiment({
   ],
 });
 
+/** The same faults, with the question that they put to a system without a leader. */
+export const writesAndLoneNodes = experiment({
+  ...writesAndNodes,
+  question: 'Does the system keep every acknowledged write when a server is killed, and then paused?',
+});
+
 export const writesAndLinks = experiment({
   ...common,
+  about: 'leader',
   name: 'network/acknowledged-writes',
   question: 'Does the system keep the writes of a leader that clients can reach and its peers cannot?',
   harmMs: seconds(6),

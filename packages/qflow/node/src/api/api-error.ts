@@ -13,6 +13,8 @@ export interface ErrorBody {
     readonly path?: string;
     /** Of the text that was sent, from 1. */
     readonly line?: number;
+    /** Of `overloaded`, where the node runs out of one: such as `disk`. */
+    readonly resource?: string;
     readonly outcome: FailedOutcome;
   };
 }
@@ -26,13 +28,20 @@ export class ApiError extends Error {
     status: ContentfulStatusCode,
     code: string,
     message: string,
-    more: { path?: string; line?: number; outcome?: FailedOutcome } = {},
+    more: { path?: string; line?: number; resource?: string; outcome?: FailedOutcome } = {},
   ) {
     super(message);
-    const { path, line, outcome = 'fail' } = more;
+    const { path, line, resource, outcome = 'fail' } = more;
     this.status = status;
     this.body = {
-      error: { code, message, ...(path !== undefined && { path }), ...(line !== undefined && { line }), outcome },
+      error: {
+        code,
+        message,
+        ...(path !== undefined && { path }),
+        ...(line !== undefined && { line }),
+        ...(resource !== undefined && { resource }),
+        outcome,
+      },
     };
   }
 }

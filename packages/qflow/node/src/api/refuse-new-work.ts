@@ -16,6 +16,6 @@ export function throwIfOverloaded(found: Scarcity | null): void {
     const { resource, share } = found;
     const advice = resource === 'disk' ? 'unpin files, or enlarge the disk' : 'ask another one';
     const message = `the node has taken ${Math.round(share * 100)} % of the ${resource} that it can have: ${advice}`;
-    throw new ApiError(503, 'overloaded', message);
+    throw new ApiError(503, 'overloaded', message, { resource });
   }
 }

@@ -75,10 +75,11 @@ test.each<[string, readonly (readonly [seat: number, epoch: number, approvals: n
 });
 
 test.each([
-  ['no answer within 40 ms', 'pass'],
-  ['forged answer of n1: another result', 'fail'],
-])('an operation that ends with "%s": %s', (error, verdict) => {
-  const history = historyAt([0, invoke(1)], [1, end(1, 'ok')], [2, invoke(1)], [3, end(1, 'info', { error })]);
+  ['overloaded', 'pass'],
+  ['forged-answer', 'fail'],
+])('an operation that ends with "%s": %s', (code, verdict) => {
+  const failed = end(1, 'info', { error: 'forged answer of n1: another result', code });
+  const history = historyAt([0, invoke(1)], [1, end(1, 'ok')], [2, invoke(1)], [3, failed]);
 
   expect(answersProved().check(history).verdict).toBe(verdict);
 });

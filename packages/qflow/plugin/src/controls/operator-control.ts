@@ -8,7 +8,12 @@ export const operatorEvents = { removedMember: 'operator.probe-removed', storeCy
 export type RemovedMember = {
   readonly node: string;
   readonly isReady: boolean;
-  readonly responses: readonly { readonly write: string; readonly type: Outcome['type']; readonly error: string }[];
+  readonly responses: readonly {
+    readonly write: string;
+    readonly type: Outcome['type'];
+    readonly error: string;
+    readonly code: string | null;
+  }[];
 };
 
 /** An operator's own requests. They stay out of the workload's history, whose checks know only its keys. */
@@ -44,7 +49,8 @@ export function operatorControl({ client, clock, history }: ExtensionHost) {
       const responses = await Promise.all(
         Object.entries(writes).map(async ([write, operation]) => {
           const outcome = await send(node, operation);
-          return { write, type: outcome.type, error: outcome.type === 'ok' ? '' : outcome.error };
+          const { error, code = null } = outcome.type === 'ok' ? { error: '' } : outcome;
+          return { write, type: outcome.type, error, code };
         }),
       );
       const isReady = (await cluster.observe(WITHIN_MS))[node.index]?.ready === true;

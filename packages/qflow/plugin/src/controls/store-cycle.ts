@@ -1,4 +1,5 @@
 import type { ClusterNode, Outcome, PlannedOperation, RunClock } from '@qflow/core';
+import { DISK_FULL } from '../checks/codes.ts';
 
 /** The responses of a store that was filled with files and emptied. */
 export type StoreCycle = {
@@ -22,10 +23,16 @@ const FILL_WITHIN_MS = 60_000;
 const STEP_WITHIN_MS = 10_000;
 const FREED_WITHIN_MS = 30_000;
 
-const lacksSpace = (error: string): boolean => /disk|storage-failed/.test(error);
+type Failed = Exclude<Outcome, { readonly type: 'ok' }>;
 
-/** An upload of unknown outcome may have left no pin, and an unpin of unknown outcome may have removed it. */
-const isUnpinned = (error: string): boolean => error.includes('is not pinned');
+const lacksSpace = ({ code }: Failed): boolean => code === DISK_FULL || code === 'storage-failed';
+
+/**
+ * An upload of unknown outcome may have left no pin, and an unpin of unknown outcome may have removed it.
+ * The ledger refuses an unpin for no other reason; over HTTP its refusal is a conflict.
+ */
+const isUnpinned = ({ f }: PlannedOperation, { code }: Failed): boolean =>
+  f === 'unpin' && (code === 'refused' || code === 'conflict');
 
 /** Adds files of 1 MiB until every node refuses one. Then it lists and unpins them, and adds another. */
 export async function fillAndEmpty(store: Store, maxFiles: number): Promise<StoreCycle> {
@@ -50,7 +57,7 @@ async function fill({ nodes, clock, send }: Store, prefix: string, maxFiles: num
     const outcome = await send(nodes[turn % nodes.length]!, { f: 'keep', key, value: null });
     if (outcome.type !== 'fail') keys.push(key);
     if (outcome.type === 'ok') [files, refusals] = [files + 1, 0];
-    else if (lacksSpace(outcome.error) && ++refusals === nodes.length) return { keys, files, refusal: outcome.error };
+    else if (lacksSpace(outcome) && ++refusals === nodes.length) return { keys, files, refusal: outcome.error };
     await clock.sleep(PAUSE_MS);
   }
   return { keys, files, refusal: null };
@@ -65,9 +72,9 @@ async function retry(
   const endNs = clock.nowNs() + withinMs * 1e6;
   for (let turn = 0; ; turn++) {
     const outcome = await send(nodes[turn % nodes.length]!, operation);
-    if (outcome.type === 'ok' || isUnpinned(outcome.error)) return null;
+    if (outcome.type === 'ok' || isUnpinned(operation, outcome)) return null;
     if (turn + 1 >= nodes.length && clock.nowNs() >= endNs)
-      return { step, error: outcome.error, isRefusal: lacksSpace(outcome.error) };
+      return { step, error: outcome.error, isRefusal: lacksSpace(outcome) };
     await clock.sleep(PAUSE_MS);
   }
 }

@@ -13,7 +13,7 @@ export function askAlone<Reply>(
     const giving = new AbortController();
     const cancel = wire.after(withinMs, () => {
       giving.abort('given up');
-      resolve({ type: 'info', error: `no answer within ${withinMs} ms`, node: name });
+      resolve({ type: 'info', error: `no answer within ${withinMs} ms`, cause: 'timeout', node: name });
     });
     void ask(giving.signal).then((reply) => {
       cancel();

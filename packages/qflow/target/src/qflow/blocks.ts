@@ -4,6 +4,7 @@ import type { Verifier } from '@qflow/ports';
 import { askAlone } from './ask-alone.ts';
 import type { Ask } from './transactions.ts';
 import type { BlockQuestion, BlockReply, Wire } from './wire.ts';
+import { outcomeOfFailure } from './wire.ts';
 
 /** What the workload `blocks` names by a key: this many bytes, which follow from the name. */
 export function contentOf(key: string): Uint8Array {
@@ -43,7 +44,7 @@ export async function askBlock(
     ask(operation, leftMs(), ({ kind }, name) =>
       kind === 'pinned' || kind === 'unpinned'
         ? { type: 'ok', value: cid, node: name }
-        : { type: 'fail', error: kind, node: name },
+        : { type: 'fail', error: kind, code: kind, node: name },
     );
 
   if (f === 'unpin') return decide({ kind: 'unpin', block: digest });
@@ -62,9 +63,7 @@ export async function askBlock(
 
 function outcomeOf(reply: BlockReply, content: Uint8Array, node: string): Outcome {
   if (reply.kind !== 'done') {
-    return reply.reason.startsWith('not-found')
-      ? { type: 'ok', value: null, node }
-      : { type: reply.kind === 'refused' ? 'fail' : 'info', error: reply.reason, node };
+    return reply.code === 'not-found' ? { type: 'ok', value: null, node } : outcomeOfFailure(reply, node);
   }
   const isRight = reply.content === null || Buffer.from(reply.content).equals(content);
   return { type: 'ok', value: isRight ? 'right' : 'wrong', node };
@@ -79,12 +78,18 @@ export function answerBlock(
   if (content === null) {
     view.read(block, (given) =>
       answer(
-        given.outcome === 'ok' ? { kind: 'done', content: given.content } : { kind: 'refused', reason: given.reason },
+        given.outcome === 'ok'
+          ? { kind: 'done', content: given.content }
+          : { kind: 'refused', reason: given.reason, code: given.reason },
       ),
     );
     return;
   }
   view.put(content, (given) =>
-    answer(given.outcome === 'ok' ? { kind: 'done', content: null } : { kind: 'refused', reason: given.reason }),
+    answer(
+      given.outcome === 'ok'
+        ? { kind: 'done', content: null }
+        : { kind: 'refused', reason: given.reason, code: given.reason },
+    ),
   );
 }

@@ -2,6 +2,7 @@ import { filled, type Outcome, type PlannedOperation, unfilled } from '@qflow/co
 import type { BroadcastView, DeliveredEvent } from '@qflow/engine';
 import { askAlone } from './ask-alone.ts';
 import type { BroadcastQuestion, BroadcastReply, Wire } from './wire.ts';
+import { outcomeOfFailure } from './wire.ts';
 
 /** Events of one answer. */
 const pageSize = 1_000;
@@ -45,7 +46,7 @@ export function askBroadcast(
       f === 'publish' ? ask({ broadcast: 'publish', payload: filled(String(value)) }, signal) : readOn(signal),
     (reply, name) => {
       if (reply.kind !== 'done') {
-        return { type: reply.kind === 'refused' ? 'fail' : 'info', error: reply.reason, node: name };
+        return outcomeOfFailure(reply, name);
       }
       reader.place = reply.events.at(-1)?.place ?? reader.place;
       return { type: 'ok', value: f === 'publish' ? value : reply.events.map(told), node: name };
@@ -75,7 +76,7 @@ export function answerBroadcast(
     answer(
       given.outcome === 'ok'
         ? { kind: 'done', events: [] }
-        : { kind: given.outcome === 'fail' ? 'refused' : 'unknown', reason: given.reason },
+        : { kind: given.outcome === 'fail' ? 'refused' : 'unknown', reason: given.reason, code: given.reason },
     );
   });
 }

@@ -9,7 +9,7 @@ const proof = { path: [], position: 0, headers: [header], certificate: {} as nev
 const answer = (result: Result): Reply => ({ kind: 'answer', result, proof });
 const written = answer({ kind: 'written', version: 1 });
 const down: Reply = { kind: 'refused', reason: 'it is down', forGood: false };
-const overloaded: Reply = { kind: 'refused', reason: 'overloaded', forGood: false, isOverloaded: true };
+const overloaded: Reply = { kind: 'refused', reason: 'overloaded', forGood: false, code: 'overloaded' };
 const lost: Reply = { kind: 'unknown', reason: 'ECONNRESET' };
 const expired: Reply = { kind: 'refused', reason: 'expired', forGood: true };
 const silent = 'silent';
@@ -107,7 +107,7 @@ test('a silent node is followed after half of the time, and each operation has a
 test('an overloaded cluster is asked three times, with pauses between', async () => {
   const { apply, asked, nowMs } = scripted([overloaded], [overloaded, written]);
 
-  expect(await apply()).toEqual({ type: 'fail', error: 'n1: overloaded' });
+  expect(await apply()).toEqual({ type: 'fail', error: 'n1: overloaded', code: 'overloaded' });
   expect(nowMs()).toBe(750);
   expect(asked.map(({ node }) => node)).toEqual([0, 1, 0]);
   expect(await apply()).toMatchObject({ type: 'ok', node: 'n2' });
@@ -194,6 +194,7 @@ test('a forged answer is told, and proves nothing', async () => {
   expect(await client.apply({ f: 'write', key: 'k', value: 'x' }, 1_000)).toEqual({
     type: 'info',
     error: 'forged answer of n1: No quorum of the cluster signed the certificate.',
+    code: 'forged-answer',
     node: 'n1',
   });
 });

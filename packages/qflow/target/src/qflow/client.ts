@@ -1,6 +1,7 @@
 import type { Client, Outcome } from '@qflow/core';
 import { Malformed, type Request, toleratedFaults } from '@qflow/engine';
 import type { ContractTest } from '@qflow/plugin';
+import { DISK_FULL, FORGED } from '@qflow/plugin';
 import type { Verifier } from '@qflow/ports';
 import type { AnswerCheck } from './answer-check.ts';
 import { approveNewcomer } from './approve-newcomer.ts';
@@ -28,6 +29,7 @@ import type { RetryBudget } from './retry-budget.ts';
 import { type Ask, type Conclude, carryOut, planOf } from './transactions.ts';
 import { versionedOperationOf, versionedOutcomeOf } from './versions.ts';
 import type { Reply, Wire } from './wire.ts';
+import { outcomeOfFailure } from './wire.ts';
 
 /** What the clients of one cluster know together: how far its chain has come. */
 interface LatestView {
@@ -183,6 +185,8 @@ function askAround(
     /** Nodes that will never tell what became of it. */
     const past = new Set<number>();
     let reason = 'the nodes that were asked kept silent';
+    /** Of the last reply that was no answer. */
+    let coded: { readonly code?: string } = {};
     let isOver = false;
 
     const end = (outcome: Outcome): void => {
@@ -229,7 +233,7 @@ function askAround(
           end(outcome);
         } else if (!isPassedOn) {
           impatience();
-          if (reply.kind === 'refused' && reply.isOverloaded === true) {
+          if (reply.kind === 'refused' && (reply.code === 'overloaded' || reply.code === DISK_FULL)) {
             askLater(passOn);
           } else if ((asking + 1) % wire.nodes === 0) {
             const rounds = (asking + 1) / wire.nodes;
@@ -244,7 +248,7 @@ function askAround(
     const askLater = (passOn: () => void): void => {
       const delayMs = overloadPausesMs[overloads];
       if (delayMs === undefined || !retries.take()) {
-        end({ type: doubts > 0 ? 'info' : 'fail', error: reason });
+        end({ type: doubts > 0 ? 'info' : 'fail', error: reason, ...coded });
       } else {
         overloads += 1;
         later(delayMs, passOn);
@@ -254,11 +258,12 @@ function askAround(
     /** What the operation ends with after this reply, or null when another node is to be asked. */
     const outcomeAfter = (reply: Reply, node: number): Outcome | null => {
       const name = `n${node + 1}`;
+      if (reply.kind !== 'answer') coded = reply.code === undefined ? {} : { code: reply.code };
       switch (reply.kind) {
         case 'answer': {
           const forgery = check?.(request, reply.result, reply.proof) ?? null;
           if (forgery !== null) {
-            return { type: 'info', error: `forged answer of ${name}: ${forgery}`, node: name };
+            return { type: 'info', error: `forged answer of ${name}: ${forgery}`, code: FORGED, node: name };
           }
           retries.answered(overloads);
           latest.view = Math.max(latest.view, reply.proof.headers.at(-1)?.view ?? 0);
@@ -268,17 +273,24 @@ function askAround(
           doubts -= 1;
           reason = `${name}: ${reply.reason}`;
           if (reply.reason === 'expired') latest.view = Math.max(latest.view, request.expiresAfterView);
-          return reply.forGood ? { type: 'fail', error: reply.reason, node: name } : null;
+          return reply.forGood ? outcomeOfFailure(reply, name) : null;
         case 'unknown':
           reason = `${name}: ${reply.reason}`;
           if (reply.isPast === true) past.add(node);
           // A quorum died since, and kept what it did, but not the proof. The others may never be back.
-          return past.size >= wire.nodes - toleratedFaults(wire.nodes) ? { type: 'info', error: reason } : null;
+          return past.size >= wire.nodes - toleratedFaults(wire.nodes)
+            ? { type: 'info', error: reason, ...coded }
+            : null;
       }
     };
 
     later(withinMs, () => {
-      end({ type: doubts > 0 ? 'info' : 'fail', error: `no answer within ${withinMs} ms; ${reason}` });
+      end({
+        type: doubts > 0 ? 'info' : 'fail',
+        error: `no answer within ${withinMs} ms; ${reason}`,
+        cause: 'timeout',
+        ...coded,
+      });
     });
     ask(0);
   });

@@ -1,6 +1,6 @@
 import type { Outcome } from '@qflow/core';
 import { type Operation, parseFlow } from '@qflow/engine';
-import type { ContractTest } from '@qflow/plugin';
+import { type ContractTest, FORGED } from '@qflow/plugin';
 import type { Json } from '@qflow/ports';
 import { askAlone } from './ask-alone.ts';
 import type { Ask } from './transactions.ts';
@@ -27,6 +27,7 @@ export async function runContractTest(
   const leftMs = (): number => untilMs - wire.nowMs();
   const responses: Response[] = [];
   let error = 'no response in time';
+  let isForged = false;
 
   async function order(operation: Operation): Promise<Response> {
     for (let attempt = 0; attempt < attempts && leftMs() > 0; attempt++) {
@@ -37,6 +38,7 @@ export async function runContractTest(
       );
       if (outcome.type === 'ok') return outcome.value as Response;
       error = outcome.error;
+      isForged ||= outcome.code === FORGED;
       if (outcome.type === 'info') return null;
       // Over HTTP a refusal of the ledger is an error. A node that lags may refuse a sound expiry.
       const [, reason] = /^(?:conflict|bad-input): (?!expiresAfterView)(.*)/.exec(error) ?? [];
@@ -85,7 +87,8 @@ export async function runContractTest(
     if (responses.includes(null)) break;
   }
   // `answers-proved` looks for forgeries among the errors.
-  const isServed = responses.some((response) => response !== null) && !error.startsWith('forged answer');
+  if (isForged) return { type: 'info', error, code: FORGED };
+  const isServed = responses.some((response) => response !== null);
   return isServed ? { type: 'ok', value: responses } : { type: 'info', error };
 }
 

@@ -3,6 +3,7 @@ import type { DocumentEntry, DocumentsView } from '@qflow/engine';
 import type { Json } from '@qflow/ports';
 import { askAlone } from './ask-alone.ts';
 import type { DocumentQuestion, DocumentReply, Wire } from './wire.ts';
+import { outcomeOfFailure } from './wire.ts';
 
 /** The entry that holds a document's title. */
 const title = 'title';
@@ -73,7 +74,7 @@ export function askDocument(
             value: reply.entries === null ? operation.value : contentOf(operation, reply.entries),
             node: name,
           }
-        : { type: reply.kind === 'refused' ? 'fail' : 'info', error: reply.reason, node: name },
+        : outcomeOfFailure(reply, name),
   );
 }
 
@@ -115,7 +116,7 @@ export function answerInProcess(
     answer(
       given.outcome === 'ok'
         ? { kind: 'done', entries: null }
-        : { kind: given.outcome === 'fail' ? 'refused' : 'unknown', reason: given.reason },
+        : { kind: given.outcome === 'fail' ? 'refused' : 'unknown', reason: given.reason, code: given.reason },
     );
   });
 }

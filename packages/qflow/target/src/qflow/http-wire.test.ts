@@ -150,7 +150,7 @@ test('an answer comes with its result and proof', async () => {
 const error = (code: string, outcome: string, path?: string) => ({ error: { code, message: 'why', outcome, path } });
 
 test.each<[string, number, unknown, object]>([
-  ['an overloaded node', 503, error('overloaded', 'fail'), { kind: 'refused', forGood: false, isOverloaded: true }],
+  ['an overloaded node', 503, error('overloaded', 'fail'), { kind: 'refused', forGood: false, code: 'overloaded' }],
   ['an expired identity', 410, error('expired', 'fail'), { kind: 'refused', forGood: true }],
   ['a conflict, which the ledger decided', 409, error('conflict', 'fail'), { kind: 'refused', forGood: true }],
   ['bad input', 400, error('bad-input', 'fail', 'value'), { kind: 'refused', forGood: true }],

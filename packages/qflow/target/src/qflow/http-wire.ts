@@ -1,6 +1,7 @@
 import { MISMATCH } from '@qflow/core';
 import { cidOf, type DocumentEntry, type Request } from '@qflow/engine';
 import { proofFromJson, writeChange } from '@qflow/engine-host';
+import { DISK_FULL } from '@qflow/plugin';
 import { Pool } from 'undici';
 import { hasEntry } from './documents.ts';
 import { resultFromJson } from './http-result.ts';
@@ -12,6 +13,7 @@ import {
   type BroadcastReply,
   type DocumentQuestion,
   type DocumentReply,
+  type Failure,
   type HttpRequest,
   type HttpResponse,
   isPast,
@@ -147,8 +149,7 @@ function documentReplyOf(status: number, text: string, isRead: boolean): Documen
     if (isRead && json.error.code === 'not-found') {
       return { kind: 'done', entries: [] };
     }
-    const { code, message, outcome } = json.error;
-    return { kind: outcome === 'fail' ? 'refused' : 'unknown', reason: `${code}: ${message}` };
+    return failureIn(json.error);
   } catch (error) {
     return { kind: 'unknown', reason: `malformed answer with status ${status}: ${(error as Error).message}` };
   }
@@ -180,8 +181,7 @@ function broadcastReplyOf(status: number, text: string): BroadcastReply {
     if (status === 200) {
       return { kind: 'done', events: json.events ?? [] };
     }
-    const { code, message, outcome } = json.error;
-    return { kind: outcome === 'fail' ? 'refused' : 'unknown', reason: `${code}: ${message}` };
+    return failureIn(json.error);
   } catch (error) {
     return { kind: 'unknown', reason: `malformed answer with status ${status}: ${(error as Error).message}` };
   }
@@ -208,10 +208,17 @@ async function exchangeBytes(
   }
 }
 
+/** The checks of a full store have to tell a lack of disk space from other overload. */
+const codeOf = (code: unknown, resource: unknown): string => (resource === 'disk' ? DISK_FULL : String(code));
+
+function failureIn({ code, message, outcome, resource }: Readonly<Record<string, string>>): Failure {
+  const kind = outcome === 'fail' ? 'refused' : 'unknown';
+  return { kind, reason: `${code}: ${message}`, code: codeOf(code, resource) };
+}
+
 function blockRefusal(status: number, text: string): BlockReply {
   try {
-    const { code, message, outcome } = JSON.parse(text).error;
-    return { kind: outcome === 'fail' ? 'refused' : 'unknown', reason: `${code}: ${message}` };
+    return failureIn(JSON.parse(text).error);
   } catch (error) {
     return { kind: 'unknown', reason: `malformed answer with status ${status}: ${(error as Error).message}` };
   }
@@ -363,14 +370,14 @@ function replyOf(status: number, text: string): Reply {
   } catch (error) {
     return { kind: 'unknown', reason: `malformed answer with status ${status}: ${(error as Error).message}` };
   }
-  const { code, path, message, outcome } = (json.error ?? {}) as Readonly<Record<string, unknown>>;
+  const { code, path, message, outcome, resource } = (json.error ?? {}) as Readonly<Record<string, unknown>>;
   const reason = `${code ?? status}${typeof message === 'string' ? `: ${message}` : ''}`;
   if (outcome !== 'fail') {
-    return { kind: 'unknown', reason, isPast: isPast(code) };
+    return { kind: 'unknown', reason, code: String(code), isPast: isPast(code) };
   }
   // A node that is behind finds an expiry too far ahead that others take.
   const isWrong = code === 'bad-input' && path !== 'expiresAfterView';
   // A conflict is what the ledger has decided, and proves at every node.
   const forGood = code === 'expired' || code === 'conflict' || isWrong;
-  return { kind: 'refused', reason, forGood, isOverloaded: code === 'overloaded' };
+  return { kind: 'refused', reason, code: codeOf(code, resource), forGood };
 }

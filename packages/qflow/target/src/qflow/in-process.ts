@@ -226,14 +226,14 @@ function replyOf(answer: Answer): Reply {
       kind: 'refused',
       reason,
       forGood: reason === 'expired' || reason === 'name-taken',
-      isOverloaded: reason === 'overloaded',
+      code: reason,
     };
   }
   if (answer.outcome === 'info') {
-    return { kind: 'unknown', reason: answer.reason, isPast: isPast(answer.reason) };
+    return { kind: 'unknown', reason: answer.reason, code: answer.reason, isPast: isPast(answer.reason) };
   }
   const { result, proof } = answer;
   return result.kind === 'expired'
-    ? { kind: 'refused', reason: 'expired', forGood: true }
+    ? { kind: 'refused', reason: 'expired', code: 'expired', forGood: true }
     : { kind: 'answer', result, proof };
 }

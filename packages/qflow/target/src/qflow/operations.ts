@@ -54,7 +54,7 @@ export function outcomeOf(operation: PlannedOperation, result: Result, node: str
     case 'event-published':
       return { type: 'ok', value: result.executions, node };
     case 'expired':
-      return { type: 'fail', error: 'expired', node };
+      return { type: 'fail', error: 'expired', code: 'expired', node };
     default:
       // Refused, or no result of a register: nothing was changed.
       return { type: 'fail', error: result.kind, node };

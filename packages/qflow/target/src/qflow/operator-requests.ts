@@ -4,6 +4,7 @@ import type { Verifier } from '@qflow/ports';
 import { askAlone } from './ask-alone.ts';
 import { contentOf } from './blocks.ts';
 import type { BlockReply, Reply, Wire } from './wire.ts';
+import { outcomeOfFailure } from './wire.ts';
 
 interface Operator {
   readonly wire: Wire;
@@ -29,8 +30,6 @@ export function sendOperatorRequest(
     return wire.askBlock(node, { block: cidOf(hash(content)), content }, signal);
   }
   return askAlone(wire, { node, withinMs }, send, (reply, name) =>
-    'reason' in reply
-      ? { type: reply.kind === 'refused' ? 'fail' : 'info', error: reply.reason, node: name }
-      : { type: 'ok', value: null, node: name },
+    'reason' in reply ? outcomeOfFailure(reply, name) : { type: 'ok', value: null, node: name },
   );
 }

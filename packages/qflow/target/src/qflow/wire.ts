@@ -1,3 +1,4 @@
+import type { Outcome } from '@qflow/core';
 import type {
   AnswerProof,
   DeliveredEvent,
@@ -44,15 +45,27 @@ export interface HttpRequest {
 /** `body` is null unless it is JSON. */
 export type HttpResponse = { readonly status: number; readonly body: Json };
 
+/** A reply that is no answer. */
+export interface Failure {
+  readonly kind: 'refused' | 'unknown';
+  readonly reason: string;
+  /** The node's name for the error. Absent where no node has responded. */
+  readonly code?: string;
+}
+
+export const outcomeOfFailure = ({ kind, reason, code }: Failure, node: string): Outcome => ({
+  type: kind === 'refused' ? 'fail' : 'info',
+  error: reason,
+  ...(code === undefined ? {} : { cause: 'status', code }),
+  node,
+});
+
 export type Reply =
   | { readonly kind: 'answer'; readonly result: Result; readonly proof: AnswerProof }
-  /**
-   * This asking surely did not make the request happen. `forGood`: nor will any other of the same identity.
-   * `isOverloaded`: the node has too much to do already, and so have the others.
-   */
-  | { readonly kind: 'refused'; readonly reason: string; readonly forGood: boolean; readonly isOverloaded?: boolean }
+  /** This asking surely did not make the request happen. `forGood`: nor will any other of the same identity. */
+  | (Failure & { readonly kind: 'refused'; readonly forGood: boolean })
   /** The request may happen yet. `isPast`: not for this node, which will never tell more than that. */
-  | { readonly kind: 'unknown'; readonly reason: string; readonly isPast?: boolean };
+  | (Failure & { readonly kind: 'unknown'; readonly isPast?: boolean });
 
 const past: ReadonlySet<unknown> = new Set(['proof-gone', 'forgotten', 'name-taken'] satisfies readonly DoubtReason[]);
 
@@ -78,8 +91,7 @@ export interface DocumentQuestion {
 
 export type DocumentReply =
   /** In the order of their fields; null where it was changed. */
-  | { readonly kind: 'done'; readonly entries: readonly DocumentEntry[] | null }
-  | { readonly kind: 'refused' | 'unknown'; readonly reason: string };
+  { readonly kind: 'done'; readonly entries: readonly DocumentEntry[] | null } | Failure;
 
 /** What a client asks of the causal broadcast of one node: to publish a text, or what was delivered after a place. */
 export type BroadcastQuestion =
@@ -88,8 +100,7 @@ export type BroadcastQuestion =
 
 export type BroadcastReply =
   /** `events`: none where one was published. */
-  | { readonly kind: 'done'; readonly events: readonly DeliveredEvent[] }
-  | { readonly kind: 'refused' | 'unknown'; readonly reason: string };
+  { readonly kind: 'done'; readonly events: readonly DeliveredEvent[] } | Failure;
 
 /** What a client asks of the blocks of one node: to keep this content, or (`content` null) what an identifier names. */
 export interface BlockQuestion {
@@ -99,6 +110,4 @@ export interface BlockQuestion {
 
 export type BlockReply =
   /** `content`: null where one was kept. */
-  | { readonly kind: 'done'; readonly content: Uint8Array | null }
-  /** The reason begins with the code of the node's answer. */
-  | { readonly kind: 'refused' | 'unknown'; readonly reason: string };
+  { readonly kind: 'done'; readonly content: Uint8Array | null } | Failure;

@@ -2,7 +2,6 @@ import { type History, isNodeEvent, type NodeEvent } from '@qflow/checkers';
 import type { Cluster, ClusterNode } from '../../cluster/cluster.ts';
 import type { ProcessControl } from '../../cluster/controls.ts';
 import type { Journal } from '../../cluster/journal.ts';
-import type { ResidueFinding } from '../../cluster/residue.ts';
 import { NodeDidNotStart } from '../../cluster/starting.ts';
 import type { Target } from '../../cluster/target.ts';
 import type { Lifted, Undo } from '../../cluster/undo.ts';
@@ -78,9 +77,10 @@ export class Supervisor {
   }
 
   /** A deployed node that does not restart is no leftover: the run would have ended it anyway. */
-  isLeftover({ kind, what }: ResidueFinding): boolean {
-    if (kind !== 'processes.start' || this.#options.target.attached !== undefined) return true;
-    return ![...this.#failedRestarts.values()].some(({ message }) => what.endsWith(message));
+  leavesLeftover(thrown: unknown): boolean {
+    return (
+      this.#options.target.attached !== undefined || ![...this.#failedRestarts.values()].some((one) => one === thrown)
+    );
   }
 
   /** Starts every node that is gone. */

@@ -2,11 +2,11 @@ import { type History, operations } from '@qflow/checkers';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { ProcessControl } from '../../cluster/controls.ts';
 import { serversOf } from '../../cluster/services.ts';
+import { policyOf } from '../../experiment/run-policy.ts';
 import type { Workload } from '../../workloads/workload.ts';
 import type { WorkloadRun } from '../../workloads/workload-run.ts';
 import type { Stage } from '../stage.ts';
 import { FailedForGood } from '../verdict/failed-for-good.ts';
-import { LIVES } from '../verdict/judge.ts';
 
 const POLL_MS = 500;
 /** Enough timeouts for a server to work off the requests that it has queued. */
@@ -45,11 +45,12 @@ export function withTimedSignals(
 /** Ends an application's experiment once a process has exited: each later wait would only run into its bound. */
 export async function watchForExits(stage: Stage): Promise<void> {
   const { cluster, history, supervisor, experiment, cut } = stage;
-  if (experiment.isOfApplication !== true || experiment.allowsExits === true) return;
+  const { endsOnExit, checks } = policyOf(experiment);
+  if (!endsOnExit || experiment.allowsExits === true) return;
   for (let position = 0; !cut.signal.aborted; ) {
     const events = history.soFar().events.slice(position);
     position += events.length;
-    if (supervisor.unexpectedExits({ events }).length > 0) return cut.abort(new FailedForGood(LIVES));
+    if (supervisor.unexpectedExits({ events }).length > 0) return cut.abort(new FailedForGood(checks.exits));
     await cluster.clock.sleep(POLL_MS, cut.signal).catch(() => undefined);
   }
 }

@@ -1,5 +1,6 @@
 import { bounded, messageOf } from '../../cluster/bounded.ts';
 import type { ResidueFinding } from '../../cluster/residue.ts';
+import { policyOf } from '../../experiment/run-policy.ts';
 import { recordLinkTraffic } from '../../history/link-traffic.ts';
 import { ExperimentOver, type Stage } from '../stage.ts';
 import { logsOf } from '../verdict/log-evidence.ts';
@@ -35,7 +36,7 @@ export async function putAway(
     await attempt('waiting for the faults to end', recover, 60_000 + stage.startsWithinMs, () => stage.injecting);
     if (cutAtNs !== null && found.length === 0) tellAbort(stage, cutAtNs);
     if (stage.signals !== undefined) await stage.signals.end(interruption);
-    found.push(...healing.residue().filter((finding) => stage.supervisor.isLeftover(finding)));
+    found.push(...healing.residue((thrown) => stage.supervisor.leavesLeftover(thrown)));
     await attempt('the scan for leftovers', recover, 30_000, async () => found.push(...(await cluster.residue())));
   } else if (healing.hasCommands) {
     healing.close();
@@ -52,7 +53,7 @@ export async function putAway(
   }
   processes.close();
   if (endObserving !== undefined) await endObserving().catch(() => undefined);
-  if (stage.experiment.isOfApplication === true) stage.logs = await logsOf(cluster);
+  if (policyOf(stage.experiment).diagnosesByRequests) stage.logs = await logsOf(cluster);
   if (cluster.services !== undefined) await recordLinkTraffic(cluster, stage.history);
   await attempt('ending the cluster', recover, 30_000 + stage.startsWithinMs, () => cluster.stop());
   stage.end();

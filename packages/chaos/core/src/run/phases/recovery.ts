@@ -1,6 +1,7 @@
 import type { Observation } from '../../cluster/cluster.ts';
 import { digestsOf } from '../../cluster/released-observation.ts';
 import { serversOf } from '../../cluster/services.ts';
+import { policyOf } from '../../experiment/run-policy.ts';
 import { SUCCESS_TOLERANCE } from '../../metrics/outages.ts';
 import { NotSteady, type RecoveryOutcome, type Stage } from '../stage.ts';
 import { failsWhenIdle, overloadIn } from './application.ts';
@@ -90,7 +91,7 @@ export async function recovery(stage: Stage): Promise<void> {
     await reach('converged', () => notConverged(stage));
   // An earlier recovery that was missed stands, whatever came later.
   stage.recovery ??= outcomeOf(missing, tookMs(), withinMs, reachedAfterMs);
-  if (experiment.isOfApplication === true && !stage.recovery.isRecovered) {
+  if (policyOf(experiment).diagnosesByRequests && !stage.recovery.isRecovered) {
     const overload = overloadIn(stage.history.soFar());
     if (overload !== null) throw new NotSteady(overload);
     if (await failsWhenIdle(stage)) stage.recovery = { ...stage.recovery, isRefusal: true };

@@ -1,14 +1,12 @@
 import type { ClusterNode } from '../../cluster/cluster.ts';
 import { serversOf } from '../../cluster/services.ts';
+import { policyOf } from '../../experiment/run-policy.ts';
 import { isServed } from '../../workloads/driver.ts';
 import type { Stage } from '../stage.ts';
 import { requestsFromNow } from './requests.ts';
 import { type Sample, type Steadiness, steadiness } from './steadiness.ts';
 import { tellHoldings } from './tell-holdings.ts';
 
-/** Service has to last so long to count as steady. A shorter fault window shortens it. */
-const STEADY_MS = 5_000;
-const APPLICATION_STEADY_MS = 3_000;
 const LEAST_REQUESTS = 10;
 const POLL_MS = 100;
 const POLLS_PER_RESOURCE_SAMPLE = 10;
@@ -32,7 +30,7 @@ export async function steadyService(stage: Stage): Promise<Steadiness> {
   const { ratePerSecond, timeoutMs } = experiment.workload;
   const startNs = cluster.clock.nowNs();
   const sinceStartMs = (timeNs = cluster.clock.nowNs()): number => (timeNs - startNs) / 1e6;
-  const steadyMs = experiment.isOfApplication === true ? APPLICATION_STEADY_MS : STEADY_MS;
+  const { steadyMs } = policyOf(experiment);
   const demand = {
     forMs: Math.max(Math.min(steadyMs, schedule.harmMs), (LEAST_REQUESTS / ratePerSecond) * 1_000),
     withinMs: experiment.recovery.withinMs,

@@ -1,7 +1,8 @@
-import { type Checker, fail, type History, type Json, pass } from '@qflow/checkers';
+import { type Checker, FINAL_READS, fail, type History, inconclusive, type Json, pass } from '@qflow/checkers';
 import { expect, test } from 'vitest';
 import { NodeDidNotStart } from '../../cluster/starting.ts';
 import { diskEvents } from '../../cluster/volumes.ts';
+import { recordHistory } from '../../history/record.ts';
 import { type Findings, judge } from './judge.ts';
 
 type Event = readonly [f: string, value: Readonly<Record<string, Json>>];
@@ -63,6 +64,24 @@ test('a refusal to start or to serve is no failure while the data is corrupted',
   expect(verdictAfter([corrupted], outage)).toMatch(/^pass/);
   expect(verdictAfter([corrupted, repaired('corruption')], outage)).toMatch(/^fail/);
   expect(verdictAfter([powerOff], outage)).toMatch(/^fail/);
+});
+
+test.each([
+  ['status', '500 "bad checksum within page 7, timeout"', 'pass'],
+  ['timeout', 'gave up', 'inconclusive'],
+] as const)('final reads of corrupted data that end in a %s (%s) make a run %s', (cause, error, verdict) => {
+  const read = { process: 0, f: 'read', key: 'k', value: null } as const;
+  const history = recordHistory();
+  history.startClock({ nowNs: () => 0 });
+  history.deed({ f: corrupted[0], phase: 'invoked', value: { node: 'n1', ...corrupted[1] } });
+  history.phase(FINAL_READS);
+  history.operation({ ...read, type: 'invoke' });
+  history.operation({ ...read, type: 'fail', error, cause });
+  const unread: Checker = { name: 'check', category: 'durability', check: () => inconclusive('nothing was read') };
+
+  expect(verdictAfter([], { history: history.frozen(), experiment: { checks: [unread] } })).toMatch(
+    new RegExp(`^${verdict}`),
+  );
 });
 
 test.each(['durability', 'safety', undefined] as const)('corruption excuses no check of category %s', (category) => {

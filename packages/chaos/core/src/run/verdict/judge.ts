@@ -3,6 +3,7 @@ import { messageOf } from '../../cluster/bounded.ts';
 import type { ResidueFinding } from '../../cluster/residue.ts';
 import type { NodeDidNotStart } from '../../cluster/starting.ts';
 import type { Experiment } from '../../experiment/experiment.ts';
+import { applicationPolicy, clusterPolicy, policyOf } from '../../experiment/run-policy.ts';
 import { failoverWaitMs, withHint } from '../../experiment/terms.ts';
 import type { ChaosVerdict, CheckResult, FaultRecord, Liveness } from '../../result/result.ts';
 import { Halted } from '../../safety/lever.ts';
@@ -16,7 +17,7 @@ import { runCheck } from './run-check.ts';
 import { standstillOf } from './standstill.ts';
 
 /** The framework's own check, beside those that the experiment names. */
-export const BACK_TO_STEADY_STATE = 'back-to-steady-state';
+export const BACK_TO_STEADY_STATE = clusterPolicy.checks.recovery;
 
 /** And that it goes on while it is harmed. It stands in the result where it did not. */
 export const SERVES_UNDER_HARM = 'serves-under-harm';
@@ -28,19 +29,19 @@ export const STARTS_AGAIN = 'starts-again';
 export const FAILS_OVER = 'fails-over';
 
 /** And that no node exits by itself. It stands in the result where one did. */
-export const STAYS_UP = 'stays-up';
+export const STAYS_UP = clusterPolicy.checks.exits;
 
 /** And that nodes which all report ready serve. It stands in the result where they did not. */
 export const HONEST_HEALTH = 'honest-health';
 
 /** The names of `stays-up` and `back-to-steady-state` among the promises of an application. */
-export const LIVES = 'lives';
-export const RECOVERS = 'recovers';
+export const LIVES = applicationPolicy.checks.exits;
+export const RECOVERS = applicationPolicy.checks.recovery;
 
 export interface Findings {
   readonly experiment: Pick<
     Experiment,
-    'checks' | 'terms' | 'configuration' | 'isStorm' | 'allowsExits' | 'isOfApplication' | 'safetyOnly'
+    'checks' | 'terms' | 'configuration' | 'isStorm' | 'allowsExits' | 'isOfApplication' | 'safetyOnly' | 'inapplicable'
   >;
   readonly history: History;
   readonly isControlRun: boolean;
@@ -158,11 +159,13 @@ function verdictOf(judged: readonly Judged[], findings: Findings): Pick<Judgemen
   if (undecided !== undefined) return open(`${undecided.name}: ${undecided.reason}`);
 
   const held = judged.filter(({ verdict }) => verdict === 'pass').map(({ name }) => name);
+  const reason = isControlRun
+    ? `control run without faults: ${held.join(', ')} hold`
+    : `${held.join(', ')} hold under ${faults.length} verified ${faults.length === 1 ? 'fault' : 'faults'}`;
+  const { inapplicable } = experiment;
   return {
     verdict: 'pass',
-    reason: isControlRun
-      ? `control run without faults: ${held.join(', ')} hold`
-      : `${held.join(', ')} hold under ${faults.length} verified ${faults.length === 1 ? 'fault' : 'faults'}`,
+    reason: inapplicable === undefined ? reason : `${reason}; its own question stays open: ${inapplicable}`,
   };
 }
 
@@ -199,14 +202,15 @@ function judgedBy(checker: Checker, history: History): Judged {
 }
 
 function judgedRecovery(recovery: RecoveryOutcome, { liveness, experiment }: Findings): Judged {
-  const base = { name: experiment.isOfApplication === true ? RECOVERS : BACK_TO_STEADY_STATE, isTimed: true };
+  const { checks, diagnosesByRequests } = policyOf(experiment);
+  const base = { name: checks.recovery, isTimed: true };
   if (recovery.isRecovered) return { ...base, verdict: 'pass', evidence: [{ ...recovery }] };
   if (recovery.forGood !== undefined) {
     const reason = `it never came to rest after the healing: ${recovery.forGood}`;
     return { ...base, isTimed: false, verdict: 'fail', reason, evidence: [{ ...recovery }] };
   }
   const stalled =
-    liveness === null || liveness.madeProgress || base.name === RECOVERS ? '' : `; the system ${liveness.summary}`;
+    liveness === null || liveness.madeProgress || diagnosesByRequests ? '' : `; the system ${liveness.summary}`;
   const reason = `${recovery.withinMs} ms after the healing ${recovery.missing}${stalled}`;
   const evidence = [{ ...recovery }, ...(liveness === null ? [] : [{ ...liveness }])];
   return {
@@ -281,9 +285,10 @@ function judgedStandstill({
 
 function judgedExits({ exits = [], experiment }: Findings): readonly Judged[] {
   const [first] = exits;
-  const name = experiment.isOfApplication === true ? LIVES : STAYS_UP;
+  const { checks, endsOnExit } = policyOf(experiment);
+  const name = checks.exits;
   if (experiment.allowsExits === true) return [];
-  if (first === undefined) return name === LIVES ? [{ name, isTimed: false, verdict: 'pass', evidence: [] }] : [];
+  if (first === undefined) return endsOnExit ? [{ name, isTimed: false, verdict: 'pass', evidence: [] }] : [];
   const reason = `${first.event.node} exited by itself: ${first.how}`;
   const evidence = exits.map(({ event }) => ({ ...event }));
   return [{ name, isTimed: false, isFinal: true, verdict: 'fail', reason, evidence }];
@@ -307,13 +312,13 @@ function judgedRestart(
 function whereItCounts(check: Judged, { starvation, cut, experiment }: Findings): Judged {
   if (check.verdict !== 'fail') return check;
   const isLiveness =
-    check.isTimed || [BACK_TO_STEADY_STATE, RECOVERS, SERVES_UNDER_HARM, HONEST_HEALTH].includes(check.name);
+    check.isTimed || [policyOf(experiment).checks.recovery, SERVES_UNDER_HARM, HONEST_HEALTH].includes(check.name);
   if (isLiveness && experiment.safetyOnly !== undefined) {
     return { ...check, verdict: 'inconclusive', reason: `${check.reason}, but ${experiment.safetyOnly}` };
   }
   if (check.isTimed && starvation !== null) {
     const reason = `the host was starved (${starvation}), so this says nothing: ${check.reason}`;
-    return { ...check, verdict: 'inconclusive', reason };
+    return { ...check, verdict: 'inconclusive', reason, isHostStarved: true };
   }
   if (cut === undefined || (check.isFinal === true && !check.isTimed)) return check;
   return { ...check, verdict: 'inconclusive', reason: `the run was cut short, so this says nothing: ${check.reason}` };

@@ -1,4 +1,5 @@
 import { type Checker, fail, inconclusive, linesOf, operations, pass } from '@qflow/checkers';
+import { FORGED } from '../codes.ts';
 
 /** Reads all operations. A client that finds a proof wrong leaves the outcome open, with an error that begins with `forged answer`. */
 export function answersProved(): Checker {
@@ -10,7 +11,7 @@ export function answersProved(): Checker {
 
     check(history) {
       const all = operations(history);
-      const forged = all.find(({ completion }) => String(completion?.error).startsWith('forged answer'));
+      const forged = all.find(({ completion }) => completion?.code === FORGED);
       if (forged !== undefined) return fail(`a client got a ${forged.completion!.error}`, linesOf(forged));
       return all.some(({ outcome }) => outcome === 'ok') ? pass() : inconclusive('nobody was answered');
     },

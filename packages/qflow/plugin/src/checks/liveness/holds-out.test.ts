@@ -7,7 +7,13 @@ const lookedAtMs = 20_000;
 let processes = 0;
 
 /** A read by a process of its own: one with an error fails. */
-function read(node: string, f: string, key: string, answer: { value?: Json; error?: string }, atMs = lookedAtMs): At[] {
+function read(
+  node: string,
+  f: string,
+  key: string,
+  answer: { value?: Json; error?: string; code?: string },
+  atMs = lookedAtMs,
+): At[] {
   processes += 1;
   return [
     [atMs, invoke(processes, { f, key, node })],
@@ -37,7 +43,8 @@ function judged({ before = [], height = 9, sick = ['n4'], after = [] }: Siege) {
 }
 
 const served = read('n2', 'read', 'k', { value: 'v' });
-const unserved = (f = 'read', error = 'no-quorum', atMs = lookedAtMs) => read('n2', f, 'k', { error }, atMs);
+const unserved = (f = 'read', error = 'no-quorum', atMs = lookedAtMs) =>
+  read('n2', f, 'k', { error, code: error }, atMs);
 const shown = (f: string, one: Json, other: Json): At[] => [
   ...read('n1', f, 'd', { value: one }),
   ...read('n2', f, 'd', { value: other }),
@@ -87,7 +94,7 @@ test.each<[string, string, Siege]>([
   ['at the first attempt only', 'pass', { after: [...unserved(), ...served] }],
   ['at the last attempt', 'fail', { after: [...served, ...unserved()] }],
   ['at one node only', 'fail', { after: [...unserved(), ...read('n1', 'read', 'k', { value: 'v' })] }],
-  ['since its last view is long over', 'pass', { after: unserved('read', 'n1: forgotten') }],
+  ['since its last view is long over', 'pass', { after: unserved('read', 'forgotten') }],
   ['since it has expired', 'pass', { after: unserved('read', 'expired') }],
   ['for a block that was kept', 'fail', { before: read('n1', 'keep', 'k', {}, 1_000), after: unserved('fetch') }],
   [

@@ -75,7 +75,7 @@ export function holdsOut(): Checker {
 
 /** An expired request counts as answered: it shows that the chain went on. */
 const isAnswered = ({ outcome, completion }: Operation): boolean =>
-  outcome === 'ok' || /(expired|forgotten)$/.test(String(completion?.error));
+  outcome === 'ok' || completion?.code === 'expired' || completion?.code === 'forgotten';
 
 const nodeOf = ({ invocation }: Operation): string => invocation.node ?? 'a node';
 

@@ -17,7 +17,7 @@ test.each([
   ['ok', '', false, 'fail'],
   ['info', 'timeout', false, 'inconclusive'],
 ])('a removed member whose write ends in %s "%s", ready: %s, is a %s', (type, error, isReady, verdict) => {
-  const probe = { node: 'n1', isReady, responses: [{ write: 'document', type, error }] };
+  const probe = { node: 'n1', isReady, responses: [{ write: 'document', type, error: 'it was removed', code: error }] };
   expect(removedMemberRefuses().check(recorded(operatorEvents.removedMember, probe)).verdict).toBe(verdict);
 });
 
@@ -30,12 +30,17 @@ test('a timeout says that the check gave up, so that the run cannot pass', () =>
 });
 
 const served: Outcome = { type: 'ok', value: null };
-const full: Outcome = { type: 'fail', error: 'the disk is full' };
+const full: Outcome = { type: 'fail', error: 'it has no room', code: 'disk-full' };
 
 test.each<[string, Record<string, Outcome>, string]>([
   ['is sound', {}, 'pass'],
   ['refuses to list', { pins: full }, 'fail'],
   ['refuses to unpin', { unpin: full }, 'fail'],
+  [
+    'is short of memory, and names its disk',
+    { unpin: { type: 'fail', error: 'disk', code: 'overloaded' } },
+    'inconclusive',
+  ],
   ['frees no space', { unpin: served }, 'fail'],
   ['responds too late', { unpin: { type: 'info', error: 'timeout' } }, 'inconclusive'],
   ['never fills up', { keep: served }, 'inconclusive'],
@@ -52,7 +57,8 @@ test.each<[string, Record<string, Outcome>, string]>([
       async send(_node, { f, key }) {
         if (f in responses) return responses[f]!;
         if (f === 'keep' && key!.includes('-1/')) return { type: 'info', error: 'timeout' };
-        if (f === 'unpin' && !files.has(key)) return { type: 'fail', error: 'conflict: this block is not pinned' };
+        if (f === 'unpin' && !files.has(key))
+          return { type: 'fail', error: 'conflict: this block is not pinned', code: 'conflict' };
         if (f === 'keep' && files.size === 3) return full;
         if (f === 'keep') files.add(key);
         if (f === 'unpin') files.delete(key);

@@ -26,9 +26,7 @@ export function removedMemberRefuses(): Checker {
   };
 }
 
-function problemWith({ write, type, error }: RemovedMember['responses'][number]): readonly string[] {
+function problemWith({ write, type, error, code }: RemovedMember['responses'][number]): readonly string[] {
   if (type === 'ok') return [`acknowledged a ${write} write`];
-  return type === 'fail' && !/seat|removed/.test(error)
-    ? [`refused a ${write} write for another reason (${error})`]
-    : [];
+  return type === 'fail' && code !== 'removed' ? [`refused a ${write} write for another reason (${error})`] : [];
 }

@@ -23,7 +23,7 @@ export function blocksTrue(): Checker {
       if (wrong !== undefined) return fail(`${nodeOf(wrong)} gave other bytes for ${wrong.key}`, linesOf(wrong));
 
       const lost = reads.find((read) => {
-        return read.completion?.error?.toString().startsWith('lost') && isAfter(read, kept.get(read.key));
+        return read.completion?.code === 'lost' && isAfter(read, kept.get(read.key));
       });
       if (lost !== undefined) return fail(`${nodeOf(lost)} says that ${lost.key} is lost`, linesOf(lost));
 
