@@ -1,6 +1,5 @@
 import { isIP } from 'node:net';
 import type { AppliedRule, Capability, DirectedLink, LinkRule } from '@qflow/core';
-import { drawLatency, drawsOf } from '@qflow/links';
 import { FILTER_TABLE, familyOf, PROBE_PORT, VXLAN_PORT } from './agent/kernel.ts';
 import type { Ruleset } from './agent/main.ts';
 import type { Topology } from './topology.ts';
@@ -57,7 +56,8 @@ export function rulesetOf(
       name: counterName(id, from),
       addresses: addressesOf(from, senders),
       rule,
-      draw: drawsOf(seed, from, node),
+      seed,
+      from,
       filter: filterOf(rule),
     }));
   });
@@ -81,12 +81,7 @@ export function rulesetOf(
       ),
       ...muted.map((to) => `add rule ${FILTER_TABLE} output ${familyOf(to)} daddr ${to} meta l4proto tcp drop`),
     ],
-    relayed: incoming
-      .filter(({ filter }) => filter === null)
-      .map(({ name, addresses, rule, draw }) => {
-        const draws = Array.from({ length: 1_021 }, () => (rule.kind === 'delay' ? drawLatency(rule, draw) : draw()));
-        return { name, addresses, rule, draws };
-      }),
+    relayed: incoming.flatMap(({ filter, ...given }) => (filter === null ? [{ ...given, to: node }] : [])),
     reset: incoming.flatMap(({ rule, addresses }) => (rule.kind === 'reset' ? addresses : [])),
     hasFaults: incoming.length + muted.length > 0,
   };

@@ -1,4 +1,5 @@
 import type { LinkRule } from '@qflow/core';
+import { type Draw, drawLatency, drawsOf, strikes, TokenBucket, unharmed } from '@qflow/links';
 import { PROBE_PORT } from './kernel.ts';
 import { FIN, type Packet, RST, turnIntoReset } from './packet.ts';
 
@@ -8,18 +9,17 @@ export interface RelayRule {
   readonly name: string;
   readonly addresses: readonly string[];
   readonly rule: LinkRule;
-  /** Seeded numbers, used in a circle: delays in milliseconds for `delay`, else numbers from 0 to 1. */
-  readonly draws: readonly number[];
+  /** With the two ends, it decides the rule's draws. */
+  readonly seed: number;
+  readonly from: string;
+  readonly to: string;
 }
 
 /** The times at which copies of the packet go on: none if it is lost, Infinity until the rule ends. Null: the rule does not act. */
 export type Effect = (packet: Packet, nowMs: number) => readonly number[] | null;
 
-export function effectOf({ rule, draws }: RelayRule, sinceMs: number): Effect {
-  let drawn = 0;
-  const draw = (): number => draws[drawn++ % draws.length]!;
-  let busyUntilMs = -Infinity;
-
+export function effectOf({ rule, seed, from, to }: RelayRule, sinceMs: number): Effect {
+  const draw = drawsOf(seed, from, to);
   switch (rule.kind) {
     case 'cut': {
       const { cutMs, wholeMs } = rule.flapping!;
@@ -27,27 +27,28 @@ export function effectOf({ rule, draws }: RelayRule, sinceMs: number): Effect {
     }
     case 'stall':
       return ({ tcp }) => (tcp?.payload.length === 0 && (tcp.flags & (FIN | RST)) === 0 ? null : [Infinity]);
-    case 'delay':
+    case 'delay': {
+      let lastDueMs = -Infinity;
       return (_, nowMs) => {
-        busyUntilMs = Math.max(busyUntilMs, nowMs + draw());
-        return [busyUntilMs];
+        lastDueMs = Math.max(lastDueMs, nowMs + drawLatency(rule, draw));
+        return [lastDueMs];
       };
+    }
     case 'bandwidth': {
-      const msPerByte = 1_000 / rule.bytesPerSecond;
+      const bucket = new TokenBucket(rule);
       return ({ frame }, nowMs) => {
-        busyUntilMs = Math.max(busyUntilMs, nowMs - rule.burstBytes * msPerByte) + frame.length * msPerByte;
-        return busyUntilMs > nowMs ? [busyUntilMs] : null;
+        const waitMs = bucket.take(frame.length, nowMs);
+        return waitMs > 0 ? [nowMs + waitMs] : null;
       };
     }
     case 'packet-duplication':
-      return (_, nowMs) => (draw() < rule.share ? [nowMs, nowMs] : null);
     case 'packet-reordering':
-      return (_, nowMs) => (draw() < rule.share ? [nowMs + draw() * rule.byMs] : null);
     case 'packet-corruption':
-      return ({ frame }, nowMs) => {
-        if (draw() >= rule.share) return null;
-        frame[frame.length - 1]! ^= 1;
-        return [nowMs];
+      return ({ ipPayload }, nowMs) => {
+        const strike = { ...unharmed };
+        if (!strikes(rule, ipPayload.length * 8, draw, strike)) return null;
+        if (strike.flippedBit >= 0) ipPayload[strike.flippedBit >> 3]! ^= 1 << (strike.flippedBit & 7);
+        return strike.isDoubled ? [nowMs, nowMs] : [nowMs + strike.overtakenByMs];
       };
     case 'response-loss':
       return responseLoss(draw);
@@ -60,7 +61,7 @@ export function effectOf({ rule, draws }: RelayRule, sinceMs: number): Effect {
 const lossShares = { write: 1 / 3, unknown: 1 / 6, read: 1 / 12, setup: 0 };
 
 /** The first response to a possible write is always lost, so that even rare writes meet the fault. */
-function responseLoss(draw: () => number): Effect {
+function responseLoss(draw: Draw): Effect {
   let hasHitWrite = false;
   return ({ frame, tcp }, nowMs) => {
     if (tcp === undefined || tcp.payload.length === 0) return null;

@@ -14,8 +14,9 @@ import {
   run,
 } from './kernel.ts';
 import { listenForProbes, monotonicMs, probeMethods } from './probes.ts';
-import { type Counter, openRelay, type Relay } from './relay.ts';
+import { openRelay, type Relay } from './relay.ts';
 import { emit, serialQueue, serve } from './serve.ts';
+import type { Counter } from './stages.ts';
 
 // The sidecar's agent: it runs in the network of one node.
 

@@ -7,6 +7,8 @@ export const [FIN, RST, ACK] = [1, 4, 16];
 export interface Packet {
   readonly frame: Buffer;
   readonly source: string;
+  /** A view into the frame. */
+  readonly ipPayload: Buffer;
   readonly tcp?: { readonly at: number; readonly flags: number; readonly payload: Buffer };
 }
 
@@ -20,9 +22,9 @@ export function packetIn(frame: Buffer): Packet | null {
       ? [ip.subarray(12, 16).join('.'), ip[9], (ip[0]! & 15) * 4, ip.readUInt16BE(2)]
       : [ipv6Text(ip.subarray(8, 24)), ip[6], 40, 40 + ip.readUInt16BE(4)];
   const segment = ip.subarray(headerBytes, end);
-  if (protocol !== 6 || segment.length < 20) return { frame, source };
+  if (protocol !== 6 || segment.length < 20) return { frame, source, ipPayload: segment };
   const payload = segment.subarray((segment[12]! >> 4) * 4);
-  return { frame, source, tcp: { at: IP_AT + headerBytes, flags: segment[13]!, payload } };
+  return { frame, source, ipPayload: segment, tcp: { at: IP_AT + headerBytes, flags: segment[13]!, payload } };
 }
 
 const ipv6Text = (bytes: Buffer): string =>
