@@ -212,7 +212,7 @@ export default {
         // Each entry of a package.json is an index of its own.
         pathNot: [
           '^packages/$1/src/',
-          '^packages/[^/]+/[^/]+/src/(compliance/|containers/|containers/agent/|processes/toxiproxy/|qflow/|results/|secrets/|terminal/)?index\\.ts$',
+          '^packages/[^/]+/[^/]+/src/(child/|compliance/|containers/|containers/agent/|processes/toxiproxy/|programs/|qflow/|results/|secrets/|terminal/)?index\\.ts$',
         ],
       },
     },

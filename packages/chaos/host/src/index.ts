@@ -1,6 +1,7 @@
 export { type CommandAlertOptions, commandAlert } from './alerts/command.ts';
 export { commandProbe, webProbe } from './alerts/probes.ts';
 export { type WebhookOptions, webhook } from './alerts/webhook.ts';
+export { type Polling, until } from './child/until.ts';
 export { fromMachineNs, hostClock } from './machine/clock.ts';
 export { compileSparingly, sparingOptions } from './machine/compile-sparingly.ts';
 export { affinitiesOf, ownCores, setAffinity, whyNoCpuExhaustion } from './machine/cpu-affinity.ts';
@@ -25,7 +26,7 @@ export {
   stateOf,
   whyIdentitiesAreUnknown,
 } from './processes/identity.ts';
-export { endOfOutput, followOutput } from './processes/last-words.ts';
+export { causeIn, endOfOutput, followOutput } from './processes/last-words.ts';
 export { type Launch, settle, standingFor, startService } from './processes/launch.ts';
 export { mainProcessesOf } from './processes/main-processes.ts';
 export { processesMarked, variableOf } from './processes/marked-processes.ts';
@@ -57,6 +58,8 @@ export {
   spawnProcess,
 } from './processes/spawned-process.ts';
 export { tagFor, tagOf, tagWrapper } from './processes/tags.ts';
+export { type Channel, channelTo } from './programs/channel.ts';
+export { ProgramFailed, runProgram } from './programs/run-program.ts';
 export { hostCommands } from './undo/commands/host-commands.ts';
 export { readHarmFile, writeHarmFile } from './undo/harm-file.ts';
 export { closeEntries, openEntries } from './undo/journal-lines.ts';

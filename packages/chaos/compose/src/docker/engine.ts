@@ -1,7 +1,5 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { text } from 'node:stream/consumers';
-import { causeIn } from '@qflow/environments/containers';
+import { causeIn, ProgramFailed, runProgram } from '@qflow/host/programs';
 
 interface CallOptions {
   readonly input?: string;
@@ -24,32 +22,21 @@ export interface Engine {
 }
 
 function program(variables: Engine['variables']): Pick<Engine, 'run' | 'spawn'> {
-  // In a session of its own: Ctrl-C reaches the run alone, which then removes its faults.
-  const start = (words: readonly string[]) =>
-    spawn('docker', words, { env: { ...process.env, ...variables }, detached: true });
+  const all = () => ({ ...process.env, ...variables });
   return {
-    spawn: start,
-    async run(words, { input = '', timeoutMs = 30_000, signal } = {}) {
-      signal?.throwIfAborted();
-      const child = start(words);
-      await once(child, 'spawn');
-      // The whole group, since Compose is a child of `docker`.
-      const end = (): unknown =>
-        child.exitCode === null && child.signalCode === null && process.kill(-child.pid!, 'SIGKILL');
-      const timer = setTimeout(end, timeoutMs);
-      signal?.addEventListener('abort', end);
-      child.stdin.on('error', () => undefined).end(input);
-      const [output, errors, [code]] = await Promise.all([
-        text(child.stdout),
-        text(child.stderr),
-        once(child, 'close'),
-      ]);
-      clearTimeout(timer);
-      signal?.removeEventListener('abort', end);
-      signal?.throwIfAborted();
-      if (code === null) throw new Error(`"docker ${words[0]}" did not end within ${timeoutMs / 1_000} s`);
-      if (code !== 0) throw new Error(causeIn(errors) ?? causeIn(output) ?? `"docker ${words[0]}" exited with ${code}`);
-      return output;
+    // In a session of its own: Ctrl-C reaches the run alone, which then removes its faults.
+    spawn: (words) => spawn('docker', words, { env: all(), detached: true }),
+    async run(words, { input, timeoutMs: withinMs = 30_000, signal } = {}) {
+      try {
+        return (await runProgram(['docker', ...words], { input, withinMs, signal, variables: all() })).output;
+      } catch (error) {
+        if (!(error instanceof ProgramFailed) || error.isMissing) throw error;
+        const { failure, errors, output, message } = error;
+        if (failure.kind === 'timeout')
+          throw new Error(`"docker ${words[0]}" did not end within ${withinMs / 1_000} s`);
+        const cause = failure.kind === 'exit' ? (causeIn(errors) ?? causeIn(output)) : undefined;
+        throw new Error(cause ?? `"docker ${words[0]}" failed: ${message}`);
+      }
     },
   };
 }
@@ -79,8 +66,8 @@ export async function openEngine(): Promise<Engine> {
       socket: (isRootless && path) || '/var/run/docker.sock',
     };
   } catch (error) {
-    const { code, message } = error as NodeJS.ErrnoException;
-    if (code === 'ENOENT') throw new Error('there is no program "docker"; install Docker with its Compose plugin');
+    const { isMissing, message } = error as ProgramFailed;
+    if (isMissing) throw new Error('there is no program "docker"; install Docker with its Compose plugin');
     const remedy = /permission denied/i.test(message)
       ? 'add this user to the group "docker"'
       : 'start it, or choose another with DOCKER_HOST or "docker context use"';

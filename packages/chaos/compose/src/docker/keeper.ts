@@ -1,10 +1,10 @@
-import { type Agent, agentCommand, agentSession } from '@qflow/environments/containers';
-import { entryFile } from '@qflow/host';
+import { agentCommand, agentSession } from '@qflow/environments/containers';
+import { type Channel, entryFile } from '@qflow/host';
 import type { Engine } from './engine.ts';
 import type { KeeperMethods } from './keeper/main.ts';
 import { helperRun } from './labels.ts';
 
-export type Keeper = Agent<KeeperMethods>;
+export type Keeper = Channel<KeeperMethods>;
 
 /** One use of an engine: for an experiment, or for `doctor`. */
 export interface Deployment {

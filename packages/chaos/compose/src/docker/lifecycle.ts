@@ -1,13 +1,10 @@
 import { once } from 'node:events';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { type ClusterNode, NodeDidNotStart, type ProcessControl, startTimeoutMs } from '@qflow/core';
-import { NodeIsDown, NodeIsUp, startsWithinHint } from '@qflow/host';
+import { hostClock, NodeIsDown, NodeIsUp, startsWithinHint, until } from '@qflow/host';
 import type { Access } from './access.ts';
 import type { Container } from './container.ts';
 import { stateOf } from './inspection.ts';
 import type { Site } from './project.ts';
-
-const POLL_MS = 25;
 
 /** Kills, stops, pauses and starts containers. Docker applies no restart policy after `kill` or `stop`. */
 export function lifecycle({ request, logs, keeper }: Site, containers: readonly Container[], access: Access) {
@@ -36,7 +33,8 @@ export function lifecycle({ request, logs, keeper }: Site, containers: readonly 
     if (action === 'terminate') await Promise.race([signalled, ending]).then(() => record(action, node));
     await ending;
     const tookMs = performance.now() - beganMs;
-    while ((await state(node)) !== 'gone' || container.exits.length === before) await sleep(POLL_MS);
+    const hasExited = async () => (await state(node)) === 'gone' && container.exits.length > before;
+    await until(hostClock, hasExited, { withinMs: Infinity });
     return { exitCode: container.exits[before]!.exitCode, tookMs };
   }
 
@@ -48,16 +46,15 @@ export function lifecycle({ request, logs, keeper }: Site, containers: readonly 
     await container.inject('down', ['start'], ['start']);
     onRunning();
     await container.restore('down');
-    for (const endMs = performance.now() + withinMs; ; await sleep(POLL_MS)) {
+    async function serves(): Promise<boolean> {
       const isReady = (await state(node)) === 'running' && (await access.isReady(container).catch(() => false));
       const exit = container.exits[before];
       if (exit !== undefined) throw new NodeDidNotStart(node, exit.how + (await logs.quote(container.id)), 'exited');
-      if (isReady) return container.setServing(true);
-      if (performance.now() > endMs) {
-        const why = `it did not serve within ${withinMs / 1_000} s (${startsWithinHint})`;
-        throw new NodeDidNotStart(node, why + (await logs.quote(container.id)), 'late');
-      }
+      return isReady;
     }
+    if (await until(hostClock, serves, { withinMs })) return container.setServing(true);
+    const why = `it did not serve within ${withinMs / 1_000} s (${startsWithinHint})`;
+    throw new NodeDidNotStart(node, why + (await logs.quote(container.id)), 'late');
   }
 
   const processes: ProcessControl = {

@@ -1,10 +1,10 @@
 import type { ChildProcessWithoutNullStreams } from 'node:child_process';
-import { entryFile } from '@qflow/host';
+import { type Channel, entryFile } from '@qflow/host';
 import type { SidecarMethods } from './agent/main.ts';
-import { type Agent, agentSession } from './agent-session.ts';
+import { agentSession } from './agent-session.ts';
 import type { Topology } from './topology.ts';
 
-export interface Sidecar extends Agent<SidecarMethods> {
+export interface Sidecar extends Channel<SidecarMethods> {
   /** Its kernel's monotonic clock minus that of this process. */
   readonly clockOffsetMs: number;
 }
@@ -14,7 +14,7 @@ export interface SidecarHost extends Topology {
   spawn(node: string): Promise<ChildProcessWithoutNullStreams>;
 }
 
-export const sidecarSession = (child: ChildProcessWithoutNullStreams): Agent<SidecarMethods> =>
+export const sidecarSession = (child: ChildProcessWithoutNullStreams): Channel<SidecarMethods> =>
   agentSession(child, entryFile(import.meta.url, 'containers/agent/bundle.js'));
 
 /** One sidecar for each incarnation of a node, started on first use. `onEnd` hears of those that end by themselves. */
@@ -68,7 +68,7 @@ export function sidecarPool(host: SidecarHost, onEnd: (node: string, reason: str
 }
 
 /** By the quickest of a few round trips, as NTP does. */
-async function clockOffsetOf(agent: Agent<SidecarMethods>): Promise<number> {
+async function clockOffsetOf(agent: Channel<SidecarMethods>): Promise<number> {
   let best = { tookMs: Infinity, offsetMs: 0 };
   for (let round = 0; round < 5; round++) {
     const beganMs = performance.now();

@@ -1,14 +1,14 @@
-import { execFile } from 'node:child_process';
 import { rename, rm, stat, truncate } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { promisify } from 'node:util';
 import type { CorruptedFile, Corruption, Crash, DiskActivity, DiskRules, FileLoss } from '@qflow/core';
+import { type ProgramFailed, runProgram } from '@qflow/host';
 import { emptyDirectory, usedBytesIn } from '../deployment/directory-volume.ts';
 import type { Program } from '../deployment/network.ts';
 import type { Volume } from '../deployment/volume.ts';
 import { corrupt } from './corruption.ts';
 import { type Mount, type MountOptions, startMount } from './mount.ts';
 
+const COPIES_WITHIN_MS = 600_000;
 const idle: DiskActivity = { changes: 0, syncs: 0, hits: {}, steps: [], rules: {} };
 const remove = (path: string): Promise<void> => rm(path, { recursive: true, force: true });
 
@@ -105,7 +105,11 @@ export class FuseVolume implements Volume {
       if (this.#mount !== undefined) throw new Error(`${this.path} is mounted; cut its power first`);
       await remove(this.#backup);
       // Unlike fs.cp, it keeps owners, holes and hard links.
-      await promisify(execFile)('cp', ['-a', this.path, this.#backup]);
+      await runProgram(['cp', '-a', this.path, this.#backup], { withinMs: COPIES_WITHIN_MS }).catch(
+        ({ errors, message }: ProgramFailed) => {
+          throw new Error(`${this.path} could not be copied: ${errors.split('\n')[0] || message}`);
+        },
+      );
       this.#repair = { damage: 'corruption', run: () => this.#replaceBy(this.#backup) };
       return corrupt(this.path, corruption, this.#settledMs ?? 0);
     });

@@ -1,9 +1,16 @@
-import { execFile, spawnSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { accessSync, constants } from 'node:fs';
 import { resolve } from 'node:path';
-import { text } from 'node:stream/consumers';
 import type { ProcessIdentity } from '@qflow/core';
-import { describeExit, entryFile, findProgram, type SpawnedProcess, spawnProcess } from '@qflow/host';
+import {
+  type Channel,
+  channelTo,
+  entryFile,
+  findProgram,
+  runProgram,
+  type SpawnedProcess,
+  spawnProcess,
+} from '@qflow/host';
 import type { Program } from '../deployment/network.ts';
 import type { Commands } from './server/commands.ts';
 
@@ -29,10 +36,7 @@ export interface Mount {
   /** Resolves with the reason once the server is gone. */
   readonly ended: Promise<string>;
   /** @throws Error with the same reason */
-  call<Name extends keyof Commands>(
-    name: Name,
-    ...values: Parameters<Commands[Name]>
-  ): Promise<ReturnType<Commands[Name]>>;
+  readonly call: Channel<Commands>['call'];
   /** Runs a program in the namespace, with the same pid and user. */
   wrap(program: Program, workingDirectory?: string): Program;
   /** Also releases killed processes that wait for a response. */
@@ -80,7 +84,7 @@ export async function startMount(options: MountOptions): Promise<Mount> {
   const ownUser = isPrivileged ? [] : [`--map-user=${process.getuid?.()}`, `--map-group=${process.getgid?.()}`];
   return {
     server: identity,
-    ...channelTo(spawned),
+    ...commandsOf(spawned),
     wrap({ executable, arguments: words }, workingDirectory = '.') {
       // The directory is entered after the namespace, or the program would work beneath the mount.
       const inside = [tool('unshare'), ...ownUser, `--wd=${resolve(workingDirectory)}`];
@@ -90,34 +94,20 @@ export async function startMount(options: MountOptions): Promise<Mount> {
 }
 
 const succeeds = ({ executable, arguments: words }: Program): Promise<boolean> =>
-  new Promise((settle) => execFile(executable, words, (error) => settle(error === null)));
+  runProgram([executable, ...words]).then(
+    () => true,
+    () => false,
+  );
 
-function channelTo({ child, exited }: SpawnedProcess): Pick<Mount, 'call' | 'ended' | 'kill'> {
-  const waiting: { resolve(result: never): void; reject(error: Error): void }[] = [];
-  let silence: string | undefined;
-  let failure: string | undefined;
-  child.on('message', ({ result }: { readonly result: never }) => waiting.shift()?.resolve(result));
-  const ended = Promise.all([exited, text(child.stderr!)]).then(([exit, output]) => {
-    failure = `the file server stopped: ${silence ?? (output.trim().replace(/\s+/g, ' ') || describeExit(exit))}`;
-    for (const { reject } of waiting.splice(0)) reject(new Error(failure));
-    return failure;
-  });
+function commandsOf({ child }: SpawnedProcess): Pick<Mount, 'call' | 'ended' | 'kill'> {
+  const stopped = (reason: string): string => `the file server stopped: ${reason}`;
+  const { call, ended, kill } = channelTo<Commands>(child, { failure: (reason) => new Error(stopped(reason)) });
   return {
-    ended,
-    async call(name, ...values) {
-      if (failure !== undefined) throw new Error(failure);
-      const timer = setTimeout(() => {
-        silence = `it did not respond within ${RESPONDS_WITHIN_MS / 1_000} s`;
-        child.kill('SIGKILL');
-      }, RESPONDS_WITHIN_MS);
-      child.send([name, ...values], () => undefined);
-      return new Promise<never>((resolve, reject) => waiting.push({ resolve, reject })).finally(() =>
-        clearTimeout(timer),
-      );
-    },
-    async kill() {
-      child.kill('SIGKILL');
-      await ended;
+    ended: ended.then(stopped),
+    kill: () => kill(),
+    call(name, ...values) {
+      const timer = setTimeout(kill, RESPONDS_WITHIN_MS, `it did not respond within ${RESPONDS_WITHIN_MS / 1_000} s`);
+      return call(name, ...values).finally(() => clearTimeout(timer));
     },
   };
 }

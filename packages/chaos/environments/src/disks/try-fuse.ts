@@ -1,8 +1,7 @@
-import { execFile } from 'node:child_process';
 import { mkdir, mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
+import { runProgram } from '@qflow/host';
 import { type Mount, startMount, whyNoFuse } from './mount.ts';
 
 const canary = `const file = fs.openSync('canary', 'w');
@@ -22,13 +21,13 @@ export async function tryFuse(): Promise<string | null> {
     mount = await startMount({ directory });
     await mount.call('set', {});
     const program = mount.wrap({ executable: process.execPath, arguments: ['-e', canary] }, directory);
-    await promisify(execFile)(program.executable, program.arguments);
+    await runProgram([program.executable, ...program.arguments]);
     await mount.call('crash', { keep: 'nothing', filesystem: 'xfs', seed: 0 }, after);
     const left = await readFile(join(after, 'canary'), 'utf8');
     return left === 'synced' ? null : `a trial power failure left "${left}" in place of "synced"`;
   } catch (error) {
-    const { stderr, message } = error as Error & { readonly stderr?: string };
-    return (stderr || message).trim().split('\n')[0]!;
+    const { errors, message } = error as Error & { readonly errors?: string };
+    return (errors || message).trim().split('\n')[0]!;
   } finally {
     await mount?.kill();
     if (folder !== undefined) await rm(folder, { recursive: true, force: true });

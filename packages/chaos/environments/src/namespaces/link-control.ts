@@ -7,13 +7,14 @@ import {
   type ProcessIdentity,
   RuleRefused,
 } from '@qflow/core';
-import type { AskNetwork } from './ask.ts';
+import type { Channel } from '@qflow/host';
+import type { NetworkMethods } from './network/main.ts';
 import type { Places } from './network/places.ts';
 import { enforcerOf } from './network/ruleset.ts';
 
 /** Rules on packets between the namespaces. Each deed is in the history once the kernel, or the switch, has taken it. */
 export function linkControl(
-  ask: AskNetwork,
+  call: Channel<NetworkMethods>['call'],
   holder: ProcessIdentity,
   places: Places,
   history: Pick<HistoryRecorder, 'deed'>,
@@ -33,7 +34,7 @@ export function linkControl(
       const before = applied.get(rule.id);
       applied.set(rule.id, rule);
       try {
-        await ask({ ask: 'apply', rule }, 'done');
+        await call('apply', rule);
       } catch (error) {
         before === undefined ? applied.delete(rule.id) : applied.set(rule.id, before);
         throw error;
@@ -51,22 +52,22 @@ export function linkControl(
         // Before it is done: what was held goes on within the same millisecond, and is not to seem to come from before.
         history.deed({ f: 'links.remove', value: { rule: id, links: plain(taken.links) }, phase: 'invoked' });
       }
-      await ask({ ask: 'remove', rule: id }, 'done');
+      await call('remove', id);
       applied.delete(id);
     },
 
     async rules() {
-      const { rules } = await ask({ ask: 'rules' }, 'rules');
+      const rules = await call('rules');
       return rules.flatMap((id) => applied.get(id) ?? []);
     },
-    counters: async (id) => (await ask({ ask: 'counters', rule: id }, 'counters')).counters,
-    traffic: async () => (await ask({ ask: 'traffic' }, 'traffic')).traffic,
+    counters: (id) => call('counters', id),
+    traffic: () => call('traffic'),
     probe: async (request) => {
       for (const link of request.links) {
         places.of(link.from);
         places.of(link.to);
       }
-      return (await ask({ ask: 'probe', request }, 'probed')).probes;
+      return call('probe', request);
     },
   };
 }

@@ -1,19 +1,18 @@
 import { readdirSync, readlinkSync } from 'node:fs';
 import { createServer } from 'node:net';
 import type { ProcessIdentity, ResidueFinding } from '@qflow/core';
-import { entryFile, processesMarked, spawnProcess } from '@qflow/host';
+import { channelTo, entryFile, processesMarked, spawnProcess } from '@qflow/host';
 import type { Network, OpenNetwork, Program } from '../deployment/network.ts';
 import { addressOf } from './address.ts';
-import { askOver } from './ask.ts';
 import { linkControl } from './link-control.ts';
-import type { Way } from './network/messages.ts';
+import type { NetworkMethods, Way } from './network/main.ts';
 import { linkPort, placesOf } from './network/places.ts';
 import { systemPath } from './system-path.ts';
 
 /** A network namespace for each node, behind a bridge; all of it in a user namespace of its own, so that no privilege is needed. */
 export const openNamespacedNetwork: OpenNetwork = async ({ names, services, mark, history }): Promise<Network> => {
   const places = placesOf(names);
-  const { child, identity, exited } = await spawnProcess({
+  const { child, identity } = await spawnProcess({
     executable: 'unshare',
     arguments: [
       '--user',
@@ -28,13 +27,9 @@ export const openNamespacedNetwork: OpenNetwork = async ({ names, services, mark
     stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
   });
 
-  const ask = askOver(child, exited);
-  async function close(): Promise<void> {
-    if (child.connected) {
-      child.disconnect();
-    }
-    await exited;
-  }
+  const { call, close } = channelTo<NetworkMethods>(child, {
+    failure: (reason) => new Error(`The network of the cluster fails: ${reason}`),
+  });
 
   /** A port here that leads to the API of a node: its socket is made here, and served there. */
   async function serve(index: number, way: Way): Promise<number> {
@@ -44,13 +39,13 @@ export const openNamespacedNetwork: OpenNetwork = async ({ names, services, mark
       server.listen(0, '127.0.0.1', resolve);
     });
     const { port } = server.address() as { readonly port: number };
-    await ask({ ask: 'serve', index, way }, 'done', server);
+    await call('serve', index, way, server);
     server.close();
     return port;
   }
 
   try {
-    const { nodes: holders } = await ask({ ask: 'open', names }, 'opened');
+    const holders = await call('open', names);
     const spaces = holders.map((pid) => readlinkSync(`/proc/${pid}/ns/net`));
     const ports = await Promise.all(
       places.nodes.map(async (_, index) => ({
@@ -62,7 +57,7 @@ export const openNamespacedNetwork: OpenNetwork = async ({ names, services, mark
     const peerWays = new Map<number, Way>();
     const base = (port: number): string => `127.0.0.1:${port}`;
     return {
-      links: linkControl(ask, identity, places, history),
+      links: linkControl(call, identity, places, history),
       linkAddress(from, to) {
         if (from >= to && services === undefined) {
           throw new RangeError(`No link leads from node ${from} to node ${to}: of each pair, the lower index dials.`);
@@ -72,7 +67,7 @@ export const openNamespacedNetwork: OpenNetwork = async ({ names, services, mark
       hostOf: (index) => places.nodes[index]!.address,
       wrap: (index, program) => inside(identity, holders[index]!, program),
       async lead(index, { link, endpoint }) {
-        await ask({ ask: 'lead', index, link, api: addressOf(endpoint) }, 'done');
+        await call('lead', index, link, addressOf(endpoint));
         peerWays.set(index, addressOf(endpoint)?.port === link.port ? 'control' : 'peers');
         return moved(endpoint, base(ports[index]!.control));
       },

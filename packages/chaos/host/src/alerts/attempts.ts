@@ -1,5 +1,4 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { timeLimit } from '../processes/time-limit.ts';
 
 /** How an alert is delivered. Times in milliseconds. */
 export interface DeliveryOptions {
@@ -18,12 +17,12 @@ export class Refused extends Error {
 
 /** Tries again and again, each time for so long. @throws what the last attempt threw */
 export async function deliver(
-  attempt: (signal: AbortSignal) => Promise<void>,
+  attempt: (withinMs: number) => Promise<void>,
   { attempts = 4, withinMs = 5_000, pauseMs = 250 }: DeliveryOptions,
 ): Promise<void> {
   for (let tried = 1; ; tried++) {
     try {
-      return await attempt(timeLimit(withinMs));
+      return await attempt(withinMs);
     } catch (failure) {
       if (tried >= attempts || failure instanceof Refused) {
         throw new Error(`${(failure as Error).message} (${tried} ${tried === 1 ? 'attempt' : 'attempts'})`);

@@ -1,6 +1,6 @@
 import { basename } from 'node:path';
 import type { AlertChannel, AlertEvent } from '@qflow/core';
-import { runProgram } from '../processes/run-program.ts';
+import { runProgram } from '../programs/run-program.ts';
 import { type DeliveryOptions, deliver } from './attempts.ts';
 
 export interface CommandAlertOptions extends DeliveryOptions {
@@ -15,6 +15,8 @@ export function commandAlert({ command, on, ...delivery }: CommandAlertOptions):
     name: `command ${basename(command[0])}`,
     on,
     send: (alert) =>
-      deliver(async (signal) => void (await runProgram(command, { input: JSON.stringify(alert), signal })), delivery),
+      deliver(async (withinMs) => {
+        await runProgram(command, { input: JSON.stringify(alert), withinMs, ignoresErrors: true });
+      }, delivery),
   };
 }

@@ -1,6 +1,6 @@
 import type { Probe } from '@qflow/core';
-import { runProgram } from '../processes/run-program.ts';
-import { timeLimit } from '../processes/time-limit.ts';
+import { runProgram } from '../programs/run-program.ts';
+import { timeLimit } from './time-limit.ts';
 
 const withinMs = 4_000;
 
@@ -8,7 +8,7 @@ const withinMs = 4_000;
 export const commandProbe =
   (command: readonly [string, ...string[]]): Probe =>
   async () =>
-    numberIn(await runProgram(command, { signal: timeLimit(withinMs) }));
+    numberIn((await runProgram(command, { withinMs, ignoresErrors: true })).output);
 
 /** A number that a web address answers with, as its whole body. @throws TypeError when the address is none */
 export function webProbe(url: string): Probe {

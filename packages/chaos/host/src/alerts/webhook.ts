@@ -1,5 +1,6 @@
 import type { Alert, AlertChannel, AlertEvent } from '@qflow/core';
 import { type DeliveryOptions, deliver, Refused } from './attempts.ts';
+import { timeLimit } from './time-limit.ts';
 
 export interface WebhookOptions extends DeliveryOptions {
   readonly url: string;
@@ -19,7 +20,8 @@ export function webhook({ url, headers = {}, on, ...delivery }: WebhookOptions):
     name: `webhook ${address.host}`,
     on,
     send: (alert) =>
-      deliver(async (signal) => {
+      deliver(async (withinMs) => {
+        const signal = timeLimit(withinMs);
         let response: Response;
         try {
           response = await fetch(address, {

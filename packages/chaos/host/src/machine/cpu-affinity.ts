@@ -2,8 +2,7 @@ import { readFileSync } from 'node:fs';
 import type { ProcessIdentity } from '@qflow/core';
 import { findProgram } from '../processes/find-program.ts';
 import { membersOf } from '../processes/identity.ts';
-import { runProgram } from '../processes/run-program.ts';
-import { timeLimit } from '../processes/time-limit.ts';
+import { runProgram } from '../programs/run-program.ts';
 import { threadsOf, unlessGone } from './threads.ts';
 
 const ATTEMPTS = 3;
@@ -41,7 +40,7 @@ export async function setAffinity(tree: ProcessIdentity, coresOf: (pid: number) 
     if (attempt === ATTEMPTS) throw new Error(`taskset could not set the cores of process ${wrong[0]!.pid}`);
     await Promise.allSettled(
       wrong.map(({ pid }) =>
-        runProgram(['taskset', '-a', '-c', '-p', coresOf(pid), `${pid}`], { signal: timeLimit(TASKSET_MS) }),
+        runProgram(['taskset', '-a', '-c', '-p', coresOf(pid), `${pid}`], { withinMs: TASKSET_MS }),
       ),
     );
   }

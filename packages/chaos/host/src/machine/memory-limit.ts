@@ -1,8 +1,7 @@
 import { readFileSync } from 'node:fs';
 import type { ProcessIdentity } from '@qflow/core';
 import { stateOf } from '../processes/identity.ts';
-import { runProgram } from '../processes/run-program.ts';
-import { timeLimit } from '../processes/time-limit.ts';
+import { runProgram } from '../programs/run-program.ts';
 import { limitsOf } from './limits.ts';
 
 const withinMs = 5_000;
@@ -28,9 +27,7 @@ export function memoryOf(pid: number): Memory {
  * holds stays its own. @throws Error when the system refuses
  */
 export async function limitMemory({ pid }: ProcessIdentity, limit: number | null): Promise<void> {
-  await runProgram(['prlimit', '--pid', String(pid), `--data=${limit ?? 'unlimited'}:`], {
-    signal: timeLimit(withinMs),
-  });
+  await runProgram(['prlimit', '--pid', String(pid), `--data=${limit ?? 'unlimited'}:`], { withinMs });
 }
 
 /** Gives a process its limit back. False when it has it, or is gone. */

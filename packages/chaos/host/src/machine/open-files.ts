@@ -2,8 +2,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Descriptors, ProcessIdentity } from '@qflow/core';
 import { stateOf } from '../processes/identity.ts';
-import { runProgram } from '../processes/run-program.ts';
-import { timeLimit } from '../processes/time-limit.ts';
+import { runProgram } from '../programs/run-program.ts';
 import { limitsOf } from './limits.ts';
 
 const withinMs = 5_000;
@@ -32,7 +31,7 @@ export function openFilesOf(pid: number): Pick<Descriptors, 'limit' | 'free'> & 
  * Files that are open stay so. @throws Error when the system refuses
  */
 export async function limitOpenFiles({ pid }: ProcessIdentity, limit: number): Promise<void> {
-  await runProgram(['prlimit', '--pid', String(pid), `--nofile=${limit}:`], { signal: timeLimit(withinMs) });
+  await runProgram(['prlimit', '--pid', String(pid), `--nofile=${limit}:`], { withinMs });
   const { limit: present } = openFilesOf(pid);
   if (present !== limit) {
     throw new Error(`process ${pid} may hold ${present} files, not ${limit}`);

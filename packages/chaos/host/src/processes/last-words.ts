@@ -31,6 +31,13 @@ export function endOfOutput(text: string): string {
     .join(' | ');
 }
 
+/** The last line of a program's error output that is no hint at its help. */
+export const causeIn = (errors: string): string | undefined =>
+  errors
+    .split('\n')
+    .map((line) => line.trim())
+    .findLast((line) => line !== '' && !/--help|context canceled/.test(line));
+
 function sizeOf(path: string): number {
   try {
     return statSync(path).size;

@@ -1,4 +1,5 @@
 import { type Cluster, type ClusterNode, type Observation, startTimeoutMs } from '@qflow/core';
+import { until } from '../child/until.ts';
 
 /** A cluster that did not become whole. */
 export class ClusterNotReady extends Error {
@@ -14,8 +15,6 @@ export class ClusterNotReady extends Error {
 
 export const startsWithinHint = 'if it needs longer, raise the setting "startsWithin" of the target';
 
-const pollMs = 25;
-
 /**
  * Resolves once every node answers and, where the target tells, is connected to all others.
  * @param ended a node that ended, so that waiting has no use any more
@@ -26,21 +25,16 @@ export async function untilReady(
   ended: () => ClusterNode | undefined,
   withinMs = startTimeoutMs({}),
 ): Promise<void> {
-  const deadlineNs = clock.nowNs() + withinMs * 1e6;
-  for (;;) {
-    const observations = await observe(1_000);
-    if (observations.every((seen) => isWhole(seen, nodes.length))) {
-      return;
-    }
+  let observations: readonly Observation[] = [];
+  async function isReady(): Promise<boolean> {
+    observations = await observe(1_000);
+    if (observations.every((seen) => isWhole(seen, nodes.length))) return true;
     const lost = ended();
-    if (lost !== undefined) {
-      throw new ClusterNotReady(`${lost.name} ended`, observations);
-    }
-    if (clock.nowNs() > deadlineNs) {
-      throw new ClusterNotReady(`${withinMs} ms have passed (${startsWithinHint})`, observations);
-    }
-    await clock.sleep(pollMs);
+    if (lost !== undefined) throw new ClusterNotReady(`${lost.name} ended`, observations);
+    return false;
   }
+  if (await until(clock, isReady, { withinMs })) return;
+  throw new ClusterNotReady(`${withinMs} ms have passed (${startsWithinHint})`, observations);
 }
 
 const isWhole = ({ answered, connected }: Observation, size: number): boolean =>

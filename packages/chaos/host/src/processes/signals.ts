@@ -1,4 +1,6 @@
 import type { CommandSpecification, ProcessIdentity, ProcessState } from '@qflow/core';
+import { until } from '../child/until.ts';
+import { hostClock } from '../machine/clock.ts';
 import { isAnyStopped, isOfThisBoot, membersOf, stateOf } from './identity.ts';
 import type { KernelView } from './process-table.ts';
 import { processTable } from './process-tables/of-this-machine.ts';
@@ -68,7 +70,7 @@ export async function resume(identity: ProcessIdentity, withinMs: number): Promi
     return false;
   }
   signal(identity, 'SIGCONT');
-  await until(() => !isAnyStopped(identity), identity, 'running', withinMs);
+  await untilSeen(() => !isAnyStopped(identity), identity, 'running', withinMs);
   return true;
 }
 
@@ -77,27 +79,20 @@ export const untilState = (
   identity: ProcessIdentity,
   wanted: readonly ProcessState[],
   withinMs: number,
-): Promise<void> => until(() => wanted.includes(stateOf(identity)), identity, wanted.join(' or '), withinMs);
+): Promise<void> => untilSeen(() => wanted.includes(stateOf(identity)), identity, wanted.join(' or '), withinMs);
 
 /** Some containers have no init that reaps orphans. */
 const reapedWithinMs = 3_000;
 
 /** Waits a while for zombies to go. A server that checks the pid in its lock file, as PostgreSQL does, takes a zombie for alive. */
 export async function untilReaped(ended: readonly Pick<ProcessIdentity, 'pid' | 'startTime'>[]): Promise<void> {
-  const deadline = performance.now() + reapedWithinMs;
   const isListed = (): boolean => ended.some(({ pid, startTime }) => processTable.view(pid)?.startTime === startTime);
-  while (isListed() && performance.now() < deadline) await new Promise((resolve) => setTimeout(resolve, pollMs));
+  await until(hostClock, () => !isListed(), { withinMs: reapedWithinMs, everyMs });
 }
 
-async function until(holds: () => boolean, identity: ProcessIdentity, wanted: string, withinMs: number): Promise<void> {
-  const deadline = performance.now() + withinMs;
-  while (!holds()) {
-    if (performance.now() > deadline) {
-      throw new ProcessStuck(identity, wanted, withinMs);
-    }
-    await new Promise((resolve) => setTimeout(resolve, pollMs));
-  }
+async function untilSeen(holds: () => boolean, identity: ProcessIdentity, wanted: string, withinMs: number) {
+  if (!(await until(hostClock, holds, { withinMs, everyMs }))) throw new ProcessStuck(identity, wanted, withinMs);
 }
 
 /** The kernel tells nobody when a process stops; asking costs some 20 µs. */
-const pollMs = 2;
+const everyMs = 2;

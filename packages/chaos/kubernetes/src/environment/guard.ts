@@ -3,7 +3,7 @@ import type { Budget } from './objects.ts';
 import { isReady } from './objects.ts';
 import type { Replica } from './replicas.ts';
 import type { Session } from './session.ts';
-import { until } from './watch.ts';
+import { untilClear } from './watch.ts';
 import { covers } from './workloads.ts';
 
 /** The status of a budget follows a pod's return with some delay. */
@@ -35,7 +35,7 @@ export function guardOf({ kubectl, options }: Session, replicas: readonly Replic
       return null;
     }
 
-    await until(reserve, { withinMs: BUDGET_WITHIN_MS, everyMs: 500 });
+    await untilClear(reserve, { withinMs: BUDGET_WITHIN_MS, everyMs: 500 });
     try {
       return await action();
     } finally {

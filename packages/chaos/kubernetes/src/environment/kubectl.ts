@@ -1,7 +1,6 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { text } from 'node:stream/consumers';
 import type { Command } from '@qflow/core';
+import { type ProgramFailed, runProgram } from '@qflow/host';
 
 const TIMEOUT_MS = 30_000;
 /** The variables that kubectl and the login plugins of the large clouds read. */
@@ -71,25 +70,17 @@ export class Kubectl {
 
   /** Resolves with the standard output. @throws KubectlFailed */
   async run(words: readonly string[], input?: object): Promise<string> {
-    const child = this.spawn(words);
-    child.stdin.end(JSON.stringify(input));
-    const timeout = new AbortController();
-    const { signal } = timeout;
-    const timer = setTimeout(() => timeout.abort(), TIMEOUT_MS);
-    const [output, errors, [code]] = await Promise.all([
-      text(child.stdout),
-      text(child.stderr),
-      once(child, 'close', { signal }),
-    ])
-      .catch((error: NodeJS.ErrnoException) => {
-        child.kill('SIGKILL');
-        if (signal.aborted)
-          throw new KubectlFailed(`context ${this.context} did not respond in ${TIMEOUT_MS / 1_000} s`);
-        throw new KubectlFailed(error.code === 'ENOENT' ? 'kubectl is not on the PATH; install it' : error.message);
-      })
-      .finally(() => clearTimeout(timer));
-    if (code !== 0) throw new KubectlFailed(errors || `kubectl ended with ${code ?? child.signalCode}`);
-    return output;
+    const options = { input: JSON.stringify(input), withinMs: TIMEOUT_MS, variables: process.env };
+    try {
+      return (await runProgram(['kubectl', ...this.#arguments(words)], options)).output;
+    } catch (error) {
+      const { failure, isMissing, errors, message } = error as ProgramFailed;
+      if (isMissing) throw new KubectlFailed('kubectl is not on the PATH; install it');
+      if (failure.kind === 'timeout') {
+        throw new KubectlFailed(`context ${this.context} did not respond in ${TIMEOUT_MS / 1_000} s`);
+      }
+      throw new KubectlFailed((failure.kind === 'exit' && errors) || `kubectl failed: ${message}`);
+    }
   }
 
   /** @param path such as `pods` or `pods/web-0/eviction` */

@@ -13,7 +13,7 @@ import type { PodEvents } from './pod-events.ts';
 import { podsOf, type Replica } from './replicas.ts';
 import type { Session } from './session.ts';
 import { killContainer, pauseContainer } from './signals.ts';
-import { until } from './watch.ts';
+import { untilClear } from './watch.ts';
 
 /** The kubelet's back-off doubles up to five minutes, and it notices the end of one late. */
 export const LONGEST_BACK_OFF_MS = 330_000;
@@ -102,7 +102,10 @@ export class PodControl implements ProcessControl {
       replica.endedContainer = container;
       this.#down.set(replica, { pod, how: 'deleted' });
       const isThere = (now = watch.items.get(uid)): boolean => now !== undefined && !hasEnded(now);
-      await until(() => (isThere() ? `pod ${name} still terminates` : null), { withinMs: endsWithinMs(pod), signal });
+      await untilClear(() => (isThere() ? `pod ${name} still terminates` : null), {
+        withinMs: endsWithinMs(pod),
+        signal,
+      });
       return { exitCode: events.exitCodes.get(container) ?? null, tookMs: performance.now() - beganMs };
     });
   }
@@ -126,7 +129,7 @@ export class PodControl implements ProcessControl {
       await kubectl.run(inject);
       this.#down.set(replica, { pod, how: 'kept down' });
       this.#record('pods.keep-down', node, pod);
-      await until(() => (events.exitCodes.has(container) ? null : `${node.name} still runs`), {
+      await untilClear(() => (events.exitCodes.has(container) ? null : `${node.name} still runs`), {
         withinMs: endsWithinMs(pod),
         signal,
       });
@@ -141,7 +144,7 @@ export class PodControl implements ProcessControl {
     const codeOf = () => this.#options.events.exitCodes.get(replica.endedContainer ?? '') ?? null;
     const { name, uid } = down.pod.metadata;
     const hasExited = () => (down.how === 'deleted' ? replica.pod?.metadata.uid !== uid : codeOf() !== null);
-    await until(() => (hasExited() ? null : `the kubelet reports no exit of pod ${name}`), {
+    await untilClear(() => (hasExited() ? null : `the kubelet reports no exit of pod ${name}`), {
       withinMs: STATUS_WITHIN_MS,
     });
     if (down.how === 'killed' && codeOf() !== 137)
@@ -161,7 +164,9 @@ export class PodControl implements ProcessControl {
       );
       replica.pause = pause;
       void pause.ended.then(() => replica.pause === pause && onLost(`the pause of ${node.name} ended early`));
-      await until(() => (pause.isStopped() ? null : `${node.name} is not stopped`), { withinMs: STATUS_WITHIN_MS });
+      await untilClear(() => (pause.isStopped() ? null : `${node.name} is not stopped`), {
+        withinMs: STATUS_WITHIN_MS,
+      });
       this.#record('processes.pause', node, pod);
     });
   }
@@ -183,8 +188,8 @@ export class PodControl implements ProcessControl {
     const replica = this.#replica(node);
     this.#rollouts.get(replica)?.abort(new Error('the run was cut short; the rollout completes by itself'));
     const wasDown = this.#down.delete(replica);
-    const waitFor = (obstacle: Parameters<typeof until>[0], withinMs: number, failure: 'late' | null) =>
-      until(obstacle, { withinMs, signal }).catch(({ message }: Error) => {
+    const waitFor = (obstacle: Parameters<typeof untilClear>[0], withinMs: number, failure: 'late' | null) =>
+      untilClear(obstacle, { withinMs, signal }).catch(({ message }: Error) => {
         // An interrupted run has nothing to undo here, and need not sit out the back-off.
         if (!signal.aborted) throw new NodeDidNotStart(node, message, failure);
       });
@@ -234,7 +239,7 @@ export class PodControl implements ProcessControl {
       own.filter(({ pod, obstacle }) => obstacle === null && !uids.includes(pod!.metadata.uid)).length;
     for (let count = 0; count < own.length; count++) {
       const stalled = `the rollout is stuck at ${count} of ${own.length} pods`;
-      await until(() => (replaced() > count ? null : stalled), {
+      await untilClear(() => (replaced() > count ? null : stalled), {
         withinMs: startsWithinMs + endsWithinMs(former[0]!),
         signal,
       });

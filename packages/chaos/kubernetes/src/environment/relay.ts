@@ -3,7 +3,7 @@ import { type Kubectl, nullOn } from './kubectl.ts';
 import { NEVER_READY, PART_LABEL, type Pod, whyNotReady } from './objects.ts';
 import { deleteRelay } from './recover.ts';
 import { DEFAULT_IMAGE, idleCommand, SIDECAR_STARTS_WITHIN_MS, securityContextOf, whyNotStarted } from './sidecars.ts';
-import { until } from './watch.ts';
+import { untilClear } from './watch.ts';
 
 const NOBODY = 65_534;
 const PING_MS = 250;
@@ -74,19 +74,19 @@ export function relayPod(kubectl: Kubectl, options: RelayOptions): RelayPod {
       if (!known || !isUp(known)) {
         await remove();
         pod = undefined;
-        await until(obstacle, { withinMs: SIDECAR_STARTS_WITHIN_MS, everyMs: 300, signal });
+        await untilClear(obstacle, { withinMs: SIDECAR_STARTS_WITHIN_MS, everyMs: 300, signal });
       }
       const child = kubectl.spawn(['exec', '--stdin', pod!.metadata.name, '--container=relay', '--', ...agentCommand]);
       const agent = { ...sidecarSession(child), clockOffsetMs: 0 };
       await agent.call('now').catch(({ message }: Error) => {
         throw new Error(`node did not start in the relay pod, whose image is ${image}: ${message}`);
       });
-      return monitored(agent, onLost, () => child.kill('SIGKILL'));
+      return monitored(agent, onLost);
     },
   };
 }
 
-function monitored(agent: Sidecar, onLost: (reason: string) => void, disconnect: () => void): RelayConnection {
+function monitored(agent: Sidecar, onLost: (reason: string) => void): RelayConnection {
   const lose = (why: string): void =>
     onLost(`the connection to the cluster broke (${why}), which is no outage of the system`);
   let [quickestMs, slowestMs, unanswered] = [Number.POSITIVE_INFINITY, 0, 0];
@@ -109,9 +109,6 @@ function monitored(agent: Sidecar, onLost: (reason: string) => void, disconnect:
       slowestMs = 0;
       return stalledMs;
     },
-    async close() {
-      disconnect();
-      await agent.ended;
-    },
+    close: () => agent.kill(),
   };
 }

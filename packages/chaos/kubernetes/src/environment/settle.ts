@@ -4,7 +4,7 @@ import { titleOf } from './objects.ts';
 import { evictionOf } from './pod-control.ts';
 import { podsOf, type Replica, replicasOf } from './replicas.ts';
 import type { Session } from './session.ts';
-import { until } from './watch.ts';
+import { untilClear } from './watch.ts';
 
 /** Resolves with the replicas once each has a ready pod, and there is no other. */
 export async function settle(session: Session, withinMs: number, signal?: AbortSignal): Promise<readonly Replica[]> {
@@ -17,7 +17,7 @@ export async function settle(session: Session, withinMs: number, signal?: AbortS
     return replicas().find((replica) => replica.obstacle !== null)?.obstacle ?? null;
   }
   const ready = (also: () => string | null = () => null) =>
-    until(() => also() ?? obstacle(), { withinMs, everyMs: 100, signal }).catch((error: Error) => {
+    untilClear(() => also() ?? obstacle(), { withinMs, everyMs: 100, signal }).catch((error: Error) => {
       throw signal?.aborted ? error : new Error(`${error.message}; ${startsWithinHint}`);
     });
 

@@ -2,7 +2,7 @@ import type { ChildProcessWithoutNullStreams } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { type Kubectl, KubectlFailed, nullOn } from './kubectl.ts';
 import type { Container, ContainerStatus, Pod, PodSpec } from './objects.ts';
-import { until, type Watch } from './watch.ts';
+import { untilClear, type Watch } from './watch.ts';
 
 /** Serves the relay and signals. Network faults need an image with nft. */
 export const DEFAULT_IMAGE = 'node:22-alpine';
@@ -126,7 +126,7 @@ export function sidecars({ kubectl, pods, image, admission }: SidecarOptions): S
         sidecar.image,
       );
     };
-    await until(obstacle, { withinMs: SIDECAR_STARTS_WITHIN_MS });
+    await untilClear(obstacle, { withinMs: SIDECAR_STARTS_WITHIN_MS });
     return name;
   }
 

@@ -1,13 +1,13 @@
 import { EventEmitter } from 'node:events';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { hostClock, type Polling, until } from '@qflow/host';
 import type { Kubectl } from './kubectl.ts';
 import type { ApiObject } from './objects.ts';
 
 /** The server ends each request after this time, and with it a kubectl that has outlived the framework. */
 const WATCH_SECONDS = 20;
 const RETRY_MS = 500;
-const POLL_MS = 25;
 
 /** A live copy of some objects. Emits `change` with each new or last state, and `broken` while it cannot be kept. */
 export class Watch<Item extends ApiObject> extends EventEmitter<{ change: [Item]; broken: [Error] }> {
@@ -81,14 +81,11 @@ export class Watch<Item extends ApiObject> extends EventEmitter<{ change: [Item]
 }
 
 /** Resolves once `obstacle` returns null. @throws Error with the last obstacle after `withinMs` */
-export async function until(
-  obstacle: () => string | null | Promise<string | null>,
-  { withinMs, everyMs = POLL_MS, signal }: { withinMs: number; everyMs?: number; signal?: AbortSignal | undefined },
-): Promise<void> {
-  const endMs = performance.now() + withinMs;
-  for (let found = await obstacle(); found !== null; found = await obstacle()) {
-    signal?.throwIfAborted();
-    if (performance.now() > endMs) throw new Error(`${found} after ${withinMs / 1_000} s`);
-    await sleep(everyMs);
+export async function untilClear(obstacle: () => string | null | Promise<string | null>, polling: Polling) {
+  let found: string | null = null;
+  async function isClear(): Promise<boolean> {
+    found = await obstacle();
+    return found === null;
   }
+  if (!(await until(hostClock, isClear, polling))) throw new Error(`${found} after ${polling.withinMs / 1_000} s`);
 }

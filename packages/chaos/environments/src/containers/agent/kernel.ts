@@ -1,6 +1,6 @@
-import { execFile } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
+import { type ProgramFailed, runProgram } from '@qflow/host/programs';
 
 export const FILTER_TABLE = 'inet qflow_chaos';
 export const RELAY_TABLE = 'netdev qflow_chaos';
@@ -16,15 +16,13 @@ export const RELAYED_MAC = '02:51:46:00:00:01';
 export const DEVICE_MAC = '02:51:46:00:00:02';
 const DEVICE_PREFIX = 'qflowchaos';
 
-export function run(program: string, words: readonly string[], lines: readonly string[] = []): Promise<string> {
-  return new Promise((resolve, reject) => {
-    const { stdin } = execFile(program, words, { timeout: 30_000 }, (error, output, errors) => {
-      if (error === null) return resolve(output);
-      const cause = error.code === 'ENOENT' ? 'not in the sidecar image' : errors.split('\n')[0] || error.message;
-      reject(new Error(`${program}: ${cause}`));
-    });
-    stdin?.on('error', () => undefined).end(`${lines.join('\n')}\n`);
-  });
+export async function run(program: string, words: readonly string[], lines: readonly string[] = []): Promise<string> {
+  try {
+    return (await runProgram([program, ...words], { input: `${lines.join('\n')}\n`, variables: process.env })).output;
+  } catch (error) {
+    const { isMissing, errors, message } = error as ProgramFailed;
+    throw new Error(`${program}: ${isMissing ? 'not in the sidecar image' : errors.split('\n')[0] || message}`);
+  }
 }
 
 /** One transaction. As arguments, since nft cannot read a socket, which is the kind of input that Node.js gives a child. */

@@ -2,6 +2,7 @@ import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { hostClock, until } from '@qflow/host/child';
 import { PROBE_PORT } from './kernel.ts';
 
 /** A message of a probe, in the order of arrival. `tookMs` includes the difference between the clocks of both ends. */
@@ -56,8 +57,8 @@ export const probeMethods = {
 
   async collectProbe({ id, count, withinMs }: Probe): Promise<readonly Arrival[]> {
     const arrivals = expected.get(id) ?? [];
-    const endMs = monotonicMs() + withinMs;
-    while (new Set(arrivals.map(({ number }) => number)).size < count && monotonicMs() < endMs) await sleep(10);
+    const isComplete = (): boolean => new Set(arrivals.map(({ number }) => number)).size >= count;
+    await until(hostClock, isComplete, { withinMs, everyMs: 10 });
     expected.delete(id);
     return arrivals;
   },

@@ -1,9 +1,11 @@
+import { respond } from '@qflow/host/child';
+
 // The files of this folder run in a container. scripts/agents.mjs bundles them into the one module that is sent there.
 
 /** An agent that hears nothing for this long removes its faults and exits: a lost laptop closes no connection. */
 export const LEASE_MS = 8_000;
 
-export type Methods = Readonly<Record<string, (input: never) => unknown>>;
+type Methods = Readonly<Record<string, (input: never) => unknown>>;
 
 const write = (message: object): void => void process.stdout.write(`${JSON.stringify(message)}\n`);
 export const emit = (event: string, value: unknown): void => write({ event, value });
@@ -21,14 +23,6 @@ export async function serve(lines: AsyncIterable<string>, methods: Methods, clea
     });
     process.exit();
   }
-  async function respond(line: string): Promise<void> {
-    const { id, method, input } = JSON.parse(line);
-    try {
-      write({ id, value: await methods[method]!(input as never) });
-    } catch (error) {
-      write({ id, error: (error as Error).message });
-    }
-  }
 
   const lease = setTimeout(end, LEASE_MS, `it got no heartbeat for ${LEASE_MS / 1_000} s`);
   process.on('SIGTERM', () => end('it was stopped'));
@@ -36,7 +30,7 @@ export async function serve(lines: AsyncIterable<string>, methods: Methods, clea
   for await (const line of lines) {
     lease.refresh();
     if (line === '') write({});
-    else if (!isEnding) void respond(line);
+    else if (!isEnding) void respond(methods, JSON.parse(line)).then(write);
   }
   await end('its input was closed');
 }

@@ -2,6 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { openSync, read, rmSync, writeFileSync, writeSync, writevSync } from 'node:fs';
+import { serve } from '@qflow/host/child';
 import { crash } from '../model/crash.ts';
 import type { Commands } from './commands.ts';
 import { FaultyFileSystem } from './faulty-file-system.ts';
@@ -17,13 +18,14 @@ const [directory = '', capBytes] = process.argv.slice(2);
 
 /** `process.exit` would wait for the thread that reads the device. */
 const end = (): void => void process.kill(process.pid, 'SIGKILL');
-process.on('disconnect', end).on('uncaughtException', ({ message }) => {
+function fail(message: string): void {
   try {
     writeSync(2, message);
   } finally {
     end();
   }
-});
+}
+process.on('uncaughtException', ({ message }) => fail(message));
 
 function enforceCap(storedBytes: number): void {
   if (storedBytes <= Number(capBytes)) return;
@@ -89,6 +91,5 @@ const commands: Commands = {
     return losses;
   },
 };
-process.on('message', ([name, ...values]: [keyof Commands, never, never]) => {
-  process.send!({ result: commands[name](...values) });
-});
+// A command that fails may leave half a crash state, so the server ends with it.
+serve(commands, { exit: end, onError: fail });

@@ -1,7 +1,9 @@
 import type { Server } from 'node:net';
+import type { AppliedRule, ProbeRequest } from '@qflow/core';
+import { serve } from '@qflow/host/child';
+import type { Address } from '../address.ts';
 import { type ActiveRules, activeRules } from './active-rules.ts';
 import { leadTo } from './gateway.ts';
-import type { Address, NetworkReply, NetworkRequest } from './messages.ts';
 import { type Namespaces, openNamespaces } from './namespaces.ts';
 import { apiPort, controlAddressOf, linkPort } from './places.ts';
 import { openProber, type Prober } from './prober.ts';
@@ -9,6 +11,9 @@ import { openDetour } from './route-to-switch.ts';
 
 // The network of one cluster, in a user namespace of its own and in the network namespace of its clients. It holds all other
 // namespaces and all rules, which are gone with it and with what it started.
+
+/** By which way connections come to a node's API: under the rules of links from clients, or past all rules. `peers` leads past them to its peers' port. */
+export type Way = 'clients' | 'control' | 'peers';
 
 interface Opened {
   readonly namespaces: Namespaces;
@@ -34,59 +39,39 @@ async function open(names: readonly string[]): Promise<Opened> {
   return { namespaces, rules, prober };
 }
 
-function lead({ namespaces: { nodes } }: Opened, index: number, ways: readonly (readonly [number, Address])[]) {
-  return nodes[index]!.change([
-    'flush chain ip ways coming',
-    ...ways.map(([port, to]) => `add rule ip ways coming iifname eth0 tcp dport ${port} dnat to ${to.host}:${to.port}`),
-  ]);
+function network(): Opened {
+  if (opened === undefined) throw new Error('The network is not open yet');
+  return opened;
 }
 
-async function answer(request: NetworkRequest, handle: Server | undefined): Promise<NetworkReply> {
-  const { id } = request;
-  if (request.ask === 'open') {
-    opened = await open(request.names);
-    return { id, reply: 'opened', nodes: opened.namespaces.nodes.map(({ pid }) => pid) };
-  }
-  if (opened === undefined) {
-    throw new Error('The network is not open yet');
-  }
-  switch (request.ask) {
-    case 'serve': {
-      const { index, way } = request;
-      const host = way !== 'clients' ? controlAddressOf(index) : opened.namespaces.places.nodes[index]!.address;
-      leadTo(handle!, { host, port: way === 'peers' ? linkPort : apiPort });
-      return { id, reply: 'done' };
-    }
-    case 'lead': {
-      const { link, api } = request;
-      await lead(opened, request.index, [[linkPort, link], ...(api === null ? [] : [[apiPort, api] as const])]);
-      return { id, reply: 'done' };
-    }
-    case 'apply':
-      await opened.rules.apply(request.rule);
-      return { id, reply: 'done' };
-    case 'remove':
-      await opened.rules.remove(request.rule);
-      return { id, reply: 'done' };
-    case 'rules':
-      return { id, reply: 'rules', rules: opened.rules.ids() };
-    case 'counters':
-      return { id, reply: 'counters', counters: await opened.rules.counters(request.rule) };
-    case 'traffic':
-      return { id, reply: 'traffic', traffic: await opened.rules.traffic() };
-    case 'probe':
-      return { id, reply: 'probed', probes: await (await opened.prober).probe(request.request) };
-  }
-}
+const methods = {
+  /** Resolves with the processes that hold the namespaces of the nodes, in their order. */
+  async open(names: readonly string[]): Promise<readonly number[]> {
+    opened = await open(names);
+    return opened.namespaces.nodes.map(({ pid }) => pid);
+  },
+  /** The server listens where the framework is. Its connections lead to this node. */
+  serve(index: number, way: Way, server: Server): void {
+    const host = way !== 'clients' ? controlAddressOf(index) : network().namespaces.places.nodes[index]!.address;
+    leadTo(server, { host, port: way === 'peers' ? linkPort : apiPort });
+  },
+  lead(index: number, link: Address, api: Address | null): Promise<void> {
+    const ways = [[linkPort, link] as const, ...(api === null ? [] : [[apiPort, api] as const])];
+    return network().namespaces.nodes[index]!.change([
+      'flush chain ip ways coming',
+      ...ways.map(
+        ([port, to]) => `add rule ip ways coming iifname eth0 tcp dport ${port} dnat to ${to.host}:${to.port}`,
+      ),
+    ]);
+  },
+  apply: (rule: AppliedRule) => network().rules.apply(rule),
+  remove: (rule: string) => network().rules.remove(rule),
+  rules: () => network().rules.ids(),
+  counters: (rule: string) => network().rules.counters(rule),
+  traffic: () => network().rules.traffic(),
+  probe: async (request: ProbeRequest) => (await network().prober).probe(request),
+};
 
-process.on('message', async (request: NetworkRequest, handle: Server | undefined) => {
-  const reply = await answer(request, handle).catch(
-    (error: Error): NetworkReply => ({ id: request.id, reply: 'failed', reason: error.message }),
-  );
-  if (process.connected) {
-    process.send?.(reply, () => undefined);
-  }
-});
+export type NetworkMethods = typeof methods;
 
-// Without the framework there is no cluster.
-process.on('disconnect', () => process.exit(0));
+serve(methods);

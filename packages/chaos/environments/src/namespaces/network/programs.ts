@@ -1,6 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { readlinkSync } from 'node:fs';
-import { text } from 'node:stream/consumers';
+import { hostClock, until } from '@qflow/host/child';
+import { type ProgramFailed, runProgram } from '@qflow/host/programs';
 
 // Inside the user namespace. All of these carry the mark of their deployment, as they inherit it.
 
@@ -28,9 +29,7 @@ export async function spawnInNewNetwork(
   child.once('exit', () => {
     ended = true;
   });
-  while (!ended && networkNow(child.pid) === own) {
-    await new Promise((resolve) => setTimeout(resolve, 1));
-  }
+  await until(hostClock, () => ended || networkNow(child.pid) !== own, { withinMs: Infinity, everyMs: 1 });
   if (ended) {
     throw new Error(`${program[0]} ended at once`);
   }
@@ -57,25 +56,12 @@ function networkNow(pid: number | undefined): string | null {
 
 /** Runs a program to its end. Resolves with what it wrote. @throws Error with what it complained of */
 export async function run(program: readonly string[], input = ''): Promise<string> {
-  const child = spawnHere(program, ['pipe', 'pipe', 'pipe']);
-  const ended = new Promise<number | string>((resolve) => {
-    child.once('error', (error: NodeJS.ErrnoException) => resolve(error.code ?? error.message));
-    child.once('exit', (code, signal) => resolve(code ?? signal ?? 'nothing'));
-  });
-  child.stdin!.on('error', () => undefined);
-  child.stdin!.end(input);
-  const [said, complaints, how] = await Promise.all([text(child.stdout!), text(child.stderr!), ended]);
-  if (how !== 0) {
-    const name = program
-      .slice(program.indexOf('--') + 1)
-      .slice(0, 3)
-      .join(' ');
-    throw new Error(
-      `${name} ended with ${how}: ${complaints
-        .trim()
-        .replace(/\s*\n\s*/g, '; ')
-        .slice(0, 300)}`,
-    );
+  try {
+    return (await runProgram(program, { input, variables: environment })).output;
+  } catch (error) {
+    const { message, errors } = error as ProgramFailed;
+    const name = program.slice(program.indexOf('--') + 1).slice(0, 3);
+    const complaints = errors.trim().replace(/\s*\n\s*/g, '; ');
+    throw new Error(`${name.join(' ')} failed: ${complaints.slice(0, 300) || message}`);
   }
-  return said;
 }

@@ -1,6 +1,7 @@
-import { createInterface } from 'node:readline';
-import { BadRequest, requestIn, type SwitchReply, type SwitchRequest } from './messages.ts';
+import { serve } from '@qflow/host/child';
+import { rulesIn, type SwitchCounters, type SwitchSettings, settingsIn } from './messages.ts';
 import { PacketNetwork } from './packet-network.ts';
+import type { PlacedRule } from './rule-on-pair.ts';
 import { openSockets, type SwitchSockets } from './sockets.ts';
 
 // The network between the nodes of one cluster, in a process of its own: what the framework's event loop does delays no packet.
@@ -44,51 +45,23 @@ function wake(): void {
   sendDue();
 }
 
-async function answer(request: SwitchRequest): Promise<SwitchReply> {
-  const { id } = request;
-  if (request.ask === 'open') {
-    if (network !== undefined) {
-      throw new Error('The switch is open already');
-    }
-    const { settings } = request;
+const methods = {
+  /** Called once, before the others. */
+  async open(given: SwitchSettings): Promise<void> {
+    const settings = settingsIn(given);
     const opened = await openSockets(settings, (packet, node) => {
       wakeAt(network!.receive(packet, node, performance.now()));
     });
     sockets = opened;
-    network = new PacketNetwork({
-      nodes: settings.nodes,
-      send: (packet) => opened.send(packet),
-    });
-    return { id, reply: 'done' };
-  }
-  if (network === undefined || sockets === undefined) {
-    throw new Error('The switch is not open yet');
-  }
-  if (request.ask === 'counters') {
-    const counters = { ...network.counters(), missed: sockets.missed(), refused: sockets.refused };
-    return { id, reply: 'counters', counters };
-  }
-  network.setRules(request.rules, performance.now());
-  sendDue();
-  return { id, reply: 'done' };
-}
+    network = new PacketNetwork({ nodes: settings.nodes, send: (packet) => opened.send(packet) });
+  },
+  setRules(rules: readonly PlacedRule[]): void {
+    network!.setRules(rulesIn(rules), performance.now());
+    sendDue();
+  },
+  counters: (): SwitchCounters => ({ ...network!.counters(), missed: sockets!.missed(), refused: sockets!.refused }),
+};
 
-async function answerLine(line: string): Promise<SwitchReply> {
-  let id: number | null = null;
-  try {
-    const request = requestIn(line);
-    id = request.id;
-    return await answer(request);
-  } catch (error) {
-    const { message } = error as Error;
-    return { id: error instanceof BadRequest ? error.id : id, reply: 'failed', reason: message };
-  }
-}
+export type SwitchMethods = typeof methods;
 
-// Whoever asked may be gone before the answer.
-process.stdout.on('error', () => undefined);
-for await (const line of createInterface({ input: process.stdin })) {
-  process.stdout.write(`${JSON.stringify(await answerLine(line))}\n`);
-}
-// Without the framework there is no cluster.
-process.exit(0);
+serve(methods);

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { BadRequest, requestIn } from './messages.ts';
+import { rulesIn, settingsIn } from './messages.ts';
 import { checkPacketRule } from './packet-rule.ts';
 
 const settings = {
@@ -14,21 +14,16 @@ const settings = {
 const delay = { kind: 'delay', delayMs: 10, jitterMs: 0, distribution: 'uniform', mayReorder: false };
 const placed = { id: 'r', rule: delay, seed: 1, connectionShare: 1, links: [{ from: 'n1', to: 'n2' }] };
 
-const asked = (request: object) => requestIn(JSON.stringify({ id: 3, ...request }));
-const settled = (change: object) => asked({ ask: 'open', settings: { ...settings, ...change } });
-const ruled = (change: object) => asked({ ask: 'set-rules', rules: [{ ...placed, ...change }] });
+const settled = (change: object) => settingsIn({ ...settings, ...change });
+const ruled = (change: object) => rulesIn([{ ...placed, ...change }]);
 
 test('takes what it is made for', () => {
-  expect(settled({})).toEqual({ id: 3, ask: 'open', settings });
-  expect(ruled({})).toEqual({ id: 3, ask: 'set-rules', rules: [placed] });
-  expect(asked({ ask: 'counters' })).toEqual({ id: 3, ask: 'counters' });
+  expect(settled({})).toEqual(settings);
+  expect(ruled({})).toEqual([placed]);
 });
 
 test('says in one line what is wrong with anything else', () => {
   const wrong: readonly [() => unknown, string][] = [
-    [() => requestIn('{'), 'This line is no JSON: "{"'],
-    [() => requestIn('[]'), 'A request is an object with a whole number as its id, not []'],
-    [() => asked({ ask: 'dance' }), 'There is nothing to ask as "dance": open, set-rules, counters'],
     [() => settled({ nodes: [] }), 'settings.nodes has to be a list of 1 to 250 nodes, not []'],
     [
       () => settled({ nodes: [{ ...settings.nodes[0], port: 70_000 }] }),
@@ -43,8 +38,8 @@ test('says in one line what is wrong with anything else', () => {
       'settings.listenAddress has to be an IPv4 address, not "10.78.0.256"',
     ],
     [() => ruled({ seed: 0.5 }), 'rules[0].seed has to be a whole number'],
-    [() => asked({ ask: 'set-rules' }), 'rules has to be a list, not nothing'],
-    [() => asked({ ask: 'set-rules', rules: [placed, placed] }), 'Two rules have the id "r"'],
+    [() => rulesIn(undefined), 'rules has to be a list, not nothing'],
+    [() => rulesIn([placed, placed]), 'Two rules have the id "r"'],
     [() => ruled({ rule: { kind: 'reset' } }), '"reset" is no kind of packet rule: cut, stall, delay'],
     [() => ruled({ rule: { ...delay, delayMs: -1 } }), 'The rule "delay": delayMs has to be 0 or more, not -1'],
     [
@@ -69,14 +64,9 @@ test('says in one line what is wrong with anything else', () => {
   ];
   for (const [attempt, message] of wrong) {
     expect(attempt).toThrow(message);
-    expect(attempt).toThrow(BadRequest);
+    expect(attempt).toThrow(RangeError);
     expect(attempt).toThrow(/^[^\n]+$/);
   }
-});
-
-test('tells whose request was wrong wherever it could be read', () => {
-  expect(() => ruled({ id: '' })).toThrow(expect.objectContaining({ id: 3 }));
-  expect(() => requestIn('nonsense')).toThrow(expect.objectContaining({ id: null }));
 });
 
 test('takes no number that is none as a setting of a rule', () => {
@@ -90,11 +80,11 @@ test('takes no number that is none as a setting of a rule', () => {
 
 test('never fails in another way, whatever it hears', () => {
   fc.assert(
-    fc.property(fc.oneof(fc.string(), fc.json()), (line) => {
+    fc.property(fc.constantFrom(settingsIn, rulesIn), fc.jsonValue(), (read, value) => {
       try {
-        requestIn(line);
+        read(value);
       } catch (error) {
-        expect(error).toBeInstanceOf(BadRequest);
+        expect(error).toBeInstanceOf(RangeError);
       }
     }),
   );

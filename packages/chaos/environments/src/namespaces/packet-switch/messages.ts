@@ -19,13 +19,6 @@ export interface SwitchSettings {
   readonly listenAddress: string;
 }
 
-/** What the process of the switch is asked, one JSON object a line. Each is answered by one line with its `id`. */
-export type SwitchRequest = { readonly id: number } /** First of all. */ & (
-  | { readonly ask: 'open'; readonly settings: SwitchSettings }
-  | { readonly ask: 'set-rules'; readonly rules: readonly PlacedRule[] }
-  | { readonly ask: 'counters' }
-);
-
 export interface SwitchCounters extends NetworkCounters {
   /** Packets that came faster than the switch took them, as the kernel counts: lost, and no rule asked for it. */
   readonly missed: number;
@@ -33,53 +26,8 @@ export interface SwitchCounters extends NetworkCounters {
   readonly refused: number;
 }
 
-export type SwitchReply = { readonly id: number | null } & (
-  | { readonly reply: 'done' }
-  | { readonly reply: 'counters'; readonly counters: SwitchCounters }
-  | { readonly reply: 'failed'; readonly reason: string }
-);
-
-/** A line that asks for nothing that there is. */
-export class BadRequest extends Error {
-  override readonly name = 'BadRequest';
-  /** Of the request, where it could be read. */
-  readonly id: number | null;
-
-  constructor(id: number | null, message: string) {
-    super(message);
-    this.id = id;
-  }
-}
-
-/** @throws BadRequest that says what is wrong with the line, in one line */
-export function requestIn(line: string): SwitchRequest {
-  let said: unknown;
-  try {
-    said = JSON.parse(line);
-  } catch {
-    throw new BadRequest(null, `This line is no JSON: ${shown(line)}`);
-  }
-  if (!isRecord(said) || typeof said.id !== 'number' || !Number.isSafeInteger(said.id)) {
-    throw new BadRequest(null, `A request is an object with a whole number as its id, not ${shown(said)}`);
-  }
-  const { id } = said;
-  try {
-    switch (said.ask) {
-      case 'open':
-        return { id, ask: 'open', settings: settingsIn(said.settings) };
-      case 'set-rules':
-        return { id, ask: 'set-rules', rules: rulesIn(said.rules) };
-      case 'counters':
-        return { id, ask: 'counters' };
-      default:
-        throw new RangeError(`There is nothing to ask as ${shown(said.ask)}: open, set-rules, counters`);
-    }
-  } catch (error) {
-    throw new BadRequest(id, (error as Error).message);
-  }
-}
-
-function settingsIn(value: unknown): SwitchSettings {
+/** @throws RangeError that says what is wrong, in one line */
+export function settingsIn(value: unknown): SwitchSettings {
   const said = recordIn(value, 'settings');
   if (!Array.isArray(said.nodes) || said.nodes.length === 0 || said.nodes.length > 250) {
     throw new RangeError(`settings.nodes has to be a list of 1 to 250 nodes, not ${shown(said.nodes)}`);
@@ -106,7 +54,8 @@ function settingsIn(value: unknown): SwitchSettings {
   };
 }
 
-function rulesIn(value: unknown): readonly PlacedRule[] {
+/** @throws RangeError that says what is wrong, in one line */
+export function rulesIn(value: unknown): readonly PlacedRule[] {
   if (!Array.isArray(value)) {
     throw new RangeError(`rules has to be a list, not ${shown(value)}`);
   }

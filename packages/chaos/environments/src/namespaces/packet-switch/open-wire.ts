@@ -1,7 +1,8 @@
 import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
 import type { ProcessIdentity } from '@qflow/core';
-import { type SpawnedProcess, SpawnFailed, spawnProcess } from '@qflow/host';
+import { type ProgramFailed, runProgram, type SpawnedProcess, SpawnFailed, spawnProcess } from '@qflow/host';
+import { systemPath } from '../system-path.ts';
 import { usualWire, type WireNode, type WireSettings, wireCommands } from './wire.ts';
 
 /** This host cannot lay the wire, or not this one. */
@@ -84,15 +85,12 @@ async function hold(mark: string | undefined): Promise<SpawnedProcess> {
 }
 
 async function run(command: readonly string[], input: string): Promise<void> {
-  const { child, exited } = await spawn(command);
-  child.stdin!.on('error', () => undefined);
-  child.stdin!.end(input);
-  child.stdout!.resume();
-  const [complaints, { exitCode }] = await Promise.all([text(child.stderr!), exited]);
-  if (exitCode !== 0) {
-    const start = command.lastIndexOf('--') + 1;
-    throw new WireNotLaid(`"${command.slice(start).join(' ')}" failed: ${oneLine(complaints)}.`);
-  }
+  await runProgram(command, { input, variables: { PATH: systemPath() } }).catch(
+    ({ errors, message }: ProgramFailed) => {
+      const start = command.lastIndexOf('--') + 1;
+      throw new WireNotLaid(`"${command.slice(start).join(' ')}" failed: ${oneLine(errors || message)}.`);
+    },
+  );
 }
 
 async function spawn([executable = '', ...words]: readonly string[], mark?: string): Promise<SpawnedProcess> {
@@ -100,8 +98,7 @@ async function spawn([executable = '', ...words]: readonly string[], mark?: stri
     return await spawnProcess({
       executable,
       arguments: words,
-      // Where ip, bridge and ethtool are, on systems that keep them from users.
-      environment: { PATH: `${process.env.PATH ?? ''}:/usr/sbin:/sbin` },
+      environment: { PATH: systemPath() },
       ...(mark === undefined ? {} : { mark }),
       stdio: ['pipe', 'pipe', 'pipe'],
     });

@@ -1,7 +1,7 @@
-import { createInterface } from 'node:readline';
 import type { ProcessIdentity } from '@qflow/core';
-import { entryFile, spawnProcess } from '@qflow/host';
-import type { SwitchCounters, SwitchReply, SwitchRequest, SwitchSettings } from './messages.ts';
+import { channelTo, entryFile, spawnProcess } from '@qflow/host/programs';
+import type { SwitchMethods } from './main.ts';
+import type { SwitchCounters, SwitchSettings } from './messages.ts';
 import type { PlacedRule } from './rule-on-pair.ts';
 
 export interface PacketSwitchSettings extends SwitchSettings {
@@ -32,8 +32,6 @@ export class PacketSwitchFailed extends Error {
   override readonly name = 'PacketSwitchFailed';
 }
 
-type Ask = SwitchRequest extends infer Request ? (Request extends unknown ? Omit<Request, 'id'> : never) : never;
-
 /** Resolves once it listens. @throws PacketSwitchFailed */
 export async function startPacketSwitch({
   enter = [],
@@ -46,72 +44,32 @@ export async function startPacketSwitch({
     process.execPath,
     entryFile(import.meta.url, 'namespaces/packet-switch/main.js'),
   ] as const;
-  const { child, identity, exited } = await spawnProcess({
+  const { child, identity } = await spawnProcess({
     executable: executable!,
     arguments: words,
     environment: {},
     ...(mark === undefined ? {} : { mark }),
-    stdio: ['pipe', 'pipe', 'inherit'],
+    stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
   });
 
-  const waiting = new Map<number, (reply: SwitchReply) => void>();
-  let asked = 0;
-  let hasEnded = false;
-  createInterface({ input: child.stdout! }).on('line', (line) => {
-    const reply = JSON.parse(line) as SwitchReply;
-    waiting.get(reply.id ?? -1)?.(reply);
+  const { call, close } = channelTo<SwitchMethods>(child, {
+    failure: (reason) => new PacketSwitchFailed(`The packet switch refuses: ${reason}.`),
   });
-  // It may be gone while it is asked.
-  child.stdin!.on('error', () => undefined);
-  const ended: SwitchReply = { id: null, reply: 'failed', reason: 'its process has ended' };
-  void exited.then(() => {
-    hasEnded = true;
-    for (const settle of waiting.values()) {
-      settle(ended);
-    }
-  });
-
-  async function ask(request: Ask): Promise<SwitchReply> {
-    asked += 1;
-    const id = asked;
-    const reply = await new Promise<SwitchReply>((resolve) => {
-      if (hasEnded) {
-        resolve(ended);
-        return;
-      }
-      waiting.set(id, resolve);
-      child.stdin!.write(`${JSON.stringify({ id, ...request })}\n`);
-    });
-    waiting.delete(id);
-    if (reply.reply === 'failed') {
-      throw new PacketSwitchFailed(`The packet switch refuses: ${reply.reason}.`);
-    }
-    return reply;
-  }
-
-  async function close(): Promise<void> {
-    child.stdin!.end();
-    await exited;
-  }
 
   try {
-    await ask({ ask: 'open', settings });
+    await call('open', settings);
   } catch (error) {
     await close();
     throw error;
   }
   return {
     process: identity,
-    async setRules(rules) {
-      await ask({ ask: 'set-rules', rules: rules.map((rule) => ({ ...rule, seed: rule.seed + seed })) });
-    },
-    async counters() {
-      const reply = await ask({ ask: 'counters' });
-      if (reply.reply !== 'counters') {
-        throw new PacketSwitchFailed(`The packet switch says "${reply.reply}" when asked for counters.`);
-      }
-      return reply.counters;
-    },
+    setRules: (rules) =>
+      call(
+        'setRules',
+        rules.map((rule) => ({ ...rule, seed: rule.seed + seed })),
+      ),
+    counters: () => call('counters'),
     close,
   };
 }

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
-import { spawnProcess } from '@qflow/host';
+import { type ProgramFailed, runProgram, spawnProcess } from '@qflow/host';
 import { systemPath } from '../system-path.ts';
 import type { Command } from './attempts.ts';
 
@@ -34,19 +34,15 @@ export async function openThrowAway(): Promise<ThrowAway | Failure> {
   const inside = ['nsenter', `--target=${identity.pid}`, '--user', '--net', '--preserve-credentials', '--'];
   return {
     async whyNot({ words, input = '' }) {
-      // nsenter tells a program that is missing from one that fails by 127 alone.
-      const running = await spawned([...inside, ...words]);
-      if (running === null) {
-        return {};
+      try {
+        const { errors } = await runProgram([...inside, ...words], { input, variables: { PATH: systemPath() } });
+        return /not supported|permitted/.test(errors) ? { complaint: oneLine(errors) } : null;
+      } catch (error) {
+        const { failure, errors, message } = error as ProgramFailed;
+        // nsenter tells a program that is missing from one that fails by 127 alone.
+        const isMissing = failure.kind === 'not-started' || (failure.kind === 'exit' && failure.exitCode === 127);
+        return isMissing ? {} : { complaint: oneLine(errors || message) };
       }
-      running.child.stdin!.on('error', () => undefined);
-      running.child.stdin!.end(input);
-      running.child.stdout!.resume();
-      const [complaint, { exitCode }] = await Promise.all([text(running.child.stderr!), running.exited]);
-      if (exitCode === 0 && !/not supported|permitted/.test(complaint)) {
-        return null;
-      }
-      return exitCode === 127 ? {} : { complaint: oneLine(complaint) };
     },
     async close() {
       child.stdin!.destroy();

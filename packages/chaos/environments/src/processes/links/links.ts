@@ -1,8 +1,8 @@
 import { type CallControl, CLIENTS, type DirectedLink, type ProcessIdentity, type Service } from '@qflow/core';
-import { entryFile, fromMachineNs, sparingOptions, spawnProcess } from '@qflow/host';
+import { channelTo, entryFile, fromMachineNs, sparingOptions, spawnProcess } from '@qflow/host';
 import type { RuleCounter } from './active-rules.ts';
 import type { Address, LinkEnds, LinkTraffic } from './link.ts';
-import type { LinksReply, LinksRequest, OpenedLink } from './messages.ts';
+import type { LinksMethods, OpenedLink } from './main.ts';
 import type { RuleRequest } from './rule.ts';
 
 /** The links between all nodes of a cluster, and from clients to each, held by a process of their own. */
@@ -31,15 +31,13 @@ export interface Links {
   close(): Promise<void>;
 }
 
-type Ask = LinksRequest extends infer Request ? (Request extends unknown ? Omit<Request, 'id'> : never) : never;
-
 /** Opens one link for each pair of these nodes, and one from clients to each. */
 export async function openLinks(
   names: readonly string[],
   mark: string,
   services: readonly Service[] = [],
 ): Promise<Links> {
-  const { child, identity, exited } = await spawnProcess({
+  const { child, identity } = await spawnProcess({
     executable: process.execPath,
     arguments: [...sparingOptions, entryFile(import.meta.url, 'processes/links/main.js')],
     environment: {},
@@ -47,42 +45,11 @@ export async function openLinks(
     stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
   });
 
-  const waiting = new Map<number, (reply: LinksReply) => void>();
-  let asked = 0;
-  let hasEnded = false;
-  child.on('message', (reply: LinksReply) => waiting.get(reply.id)?.(reply));
-  void exited.then(() => {
-    hasEnded = true;
-    for (const [id, settle] of waiting) {
-      settle({ id, reply: 'failed', reason: 'its process has ended' });
-    }
+  const { call, close } = channelTo<LinksMethods>(child, {
+    failure: (reason) => new Error(`The links of the cluster fail: ${reason}`),
   });
 
-  async function ask<Kind extends LinksReply['reply']>(
-    request: Ask & object,
-    kind: Kind,
-  ): Promise<Extract<LinksReply, { readonly reply: Kind }>> {
-    const id = asked++;
-    const reply = await new Promise<LinksReply>((resolve) => {
-      if (hasEnded) {
-        resolve({ id, reply: 'failed', reason: 'its process has ended' });
-        return;
-      }
-      waiting.set(id, resolve);
-      child.send({ id, ...request }, (error) => {
-        if (error !== null) {
-          resolve({ id, reply: 'failed', reason: error.message });
-        }
-      });
-    });
-    waiting.delete(id);
-    if (reply.reply !== kind) {
-      throw new Error(`The links of the cluster fail: ${reply.reply === 'failed' ? reply.reason : reply.reply}`);
-    }
-    return reply as Extract<LinksReply, { readonly reply: Kind }>;
-  }
-
-  const { links: all } = await ask({ ask: 'open', links: endsOf(names, services) }, 'opened');
+  const all = await call('open', endsOf(names, services));
   const nameOf = (index: number): string => names[index] ?? '';
   const found = (dialler: string, listener: string): OpenedLink | undefined =>
     all.find((link) => link.dialler === dialler && link.listener === listener);
@@ -92,18 +59,18 @@ export async function openLinks(
     all,
     calls: {
       async traffic() {
-        const { traffic } = await ask({ ask: 'call-traffic' }, 'call-traffic');
+        const traffic = await call('callTraffic');
         return traffic.map((link) => ({ ...link, fullAtNs: link.fullAtNs && onRunClock(link.fullAtNs) }));
       },
       async log(from, to) {
-        const { calls } = await ask({ ask: 'call-log', from, to }, 'call-log');
+        const calls = await call('callLog', { from, to });
         return calls.map((call) => ({
           ...call,
           startNs: onRunClock(call.startNs),
           endNs: call.endNs && onRunClock(call.endNs),
         }));
       },
-      probe: async (from, to) => (await ask({ ask: 'call-probe', from, to }, 'call-probe')).probe,
+      probe: (from, to) => call('callProbe', { from, to }),
     },
 
     address(from, to) {
@@ -115,32 +82,16 @@ export async function openLinks(
     },
     clientAddress: (to) => found(CLIENTS, nameOf(to))!.address,
 
-    async lead(to, upstream) {
-      await ask({ ask: 'upstream', to: nameOf(to), clients: false, upstream }, 'done');
-    },
-    async leadClients(to, upstream) {
-      await ask({ ask: 'upstream', to: nameOf(to), clients: true, upstream }, 'done');
-    },
-    async leadProbes(upstream) {
-      await ask({ ask: 'probe', upstream }, 'done');
-    },
+    lead: (to, upstream) => call('lead', nameOf(to), 'nodes', upstream),
+    leadClients: (to, upstream) => call('lead', nameOf(to), CLIENTS, upstream),
+    leadProbes: (upstream) => call('leadProbes', upstream),
 
-    async apply(request, links) {
-      await ask({ ask: 'apply', request, links }, 'done');
-    },
-    async remove(rule) {
-      await ask({ ask: 'remove', rule }, 'done');
-    },
-    rules: async () => (await ask({ ask: 'rules' }, 'rules')).rules,
-    ruleCounters: async (rule) => (await ask({ ask: 'rule-counters', rule }, 'rule-counters')).counters,
-    counters: async () => (await ask({ ask: 'counters' }, 'counters')).links,
-
-    async close() {
-      if (child.connected) {
-        child.disconnect();
-      }
-      await exited;
-    },
+    apply: (request, links) => call('apply', request, links),
+    remove: (rule) => call('remove', rule),
+    rules: () => call('rules'),
+    ruleCounters: (rule) => call('ruleCounters', rule),
+    counters: () => call('counters'),
+    close,
   };
 }
 

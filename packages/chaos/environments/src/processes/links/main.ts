@@ -1,8 +1,9 @@
 import type { CLIENTS, DirectedLink } from '@qflow/core';
+import { serve } from '@qflow/host/child';
 import { activeRules } from './active-rules.ts';
 import { probeCall } from './calls/probe.ts';
-import { type Link, openLink } from './link.ts';
-import type { LinksReply, LinksRequest } from './messages.ts';
+import { type Address, type Link, type LinkEnds, openLink } from './link.ts';
+import type { RuleRequest } from './rule.ts';
 
 // The links of one cluster, in a process of their own: what the framework's event loop does delays no packet.
 
@@ -18,61 +19,37 @@ function linkOf({ from, to }: DirectedLink): Link {
   return link;
 }
 
-async function answer(request: LinksRequest): Promise<LinksReply> {
-  const { id } = request;
-  switch (request.ask) {
-    case 'open':
-      links.push(...(await Promise.all(request.links.map((ends) => openLink(ends)))));
-      return {
-        id,
-        reply: 'opened',
-        links: links.map(({ ends, address, probeAddress }) => ({ ...ends, address, probeAddress })),
-      };
-    case 'upstream':
-      for (const link of links) {
-        if (link.ends.listener === request.to && (link.ends.dialler === clients) === request.clients) {
-          link.setUpstream(request.upstream);
-        }
-      }
-      return { id, reply: 'done' };
-    case 'probe':
-      for (const link of links) {
-        link.setProbe(request.upstream);
-      }
-      return { id, reply: 'done' };
-    case 'apply':
-      rules.apply(request.request, request.links);
-      return { id, reply: 'done' };
-    case 'remove':
-      rules.remove(request.rule);
-      return { id, reply: 'done' };
-    case 'rules':
-      return { id, reply: 'rules', rules: rules.ids() };
-    case 'rule-counters':
-      return { id, reply: 'rule-counters', counters: rules.counters(request.rule) };
-    case 'counters':
-      return { id, reply: 'counters', links: links.map((link) => ({ ...link.ends, ...link.counters() })) };
-    case 'call-traffic': {
-      const traffic = links.flatMap(({ ends, log }) =>
-        log ? { from: ends.dialler, to: ends.listener, ...log.totals } : [],
-      );
-      return { id, reply: 'call-traffic', traffic };
-    }
-    case 'call-log':
-      return { id, reply: 'call-log', calls: linkOf(request).log?.calls ?? [] };
-    case 'call-probe':
-      return { id, reply: 'call-probe', probe: await probeCall(linkOf(request)) };
-  }
+export interface OpenedLink extends LinkEnds {
+  readonly address: Address;
+  readonly probeAddress: Address;
 }
 
-process.on('message', async (request: LinksRequest) => {
-  const reply = await answer(request).catch(
-    (error: Error): LinksReply => ({ id: request.id, reply: 'failed', reason: error.message }),
-  );
-  if (process.connected) {
-    process.send?.(reply, () => undefined);
-  }
-});
+const methods = {
+  async open(all: readonly LinkEnds[]): Promise<readonly OpenedLink[]> {
+    links.push(...(await Promise.all(all.map((ends) => openLink(ends)))));
+    return links.map(({ ends, address, probeAddress }) => ({ ...ends, address, probeAddress }));
+  },
+  /** Sets where connections to this listener lead, over the links from nodes or over the link from clients. */
+  lead(to: string, from: 'nodes' | typeof clients, upstream: Address | null): void {
+    for (const link of links) {
+      if (link.ends.listener === to && (link.ends.dialler === clients) === (from === clients))
+        link.setUpstream(upstream);
+    }
+  },
+  leadProbes(upstream: Address | null): void {
+    for (const link of links) link.setProbe(upstream);
+  },
+  apply: (request: RuleRequest, on: readonly DirectedLink[]): void => rules.apply(request, on),
+  remove: (rule: string): void => rules.remove(rule),
+  rules: () => rules.ids(),
+  ruleCounters: (rule: string) => rules.counters(rule),
+  counters: () => links.map((link) => ({ ...link.ends, ...link.counters() })),
+  callTraffic: () =>
+    links.flatMap(({ ends, log }) => (log ? { from: ends.dialler, to: ends.listener, ...log.totals } : [])),
+  callLog: (link: DirectedLink) => linkOf(link).log?.calls ?? [],
+  callProbe: (link: DirectedLink) => probeCall(linkOf(link)),
+};
 
-// Without the framework there is no cluster.
-process.on('disconnect', () => process.exit(0));
+export type LinksMethods = typeof methods;
+
+serve(methods);

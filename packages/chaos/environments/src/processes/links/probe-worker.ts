@@ -1,9 +1,26 @@
+import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
-import { parentPort } from 'node:worker_threads';
+import { hostClock, serve, until } from '@qflow/host/child';
+import type { Address } from './link.ts';
 import { decoder, encode, hello, type ProbeFrame } from './probe-frame.ts';
-import type { ProbedWay, ProbeOrder, ProbeReply, WayMeasured } from './probe-messages.ts';
 
 // Both ends of a connection over each link, in a thread of their own: one clock, and no load but this.
+
+/** One direction to be measured. */
+export interface ProbedWay {
+  /** Index of the link. */
+  readonly link: number;
+  readonly dial: Address;
+  readonly way: 'forward' | 'backward';
+}
+
+interface ProbeOrder {
+  readonly ways: readonly ProbedWay[];
+  readonly count: number;
+  readonly everyMs: number;
+  readonly withinMs: number;
+  readonly bytes: number;
+}
 
 interface Probed {
   readonly dialler: Socket;
@@ -19,7 +36,7 @@ interface Measuring {
 
 const probed = new Map<number, Probed>();
 const running = new Map<number, { readonly ways: readonly ProbedWay[]; readonly measuring: readonly Measuring[] }>();
-const port = parentPort!;
+let probes = 0;
 
 const server = createServer({ noDelay: true }, (socket) => {
   let link: number | null = null;
@@ -73,20 +90,14 @@ function reach({ link, dial }: ProbedWay): Probed {
   return opened;
 }
 
-const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
-
-async function until(holds: () => boolean, withinMs: number): Promise<void> {
-  const endMs = performance.now() + withinMs;
-  while (!holds() && performance.now() < endMs) {
-    await sleep(2);
-  }
-}
-
-async function measure({ id, ways, count, everyMs, withinMs, bytes }: ProbeOrder): Promise<readonly WayMeasured[]> {
+/** Resolves with one entry for each way. */
+async function measure({ ways, count, everyMs, withinMs, bytes }: ProbeOrder) {
+  const id = ++probes;
+  const polling = { withinMs, everyMs: 2 };
   const measuring = ways.map((): Measuring => ({ sent: 0, delaysMs: [], broken: false }));
   running.set(id, { ways, measuring });
   const ends = ways.map(reach);
-  await until(() => ends.every(({ listener, isBroken }) => listener !== null || isBroken), withinMs);
+  await until(hostClock, () => ends.every(({ listener, isBroken }) => listener !== null || isBroken), polling);
 
   for (let sequence = 0; sequence < count; sequence += 1) {
     ends.forEach(({ dialler, listener, isBroken }, place) => {
@@ -99,18 +110,25 @@ async function measure({ id, ways, count, everyMs, withinMs, bytes }: ProbeOrder
       }
     });
     if (sequence + 1 < count) {
-      await sleep(everyMs);
+      await hostClock.sleep(everyMs);
     }
   }
-  await until(() => measuring.every(({ sent, delaysMs, broken }) => broken || delaysMs.length >= sent), withinMs);
+  await until(
+    hostClock,
+    () => measuring.every(({ sent, delaysMs, broken }) => broken || delaysMs.length >= sent),
+    polling,
+  );
   running.delete(id);
   return measuring.map(({ sent, delaysMs, broken }) => ({ sent, arrived: delaysMs.length, delaysMs, broken }));
 }
 
-const say = (reply: ProbeReply): void => port.postMessage(reply);
+async function listen(): Promise<Address> {
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const { address: host, port } = server.address() as AddressInfo;
+  return { host, port };
+}
 
-port.on('message', async (order: ProbeOrder) => say({ id: order.id, measured: await measure(order) }));
-server.listen(0, '127.0.0.1', () => {
-  const { address: host, port: number } = server.address() as AddressInfo;
-  say({ listening: { host, port: number } });
-});
+const methods = { listen, measure };
+export type ProbeMethods = typeof methods;
+
+serve(methods);

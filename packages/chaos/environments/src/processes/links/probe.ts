@@ -1,8 +1,8 @@
 import { Worker } from 'node:worker_threads';
 import type { DirectedLink, LinkProbe, ProbeRequest } from '@qflow/core';
-import { entryFile } from '@qflow/host';
+import { type Channel, channelTo, entryFile } from '@qflow/host';
 import type { Links } from './links.ts';
-import type { ProbedWay, ProbeOrder, ProbeReply, WayMeasured } from './probe-messages.ts';
+import type { ProbedWay, ProbeMethods } from './probe-worker.ts';
 
 /** Measures links from end to end: over connections of its own, through the same proxies and rules as the nodes'. */
 export interface LinkProber {
@@ -12,28 +12,20 @@ export interface LinkProber {
 
 /** Starts with the first probe: a run that harms no link has none. */
 export function linkProber(links: Links): LinkProber {
-  let started: Promise<Worker> | null = null;
+  let started: Promise<Channel<ProbeMethods>> | null = null;
   let isClosed = false;
-  const waiting = new Map<number, (measured: readonly WayMeasured[]) => void>();
-  let asked = 0;
 
-  async function start(): Promise<Worker> {
+  async function start(): Promise<Channel<ProbeMethods>> {
     const worker = new Worker(entryFile(import.meta.url, 'processes/links/probe-worker.js'));
     worker.unref();
-    const listening = await new Promise<ProbeReply>((resolve, reject) => {
-      worker.once('message', resolve);
-      worker.once('error', reject);
-    });
-    worker.on('message', (reply: ProbeReply) => {
-      if ('measured' in reply) {
-        waiting.get(reply.id)?.(reply.measured);
-        waiting.delete(reply.id);
-      }
-    });
-    if ('listening' in listening) {
-      await links.leadProbes(listening.listening);
+    const thread = channelTo<ProbeMethods>(worker);
+    try {
+      await links.leadProbes(await thread.call('listen'));
+      return thread;
+    } catch (error) {
+      await thread.close();
+      throw error;
     }
-    return worker;
   }
 
   function wayOf({ from, to }: DirectedLink): ProbedWay {
@@ -54,19 +46,13 @@ export function linkProber(links: Links): LinkProber {
       }
       const ways = on.map(wayOf);
       started ??= start();
-      const worker = await started;
-      asked += 1;
-      const order: ProbeOrder = { id: asked, ways, count, everyMs, withinMs, bytes };
-      const measured = await new Promise<readonly WayMeasured[]>((resolve) => {
-        waiting.set(order.id, resolve);
-        worker.postMessage(order);
-      });
+      const measured = await (await started).call('measure', { ways, count, everyMs, withinMs, bytes });
       return on.map((link, place) => ({ ...link, ...measured[place]! }));
     },
 
     async close() {
       isClosed = true;
-      await (await started?.catch(() => null))?.terminate();
+      await (await started?.catch(() => null))?.close();
     },
   };
 }

@@ -1,6 +1,7 @@
 import { createSocket } from 'node:dgram';
+import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
-import type { Arrived, ProbeAnswer, ProbeOrder } from './messages.ts';
+import { hostClock, serve, until } from '@qflow/host/child';
 
 // One end of every probe, in the network namespace of its node. Messages are datagrams, so that each packet shows for itself;
 // a connection to each other end shows what is broken. All ends share the machine's monotonic clock.
@@ -13,7 +14,24 @@ const headerBytes = 24;
 const warmingMessages = 20;
 
 const nowMs = (): number => Number(process.hrtime.bigint()) / 1e6;
-const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
+const { sleep } = hostClock;
+
+interface Sending {
+  readonly probe: number;
+  readonly to: readonly string[];
+  readonly count: number;
+  readonly everyMs: number;
+  readonly bytes: number;
+}
+
+/** The messages from one address. */
+interface Arrived {
+  readonly from: string;
+  readonly delaysMs: readonly number[];
+  readonly doubled: number;
+  /** How many came after one that was sent later. */
+  readonly overtaken: number;
+}
 
 interface Message {
   readonly pieces: Set<number>;
@@ -50,7 +68,7 @@ socket.on('message', (bytes, { address }) => {
 });
 socket.on('error', () => undefined);
 
-async function send({ probe, to, count, everyMs, bytes }: Extract<ProbeOrder, { readonly ask: 'send' }>) {
+async function send({ probe, to, count, everyMs, bytes }: Sending) {
   const pieces = Math.max(1, Math.ceil(bytes / pieceBytes));
   // To everybody at once, they would wait for each other in the switch: they are spread over the time to the next, where it is long.
   const apartMs = count > 1 ? everyMs / to.length : 0;
@@ -84,7 +102,8 @@ const arrivedOf = (probe: number): readonly Arrived[] =>
     overtaken: [...messages.values()].filter(({ isOvertaken }) => isOvertaken).length,
   }));
 
-async function collect({ probe, messages, withinMs }: Extract<ProbeOrder, { readonly ask: 'collect' }>) {
+/** Resolves at once when `messages` have come in all, else after `withinMs`. */
+async function collect(probe: number, messages: number, withinMs: number) {
   const untilMs = nowMs() + withinMs;
   const whole = (): boolean => arrivedOf(probe).reduce((sum, { delaysMs }) => sum + delaysMs.length, 0) >= messages;
   while (!whole() && nowMs() < untilMs) {
@@ -130,8 +149,8 @@ function open(address: string): Connection {
   return connection;
 }
 
-async function connected({ to, withinMs }: Extract<ProbeOrder, { readonly ask: 'connect' }>) {
-  const untilMs = nowMs() + withinMs;
+/** Makes the connections that are missing. Resolves with the addresses whose connection is broken. */
+async function connected(to: readonly string[], withinMs: number) {
   const asked = to.map((address) => {
     const known = connections.get(address);
     const wasBroken = known?.isBroken === true;
@@ -141,42 +160,28 @@ async function connected({ to, withinMs }: Extract<ProbeOrder, { readonly ask: '
     }
     return { address, connection, wasBroken };
   });
-  while (nowMs() < untilMs && asked.some(({ connection }) => !connection.isOpen && !connection.isBroken)) {
-    await sleep(2);
-  }
+  const isSettled = (): boolean => asked.every(({ connection }) => connection.isOpen || connection.isBroken);
+  await until(hostClock, isSettled, { withinMs, everyMs: 2 });
   return asked.flatMap(({ address, connection, wasBroken }) => (wasBroken || connection.isBroken ? [address] : []));
 }
 
-async function answer(order: ProbeOrder): Promise<ProbeAnswer> {
-  const { id } = order;
-  switch (order.ask) {
-    case 'expect':
-      kept.set(order.probe, new Map());
-      return { id, reply: 'done' };
-    case 'send':
-      await send(order);
-      return { id, reply: 'done' };
-    case 'collect':
-      return { id, reply: 'arrived', arrived: await collect(order) };
-    case 'connect':
-      return { id, reply: 'connected', broken: await connected(order) };
-  }
+/** From now on, the messages of this probe are kept. */
+const expect = (probe: number): void => void kept.set(probe, new Map());
+
+async function listen(): Promise<void> {
+  const server = createServer({ noDelay: true }, (inner) => {
+    inner.on('error', () => undefined);
+    inner.pipe(inner);
+  });
+  await once(server.listen(port, '0.0.0.0'), 'listening');
+  await once(socket.bind(port, '0.0.0.0'), 'listening');
+  // Code that runs for the first time takes milliseconds, which would pass for those of a link.
+  expect(0);
+  await send({ probe: 0, to: ['127.0.0.1'], count: warmingMessages, everyMs: 1, bytes: 0 });
+  await collect(0, warmingMessages, 100);
 }
 
-const say = (said: ProbeAnswer): void => void process.send?.(said, () => undefined);
-process.on('message', async (order: ProbeOrder) => say(await answer(order)));
-process.on('disconnect', () => process.exit(0));
+const methods = { listen, expect, send, collect, connect: connected };
+export type ProbeEndMethods = typeof methods;
 
-const server = createServer({ noDelay: true }, (inner) => {
-  inner.on('error', () => undefined);
-  inner.pipe(inner);
-});
-server.listen(port, '0.0.0.0', () => {
-  socket.bind(port, '0.0.0.0', async () => {
-    // Code that runs for the first time takes milliseconds, which would pass for those of a link.
-    kept.set(0, new Map());
-    await send({ id: 0, ask: 'send', probe: 0, to: ['127.0.0.1'], count: warmingMessages, everyMs: 1, bytes: 0 });
-    await collect({ id: 0, ask: 'collect', probe: 0, messages: warmingMessages, withinMs: 100 });
-    say({ id: 0, reply: 'ready' });
-  });
-});
+serve(methods);
