@@ -23,11 +23,13 @@ import { liveHistory } from './live-history.ts';
 /**
  * What every environment owes whoever harms its clusters. The target has to answer `say` by an event `said` with the
  * operation's value, and to open its log with at least three records.
+ * @param isSupervised the platform owns the nodes, as Kubernetes does: it restarts them, and they outlive the cluster
  */
 export function environmentCompliance(
   name: string,
   environment: () => Environment,
   target: () => Target = fakeTarget,
+  { isSupervised = false } = {},
 ): void {
   describe(`${name} as an environment`, () => {
     let directory: string;
@@ -167,7 +169,9 @@ export function environmentCompliance(
 
       await expect(cluster.processes!.kill(first)).rejects.toThrow('n1 does not run');
       await expect(cluster.processes!.pause(first)).rejects.toThrow('n1 does not run');
-      await expect(cluster.processes!.start(second)).rejects.toThrow('n2 is running');
+      // A supervisor may have restarted the node already, so `start` only waits for it there.
+      if (isSupervised) await cluster.processes!.start(second);
+      else await expect(cluster.processes!.start(second)).rejects.toThrow('n2 is running');
       expect(deeds()).toHaveLength(1);
     });
 
@@ -361,7 +365,7 @@ export function environmentCompliance(
       expect(await cluster.residue()).toEqual([]);
       if (cluster.processes === undefined) return;
       const states = await Promise.all(cluster.nodes.map((node) => cluster.processes!.state(node)));
-      expect(states).toEqual(['gone', 'gone', 'gone', 'gone']);
+      expect(states).toEqual(Array(4).fill(isSupervised ? 'running' : 'gone'));
     });
 
     test('tells of its host', async () => {

@@ -113,7 +113,13 @@ async function assemble(session: Session, request: DeployRequest, closing: Closi
 
     async undo(undo, lifted) {
       if (undo.undo === 'processes.start') return pods.start(named(undo.node), lifted);
-      if (undo.undo === 'processes.resume') return pods.resume(nodes[undo.process.pid - 1]!);
+      if (undo.undo === 'processes.resume') {
+        const { node, pause } = replicas[undo.process.pid - 1]!;
+        // The undo of an earlier container's pause must not end this one.
+        return pause?.containerId === undo.process.startTime ? pods.resume(node) : undefined;
+      }
+      // The containers belong to Kubernetes, and the run has started none.
+      if (undo.undo === 'processes.end') return;
       if (undo.undo !== 'lift') throw new Error(`Kubernetes has no undo "${undo.undo}"`);
       // Rules that are out of reach expire, so they are no leftovers.
       await harms.lift(undo, lifted).catch(async ({ message }: Error) => {

@@ -1,6 +1,6 @@
 import type { Client, Cluster, ClusterNode, Observation, PreparedTarget } from '@qflow/core';
 import type { Closing, Sidecar } from '@qflow/environments/containers';
-import { openTunnel } from '@qflow/environments/containers';
+import { observeAt, openTunnel } from '@qflow/environments/containers';
 import type { ServiceObject } from './objects.ts';
 import type { Replica } from './replicas.ts';
 
@@ -55,7 +55,7 @@ export async function openRoutes(
     const { node, state, obstacle } = replica;
     if (state === 'gone') return { node, answered: false, cause: obstacle! };
     if (!isServer(replica)) return { node, answered: state === 'running' };
-    return prepared.observe!(node, direct[node.index]!, withinMs);
+    return observeAt(node, direct[node.index]!, prepared, withinMs);
   }
 
   return {

@@ -44,6 +44,7 @@ export async function killContainer(spawn: Spawn, containerId: string): Promise<
 }
 
 export interface Pause {
+  readonly containerId: string;
   /** Whether the kernel showed every process as stopped at the last heartbeat. */
   isStopped(): boolean;
   /** Resolves when the pause is over, with whether the sidecar has confirmed that. */
@@ -72,6 +73,7 @@ export async function pauseContainer(spawn: Spawn, containerId: string): Promise
   const first = await Promise.race([new Promise<string>((resolve) => lines.once('line', resolve)), ended]);
   if (typeof first !== 'string') throw new Error(`SIGSTOP was not sent: ${(await errors).split('\n')[0]}`);
   return {
+    containerId,
     ended,
     isStopped: () => /^[TZ ]+$/.test(report) && report.includes('T'),
     resume: () => void child.stdin.end(),
