@@ -1,5 +1,5 @@
-import { agentCommand, agentSession } from '@qflow/environments/containers';
-import { type Channel, entryFile } from '@qflow/host';
+import { agentCommand, agentSession } from '@qflow/environments/containers/agent';
+import { type Channel, entryFile } from '@qflow/host/programs';
 import type { Engine } from './engine.ts';
 import type { KeeperMethods } from './keeper/main.ts';
 import { helperRun } from './labels.ts';

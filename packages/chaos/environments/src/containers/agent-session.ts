@@ -1,6 +1,6 @@
 import type { ChildProcessWithoutNullStreams } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { type Channel, causeIn, channelTo } from '@qflow/host';
+import { type Channel, causeIn, channelTo } from '@qflow/host/programs';
 import { LEASE_MS } from './agent/serve.ts';
 
 /** The first line of input is the agent's code, so that an image holds only programs and fits every version. */

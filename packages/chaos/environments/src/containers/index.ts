@@ -2,7 +2,7 @@ export { type Closing, createClosing } from '../deployment/close-in-reverse.ts';
 export { observeAt } from '../deployment/deployed-nodes.ts';
 export type { DeploymentOptions } from '../deployment/safety-net.ts';
 export { linkMeans } from '../harm.ts';
-export { agentCommand, agentSession } from './agent-session.ts';
+export { agentCommand } from './agent-session.ts';
 export { containerCalls } from './container-calls.ts';
 export { type ContainerLinks, type ContainerNetwork, containerLinks } from './container-links.ts';
 export { linkCapabilities, relayCapabilities, rulesetOf } from './ruleset.ts';
