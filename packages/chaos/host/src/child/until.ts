@@ -19,7 +19,7 @@ export async function until(
   const endNs = clock.nowNs() + withinMs * 1e6;
   while (!(await condition())) {
     signal?.throwIfAborted();
-    if (clock.nowNs() >= endNs) return false;
+    if (clock.nowNs() > endNs) return false;
     await clock.sleep(everyMs, signal);
   }
   return true;
