@@ -1,7 +1,7 @@
 import { mkdir } from 'node:fs/promises';
 import { type Cluster, type DeployRequest, harming, startTimeoutMs } from '@qflow/core';
 import { type Closing, createClosing, linkMeans } from '@qflow/environments/containers';
-import { hostClock, readHost, startSchedulingProbe, untilReady } from '@qflow/host';
+import { hostClock, identityText, readHost, startSchedulingProbe, untilReady } from '@qflow/host';
 import { createRandom } from '@qflow/simulation';
 import { labelsOfOptedIn } from './discover.ts';
 import { podLogs } from './logs.ts';
@@ -82,7 +82,9 @@ async function assemble(session: Session, request: DeployRequest, closing: Closi
   const harms = harming({
     means: { ...linkMeans(links), 'processes.pause': { on: paused, lift: (node) => pods.resume(named(node)) } },
     identityOf: (node) => pods.identityOf(node),
-    lives: () => true,
+    lives: (process) =>
+      identityText(process) === identityText(links.holder('cut')!) ||
+      replicas.some(({ status, pause }) => [status?.containerID, pause?.containerId].includes(process.startTime)),
     history,
   });
   const host = readHost(directory, { ...probe, read: () => Math.max(probe.read(), relay.stalledMs()) }, () => []);
