@@ -134,10 +134,10 @@ export const floors = {
     ['presets'],
     ['description'],
   ],
-  'chaos/kubernetes': [['environment'], ['description'], ['jobs']],
+  'chaos/kubernetes': [['environment'], ['description'], ['jobs'], ['commands']],
   'chaos/compose': [['description', 'docker']],
   'chaos/runner': [
-    ['module', 'terminal'],
+    ['module', 'platforms', 'terminal'],
     ['results', 'secrets'],
     ['probes', 'telemetry'],
     ['configuration'],
@@ -148,7 +148,7 @@ export const floors = {
   ],
   'chaos/search': [['coverage'], ['runs'], ['search', 'seeds']],
   'chaos/serve': [['schedules', 'state'], ['serve'], ['page'], ['http']],
-  'chaos/command': [['docker', 'init', 'kubernetes', 'library', 'serve'], ['commands']],
+  'chaos/command': [['init', 'library', 'serve'], ['commands']],
 };
 
 /** Folders of experiments; what several share lies beside them. */

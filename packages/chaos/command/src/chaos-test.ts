@@ -32,7 +32,7 @@ export function chaosTest(options: ChaosTestOptions): (context?: TestContext) =>
     const { experiments = [], environment, seed } = options;
     const out = options.out ?? join('results', `test-${new Date().toISOString().replace(/[:.]/g, '-')}-${process.pid}`);
     const said: string[] = [];
-    const { run } = await import('@qflow/search');
+    const { run } = await import('./commands/run.ts');
     const flags = {
       ...(await targetFlagsOf(options.target)),
       ...(environment === undefined ? {} : { env: environment }),

@@ -3,10 +3,12 @@ import { credentialsOfVariables, maskedIo, maskOf } from '@qflow/runner/secrets'
 import type { Io, RunFlags } from '@qflow/runner/terminal';
 import { endings, exitCodes, suggestion, version, WrongValue } from '@qflow/runner/terminal';
 import { Command, CommanderError } from 'commander';
+import { addClusterFlags, type PlaceFlags } from './cluster-flags.ts';
 import type { CompareFlags } from './commands/compare.ts';
 import type { DoctorFlags } from './commands/doctor.ts';
 import type { HaltFlags } from './commands/halt.ts';
 import type { HistoryFlags } from './commands/history.ts';
+import type { JobFlags } from './commands/job.ts';
 import type { ListFlags } from './commands/list.ts';
 import type { MergeFlags } from './commands/merge.ts';
 import type { ProxyFlags } from './commands/proxy.ts';
@@ -15,7 +17,6 @@ import type { ReplayFlags } from './commands/replay.ts';
 import type { ShrinkFlags } from './commands/shrink.ts';
 import type { TrendFlags } from './commands/trend.ts';
 import { addExploreFlags, addRunFlags, plainSwitch } from './flags.ts';
-import { addKubernetes, type PlaceFlags } from './kubernetes/flags.ts';
 import type { ServeFlags } from './serve/flags.ts';
 
 const help = `
@@ -96,6 +97,7 @@ export async function main(
       const { doctor } = await import('./commands/doctor.ts');
       exitCode = await doctor(flags, io);
     },
+    job: async (words, flags) => (await import('./commands/job.ts')).job(words, flags, io),
     init: async (file) => {
       const { init } = await import('./commands/init.ts');
       exitCode = await init(file, io);
@@ -140,6 +142,7 @@ interface Actions {
   proxy(flags: ProxyFlags): Promise<void>;
   serve(flags: ServeFlags): Promise<void>;
   doctor(flags: DoctorFlags): Promise<void>;
+  job(words: readonly string[], flags: JobFlags): Promise<void>;
   init(file: string): Promise<void>;
   history(directory: string, flags: HistoryFlags): Promise<void>;
   compare(names: readonly [string, string], flags: CompareFlags): Promise<void>;
@@ -217,7 +220,7 @@ function programOf(io: Io, actions: Actions): Command {
     .passThroughOptions()
     .action((words: string[]) => actions.coverage(words));
 
-  program
+  const recover = program
     .command('recover')
     .description('undo what earlier runs left on this machine')
     .argument('[directories...]', 'look only here, also for runs that left no record elsewhere')
@@ -227,14 +230,14 @@ function programOf(io: Io, actions: Actions): Command {
     .option('--env <environment>', 'docker: also find by label what any run left on the Docker engine')
     .action((directories: string[], flags: RecoverFlags) => actions.recover(directories, flags));
 
-  program
+  const halt = program
     .command('halt')
     .description('stop and heal every run on this machine, and block new ones until "resume"')
     .argument('[reason]', 'shown to everybody whose run it stops')
     .option('--check', 'only tell whether runs are halted; exit with 4 when they are')
     .option('--json', 'print JSON')
     .action((reason: string | undefined, flags: HaltFlags) => actions.halt(reason, flags));
-  program
+  const resume = program
     .command('resume')
     .description('allow runs again after a halt')
     .action((flags: PlaceFlags) => actions.resume(flags));
@@ -305,7 +308,20 @@ function programOf(io: Io, actions: Actions): Command {
     .option('--target <name or file>', 'with the experiments of this target')
     .action((flags: ListFlags) => actions.list(flags));
 
-  addKubernetes(program, async (words, flags) => (await import('./kubernetes/job.ts')).job(words, flags, io));
+  program
+    .command('job')
+    .description('print a Kubernetes Job or CronJob that runs this tool, with its Role')
+    .argument('<words...>', '"run" or "explore", with its names and flags')
+    .requiredOption('--image <name>', "the image that you built from the tool's Dockerfile")
+    .option('--name <name>', 'the name of all printed objects', 'qflow-chaos')
+    .option('--namespace <name>', "where the Job runs (default: the target's namespace)")
+    .option('--schedule <cron>', 'print a CronJob with this schedule')
+    .option('--shards <number>', 'print an Indexed Job that splits the work')
+    .option('--secret <name>', 'set the keys of this Secret as variables')
+    .passThroughOptions()
+    .action((words: string[], flags: JobFlags) => actions.job(words, flags));
+
+  for (const command of [recover, halt, resume]) addClusterFlags(command);
 
   const known = version();
   for (const command of [program, ...program.commands]) command.version(known, '--version, -v', 'print the version');

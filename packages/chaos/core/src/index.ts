@@ -159,6 +159,15 @@ export { meanOf, meanTimeOf, quantileOf } from './metrics/statistics.ts';
 export { detections } from './metrics/time-to-detect.ts';
 export { corePlugin } from './plugin/core-plugin.ts';
 export type { FaultGenerator, Generators, PermanentFault } from './plugin/generators.ts';
+export type {
+  ClusterCommands,
+  Platform,
+  PlatformFlags,
+  PlatformIo,
+  PlatformPlugin,
+  Reservation,
+  ReservingRun,
+} from './plugin/platform.ts';
 export type { Factory, Kind, Kinds, Plugin, System } from './plugin/plugin.ts';
 export { Registry } from './plugin/registry.ts';
 export { categoriesOf } from './result/categories-of.ts';

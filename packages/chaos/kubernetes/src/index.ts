@@ -1,5 +1,4 @@
-export { kubernetesHosting, optionsOf } from './description/hosting.ts';
-export { type Description, descriptionSchema, IMAGE, NAME } from './description/schema.ts';
+export { type JobFlags, jobFlagForms, printJob } from './commands/job.ts';
 export { type Discovery, discover, type KubernetesOptions, readManifests } from './environment/discover.ts';
 export { deletePod, evictPod, keepDown, partitionZone, rollingRestart } from './environment/faults.ts';
 export { Kubectl } from './environment/kubectl.ts';
@@ -14,6 +13,4 @@ export { parseSelector } from './environment/selector.ts';
 export { securityContextOf } from './environment/sidecars.ts';
 export { Site, siteOf } from './environment/site.ts';
 export type { Workload } from './environment/workloads.ts';
-export { CONFIG_DIRECTORY, jobObjects, kubeconfigFor } from './jobs/job-objects.ts';
 export { kubernetesPlugin } from './plugin.ts';
-export { type Reservation, reserve } from './reserve.ts';

@@ -1,17 +1,10 @@
-import { Halted, Misuse, type Target } from '@qflow/core';
-import { type Site, siteOf } from './environment/site.ts';
-
-export interface Reservation {
-  /** Also aborts when the namespace is halted. */
-  readonly signal: AbortSignal;
-  /** Resolves with whether nothing is left. */
-  release(): Promise<boolean>;
-}
+import { Halted, Misuse, type Reservation, type ReservingRun, type Target } from '@qflow/core';
+import { siteOf } from './environment/site.ts';
 
 /** Holds the namespace of a target on Kubernetes for one run. Other targets need nothing. @throws Halted, Misuse */
 export async function reserve(
   target: Target,
-  request: Parameters<Site['open']>[0],
+  request: ReservingRun,
   note: (line: string) => void,
 ): Promise<Reservation> {
   const site = siteOf(target);

@@ -2,7 +2,7 @@ export type { Lines } from './coverage/lines.ts';
 export { printedCoverage } from './coverage/print.ts';
 export { readCoverage } from './coverage/read.ts';
 export { isLibrary, rootOf } from './coverage/root.ts';
-export { run, runResolved } from './run.ts';
+export { dryRunSearch, searchSimulation, searchSystem } from './modes.ts';
 export { breachOf } from './runs/breach.ts';
 export { comparison, orderOf } from './runs/replay-order.ts';
 export { serve } from './runs/serve.ts';

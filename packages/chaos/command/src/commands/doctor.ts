@@ -1,6 +1,5 @@
-import { examineDocker } from '@qflow/compose';
 import { type EnvironmentName, Misuse } from '@qflow/core';
-import type { Finding } from '@qflow/environments';
+import { examineHost, type Finding, lackOf, processes, stateDirectory, tryFuse } from '@qflow/environments';
 import { checkSidecarImage } from '@qflow/runner';
 import type { Io } from '@qflow/runner/terminal';
 import { suggestion } from '@qflow/runner/terminal';
@@ -22,17 +21,9 @@ const usual: EnvironmentName = 'processes';
  * needs here, 3 it does not. @throws Misuse
  */
 export async function doctor(flags: DoctorFlags, io: Io): Promise<number> {
-  if (flags.env === 'kubernetes' || (flags.env === undefined && flags.config !== undefined)) {
-    return (await import('../kubernetes/doctor.ts')).doctorOfCluster(flags, io);
-  }
-  const asked = flags.env ?? usual;
-  if (asked === 'docker') return doctorDocker(flags, io);
+  const asked = flags.env ?? (flags.config === undefined ? usual : undefined);
   const environment = environments.find((name) => name === asked);
-  if (environment === undefined) {
-    const near = suggestion(asked, [...environments, 'docker']);
-    throw new Misuse('--env', `"${asked}" is no environment that needs anything of this machine${near}`);
-  }
-  const { examineHost, lackOf, processes, stateDirectory, tryFuse } = await import('@qflow/environments');
+  if (environment === undefined) return doctorOfPlatform(flags, io);
   const findings = [
     ...(await examineHost(stateDirectory(io.environment))),
     { what: 'FUSE disks, for power failures and the suite "storage"', neededFor: [], why: await tryFuse() },
@@ -57,14 +48,22 @@ export async function doctor(flags: DoctorFlags, io: Io): Promise<number> {
   return fit.some(({ environment: name, lacks }) => name === environment && lacks !== null) ? 3 : 0;
 }
 
-/** Only on request, since it starts containers. */
-async function doctorDocker({ json, sidecarImage }: DoctorFlags, io: Io): Promise<number> {
+/** Only on request, since it starts containers or asks a cluster. */
+async function doctorOfPlatform(flags: DoctorFlags, io: Io): Promise<number> {
+  const { cluster, platforms, platformIo } = await import('../platforms.ts');
+  const { env: environment, json, sidecarImage } = flags;
+  const platform = platforms.find((one) => one.environment === environment);
+  if (environment === undefined || platform?.cluster !== undefined) return cluster.doctor(flags, platformIo(io));
+  if (platform?.doctor === undefined) {
+    const others = platforms.flatMap((one) => (one.doctor ? one.environment : []));
+    const near = suggestion(environment, [...environments, ...others]);
+    throw new Misuse('--env', `"${environment}" is no environment that needs anything of this machine${near}`);
+  }
   checkSidecarImage(sidecarImage);
-  const { lackOf } = await import('@qflow/environments');
-  const findings = await examineDocker(sidecarImage);
-  const lacks = lackOf(findings, 'docker');
-  const lines = [...findings.map(lineOf), '', `--env docker ${lacks === null ? 'runs' : 'does not run'} here.`];
-  const data = { findings, environments: [{ environment: 'docker', lacks }] };
+  const findings = await platform.doctor(sidecarImage);
+  const lacks = lackOf(findings, environment);
+  const lines = [...findings.map(lineOf), '', `--env ${environment} ${lacks === null ? 'runs' : 'does not run'} here.`];
+  const data = { findings, environments: [{ environment, lacks }] };
   io.out(`${json ? JSON.stringify(data, null, 2) : lines.join('\n')}\n`);
   return lacks === null ? 0 : 3;
 }

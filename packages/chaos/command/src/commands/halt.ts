@@ -1,7 +1,7 @@
 import { Misuse } from '@qflow/core';
 import { fileLever, findLeftovers, stateDirectory } from '@qflow/host';
 import type { Io } from '@qflow/runner/terminal';
-import { namesCluster, type PlaceFlags } from '../kubernetes/flags.ts';
+import { namesCluster, type PlaceFlags } from '../cluster-flags.ts';
 
 export interface HaltFlags extends PlaceFlags {
   readonly check?: true;
@@ -19,8 +19,8 @@ export async function halt(reason: string | undefined, flags: HaltFlags, io: Io)
     throw new Misuse('--check', '--check only tells and a reason halts; leave out one of them');
   }
   if (namesCluster(flags)) {
-    const { haltCluster } = await import('../kubernetes/halt.ts');
-    return haltCluster(flags.check === true ? null : (reason ?? 'qflow-chaos halt'), flags, io);
+    const { cluster, platformIo } = await import('../platforms.ts');
+    return cluster.halt(flags.check === true ? null : (reason ?? 'qflow-chaos halt'), flags, platformIo(io));
   }
   const pulled = flags.check === true ? lever.halted() : await lever.halt(reason ?? 'qflow-chaos halt');
   const { live } = findLeftovers(state);
@@ -37,7 +37,10 @@ export async function halt(reason: string | undefined, flags: HaltFlags, io: Io)
 
 /** Lets runs start again. */
 export async function resume(io: Io, flags: PlaceFlags = {}): Promise<void> {
-  if (namesCluster(flags)) return (await import('../kubernetes/halt.ts')).resumeCluster(flags, io);
+  if (namesCluster(flags)) {
+    const { cluster, platformIo } = await import('../platforms.ts');
+    return cluster.resume(flags, platformIo(io));
+  }
   const lifted = await fileLever(stateDirectory(io.environment)).resume();
   io.out(
     lifted === null

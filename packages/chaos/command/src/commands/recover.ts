@@ -4,7 +4,7 @@ import { Misuse } from '@qflow/core';
 import { findLeftovers, stateDirectory } from '@qflow/host';
 import { describeLeftover, findingsOf, undoLeftovers } from '@qflow/runner';
 import type { Io } from '@qflow/runner/terminal';
-import { namesCluster, type PlaceFlags } from '../kubernetes/flags.ts';
+import { namesCluster, type PlaceFlags } from '../cluster-flags.ts';
 
 export interface RecoverFlags extends PlaceFlags {
   readonly env?: string;
@@ -24,15 +24,18 @@ export async function recover(directories: readonly string[], flags: RecoverFlag
     if (directories.length > 0 || flags.force === true) {
       throw new Misuse('--context', 'directories and --force apply to this machine, not to a cluster; leave them out');
     }
-    return (await import('../kubernetes/recover.ts')).recoverCluster(flags, io);
+    const { cluster, platformIo } = await import('../platforms.ts');
+    return cluster.recover(flags, platformIo(io));
   }
   if (flags.env !== undefined) {
-    if (flags.env !== 'docker' || directories.length > 0) {
-      throw new Misuse('--env', '--env takes only "docker", and no directory; leave it out to recover this machine');
-    }
     const { env, ...others } = flags;
-    const { recoverDocker } = await import('../docker/recover.ts');
-    return Math.max(await recoverDocker(flags, io), flags.json ? 0 : await recover([], others, io));
+    const { platforms, platformIo } = await import('../platforms.ts');
+    const platform = platforms.find(({ environment }) => environment === env);
+    if (platform?.recover === undefined || directories.length > 0) {
+      const known = platforms.flatMap((one) => (one.recover ? `"${one.environment}"` : [])).join(' or ');
+      throw new Misuse('--env', `--env takes only ${known}, and no directory; leave it out to recover this machine`);
+    }
+    return Math.max(await platform.recover(flags, platformIo(io)), flags.json ? 0 : await recover([], others, io));
   }
   const asked = directories.map((directory) => existing(directory, io.workingDirectory));
   const { leftovers, live } = findLeftovers(stateDirectory(io.environment), asked);

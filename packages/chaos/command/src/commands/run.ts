@@ -1,2 +1,25 @@
+import {
+  type Catalogues,
+  dryRun,
+  type Mode,
+  type RunRequest,
+  requestFor,
+  runExperiments,
+  runResolved,
+} from '@qflow/runner';
+import type { Io, RunFlags } from '@qflow/runner/terminal';
+
 export { catalogues } from '@qflow/runner';
-export { run } from '@qflow/search';
+
+/** `run` and `explore`. Resolves with the exit code. @throws Misuse before anything is started */
+export async function run(names: readonly string[], flags: RunFlags, io: Io, catalogues: Catalogues): Promise<number> {
+  const request = await requestFor(names, flags, io, catalogues);
+  return runResolved(await modeOf(request, flags), request, flags, io);
+}
+
+async function modeOf({ isRealSearch, seeds, searchMs }: RunRequest, flags: RunFlags): Promise<Mode> {
+  if ((seeds ?? searchMs) === null) return flags.dryRun ? dryRun : runExperiments;
+  const { dryRunSearch, searchSimulation, searchSystem } = await import('../many-runs.ts');
+  if (!isRealSearch) return searchSimulation;
+  return flags.dryRun ? dryRunSearch : searchSystem;
+}

@@ -1,6 +1,5 @@
 import { type ChaosTestResults, type Reporter, safetyRulesSchema } from '@qflow/core';
-import { guarded, resolveRequest } from '@qflow/runner';
-import { runResolved } from '@qflow/search';
+import { guarded, resolveRequest, runExperiments, runResolved } from '@qflow/runner';
 import type { ChaosOptions } from './options.ts';
 import { quietIo } from './quiet-io.ts';
 import { resolved } from './resolve.ts';
@@ -28,6 +27,7 @@ export async function runLikeCommand(options: ChaosOptions): Promise<ChaosTestRe
   const given = Object.fromEntries(Object.entries(others).filter(([, value]) => value !== undefined));
 
   await runResolved(
+    runExperiments,
     { ...request, ...given, settings: complete.settings, rules: safetyRulesSchema.parse(rules) },
     flags,
     io,

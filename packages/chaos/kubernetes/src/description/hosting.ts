@@ -26,7 +26,6 @@ export function optionsOf(
   };
 }
 
-/** Discovery uses the environment's code, so this hosting lives with the command, which may import both. */
 export const kubernetesHosting = (sidecarImage?: string): HostingKind<Description> => ({
   key: 'kubernetes',
   schema: descriptionSchema,

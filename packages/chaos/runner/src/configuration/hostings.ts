@@ -1,13 +1,13 @@
-import { composeHosting } from '@qflow/compose';
-import { kubernetesHosting } from '@qflow/kubernetes';
 import { type HostingKind, processHostingKind } from '@qflow/systems';
+import { platforms } from '../platforms/built-in.ts';
 
-const ownKinds: readonly HostingKind[] = [processHostingKind, composeHosting];
+const kindsWith = (sidecarImage?: string): readonly HostingKind[] => [
+  processHostingKind,
+  ...platforms.map((platform) => platform.hosting(sidecarImage)),
+];
 
 /** Every way in which a file's `target:` may be hosted. */
-export const hostingKinds: readonly HostingKind[] = [...ownKinds, kubernetesHosting()];
+export const hostingKinds = kindsWith();
 
 export const hostingKindOf = (description: object, sidecarImage?: string): HostingKind =>
-  Object.hasOwn(description, 'kubernetes')
-    ? kubernetesHosting(sidecarImage)
-    : (ownKinds.find(({ key }) => Object.hasOwn(description, key)) ?? processHostingKind);
+  kindsWith(sidecarImage).findLast(({ key }) => Object.hasOwn(description, key)) ?? processHostingKind;

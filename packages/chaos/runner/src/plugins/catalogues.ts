@@ -1,10 +1,9 @@
-import { docker } from '@qflow/compose';
 import { corePlugin, type Experiment, type Plugin, Registry } from '@qflow/core';
 import { namespaces, processes, simulation } from '@qflow/environments';
-import { kubernetesPlugin } from '@qflow/kubernetes';
 import { anythingAtOnce, quickSet } from '@qflow/suites';
 import { etcd, nats, postgres, promiseChecks, redis, stepFaults } from '@qflow/systems';
 import { qflowPlugin } from '@qflow/targets/qflow';
+import { platformPlugins } from '../platforms/built-in.ts';
 import { endlessLimit } from '../terminal/endless-limit.ts';
 import { suitesPlugin } from './suites.ts';
 
@@ -39,10 +38,9 @@ const builtIn: readonly Plugin[] = [
       processes,
       namespaces,
       simulation: (options?: object) => simulation({ ...endlessLimit(), ...options }),
-      docker,
     },
   },
-  kubernetesPlugin,
+  ...platformPlugins,
   suitesPlugin,
   qflowPlugin,
   { name: 'applications', checks: promiseChecks },

@@ -21,6 +21,7 @@ import { openConfiguration } from '../configuration/document.ts';
 import { fromFile, readConfiguration } from '../configuration/read.ts';
 import { alertsOf, objectivesOf, probesOf, rulesOf } from '../configuration/safety.ts';
 import { type Configuration, settingNames } from '../configuration/schema.ts';
+import { platformOf } from '../platforms/built-in.ts';
 import type { Catalogues, TargetModule } from '../plugins/catalogues.ts';
 import { withPlugins } from '../plugins/configured.ts';
 import { productionOf } from '../production/production.ts';
@@ -184,7 +185,8 @@ export async function resolveRequest(
     isEnvironmentNamed: namedEnvironment !== undefined,
     // Programs of others run nowhere but on real machines.
     elsewhere: registry.environments.names.flatMap((name) =>
-      [environment, 'docker', 'kubernetes'].includes(name) ||
+      name === environment ||
+      platformOf(name) !== undefined ||
       target.environment !== undefined ||
       (chosenOne.own !== null && name === 'simulation')
         ? []

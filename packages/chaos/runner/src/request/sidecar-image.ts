@@ -1,4 +1,5 @@
 import { Misuse } from '@qflow/core';
+import { platforms } from '../platforms/built-in.ts';
 import type { ChosenTarget } from './chosen-target.ts';
 
 /** @throws Misuse */
@@ -12,7 +13,8 @@ export function withSidecarImage(chosen: ChosenTarget, sidecarImage: string | un
   if (sidecarImage === undefined) return chosen;
   checkSidecarImage(sidecarImage);
   if (chosen.target.environment === undefined) {
-    throw new Misuse('--sidecar-image', '--sidecar-image needs a target with "compose" or "kubernetes"; leave it out');
+    const keys = platforms.map((platform) => `"${platform.hosting().key}"`).join(' or ');
+    throw new Misuse('--sidecar-image', `--sidecar-image needs a target with ${keys}; leave it out`);
   }
   const replayFlags = [...chosen.replayFlags, `--sidecar-image ${sidecarImage}`];
   return { ...chosen, target: { ...chosen.target, sidecarImage }, replayFlags };

@@ -2,7 +2,7 @@ import { join, parse, resolve } from 'node:path';
 import { draw, type Experiment, Misuse, offersOf } from '@qflow/core';
 import { createRandom } from '@qflow/environments';
 import type { RunRequest } from '@qflow/runner';
-import { fitting, seedsIn } from '@qflow/runner';
+import { fitting, platformPlugins, seedsIn } from '@qflow/runner';
 import type { RunFlags } from '@qflow/runner/terminal';
 import { generate } from './generate.ts';
 import { Knowledge } from './knowledge.ts';
@@ -103,10 +103,10 @@ async function asWritten(request: RunRequest): Promise<SearchPlan> {
   };
 }
 
-function describeSpaces(spaces: readonly Space[], { catalogues, environment }: RunRequest): readonly string[] {
+function describeSpaces(spaces: readonly Space[], { environment }: RunRequest): readonly string[] {
   const kinds = [...new Set(spaces.flatMap(({ actions }) => [...actions.keys()]))];
   const isForeign = (kind: string): boolean =>
-    catalogues.registry.faults.pluginOf(kind) === 'kubernetes' && environment.name !== 'kubernetes';
+    platformPlugins.some(({ faults = {}, environments = {} }) => kind in faults && !(environment.name in environments));
   const byReason = new Map<string, string[]>();
   for (const [kind, why] of new Map(spaces.flatMap(({ leftOut }) => [...leftOut]))) {
     const reason = why.elsewhere.length === 0 ? why.reason : `Run it with --env ${why.elsewhere.join(' or ')}.`;

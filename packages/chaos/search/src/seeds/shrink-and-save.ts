@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseRunFile, printRunFile, type RunFile, TERMINATES } from '@qflow/core';
-import type { Catalogues, Program, RunReport } from '@qflow/runner';
+import { type Catalogues, describeSize, type Program, type RunReport } from '@qflow/runner';
 import type { RunDirectory } from '@qflow/runner/results';
 import { comparison, orderOf } from '../runs/replay-order.ts';
 import type { Runs } from '../runs/runs.ts';
-import { shrinkRun, sizeOf } from '../runs/shrink-run.ts';
+import { shrinkRun } from '../runs/shrink-run.ts';
 import { replayOf } from '../runs/with-module.ts';
 import type { Saved } from './saved.ts';
 import type { Group } from './tally.ts';
@@ -55,8 +55,8 @@ export async function shrinkOne(
   return {
     file: name,
     lines: [
-      `shrunk from ${sizeOf(shrunk.before)}`,
-      `         to ${sizeOf(shrunk.file.configuration ?? shrunk.before)}`,
+      `shrunk from ${describeSize(shrunk.before)}`,
+      `         to ${describeSize(shrunk.file.configuration ?? shrunk.before)}`,
       `            in ${shrunk.tried} runs${shrunk.isMinimal ? '; nothing more can be left out' : '; the time was over before all was tried'}`,
       `replay: ${replayOf(written, catalogues, workingDirectory)} (${comparison(shrunk.file, again.file, program).summary})`,
     ],

@@ -38,7 +38,7 @@ const reporter: Reporter = {
 async function run({ config, results, id, experiments, by }: RunJob): Promise<number> {
   // A restarted server waits for this lease, so its first run cannot overlap with this one.
   using _lease = await acquireLease(results, 'run', { onLost: () => onAbort('SIGTERM') });
-  const { catalogues, formats, resolveRequest, runResolved } = await import('./running.ts');
+  const { catalogues, formats, resolveRequest, runExperiments, runResolved } = await import('./running.ts');
   process.env.QFLOW_CHAOS_ACTOR = by;
 
   const { out: _, ...request } = await resolveRequest(experiments, { config }, io, catalogues());
@@ -49,7 +49,7 @@ async function run({ config, results, id, experiments, by }: RunJob): Promise<nu
     formats: [...new Set([...formats.filter(({ name }) => name === 'html'), ...request.formats])],
     compress: request.compress ?? true,
   };
-  return await runResolved({ ...request, ...served, results, runId: id }, { config }, io);
+  return await runResolved(runExperiments, { ...request, ...served, results, runId: id }, { config }, io);
 }
 
 async function perform(job: Job): Promise<number> {

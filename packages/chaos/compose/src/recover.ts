@@ -1,11 +1,12 @@
-import { labelled, openEngine, sweep } from '@qflow/compose';
-import type { Io } from '@qflow/runner/terminal';
+import type { PlatformFlags, PlatformIo } from '@qflow/core';
+import { openEngine } from './docker/engine.ts';
+import { labelled, sweep } from './docker/sweep/sweep.ts';
 
 /**
  * Finds by label what runs of any machine left on the engine, and removes it. A run lives as long as its keeper.
  * Resolves with the exit code: 0 nothing is left, 5 something may be.
  */
-export async function recoverDocker(flags: { readonly check?: true; readonly json?: true }, io: Io): Promise<number> {
+export async function recoverDocker(flags: PlatformFlags, io: PlatformIo): Promise<number> {
   try {
     const engine = await openEngine();
     const found = await labelled(engine);

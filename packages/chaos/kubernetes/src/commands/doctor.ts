@@ -1,14 +1,9 @@
-import { Misuse } from '@qflow/core';
-import { type Discovery, discover, optionsOf, refusalIn } from '@qflow/kubernetes';
-import type { Io } from '@qflow/runner/terminal';
+import { Misuse, type PlatformFlags, type PlatformIo } from '@qflow/core';
 import { stringify } from 'yaml';
+import { optionsOf } from '../description/hosting.ts';
+import { type Discovery, discover } from '../environment/discover.ts';
+import { refusalIn } from '../environment/refusals.ts';
 import { requiredPlaceIn, roleFor } from './place.ts';
-
-interface Flags {
-  readonly config?: string;
-  readonly sidecarImage?: string;
-  readonly json?: true;
-}
 
 const faults = {
   deletion: 'pods.delete',
@@ -27,7 +22,7 @@ const faultsOf = (discovery: Discovery) =>
   });
 
 /** Prints the findings as comments above the Role, so that `kubectl apply` takes the output. Resolves with 0, or 3 if no run can start. */
-export async function doctorOfCluster({ config, sidecarImage, json }: Flags, io: Io): Promise<number> {
+export async function doctorOfCluster({ config, sidecarImage, json }: PlatformFlags, io: PlatformIo): Promise<number> {
   if (config === undefined)
     throw new Misuse('--config', '--env kubernetes needs --config FILE, which names the context');
   const place = requiredPlaceIn(config, io);

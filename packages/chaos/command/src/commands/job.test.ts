@@ -1,7 +1,5 @@
-import { descriptionSchema } from '@qflow/kubernetes';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { notes } from '../../../../../tests/kubernetes/manifests.ts';
 import { main } from '../command.ts';
 
 async function command(line: string) {
@@ -46,12 +44,4 @@ test.each([
   ['doctor --env kubernetes', 'needs --config'],
 ])('"%s" is refused', async (line, message) => {
   expect(await command(line)).toEqual({ code: 2, text: expect.stringContaining(message) });
-});
-
-test.each([
-  [{ namespace: 'shop', selector: 'a=b' }, 'never assumed'],
-  [{ context: 'a', namespace: 'shop' }, 'label selector'],
-  [{ context: 'a', namespace: 'shop', manifests: '.' }, 'needs either'],
-])('the cluster %j is refused', (kubernetes, message) => {
-  expect(descriptionSchema.safeParse({ kubernetes, ...notes }).error?.issues[0]?.message).toContain(message);
 });

@@ -1,13 +1,9 @@
-import { leftoversIn } from '@qflow/kubernetes';
-import type { Io } from '@qflow/runner/terminal';
-import type { PlaceFlags } from './flags.ts';
+import type { PlatformFlags, PlatformIo } from '@qflow/core';
+import { leftoversIn } from '../environment/recover.ts';
 import { asMisuse, namespacesFor } from './place.ts';
 
 /** Needs no file of the machine that made the run. Resolves with the exit code: 0 nothing is left, 5 something is. */
-export async function recoverCluster(
-  flags: PlaceFlags & { readonly check?: true; readonly json?: true },
-  io: Io,
-): Promise<number> {
+export async function recoverCluster(flags: PlatformFlags, io: PlatformIo): Promise<number> {
   const { kubectl, namespaces } = await namespacesFor(flags, io);
   const found = await Promise.all(namespaces.map((namespace) => leftoversIn(kubectl, namespace))).catch(asMisuse);
   const live = found.filter((one) => typeof one === 'string');

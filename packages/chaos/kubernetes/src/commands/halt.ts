@@ -1,14 +1,9 @@
-import { haltIn, haltNamespace, readLease, resumeNamespace } from '@qflow/kubernetes';
-import type { Io } from '@qflow/runner/terminal';
-import type { PlaceFlags } from './flags.ts';
+import type { PlatformFlags, PlatformIo } from '@qflow/core';
+import { haltIn, haltNamespace, readLease, resumeNamespace } from '../environment/lease.ts';
 import { asMisuse, namespacesFor } from './place.ts';
 
 /** Halts through the Lease of each namespace. Without a reason, it only checks. Resolves with the exit code. */
-export async function haltCluster(
-  reason: string | null,
-  flags: PlaceFlags & { readonly json?: true },
-  io: Io,
-): Promise<number> {
+export async function haltCluster(reason: string | null, flags: PlatformFlags, io: PlatformIo): Promise<number> {
   const { kubectl, namespaces } = await namespacesFor(flags, io);
   const halting = namespaces.map(async ({ metadata: { name: namespace } }) => {
     if (reason !== null) await haltNamespace(kubectl.in(namespace), reason);
@@ -31,7 +26,7 @@ export async function haltCluster(
   return reason === null && lines.length > 0 ? 4 : 0;
 }
 
-export async function resumeCluster(flags: PlaceFlags, io: Io): Promise<void> {
+export async function resumeCluster(flags: PlatformFlags, io: PlatformIo): Promise<void> {
   const { kubectl, namespaces } = await namespacesFor(flags, io);
   const lines = await Promise.all(
     namespaces.map(async ({ metadata: { name } }) => {

@@ -1,15 +1,28 @@
-import { randomInt } from 'node:crypto';
-import { Misuse } from '@qflow/core';
-import { CONFIG_DIRECTORY, IMAGE, jobObjects, kubeconfigFor, NAME } from '@qflow/kubernetes';
-import { greatestSeed, openConfiguration } from '@qflow/runner';
-import type { Io, RunFlags } from '@qflow/runner/terminal';
-import { Command } from 'commander';
+import { Misuse, type PlatformIo } from '@qflow/core';
 import { stringify } from 'yaml';
-import { addExploreFlags, addRunFlags, plainSwitch } from '../flags.ts';
-import type { JobFlags } from './flags.ts';
+import { IMAGE, NAME } from '../description/schema.ts';
+import { CONFIG_DIRECTORY, jobObjects, kubeconfigFor } from '../jobs/job-objects.ts';
 import { manifestsOf, type Place, placeIn, roleFor } from './place.ts';
 
-const forms: Readonly<Record<keyof JobFlags, readonly [RegExp, string]>> = {
+export interface JobFlags {
+  readonly image: string;
+  readonly name: string;
+  readonly namespace?: string;
+  readonly schedule?: string;
+  readonly shards?: string;
+  readonly secret?: string;
+}
+
+/** The command that the pod runs. */
+interface PodCommand {
+  readonly words: readonly string[];
+  /** The flags among the words. */
+  readonly flags: { readonly [Flag in 'config' | 'seed' | 'seeds' | 'sidecarImage']?: string };
+  /** For shards, which must share a seed, where neither flag nor file has one. */
+  readonly spareSeed: number;
+}
+
+export const jobFlagForms: Readonly<Record<keyof JobFlags, readonly [RegExp, string]>> = {
   image: [IMAGE, 'the name of an image'],
   name: [/^[a-z0-9]([a-z0-9-]{0,44}[a-z0-9])?$/, 'up to 46 lower-case letters, digits and hyphens'],
   namespace: [NAME, 'the name of a namespace'],
@@ -23,16 +36,15 @@ const yamlOf = (object: object): string =>
   stringify(object, { version: '1.1', aliasDuplicateObjects: false, lineWidth: 0 });
 
 /** Prints the objects that run a command of this tool in a cluster. Applies nothing. @throws Misuse */
-export async function job(words: readonly string[], flags: JobFlags, io: Io): Promise<void> {
-  for (const [flag, [form, wanted]] of Object.entries(forms)) {
+export async function printJob(pod: PodCommand, flags: JobFlags, io: PlatformIo): Promise<void> {
+  for (const [flag, [form, wanted]] of Object.entries(jobFlagForms)) {
     const value = flags[flag as keyof JobFlags];
     if (value !== undefined && !form.test(value))
       throw new Misuse(`--${flag}`, `--${flag} must be ${wanted}, not "${value}"`);
   }
-  const { config, seed, seeds, sidecarImage } = flagsIn(words);
-  const said = (config && openConfiguration(config, io.workingDirectory).said) as
-    | { seed?: number; target?: object }
-    | undefined;
+  const { words, spareSeed } = pod;
+  const { config, seed, seeds, sidecarImage } = pod.flags;
+  const said = (config && io.open(config).said) as { seed?: number; target?: object } | undefined;
   const place = config === undefined ? null : placeIn(config, io);
   const namespace = flags.namespace ?? place?.kubernetes.namespace;
   if (place !== null && namespace === undefined) {
@@ -44,7 +56,7 @@ export async function job(words: readonly string[], flags: JobFlags, io: Io): Pr
     ...words.filter((word, index) => !/^--config(=|$)/.test(word) && words[index - 1] !== '--config'),
     ...(said === undefined ? [] : [`--config=${CONFIG_DIRECTORY}/chaos.yaml`]),
     ...(place === null || (sidecarImage ?? place.kubernetes.sidecarImage) ? [] : [`--sidecar-image=${flags.image}`]),
-    ...(needsSeed ? [`--seed=${randomInt(greatestSeed + 1)}`] : []),
+    ...(needsSeed ? [`--seed=${spareSeed}`] : []),
     `--shard=${shards === undefined ? '1/1' : `index/${shards}`}`,
     '--print-shard',
   ];
@@ -55,22 +67,6 @@ export async function job(words: readonly string[], flags: JobFlags, io: Io): Pr
       .map(yamlOf)
       .join('---\n'),
   );
-}
-
-/** A mistake in the pod's command shows here, and not only in its log. */
-function flagsIn([verb, ...rest]: readonly string[]): RunFlags {
-  if (verb !== 'run' && verb !== 'explore') throw new Misuse('job', `a Job runs "run" or "explore", not "${verb}"`);
-  const command = new Command()
-    .argument('[names...]')
-    .exitOverride()
-    .configureOutput({ writeErr: () => undefined });
-  (verb === 'run' ? addRunFlags : addExploreFlags)(command);
-  const misplaced = rest.find((word) => word.startsWith('--') && Object.hasOwn(forms, word.slice(2).split('=')[0]!));
-  if (misplaced !== undefined) throw new Misuse(misplaced, `${misplaced} belongs before "${verb}"`);
-  const plain = rest.map((argument) => ({ argument, ...plainSwitch(argument) }).argument);
-  const flags = command.parse(plain, { from: 'user' }).opts<RunFlags>();
-  if ('shard' in flags) throw new Misuse('--shard', `the Job sets --shard itself; put --shards N before "${verb}"`);
-  return flags;
 }
 
 /** Variables outside `kubernetes` stay unfilled, so that their values are not printed. */

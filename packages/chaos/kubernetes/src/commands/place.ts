@@ -1,38 +1,28 @@
-import { dirname, resolve } from 'node:path';
-import { Misuse } from '@qflow/core';
-import {
-  type Description,
-  descriptionSchema,
-  Kubectl,
-  NAME,
-  namespacesOf,
-  readManifests,
-  rightsIn,
-  rightToCreate,
-  roleOf,
-} from '@qflow/kubernetes';
-import { openConfiguration, withVariables } from '@qflow/runner';
-import type { Io } from '@qflow/runner/terminal';
+import { resolve } from 'node:path';
+import { Misuse, type PlatformFlags, type PlatformIo } from '@qflow/core';
 import * as z from 'zod';
-import type { PlaceFlags } from './flags.ts';
+import { type Description, descriptionSchema, NAME } from '../description/schema.ts';
+import { readManifests } from '../environment/discover.ts';
+import { Kubectl } from '../environment/kubectl.ts';
+import { namespacesOf } from '../environment/recover.ts';
+import { rightsIn, rightToCreate, roleOf } from '../environment/rights.ts';
 
 const placeSchema = z.object({ kubernetes: descriptionSchema.shape.kubernetes, entry: descriptionSchema.shape.entry });
 
 /** The cluster that a file describes, or null. The rest is not read: a halt must not need the secrets of the requests. */
-export function placeIn(config: string, io: Io) {
-  const file = openConfiguration(config, io.workingDirectory);
+export function placeIn(config: string, io: PlatformIo) {
+  const file = io.open(config);
   const { kubernetes, entry } = (file.said as { target?: Partial<Description> }).target ?? {};
   if (kubernetes === undefined) return null;
-  const filled = withVariables({ ...file, said: { target: { kubernetes, entry } } }, io.environment, () => undefined);
-  const { data, error } = placeSchema.safeParse((filled as { target: unknown }).target);
-  if (data !== undefined) return { ...data, base: dirname(resolve(io.workingDirectory, config)) };
+  const { data, error } = placeSchema.safeParse(file.filled({ kubernetes, entry }));
+  if (data !== undefined) return { ...data, base: file.base };
   const path = ['target', ...error.issues[0]!.path.map(String)];
   throw new Misuse('--config', `${file.placeOf(path)}: ${path.join('.')}: ${error.issues[0]!.message}`);
 }
 
 export type Place = NonNullable<ReturnType<typeof placeIn>>;
 
-export function requiredPlaceIn(config: string, io: Io): Place {
+export function requiredPlaceIn(config: string, io: PlatformIo): Place {
   const place = placeIn(config, io);
   if (place === null) throw new Misuse('--config', `--config ${config}: its target has no key "kubernetes"`);
   return place;
@@ -44,7 +34,7 @@ export function asMisuse({ message }: Error): never {
 }
 
 /** The namespaces that `halt`, `resume` and `recover` act on. @throws Misuse */
-export async function namespacesFor({ config, ...flags }: PlaceFlags, io: Io) {
+export async function namespacesFor({ config, ...flags }: PlatformFlags, io: PlatformIo) {
   if (config !== undefined && (flags.context ?? flags.namespace) !== undefined) {
     throw new Misuse('--config', '--config names the context and the namespace; leave out the flags for them');
   }

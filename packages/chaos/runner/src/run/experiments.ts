@@ -1,0 +1,122 @@
+import { join } from 'node:path';
+import {
+  type ChaosTestResults,
+  ChaosTestSuite,
+  categoriesOf,
+  type Experiment,
+  type ExperimentResult,
+  printRunFile,
+  type RawFigures,
+} from '@qflow/core';
+import { type ReportFile, recordOf } from '@qflow/report';
+import { thisProgram } from '../request/build.ts';
+import { fileOf } from '../request/one-run.ts';
+import type { RunRequest } from '../request/request.ts';
+import { checkEnough, dealt } from '../request/shard.ts';
+import { exitCodeUnder } from '../results/fail-on.ts';
+import { recordFile } from '../results/keep.ts';
+import { prune } from '../results/prune.ts';
+import { type RunHistory, readHistory } from '../results/read.ts';
+import { type RunDirectory, shownPath } from '../results/run-directory.ts';
+import { unwritten } from '../results/unwritten.ts';
+import { writeShard } from '../shards/write.ts';
+import { exportTelemetry } from '../telemetry/export.ts';
+import type { Io } from '../terminal/io.ts';
+import { type Admitted, asOwnSystemAllows, ifAdmitted } from './admission.ts';
+import type { Mode } from './mode.ts';
+import { notRunLine } from './not-run.ts';
+import { plan } from './plan.ts';
+import { onStage, type Stage } from './stage.ts';
+import { untestedPowerLine } from './untested-power.ts';
+
+/** Prints the plan of `runExperiments`, and starts nothing. */
+export const dryRun: Mode = async ({ request, flags, io }) => {
+  io.out(await plan(await ownPart(request), flags.details));
+  return 0;
+};
+
+/** Runs each experiment once, and writes the results. */
+export const runExperiments: Mode = (invocation) =>
+  ifAdmitted(invocation, (run) => {
+    const experiments = ofShard(run.request);
+    return onStage(run, {
+      subject: `${experiments.length} ${experiments.length === 1 ? 'experiment' : 'experiments'}`,
+      experiments,
+      perform: (stage) => runSuite(run, stage, invocation.request),
+    });
+  });
+
+async function runSuite(run: Admitted, { options, earlier, note }: Stage, asked: RunRequest): Promise<number> {
+  const { request, directory, root, keep, failOn, obstacles = [], io } = run;
+  const { environment, mask } = request;
+  const figures: RawFigures[] = [];
+  const suite = new ChaosTestSuite({ ...options, onRawFigures: (one) => figures.push(one) });
+  const result = mask.data(await suite.run());
+
+  for (const detail of detailsOf(result).filter(({ verdict }) => verdict === 'fail' || verdict === 'aborted')) {
+    note(`${detail.id} ${environment.name === 'simulation' ? 'replay' : 'again'}: ${detail.replay}`);
+  }
+  const exitCode = writtenDown(result, earlier, request, directory, io);
+  writeShard(request, { kind: 'experiments', result, figures }, directory, io);
+  await exportTelemetry(result, io.environment, note);
+  if (keep !== null) prune(readHistory(root), keep);
+  const code = exitCode === result.exitCode ? exitCodeUnder(failOn, result, earlier, note) : exitCode;
+  const kinds = detailsOf(result).flatMap(({ obstacle }) => obstacle ?? []);
+  const notRun = notRunLine([...obstacles.map(({ kind }) => kind), ...kinds], asked.experiments.length);
+  const untested = untestedPowerLine(request, detailsOf(result));
+  if (untested !== null) note(untested);
+  if (notRun !== null) note(notRun);
+  return code;
+}
+
+function ofShard({ experiments, shard }: RunRequest): readonly Experiment[] {
+  checkEnough(experiments.length, 'experiments', shard);
+  return dealt(experiments, shard);
+}
+
+/** The request with the experiments of its shard alone. */
+async function ownPart(asked: RunRequest): Promise<RunRequest> {
+  return asked.shard ? { ...asked, experiments: ofShard((await asOwnSystemAllows(asked)).request) } : asked;
+}
+
+/** Writes what was found out. Returns the exit code. */
+function writtenDown(
+  result: ChaosTestResults,
+  earlier: RunHistory,
+  request: RunRequest,
+  directory: RunDirectory,
+  io: Io,
+): number {
+  try {
+    if (request.environment.name === 'simulation') writeRunFiles(detailsOf(result), request, directory);
+    const before = earlier.runs.map(({ record }) => record);
+    const files = request.formats.flatMap((format) => format.render(result, before));
+    directory.write(recordFile(recordOf(result)));
+    for (const file of files) directory.write(file);
+    io.out(`Results: ${whereOf(directory.path, files, io.workingDirectory)}\n`);
+    return result.exitCode;
+  } catch (thrown) {
+    return unwritten(thrown, result.exitCode, io);
+  }
+}
+
+const detailsOf = (result: ChaosTestResults): readonly ExperimentResult[] =>
+  categoriesOf(result).flatMap(({ details }) => details);
+
+/** All that decides each run, for `qflow-chaos replay`. */
+function writeRunFiles(results: readonly ExperimentResult[], request: RunRequest, directory: RunDirectory): void {
+  const { experiments, target, targetName, settings, rules, seed } = request;
+  const order = { program: thisProgram(), target: targetName, settings, rules, seed };
+  for (const detail of results.filter(({ fingerprint }) => fingerprint !== null)) {
+    const experiment = experiments.find(({ name }) => name === detail.id)!;
+    const content = printRunFile(fileOf(order, experiment, target, detail));
+    directory.write({ name: join(detail.id, 'run.json'), content });
+  }
+}
+
+/** The result first. */
+const whereOf = (path: string, files: readonly ReportFile[], workingDirectory: string): string =>
+  files
+    .map(({ name }) => shownPath(join(path, name), workingDirectory))
+    .reverse()
+    .join(', ');
