@@ -146,7 +146,7 @@ export const floors = {
     ['shards'],
     ['run'],
   ],
-  'chaos/search': [['coverage'], ['runs'], ['search', 'seeds']],
+  'chaos/search': [['coverage', 'loop'], ['runs'], ['search', 'seeds']],
   'chaos/serve': [['schedules', 'state'], ['serve'], ['page'], ['http']],
   'chaos/command': [['init', 'library', 'serve'], ['commands']],
 };

@@ -145,6 +145,7 @@ export {
   leftOn,
 } from './faults/fault-options.ts';
 export { hardness, intensityField, type LinkFaultOptions, linkFault, linkFields } from './faults/link-fault.ts';
+export type { SearchUsage } from './faults/search-usage.ts';
 export { whyNotFillable } from './faults/victim-placeholders.ts';
 export { VictimDisks } from './faults/volume-fault.ts';
 export { wipe } from './faults/wipe.ts';

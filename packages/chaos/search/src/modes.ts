@@ -5,8 +5,7 @@ import { Session } from './search/session.ts';
 import { seeds } from './seeds/seeds.ts';
 
 /** A range of seeds or a search, in simulation. */
-export const searchSimulation: Mode = (invocation) =>
-  ifAdmitted(invocation, ({ request, directory, lever, io }) => seeds(request, directory, lever, io));
+export const searchSimulation: Mode = (invocation) => ifAdmitted(invocation, seeds);
 
 /** A range of seeds or a search, on a real system. */
 export const searchSystem: Mode = async (invocation) => {

@@ -1,14 +1,7 @@
-import { type ExperimentResult, failedChecks, Misuse } from '@qflow/core';
+import { failedChecks, Misuse } from '@qflow/core';
 import { describeScenario, type Scenario } from './scenario.ts';
-import type { Session } from './session.ts';
+import type { Run, Session } from './session.ts';
 import { shrink } from './shrink.ts';
-
-export interface Outcome {
-  readonly scenario: Scenario;
-  readonly result: Pick<ExperimentResult, 'id' | 'verdict' | 'reason' | 'replay' | 'durationMs'>;
-  /** The first check that failed. */
-  readonly check: string | undefined;
-}
 
 /** The runs of one experiment that failed the same check. */
 export interface Finding {
@@ -28,38 +21,24 @@ const REPEATS = 5;
 export const describeRepeats = ({ repeats }: Pick<Finding, 'repeats'>): string =>
   repeats?.of ? `Failed again in ${repeats.failed} of ${repeats.of} runs.` : 'It was not run again.';
 
-/** Groups the failures. The first of each group is shrunk, repeated and saved. */
-export async function findingsOf(
-  outcomes: readonly Outcome[],
-  session: Session,
-  say: (line: string) => void,
-): Promise<readonly Finding[]> {
-  const findings: Finding[] = [];
-  for (const { scenario, result, check } of outcomes) {
-    const experiment = scenario.base;
-    if (check === undefined || findings.some((one) => one.check === check && one.experiment === experiment)) continue;
-    const alike = outcomes.filter((one) => one.check === check && one.scenario.base === experiment);
-    const runs = alike.map((one) => one.result.id);
-    const finding = { experiment, check, reason: result.reason, runs, again: result.replay };
-    findings.push(session.request.draws ? await saved(finding, scenario, findings.length + 1, session, say) : finding);
-  }
-  return findings;
-}
-
-async function saved(
-  finding: Finding,
-  scenario: Scenario,
+/** The finding of a group of runs, from its first. A generated scenario is shrunk, repeated and saved. */
+export async function findingOf(
+  { scenario, result: first }: Run,
+  runs: readonly string[],
   number: number,
   session: Session,
   say: (line: string) => void,
 ): Promise<Finding> {
+  const check = failedChecks(first)[0]!;
+  const finding = { experiment: scenario.base, check, reason: first.reason, runs, again: first.replay };
+  if (!session.request.draws) return finding;
   const { shrinkWithinMs } = session.request;
   let { reason } = finding;
   let trials = 0;
   async function fails(candidate: Scenario): Promise<boolean> {
     try {
       const { result } = await session.run(candidate, `search/shrink-${number}-${++trials}`, true);
-      const isAlike = failedChecks(result).includes(finding.check);
+      const isAlike = failedChecks(result).includes(check);
       if (isAlike) reason = result.reason;
       say(`  ${result.verdict.padEnd(12)} ${describeScenario(candidate)}`);
       return isAlike;
@@ -73,7 +52,7 @@ async function saved(
   let smallest = scenario;
   const repeats = { failed: 0, of: 0 };
   if (shrinkWithinMs > 0 && session.stopped === null) {
-    say(`Shrinking ${finding.runs[0]} (${finding.check}) for up to ${shrinkWithinMs / 1_000} s`);
+    say(`Shrinking ${runs[0]} (${check}) for up to ${shrinkWithinMs / 1_000} s`);
     const endMs = performance.now() + shrinkWithinMs;
     smallest = await shrink(scenario, fails, () => session.stopped !== null || performance.now() >= endMs);
     // The runs that chose this scenario would overstate its rate.
@@ -84,7 +63,7 @@ async function saved(
       if (hasFailed || session.stopped === null) repeats.of += 1;
     }
   }
-  const words = finding.check.toLowerCase().match(/[a-z]+/g) ?? ['failure'];
+  const words = check.toLowerCase().match(/[a-z]+/g) ?? ['failure'];
   const name = [...words, number].join('-');
   const file = `failures/${name}.yaml`;
   const again = session.save(smallest, `found/${name}`, file, [reason, describeRepeats({ repeats })]);

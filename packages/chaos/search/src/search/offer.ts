@@ -1,14 +1,21 @@
-import { corePlugin, type Experiment, type FaultData, type Plugin, type Service } from '@qflow/core';
+import {
+  corePlugin,
+  type Experiment,
+  type FaultData,
+  faultCatalogue,
+  type Plugin,
+  type SearchUsage,
+  type Service,
+} from '@qflow/core';
 import { createRandom } from '@qflow/environments';
 import type { Victims } from '@qflow/runner';
 import { isListed, type Scope } from '@qflow/runner';
-import { faultTable, type Usage } from './fault-table.ts';
 
 /** A fault with its victims. */
 export interface Action {
   readonly fault: FaultData;
   readonly nodes: Victims | undefined;
-  readonly usage: Usage;
+  readonly usage: SearchUsage;
   readonly service: Pick<Service, 'name' | 'tolerance'>;
 }
 
@@ -16,9 +23,16 @@ const SAMPLES_PER_GENERATOR = 4;
 /** Only the target knows its steps, and the nodes that they suit. */
 const stepKinds = ['operator-step', 'failover'];
 
+/** The kinds of the core that state how a search may use them. */
+export const coreUsages: ReadonlyMap<string, SearchUsage> = new Map(
+  Object.entries(faultCatalogue)
+    .flatMap(([kind, entry]) => ('search' in entry ? [[kind, entry.search] as const] : []))
+    .sort(([, one], [, other]) => one.place - other.place),
+);
+
 /** Every kind of fault that a search knows how to use: built in, of plugins, and of the target's experiments. */
-export function usagesOf({ registry, known, target }: Scope): ReadonlyMap<string, Usage> {
-  const usages = new Map(Object.entries(faultTable));
+export function usagesOf({ registry, known, target }: Scope): ReadonlyMap<string, SearchUsage> {
+  const usages = new Map(coreUsages);
   // Qflow's faults come with the generator of its own experiment, which knows their limits.
   const others = registry.plugins.filter(({ name }) => ![corePlugin.name, 'qflow'].includes(name));
   const used = known.flatMap(({ timeline }) => timeline.map(({ fault }) => fault));
@@ -53,7 +67,7 @@ const distinct = <Value>(values: readonly Value[]): Value[] => [
 ];
 
 /** The ways in which a kind of fault may hit this topology. The run's guards still have to admit each. */
-export function actionsOf(kind: string, usage: Usage, services: readonly Service[], base: Experiment): Action[] {
+export function actionsOf(kind: string, usage: SearchUsage, services: readonly Service[], base: Experiment): Action[] {
   const allowsOutage =
     base.survivesOutages === true ||
     base.timeline.some(({ fault }) => fault.nodes === 'all' && fault.needs.includes('processes.kill'));
@@ -70,7 +84,7 @@ export function actionsOf(kind: string, usage: Usage, services: readonly Service
   });
 }
 
-function reaches({ on }: Usage, { role, protocol, external, hasData, nodes }: Service): boolean {
+function reaches({ on }: SearchUsage, { role, protocol, external, hasData, nodes }: Service): boolean {
   const isCalled = role === 'dependency';
   return {
     node: external !== true,
@@ -81,7 +95,7 @@ function reaches({ on }: Usage, { role, protocol, external, hasData, nodes }: Se
   }[on];
 }
 
-const amongServices = ({ on }: Usage, { name, nodes }: Service): readonly Victims[] => [
+const amongServices = ({ on }: SearchUsage, { name, nodes }: Service): readonly Victims[] => [
   on === 'calls' || on === 'http' ? [...nodes] : { service: name },
 ];
 

@@ -1,110 +1,77 @@
-import { type ChaosVerdict, exitCodeOf, type FaultRecord, failedChecks, Interrupted } from '@qflow/core';
+import { failedChecks } from '@qflow/core';
 import { searchFile, shownPath } from '@qflow/runner/results';
 import type { Io } from '@qflow/runner/terminal';
-import { describeRepeats, type Finding, findingsOf, type Outcome } from './findings.ts';
-import { writeKnowledge } from './knowledge-file.ts';
+import { runAll } from '../loop/loop.ts';
+import { type Ending, Summary, writeSummary } from '../loop/summary.ts';
+import { describeRepeats, type Finding, findingOf } from './findings.ts';
 import type { SearchPlan } from './plan.ts';
-import { describeScenario } from './scenario.ts';
-import type { Session } from './session.ts';
-
-/** By kind of fault. */
-type Injections = Map<string, { injected: number; verified: number }>;
-
-/** A kind that was never verified in so many injections does not reach this system, and only costs its timeouts. */
-const DROPPED_AFTER = 3;
-/** So many runs in a row that end before their faults show that the next would, too. */
-const MOST_FALSE_STARTS = 5;
+import { describeScenario, type Scenario } from './scenario.ts';
+import { MOST_FALSE_STARTS, Scenarios } from './scenarios.ts';
+import type { Run, Session } from './session.ts';
 
 /** Runs the scenarios of a plan on a real system, shrinks the failures, and sums up. Resolves with the exit code. */
 export async function search(plan: SearchPlan, session: Session, signal: AbortSignal, io: Io): Promise<number> {
   const { request, directory } = session;
+  const { seeds, draws, strict, stopsAtFailure } = request;
   const say = (line: string): void => io.out(`${line}\n`);
   for (const line of plan.description) say(line);
-  const injections: Injections = new Map();
-  const { outcomes, isStuck } = await runAll(plan, session, injections, say);
-  const findings = await findingsOf(outcomes, session, say);
+  const source = new Scenarios(plan, session);
+  const summary = new Summary(endingOf);
+  const rows: { readonly group: string | null; readonly row: ReturnType<typeof rowOf> }[] = [];
+  const executor = { width: 1, run: (scenario: Scenario) => session.run(scenario, `search/run-${summary.runs + 1}`) };
+  const ended = (run: Run): void => {
+    const row = rowOf(run, draws);
+    rows.push({ group: endingOf(run).group, row });
+    const note = seeds === null ? `${source.newSignals} new signals` : `seed ${row.seed}`;
+    say(
+      `run ${summary.runs}: ${row.verdict} (${Math.round(row.durationMs / 1_000)} s, ${note}): ${row.faults ?? row.experiment}`,
+    );
+    if (row.verdict !== 'pass') say(`  ${row.reason}`);
+  };
+  await runAll({ source, executor, summary, stopsAtFailure, ended });
 
-  const { stopped } = session;
-  const verdicts = outcomes.map(({ result }) => result.verdict);
-  const counts = Object.fromEntries(verdicts.map((one) => [one, verdicts.filter((other) => other === one).length]));
+  const findings: Finding[] = [];
+  for (const { first } of summary.alike) {
+    const ids = rows.flatMap(({ group, row }) => (group === endingOf(first).group ? row.id : []));
+    findings.push(await findingOf(first, ids, findings.length + 1, session, say));
+  }
+
+  const { stopped, hasLeftovers: hasResidue } = session;
+  const { isStuck, injections } = source;
   // A search tries moments that may not come, so some of its runs stay inconclusive on any system.
-  const isConclusive =
-    request.seeds === null && !request.strict && !isStuck && (counts.pass ?? 0) > verdicts.length / 2;
-  const counted: ChaosVerdict[] = verdicts.filter((verdict) => verdict !== 'inconclusive' || !isConclusive);
-  const exitCode = exitCodeOf({
-    verdicts: stopped === null ? counted : [...counted, 'aborted'],
-    hasResidue: session.hasLeftovers,
-    interruption: signal.reason instanceof Interrupted ? signal.reason.signal : null,
-    strict: request.strict,
-  });
+  const isConclusive = seeds === null && !strict && !isStuck && summary.count('pass') > summary.runs / 2;
+  const excused = isConclusive ? 'inconclusive' : undefined;
+  const exitCode = summary.exitCode({ signal, isHalted: stopped !== null, hasResidue, strict, excused });
 
   say('');
   if (stopped !== null) say(`Stopped early: ${stopped}`);
   if (isStuck) say(`Stopped early: the last ${MOST_FALSE_STARTS} runs ended before their first fault`);
   const tallies = [...injections].map(([kind, { injected, verified }]) => `${kind} ${verified}/${injected}`);
   say(`Faults verified: ${tallies.sort().join(', ') || 'none'}`);
-  for (const finding of findings) say(describeFinding(finding, outcomes.length, session));
+  for (const finding of findings) say(describeFinding(finding, summary.runs, session));
   if (plan.corpus !== null) {
     const { runs, signals } = plan.knowledge;
     say(`Corpus: ${shownPath(plan.corpus, io.workingDirectory)} (${runs} runs, ${signals} distinct signals)`);
   }
-  const document = {
-    schemaVersion: 1,
-    target: { name: request.target.name, version: request.target.version },
-    environment: request.environment.name,
-    ...(request.seeds === null ? { seed: request.seed, strategy: request.strategy } : { seeds: request.seeds }),
-    verdicts: counts,
+  const own = {
+    ...(seeds === null ? { seed: request.seed, strategy: request.strategy } : { seeds }),
     faults: Object.fromEntries(injections),
     findings,
-    runs: outcomes.map(({ scenario, result: { id, verdict, reason, durationMs } }) => {
-      const faults = request.draws ? describeScenario(scenario) : undefined;
-      return { id, experiment: scenario.base, seed: scenario.seed, faults, verdict, reason, durationMs };
-    }),
-    exitCode,
+    runs: rows.map(({ row }) => row),
   };
-  directory.write({ name: searchFile, content: `${JSON.stringify(document, undefined, 2)}\n` });
-  const summary = Object.entries(counts).map(([verdict, count]) => `${count} ${verdict}`);
-  say(`Results: ${session.shown(searchFile)} (${summary.join(', ') || 'no run'})`);
-  return exitCode;
+  return writeSummary(searchFile, summary.document(request, request.target.name, own, exitCode), { directory, io });
 }
 
-async function runAll(plan: SearchPlan, session: Session, injections: Injections, say: (line: string) => void) {
-  const { searchMs, stopsAtFailure, draws, seeds } = session.request;
-  const { knowledge, corpus } = plan;
-  const endMs = performance.now() + (searchMs ?? Infinity);
-  const outcomes: Outcome[] = [];
-  let falseStarts = 0;
-  // A place that refuses the file says so before the first run.
-  if (corpus !== null) writeKnowledge(corpus, knowledge);
-  while (outcomes.length < plan.mostRuns && session.stopped === null && falseStarts < MOST_FALSE_STARTS) {
-    const dropped = [...injections].flatMap(([kind, { injected, verified }]) =>
-      verified === 0 && injected >= DROPPED_AFTER ? kind : [],
-    );
-    const scenario = await plan.scenario(outcomes.length, dropped);
-    const { result, signals } = await session.run(scenario, `search/run-${outcomes.length + 1}`);
-    const { id, verdict, reason, replay, durationMs, faults } = result;
-    outcomes.push({ scenario, result: { id, verdict, reason, replay, durationMs }, check: failedChecks(result)[0] });
-    count(faults, injections);
-    falseStarts = verdict === 'inconclusive' && faults.length === 0 ? falseStarts + 1 : 0;
-
-    const known = knowledge.signals;
-    if (seeds === null && verdict !== 'aborted') knowledge.learn(scenario.steps, result, signals);
-    if (corpus !== null) writeKnowledge(corpus, knowledge);
-    const note = seeds === null ? `${knowledge.signals - known} new signals` : `seed ${scenario.seed}`;
-    const subject = draws ? describeScenario(scenario) : scenario.base;
-    say(`run ${outcomes.length}: ${verdict} (${Math.round(durationMs / 1_000)} s, ${note}): ${subject}`);
-    if (verdict !== 'pass') say(`  ${reason}`);
-    if ((stopsAtFailure && verdict === 'fail') || performance.now() >= endMs) break;
-  }
-  return { outcomes, isStuck: falseStarts >= MOST_FALSE_STARTS };
+/** The runs of one experiment that failed the same check first are one group. */
+function endingOf({ scenario, result }: Run): Ending {
+  const [check] = failedChecks(result);
+  const group = check === undefined ? null : `${scenario.base} ${check}`;
+  return { verdict: result.verdict, isFailure: result.verdict === 'fail', group, rank: 0 };
 }
 
-function count(faults: readonly FaultRecord[], injections: Injections): void {
-  for (const { asked, proof } of faults.filter(({ injectedAtMs }) => injectedAtMs !== null)) {
-    const { kind } = (asked as { readonly fault: { readonly kind: string } }).fault;
-    const { injected = 0, verified = 0 } = injections.get(kind) ?? {};
-    injections.set(kind, { injected: injected + 1, verified: verified + Number(proof.proved) });
-  }
+function rowOf({ scenario, result: { id, verdict, reason, durationMs } }: Run, isGenerated: boolean) {
+  const faults = isGenerated ? describeScenario(scenario) : undefined;
+  return { id, experiment: scenario.base, seed: scenario.seed, faults, verdict, reason, durationMs };
 }
 
 function describeFinding(finding: Finding, total: number, session: Session): string {

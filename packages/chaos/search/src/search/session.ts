@@ -18,6 +18,7 @@ import { type Scenario, writtenOf } from './scenario.ts';
 import { experimentOf } from './space.ts';
 
 export interface Run {
+  readonly scenario: Scenario;
   readonly result: ExperimentResult;
   readonly signals: readonly Signal[];
 }
@@ -83,7 +84,7 @@ export class Session {
       for (const file of formats.flatMap((format) => format.render(results, [])))
         this.directory.write({ ...file, name: join(name, file.name) });
     }
-    return { result, signals: observer.signals };
+    return { scenario, result, signals: observer.signals };
   }
 
   /** Writes a scenario as an experiment in YAML. Returns the command that runs it. */

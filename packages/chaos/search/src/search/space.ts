@@ -5,13 +5,13 @@ import {
   fittedToRun,
   Misuse,
   Obstacle,
+  type SearchUsage,
   type Target,
 } from '@qflow/core';
 import type { RunRequest } from '@qflow/runner';
 import { extending, isInvariant, scopeOf, sizeOf, suitesPlugin } from '@qflow/runner';
 import { suggestion } from '@qflow/runner/terminal';
-import { faultTable, type Usage } from './fault-table.ts';
-import { type Action, actionsOf, usagesOf } from './offer.ts';
+import { type Action, actionsOf, coreUsages, usagesOf } from './offer.ts';
 import { type Scenario, writtenOf } from './scenario.ts';
 
 /** The scenarios that can be generated from one experiment. */
@@ -114,7 +114,7 @@ const isBuiltIn = ({ name }: Experiment, { own, catalogues }: RunRequest): boole
   own?.experiments?.some((one) => one.name === name) !== true &&
   [undefined, suitesPlugin.name].includes(catalogues.registry.experiments.pluginOf(name));
 
-function chosenUsages(request: RunRequest): ReadonlyMap<string, Usage> {
+function chosenUsages(request: RunRequest): ReadonlyMap<string, SearchUsage> {
   const { onlyFaults, skippedFaults } = request;
   const usages = usagesOf(scopeFor(request));
   const kinds = [...usages.keys()];
@@ -131,7 +131,7 @@ function chosenUsages(request: RunRequest): ReadonlyMap<string, Usage> {
 }
 
 async function offerOf(
-  usages: ReadonlyMap<string, Usage>,
+  usages: ReadonlyMap<string, SearchUsage>,
   base: Experiment,
   empty: Scenario,
   request: RunRequest,
@@ -147,7 +147,7 @@ async function offerOf(
     const endsNodes = request.known.some(
       ({ allowsExits, timeline }) => allowsExits && timeline.some(({ fault }) => fault.data.kind === data.kind),
     );
-    if (endsNodes && !base.allowsExits && !(data.kind in faultTable)) return 'It may make a node exit.';
+    if (endsNodes && !base.allowsExits && !coreUsages.has(data.kind)) return 'It may make a node exit.';
     const trait = traits.find((one) => one === 'loses-data' || one === 'changes-membership');
     return trait === undefined ? null : `It has the trait ${trait}; name it in --faults.`;
   };

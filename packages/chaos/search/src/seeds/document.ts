@@ -14,12 +14,9 @@ interface Finished {
 
 /** `seeds.json`: what all runs of a range came to, as one JSON document. */
 export function documentOf({ request, program, tally, saved, regressions, exitCode }: Finished) {
-  const { experiments, environment, target, targetName, settings, seeds, draws, shard } = request;
-  return {
-    schemaVersion: 1,
+  const { experiments, targetName, settings, seeds, draws, shard } = request;
+  const own = {
     program,
-    environment: environment.name,
-    target: { name: targetName, version: target.version },
     experiments: experiments.map(({ name }) => name),
     seeds,
     ...(request.searchMs === null
@@ -31,15 +28,14 @@ export function documentOf({ request, program, tally, saved, regressions, exitCo
     runs: tally.runs,
     virtualMs: tally.virtualMs,
     fingerprint: tally.fingerprint,
-    verdicts: Object.fromEntries(tally.verdicts),
-    notPassed: tally.groups().map((group) => {
+    notPassed: [...saved].map(([group, kept]) => {
       const { experiment, verdict, cause, count, first } = group;
       const { outcome, configuration, seed } = first.file;
-      return { experiment, verdict, cause, count, firstSeed: seed, outcome, configuration, ...saved.get(group)! };
+      return { experiment, verdict, cause, count, firstSeed: seed, outcome, configuration, ...kept };
     }),
     ...(request.against === null ? {} : { regressions }),
     suffered: Object.fromEntries(tally.suffered),
     marks: Object.fromEntries(tally.marks),
-    exitCode,
   };
+  return tally.document(request, targetName, own, exitCode);
 }

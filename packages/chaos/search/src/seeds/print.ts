@@ -1,5 +1,5 @@
-import type { ChaosVerdict } from '@qflow/core';
 import type { RunReport } from '@qflow/runner';
+import { verdictsOf } from '../loop/summary.ts';
 import type { Regression } from './regressions.ts';
 import type { Saved } from './saved.ts';
 import type { Group } from './tally.ts';
@@ -14,14 +14,6 @@ interface Summary {
   readonly notPassed: readonly NotPassed[];
   readonly suffered: Counts;
   readonly marks: Counts;
-}
-
-const inOrder: readonly ChaosVerdict[] = ['pass', 'fail', 'aborted', 'inconclusive', 'not-runnable'];
-
-/** Verdict counts in one line. */
-export function verdictsOf(verdicts: Counts): string {
-  const counted = inOrder.filter((verdict) => verdict in verdicts);
-  return counted.map((verdict) => `${verdicts[verdict]} ${verdict}`).join(', ') || 'no run ended';
 }
 
 /** What all the runs came to, for people. */

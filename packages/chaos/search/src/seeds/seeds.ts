@@ -1,27 +1,29 @@
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
-import { exitCodeOf, Halted, Interrupted, misfit, printRunFile, type RunFile, type SafetyLever } from '@qflow/core';
-import type { Catalogues, RunOrder, RunReport, RunRequest } from '@qflow/runner';
+import { Halted, misfit, printRunFile, type RunFile, type SafetyLever } from '@qflow/core';
+import type { Admitted, Catalogues, RunOrder, RunReport, RunRequest } from '@qflow/runner';
 import { nameOf, replayCommand, thisProgram, writeShard } from '@qflow/runner';
-import { type RunDirectory, shownPath, Unwritten, unwritten } from '@qflow/runner/results';
+import { Unwritten } from '@qflow/runner/results';
 import type { Io } from '@qflow/runner/terminal';
 import { listen } from '@qflow/runner/terminal';
+import { type Executor, runAll } from '../loop/loop.ts';
+import { writeSummary } from '../loop/summary.ts';
 import { type Runs, runsInPlace } from '../runs/runs.ts';
 import { runsInThreads } from '../runs/threads.ts';
 import { configFlag, replayOf, withModule } from '../runs/with-module.ts';
 import { documentOf } from './document.ts';
 import { lostReport } from './lost-report.ts';
-import { printed, printedRegressions, verdictsOf } from './print.ts';
+import { printed, printedRegressions } from './print.ts';
 import { Progress } from './progress.ts';
 import { type Regression, regressionsOf } from './regressions.ts';
 import type { Saved } from './saved.ts';
 import { searchedWorlds } from './searched-worlds.ts';
 import { type Shrinking, shrinkAndSave } from './shrink-and-save.ts';
 import { type Group, Tally } from './tally.ts';
-import { type Worlds, worldsOfSeeds } from './worlds.ts';
+import { worldsOfSeeds } from './worlds.ts';
 
 /** Runs many simulated worlds side by side, those of a range of seeds or those that search chooses, and sums up. Resolves with the exit code. */
-export async function seeds(asked: RunRequest, directory: RunDirectory, lever: SafetyLever, io: Io): Promise<number> {
+export async function seeds({ request: asked, directory, lever, io }: Admitted): Promise<number> {
   const catalogues = await withModule(asked.catalogues, asked.module);
   const request = asked.seeds === null ? whatRuns(asked) : asked;
   const { experiments, target, targetName, seeds: range, draws } = request;
@@ -52,8 +54,8 @@ export async function seeds(asked: RunRequest, directory: RunDirectory, lever: S
     const regressions: Regression[] = [];
     const uncompared: RunReport[] = [];
 
-    await each(worlds, request, runs, ending.signal, (report, before) => {
-      tally.add(report);
+    const ended = (report: Compared): void => {
+      const { before = null } = report;
       if (before?.isLost === true) uncompared.push(before);
       else if (before !== null) regressions.push(...regressionsOf(before, report, commandOf(report.file)));
       if (report.failure !== null) {
@@ -63,8 +65,11 @@ export async function seeds(asked: RunRequest, directory: RunDirectory, lever: S
         say(`     replay: ${saved.replay}`);
       }
       progress.ended();
-    });
-    const isCutShort = ending.signal.aborted || (request.stopsAtFailure && kept.size > 0);
+    };
+    const { stopsAtFailure, strict } = request;
+    const executor = executorOf(runs, request.against, ending.signal);
+    await runAll<RunOrder, Compared>({ source: worlds, executor, summary: tally, stopsAtFailure, ended });
+    const isCutShort = ending.signal.aborted || (stopsAtFailure && kept.size > 0);
     progress.tell();
     worlds.end?.(say);
 
@@ -82,22 +87,17 @@ export async function seeds(asked: RunRequest, directory: RunDirectory, lever: S
       await shrinkAndSave(saved, { ...where, program, withinMs, say, signal: ending.signal }).catch(sayUnwritten(say));
     }
 
-    const ownCode = exitCodeFor(tally, ending.signal, request.strict);
+    const { signal } = ending;
+    const { hasResidue } = tally;
+    const ownCode = tally.exitCode({ signal, isHalted: signal.reason instanceof Halted, hasResidue, strict });
     // What got worse counts as a failure, also where the run alone only stayed open.
     const exitCode = regressions.length > 0 && (ownCode === 0 || ownCode === 3) ? 1 : ownCode;
     const document = documentOf({ request, program, tally, saved, regressions, exitCode });
     io.out(printed(document));
     if (request.against !== null) io.out(printedRegressions(regressions, tally.runs, uncompared));
-    try {
-      directory.write({ name: 'seeds.json', content: `${JSON.stringify(document, undefined, 2)}\n` });
-      const state = { isCutShort, hasResidue: tally.hasResidue, uncompared: uncompared.length };
-      writeShard(request, { kind: 'seeds', document, ...state }, directory, io);
-    } catch (thrown) {
-      return unwritten(thrown, exitCode, io);
-    }
-    const where = shownPath(join(directory.path, 'seeds.json'), io.workingDirectory);
-    io.out(`\nResults: ${where} (${verdictsOf(document.verdicts)})\n`);
-    return exitCode;
+    io.out('\n');
+    const part = { kind: 'seeds', document, isCutShort, hasResidue, uncompared: uncompared.length } as const;
+    return writeSummary('seeds.json', document, { directory, io }, () => writeShard(request, part, directory, io));
   } finally {
     ending.stop();
     await runs.close();
@@ -128,12 +128,6 @@ export function endingOf(io: Pick<Io, 'onSignal'>, lever: SafetyLever, say: (lin
   };
 }
 
-function exitCodeFor(tally: Tally, signal: AbortSignal, strict: boolean): number {
-  if (signal.reason instanceof Halted) return 4;
-  const interruption = signal.reason instanceof Interrupted ? signal.reason.signal : null;
-  return exitCodeOf({ verdicts: [...tally.verdicts.keys()], hasResidue: tally.hasResidue, interruption, strict });
-}
-
 export function openRuns(
   jobs: number | null,
   { threadProgram, runsInPlace: isInPlace }: Pick<Io, 'threadProgram' | 'runsInPlace'>,
@@ -147,29 +141,20 @@ export function openRuns(
       });
 }
 
-/** As many at a time as there is room for, each started when one before it has ended: a long range takes no memory. */
-async function each(
-  worlds: Worlds,
-  { against, stopsAtFailure }: RunRequest,
-  runs: Runs,
-  signal: AbortSignal,
-  ended: (report: RunReport, before: RunReport | null) => void,
-): Promise<void> {
+/** A run, and the same run with the build of `--against`. */
+type Compared = RunReport & { readonly before?: RunReport | null };
+
+function executorOf(runs: Runs, against: string | null, signal: AbortSignal): Executor<RunOrder, Compared> {
   const run = (order: RunOrder) => runs.run(order).catch((thrown: unknown) => lostReport(order, thrown));
-  let isOver = false;
-  const lane = async (): Promise<void> => {
-    for (let order = worlds.next(); order !== null; order = isOver ? null : worlds.next()) {
+  return {
+    width: runs.width,
+    async run(order) {
       const report = await run(order);
       const configuration = report.file.configuration ?? 'own';
       const before = against === null ? null : await run({ ...order, configuration, build: against });
-      // What was cut short on request says nothing.
-      if (signal.aborted) return;
-      worlds.learn(order, report);
-      ended(report, before);
-      isOver ||= stopsAtFailure && report.failure !== null;
-    }
+      return signal.aborted ? null : { before, ...report };
+    },
   };
-  await Promise.all(Array.from({ length: runs.width }, lane));
 }
 
 /**

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { ChaosVerdict, Mark } from '@qflow/core';
 import type { RunReport } from '@qflow/runner';
+import { type Ending, Summary } from '../loop/summary.ts';
 import { sufferedIn } from './suffered.ts';
 
 /** Runs that ended alike. */
@@ -14,58 +15,35 @@ export interface Group {
   readonly first: RunReport;
 }
 
-/** What the runs of a range came to so far. Keeps one report a group, however many runs there are. */
-export class Tally {
-  readonly #verdicts = new Map<ChaosVerdict, number>();
+/** The summary of simulated runs, with their fingerprint, marks and faults. */
+export class Tally extends Summary<RunReport> {
   readonly #marks: Map<string, number>;
   readonly #suffered = new Map<string, number>();
-  readonly #groups = new Map<string, Group>();
   readonly #digest = Buffer.alloc(32);
   #virtualMs = 0;
   #hasResidue = false;
-  #runs = 0;
 
   constructor(marks: readonly Mark[] = []) {
+    super(endingOf);
     this.#marks = new Map(marks.map(({ name }) => [name, 0]));
   }
 
-  add(report: RunReport): void {
+  override add(report: RunReport): void {
+    super.add(report);
     const { experiment, seed } = report.file;
     const { verdict, fingerprint } = report.file.outcome;
     const digest = createHash('sha256').update(`${experiment} ${seed} ${verdict} ${fingerprint}`).digest();
     // Whatever the order in which runs end.
     for (const [place, byte] of digest.entries()) this.#digest[place]! ^= byte;
-    this.#runs += 1;
     this.#virtualMs += report.virtualMs;
     this.#hasResidue ||= report.hasResidue;
-    this.#verdicts.set(verdict, this.count(verdict) + 1);
     for (const mark of report.marks) this.#marks.set(mark, (this.#marks.get(mark) ?? 0) + 1);
     for (const harm of sufferedIn(report)) this.#suffered.set(harm, (this.#suffered.get(harm) ?? 0) + 1);
-    if (verdict === 'pass') return;
-
-    const cause = report.failure?.failed ?? causeOf(report.file.outcome.reason);
-    const key = `${experiment} ${verdict} ${cause}`;
-    const known = this.#groups.get(key);
-    // Runs end in any order; the first seed is the smallest all the same.
-    const first = known === undefined || report.file.seed < known.first.file.seed ? report : known.first;
-    this.#groups.set(key, { experiment, verdict, cause, count: (known?.count ?? 0) + 1, first });
   }
 
   /** Stands for the fingerprints and verdicts of all runs: the same range gives the same, however it is spread over cores. */
   get fingerprint(): string {
     return this.#digest.toString('hex').slice(0, 16);
-  }
-
-  count(verdict: ChaosVerdict): number {
-    return this.#verdicts.get(verdict) ?? 0;
-  }
-
-  get runs(): number {
-    return this.#runs;
-  }
-
-  get failures(): number {
-    return this.count('fail') + this.count('aborted');
   }
 
   get virtualMs(): number {
@@ -74,10 +52,6 @@ export class Tally {
 
   get hasResidue(): boolean {
     return this.#hasResidue;
-  }
-
-  get verdicts(): ReadonlyMap<ChaosVerdict, number> {
-    return this.#verdicts;
   }
 
   /** Every mark of the catalogue, with how many runs reached it. */
@@ -91,7 +65,12 @@ export class Tally {
   }
 
   groups(): readonly Group[] {
-    return worstFirst([...this.#groups.values()]);
+    return worstFirst(
+      this.alike.map(({ first, count }) => {
+        const { experiment, outcome } = first.file;
+        return { experiment, verdict: outcome.verdict, cause: causeOf(first), count, first };
+      }),
+    );
   }
 }
 
@@ -108,5 +87,16 @@ export function worstFirst<Counted extends Omit<Group, 'first'>>(groups: readonl
   );
 }
 
+/** Runs end in any order; the smallest seed stands for a group all the same. */
+function endingOf(report: RunReport): Ending {
+  const {
+    experiment,
+    seed,
+    outcome: { verdict },
+  } = report.file;
+  const group = verdict === 'pass' ? null : `${experiment} ${verdict} ${causeOf(report)}`;
+  return { verdict, isFailure: report.failure !== null, group, rank: seed };
+}
+
 /** What stands before the particulars: a check's name, or the kind of obstacle. */
-const causeOf = (reason: string): string => reason.split(':')[0]!;
+const causeOf = ({ failure, file }: RunReport): string => failure?.failed ?? file.outcome.reason.split(':')[0]!;

@@ -1,15 +1,13 @@
 import type { Program, RunOrder, RunReport, RunRequest } from '@qflow/runner';
 import { checkEnough, type SeedRange, seedsIn } from '@qflow/runner';
+import type { Source } from '../loop/loop.ts';
 
 /** The worlds that a request has tried, one after the other. */
-export interface Worlds {
+export interface Worlds extends Source<RunOrder, RunReport> {
   /** In words, as in `seeds 1 to 20`. */
   readonly what: string;
   /** Whether a world can be had again by its seed alone. */
   readonly areSeeds: boolean;
-  next(): RunOrder | null;
-  /** What came of one. */
-  learn(order: RunOrder, report: RunReport): void;
   /** In words, and how long the rest will take if each run takes as long as those so far. */
   progress(runs: number, tookS: number): { readonly done: string; readonly leftS: number };
   /** No more will be tried. */
