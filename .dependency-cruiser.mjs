@@ -19,11 +19,14 @@ const belowPlatforms = [
   'chaos/systems',
 ];
 const belowRunner = [
-  ...belowPlatforms,
+  'chaos/checkers',
+  'chaos/core',
   'chaos/report',
+  'chaos/host',
+  'chaos/environments',
+  'chaos/systems',
   'chaos/suites',
   'chaos/kubernetes',
-  'chaos/compose',
   'qflow/plugin',
   'qflow/target',
 ];
@@ -53,9 +56,9 @@ const mayImport = {
   'chaos/systems': ['chaos/core', 'chaos/checkers', 'chaos/host'],
   'chaos/kubernetes': belowPlatforms,
   'chaos/compose': belowPlatforms,
-  'chaos/runner': belowRunner,
-  'chaos/search': [...belowRunner, 'chaos/runner'],
-  'chaos/serve': ['chaos/core', 'chaos/report', 'chaos/host', 'chaos/runner', 'chaos/search'],
+  'chaos/runner': [...belowRunner, 'chaos/compose'],
+  'chaos/search': ['chaos/checkers', 'chaos/core', 'chaos/report', 'chaos/environments', 'chaos/runner'],
+  'chaos/serve': ['chaos/core', 'chaos/report', 'chaos/host', 'chaos/runner'],
   'chaos/command': [...belowRunner, 'chaos/runner', 'chaos/search', 'chaos/serve'],
   'facades/chaos-core': ['facades/chaos'],
   'facades/chaos': ['qflow/plugin', 'chaos/core'],
@@ -253,6 +256,16 @@ export default {
         path: '^packages/chaos/environments/src/[^/]+/',
         pathNot: '^packages/chaos/environments/src/($1|disks|deployment|containers)/',
       },
+    },
+    {
+      name: 'platforms-are-plugins',
+      severity: 'error',
+      comment: 'only the list of built-in plugins knows a platform, and `job`, which is a command of one',
+      from: {
+        path: '^packages/chaos/(runner|command)/src/',
+        pathNot: ['/runner/src/platforms/built-in\\.ts$', '/command/src/commands/job\\.ts$', ...forTests],
+      },
+      to: { path: '^packages/chaos/(compose|kubernetes)/' },
     },
     {
       name: 'targets-are-strangers',

@@ -128,8 +128,9 @@ const breaches: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'border-of-chaos-kubernetes': { 'chaos/kubernetes/src/breach.ts': "export * from '@qflow/compose';" },
   'border-of-chaos-compose': { 'chaos/compose/src/breach.ts': "export * from '@qflow/runner';" },
   'border-of-chaos-runner': { 'chaos/runner/src/breach.ts': "export * from '@qflow/search';" },
-  'border-of-chaos-search': { 'chaos/search/src/breach.ts': "export * from '@qflow/serve';" },
-  'border-of-chaos-serve': { 'chaos/serve/src/breach.ts': "export * from 'qflow-chaos';" },
+  'platforms-are-plugins': { 'chaos/runner/src/by-name.ts': "export * from '@qflow/kubernetes';" },
+  'border-of-chaos-search': { 'chaos/search/src/breach.ts': "export * from '@qflow/kubernetes';" },
+  'border-of-chaos-serve': { 'chaos/serve/src/breach.ts': "export * from '@qflow/search';" },
   'border-of-chaos-command': { 'chaos/command/src/breach.ts': "export * from '@qflow/testkit';" },
   'border-of-qflow-testkit': { 'qflow/testkit/src/breach.ts': "export * from '@qflow/report';" },
 

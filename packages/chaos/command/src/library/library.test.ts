@@ -95,6 +95,7 @@ test.each([
   [{ environment: chaos.simulation }, 'options.environment must be a name or a value'],
   [{ experiments: 'nodes' }, 'options.experiments must be a list'],
   [{ plugins: [{ name: 'mine', fault: {} }] }, 'mine: a plugin has no part "fault"; did you mean "faults"?'],
+  [{ plugins: [{ name: 'mine', platforms: [] }] }, 'mine: a plugin has no part "platforms"'],
   [{ plugins: [{ name: 'mine', faults: [] }] }, 'mine: faults must be an object'],
   [{ plugins: [{ name: 'etcd' }] }, 'two plugins are named "etcd"'],
   [

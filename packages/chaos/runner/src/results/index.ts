@@ -1,10 +1,7 @@
-export { compressingPlace } from './compress.ts';
-export { dropData } from './drop-data.ts';
 export { activeWriter, finalFiles, searchFile, unfinishedFile } from './earlier-run.ts';
-export { exitCodeUnder, failOnFrom } from './fail-on.ts';
 export { keepRecords, recordFile } from './keep.ts';
 export { deleteRun, keepOf, prune } from './prune.ts';
-export { namesIn, type RunHistory, readHistory, recordsFolder, recordsIn, runsCompared, type Strange } from './read.ts';
+export { namesIn, readHistory, recordsFolder, recordsIn, runsCompared, type Strange } from './read.ts';
 export { fileWriter, makeDirectory, type RunDirectory, runDirectory, shownPath, Unwritten } from './run-directory.ts';
 export { newRunId } from './run-id.ts';
 export { unwritten } from './unwritten.ts';

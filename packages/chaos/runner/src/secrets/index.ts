@@ -1,3 +1,3 @@
 export { credentialsOfVariables } from './credentials.ts';
-export { type Mask, maskedError, maskOf } from './mask.ts';
+export { type Mask, maskOf } from './mask.ts';
 export { maskedIo } from './masked-io.ts';

@@ -1,6 +1,9 @@
-import { expect, test } from 'vitest';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { parse } from 'yaml';
-import { main } from '../command.ts';
+import { main } from './command.ts';
 
 async function command(line: string) {
   let text = '';
@@ -44,4 +47,20 @@ test.each([
   ['doctor --env kubernetes', 'needs --config'],
 ])('"%s" is refused', async (line, message) => {
   expect(await command(line)).toEqual({ code: 2, text: expect.stringContaining(message) });
+});
+
+test('the kill switch asks the cluster of a file whose plugin and secret are missing', async () => {
+  const directory = mkdtempSync(join(tmpdir(), 'qflow-platforms-'));
+  const config = join(directory, 'chaos.json');
+  onTestFinished(() => {
+    vi.unstubAllEnvs();
+    rmSync(directory, { recursive: true });
+  });
+  const kubernetes = { context: `\${CONTEXT:-staging}`, namespace: 'shop', selector: 'a=b' };
+  const target = { kubernetes, entry: 'web:80', headers: { authorization: `\${TOKEN}` } };
+  writeFileSync(config, JSON.stringify({ plugins: ['./missing.mjs'], target }));
+  writeFileSync(join(directory, 'kubectl'), '#!/bin/sh\necho "asked $*" >&2\nexit 1\n', { mode: 0o755 });
+  vi.stubEnv('PATH', directory);
+
+  expect((await command(`halt --config ${config}`)).text).toMatch(/asked .*staging.*namespaces\/shop/);
 });
