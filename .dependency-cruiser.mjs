@@ -141,7 +141,7 @@ export const floors = {
   'chaos/compose': [['description', 'docker']],
   'chaos/runner': [
     ['module', 'platforms', 'terminal'],
-    ['results', 'secrets'],
+    ['leftovers', 'results', 'schedules', 'secrets'],
     ['probes', 'telemetry'],
     ['configuration'],
     ['plugins', 'production'],
@@ -215,7 +215,7 @@ export default {
         // Each entry of a package.json is an index of its own.
         pathNot: [
           '^packages/$1/src/',
-          '^packages/[^/]+/[^/]+/src/(child/|compliance/|containers/|containers/agent/|processes/toxiproxy/|programs/|qflow/|results/|secrets/|terminal/)?index\\.ts$',
+          '^packages/[^/]+/[^/]+/src/(child/|compliance/|containers/|containers/agent/|processes/toxiproxy/|programs/|leftovers/|qflow/|results/|schedules/|secrets/|terminal/)?index\\.ts$',
         ],
       },
     },
@@ -256,6 +256,13 @@ export default {
         path: '^packages/chaos/environments/src/[^/]+/',
         pathNot: '^packages/chaos/environments/src/($1|disks|deployment|containers)/',
       },
+    },
+    {
+      name: 'help-loads-little',
+      severity: 'error',
+      comment: 'every command loads these entries, and the core alone would double the time of `--help`',
+      from: { path: '^packages/chaos/runner/src/(terminal|secrets)/index\\.ts$' },
+      to: { path: '^packages/chaos/core/', reachable: true },
     },
     {
       name: 'platforms-are-plugins',

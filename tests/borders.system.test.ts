@@ -128,6 +128,7 @@ const breaches: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'border-of-chaos-kubernetes': { 'chaos/kubernetes/src/breach.ts': "export * from '@qflow/compose';" },
   'border-of-chaos-compose': { 'chaos/compose/src/breach.ts': "export * from '@qflow/runner';" },
   'border-of-chaos-runner': { 'chaos/runner/src/breach.ts': "export * from '@qflow/search';" },
+  'help-loads-little': { 'chaos/runner/src/secrets/index.ts': "export * from '@qflow/core';" },
   'platforms-are-plugins': { 'chaos/runner/src/by-name.ts': "export * from '@qflow/kubernetes';" },
   'border-of-chaos-search': { 'chaos/search/src/breach.ts': "export * from '@qflow/kubernetes';" },
   'border-of-chaos-serve': { 'chaos/serve/src/breach.ts': "export * from '@qflow/search';" },

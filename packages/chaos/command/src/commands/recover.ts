@@ -2,7 +2,7 @@ import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { Misuse } from '@qflow/core';
 import { findLeftovers, stateDirectory } from '@qflow/host';
-import { describeLeftover, findingsOf, undoLeftovers } from '@qflow/runner';
+import { describeLeftover, findingsOf, undoLeftovers } from '@qflow/runner/leftovers';
 import type { Io } from '@qflow/runner/terminal';
 import { namesCluster, type PlaceFlags } from '../cluster-flags.ts';
 

@@ -2,9 +2,8 @@ import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { exitCodeOf, Interrupted, Misuse, parseRunFile, type RunFile } from '@qflow/core';
 import type { Catalogues } from '@qflow/runner';
-import { oneRun, thisProgram, withPlugins } from '@qflow/runner';
+import { listen, oneRun, thisProgram, withPlugins } from '@qflow/runner';
 import type { Io } from '@qflow/runner/terminal';
-import { listen } from '@qflow/runner/terminal';
 import { breachOf, comparison, moduleFor, orderOf, withModule } from '@qflow/search';
 
 export interface ReplayFlags {

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { schedulesSchema } from './schedules.ts';
+import { schedulesSchema } from '../schedules/schedules.ts';
 
 const retentionSchema = z
   .strictObject({ runs: z.int().min(1).optional(), days: z.number().positive().optional() })

@@ -1,11 +1,11 @@
 import { type Experiment, Misuse, type Obstacle, type SafetyLever } from '@qflow/core';
 import { fileLever, stateDirectory } from '@qflow/host';
 import { whyMissing } from '@qflow/systems';
+import { leftoversOf } from '../leftovers/leftovers.ts';
 import { fitting } from '../request/fitting.ts';
 import type { RunRequest } from '../request/request.ts';
 import { failOnFrom } from '../results/fail-on.ts';
 import { keepOf } from '../results/prune.ts';
-import { leftoversOf } from './leftovers.ts';
 import type { Invocation } from './mode.ts';
 
 /** An invocation that may start. Its request holds only the experiments that its system allows. */

@@ -12,6 +12,7 @@ import {
 } from '@qflow/core';
 import { compileSparingly, type Leftover } from '@qflow/host';
 import { consoleReporter, targetTitle } from '@qflow/report';
+import { describeLeftover, leftoversOf, undoLeftovers } from '../leftovers/leftovers.ts';
 import { platformOf } from '../platforms/built-in.ts';
 import { nameOf } from '../request/shard.ts';
 import { compressingPlace } from '../results/compress.ts';
@@ -23,7 +24,6 @@ import { version } from '../terminal/version.ts';
 import type { Admitted } from './admission.ts';
 import { auditOf } from './audit.ts';
 import { describeSize } from './configuration-size.ts';
-import { describeLeftover, leftoversOf, undoLeftovers } from './leftovers.ts';
 import { maskedOutputs } from './masked-outputs.ts';
 import { runPlace } from './run-place.ts';
 import { guardedTrial, NotAsDescribed } from './trial.ts';

@@ -1,6 +1,6 @@
+// Every command loads this entry, also `--help`. So it imports no other package of ours.
 export { stopEndlessRuns } from './endless-limit.ts';
 export { endings, exitCodes } from './exit-codes.ts';
-export { listen } from './interruption.ts';
 export type { EndingSignal, Io } from './io.ts';
 export { suggestion } from './nearest.ts';
 export { watchNpmParent } from './npm-parent.ts';

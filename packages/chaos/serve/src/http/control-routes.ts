@@ -1,4 +1,4 @@
-import { type Schedule, scheduleSchema } from '@qflow/runner';
+import { type Schedule, scheduleSchema } from '@qflow/runner/schedules';
 import { version } from '@qflow/runner/terminal';
 import * as z from 'zod';
 import { Refusal } from '../serve/refusal.ts';

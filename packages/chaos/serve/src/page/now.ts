@@ -1,5 +1,5 @@
 import { type Markup, markup } from '@qflow/report';
-import type { Schedule } from '@qflow/runner';
+import type { Schedule } from '@qflow/runner/schedules';
 import { localTime } from '../schedules/calendar.ts';
 import { describeChoice, describeTiming } from '../schedules/describe.ts';
 import type { Service } from '../serve/service.ts';

@@ -1,4 +1,4 @@
-import { scheduleSchema } from '@qflow/runner';
+import { scheduleSchema } from '@qflow/runner/schedules';
 import { expect, test } from 'vitest';
 import { localTime, nextTime, nextTimes } from './calendar.ts';
 

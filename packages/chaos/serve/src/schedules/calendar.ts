@@ -1,4 +1,4 @@
-import { minutesOf, type Schedule, weekdays } from '@qflow/runner';
+import { minutesOf, type Schedule, weekdays } from '@qflow/runner/schedules';
 import { Cron } from 'croner';
 
 type Timing = Pick<Schedule, 'cron' | 'timeZone' | 'workingHours' | 'blackout'>;

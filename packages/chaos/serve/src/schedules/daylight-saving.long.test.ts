@@ -1,4 +1,4 @@
-import { scheduleSchema } from '@qflow/runner';
+import { scheduleSchema } from '@qflow/runner/schedules';
 import { describe, expect, test } from 'vitest';
 import { nextTime } from './calendar.ts';
 

@@ -1,4 +1,4 @@
-import type { Schedule } from '@qflow/runner';
+import type { Schedule } from '@qflow/runner/schedules';
 import { localTime, nextTimes } from './calendar.ts';
 
 export const describeTiming = ({ cron, timeZone, workingHours: hours }: Schedule): string =>

@@ -1,5 +1,5 @@
 import { randomInt } from 'node:crypto';
-import type { Schedule } from '@qflow/runner';
+import type { Schedule } from '@qflow/runner/schedules';
 import { nextTime } from './calendar.ts';
 
 /** A start that is later than this was missed, as on a suspended machine. */

@@ -1,5 +1,5 @@
 import { fileLever, findLeftovers, isNothing, stateDirectory } from '@qflow/host';
-import { undoLeftovers } from '@qflow/runner';
+import { undoLeftovers } from '@qflow/runner/leftovers';
 import type { Io } from '@qflow/runner/terminal';
 import type { Host } from './context.ts';
 import { childJobs } from './jobs.ts';

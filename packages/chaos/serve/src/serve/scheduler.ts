@@ -1,4 +1,4 @@
-import type { Schedule } from '@qflow/runner';
+import type { Schedule } from '@qflow/runner/schedules';
 import { type Due, pickExperiments, Timetable } from '../schedules/timetable.ts';
 import { actors } from '../state/audit-log.ts';
 import type { Context } from './context.ts';

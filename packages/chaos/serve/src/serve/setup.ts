@@ -1,6 +1,7 @@
 import { Misuse } from '@qflow/core';
 import type { Catalogues, Configuration, Retention } from '@qflow/runner';
-import { fitting, fromFile, readConfiguration, resolveRequest, type Schedule, scheduleSchema } from '@qflow/runner';
+import { fitting, fromFile, readConfiguration, resolveRequest } from '@qflow/runner';
+import { type Schedule, scheduleSchema } from '@qflow/runner/schedules';
 import type { Io } from '@qflow/runner/terminal';
 import { nextTime, whyNoCron } from '../schedules/calendar.ts';
 import { selectExperiments } from './select.ts';

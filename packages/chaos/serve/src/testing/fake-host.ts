@@ -5,7 +5,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { ChaosVerdict } from '@qflow/core';
 import { fileLever } from '@qflow/host';
 import type { RunRecord } from '@qflow/report';
-import { type Schedule, scheduleSchema } from '@qflow/runner';
+import { type Schedule, scheduleSchema } from '@qflow/runner/schedules';
 import { onTestFinished } from 'vitest';
 import type { Host } from '../serve/context.ts';
 import type { Job, JobEnd, RunJob } from '../serve/jobs.ts';

@@ -1,0 +1,1 @@
+export { describeLeftover, findingsOf, undoLeftovers } from './leftovers.ts';

@@ -1,0 +1,1 @@
+export { minutesOf, type Schedule, scheduleSchema, weekdays } from './schedules.ts';
