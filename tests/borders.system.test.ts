@@ -189,6 +189,7 @@ const allowed: Readonly<Record<string, string>> = {
   'chaos/environments/src/deployment/allowed.ts': "export * from 'node:fs';\nexport * from '@qflow/core';",
   'chaos/core/src/allowed.ts': "export * from 'zod';\nexport * from '@qflow/checkers';",
   'chaos/core/src/run/down.ts': "export * from './beside.ts';\nexport * from '../faults/higher.ts';",
+  'chaos/core/src/faults/higher.ts': '',
   'chaos/core/src/run/beside.ts': '',
   'chaos/core/src/allowed.test.ts':
     "export * from 'vitest';\nexport * from 'node:fs';\nexport * from '@qflow/testkit';",
