@@ -76,7 +76,9 @@ async function buildAnother(outfile: string): Promise<void> {
     bundle: true,
     platform: 'node',
     format: 'esm',
-    banner: { js: "import { createRequire } from 'node:module'; const require = createRequire(import.meta.url);" },
+    banner: {
+      js: "import { createRequire as requireAt } from 'node:module'; const require = requireAt(import.meta.url);",
+    },
     plugins: [
       {
         name: 'addon',
