@@ -24,6 +24,7 @@ export async function experimentsFor(flags: ListFlags, io: Io, known: Catalogues
     catalogues,
     open,
   );
+  if ((flags.config ?? flags.target) === undefined) return experiments;
   const environment = catalogues.registry.environment(target.environment ?? file.environment ?? 'processes');
 
   const markOf = (experiment: Experiment): readonly [rank: number, mark: string] => {
