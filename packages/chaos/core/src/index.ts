@@ -204,6 +204,7 @@ export { parseDuration } from './settings/duration.ts';
 export { flagsOf } from './settings/flags.ts';
 export { Misuse } from './settings/misuse.ts';
 export { nearest } from './settings/nearest.ts';
+export { fillPlaceholders, type Placeholder, type PlaceholderScope, placeholdersIn } from './settings/placeholders.ts';
 export type { SettingSources } from './settings/resolve.ts';
 export { resolveSettings } from './settings/resolve.ts';
 export type { ChaosTestConfig } from './settings/settings.ts';

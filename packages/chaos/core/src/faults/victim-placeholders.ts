@@ -1,4 +1,5 @@
 import type { Cluster, ClusterNode } from '../cluster/cluster.ts';
+import { fillPlaceholders, type PlaceholderScope, placeholdersIn } from '../settings/placeholders.ts';
 
 type Lookup = (cluster: Cluster, node: ClusterNode) => string | number | null | undefined;
 
@@ -25,18 +26,18 @@ const lookups: Readonly<Record<string, Lookup>> = {
 };
 
 /** `${x}`, `%{x}` and `{{x}}` belong to shells, curl and Go templates. */
-const pattern = /(?<![$%{])\{[a-z][a-z-]*\}/g;
+const scope: PlaceholderScope = { form: /^[a-z][a-z-]*$/, notAfter: ['$', '%', '{'] };
 
 /** Why the text cannot be filled in for any node, or null. */
 export function whyNotFillable(text: string): string | null {
-  const unknown = text.match(pattern)?.find((placeholder) => !Object.hasOwn(lookups, placeholder));
+  const unknown = placeholdersIn(text, scope).find(({ whole }) => !Object.hasOwn(lookups, whole))?.whole;
   return unknown === undefined ? null : `${unknown} is no placeholder; known are ${Object.keys(lookups).join(' ')}`;
 }
 
 /** @throws Error when a value is unknown: an empty `{data}` would aim a command at the root directory */
 export const filledFor = (text: string, cluster: Cluster, node: ClusterNode): string =>
-  text.replace(pattern, (placeholder) => {
+  fillPlaceholders(text, scope, ({ whole: placeholder }) => {
     const value = lookups[placeholder]?.(cluster, node) ?? '';
     if (value === '') throw new Error(`${placeholder} of ${node.name} is not known in this run`);
-    return String(value);
+    return value;
   });

@@ -1,11 +1,11 @@
 import { type Checker, fail, inconclusive, isDeed, isNodeEvent, pass } from '@qflow/checkers';
-import { type Cluster, serversOf, type WorkloadRun } from '@qflow/core';
+import { type Cluster, fillPlaceholders, placeholdersIn, serversOf, type WorkloadRun } from '@qflow/core';
+import { serviceScope } from '../http/placeholders.ts';
 import { type Application, urlOf } from './application.ts';
 
 const INVARIANT = 'invariant';
 const TIMEOUT_MS = 30_000;
 const POLL_MS = 500;
-const placeholder = /\{([a-z][a-z0-9-]*)(?:\.([a-z]+))?\}/g;
 
 type Exit = { readonly code: number | null; readonly summary: string };
 
@@ -53,19 +53,19 @@ async function exitOf(application: Application, cluster: Cluster): Promise<Exit>
 async function filledIn(text: string, application: Application, cluster: Cluster): Promise<string> {
   const { services } = application;
   const values = await Promise.all(
-    [...text.matchAll(placeholder)].map(async ([whole, name = '', field]) => {
+    placeholdersIn(text, serviceScope).map(async ({ inner, name, path }) => {
       const named = services.find((service) => service.name === name);
-      const [service, part] = named === undefined ? [services[0]!, whole.slice(1, -1)] : [named, field ?? 'url'];
+      const [service, part] = named === undefined ? [services[0]!, inner] : [named, path ?? 'url'];
       if (part === 'data') {
-        return cluster.locate?.(cluster.nodes.find((node) => node.name === service.nodes[0])!).dataDirectory ?? whole;
+        return cluster.locate?.(cluster.nodes.find((node) => node.name === service.nodes[0])!).dataDirectory;
       }
-      if (!['url', 'address', 'host', 'port'].includes(part)) return whole;
+      if (!['url', 'address', 'host', 'port'].includes(part)) return undefined;
       const url = await urlOf(application, service.name, cluster);
       const { host: address, hostname: host, port } = new URL(url);
-      return { url, address, host, port }[part] ?? whole;
+      return { url, address, host, port }[part];
     }),
   );
-  return text.replace(placeholder, () => values.shift()!);
+  return fillPlaceholders(text, serviceScope, () => values.shift() ?? undefined);
 }
 
 export const invariant = (): Checker => ({

@@ -1,3 +1,4 @@
+import { fillPlaceholders, type PlaceholderScope, placeholdersIn } from '@qflow/core';
 import type { NodePlace } from '../system/place.ts';
 
 /** What stands for a part of a node's command line or environment. `USE` is any name for a further port of each node. */
@@ -13,43 +14,53 @@ export const placeholders: Readonly<Record<string, string>> = {
   '{data}': 'a directory of its own, empty at first',
 };
 
-const pattern = /\{([a-z][a-z-]*)(?::([a-z][a-z0-9-]*))?\}/g;
+const nodeScope: PlaceholderScope = { form: /^[a-z][a-z-]*(:[a-z][a-z0-9-]*)?$/ };
+
+/** `{db}` and `{db.host}`. */
+export const serviceScope: PlaceholderScope = { form: /^[a-z][a-z0-9-]*(\.[a-z]+)?$/ };
 
 /** The placeholders of a text that are none, as they stand there. */
 export const unknownIn = (text: string): readonly string[] =>
-  [...text.matchAll(pattern)].flatMap(([whole, name]) => (Object.hasOwn(placeholders, `{${name}}`) ? [] : [whole]));
+  placeholdersIn(text, nodeScope).flatMap(({ whole, name }) =>
+    Object.hasOwn(placeholders, `{${name}}`) ? [] : [whole],
+  );
 
 /** Whether a text tells the node where to listen. */
-export const tellsWhereToListen = (text: string): boolean => /\{(port|address)\}/.test(text);
+export const tellsWhereToListen = (text: string): boolean =>
+  placeholdersIn(text, nodeScope).some(({ inner }) => inner === 'port' || inner === 'address');
+
+export const tellsHost = (text: string): boolean =>
+  placeholdersIn(text, nodeScope).some(({ inner }) => inner === 'host' || inner === 'address');
+
+export const tellsPeers = (text: string): boolean =>
+  placeholdersIn(text, nodeScope).some(({ name }) => ['peers', 'peer-urls', 'nodes'].includes(name));
+
+const othersOf = ({ nodes, index }: NodePlace) => nodes.filter((other) => other.index !== index);
+
+const lookups = new Map<string, (node: NodePlace, use?: string) => string | number>([
+  ['port', (node, use) => node.port(use)],
+  ['host', (node) => node.host],
+  ['address', (node, use) => node.address(use)],
+  [
+    'peers',
+    (node, use) =>
+      othersOf(node)
+        .map(({ address }) => address(use))
+        .join(','),
+  ],
+  [
+    'peer-urls',
+    (node, use) =>
+      othersOf(node)
+        .map(({ address }) => `http://${address(use)}`)
+        .join(','),
+  ],
+  ['nodes', (node, use) => node.nodes.map(({ address }) => address(use)).join(',')],
+  ['name', (node) => node.name],
+  ['number', (node) => node.index + 1],
+  ['data', (node) => node.data],
+]);
 
 /** The text with what stands in its placeholders for this node. */
-export function filledIn(text: string, node: NodePlace): string {
-  const others = node.nodes.filter(({ index }) => index !== node.index);
-  return text.replace(pattern, (whole, name: string, use: string | undefined) => {
-    const addresses = (nodes: readonly NodePlace[]): string[] => nodes.map(({ address }) => address(use));
-    switch (name) {
-      case 'port':
-        return String(node.port(use));
-      case 'host':
-        return node.host;
-      case 'address':
-        return node.address(use);
-      case 'peers':
-        return addresses(others).join(',');
-      case 'peer-urls':
-        return addresses(others)
-          .map((address) => `http://${address}`)
-          .join(',');
-      case 'nodes':
-        return addresses(node.nodes).join(',');
-      case 'name':
-        return node.name;
-      case 'number':
-        return String(node.index + 1);
-      case 'data':
-        return node.data;
-      default:
-        return whole;
-    }
-  });
-}
+export const filledIn = (text: string, node: NodePlace): string =>
+  fillPlaceholders(text, nodeScope, ({ name, use }) => lookups.get(name)?.(node, use));

@@ -1,3 +1,5 @@
+import { fillPlaceholders, type Placeholder, type PlaceholderScope, placeholdersIn } from '@qflow/core';
+
 /** `PUT /items/{key} {value}`: how an operation is asked over HTTP. */
 export interface RequestTemplate {
   readonly method: string;
@@ -17,9 +19,16 @@ export interface PlainRequest {
 }
 
 const methods = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE'];
-const pattern = /\{(key|value|expected|(?:write|login)\.[\w.@$[\]-]+)\}/g;
+const requestScope: PlaceholderScope = { form: /^(key|value|expected|(write|login)\.[^:]+)$/ };
+/** Takes misspelt placeholders too, so that they can be reported. */
+const anyScope: PlaceholderScope = { form: /./ };
+
+const fill = (text: string, lookUp: (placeholder: Placeholder) => string): string =>
+  fillPlaceholders(text, requestScope, lookUp);
+
 /** A path may begin with a link that the write returned. */
-const link = /^\{(write\.[^}]+)\}/;
+const linkOf = (path: string): Placeholder | undefined =>
+  placeholdersIn(path, requestScope).find(({ name, offset }) => name === 'write' && offset === 0);
 
 /** @throws SyntaxError that says what is wrong, for whoever wrote it */
 export function requestTemplate(text: string, example: string): RequestTemplate {
@@ -27,7 +36,7 @@ export function requestTemplate(text: string, example: string): RequestTemplate 
   if (!methods.includes(method)) {
     throw new SyntaxError(`must be a request such as "${example}", and "${method}" is no method`);
   }
-  if (!path.startsWith('/') && !link.test(path)) {
+  if (!path.startsWith('/') && linkOf(path) === undefined) {
     throw new SyntaxError(`must be a request such as "${example}", with a path that begins with a slash`);
   }
   return { method, path, ...(body === undefined ? {} : { body }) };
@@ -37,21 +46,24 @@ export function requestTemplate(text: string, example: string): RequestTemplate 
 export function holesOf({ path, body = '' }: RequestTemplate): readonly string[] {
   const text = `${path} ${body}`;
   const isGraphQl = /graphql|"query"\s*:|\b(query|mutation)\b[\w\s]*[({]/i.test(text);
-  return [...text.matchAll(isGraphQl ? pattern : /\{([A-Za-z][\w.:@$[\]-]*)\}/g)].map(([, name]) => name!);
+  return placeholdersIn(text, isGraphQl ? requestScope : anyScope).map(({ inner }) => inner);
 }
 
 /** Fills a template in. The look of its body decides on content type and escaping: JSON, a form, or plain text. */
 export function requestFor({ method, path, body }: RequestTemplate, filling: Filling): PlainRequest {
   const filled = (name: string) => filling[name] ?? (name.startsWith('login.') ? '***' : null);
-  const textOf = (name: string): string | null => filled(name)?.toString() ?? null;
-  const urlEncoded = (text: string): string =>
-    text.replace(pattern, (_, name) => encodeURIComponent(textOf(name) ?? ''));
-  const request = { method, path: urlEncoded(path.replace(link, (_, name) => pathOf(textOf(name) ?? ''))) };
+  const textOf = (name: string): string => filled(name)?.toString() ?? '';
+  const urlEncoded = (text: string): string => fill(text, ({ inner }) => encodeURIComponent(textOf(inner)));
+  const link = linkOf(path);
+  const request = {
+    method,
+    path: urlEncoded(link ? pathOf(textOf(link.inner)) + path.slice(link.whole.length) : path),
+  };
   if (body === undefined) return request;
 
-  const shape = body.replace(pattern, '0');
+  const shape = fill(body, () => '0');
   if (/^\s*[[{"]/.test(shape)) {
-    const text = body.replace(pattern, (_, name, offset) => {
+    const text = fill(body, ({ inner: name, offset }) => {
       if (!endsInsideString(body.slice(0, offset))) return JSON.stringify(filled(name));
       return JSON.stringify(String(filled(name))).slice(1, -1);
     });
@@ -60,7 +72,7 @@ export function requestFor({ method, path, body }: RequestTemplate, filling: Fil
   if (shape.split('&').every((field) => /^[\w.%[\]-]+=\S*$/.test(field))) {
     return { ...request, body: { type: 'application/x-www-form-urlencoded', text: urlEncoded(body) } };
   }
-  return { ...request, body: { type: 'text/plain', text: body.replace(pattern, (_, name) => textOf(name) ?? '') } };
+  return { ...request, body: { type: 'text/plain', text: fill(body, ({ inner }) => textOf(inner)) } };
 }
 
 /** The host of a link is dropped: requests go to the system under test alone. */
@@ -70,7 +82,8 @@ function pathOf(url: string): string {
 }
 
 /** The known placeholders of a header. */
-export const holesIn = (text: string): readonly string[] => [...text.matchAll(pattern)].map(([, name]) => name!);
+export const holesIn = (text: string): readonly string[] =>
+  placeholdersIn(text, requestScope).map(({ inner }) => inner);
 
 /** The placeholders that stand for fields of this response, each once. */
 export const fieldsIn = (response: 'write' | 'login', holes: readonly string[]): readonly string[] =>
@@ -81,7 +94,7 @@ export const headersFor = (headers: Readonly<Record<string, string>>, filling: F
   Object.fromEntries(
     Object.entries(headers)
       .filter(([, text]) => holesIn(text).every((name) => name in filling))
-      .map(([header, text]) => [header, text.replace(pattern, (_, name) => String(filling[name]))]),
+      .map(([header, text]) => [header, fill(text, ({ inner }) => String(filling[inner]))]),
   );
 
 const endsInsideString = (json: string): boolean => json.replace(/\\./g, '').split('"').length % 2 === 0;

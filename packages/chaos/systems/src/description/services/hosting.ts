@@ -4,6 +4,7 @@ import { lineOf } from '../../command/command.ts';
 import { offersOf, unusedIn } from '../../command/deployed.ts';
 import type { Hosting } from '../../http/hosting.ts';
 import { calledAt } from '../../http/leader.ts';
+import { tellsPeers } from '../../http/placeholders.ts';
 import { holesOf } from '../../http/request-template.ts';
 import { presets } from '../../presets/catalogue.ts';
 import { ownLabels } from '../../system/labels.ts';
@@ -31,8 +32,7 @@ export function servicesHosting(description: WrittenSystem, directory: string): 
   const services = isApplication(description) ? topology : undefined;
   const byIndex = clusterNodesOf({ services: topology }, 0).map(({ service }) => definitions.get(service!)!);
   const servers = topology[0]!;
-  const hasPeers =
-    servers.nodes.length > 1 && textsOf(byIndex[0]!).some((text) => /\{(peers|peer-urls|nodes)[:}]/.test(text));
+  const hasPeers = servers.nodes.length > 1 && textsOf(byIndex[0]!).some(tellsPeers);
   const timeouts = [description, ...byIndex].map((one) =>
     startTimeoutMs({ startsWithinMs: 'url' in one ? 0 : (one.startsWithin ?? description.startsWithin) }),
   );

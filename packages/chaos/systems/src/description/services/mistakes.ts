@@ -43,7 +43,7 @@ function inPlaceholders(description: Processes): readonly Mistake[] {
   ];
   return texts.flatMap(({ path, text }) => {
     const references = services === undefined ? [] : referencesIn(text);
-    const hasKnownForm = ({ part }: (typeof references)[number]) => [undefined, 'host', 'port'].includes(part);
+    const hasKnownForm = ({ path: part }: (typeof references)[number]) => [undefined, 'host', 'port'].includes(part);
     const wrong = references.find((one) => names.includes(one.name) && !hasKnownForm(one));
     if (wrong !== undefined) {
       const { whole, name } = wrong;

@@ -8,7 +8,7 @@ import {
   startTimeoutMs,
 } from '@qflow/core';
 import { HttpObserver } from '../../http/observe.ts';
-import { filledIn } from '../../http/placeholders.ts';
+import { filledIn, tellsHost } from '../../http/placeholders.ts';
 import { presets } from '../../presets/catalogue.ts';
 import { probe } from '../../presets/ping.ts';
 import type { Command } from '../../presets/preset.ts';
@@ -102,7 +102,7 @@ function nodesOf({ description, places }: Deployment): readonly ServiceNode[] {
     if ('url' in service) return { place, service, url: service.url };
     if ('preset' in service) return { place, service, url: presets[service.preset].url(place.port()) };
     // In a namespace, a program that is not told its address listens on loopback, or everywhere.
-    const knowsHost = place.host === '::1' || textsOf(service).some((text) => /\{(host|address)\}/.test(text));
+    const knowsHost = place.host === '::1' || textsOf(service).some(tellsHost);
     const scheme = name === SERVER && description.tls !== undefined ? 'https' : 'http';
     return { place, service, url: `${scheme}://${knowsHost ? place.address() : `127.0.0.1:${place.port()}`}` };
   });
