@@ -3,7 +3,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { main } from '../../packages/chaos/command/src/command.ts';
-import { contentOf } from '../../packages/chaos/runner/src/run/trial.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'trial-'));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -47,11 +46,6 @@ test('an answer that nobody understands is shown once, before anything is harmed
   expect(exitCode).toBe(3);
   expect(said).toMatch(/no fault was injected, .*: PUT \/\S+ was answered with 303 See Other to \/ok and "moved"/);
   expect(said.match(/303/g)).toHaveLength(1);
-});
-
-test('nodes agree on a set in whatever order they tell it', () => {
-  expect(contentOf(['e2', 'e1'])).toBe(contentOf(['e1', 'e2']));
-  expect(contentOf(['e1'])).not.toBe(contentOf(['e1', 'e2']));
 });
 
 test('a program that ends at once is told with what it said', async () => {

@@ -33,5 +33,6 @@ export { labelsOf, ownLabels } from './system/labels.ts';
 export type { Naming } from './system/naming.ts';
 export { exportedSystem, type OwnSystem } from './system/own-system.ts';
 export type { NodePlace } from './system/place.ts';
+export { disagreement, whyNotServing } from './system/preflight.ts';
 export { type NeededProgram, whyMissing } from './system/program.ts';
 export { answersUnderstood, NOT_UNDERSTOOD } from './system/understood.ts';

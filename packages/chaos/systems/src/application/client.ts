@@ -1,22 +1,22 @@
 import type { Json } from '@qflow/checkers';
 import type { Client, Outcome } from '@qflow/core';
-import { currentValuesIn, parseBody, reportsAbsence, reportsError } from '../http/envelope.ts';
+import { acknowledges, currentValuesIn, parseBody, reportsAbsence, reportsError } from '../http/envelope.ts';
 import { type Answer, exchange } from '../http/exchange.ts';
 import { captured, documentOf, leavesOf, valueAt } from '../http/fields.ts';
 import { type Filling, fieldsIn, holesOf, requestFor } from '../http/request-template.ts';
+import { briefOf, excerpt, failureOf, isGone, isSuccess, says } from '../http/responses.ts';
 import type { Sender, Sent } from '../http/sender.ts';
-import { NOT_UNDERSTOOD } from '../system/understood.ts';
+import { notUnderstood } from '../system/understood.ts';
 import { type Application, valueFor } from './application.ts';
 
 /** The fields of each acknowledged write that later requests need, by key. The clients of one cluster share them. */
 export type Ids = Map<string, Filling>;
 
-/** A response as the history records it. Null: it is an error. */
-type Reading = { readonly value: Json; readonly facts?: Readonly<Record<string, Json>> } | Outcome | null;
-
-const EXCERPT_LENGTH = 200;
-const isSuccess = ({ status }: Answer): boolean => status >= 200 && status < 300;
-const isGone = ({ status }: Answer): boolean => status === 404 || status === 410;
+/** A response as the history records it, or the placeholder that it has no field for. Null: it is an error. */
+type Reading =
+  | { readonly value: Json; readonly facts?: Readonly<Record<string, Json>> }
+  | { readonly lacks: string }
+  | null;
 
 /**
  * Serves the operations on items: `write`, `read`, `count` (the request of `once`; its value is the URL of the service)
@@ -30,14 +30,10 @@ export function itemClient(application: Application, ids: Ids, sender: Sender): 
   function acknowledgement(response: Answer, key: string, value: Json): Reading {
     const isCreated =
       isSuccess(response) || ([302, 303].includes(response.status) && needed.includes('write.location'));
-    if (!isCreated || reportsError(parseBody(response.text))) return null;
+    const body = parseBody(response.text);
+    if (!isCreated || !acknowledges(body, value)) return null;
     const fields = captured(response, needed);
-    if (typeof fields === 'string') {
-      return {
-        type: 'info',
-        error: `${NOT_UNDERSTOOD}: a write got ${shown(response)}, which has nothing for {${fields}}`,
-      };
-    }
+    if (typeof fields === 'string') return reportsError(body) ? null : { lacks: fields };
     ids.set(key, fields);
     return { value, facts: fields };
   }
@@ -79,31 +75,24 @@ function outcomeOf(
   read: (response: Answer) => Reading,
 ): Outcome {
   const line = `${request.method} ${request.path} ${excerpt(request.body?.text ?? '')}`.trim();
-  if (answer.came !== 'answer') {
-    const isSent = answer.came !== 'refusal';
-    return {
-      type: isSent ? unsure : 'fail',
-      error: answer.why,
-      node,
-      exchange: { request: line, response: answer.why, isSent },
-    };
-  }
-  const { status } = answer;
-  const exchanged = { request: line, response: shown(answer), status };
-  const reading = read(answer) ?? {
-    type: status === 401 || status === 429 ? 'fail' : unsure,
-    error: exchanged.response,
-  };
-  if ('type' in reading) return { ...reading, node, exchange: exchanged };
-  return { type: 'ok', value: reading.value, node, exchange: { ...exchanged, ...reading.facts } };
+  const exchanged: NonNullable<Outcome['exchange']> =
+    answer.came === 'answer'
+      ? { request: line, response: briefOf(answer), status: answer.status }
+      : { request: line, response: answer.why, isSent: answer.came !== 'refusal' };
+  const reading = answer.came === 'answer' ? read(answer) : null;
+  if (reading === null) return { ...failureOf('application', answer, request, unsure), node, exchange: exchanged };
+  if ('value' in reading)
+    return { type: 'ok', value: reading.value, node, exchange: { ...exchanged, ...reading.facts } };
+  const failure = notUnderstood(`a write got ${exchanged.response}, which has nothing for {${reading.lacks}}`);
+  return { type: 'info', ...failure, node, exchange: { ...exchanged, ...reading } };
 }
 
 /** The item's value anywhere in the response, or null while there is none. */
 function found(application: Application, response: Answer, key: string): Reading {
   const { read, write, nothing, promises: { becomes, once } = {} } = application.requests;
-  const { text, status } = response;
+  const { text } = response;
   if (isGone(response)) return write !== undefined || holesOf(read).includes('key') ? { value: null } : null;
-  const saysNothing = nothing !== undefined && status < 500 && status !== 429 && text.includes(nothing);
+  const saysNothing = says('application', response, nothing);
   if (!isSuccess(response)) return saysNothing ? { value: null } : null;
 
   const document = documentOf(text);
@@ -139,12 +128,3 @@ function counted({ requests }: Application, response: Answer, key: string): Read
 /** PostgreSQL's drivers return a count as a string. */
 const sizeOf = (entries: Json | undefined): number =>
   Array.isArray(entries) ? entries.length : /^\d+$/.test(String(entries)) ? Number(entries) : 0;
-
-const shown = ({ status, location, text }: Answer): string =>
-  `${status}${location === undefined ? '' : ` (location: ${location})`} ${excerpt(text)}`.trim();
-
-function excerpt(text: string): string {
-  const prose = /^\s*<(!doctype|html)/i.test(text) ? text.replace(/<[^<>]*>|&nbsp;/g, ' ') : text;
-  const plain = prose.replace(/[\s\p{Cc}]+/gu, ' ').trim();
-  return plain.length > EXCERPT_LENGTH ? `${plain.slice(0, EXCERPT_LENGTH)}…` : plain;
-}

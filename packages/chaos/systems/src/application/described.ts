@@ -11,13 +11,12 @@ interface Described {
   readonly secrets: ReadonlySet<string>;
 }
 
-/** A symbol, so that it survives `{ ...target }` in a user's module and is never serialised. */
-const described = Symbol.for('qflow-chaos.application');
+export interface DescribedTarget extends Target {
+  /** A field of the target survives `{ ...target }` in a user's module. It is a function, so that no secret is ever serialised. */
+  described?(): Described;
+}
 
-export const withApplication = (target: Target, value: Described): Target =>
-  Object.assign(target, { [described]: value });
-
-export const applicationOf = (target: Target): Described | undefined => Reflect.get(target, described);
+export const applicationOf = (target: DescribedTarget): Described | undefined => target.described?.();
 
 /** The experiments of a run that names none, and the names that `--quick` takes for an application. */
 export function defaultsOf(target: Target, experiments: readonly Experiment[]) {

@@ -15,10 +15,14 @@ export interface Expectation {
   readonly server: string;
   readonly attempts: readonly Operation[];
   /** How a successful request breaks the promise, or null. */
-  problemIn(attempt: Operation): string | null;
+  problemIn(attempt: Operation): Problem | null;
 }
 
-export const ALTERED = 'shows a value that was never written';
+/** A broken promise. Its text goes on from "an item". */
+export interface Problem {
+  readonly kind: 'missing' | 'altered' | 'stale' | 'refused-write' | 'unreadable' | 'unfinished' | 'doubled';
+  readonly text: string;
+}
 
 export const lastServed = ({ attempts }: Expectation): Operation | undefined =>
   attempts.findLast(({ outcome }) => outcome === 'ok');
@@ -78,27 +82,33 @@ function byItem(history: History): readonly Operation[][] {
   return [...found.values()];
 }
 
-function wrongValue({ result }: Operation, acknowledged: Operation, writes: readonly Operation[]): string | null {
+function wrongValue({ result }: Operation, acknowledged: Operation, writes: readonly Operation[]): Problem | null {
   const source = writes.find(({ value }) => value === result);
-  if (source === undefined) return result === null ? 'is missing' : ALTERED;
+  if (source === undefined)
+    return result === null
+      ? { kind: 'missing', text: 'is missing' }
+      : { kind: 'altered', text: 'shows a value that was never written' };
   if (source === acknowledged || source.outcome === 'info') return null;
-  return source.outcome === 'ok' ? 'shows an older value' : 'shows the value of a refused write';
+  return source.outcome === 'ok'
+    ? { kind: 'stale', text: 'shows an older value' }
+    : { kind: 'refused-write', text: 'shows the value of a refused write' };
 }
 
-function wrongField({ result, completion }: Operation, becomes: Json): string | null {
-  if (result === null) return 'is missing';
+function wrongField({ result, completion }: Operation, becomes: Json): Problem | null {
+  if (result === null) return { kind: 'unfinished', text: 'is missing' };
   const fields: Readonly<Record<string, Json>> = Object(completion?.exchange?.fields);
   for (const [path, written] of leavesOf(becomes)) {
     const wanted = typeof written === 'string' ? written.replaceAll('{value}', String(result)) : written;
     const found = fields[path] ?? null;
     const isSame = typeof wanted === 'object' ? isDeepStrictEqual(found, wanted) : String(found) === String(wanted);
-    if (!isSame) return `has ${path} ${JSON.stringify(found)}, not ${JSON.stringify(wanted)}`;
+    if (!isSame)
+      return { kind: 'unfinished', text: `has ${path} ${JSON.stringify(found)}, not ${JSON.stringify(wanted)}` };
   }
   return null;
 }
 
-function wrongCount({ completion }: Operation, isAcknowledged: boolean): string | null {
+function wrongCount({ completion }: Operation, isAcknowledged: boolean): Problem | null {
   const count = Number(completion?.exchange?.count ?? 0);
-  if (count > 1) return `has ${count} entries`;
-  return count === 0 && isAcknowledged ? 'has no entry' : null;
+  if (count > 1) return { kind: 'doubled', text: `has ${count} entries` };
+  return count === 0 && isAcknowledged ? { kind: 'unfinished', text: 'has no entry' } : null;
 }

@@ -40,6 +40,7 @@ function applicationWith(description: object, respond: (request: PlainRequest, s
   const { signal } = new AbortController();
   return {
     client,
+    check: (promise: ItemPromise) => itemCheck(promise, application),
     preflight: () =>
       firstItem(application, { cluster, workload: items(application), scope: 'run', withinMs: 5_000, signal }),
     async verdict(promise: ItemPromise, writes = [writeOf('a'), writeOf('b')]) {
@@ -145,6 +146,25 @@ test('the first item shows the request and response at which a description is wr
   expect(await applicationWith({}, () => [201, { uuid: 1 }]).preflight()).toContain(
     '→ 201 {"uuid":1}, which has nothing for {write.id}',
   );
+});
+
+test.each([{ acknowledged: false }, { saved: false }, { status: 'busy' }, { days: [false, true] }])(
+  'the field %j of a returned record is no error',
+  async (field) => {
+    const replying = (record: object) =>
+      applicationWith({}, () => [201, { ...record, ...field }]).client.apply(writeOf('a'), 1_000);
+
+    expect(await replying({ id: 1, text: 'av1' })).toMatchObject({ type: 'ok' });
+    expect(await replying({ text: 'av1' })).toMatchObject({ type: 'info', cause: 'status' });
+    expect(await replying({ id: 1 })).toMatchObject({ type: 'info', cause: 'status' });
+  },
+);
+
+test('the advice on a broken promise follows its kind', async () => {
+  const application = applicationWith(byKey, ({ body }) => (body ? [200] : [200, 'av1']));
+  const verdict = await application.verdict('kept', [writeOf('a'), writeOf('a', 2)]);
+
+  expect(verdict.verdict === 'fail' && application.check('kept').advice!(verdict.evidence)).toMatch(/^A cache entry/);
 });
 
 test('a key is read between its two writes, and never written a third time', () => {

@@ -1,7 +1,7 @@
 import type { Target } from '@qflow/core';
 import { labelsOf, ownLabels } from '../system/labels.ts';
 import { examplePlaces } from '../system/place.ts';
-import { readBack } from '../system/read-back.ts';
+import { readBack } from '../system/preflight.ts';
 import { parseTerms } from '../system/terms.ts';
 import { type AttachOptions, attachOffers, prepareAttached } from './attached.ts';
 import { type DeployOptions, offersOf, prepareDeployed } from './deployed.ts';

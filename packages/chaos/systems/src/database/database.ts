@@ -4,7 +4,7 @@ import { offersOf, prepareDeployed, type StartedNode } from '../command/deployed
 import { workloadsOf } from '../operations/operations.ts';
 import type { OwnSystem } from '../system/own-system.ts';
 import { examplePlaces, type NodePlace } from '../system/place.ts';
-import { readBack } from '../system/read-back.ts';
+import { readBack } from '../system/preflight.ts';
 import { parseTerms } from '../system/terms.ts';
 import { answersUnderstood } from '../system/understood.ts';
 import { reclaim, withoutRoot } from '../system/without-root.ts';

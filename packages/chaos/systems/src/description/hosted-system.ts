@@ -9,7 +9,7 @@ import {
 } from '@qflow/core';
 import { applicationFrom, isItemKey } from '../application/application.ts';
 import { type Ids, itemClient } from '../application/client.ts';
-import { withApplication } from '../application/described.ts';
+import type { DescribedTarget } from '../application/described.ts';
 import { firstItem } from '../application/preflight.ts';
 import { ITEMS } from '../application/workload.ts';
 import { httpClient } from '../http/client.ts';
@@ -26,7 +26,7 @@ import { loadTls } from '../http/tls.ts';
 import { noMisplacedValues } from '../system/misplaced.ts';
 import { named, namingFor } from '../system/naming.ts';
 import type { OwnSystem } from '../system/own-system.ts';
-import { readBack } from '../system/read-back.ts';
+import { readBack } from '../system/preflight.ts';
 import { termsOf } from '../system/terms.ts';
 import { answersUnderstood } from '../system/understood.ts';
 
@@ -71,25 +71,24 @@ export function hostedSystem(
     };
   }
 
+  const whole: DescribedTarget = {
+    reports: [],
+    ...target,
+    ...termsOf(requests),
+    startsWithinMs: target.startsWithinMs ?? requests.startsWithin,
+    name,
+    version,
+    // An application's rate counts its writes, and as many reads come with them.
+    ratePerSecond: rate && rate * (isApplication && write !== undefined ? 2 : 1),
+    workloads: isApplication ? [ITEMS] : ['register', 'set', ITEMS],
+    prepare,
+    preflight: async (request) =>
+      (await (request.workload.name === ITEMS ? firstItem(application, request) : readBack(request))) ??
+      observer.whyNoLeader(request),
+    described: () => ({ application, isApplication, secrets }),
+  };
   return {
-    target: withApplication(
-      {
-        reports: [],
-        ...target,
-        ...termsOf(requests),
-        startsWithinMs: target.startsWithinMs ?? requests.startsWithin,
-        name,
-        version,
-        // An application's rate counts its writes, and as many reads come with them.
-        ratePerSecond: rate && rate * (isApplication && write !== undefined ? 2 : 1),
-        workloads: isApplication ? [ITEMS] : ['register', 'set', ITEMS],
-        prepare,
-        preflight: async (request) =>
-          (await (request.workload.name === ITEMS ? firstItem(application, request) : readBack(request))) ??
-          observer.whyNoLeader(request),
-      },
-      { application, isApplication, secrets },
-    ),
+    target: whole,
     ...(program === undefined ? {} : { program }),
     operations: ['read', 'write', ...(cas === undefined ? [] : ['cas'])],
     checks: [answersUnderstood(), noMisplacedValues()],

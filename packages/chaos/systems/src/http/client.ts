@@ -1,10 +1,10 @@
 import type { Client, PlannedOperation } from '@qflow/core';
 import type { Naming } from '../system/naming.ts';
-import type { Transcribed } from '../system/read-back.ts';
-import { outcomeOfCas, outcomeOfRead, outcomeOfWrite, transcriptOf } from './answers.ts';
+import type { Transcribed } from '../system/preflight.ts';
 import type { Elements } from './elements.ts';
 import { type Route, serversInTurn } from './in-turn.ts';
 import type { RequestTemplate } from './request-template.ts';
+import { outcomeOfCas, outcomeOfRead, outcomeOfWrite, transcriptOf } from './responses.ts';
 import { type SenderOptions, sender } from './sender.ts';
 
 /** How a system is asked, by the names of operations. */
@@ -50,7 +50,7 @@ export function httpClient(
   async function write({ f, key = '', value }: PlannedOperation, withinMs: number): Promise<Transcribed> {
     const isGuarded = f === 'cas';
     const template = isGuarded ? templates.cas : templates.write;
-    if (template === undefined) return { type: 'fail', error: `the target does not say how to ${f}` };
+    if (template === undefined) return { type: 'fail', error: `the target does not say how to ${f}`, cause: 'other' };
     const [expected, written] = (Array.isArray(value) ? value : [null, value]) as readonly (string | null)[];
     const filling = { key, value: written ?? null, expected: expected ?? null };
     const { request: plain, answer, node } = await send(template, filling, withinMs);

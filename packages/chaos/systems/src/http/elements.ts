@@ -2,7 +2,6 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Json } from '@qflow/checkers';
 import type { Outcome } from '@qflow/core';
 import { elementOrMisplaced } from '../system/misplaced.ts';
-import { NOT_UNDERSTOOD } from '../system/understood.ts';
 
 /** How many elements are read at a time. */
 const WIDTH = 16;
@@ -42,7 +41,7 @@ export class Elements {
     async function readElement(element: string): Promise<void> {
       for (let waitMs = backoff.firstMs; failure === undefined; waitMs = Math.min(2 * waitMs, backoff.longestMs)) {
         const outcome: Outcome = closed.aborted
-          ? { type: 'fail', error: 'the client was closed' }
+          ? { type: 'fail', error: 'the client was closed', cause: 'other' }
           : await readOne(keyOf(set, element));
         if (outcome.type === 'ok') {
           progressAtMs = performance.now();
@@ -50,7 +49,7 @@ export class Elements {
           return;
         }
         const isStalled = performance.now() + waitMs > progressAtMs + timeoutMs;
-        if (isStalled || closed.aborted || outcome.error.startsWith(NOT_UNDERSTOOD)) failure ??= outcome;
+        if (isStalled || closed.aborted || outcome.cause === 'not-understood') failure ??= outcome;
         else await sleep(waitMs);
       }
     }

@@ -61,6 +61,28 @@ export function reportsError(body: unknown): boolean {
   );
 }
 
+/**
+ * Whether the body of a 2xx acknowledges a write. A body that returns the written value is a record, whose own fields may
+ * look like a failure: `"saved": false`, `"status": "busy"`. Only an error at its top level counts then.
+ */
+export function acknowledges(body: unknown, written: unknown): boolean {
+  if (typeof written !== 'string' || !holds(body, written, DEEPEST)) return !reportsError(body);
+  return !fieldsOf(body, 1).some(
+    ([name, value]) =>
+      (errorField.test(name) && isRemark(value)) ||
+      (/^(ok|success|succeeded)$/.test(name) && (value === false || value === 0)) ||
+      (statusField.test(name) && /^(err|error|fail|failure|[45]\d\d)(\s|:|$)/i.test(textOf(value))),
+  );
+}
+
+/** An error may quote the value that it rejects, and Webdis puts its errors behind `false` in a list. */
+const holds = (body: unknown, written: string, depth: number): boolean =>
+  depth > 0 &&
+  !(Array.isArray(body) && body[0] === false) &&
+  fieldsOf(body, 1).some(
+    ([name, value]) => !errorField.test(name) && (value === written || holds(value, written, depth - 1)),
+  );
+
 /** Whether the body says that the key has no value. A null beside an error or an unknown status does not. */
 export function reportsAbsence(body: unknown): boolean {
   if (isEmpty(body)) return true;

@@ -1,6 +1,7 @@
 import { Agent, type IncomingMessage, request } from 'node:http';
 import { Agent as SecureAgent, request as secureRequest } from 'node:https';
 import { brotliDecompressSync, inflateRawSync, unzipSync } from 'node:zlib';
+import { type Cause, errorAndCauseOf } from '@qflow/core';
 import type { PlainRequest } from './request-template.ts';
 import { type Tls, tlsAdvice } from './tls.ts';
 
@@ -17,14 +18,12 @@ export type Exchange =
       readonly date?: string | undefined;
     }
   /** Nobody took the connection: the request surely did nothing. */
-  | { readonly came: 'refusal'; readonly why: string }
+  | { readonly came: 'refusal'; readonly why: string; readonly cause: Cause }
   /** It may have arrived, and may still be carried out. */
-  | { readonly came: 'silence'; readonly why: string };
+  | { readonly came: 'silence'; readonly why: string; readonly cause: Cause };
 
 export type Answer = Extract<Exchange, { readonly came: 'answer' }>;
 
-/** Errors of a connection that never came to be. */
-const refusals = ['ECONNREFUSED', 'EHOSTUNREACH', 'ENETUNREACH', 'EADDRNOTAVAIL', 'ENOTFOUND'];
 /** An answer longer than this is none that a value stands in alone. */
 const MOST_BYTES = 8 * 1024 * 1024;
 
@@ -63,7 +62,7 @@ export function exchange(
       ? secureRequest(url, { ...options, ...tls, agent: pool?.secure })
       : request(url, { ...options, agent: pool?.plain });
     const limit = setTimeout(() => {
-      resolve({ came: 'silence', why: `no answer within ${Math.round(withinMs)} ms` });
+      resolve({ came: 'silence', why: `no answer within ${Math.round(withinMs)} ms`, cause: 'timeout' });
       asked.destroy();
     }, withinMs);
     const over = (came: Exchange): void => {
@@ -73,8 +72,10 @@ export function exchange(
     asked.on('error', (error: NodeJS.ErrnoException) => {
       const code = error.code ?? error.message;
       const advice = tlsAdvice(code);
+      const { cause } = errorAndCauseOf(error);
       over({
-        came: refusals.includes(code) ? 'refusal' : 'silence',
+        came: cause === 'refused' ? 'refusal' : 'silence',
+        cause,
         why: advice === undefined ? code : `${code} (${advice})`,
       });
     });
@@ -93,7 +94,8 @@ export function exchange(
             ...(location === undefined ? {} : { location }),
           });
         },
-        (error: Error) => over({ came: 'silence', why: `its answer broke off: ${error.message}` }),
+        (error: Error) =>
+          over({ came: 'silence', why: `its answer broke off: ${error.message}`, cause: errorAndCauseOf(error).cause }),
       );
     });
     if (hold === undefined || body === undefined) return void asked.end(body?.text);

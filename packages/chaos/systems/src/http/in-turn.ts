@@ -29,7 +29,10 @@ export async function askInTurn(
   const endMs = performance.now() + withinMs;
   const bases = route.endpoints();
   const servers = serversInTurn(route);
-  let last: Asked = { answer: { came: 'refusal', why: 'every node is down' }, node: servers[0]!.name };
+  let last: Asked = {
+    answer: { came: 'refusal', why: 'every node is down', cause: 'refused' },
+    node: servers[0]!.name,
+  };
   for (const { index, name } of servers) {
     const base = bases[index];
     if (base === null || base === undefined) continue;

@@ -1,9 +1,9 @@
 import type { Observation } from '@qflow/core';
-import type { Preflight } from '../system/read-back.ts';
-import { transcriptOf } from './answers.ts';
+import type { Preflight } from '../system/preflight.ts';
 import { type Exchange, type ExchangeOptions, exchange } from './exchange.ts';
 import { type Called, opinionIn } from './leader.ts';
 import { type RequestTemplate, requestFor } from './request-template.ts';
+import { transcriptOf } from './responses.ts';
 
 export interface ObserveOptions extends Pick<ExchangeOptions, 'headers' | 'tls'> {
   readonly ready?: RequestTemplate | undefined;

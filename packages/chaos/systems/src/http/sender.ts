@@ -41,7 +41,7 @@ export function sender({ headers, tls, session, called }: SenderOptions, route: 
       const base = endpointOf(node);
       const answer: Exchange =
         base === undefined
-          ? { came: 'refusal', why: `${node} is down, and was named as the one to ask` }
+          ? { came: 'refusal', why: `${node} is down, and was named as the one to ask`, cause: 'refused' }
           : await exchange(new URL('/', base).href, redirect.request, leftMs(), options);
       asked = { answer, node };
     }
@@ -60,8 +60,8 @@ export function sender({ headers, tls, session, called }: SenderOptions, route: 
       const request = requestFor(template, filling);
       for (let isRepeat = false; ; isRepeat = true) {
         const credentials = await session?.credentials(logIn);
-        if (typeof credentials === 'string') {
-          return { request, answer: { came: 'refusal', why: credentials }, node: serversInTurn(route)[0]!.name };
+        if (credentials !== undefined && 'came' in credentials) {
+          return { request, answer: credentials, node: serversInTurn(route)[0]!.name };
         }
         const whole = { ...filling, ...credentials?.filling };
         const options = { hold, headers: { ...credentials?.headers, ...headersFor(headers, whole) } };

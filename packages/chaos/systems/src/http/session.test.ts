@@ -28,7 +28,9 @@ test('clients share one login until its credentials are rejected, and these beco
 });
 
 test('a wrong path shows the fields of the response, and none of their values', async () => {
-  expect(await new Session(login, ['login.token'], new Set()).credentials(async () => response)).toBe(
-    'the login failed: its response has nothing for {login.token}; it is a 200 with the fields auth.token',
-  );
+  expect(await new Session(login, ['login.token'], new Set()).credentials(async () => response)).toEqual({
+    came: 'refusal',
+    cause: 'status',
+    why: 'the login failed: its response has nothing for {login.token}; it is a 200 with the fields auth.token',
+  });
 });

@@ -1,15 +1,18 @@
-import { transcriptOf } from './answers.ts';
+import type { Cause } from '@qflow/core';
 import type { Answer, Exchange } from './exchange.ts';
 import { captured, documentOf, leavesOf } from './fields.ts';
 import { type Filling, type PlainRequest, type RequestTemplate, requestFor } from './request-template.ts';
+import { transcriptOf } from './responses.ts';
 
 export interface Credentials {
   readonly filling: Filling;
   readonly headers: Readonly<Record<string, string>>;
 }
 
-/** Begins the error of a request that was not sent for want of credentials. */
-const LOGIN_FAILED = 'the login failed';
+type NotSent = Extract<Exchange, { readonly came: 'refusal' }>;
+
+/** The exchange of a request that was not sent for want of credentials. */
+const notSent = (why: string, cause: Cause): NotSent => ({ came: 'refusal', why: `the login failed: ${why}`, cause });
 
 /** The login that all clients of one cluster share. */
 export class Session {
@@ -17,7 +20,7 @@ export class Session {
   readonly #placeholders: readonly string[];
   readonly #secrets: Set<string>;
   #current: Credentials | undefined;
-  #pending: Promise<Credentials | string> | undefined;
+  #pending: Promise<Credentials | NotSent> | undefined;
 
   /** @param secrets receives every credential, for masking */
   constructor(login: RequestTemplate, placeholders: readonly string[], secrets: Set<string>) {
@@ -27,7 +30,7 @@ export class Session {
   }
 
   /** The credentials, or why there are none. Concurrent callers wait for one login. */
-  async credentials(send: (request: PlainRequest) => Promise<Exchange>): Promise<Credentials | string> {
+  async credentials(send: (request: PlainRequest) => Promise<Exchange>): Promise<Credentials | NotSent> {
     if (this.#current !== undefined) return this.#current;
     this.#pending ??= send(this.#request)
       .then((response) => this.#accept(response))
@@ -42,12 +45,12 @@ export class Session {
     if (this.#current === rejected) this.#current = undefined;
   }
 
-  #accept(response: Exchange): Credentials | string {
+  #accept(response: Exchange): Credentials | NotSent {
     if (response.came !== 'answer' || response.status >= 400)
-      return `${LOGIN_FAILED}: ${transcriptOf(response, this.#request)}`;
+      return notSent(transcriptOf(response, this.#request), response.came === 'answer' ? 'status' : response.cause);
     const filling = captured(response, this.#placeholders);
     if (typeof filling === 'string')
-      return `${LOGIN_FAILED}: its response has nothing for {${filling}}; ${shapeOf(response)}`;
+      return notSent(`its response has nothing for {${filling}}; ${shapeOf(response)}`, 'status');
 
     const cookies = (response.cookies ?? []).map((cookie) => cookie.split(';')[0]!);
     const values = [...Object.values(filling), ...cookies.map((cookie) => cookie.slice(cookie.indexOf('=') + 1))];

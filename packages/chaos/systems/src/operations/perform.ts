@@ -1,6 +1,6 @@
 import type { Json } from '@qflow/checkers';
 import { ABORTED, MISMATCH, type Outcome, type PlannedOperation } from '@qflow/core';
-import { NOT_UNDERSTOOD } from '../system/understood.ts';
+import { notUnderstood } from '../system/understood.ts';
 import { Aborted, type Operations } from './operations.ts';
 import { booleanOf, elementsOf, grantOf, idOf, integerOf, textOf, textsOf, WrongResult } from './results.ts';
 import { type Context, transact } from './transactions.ts';
@@ -13,13 +13,14 @@ export async function perform<Connection>(
   context: Context,
 ): Promise<Outcome> {
   const name = nameOf(operation);
-  if (operations[name] === undefined) return { type: 'fail', error: `the target has no operation "${name}"` };
+  if (operations[name] === undefined)
+    return { type: 'fail', error: `the target has no operation "${name}"`, cause: 'other' };
   try {
     const value = await resultOf(operations as Required<typeof operations>, connection, operation, context);
-    return value === undefined ? { type: 'fail', error: MISMATCH } : { type: 'ok', value };
+    return value === undefined ? { type: 'fail', error: MISMATCH, cause: 'status' } : { type: 'ok', value };
   } catch (thrown) {
-    if (thrown instanceof Aborted) return { type: 'fail', error: ABORTED };
-    if (thrown instanceof WrongResult) return { type: 'info', error: `${NOT_UNDERSTOOD}: ${thrown.message}` };
+    if (thrown instanceof Aborted) return { type: 'fail', error: ABORTED, cause: 'status' };
+    if (thrown instanceof WrongResult) return { type: 'info', ...notUnderstood(thrown.message) };
     throw thrown;
   }
 }

@@ -3,6 +3,9 @@ import { causeOf, NOT_UNDERSTOOD } from '@qflow/core';
 
 export { NOT_UNDERSTOOD };
 
+export const notUnderstood = (what: string) =>
+  ({ error: `${NOT_UNDERSTOOD}: ${what}`, cause: 'not-understood' }) as const;
+
 /** Every answer of the system said what became of the operation: where one did not, the run shows nothing. */
 export function answersUnderstood(): Checker {
   return {

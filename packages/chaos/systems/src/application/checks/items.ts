@@ -8,8 +8,16 @@ import {
   pass,
   type Verdict,
 } from '@qflow/checkers';
+import { meaningOf } from '../../http/responses.ts';
 import type { Application } from '../application.ts';
-import { ALTERED, type Expectation, expectationsIn, type ItemPromise, isMet, lastServed } from '../expectations.ts';
+import {
+  type Expectation,
+  expectationsIn,
+  type ItemPromise,
+  isMet,
+  lastServed,
+  type Problem,
+} from '../expectations.ts';
 import { type Settlement, settlementIn } from '../settle.ts';
 
 type Described = Pick<Application, 'requests' | 'services'>;
@@ -44,19 +52,18 @@ const explanations = {
   },
 } as const;
 
-const UNREADABLE = 'cannot be read, while other items can';
+const unreadable: Problem = { kind: 'unreadable', text: 'cannot be read, while other items can' };
 
 /** The check of one promise about items. */
 export const itemCheck = (promise: ItemPromise, application: Described): Checker => ({
   ...explanations[promise],
-  advice: (evidence) => cureFor(promise, String(evidence.find((line) => 'problem' in line)?.problem)),
+  advice: (evidence) => cureFor(promise, String(evidence.find((line) => 'problem' in line)?.problemKind)),
   check: (history) => judged(promise, history, application),
 });
 
-function cureFor(promise: ItemPromise, problem: string): string {
-  if (promise !== 'kept') return problem.endsWith(' entries') ? cures.doubled : cures.unfinished;
-  if (problem === UNREADABLE) return cures.unreadable;
-  return problem.startsWith('shows an older') ? cures.stale : cures.missing;
+function cureFor(promise: ItemPromise, kind: string): string {
+  if (Object.hasOwn(cures, kind)) return cures[kind as keyof typeof cures];
+  return promise === 'kept' ? cures.missing : cures.unfinished;
 }
 
 function judged(promise: ItemPromise, history: History, application: Described): Verdict {
@@ -75,19 +82,19 @@ function judged(promise: ItemPromise, history: History, application: Described):
     );
   }
   if (first !== undefined) {
-    const problem = problemOf(first, settlement);
+    const { kind, text: problem } = problemOf(first, settlement)!;
     const last = lastServed(first) ?? first.attempts.at(-1)!;
     const loss = promise === 'kept' ? [lossEvidence(history, writesOf(broken), total)].flat() : [];
     // Under a corrupted disk, refusing to serve an item is no failure.
-    const isRefusal = broken.every((one) => problemOf(one, settlement) === UNREADABLE);
+    const isRefusal = broken.every((one) => problemOf(one, settlement)?.kind === 'unreadable');
     const evidence = [
       ...linesOf(first.write),
       ...linesOf(last),
-      { problem, isRefusal, ...(problem === ALTERED && { found: last.result }) },
+      { problem, problemKind: kind, isRefusal, ...(kind === 'altered' && { found: last.result }) },
       ...loss,
     ];
     const item = first.write.outcome === 'ok' ? 'an acknowledged item' : 'an unacknowledged item';
-    const mayComeLater = application.requests.promises?.within === undefined && !problem?.endsWith(' entries');
+    const mayComeLater = application.requests.promises?.within === undefined && kind !== 'doubled';
     const hint = mayComeLater ? ' (promises.within sets the wait)' : '';
     return fail(`${item} ${problem}; ${share(broken)} stayed wrong${hint}`, evidence);
   }
@@ -112,16 +119,16 @@ function judged(promise: ItemPromise, history: History, application: Described):
 
 const writesOf = (expectations: readonly Expectation[]) => [...new Set(expectations.map(({ write }) => write))];
 
-function problemOf(expectation: Expectation, { isServing }: Settlement): string | null {
+function problemOf(expectation: Expectation, { isServing }: Settlement): Problem | null {
   const { promise, attempts, problemIn } = expectation;
   const last = lastServed(expectation);
   if (last !== undefined) return problemIn(last);
   // A rate limit or a refused login says nothing about the item.
   const errors = attempts.filter(({ completion }) => {
     const { status, isSent } = completion?.exchange ?? { status: null, isSent: false };
-    return isSent !== false && status !== 401 && status !== 429;
+    return isSent !== false && !meaningOf('application', Number(status)).isRejected;
   });
-  return promise === 'kept' && isServing && errors.length > 1 ? UNREADABLE : null;
+  return promise === 'kept' && isServing && errors.length > 1 ? unreadable : null;
 }
 
 const lateAttempt = ({ attempts, problemIn }: Expectation, { deadlineNs }: Settlement) =>

@@ -1,8 +1,9 @@
-import { register, set } from '@qflow/core';
+import { type Client, type Cluster, NOT_UNDERSTOOD, type Outcome, register, set } from '@qflow/core';
 import { expect, test } from 'vitest';
 import { plainHabits, requestsOf } from '../testing/habits.ts';
 import { serve, systemAt } from '../testing/served.ts';
 import { type Items, store } from '../testing/store.ts';
+import { disagreement, whyNotServing } from './preflight.ts';
 
 const systemWith = async (description: object, items?: Items, habits = plainHabits) =>
   systemAt([await serve(store(habits, items))], { ...requestsOf(habits), ...description });
@@ -55,4 +56,36 @@ test.each([
   const system = await systemWith({ promises }, lagging);
 
   expect(await system.preflight(set())).toEqual(finding);
+});
+
+/** Two nodes whose clients are functions, on virtual time. */
+function preflightOf(outcomeAt: (node: string) => Outcome) {
+  let nowNs = 0;
+  const sleep = async (ms: number) => {
+    nowNs += ms * 1e6;
+  };
+  const cluster = {
+    nodes: ['n1', 'n2'].map((name, index) => ({ name, index })),
+    clock: { nowNs: () => nowNs, sleep },
+    client: ({ name }: { name: string }): Client => ({ apply: async () => outcomeAt(name), close: () => undefined }),
+  } as unknown as Cluster;
+  return { cluster, workload: set(), scope: 'run' as const, withinMs: 15_000, signal: new AbortController().signal };
+}
+
+test.each([
+  ['busy', 'n2 did not serve within 15 s: busy'],
+  [`${NOT_UNDERSTOOD}: 303`, `${NOT_UNDERSTOOD}: 303`],
+])('a client without causes whose error is "%s" does not serve', async (error, reason) => {
+  const preflight = preflightOf((node) => (node === 'n1' ? { type: 'ok', value: null } : { type: 'fail', error }));
+
+  expect(await whyNotServing(preflight)).toBe(reason);
+});
+
+test.each([
+  [['e2', 'e1'], null],
+  [['e1'], expect.stringMatching(/^n1 and n2 return different values/)],
+])('nodes are compared by the elements of a set, in any order: %j', async (second, remark) => {
+  const preflight = preflightOf((node) => ({ type: 'ok', value: node === 'n1' ? ['e1', 'e2'] : second }));
+
+  expect(await disagreement(preflight)).toEqual(remark);
 });

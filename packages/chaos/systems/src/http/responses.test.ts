@@ -1,8 +1,8 @@
 import { MISMATCH } from '@qflow/core';
 import { expect, test } from 'vitest';
 import { namingFor } from '../system/naming.ts';
-import { outcomeOfCas, outcomeOfRead, outcomeOfWrite } from './answers.ts';
 import type { Exchange } from './exchange.ts';
+import { failureOf, outcomeOfCas, outcomeOfRead, outcomeOfWrite } from './responses.ts';
 
 const naming = namingFor('run', 'x');
 const value = naming.value('v7');
@@ -39,32 +39,40 @@ test.each([
 });
 
 test('what was refused did not happen, and what broke off or failed inside may have', () => {
-  expect(write({ came: 'refusal', why: 'ECONNREFUSED' })).toEqual({ type: 'fail', error: 'ECONNREFUSED' });
-  expect(write({ came: 'silence', why: 'ECONNRESET' })).toEqual({ type: 'info', error: 'ECONNRESET' });
+  expect(write({ came: 'refusal', why: 'ECONNREFUSED', cause: 'refused' })).toEqual({
+    type: 'fail',
+    error: 'ECONNREFUSED',
+    cause: 'refused',
+  });
+  expect(write({ came: 'silence', why: 'ECONNRESET', cause: 'reset' })).toEqual({
+    type: 'info',
+    error: 'ECONNRESET',
+    cause: 'reset',
+  });
   expect(write(answer(503, 'busy', 'Service Unavailable'))).toEqual({
     type: 'info',
     error: '503 Service Unavailable and "busy"',
+    cause: 'status',
   });
   expect(write(answer(201))).toEqual({ type: 'ok', value: 'v7' });
   // Whether a read took place does not matter.
-  expect(read({ came: 'silence', why: 'ECONNRESET' }).type).toBe('fail');
+  expect(read({ came: 'silence', why: 'ECONNRESET', cause: 'reset' }).type).toBe('fail');
 });
 
 test('only a compare-and-set is refused by 409 or 412', () => {
-  expect(outcomeOfCas(answer(412), asked, ['v6', 'v7'])).toEqual({ type: 'fail', error: MISMATCH });
+  expect(outcomeOfCas(answer(412), asked, ['v6', 'v7'])).toEqual({ type: 'fail', error: MISMATCH, cause: 'status' });
   expect(write(answer(412)).type).toBe('info');
 });
 
 test('any other answer is told with what was asked', () => {
   expect(read(answer(200, `<html>\n  <p>Welcome</p>`, 'OK'))).toMatchObject({
     type: 'fail',
-    error: expect.stringMatching(
-      /^answer not understood: GET \/r1 was answered with 200 OK and "<html> <p>Welcome<\/p>"/,
-    ),
+    error: expect.stringMatching(/^answer not understood: GET \/r1 was answered with 200 OK and "Welcome"/),
   });
   expect(write(answer(400, 'no such field', 'Bad Request'))).toEqual({
     type: 'info',
     error: 'answer not understood: GET /r1 was answered with 400 Bad Request and "no such field"',
+    cause: 'not-understood',
   });
   expect(read(answer(200, `${value} ${naming.value('v8')}`)).type).toBe('fail');
 });
@@ -98,9 +106,9 @@ test.each([
 ])('$status $text is an ordinary error: no absence, acknowledgement or mismatch', (response) => {
   const error = expect.stringMatching(/^\d{3} and /);
 
-  expect(read(response)).toEqual({ type: 'fail', error });
-  expect(write(response)).toEqual({ type: 'info', error });
-  expect(outcomeOfCas(response, asked, ['v6', 'v7'])).toEqual({ type: 'info', error });
+  expect(read(response)).toEqual({ type: 'fail', error, cause: 'status' });
+  expect(write(response)).toEqual({ type: 'info', error, cause: 'status' });
+  expect(outcomeOfCas(response, asked, ['v6', 'v7'])).toEqual({ type: 'info', error, cause: 'status' });
 });
 
 test.each([
@@ -119,6 +127,39 @@ test.each([
   ['{"ok": false, "error": "conflict"}', '{"ok": true, "error": null}', undefined],
   ['EXISTS', 'STORED', 'EXISTS'],
 ])('a cas loses by 200 with %s, and wins by %s', (lost, won, mismatch) => {
-  expect(outcomeOfCas(answer(200, lost), asked, ['v6', 'v7'], mismatch)).toEqual({ type: 'fail', error: MISMATCH });
+  expect(outcomeOfCas(answer(200, lost), asked, ['v6', 'v7'], mismatch)).toEqual({
+    type: 'fail',
+    error: MISMATCH,
+    cause: 'status',
+  });
   expect(outcomeOfCas(answer(200, won), asked, ['v6', 'v7'], mismatch).type).toBe('ok');
+});
+
+test.each([
+  [401, 'info not-understood', 'fail status'],
+  [403, 'info not-understood', 'info status'],
+  [409, 'info status', 'info status'],
+  [429, 'info status', 'fail status'],
+  [503, 'info status', 'info status'],
+])('a write that gets %i is "%s" for a store, and "%s" for an application', (status, ...expected) => {
+  const failures = (['store', 'application'] as const).map((column) =>
+    failureOf(column, answer(status), asked, 'info'),
+  );
+
+  expect(failures.map(({ type, cause }) => `${type} ${cause}`)).toEqual(expected);
+});
+
+test.each([
+  ['ok', { id: 1, text: 'v7', acknowledged: false }],
+  ['ok', { text: 'v7', saved: false, days: [false, true] }],
+  ['ok', { status: 'busy', note: { text: 'v7', errors: ['typo'] } }],
+  ['info', { id: 1, acknowledged: false }],
+  ['info', { text: 'v7', error: 'disk full' }],
+  ['info', { text: 'v7', ok: false }],
+  ['info', { status: 'fail', data: { text: 'v7' } }],
+  ['info', { status: 'busy', message: 'could not store v7' }],
+  ['info', { data: { errors: [{ value: 'v7' }] } }],
+  ['info', { SET: [false, 'v7'] }],
+])('a write is %s after a 201 with %j', (type, body) => {
+  expect(write(answer(201, JSON.stringify(body))).type).toBe(type);
 });
