@@ -3,18 +3,21 @@ import type { NodePlace } from '../system/place.ts';
 import { Deadline } from './deadline.ts';
 import { type DatabaseNode, type DatabaseOptions, LEAD, type NodeHook, PROMOTE } from './options.ts';
 import { Pool } from './pool.ts';
+import type { Traits } from './traits.ts';
 
 /** Sets up, observes and operates one cluster, over connections that no workload waits on. */
 export class Admin<Connection> {
   readonly #options: DatabaseOptions<Connection>;
+  readonly #traits: Traits<Connection>;
   readonly #pools = new Map<string, Pool<Connection>>();
   readonly #stopped = new AbortController();
   #places: readonly NodePlace[] = [];
   #primary = 0;
   #isSetUp = false;
 
-  constructor(options: DatabaseOptions<Connection>) {
+  constructor(options: DatabaseOptions<Connection>, traits: Traits<Connection> = {}) {
     this.#options = options;
+    this.#traits = traits;
   }
 
   /** Adds the roles to a place, and keeps the places for the hooks. */
@@ -28,22 +31,30 @@ export class Admin<Connection> {
     if (!this.#pools.has(key)) {
       const { connect, close } = this.#options;
       const { hostname, port } = new URL(endpoint);
-      this.#pools.set(key, new Pool(() => connect({ host: hostname, port: Number(port) }), close));
+      this.#pools.set(
+        key,
+        new Pool(
+          () => connect({ host: hostname, port: Number(port) }),
+          close,
+          this.#traits.isSessionless ? Infinity : undefined,
+        ),
+      );
     }
     return this.#pools.get(key)!;
   }
 
   async observe(endpoint: string, index: number, withinMs: number): Promise<Omit<Observation, 'node'>> {
     const { ping, isLeader } = this.#options;
+    const { observe } = this.#traits;
     const leads = this.#isSetUp ? isLeader : undefined;
     // Without a request, only a new connection shows that the node responds.
-    if ((ping ?? leads) === undefined) this.poolAt(endpoint, 'admin').discardIdle();
+    if ((observe ?? ping ?? leads) === undefined) this.poolAt(endpoint, 'admin').discardIdle();
     try {
-      const leader = await this.#call(endpoint, index, new Deadline(withinMs), async (connection, node) => {
+      return await this.#call(endpoint, index, new Deadline(withinMs), async (connection, node) => {
+        if (observe !== undefined) return observe(connection, node);
         await ping?.(connection, node);
-        return (await leads?.(connection, node)) ? { leader: node.name } : {};
+        return { answered: true, ...((await leads?.(connection, node)) ? { leader: node.name } : {}) };
       });
-      return { answered: true, ...leader };
     } catch (error) {
       return { answered: false, cause: messageOf(error) };
     }
@@ -90,6 +101,7 @@ export class Admin<Connection> {
     const pool = this.poolAt(endpoint, 'admin');
     const lease = await pool.acquire(deadline);
     try {
+      this.#traits.begin?.(lease.connection, deadline.leftMs);
       const result = await deadline.race(hook(lease.connection, this.nodeAt(this.#places[index]!)));
       pool.release(lease);
       return result;

@@ -39,17 +39,17 @@ test('a timeout leaves a write unknown whatever classify says, sends it once, an
   const outcome = client().apply(write, 100);
   await vi.advanceTimersByTimeAsync(100);
 
-  expect(await outcome).toEqual({ type: 'info', error: 'no response within 100 ms', node: 'n1' });
+  expect(await outcome).toEqual({ type: 'info', error: 'no response within 100 ms', cause: 'timeout', node: 'n1' });
   expect(used).toHaveLength(1);
   expect(used[0]!.close).toHaveBeenCalled();
 });
 
 test.each([
-  ['write', false, { type: 'info', error: 'no' }],
+  ['write', false, { type: 'info', error: 'no', cause: 'other' }],
   ['read', false, { type: 'fail', error: 'no' }],
   ['write', 'aborted', { type: 'fail', error: ABORTED }],
-  ['write', 'rejected', { type: 'fail', error: 'no' }],
-  ['write', 'not-leader', { type: 'fail', error: 'n1: no; n2: no' }],
+  ['write', 'rejected', { type: 'fail', error: 'no', cause: 'status' }],
+  ['write', 'not-leader', { type: 'fail', error: 'n1: no; n2: no', cause: 'status' }],
   ['write', 'conflict', { type: 'info', error: expect.stringContaining('classify returned "conflict"') }],
 ])('an error of a %s that is classified as %s', async (f, kind, outcome) => {
   const { client } = cluster(failing('no'), () => kind as never);
@@ -71,7 +71,7 @@ test('a connection that comes after the timeout is closed unused', async () => {
   const outcome = client().apply(write, 100);
   await vi.advanceTimersByTimeAsync(200);
 
-  expect(await outcome).toMatchObject({ type: 'fail' });
+  expect(await outcome).toMatchObject({ type: 'fail', cause: 'timeout' });
   expect(used).toEqual([]);
   expect(late.close).toHaveBeenCalled();
 });

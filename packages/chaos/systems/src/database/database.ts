@@ -13,6 +13,7 @@ import { clientsOf } from './client.ts';
 import { stepExperiments } from './experiments.ts';
 import { type DatabaseOptions, LEAD, mistakeIn, PROMOTE, type ServerCommand } from './options.ts';
 import { capabilityOf, faultOfStep, type Operator, operatorExtension } from './steps.ts';
+import type { Traits } from './traits.ts';
 
 const INITIALIZE_WITHIN_MS = 120_000;
 
@@ -20,6 +21,11 @@ const INITIALIZE_WITHIN_MS = 120_000;
 export function database<Connection>(options: DatabaseOptions<Connection>): OwnSystem {
   const mistake = mistakeIn(options);
   if (mistake !== null) throw new TypeError(mistake);
+  return databaseWith(options, {});
+}
+
+/** The same for a preset, which validates its own options. */
+export function databaseWith<Connection>(options: DatabaseOptions<Connection>, traits: Traits<Connection>): OwnSystem {
   const { nodes = 1, start, operations, beforeFinalReads } = options;
   const steps = Object.keys(options.steps ?? {}).filter((step) => nodes > 1 || ![PROMOTE, LEAD].includes(step));
   const tolerance = options.tolerates ?? (steps.includes(PROMOTE) ? 0 : Math.floor((nodes - 1) / 2));
@@ -49,17 +55,18 @@ export function database<Connection>(options: DatabaseOptions<Connection>): OwnS
       operatorSteps: steps.map(faultOfStep),
       ...(steps.length > 0 || beforeFinalReads !== undefined ? { extension: operatorExtension(steps) } : {}),
       preflight: readBack,
-      prepare: (request) => prepare(options, request),
+      prepare: (request) => prepare(options, traits, request),
     },
   };
 }
 
 async function prepare<Connection>(
   options: DatabaseOptions<Connection>,
+  traits: Traits<Connection>,
   request: PrepareRequest,
 ): Promise<PreparedTarget> {
   const { initialize, start, refusesRoot, beforeFinalReads } = options;
-  const admin = new Admin(options);
+  const admin = new Admin(options, traits);
   const asUser = (program: StartedNode, data: string): StartedNode =>
     refusesRoot
       ? { ...program, executable: '/bin/sh', arguments: withoutRoot([program.executable, ...program.arguments], data) }
@@ -76,10 +83,10 @@ async function prepare<Connection>(
       request,
       {
         start: (_, place) => asUser(programOf(start(admin.nodeAt(place)), 'start'), place.data),
-        listensAt: (place) => `tcp://${place.address()}`,
+        listensAt: (place) => `${traits.scheme ?? 'tcp'}://${place.address()}`,
       },
       {
-        client: clientsOf(options, (endpoint) => admin.poolAt(endpoint, 'clients')),
+        client: clientsOf(options, (endpoint) => admin.poolAt(endpoint, 'clients'), traits),
         observe: (endpoint, withinMs, { index }) => admin.observe(endpoint, index, withinMs),
       },
       initializeAt,

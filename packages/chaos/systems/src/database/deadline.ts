@@ -2,7 +2,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 const RETRY_MS = 200;
 
-export class TimedOut extends Error {}
+export class TimedOut extends Error {
+  override readonly name = 'TimeoutError';
+}
 
 /** One timeout for several steps. */
 export class Deadline {

@@ -9,6 +9,7 @@ const IDLE_MS = 2_000;
 export class Pool<Connection> {
   readonly #connect: () => Connection | Promise<Connection>;
   readonly #disconnect: (connection: Connection) => unknown;
+  readonly #maxConnections: number;
   /** Boxed, since `connect` may return the same value twice, such as a URL. */
   readonly #open = new Set<Lease<Connection>>();
   readonly #idle = new Map<Lease<Connection>, NodeJS.Timeout>();
@@ -16,13 +17,18 @@ export class Pool<Connection> {
   #connecting = 0;
   #isClosed = false;
 
-  constructor(connect: () => Connection | Promise<Connection>, disconnect: (connection: Connection) => unknown = end) {
+  constructor(
+    connect: () => Connection | Promise<Connection>,
+    disconnect: (connection: Connection) => unknown = end,
+    maxConnections = MAX_CONNECTIONS,
+  ) {
+    this.#maxConnections = maxConnections;
     this.#connect = connect;
     this.#disconnect = disconnect;
   }
 
   async acquire(deadline: Deadline): Promise<Lease<Connection>> {
-    while (this.#idle.size === 0 && this.#open.size + this.#connecting >= MAX_CONNECTIONS)
+    while (this.#idle.size === 0 && this.#open.size + this.#connecting >= this.#maxConnections)
       await this.#vacancy(deadline);
     if (this.#isClosed) throw new Error('the cluster has stopped');
     const latest = [...this.#idle.keys()].at(-1);

@@ -1,7 +1,10 @@
 import { once } from 'node:events';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer, type RequestListener, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import type { Cluster, ClusterNode, Workload } from '@qflow/core';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { Client, Cluster, ClusterNode, Target, Workload } from '@qflow/core';
 import { onTestFinished } from 'vitest';
 import { httpSystem } from '../description/target.ts';
 
@@ -52,4 +55,15 @@ export async function systemAt(urls: readonly string[], description: Omit<Parame
         signal: new AbortController().signal,
       }),
   };
+}
+
+/** The client of a target, with these URLs in place of its nodes. */
+export async function clientAt(target: Target, urls: readonly string[]): Promise<Client> {
+  const directory = mkdtempSync(join(tmpdir(), 'client-'));
+  const prepared = await target.prepare({ size: urls.length, seed: 1, directory });
+  onTestFinished(async () => {
+    await prepared.close?.();
+    rmSync(directory, { recursive: true });
+  });
+  return prepared.client!({ name: 'client', first: 0, endpoints: () => urls });
 }

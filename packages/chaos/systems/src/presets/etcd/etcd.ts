@@ -1,16 +1,13 @@
 import type { Observation } from '@qflow/core';
 import * as z from 'zod';
-import { command } from '../../command/command.ts';
 import { checkOptions, type ServerSettings, serverSettings } from '../../database/settings.ts';
-import { exchange } from '../../http/exchange.ts';
-import { transcriptOf } from '../../http/responses.ts';
-import { workloadsOf } from '../../operations/operations.ts';
 import { noMisplacedValues } from '../../system/misplaced.ts';
 import type { OwnSystem } from '../../system/own-system.ts';
 import type { NodePlace } from '../../system/place.ts';
 import { versionOf } from '../../system/program.ts';
 import { termsSchema, type WrittenTerms } from '../../system/terms.ts';
-import { etcdClient, toGateway } from './client.ts';
+import { clusterTarget } from '../cluster-target.ts';
+import { GatewayConnection } from './gateway.ts';
 import { etcdOperations } from './operations.ts';
 
 export interface EtcdOptions extends WrittenTerms {
@@ -38,30 +35,33 @@ export function etcd({ nodes = 3, reads = 'linearizable', settings = {}, ...term
   return {
     program: { name: 'etcd', install: '"apt-get install etcd-server" (Debian) or "brew install etcd" (macOS)' },
     checks: [noMisplacedValues()],
-    target: command({
-      ...terms,
-      promises: {
-        // An election takes up to two timeouts, and a split vote repeats it.
-        failover: Math.max(5_000, 10 * (Number(settings['election-timeout']) || 0)),
-        isolation: reads === 'linearizable' ? 'strict-serializable' : 'serializable',
-        fencing: true,
-        delivery: 'exactly-once',
-        ordered: true,
-        ...terms.promises,
+    target: clusterTarget<GatewayConnection>(
+      {
+        ...terms,
+        promises: {
+          // An election takes up to two timeouts, and a split vote repeats it.
+          failover: Math.max(5_000, 10 * (Number(settings['election-timeout']) || 0)),
+          isolation: reads === 'linearizable' ? 'strict-serializable' : 'serializable',
+          fencing: true,
+          delivery: 'exactly-once',
+          ordered: true,
+          ...terms.promises,
+        },
+        name: reads === 'linearizable' ? 'etcd' : 'etcd-serializable',
+        version: versionOf('etcd'),
+        nodes,
+        start: (place) => ['etcd', ...flagsOf(place, settings)],
+        connect: ({ host, port }) => new GatewayConnection(`http://${host}:${port}`, reads === 'serializable'),
+        operations: etcdOperations,
       },
-      name: reads === 'linearizable' ? 'etcd' : 'etcd-serializable',
-      version: versionOf('etcd'),
-      size: nodes,
-      workloads: workloadsOf(etcdOperations),
-      tolerance: (size) => Math.floor((size - 1) / 2),
-      nodes: {
-        start: (_, place) => ({ executable: 'etcd', arguments: flagsOf(place, settings) }),
-        listensAt: (place) => `http://${place.address()}`,
-        mayLoseDisk: false,
+      {
+        scheme: 'http',
+        isSessionless: true,
+        begin: (gateway, withinMs) => gateway.begin(withinMs),
+        hasOnlyRead: (gateway) => gateway.hasOnlyRead,
+        observe: (gateway, { name }) => observe(gateway, name, names),
       },
-      client: (request, naming) => etcdClient({ readsAreSerializable: reads === 'serializable' }, request, naming),
-      observe: (endpoint, withinMs, node) => observe(endpoint, withinMs, node.name, names),
-    }),
+    ),
   };
 }
 
@@ -98,16 +98,16 @@ interface Status {
 
 /** Each node knows the leader by its number alone; which node has which number, they tell themselves. */
 async function observe(
-  endpoint: string,
-  withinMs: number,
+  gateway: GatewayConnection,
   name: string,
   names: Map<string, string>,
 ): Promise<Omit<Observation, 'node'>> {
-  const request = toGateway('maintenance/status', {});
-  const answer = await exchange(endpoint, request, withinMs);
-  if (answer.came !== 'answer' || answer.status !== 200)
-    return { answered: false, cause: transcriptOf(answer, request) };
-  const { header, leader = '0', raftAppliedIndex = '0', errors = [] } = JSON.parse(answer.text) as Status;
+  const {
+    header,
+    leader = '0',
+    raftAppliedIndex = '0',
+    errors = [],
+  } = await gateway.post<Status>('maintenance/status', {});
   names.set(header.member_id, name);
   const leading = names.get(leader);
   // Not /health: its quorum read would be a request in a quiet phase.

@@ -2,14 +2,14 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { NatsConnection } from 'nats';
 import * as z from 'zod';
-import { database } from '../../database/database.ts';
+import { databaseWith } from '../../database/database.ts';
 import { checkOptions, type ServerSettings, serverSettings } from '../../database/settings.ts';
 import type { OwnSystem } from '../../system/own-system.ts';
 import { versionOf } from '../../system/program.ts';
 import { termsSchema, type WrittenTerms } from '../../system/terms.ts';
 import { folderWith } from '../installed.ts';
 import { configurationOf, fixedSettings } from './configuration.ts';
-import { createStream, leaderOf, messages, publish, stepDown } from './stream.ts';
+import { causeOf, createStream, leaderOf, messages, publish, stepDown } from './stream.ts';
 
 export interface NatsOptions extends WrittenTerms {
   /** Each holds a replica of the stream. Default 3. */
@@ -38,31 +38,34 @@ export function nats(options: NatsOptions = {}): OwnSystem {
   const server = join(folderWith(['nats-server'], ['/usr/sbin']) ?? '', 'nats-server');
   const send = (connection: NatsConnection, key: string, message: string) =>
     publish(connection, key, message, messageIds);
-  const system = database<NatsConnection>({
-    ...terms,
-    // An election takes up to 9 s, and a split vote repeats it.
-    promises: { ...(nodes > 1 && { failover: '30s' }), ...terms.promises },
-    name: 'nats',
-    version: versionOf(server),
-    nodes,
-    initialize: (node) => writeFileSync(join(node.data, 'nats.conf'), configurationOf(node, settings)),
-    start: ({ data }) => [server, '--config', join(data, 'nats.conf')],
-    async connect({ host, port }) {
-      const { default: driver } = await import('nats');
-      return driver.connect({
-        servers: `${host}:${port}`,
-        reconnect: false,
-        ignoreClusterUpdates: true,
-        noAsyncTraces: true,
-      });
+  const system = databaseWith<NatsConnection>(
+    {
+      ...terms,
+      // An election takes up to 9 s, and a split vote repeats it.
+      promises: { ...(nodes > 1 && { failover: '30s' }), ...terms.promises },
+      name: 'nats',
+      version: versionOf(server),
+      nodes,
+      initialize: (node) => writeFileSync(join(node.data, 'nats.conf'), configurationOf(node, settings)),
+      start: ({ data }) => [server, '--config', join(data, 'nats.conf')],
+      async connect({ host, port }) {
+        const { default: driver } = await import('nats');
+        return driver.connect({
+          servers: `${host}:${port}`,
+          reconnect: false,
+          ignoreClusterUpdates: true,
+          noAsyncTraces: true,
+        });
+      },
+      close: (connection) => connection.close(),
+      ping: (connection) => connection.flush(),
+      setup: (connection) => createStream(connection, { ...stream, num_replicas: nodes }),
+      isLeader: async (connection, { name }) => nodes === 1 || (await leaderOf(connection)) === name,
+      operations: { add: send, elements: messages, enqueue: send, messages },
+      steps: { lead: stepDown },
     },
-    close: (connection) => connection.close(),
-    ping: (connection) => connection.flush(),
-    setup: (connection) => createStream(connection, { ...stream, num_replicas: nodes }),
-    isLeader: async (connection, { name }) => nodes === 1 || (await leaderOf(connection)) === name,
-    operations: { add: send, elements: messages, enqueue: send, messages },
-    steps: { lead: stepDown },
-  });
+    { causeOf },
+  );
   const install = '"apt-get install nats-server" (Debian) or "brew install nats-server" (macOS)';
   return { ...system, program: { name: server, install } };
 }

@@ -1,6 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { Cause } from '@qflow/core';
 import type { NatsConnection, NatsError, StoredMsg } from 'nats';
 import type { ServerSettings } from '../../database/settings.ts';
+import { DriverError } from '../../database/traits.ts';
 
 const STREAM = 'chaos';
 /** The run enforces the timeout of a request. */
@@ -10,6 +12,18 @@ const LEADER_WITHIN_MS = 400;
 /** Hundreds of requests at once overflow the queue of the server's API. */
 const READS_AT_ONCE = 32;
 const NO_MESSAGE_FOUND = 10_037;
+
+const causes = new Map<unknown, Cause>([
+  ['TIMEOUT', 'timeout'],
+  ['CONNECTION_TIMEOUT', 'timeout'],
+  ['CONNECTION_REFUSED', 'refused'],
+  ['CONNECTION_CLOSED', 'reset'],
+  ['DISCONNECT', 'reset'],
+]);
+
+/** The server's errors have codes like those of HTTP: 503 where no stream responds. */
+export const causeOf = ({ code }: { readonly [field: string]: unknown }): Cause | undefined =>
+  /^\d{3}$/.test(String(code)) ? 'status' : causes.get(code);
 
 const subjectOf = (key: string): string => `${STREAM}.${key}`;
 const streams = async (nats: NatsConnection, timeout = 5_000) =>
@@ -33,7 +47,7 @@ export async function publish(nats: NatsConnection, key: string, message: string
 export async function messages(nats: NatsConnection, key: string): Promise<string[]> {
   const api = await streams(nats);
   const { state, cluster } = await api.info(STREAM);
-  if (cluster?.replicas !== undefined && !cluster.leader) throw new Error('the stream has no leader');
+  if (cluster?.replicas !== undefined && !cluster.leader) throw new DriverError('the stream has no leader', 'status');
   const get = (seq: number) =>
     api.getMessage(STREAM, { seq }).catch((error: NatsError) => {
       if (error.api_error?.err_code === NO_MESSAGE_FOUND) return null;

@@ -18,6 +18,12 @@ export function classify({ code }: { readonly [field: string]: unknown }) {
   return code === '40001' || code === '40P01' ? 'aborted' : undefined;
 }
 
+/** The server's errors have a severity. The driver reports a lost connection without a code. */
+export function causeOf({ severity, message }: { readonly [field: string]: unknown }) {
+  if (severity !== undefined) return 'status';
+  return /^Connection terminated|is not queryable$/.test(String(message)) ? 'reset' : undefined;
+}
+
 export const isPrimary = async (db: Client): Promise<boolean> =>
   (await db.query('select not pg_is_in_recovery() as leads')).rows[0].leads;
 

@@ -3,14 +3,14 @@ import { join } from 'node:path';
 import type { Client } from 'pg';
 import * as z from 'zod';
 import { lineOf } from '../../command/command.ts';
-import { database } from '../../database/database.ts';
+import { databaseWith } from '../../database/database.ts';
 import type { DatabaseNode, ServerCommand } from '../../database/options.ts';
 import { checkOptions, type ServerSettings, serverSettings } from '../../database/settings.ts';
 import type { OwnSystem } from '../../system/own-system.ts';
 import { versionOf } from '../../system/program.ts';
 import { termsSchema, type WrittenTerms } from '../../system/terms.ts';
 import type { Command } from '../preset.ts';
-import { classify, isPrimary, operations, tables } from './operations.ts';
+import { causeOf, classify, isPrimary, operations, tables } from './operations.ts';
 import { fixedSettings, initialize, program, serverCommand } from './server.ts';
 
 export interface PostgresOptions extends WrittenTerms {
@@ -41,32 +41,35 @@ export function postgres(options: PostgresOptions = {}): OwnSystem {
   if (nodes === 1 && settings.synchronous_standby_names) {
     throw new TypeError('settings.synchronous_standby_names: every commit would wait for a standby; add "nodes: 2"');
   }
-  const system = database<Client>({
-    startsWithin: '60s',
-    ...terms,
-    promises: { isolation: documentedIsolation(settings), ...terms.promises },
-    name: 'postgres',
-    version: versionOf(program().name),
-    nodes,
-    async initialize({ data, index }, run) {
-      await initialize(data, (initdb) => run(asWords(initdb)));
-      if (index > 0) writeFileSync(join(data, 'standby.signal'), '');
+  const system = databaseWith<Client>(
+    {
+      startsWithin: '60s',
+      ...terms,
+      promises: { isolation: documentedIsolation(settings), ...terms.promises },
+      name: 'postgres',
+      version: versionOf(program().name),
+      nodes,
+      async initialize({ data, index }, run) {
+        await initialize(data, (initdb) => run(asWords(initdb)));
+        if (index > 0) writeFileSync(join(data, 'standby.signal'), '');
+      },
+      start: (node) =>
+        start(node, { ...defaults, ...(nodes > 1 && standbyDefaults), cluster_name: node.name, ...settings }),
+      connect,
+      close: (db) => db.connection.stream.destroy(),
+      async setup(db) {
+        const standbys = await db.query("select from pg_stat_replication where state = 'streaming'");
+        if (standbys.rowCount !== nodes - 1) throw new Error('the standby is not streaming');
+        await db.query(tables);
+        await db.query('checkpoint');
+      },
+      isLeader: isPrimary,
+      operations,
+      classify,
+      steps: { promote: (db) => db.query('select pg_promote()'), checkpoint: (db) => db.query('checkpoint') },
     },
-    start: (node) =>
-      start(node, { ...defaults, ...(nodes > 1 && standbyDefaults), cluster_name: node.name, ...settings }),
-    connect,
-    close: (db) => db.connection.stream.destroy(),
-    async setup(db) {
-      const standbys = await db.query("select from pg_stat_replication where state = 'streaming'");
-      if (standbys.rowCount !== nodes - 1) throw new Error('the standby is not streaming');
-      await db.query(tables);
-      await db.query('checkpoint');
-    },
-    isLeader: isPrimary,
-    operations,
-    classify,
-    steps: { promote: (db) => db.query('select pg_promote()'), checkpoint: (db) => db.query('checkpoint') },
-  });
+    { causeOf },
+  );
   // A plan shows the user's settings, not the scripts around the server.
   const flags = Object.entries(settings).flatMap(([name, value]) => ['-c', `${name}=${value}`]);
   const commandLine = () => lineOf({ executable: program().name, arguments: flags });
