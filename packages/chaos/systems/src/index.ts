@@ -36,3 +36,4 @@ export type { NodePlace } from './system/place.ts';
 export { disagreement, whyNotServing } from './system/preflight.ts';
 export { type NeededProgram, whyMissing } from './system/program.ts';
 export { answersUnderstood, NOT_UNDERSTOOD } from './system/understood.ts';
+export { WrongSetting } from './system/wrong-setting.ts';

@@ -1,4 +1,5 @@
 import type { NodeSelection, Target } from '@qflow/core';
+import { WrongSetting } from '@qflow/systems';
 import { readDocker } from './docker-program.ts';
 import type { Model, ModelService } from './model.ts';
 import type { Part } from './topology.ts';
@@ -37,7 +38,10 @@ export async function readProject(project: string, directory: string): Promise<R
   const filters = [`project=${project}`, 'oneoff'].map((label) => `--filter=label=com.docker.compose.${label}`);
   const ids = (await readDocker(['ps', '--quiet', ...filters], directory)).match(/\w+/g);
   if (ids === null)
-    throw new Error(`compose.project: no container of "${project}" runs; "docker compose ls" lists the projects`);
+    throw new WrongSetting(
+      ['compose', 'project'],
+      `no container of "${project}" runs; "docker compose ls" lists the projects`,
+    );
   const all: RunningContainer[] = JSON.parse(await readDocker(['container', 'inspect', ...ids], directory));
   all.sort((one, other) => one.Name.localeCompare(other.Name, 'en', { numeric: true }));
   return new Map(

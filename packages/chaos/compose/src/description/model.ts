@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { WrongSetting } from '@qflow/systems';
 import { readDocker } from './docker-program.ts';
 import type { ComposeSource } from './schema.ts';
 
@@ -84,7 +85,7 @@ const jobName = /(^|[-_.])(migrat[a-z]*|seed(s|er)?|init(db)?|setup|bootstrap|fl
 /** The services that are meant to end: those whose completion another waits for, and those that are listed or named like one. */
 export function jobsOf({ services }: Model, listed?: readonly string[]): readonly string[] {
   const unknown = listed?.find((name) => !Object.hasOwn(services, name));
-  if (unknown !== undefined) throw new Error(`compose.jobs: there is no service "${unknown}"`);
+  if (unknown !== undefined) throw new WrongSetting(['compose', 'jobs'], `there is no service "${unknown}"`);
   const isAwaited = (name: string): boolean =>
     Object.values(services).some(
       ({ depends_on }) => depends_on?.[name]?.condition === 'service_completed_successfully',

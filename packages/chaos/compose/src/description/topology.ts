@@ -1,4 +1,5 @@
 import { CLIENTS, type Service } from '@qflow/core';
+import { WrongSetting } from '@qflow/systems';
 import { type Model, type ModelService, replicasOf } from './model.ts';
 import type { ComposeDescription } from './schema.ts';
 
@@ -57,7 +58,7 @@ export function partsOf(
   const servers = part(entries, (name) => entry.find(({ service }) => service === name)!.port);
   const tolerance = tolerates ?? Math.floor((servers.nodes.length - 1) / 2);
   if (tolerance > servers.nodes.length)
-    throw new Error(`tolerates: must be at most the ${servers.nodes.length} entry containers`);
+    throw new WrongSetting(['tolerates'], `must be at most the ${servers.nodes.length} entry containers`);
   return [
     { ...servers, role: 'server', tolerance },
     ...others.map((name): Part => {
@@ -79,10 +80,10 @@ function checkEntries({ services }: Model, entries: readonly string[], running: 
   }
   for (const [index, name] of entries.entries()) {
     if (!running.includes(name))
-      throw new Error(`entry: "${name}" is none of the services that run: ${running.join(', ')}`);
-    if (entries.indexOf(name) !== index) throw new Error(`entry: "${name}" is listed twice`);
+      throw new WrongSetting(['entry'], `"${name}" is none of the services that run: ${running.join(', ')}`);
+    if (entries.indexOf(name) !== index) throw new WrongSetting(['entry'], `"${name}" is listed twice`);
     if (networksOf(services[name]!).length === 0)
-      throw new Error(`entry: ${name} has no network of its own; name the service that has it`);
+      throw new WrongSetting(['entry'], `${name} has no network of its own; name the service that has it`);
   }
 }
 

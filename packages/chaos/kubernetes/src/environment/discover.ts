@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { WrongSetting } from '@qflow/systems';
 import { documentsIn, Kubectl, nullOn } from './kubectl.ts';
 import {
   type ApiObject,
@@ -106,13 +107,13 @@ async function inManifests(path: string, options: KubernetesOptions): Promise<Co
     budgets: ofKind<Budget>(/^policy\/v1\/PodDisruptionBudget$/),
   };
   const empty = inventory.controllers.find(({ spec }) => !spec?.template?.spec?.containers?.length);
-  if (empty !== undefined) throw new Error(`kubernetes.manifests: ${titleOf(empty)} has no containers`);
+  if (empty !== undefined) throw new WrongSetting(['kubernetes', 'manifests'], `${titleOf(empty)} has no containers`);
   return { workloads: workloadsOf(inventory, options), manifests, pods: [], namespaceLabels: {}, admission: {} };
 }
 
 /** The objects of a file, a directory or a kustomization, without a namespace. @throws Error unless all fit into one */
 export async function readManifests(context: string, path: string): Promise<readonly ApiObject[]> {
-  const refused = (why: string) => new Error(`kubernetes.manifests: ${why}`);
+  const refused = (why: string) => new WrongSetting(['kubernetes', 'manifests'], why);
   if (!existsSync(path)) throw refused(`there is no file or directory ${path}`);
   const isKustomization = ['yaml', 'yml'].some((ending) => existsSync(join(path, `kustomization.${ending}`)));
   const source = isKustomization ? [`--kustomize=${path}`] : ['--recursive', `--filename=${path}`];

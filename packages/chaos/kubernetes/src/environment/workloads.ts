@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { Service } from '@qflow/core';
+import { WrongSetting } from '@qflow/systems';
 import { type Amount, type Budget, type Container, type Controller, type ServiceObject, titleOf } from './objects.ts';
 import { matches, parseSelector } from './selector.ts';
 
@@ -54,7 +55,10 @@ export function workloadsOf(inventory: Inventory, selection: Selection): readonl
   const entry = entryIn(inventory, selection.entry);
   const servers = selected.filter((controller) => leadsTo(entry, controller));
   if (servers.length === 0) {
-    throw new RangeError(`entry: Service ${entry.metadata.name} leads to none of ${selected.map(titleOf).join(', ')}`);
+    throw new WrongSetting(
+      ['entry'],
+      `Service ${entry.metadata.name} leads to none of ${selected.map(titleOf).join(', ')}`,
+    );
   }
   const frontsOf = (controller: Controller) => inventory.services.filter((service) => leadsTo(service, controller));
   const others = selected.filter((controller) => !servers.includes(controller));
@@ -99,8 +103,9 @@ function selectedIn({ controllers }: Inventory, selector: string | undefined): r
   const selected = controllers.filter((one) => replicasOf(one) > 0 && matches(wanted, labelsOf(one)));
   if (selected.length > 0) return selected;
   if (selector === undefined) throw new RangeError('there is no Deployment or StatefulSet with a replica');
-  throw new RangeError(
-    `kubernetes.selector: ${selector} matches the pod template of no Deployment or StatefulSet with a replica; compare "kubectl get pods --show-labels"`,
+  throw new WrongSetting(
+    ['kubernetes', 'selector'],
+    `${selector} matches the pod template of no Deployment or StatefulSet with a replica; compare "kubectl get pods --show-labels"`,
   );
 }
 
@@ -109,13 +114,13 @@ function entryIn({ services }: Inventory, entry: Selection['entry']): ServiceObj
   const service = services.find(({ metadata }) => metadata.name === entry.service);
   if (service === undefined) {
     const known = services.slice(0, 10).map(({ metadata }) => metadata.name);
-    throw new RangeError(`entry: there is no Service ${entry.service}; found: ${known.join(', ') || 'none'}`);
+    throw new WrongSetting(['entry'], `there is no Service ${entry.service}; found: ${known.join(', ') || 'none'}`);
   }
   const { ports = [] } = service.spec;
   const port = ports.find((one) => `${one.port}` === entry.port || one.name === entry.port);
   if (port !== undefined) return { ...service, spec: { ...service.spec, ports: [port] } };
   const known = ports.map((one) => one.port).join(', ') || 'none';
-  throw new RangeError(`entry: Service ${entry.service} has no port ${entry.port}; it has ${known}`);
+  throw new WrongSetting(['entry'], `Service ${entry.service} has no port ${entry.port}; it has ${known}`);
 }
 
 function routeTo({ spec }: Controller, service: ServiceObject | undefined): Route | undefined {

@@ -6,6 +6,7 @@ import {
   exportedSystem,
   hostedSystem,
   type OwnSystem,
+  WrongSetting,
   withStorageSuite,
 } from '@qflow/systems';
 import { openConfiguration } from '../configuration/document.ts';
@@ -129,11 +130,9 @@ async function described(
     const { program } = system;
     return program === undefined ? system : { ...system, program: { saidIn: placed(startKey), ...program } };
   } catch (thrown) {
-    const { message } = thrown as Error;
-    const [, key = '', problem] = /^([\w.-]+): (.*)$/s.exec(message) ?? [];
-    const path = key.split('.');
-    if (Object.hasOwn(said, path[0]!)) throw new Misuse('--config', `${placed(...path)}: ${problem}`);
-    throw new Misuse('--config', `${placed(message.startsWith('tls.') ? 'tls' : kind.key)}: ${message}`);
+    const { path, problem } =
+      thrown instanceof WrongSetting ? thrown : { path: [kind.key], problem: (thrown as Error).message };
+    throw new Misuse('--config', `${placed(...path)}: ${problem}`);
   }
 }
 

@@ -3,6 +3,7 @@ import type { Cluster, Service } from '@qflow/core';
 import type { Hosting } from '../http/hosting.ts';
 import { fieldsIn, holesOf } from '../http/request-template.ts';
 import type { Requests } from '../http/requests.ts';
+import { WrongSetting } from '../system/wrong-setting.ts';
 
 /** A description as the workload, the client and the checks of an application share it. */
 export interface Application {
@@ -21,9 +22,9 @@ export function applicationFrom(requests: Requests, hosting: Hosting, services: 
   const { without = {}, once, invariant = requests.invariant } = requests.promises ?? {};
   const names = services.map(({ name }) => name);
   const mentions = [...Object.keys(without).map((name) => ['without', name]), ['once.ask', once?.ask?.service]];
-  for (const [key, name] of mentions) {
+  for (const [key = '', name] of mentions) {
     if (name === undefined || names.includes(name)) continue;
-    throw new RangeError(`promises.${key}: there is no service "${name}"; known are ${names.join(', ')}`);
+    throw new WrongSetting(['promises', ...key.split('.')], `there is no service "${name}"; known are ${names.join(', ')}`);
   }
   return { requests, hosting, services, invariant, overwrites: mayOverwrite(requests), holds: new Map() };
 }

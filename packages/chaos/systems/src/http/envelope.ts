@@ -80,7 +80,11 @@ const holds = (body: unknown, written: string, depth: number): boolean =>
   depth > 0 &&
   !(Array.isArray(body) && body[0] === false) &&
   fieldsOf(body, 1).some(
-    ([name, value]) => !errorField.test(name) && (value === written || holds(value, written, depth - 1)),
+    ([name, value]) =>
+      !errorField.test(name) &&
+      (value === written ||
+        (typeof value === 'string' && !statusField.test(name) && value.includes(written)) ||
+        holds(value, written, depth - 1)),
   );
 
 /** Whether the body says that the key has no value. A null beside an error or an unknown status does not. */

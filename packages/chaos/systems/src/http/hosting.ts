@@ -34,7 +34,7 @@ export interface HostingKind<Description extends Requests = Requests> {
   /** The whole description: a strict object with `requestsSchema.shape`, refined by `checkRequests`. */
   readonly schema: z.ZodType<Description> & { readonly shape: z.ZodRawShape };
   /**
-   * Starts nothing. An error is shown at the key that its message begins with, as in "entry: ...", or else at `key`.
+   * Starts nothing. A `WrongSetting` is shown at its own key, and any other error at `key`.
    * @param base where relative paths start
    */
   host(description: Description, base: string): Hosting | Promise<Hosting>;

@@ -153,6 +153,7 @@ test.each([
   ['ok', { id: 1, text: 'v7', acknowledged: false }],
   ['ok', { text: 'v7', saved: false, days: [false, true] }],
   ['ok', { status: 'busy', note: { text: 'v7', errors: ['typo'] } }],
+  ['ok', { text: 'Note v7', saved: false }],
   ['info', { id: 1, acknowledged: false }],
   ['info', { text: 'v7', error: 'disk full' }],
   ['info', { text: 'v7', ok: false }],

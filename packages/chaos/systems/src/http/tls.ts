@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { type ConnectionOptions, createSecureContext } from 'node:tls';
 import * as z from 'zod';
+import { WrongSetting } from '../system/wrong-setting.ts';
 
 const pemFile = z.string('must name a PEM file').min(1).optional();
 
@@ -39,9 +40,9 @@ function pemIn(path: string, name: string): string {
   try {
     text = readFileSync(path, 'utf8');
   } catch (thrown) {
-    throw new RangeError(`tls.${name}: ${path} cannot be read (${(thrown as NodeJS.ErrnoException).code})`);
+    throw new WrongSetting(['tls', name], `${path} cannot be read (${(thrown as NodeJS.ErrnoException).code})`);
   }
-  if (!text.includes('-----BEGIN ')) throw new RangeError(`tls.${name}: ${path} is not in PEM format`);
+  if (!text.includes('-----BEGIN ')) throw new WrongSetting(['tls', name], `${path} is not in PEM format`);
   return text;
 }
 
