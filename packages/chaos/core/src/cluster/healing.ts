@@ -113,9 +113,11 @@ export class RunHealing implements Healing {
     return lifted.some((atNs) => atNs === null) ? null : lifted.reduce((last, atNs) => Math.max(last!, atNs!), null);
   }
 
-  /** What could not be undone, or not be written down. `counts` gets the exception of each. */
-  residue(counts: (thrown: unknown) => boolean = () => true): readonly ResidueFinding[] {
-    return [...this.#residue.values()].flatMap(({ thrown, ...finding }) => (counts(thrown) ? finding : []));
+  /** What could not be undone, or not be written down. `counts` gets the exception and the kind of each undo. */
+  residue(counts: (thrown: unknown, kind: string) => boolean = () => true): readonly ResidueFinding[] {
+    return [...this.#residue.values()].flatMap(({ thrown, ...finding }) =>
+      counts(thrown, finding.kind) ? finding : [],
+    );
   }
 
   get #notAfterMs(): number {

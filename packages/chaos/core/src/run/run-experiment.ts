@@ -1,6 +1,7 @@
 import { messageOf } from '../cluster/bounded.ts';
 import type { ResidueFinding } from '../cluster/residue.ts';
 import { recordHistory } from '../history/record.ts';
+import { guardPhases } from './phase-bounds.ts';
 import { watchForExits } from './phases/application.ts';
 import { baseline } from './phases/baseline.ts';
 import { deploy, type ExperimentRequest } from './phases/deploy.ts';
@@ -31,7 +32,7 @@ export async function runExperiment(request: ExperimentRequest): Promise<Experim
   const run = async (): Promise<void> => {
     stage = await deploy(request, history);
     const endObserving = place.watch?.(stage.cluster);
-    cut = await runPhases(request, stage);
+    cut = await (stage.cluster.fingerprint === undefined ? runGuardedPhases : runPhases)(request, stage);
     residue = await putAway(stage, request.signal, endObserving);
   };
   try {
@@ -41,6 +42,16 @@ export async function runExperiment(request: ExperimentRequest): Promise<Experim
     cut = request.signal?.aborted ? request.signal.reason : thrown;
   }
   return stage === undefined ? neverDeployed(request, history, cut) : closing(request, stage, cut, residue);
+}
+
+async function runGuardedPhases(request: ExperimentRequest, stage: Stage): Promise<unknown> {
+  const over = new AbortController();
+  const givenUp = guardPhases(stage, request.production?.rampPauseMs ?? 0, over.signal).catch((reason) => reason);
+  try {
+    return await Promise.race([runPhases(request, stage), givenUp]);
+  } finally {
+    over.abort();
+  }
 }
 
 /** Resolves with the reason for which the run was cut short, if it was. */

@@ -73,6 +73,8 @@ export interface Stage {
   falseHealth?: FalseHealth | undefined;
   /** The output of an application's nodes, read before they are ended. */
   logs?: ReadonlyMap<string, readonly LogLine[]>;
+  /** The phase in progress: its planned length, or 0, and its start or its last fault event on the run's clock. */
+  phase: { readonly name: PhaseName; readonly lastsMs: number; progressedAtMs: number };
   /** When the phase in progress ends at the latest, on the run's clock in milliseconds; null when nobody knows. */
   phaseEndsAtMs: number | null;
   onProgress(progress: Progress): void;

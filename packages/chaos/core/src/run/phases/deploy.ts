@@ -140,6 +140,7 @@ export async function deploy(request: ExperimentRequest, history: RecordedHistor
       forbidden: () => forbidden(rules, target, experiment.cluster.nodes),
       sinceStartMs: () => (cluster.clock.nowNs() - history.startNs()) / 1e6,
       onStage(description, reached) {
+        if (stage.phase.name !== 'heal') stage.phase.progressedAtMs = cluster.clock.nowNs() / 1e6;
         onProgress({ kind: 'fault', id: experiment.name, description, stage: reached });
         // Not in simulation: these reads would change the history that a stored seed stands for.
         if (reached === 'healed' && cluster.fingerprint === undefined) stage.load?.readBeforeWriting();
@@ -167,6 +168,7 @@ export async function deploy(request: ExperimentRequest, history: RecordedHistor
     failovers: [],
     recovery: null,
     liveness: null,
+    phase: { name: 'deploy', lastsMs: 0, progressedAtMs: cluster.clock.nowNs() / 1e6 },
     phaseEndsAtMs: null,
     onProgress,
     hook: (name, until) => callHook(target.extension?.hooks ?? {}, name, stage, until),
@@ -174,6 +176,7 @@ export async function deploy(request: ExperimentRequest, history: RecordedHistor
     enter(phase: PhaseName, lastsMs: number | null) {
       cut.signal.throwIfAborted();
       history.phase(phase);
+      stage.phase = { name: phase, lastsMs: lastsMs ?? 0, progressedAtMs: cluster.clock.nowNs() / 1e6 };
       stage.phaseEndsAtMs = lastsMs === null ? null : cluster.clock.nowNs() / 1e6 + lastsMs;
       onProgress({ kind: 'phase', id: experiment.name, phase, leftMs: lastsMs });
     },

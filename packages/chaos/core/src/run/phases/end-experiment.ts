@@ -2,6 +2,7 @@ import { bounded, messageOf } from '../../cluster/bounded.ts';
 import type { ResidueFinding } from '../../cluster/residue.ts';
 import { policyOf } from '../../experiment/run-policy.ts';
 import { recordLinkTraffic } from '../../history/link-traffic.ts';
+import { healWithinMs, stopLoadOnceUncared } from '../phase-bounds.ts';
 import { ExperimentOver, type Stage } from '../stage.ts';
 import { logsOf } from '../verdict/log-evidence.ts';
 
@@ -24,26 +25,40 @@ export async function putAway(
       failed(what, remedy, thrown);
     }
   };
+  // A timer more would change the fingerprint of a simulated run, in which nothing hangs unnoticed.
+  const attemptIfReal: typeof attempt = (what, remedy, withinMs, work) =>
+    cluster.fingerprint === undefined ? attempt(what, remedy, withinMs, work) : (work() as Promise<void>);
   const recover = 'run "qflow-chaos recover"';
 
   const { cutAtNs } = stage;
   if (!stage.cut.signal.aborted) stage.cut.abort(new ExperimentOver());
+  // The watchdog may also take over while the faults are removed.
+  const over = new AbortController();
+  if (cluster.fingerprint === undefined) void stopLoadOnceUncared(stage, over.signal).catch(() => undefined);
   if (settings.autoRecovery) {
     // Cut short before the phase of healing: it takes place here.
     if (!healing.isClosed) stage.history.phase('heal');
-    await injector.healAll();
+    await attemptIfReal('removing the faults', recover, healWithinMs(stage), () => injector.healAll());
     // Faults that are under way end within their own bounds, and are undone once more when they do.
     await attempt('waiting for the faults to end', recover, 60_000 + stage.startsWithinMs, () => stage.injecting);
     if (cutAtNs !== null && found.length === 0) tellAbort(stage, cutAtNs);
     if (stage.signals !== undefined) await stage.signals.end(interruption);
-    found.push(...healing.residue((thrown) => stage.supervisor.leavesLeftover(thrown)));
-    await attempt('the scan for leftovers', recover, 30_000, async () => found.push(...(await cluster.residue())));
+    // A watchdog that takes over ends the deployed nodes with their faults, and `stop` verifies that. Commands act beyond them.
+    const isEnded = stage.target.attached === undefined && (cluster.uncared?.() ?? null) !== null;
+    found.push(
+      ...healing.residue((thrown, kind) => (isEnded ? kind === 'command' : stage.supervisor.leavesLeftover(thrown))),
+    );
+    if (!isEnded)
+      await attempt('the scan for leftovers', recover, 30_000, async () => found.push(...(await cluster.residue())));
   } else if (healing.hasCommands) {
     healing.close();
-    found.push(...(await healing.undoCommands()));
+    await attemptIfReal('removing the faults', recover, healWithinMs(stage), async () =>
+      found.push(...(await healing.undoCommands())),
+    );
   }
   await stage.host.readWithin(clock, 5_000).catch((thrown) => failed('reading the host', 'none is needed', thrown));
   injector.end();
+  over.abort();
   if (stage.load !== null) {
     // An operation ends at its own time-out at the latest.
     const { load } = stage;
@@ -52,7 +67,11 @@ export async function putAway(
     );
   }
   processes.close();
-  if (endObserving !== undefined) await endObserving().catch(() => undefined);
+  if (endObserving !== undefined) {
+    await attemptIfReal('ending the observation', 'none is needed', 30_000, () =>
+      endObserving().catch(() => undefined),
+    );
+  }
   if (policyOf(stage.experiment).diagnosesByRequests) stage.logs = await logsOf(cluster);
   if (cluster.services !== undefined) await recordLinkTraffic(cluster, stage.history);
   await attempt('ending the cluster', recover, 30_000 + stage.startsWithinMs, () => cluster.stop());
