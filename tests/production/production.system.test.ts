@@ -21,14 +21,28 @@ test('an HTTP probe times a healthy response, and takes any other for a breach',
   expect(await read({ http: `${url}/silent`, timeout: '50ms' })).toMatch(/^Unhealthy: .* within 50 ms/);
 });
 
+test.each([
+  [['remote_read: the store cannot be reached'], 'since it warns: remote_read: the store cannot be reached'],
+  [['PromQL info: metric might not be a counter'], '0'],
+])('an answer with the warnings %j gives "%s"', async (warnings, ending) => {
+  const data = { resultType: 'vector', result: [{ metric: {}, value: [0, '0'] }] };
+  const prometheus = await serving((_, response) =>
+    response.end(JSON.stringify({ status: 'success', data, warnings })),
+  );
+
+  expect(String(await read({ prometheus, query: 'max(errors)' }))).toMatch(new RegExp(`${ending}$`));
+});
+
 test('a query gives one fresh number, or no data', withPrometheus, async () => {
-  let metrics: string | null = `queue{name="a"} 2\nqueue{name="b"} 5\nfrozen 0 ${Date.now() - 90_000}`;
+  let metrics: string | null =
+    `queue{name="a"} 2\nqueue{name="b"} 5\nstack{name="a"} 7\nfrozen 0 ${Date.now() - 90_000}`;
   const server = await prometheusOf(() => metrics);
   // A scrape that times out on a busy machine leaves a gap.
   const query = (text: string, more = {}) =>
     expect.poll(() => read({ prometheus: server.url, query: text, ...more }), patiently);
 
   await query('max(queue)').toBe(5);
+  await query('sum({__name__=~"queue|stack"})').toBe(14);
   await query('scalar(queue{name="a"})').toBe(2);
   await query('(sum(errors) or vector(0)) / sum(queue)').toBe(0);
   await query('frozen', { maxAge: '5m' }).toBe(0);

@@ -19,16 +19,20 @@ interface Received {
 /** Stands in for a collector: keeps what it gets, and answers as it is told. */
 let received: Received[];
 let status: number;
+/** Responses that come before those of `status`. */
+let scripted: (readonly [status: number, headers: object, body: string])[];
 let server: ReturnType<typeof createServer>;
 let endpoint: string;
 beforeEach(async () => {
   received = [];
   status = 200;
+  scripted = [];
   server = createServer(async (request, response) => {
     const bytes = await buffer(request);
     const body = String(request.headers['content-encoding'] === 'gzip' ? gunzipSync(bytes) : bytes);
     received.push({ path: request.url, headers: request.headers, body });
-    response.writeHead(status).end(status === 200 ? '{}' : 'no such tenant');
+    const [code, headers, text] = scripted.shift() ?? [status, {}, status === 200 ? '{}' : 'no such tenant'];
+    response.writeHead(code, { ...headers }).end(text);
   });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   endpoint = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
@@ -115,4 +119,27 @@ test('a failure under another protocol says which one is sent', async () => {
   const [note] = await sent({ OTEL_EXPORTER_OTLP_ENDPOINT: endpoint, OTEL_EXPORTER_OTLP_PROTOCOL: 'grpc' });
 
   expect(note).toContain('it answered 415; the tool sends http/json, not grpc');
+});
+
+const onlyTraces = () => sent({ OTEL_EXPORTER_OTLP_TRACES_ENDPOINT: endpoint });
+
+test('sends again after 429 and 503, unless the wait would outlast the timeout', async () => {
+  scripted.push([429, { 'retry-after': '0' }, ''], [503, {}, '']);
+  expect([await onlyTraces(), received.length]).toEqual([[], 3]);
+
+  scripted.push([503, { 'retry-after': '3600' }, '']);
+  expect([await onlyTraces(), received.length]).toEqual([[expect.stringContaining('it answered 503')], 4]);
+});
+
+test.each([
+  [
+    { rejectedSpans: '3', errorMessage: 'tenant s3cret' },
+    [expect.stringMatching(/\d rejected 3 spans of the traces; its log/)],
+  ],
+  [{ errorMessage: 'deprecated' }, [expect.stringContaining('warned about some of the traces')]],
+  [{}, []],
+])('the partial success %j is told, and not sent again', async (partialSuccess, notes) => {
+  scripted.push([200, {}, JSON.stringify({ partialSuccess })]);
+
+  expect([await onlyTraces(), received.length]).toEqual([notes, 1]);
 });

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
-import { request as httpRequest } from 'node:http';
+import { request as httpRequest, type IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
 import type { ChaosTestResults } from '@qflow/core';
 import { telemetryOf } from '@qflow/report';
@@ -25,35 +26,67 @@ export async function exportTelemetry(
   const telemetry = telemetryOf(result, resourceOf(variables));
   await Promise.all(
     endpoints.map(async ({ signal, endpoint }) => {
-      const failure = await send(telemetry[signal], endpoint);
-      if (failure === null) return;
+      const problem = await send(telemetry[signal], endpoint);
+      if (problem === null) return;
+      const host = hostOf(endpoint.url);
+      if ('partly' in problem)
+        return note(`Warning: ${host} ${problem.partly} of the ${signal}; its log has the cause`);
       const hint =
         endpoint.protocol === 'http/json'
           ? ''
           : `; the tool sends http/json, not ${endpoint.protocol}: name a collector's HTTP port, usually 4318`;
-      note(`Warning: ${signal} were not sent to ${hostOf(endpoint.url)}: ${failure}${hint}`);
+      note(`Warning: ${signal} were not sent to ${host}: ${problem.failure}${hint}`);
     }),
   );
 }
 
-/** Why it did not arrive, or null. Addresses, headers and answers may hold secrets: none is ever shown. */
-async function send(body: object, endpoint: Endpoint): Promise<string | null> {
+type Problem = { readonly failure: string } | { readonly partly: string };
+
+/** The statuses that OTLP lets a client retry. */
+const retryable = [429, 502, 503, 504];
+const FIRST_RETRY_MS = 250;
+const MOST_RESPONSE_BYTES = 64 * 1024;
+
+/** Null when all has arrived. Retries end with the timeout. Addresses, headers and answers may hold secrets: none is ever shown. */
+async function send(body: object, endpoint: Endpoint): Promise<Problem | null> {
   const limit = new AbortController();
   const timer = setTimeout(() => limit.abort(), endpoint.timeoutMs);
+  const [json, endMs] = [JSON.stringify(body), Date.now() + endpoint.timeoutMs];
   try {
-    const status = await post(JSON.stringify(body), endpoint, limit.signal);
-    return status >= 200 && status < 300 ? null : `it answered ${status}`;
+    for (let attempt = 0; ; attempt++) {
+      const { status, retryAfter, text } = await post(json, endpoint, limit.signal);
+      if (status >= 200 && status < 300) return rejectionIn(text);
+      const waitMs = Math.max(waitOf(retryAfter), FIRST_RETRY_MS * 2 ** attempt);
+      if (!retryable.includes(status) || Date.now() + waitMs >= endMs) return { failure: `it answered ${status}` };
+      await sleep(waitMs);
+    }
   } catch (thrown) {
-    if (limit.signal.aborted) return `it did not answer within ${endpoint.timeoutMs} ms`;
+    if (limit.signal.aborted) return { failure: `it did not answer within ${endpoint.timeoutMs} ms` };
     const { code = 'it cannot be reached', path } = thrown as NodeJS.ErrnoException;
-    return path === undefined ? code : `a certificate or key file cannot be read (${code})`;
+    return { failure: path === undefined ? code : `a certificate or key file cannot be read (${code})` };
   } finally {
     clearTimeout(timer);
   }
 }
 
-/** Resolves with the status. Unlike `fetch`, this takes certificates. No redirect is followed: headers are meant for one host. */
-function post(json: string, { url, headers, isCompressed, tlsFiles }: Endpoint, signal: AbortSignal): Promise<number> {
+/** `Retry-After` holds seconds or a date. */
+const waitOf = (retryAfter = ''): number =>
+  /^\d+$/.test(retryAfter) ? Number(retryAfter) * 1_000 : Date.parse(retryAfter) - Date.now() || 0;
+
+/** A collector may accept a request and reject parts of it. Such a request must not be sent again. */
+function rejectionIn(text: string): Problem | null {
+  try {
+    const { rejectedSpans, rejectedDataPoints, errorMessage } = JSON.parse(text).partialSuccess;
+    const count = Number(rejectedSpans ?? rejectedDataPoints ?? 0);
+    if (count > 0) return { partly: `rejected ${count} ${rejectedSpans === undefined ? 'data points' : 'spans'}` };
+    return errorMessage ? { partly: 'warned about some' } : null;
+  } catch {
+    return null;
+  }
+}
+
+/** Unlike `fetch`, this takes certificates. No redirect is followed: headers are meant for one host. */
+async function post(json: string, { url, headers, isCompressed, tlsFiles }: Endpoint, signal: AbortSignal) {
   const address = new URL(url);
   const isTls = address.protocol === 'https:';
   const tls = Object.entries(tlsFiles).flatMap(([name, path]) => (isTls && path ? [[name, readFileSync(path)]] : []));
@@ -63,14 +96,17 @@ function post(json: string, { url, headers, isCompressed, tlsFiles }: Endpoint, 
     headers: { ...headers, 'content-type': 'application/json', ...(isCompressed && { 'content-encoding': 'gzip' }) },
     signal,
   };
-  return new Promise((resolve, reject) => {
-    (isTls ? httpsRequest : httpRequest)(address, options, (response) => {
-      resolve(response.statusCode ?? 0);
-      response.destroy();
-    })
+  const response = await new Promise<IncomingMessage>((resolve, reject) => {
+    (isTls ? httpsRequest : httpRequest)(address, options, resolve)
       .on('error', reject)
       .end(isCompressed ? gzipSync(json) : json);
   });
+  let text = '';
+  for await (const part of response) {
+    text += part;
+    if (text.length > MOST_RESPONSE_BYTES) break;
+  }
+  return { status: response.statusCode ?? 0, retryAfter: response.headers['retry-after'], text };
 }
 
 const hostOf = (url: string): string => (URL.canParse(url) && new URL(url).host) || 'an address that is none';
