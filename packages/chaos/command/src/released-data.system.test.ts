@@ -1,6 +1,6 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -10,10 +10,13 @@ import { readUndoJournal } from '@qflow/host';
 import { formats } from '@qflow/report';
 import { readConfiguration } from '@qflow/runner';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { owned, patiently } from '../../../../tests/production/servers.ts';
 import { unless } from '../../../../tests/support/needs.ts';
 import { main } from './command.ts';
 
 // Users have files like these, so the archives are never regenerated. Their histories lack most node events, to stay small.
+
+const program = fileURLToPath(new URL('../dist/main.js', import.meta.url));
 
 function unpack(release: string) {
   const directory = mkdtempSync(join(tmpdir(), 'qflow-released-'));
@@ -38,7 +41,7 @@ function unpack(release: string) {
         output += text;
       };
       const code = await main(line.split(' '), {
-        environment: { XDG_STATE_HOME: join(directory, state) },
+        environment: { PATH: process.env.PATH, XDG_STATE_HOME: join(directory, state) },
         workingDirectory: directory,
         colors: false,
         out: print,
@@ -99,29 +102,73 @@ describe('release e9d4bd4', () => {
 
     expect((await unpack('e9d4bd4').command(line)).output).toContain('64 kept worlds');
   });
-
-  test(
-    'the paused node of its killed run is found and ended',
-    unless(process.platform === 'linux' ? null : 'needs Linux'),
-    async () => {
-      const { command, directory, files } = unpack('e9d4bd4');
-      const node = spawn('sleep', ['300'], { detached: true, stdio: 'ignore' });
-      onTestFinished(() => void node.kill('SIGKILL'));
-      const ended = once(node, 'exit');
-      node.kill('SIGSTOP');
-      for (const file of files(/^unfinished.*\.jsonl?$/)) {
-        const filled = readFileSync(file, 'utf8')
-          .replaceAll('"{pid}"', String(node.pid))
-          .replaceAll('{start}', readFileSync(`/proc/${node.pid}/stat`, 'utf8').split(' ')[21]!)
-          .replaceAll('{boot}', readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim())
-          .replaceAll('{here}', join(directory, 'unfinished'));
-        writeFileSync(file, filled);
-      }
-
-      expect(await command('recover --check', 'unfinished/state')).toMatchObject({ code: 5 });
-      expect(await command('recover', 'unfinished/state')).toMatchObject({ code: 0 });
-      await ended;
-      expect(await command('recover --check unfinished')).toMatchObject({ code: 0 });
-    },
-  );
 });
+
+describe('release fa8c74e2', () => {
+  test("its server's folder is listed, rendered and served, and leaves nothing to recover", async () => {
+    const { command, directory, files } = unpack('fa8c74e2');
+    const { answers } = JSON.parse(readFileSync(join(directory, 'stored/served.expected.json'), 'utf8'));
+
+    expect(JSON.parse((await command('history stored/served --json')).output)).toMatchObject([
+      { experiments: [{ id: 'notes/mixed', verdict: 'pass' }] },
+    ]);
+    const result = resultSchema.parse(JSON.parse(readFileSync(files(/result\.json$/)[0]!, 'utf8')));
+    for (const format of formats) expect(format.render(result)).not.toEqual([]);
+    expect(await command('recover --check stored/served')).toMatchObject({ code: 0 });
+
+    const token = 'made-up-token-of-a-test';
+    const words = [program, ...'serve --config program/chaos.yaml --port 0 --out stored/served'.split(' ')];
+    const env = { ...process.env, XDG_STATE_HOME: join(directory, 'state'), QFLOW_CHAOS_TOKEN: token };
+    const server = owned(spawn(process.execPath, words, { cwd: directory, env }));
+    const address = /http:\/\/127\.0\.0\.1:\d+/;
+    await expect.poll(server.output, patiently).toMatch(address);
+    for (const [path, was] of Object.entries<object>(answers)) {
+      const response = await fetch(address.exec(server.output())![0] + path, {
+        headers: { authorization: `Bearer ${token}` },
+      });
+      expect(await response.json(), path).toMatchObject(was);
+    }
+  });
+
+  test('its budget, its saved failure and its corpus are read', async () => {
+    const { command, directory } = unpack('fa8c74e2');
+    const instance = owned(spawn('sleep', ['300']));
+    for (const number of [1, 2, 3]) writeFileSync(join(directory, `program/shop-${number}.pid`), `${instance.pid}\n`);
+    const planned = async (line: string) => (await command(`${line} --dry-run`)).output;
+
+    expect(await planned('run --config program/production.yaml')).toContain('7 of 120');
+    expect(await planned('run stored/kept-1.yaml --config program/forgets.yaml')).toContain('found/kept-1');
+    const search =
+      'explore --config program/forgets.yaml --corpus stored/corpus.json --runs 1 --faults crash --no-shrink --seed 1';
+    expect((await command(search)).output).toContain('corpus of 1 earlier run');
+  });
+});
+
+test.each(['e9d4bd4', 'fa8c74e2'])(
+  'the faults of a killed run of %s are found and removed',
+  unless(process.platform === 'linux' ? null : 'needs Linux'),
+  async (release) => {
+    const { command, directory, files } = unpack(release);
+    const node = spawn('sleep', ['300'], { detached: true, stdio: 'ignore' });
+    onTestFinished(() => void node.kill('SIGKILL'));
+    const ended = once(node, 'exit');
+    node.kill('SIGSTOP');
+    for (const file of files(/^unfinished.*\.jsonl?$/)) {
+      const filled = readFileSync(file, 'utf8')
+        .replaceAll('"{pid}"', String(node.pid))
+        .replaceAll('{start}', readFileSync(`/proc/${node.pid}/stat`, 'utf8').split(' ')[21]!)
+        .replaceAll('{boot}', readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim())
+        .replaceAll('{here}', join(directory, 'unfinished'))
+        .replaceAll('{state}', join(directory, 'unfinished/state'));
+      writeFileSync(file, filled);
+      // Commands are undone only from files that no other user can write.
+      chmodSync(file, 0o600);
+    }
+
+    expect(await command('recover --check', 'unfinished/state')).toMatchObject({ code: 5 });
+    expect(await command('recover', 'unfinished/state')).toMatchObject({ code: 0 });
+    await ended;
+    expect(existsSync(join(directory, 'unfinished/server.mark'))).toBe(false);
+    expect(await command('recover --check unfinished')).toMatchObject({ code: 0 });
+  },
+);

@@ -65,6 +65,7 @@ export { firstBytesSchema, isBlocking, isOfPackets, linkRuleSchema } from './clu
 export type { Mark } from './cluster/mark.ts';
 export type { Promises, Terms } from './cluster/promises.ts';
 export type { HistoryRecorder } from './cluster/recorder.ts';
+export { withReleasedOffers } from './cluster/released-capabilities.ts';
 export { digestsOf } from './cluster/released-observation.ts';
 export { describeUndo } from './cluster/released-undo.ts';
 export type { ResidueFinding } from './cluster/residue.ts';

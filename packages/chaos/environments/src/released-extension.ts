@@ -1,12 +1,13 @@
 import { relative } from 'node:path';
-import type { ClusterNode, CommandSpecification, DiskControl } from '@qflow/core';
+import type { Cluster, ClusterNode, CommandSpecification, DiskControl } from '@qflow/core';
 
 /** Earlier releases had these controls on the cluster and its disks, where callers of `deploy` still look for them. */
 export function releasedMembers(
   controls: Readonly<Record<string, unknown>>,
   disks: DiskControl,
 ): { disks: DiskControl } {
-  const { seats, steps, witnesses, blocks } = controls;
+  const { seats, steps, witnesses, blocks } = controls as Pick<Cluster, 'seats' | 'steps' | 'witnesses'> &
+    Pick<DiskControl, 'blocks'>;
   return {
     ...(seats !== undefined && { seats, steps, witnesses }),
     disks: { ...disks, ...(blocks !== undefined && { blocks }) },

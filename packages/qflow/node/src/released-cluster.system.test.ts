@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -30,7 +30,8 @@ async function open(
   directory = mkdtempSync(join(tmpdir(), 'qflow-released-'));
   execFileSync('tar', ['-xzf', join(released, version, 'cluster.tar.gz'), '-C', directory]);
   if (isRestored) {
-    await backUp([join(directory, 'cluster')], join(directory, 'backup'));
+    // From fa8c74e2 on, an archive holds the backup that its release made.
+    if (!existsSync(join(directory, 'backup'))) await backUp([join(directory, 'cluster')], join(directory, 'backup'));
     restore(join(directory, 'backup'), { directory: join(directory, 'restored'), p2pPort: 1, apiPort: 21 });
   }
   const world = createWorld({ seed: 1, nodes: 4 });

@@ -5,6 +5,7 @@ import type { CommandControl } from './commands.ts';
 import type { DiskControl, HarmControl, LinkControl, ProcessControl } from './controls.ts';
 import type { ClusterNode } from './node.ts';
 import type { ReleasedObservationFields } from './released-fields.ts';
+import type { ReleasedClusterControls } from './released-members.ts';
 import type { ResidueFinding } from './residue.ts';
 import type { Service } from './services.ts';
 import type { Lifted, Undo } from './undo.ts';
@@ -51,7 +52,7 @@ export interface RunClock {
  * A running cluster. The optional members are controls: what an environment can do to it.
  * A control writes its deed into the history itself (phase `invoked`): the record is of deeds, not of claims.
  */
-export interface Cluster {
+export interface Cluster extends ReleasedClusterControls {
   readonly nodes: readonly ClusterNode[];
   /** How many faulty nodes the system promises to survive. */
   readonly tolerance: number;

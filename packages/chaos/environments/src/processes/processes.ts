@@ -1,4 +1,5 @@
 import type { Environment } from '@qflow/core';
+import { withReleasedOffers } from '@qflow/core';
 import { spareOfHost } from '@qflow/host';
 import { deploy } from '../deployment/deploy.ts';
 import { whyNotDeployable } from '../deployment/fitness.ts';
@@ -27,7 +28,7 @@ const linkCommands: NonNullable<Environment['commands']> = {
 export function processes(options: DeploymentOptions = {}): Environment {
   return {
     name: 'processes',
-    offers: [
+    offers: withReleasedOffers([
       ...deployedOffers(),
       'links.cut',
       'links.stall',
@@ -42,7 +43,7 @@ export function processes(options: DeploymentOptions = {}): Environment {
       'links.http-error',
       'links.http-truncation',
       'links.clients',
-    ],
+    ]),
     hasProxies: true,
     lacks: deployedLacks(),
     commands: { ...deployedCommands, ...linkCommands },

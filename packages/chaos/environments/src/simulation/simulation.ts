@@ -7,6 +7,7 @@ import {
   EXTENSION_CONTROLS,
   harms,
   type Observation,
+  withReleasedOffers,
 } from '@qflow/core';
 import { untilReady } from '@qflow/host';
 import { callRuleKinds } from '@qflow/links';
@@ -43,14 +44,16 @@ export function simulation({ endlessAfterCpuMs, ...options }: SimulationOptions 
   return {
     name: 'simulation',
     // It has no machines with programs of their own, and messages instead of packets.
-    offers: harms
-      .filter(
-        ({ name, program, isOfMachine }) =>
-          program === undefined && isOfMachine !== true && !/^links\.packet-(?!loss)/.test(name),
-      )
-      .map(({ name }) => name)
-      .filter((name) => !callRuleKinds.some((kind) => name === `links.${kind}`))
-      .concat(EXTENSION_CONTROLS),
+    offers: withReleasedOffers(
+      harms
+        .filter(
+          ({ name, program, isOfMachine }) =>
+            program === undefined && isOfMachine !== true && !/^links\.packet-(?!loss)/.test(name),
+        )
+        .map(({ name }) => name)
+        .filter((name) => !callRuleKinds.some((kind) => name === `links.${kind}`))
+        .concat(EXTENSION_CONTROLS),
+    ),
     unfit: async () => null,
     guard: (phases) => watchdog()?.guard(phases) ?? phases(),
     deploy: (request) => deploy(request, { sharesWork: true, ...options }, watchdog()),

@@ -72,8 +72,8 @@ export interface BlockDisks {
   digests(node: ClusterNode): Promise<Readonly<Record<string, string>>>;
 }
 
-/** The controls that Qflow adds to a cluster. */
-export interface QflowControls {
+/** The controls that Qflow adds to a cluster. Three of them have to keep fitting the deprecated members of `Cluster`. */
+export interface QflowControls extends Pick<Cluster, 'seats' | 'steps' | 'witnesses'> {
   readonly seats: SeatControl;
   readonly operator: OperatorControl;
   readonly steps: StepControl;
