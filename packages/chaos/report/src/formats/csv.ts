@@ -1,4 +1,5 @@
 import { detailsOf, failurePointsOf, headlineOf, headlines, resilientBehaviorsOf } from '../details.ts';
+import { withoutControls } from '../markup.ts';
 import type { ReportFormat } from './format.ts';
 
 /** Tables for spreadsheets: experiments, resilient behaviours, failure points. RFC 4180. */
@@ -64,6 +65,7 @@ const table = (columns: readonly string[], rows: readonly (readonly (string | nu
 /** A text that a spreadsheet would take for a formula is led by an apostrophe, so that it stays text. */
 function cell(value: string | number): string {
   if (typeof value === 'number') return String(value);
-  const text = /^[=+\-@\t\r]/.test(value) ? `'${value}` : value;
+  const plain = withoutControls(value);
+  const text = /^[=+\-@\t]/.test(plain) ? `'${plain}` : plain;
   return /[",\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
 }

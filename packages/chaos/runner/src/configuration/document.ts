@@ -1,7 +1,9 @@
+import { isUtf8 } from 'node:buffer';
 import { readFileSync } from 'node:fs';
 import { extname, resolve } from 'node:path';
 import { Misuse } from '@qflow/core';
 import { type Document, isMap, isScalar, LineCounter, parseDocument, type YAMLParseError } from 'yaml';
+import { withTextAsTyped } from './as-typed.ts';
 
 /** Names and places in lists, from the whole file inwards. */
 export type Path = readonly (string | number)[];
@@ -9,6 +11,8 @@ export type Path = readonly (string | number)[];
 /** A configuration file as it was read. */
 export interface ConfigurationFile {
   readonly said: unknown;
+  /** It has nothing but comments and spaces. */
+  readonly isEmpty: boolean;
   /** `FILE:LINE:COLUMN` of a value, or of its name; for one that is missing, where it would stand. */
   placeOf(path: Path, isKey?: boolean): string;
 }
@@ -22,7 +26,7 @@ export function openConfiguration(file: string, workingDirectory: string, label 
   const lines = new LineCounter();
   // The parser knows no lone CR, and would take such a file for one long comment.
   const text = textOf(file, workingDirectory, label).replace(/\r(?!\n)/g, '\n');
-  const document = parseDocument(text, { lineCounter: lines, prettyErrors: false });
+  const document = parseDocument(text, { lineCounter: lines, prettyErrors: false, merge: true });
   const place = (offset: number): string => {
     const { line, col } = lines.linePos(offset);
     return `${file}:${line}:${col}`;
@@ -30,13 +34,19 @@ export function openConfiguration(file: string, workingDirectory: string, label 
   const broken = document.errors[0];
   if (broken !== undefined) throw new Misuse(file, `${place(broken.pos[0])}: ${inWords(broken, text)}`);
   return {
-    said: toValue(document, file),
+    said: toValue(document, file, text),
+    isEmpty: document.contents === null || (isScalar(document.contents) && document.contents.value === null),
     placeOf: (path, isKey = false) => place(offsetOf(document, { path, isKey })),
   };
 }
 
 /** A request with JSON in it is the likeliest text that YAML takes for something else. */
 function inWords({ code, message, pos: [offset] }: YAMLParseError, text: string): string {
+  if (/^\s*```/.test(text)) return 'the file begins with the fence of a Markdown block; remove the lines with ```';
+  if (code === 'MULTIPLE_DOCS') return 'this "---" begins a second document, which would not be read; remove the line';
+  const lineStart = text.lastIndexOf('\n', offset - 1) + 1;
+  const [, cron] = /^.*\bcron: +([*@][^,}#\r\n]*(?:,\d[^,}#\r\n]*)*)/.exec(text.slice(lineStart)) ?? [];
+  if (cron !== undefined) return `this cron expression must stand in quotes: '${cron.trim()}'`;
   if (text.startsWith('${', offset - 1))
     return `within { } or [ ], text with a variable must stand in quotes, as in 'Bearer \${TOKEN}'`;
   if (/^.*\u00a0/.test(text.slice(offset)))
@@ -46,10 +56,9 @@ function inWords({ code, message, pos: [offset] }: YAMLParseError, text: string)
     : message;
 }
 
-/** An empty file says nothing, which is allowed. */
-function toValue(document: Document.Parsed, file: string): unknown {
+function toValue(document: Document.Parsed, file: string, text: string): unknown {
   try {
-    return document.toJS() ?? {};
+    return withTextAsTyped(document, text) ?? {};
   } catch (thrown) {
     throw new Misuse(file, `${file}: ${thrown instanceof Error ? thrown.message : String(thrown)}`);
   }
@@ -65,11 +74,12 @@ function textOf(file: string, workingDirectory: string, label: string): string {
   }
 }
 
-/** PowerShell saves UTF-16. YAML tells it by the byte order mark, or by the zero half of the first character. */
-function decode(bytes: Buffer): string {
+/** PowerShell saves UTF-16, or Windows-1252. YAML tells the first by the byte order mark, or by the zero half of the first character. */
+export function decode(bytes: Buffer): string {
   const [first, second] = bytes;
   if ((first === 0xff && second === 0xfe) || second === 0) return new TextDecoder('utf-16le').decode(bytes);
-  return new TextDecoder((first === 0xfe && second === 0xff) || first === 0 ? 'utf-16be' : 'utf-8').decode(bytes);
+  if ((first === 0xfe && second === 0xff) || first === 0) return new TextDecoder('utf-16be').decode(bytes);
+  return new TextDecoder(isUtf8(bytes) ? 'utf-8' : 'windows-1252').decode(bytes);
 }
 
 /** Where a value stands; for one that is missing, where it would. */

@@ -15,7 +15,21 @@ export function schemaText(): string {
     })
     .meta({ title: 'Qflow Chaos configuration' });
   const schema = z.toJSONSchema(whole, { target: 'draft-7', io: 'input', unrepresentable: 'any' });
-  return `${JSON.stringify(schema, null, 2)}\n`;
+  return `${JSON.stringify(schema, withComposeForms, 2)}\n`;
+}
+
+const texts = { type: 'array', items: { type: 'string' } };
+
+/** Adds the forms that are rewritten before the schema sees a file. */
+function withComposeForms(
+  key: string,
+  shape: { readonly properties?: Readonly<Record<string, object>> } | null,
+): unknown {
+  const env = shape?.properties?.env;
+  if (key !== '' && env === undefined) return shape;
+  const envFile = { description: 'Files of NAME=value lines; "env" wins.', anyOf: [{ type: 'string' }, texts] };
+  const properties = { ...shape?.properties, ...(env && { env: { anyOf: [env, texts] }, envFile }) };
+  return { ...shape, properties, patternProperties: { '^x-': {} } };
 }
 
 /** The schema of the package that is installed for this directory, which follows its updates. Null when there is none. */

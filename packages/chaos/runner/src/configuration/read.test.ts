@@ -163,7 +163,7 @@ test.each([
   ],
   ['a command', [read, write], /2:10: target\.nodes: how are they started\? Add "start: COMMAND"/],
   ['JSON without quotes', [start, read, 'write: PUT /{key} {"value": {value}}'], /5:10: text .* must stand in quotes/],
-  ['variables', [start, read, write, 'env: [PORT]'], /6:8: target\.env: must be names with values, as in \{ PORT/],
+  ['variables', [start, read, write, 'env: PORT'], /6:8: target\.env: must be names with values, as in \{ PORT/],
   ['a shell', ['start: cd a && node a.mjs {port}', read, write], /3:10: target\.start: it runs without a shell/],
 ])('says what is wrong with %s of a system', (_, lines, message) => {
   expect(reading('chaos.yaml', system(...lines))).toThrow(message);

@@ -1,11 +1,14 @@
+import { dirname, resolve } from 'node:path';
 import { Misuse } from '@qflow/core';
+import { credentialsIn, maskOf } from '@qflow/host/secrets';
 import type * as z from 'zod';
-import { credentialsIn } from '../secrets/credentials.ts';
-import { maskOf } from '../secrets/mask.ts';
 import type { Io } from '../terminal/io.ts';
 import { suggestion } from '../terminal/nearest.ts';
 import { allowedAt, namesAt } from './allowed.ts';
-import { openConfiguration, type Path } from './document.ts';
+import { withCommandLines } from './command-lines.ts';
+import { type Remarks, withEnvFiles, withoutComposeForms } from './compose-forms.ts';
+import { type ConfigurationFile, openConfiguration, type Path } from './document.ts';
+import { type Fields, isFields } from './fields.ts';
 import { guardedFile } from './guarded-file.ts';
 import { hostingKindOf, hostingKinds } from './hostings.ts';
 import { isPreset, presetSchemaOf } from './preset.ts';
@@ -20,7 +23,7 @@ export function readConfiguration(
   warn: (line: string) => void = () => undefined,
 ): Configuration {
   const opened = openConfiguration(file, workingDirectory);
-  const said = withVariables(opened, variables, warn) as Configuration;
+  const said = inPlainForm(opened, dirname(resolve(workingDirectory, file)), variables, warn) as Configuration;
   const refused =
     wrongIn(configurationSchema, said, []) ??
     (typeof said.target === 'object' ? wrongIn(schemaOf(said.target), said.target, ['target']) : undefined);
@@ -28,6 +31,25 @@ export function readConfiguration(
   if (refused === undefined) return guardedFile(said, file, workingDirectory);
   const message = maskOf(credentialsIn(said)).ownText(refused.message);
   throw new Misuse(file, `${opened.placeOf(refused.path, refused.isKey)}: ${message}`);
+}
+
+/** The file with its variables and other files filled in, and with each setting in the one form that the schema knows. */
+function inPlainForm(
+  { said, placeOf }: ConfigurationFile,
+  directory: string,
+  variables: Io['environment'],
+  warn: (line: string) => void,
+): unknown {
+  if (!isFields(said)) return said;
+  const at = (path: Path, text: string): string => `${placeOf(path)}: ${path.join('.')}: ${text}`;
+  const remarks: Remarks = {
+    warn: (path, text) => warn(`Warning: ${at(path, text)}`),
+    refuse(path, text) {
+      throw new Misuse('--config', at(path, text));
+    },
+  };
+  const plain = withCommandLines(withoutComposeForms(said, remarks), directory, variables.PATH, remarks);
+  return withEnvFiles(withVariables({ said: plain, placeOf }, variables, warn) as Fields, directory, remarks);
 }
 
 const schemaOf = (target: object): z.ZodType =>
@@ -77,8 +99,26 @@ export function wrongIn(schema: z.ZodType, said: unknown, within: Path): Wrong |
     if (path.length === 0 && hostingKinds.some((kind) => Object.hasOwn(kind.schema.shape, key))) {
       return { path: [key], isKey: true, message: `unknown setting "${key}"; it belongs under "target"` };
     }
+    const home =
+      homeOf(key, schema, own, said) ?? (within.length > 0 && key in configurationSchema.shape ? null : undefined);
+    if (home !== undefined) {
+      const where =
+        home === null || home.length + within.length === 0
+          ? 'at the top of the file'
+          : `under "${[...within, ...home].join('.')}"`;
+      return {
+        path: [...path, key],
+        isKey: true,
+        message: `unknown setting "${[...path, key].join('.')}"; it belongs ${where}`,
+      };
+    }
     const near = suggestion(key, known) || (known.length === 0 ? '' : `; known are ${known.join(', ')}`);
     return { path: [...path, key], isKey: true, message: `unknown setting "${[...path, key].join('.')}"${near}` };
+  }
+  const stray = valueAt(said, own) === undefined ? strayOf(said, own) : undefined;
+  if (stray !== undefined) {
+    const message = `"${own.at(-1)}" is indented too far: it belongs under "${path.slice(0, -1).join('.')}"`;
+    return { path: [...within, ...stray], isKey: true, message };
   }
   const allowed = issue.message === UNSAID ? allowedAt(schema, own, said) : null;
   const message =
@@ -86,6 +126,21 @@ export function wrongIn(schema: z.ZodType, said: unknown, within: Path): Wrong |
       ? issue.message.replace(UNSAID, 'it cannot be that')
       : `must be ${allowed}${whatIs(valueAt(said, own), path)}`;
   return { path, isKey: false, message: `${path.length > 0 ? path.join('.') : 'the configuration'}: ${message}` };
+}
+
+/** The place around or just below `path` that takes this key. */
+function homeOf(key: string, schema: z.ZodType, path: Path, said: unknown): Path | undefined {
+  const outer = path.map((_, length) => path.slice(0, length)).reverse();
+  const inner = namesAt(schema, path, said).map((name) => [...path, name]);
+  return [...outer, ...inner].find((place) => namesAt(schema, place, said).includes(key));
+}
+
+/** Where a missing key stands instead: within one of its siblings. */
+function strayOf(said: unknown, missing: Path): Path | undefined {
+  const [parent, key = ''] = [missing.slice(0, -1), missing.at(-1)];
+  const [sibling] =
+    Object.entries(Object(valueAt(said, parent))).find(([, value]) => isFields(value) && key in value) ?? [];
+  return sibling === undefined ? undefined : [...parent, sibling, key];
 }
 
 /** Where one alternative has the type of the value, its issues say more than the union's. */

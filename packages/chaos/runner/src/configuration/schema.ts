@@ -26,6 +26,10 @@ export const configurationSchema = z.strictObject({
   report: z.array(z.string()).optional(),
   compress: z.boolean().optional().describe('Stores histories and logs with gzip. Default: only under "serve".'),
   strict: z.boolean().optional(),
+  secrets: z
+    .array(z.string().min(1))
+    .optional()
+    .describe('Names of variables, headers and fields whose values are masked, whatever they look like.'),
   ...safetyFields,
   ...serveFields,
 });

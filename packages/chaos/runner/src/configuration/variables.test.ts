@@ -34,13 +34,27 @@ test.each([
   { start: "sh -c 'exec store ${PORT}'", env: { PORT: '{port}' } },
   { start: ['/bin/bash', '-o', 'pipefail', '-ec', 'N={port}; store ${N} ${NONE:-1} $${N}'] },
   { start: ['node', '-e', 'const N = {port}; listen(`${N}`)'] },
-  { start: 'java -Dport=${PORT} Store', env: { PORT: '{port}' } },
+  { env: { HASH: '$2b$10$ABCDEF', PRICE: '$5' } },
   { write: 'PUT /{key} ${value}' },
 ])('%j keeps its meaning', (fields) => {
   const warnings: string[] = [];
 
   expect(targetWith(fields, warnings)).toMatchObject(fields);
   expect(warnings).toEqual([]);
+});
+
+test.each([
+  [{ start: 'java -Dport=${PORT} Store', env: { PORT: '{port}' } }, 'write its value, or $${PORT}'],
+  [{ start: 'store {port} $DB' }, 'write ${DB} or ${DB:-default}'],
+  [{ env: { URL: '$DB' } }, 'target.env.URL: the variable DB is passed as typed'],
+  [{ env: { URL: '${DB:?set it}' } }, 'write ${DB} or ${DB:-default}'],
+  [{ env: { URL: '${DB-none}' } }, 'write ${DB} or ${DB:-default}'],
+  [{ write: 'PUT /{key} {"value": {value}, "template": "Hello ${customer}"}' }, 'customer is not set'],
+])('%j is passed as typed, with a warning', (fields, warning) => {
+  const warnings: string[] = [];
+
+  expect(targetWith(fields, warnings)).toMatchObject(fields);
+  expect(warnings).toEqual([expect.stringContaining(warning)]);
 });
 
 test('the commands of a fault follow the same rules', () => {
@@ -72,6 +86,8 @@ test.each(['\ufeffout: é', 'out: é'])('reads UTF-8 and UTF-16 in both byte ord
     expect(read(bytes)).toEqual({ out: 'é' });
   }
 });
+
+test('reads Windows-1252', () => expect(read(Buffer.from('out: é', 'latin1'))).toEqual({ out: 'é' }));
 
 test('reads lines that end in CR, and names a no-break space', () => {
   expect(read('# A comment\rseed: 5\r')).toEqual({ seed: 5 });

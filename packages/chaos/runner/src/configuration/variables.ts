@@ -2,17 +2,16 @@ import { Misuse } from '@qflow/core';
 import { placeholders, wordsOf } from '@qflow/systems';
 import type { Io } from '../terminal/io.ts';
 import type { ConfigurationFile, Path } from './document.ts';
+import { type Fields, isCommandAt, isFields, MAX_DEPTH } from './fields.ts';
 
 /** `${NAME}`, `${NAME:-default}`, and the same with a second dollar, which escapes them. */
 const reference = /\$(\$?)\{([A-Za-z_]\w*)(?::-([^{}]*))?\}/g;
-const commandKeys: ReadonlySet<unknown> = new Set([
-  'start',
-  'before',
-  'upgrade',
-  'command',
-  'inject',
-  'verify',
-  'undo',
+/** Forms that only a shell or Compose expands: `$NAME`, `${NAME-text}`, `${NAME:?text}` and their like. */
+const otherForm = /(?<![^\s=:/@,"'])\$([A-Z][A-Z0-9_]+)\b|(?<!\$)\$\{([A-Za-z_]\w*)(?:[-?+=]|:[?+=])/g;
+/** Keys of the target whose text 0.1.0 sent as it was typed. An unset variable in them is only a warning. */
+const literalKeys: ReadonlySet<unknown> = new Set([
+  ...['read', 'write', 'cas', 'ready', 'leader', 'login', 'nothing', 'mismatch'],
+  ...['headers', 'labels', 'version'],
 ]);
 /** Below these keys a variable that holds digits is still text. */
 const textKeys: ReadonlySet<unknown> = new Set([
@@ -22,30 +21,41 @@ const textKeys: ReadonlySet<unknown> = new Set([
 const interpreter = /(^|\/)((ba|da|z|k|a)?sh|su|runuser|flock|node|bun|perl|ruby|php|python[\d.]*)$/;
 const scriptFlag = /^(-[a-z]*[cep]|--eval|--print|--command)$/;
 
-type Fields = Readonly<Record<string, unknown>>;
-
 /**
  * The file's content with environment variables in place of `${NAME}`.
  * Programs may expand that syntax themselves. So a command keeps its inline scripts and the names that its `env` defines,
- * and there an unset variable is a warning, not an error.
+ * and there an unset variable is a warning, not an error. So it is in requests, whose bodies may hold templates.
  * @throws Misuse
  */
 export function withVariables(
-  { said, placeOf }: ConfigurationFile,
+  { said, placeOf }: Pick<ConfigurationFile, 'said' | 'placeOf'>,
   variables: Io['environment'],
   warn: (line: string) => void,
 ): unknown {
   /** `env` is given for text that goes to a program. */
   function inText(text: string, path: Path, env?: Fields): string {
+    const place = (): string => `${placeOf(path)}: ${path.join('.')}`;
+    for (const [, bare, braced] of text.matchAll(otherForm)) {
+      const name = bare ?? braced!;
+      const remedy =
+        env?.[name] === undefined || path.at(-1) === name ? `\${${name}} or \${${name}:-default}` : 'its value';
+      warn(`Warning: ${place()}: the variable ${name} is passed as typed in this form; write ${remedy}`);
+    }
     return text.replace(reference, (whole, escaped: string, name: string, fallback: string | undefined) => {
       if (isPlaceholder(name)) return whole;
       if (escaped !== '') return whole.slice(1);
-      if (env?.[name] !== undefined && !namesIn(String(env[name])).includes(name)) return whole;
+      if (env?.[name] !== undefined && !namesIn(String(env[name])).includes(name)) {
+        warn(
+          `Warning: ${place()}: \${${name}} is passed as typed, since "env" sets ${name}; write its value, or $\${${name}} if the program expands it`,
+        );
+        return whole;
+      }
       const value = Object.hasOwn(variables, name) ? variables[name] : undefined;
       if (fallback !== undefined) return value || fallback;
       if (value !== undefined) return value;
-      const problem = `${placeOf(path)}: ${path.join('.')}: the variable ${name} is not set`;
-      if (env === undefined) throw new Misuse('--config', `${problem}; set it, or write \${${name}:-default}`);
+      const problem = `${place()}: the variable ${name} is not set`;
+      const isLiteral = env !== undefined || (path[0] === 'target' && literalKeys.has(path[1]));
+      if (!isLiteral) throw new Misuse('--config', `${problem}; set it, or write \${${name}:-default}`);
       warn(`Warning: ${problem}, so the program gets ${whole} unchanged`);
       return whole;
     });
@@ -61,7 +71,17 @@ export function withVariables(
   /** Programs inherit almost no variables: a script gets those that it names, and expands them itself. */
   function forScripts({ start, before, services, upgrade, inject, verify, undo, invariant, promises }: Fields): Fields {
     const others = Object.values(isFields(services) ? services : {}).map((one) => (isFields(one) ? one.start : one));
-    const scripts = [start, before, ...others, upgrade, inject, verify, undo, invariant, Object(promises).invariant]
+    const scripts = [
+      start,
+      ...(isSeveral(before) ? before : [before]),
+      ...others,
+      upgrade,
+      inject,
+      verify,
+      undo,
+      invariant,
+      Object(promises).invariant,
+    ]
       .map(argumentsOf)
       .flatMap((words) => words.filter((_, at) => isScript(words, at)));
     const names = scripts.flatMap(namesIn).filter((name) => Object.hasOwn(variables, name));
@@ -71,8 +91,8 @@ export function withVariables(
   function inValue(value: unknown, path: Path, env: Fields): unknown {
     if (path.length > MAX_DEPTH) return value;
     const isText = path.some((key) => textKeys.has(key));
-    const isService = path.length === 3 && path[0] === 'target' && path[1] === 'services';
-    if ((commandKeys.has(path.at(-1)) || isService) && !isText && !isFields(value)) return inCommand(value, path, env);
+    const isCommand = isCommandAt(path) ? !isSeveral(value) : path.at(-2) === 'before' && Array.isArray(value);
+    if (isCommand && !isText && !isFields(value)) return inCommand(value, path, env);
     if (typeof value === 'string') {
       const text = inText(value, path, path.at(-2) === 'env' ? env : undefined);
       return text !== value && !isText && /^(true|false|-?(0|[1-9]\d*)(\.\d+)?)$/.test(text) ? JSON.parse(text) : text;
@@ -91,8 +111,8 @@ export function withVariables(
   return inValue(said, [], {});
 }
 
-/** A YAML alias can make a value contain itself. */
-const MAX_DEPTH = 12;
+const isSeveral = (command: unknown): command is readonly unknown[] =>
+  Array.isArray(command) && Array.isArray(command[0]);
 
 /** No words for a malformed command: the schema reports it. */
 function argumentsOf(command: unknown): readonly string[] {
@@ -117,6 +137,3 @@ const namesIn = (text: string): readonly string[] => [...text.matchAll(reference
 /** `${value}` is a dollar before a placeholder. */
 const isPlaceholder = (name: string): boolean =>
   ['key', 'value', 'expected', 'url', 'pid'].includes(name) || Object.hasOwn(placeholders, `{${name}}`);
-
-const isFields = (value: unknown): value is Fields =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);

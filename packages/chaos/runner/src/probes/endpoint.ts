@@ -1,4 +1,4 @@
-import { decoded } from '../secrets/credentials.ts';
+import { decoded } from '@qflow/host/secrets';
 
 const MOST_BYTES = 4 * 2 ** 20;
 

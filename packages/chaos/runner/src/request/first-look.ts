@@ -1,4 +1,5 @@
-import { misfit } from '@qflow/core';
+import { Misuse, misfit } from '@qflow/core';
+import { openConfiguration } from '../configuration/document.ts';
 import type { Catalogues } from '../plugins/catalogues.ts';
 import type { Io } from '../terminal/io.ts';
 import type { RunFlags } from '../terminal/run-flags.ts';
@@ -14,6 +15,16 @@ export async function requestFor(
   io: Io,
   catalogues: Catalogues,
 ): Promise<RunRequest> {
+  if (flags.config !== undefined && openConfiguration(flags.config, io.workingDirectory).isEmpty) {
+    const problem = `${flags.config} is empty`;
+    if (names.length === 0 && flags.target === undefined) {
+      throw new Misuse(
+        '--config',
+        `${problem}, so Qflow would be tested; "qflow-chaos init" describes your own system`,
+      );
+    }
+    io.error(`Warning: ${problem}\n`);
+  }
   const request = await resolveRequest(names, flags, io, catalogues);
   const why = flags.quick === true && !request.isEnvironmentNamed ? await whyNothingRuns(request) : null;
   if (why === null) return request;

@@ -15,6 +15,7 @@ import {
   suiteOf,
   type Target,
 } from '@qflow/core';
+import { credentialsIn, credentialsOfVariables, growingMask, type Mask, valuesNamed } from '@qflow/host/secrets';
 import { formats, type ReportFormat } from '@qflow/report';
 import { applicationOf, descriptionOf } from '@qflow/systems';
 import { openConfiguration } from '../configuration/document.ts';
@@ -25,8 +26,6 @@ import { platformOf } from '../platforms/built-in.ts';
 import type { Catalogues, TargetModule } from '../plugins/catalogues.ts';
 import { withPlugins } from '../plugins/configured.ts';
 import { productionOf } from '../production/production.ts';
-import { credentialsIn, credentialsOfVariables } from '../secrets/credentials.ts';
-import { growingMask, type Mask } from '../secrets/mask.ts';
 import type { Io } from '../terminal/io.ts';
 import { suggestion } from '../terminal/nearest.ts';
 import type { RunFlags } from '../terminal/run-flags.ts';
@@ -204,10 +203,7 @@ export async function resolveRequest(
     known: chosenOne.experiments,
     alerts: alertsOf(file.alerts ?? [], flags.config ?? '--config'),
     probes: probesOf(file.probes ?? {}, flags.config ?? '--config'),
-    mask: growingMask(applicationOf(target)?.secrets ?? new Set(), [
-      ...credentialsIn([file, descriptionOf(target)]),
-      ...credentialsOfVariables(io.environment),
-    ]),
+    mask: maskFor(file, target, io.environment, warnings),
     warnings,
     seed,
     replayFlags: [
@@ -228,6 +224,18 @@ export async function resolveRequest(
     endsOnFailure,
     ...(out === undefined ? {} : { out }),
   };
+}
+
+/** Adds a warning for each name under `secrets` that has no value: a misspelt one would protect nothing. */
+function maskFor(file: Configuration, target: Target, variables: Io['environment'], warnings: string[]): Mask {
+  const described = [file, descriptionOf(target)];
+  const declared = (file.secrets ?? []).flatMap((name) => {
+    const values = valuesNamed(name, [...described, variables]).filter((value) => value !== '');
+    if (values.length === 0) warnings.push(`Warning: secrets: no variable, header or flag is named ${name}`);
+    return values.flatMap((value) => [value, `${name}=${value}`]);
+  });
+  const credentials = [...credentialsIn(described), ...credentialsOfVariables(variables)];
+  return growingMask(applicationOf(target)?.secrets ?? new Set(), credentials, declared);
 }
 
 function chosen(experiments: readonly Experiment[], names: readonly string[]): readonly Experiment[] {

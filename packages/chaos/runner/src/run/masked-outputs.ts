@@ -3,9 +3,9 @@ import { rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import type { AlertChannel, Reporter, RunPlace } from '@qflow/core';
+import type { Mask } from '@qflow/host/secrets';
 import type { RunRequest } from '../request/request.ts';
 import { namesIn } from '../results/read.ts';
-import type { Mask } from '../secrets/mask.ts';
 
 interface Outputs {
   readonly reporters: readonly Reporter[];

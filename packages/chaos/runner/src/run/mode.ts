@@ -1,9 +1,9 @@
 import { dirname, join } from 'node:path';
+import { maskedError } from '@qflow/host/secrets';
 import { describeProduction } from '../production/production.ts';
 import type { RunRequest } from '../request/request.ts';
 import { type RunDirectory, runDirectory } from '../results/run-directory.ts';
 import { newRunId } from '../results/run-id.ts';
-import { maskedError } from '../secrets/mask.ts';
 import { maskedIo } from '../secrets/masked-io.ts';
 import type { Io } from '../terminal/io.ts';
 import type { RunFlags } from '../terminal/run-flags.ts';

@@ -1,3 +1,2 @@
-export { credentialsOfVariables } from './credentials.ts';
-export { type Mask, maskOf } from './mask.ts';
+export { credentialsOfVariables, type Mask, maskOf } from '@qflow/host/secrets';
 export { maskedIo } from './masked-io.ts';

@@ -2,13 +2,12 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { memoryPlace, resultSchema } from '@qflow/core';
+import { credentialsIn, credentialsOfVariables, maskOf, valuesNamed } from '@qflow/host/secrets';
 import { recordOf } from '@qflow/report';
 import { descriptionOf, httpSystem } from '@qflow/systems';
 import { expect, onTestFinished, test } from 'vitest';
 import { maskedOutputs, maskLogs } from '../run/masked-outputs.ts';
 import type { Io } from '../terminal/io.ts';
-import { credentialsIn, credentialsOfVariables } from './credentials.ts';
-import { maskOf } from './mask.ts';
 import { maskedIo } from './masked-io.ts';
 
 const secret = 'made-up-7';
@@ -29,6 +28,17 @@ test.each([
   { start: ['store', '--token', secret] },
   { start: `store --set=db.password=${secret}` },
   { command: ['curl', '-H', `X-Api-Key: ${secret}`] },
+  { start: `store --user admin:${secret}` },
+  { start: ['curl', '-u', `admin:${secret}`] },
+  { env: { SLACK_WEBHOOK_URL: `http://127.0.0.1:1/services/T01/${secret}` } },
+  { env: { NOTIFY: `https://chat.example/api/webhooks/1/${secret}` } },
+  { env: { MYSQL_DSN: `app:${secret}@tcp(127.0.0.1:1)/app` } },
+  { env: { DB: `jdbc:oracle:thin:app/${secret}@//127.0.0.1/app` } },
+  { env: { DB: `Server=127.0.0.1;Uid=sa;Pwd=${secret};` } },
+  { env: { DB: `host=127.0.0.1 password='${secret}'` } },
+  { env: { API_KEYS: secret } },
+  { env: { PRIVATE_KEY_BASE64: secret } },
+  { env: { DB_PW: secret } },
   { webhook: { url: `https://hooks.example/services/${secret}` } },
   descriptionOf({ ...httpSystem({ ...usual, headers: { 'x-key': secret } }).target }),
 ])('finds the credential in %j', (configuration) => {
@@ -39,7 +49,13 @@ test('settings are no credentials', () => {
   const configuration = {
     headers: { 'content-type': 'application/json', 'x-reads': 'linearizable' },
     read: 'GET /kv?key={key}&consistency=linearizable',
-    start: ['store', '--auth', '--port', '{port}', '--key-file', 'tls/node1', '--auth=false'],
+    start: ['store', '--auth', '--port', '{port}', '--key-file', 'tls/node1', '--auth=false', '--user', '1000:1000'],
+    env: {
+      TOKEN: 'Bearer {login.accessToken}',
+      PWD: '/srv/shop1',
+      IMAGE: 'shop:1.2@sha256:abc',
+      SECRETS: '{data}/secrets',
+    },
   };
 
   expect(credentialsIn(configuration)).toEqual([]);
@@ -122,4 +138,31 @@ test('alerts and reporters get masked copies', async () => {
   reporters[0]?.onProgress?.({ kind: 'cut', id: 'nodes/a', reason: secret });
 
   expect(received).toMatchObject([{ reason: '***' }, { reason: '***' }]);
+});
+
+test.each(['MadeUp04{Br4ce}x', 'MadeUp04{brace}x'])('the password %s is no placeholder', (password) => {
+  expect(maskFor({ env: { ADMIN_PASSWORD: password } }).ownText(`got ${password}`)).toBe('got ***');
+});
+
+test('masks the settings that a program logs and no file names, and no place in a file', () => {
+  const { text } = maskOf([]);
+
+  expect(text(`{"refresh_token":"${secret}"} { dbPassword: '${secret}' } API_KEY=${secret}`)).toBe(
+    `{"refresh_token":"***"} { dbPassword: '***' } API_KEY=***`,
+  );
+  for (const plain of ['psql:audit.sql:3', '{"key":"item-12345","token":"1234567890123"}'])
+    expect(text(plain)).toBe(plain);
+});
+
+test('the name of a credential stays', () => {
+  expect(maskFor({ env: { ADMIN_PASSWORD: secret } }).text(`{"ADMIN_PASSWORD":"${secret}"}`)).toBe(
+    '{"ADMIN_PASSWORD":"***"}',
+  );
+});
+
+test('a declared secret is masked everywhere, even if it is a word', () => {
+  const file = { env: { SEED: 'correct-horse' }, start: ['store', '--pin', '4711', '--code=battery'] };
+  const declared = ['SEED', 'pin', 'code'].flatMap((name) => valuesNamed(name, file));
+
+  expect(maskOf([], declared).ownText('correct-horse 4711 battery')).toBe('*** *** ***');
 });

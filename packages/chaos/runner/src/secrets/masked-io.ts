@@ -1,6 +1,6 @@
 import { stripVTControlCharacters } from 'node:util';
+import type { Mask } from '@qflow/host/secrets';
 import type { Io } from '../terminal/io.ts';
-import type { Mask } from './mask.ts';
 
 /** The same streams without credentials, and without control characters that a system under test could send to the terminal. */
 export function maskedIo(io: Io, mask: Mask): Io {

@@ -1,4 +1,4 @@
-import { decoded } from '../secrets/credentials.ts';
+import { decoded } from '@qflow/host/secrets';
 import type { Io } from '../terminal/io.ts';
 
 // The variables of https://opentelemetry.io/docs/specs/otel/protocol/exporter/. An empty one counts as unset.

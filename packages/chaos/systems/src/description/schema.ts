@@ -29,8 +29,12 @@ export const writtenSystemSchema = z
     ).default(1),
     start: commandSchema.optional(),
     ...processKeys,
-    /** Runs once in each deployment, after the dependencies are ready. */
-    before: commandSchema.optional(),
+    /** Run in turn, once in each deployment, after the dependencies are ready. */
+    before: either(
+      (said) => Array.isArray(said) && Array.isArray(said[0]),
+      z.array(commandSchema).max(32),
+      commandSchema.transform((one) => [one]),
+    ).optional(),
     services: servicesSchema.optional(),
     /** The same nodes with another build. */
     upgrade: commandSchema.optional(),
@@ -49,6 +53,10 @@ export const writtenSystemSchema = z
       if (Array.isArray(nodes))
         return refuse(key, 'needs a server that the run starts; replace the list of "nodes" by "start"');
       if (upgrade !== undefined) return refuse('upgrade', `cannot be combined with "${key}"; remove one of them`);
+    }
+    const count = Array.isArray(nodes) ? nodes.length : nodes;
+    if ((description.tolerates ?? 0) > count) {
+      return refuse('tolerates', `is more than the ${count} of "nodes"; it says how many of them may be lost at once`);
     }
     // A key that failed to parse has no value to look into.
     const mistake = context.issues.length === 0 ? mistakeInProcesses(description) : undefined;

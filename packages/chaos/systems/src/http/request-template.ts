@@ -20,8 +20,8 @@ export interface PlainRequest {
 
 const methods = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE'];
 const requestScope: PlaceholderScope = { form: /^(key|value|expected|(write|login)\.[^:]+)$/ };
-/** Takes misspelt placeholders too, so that they can be reported. */
-const anyScope: PlaceholderScope = { form: /./ };
+/** Takes misspelt placeholders too, so that they can be reported. `${name}` belongs to a template of the server's. */
+const anyScope: PlaceholderScope = { form: /./, notAfter: ['$'] };
 
 const fill = (text: string, lookUp: (placeholder: Placeholder) => string): string =>
   fillPlaceholders(text, requestScope, lookUp);
@@ -46,7 +46,8 @@ export function requestTemplate(text: string, example: string): RequestTemplate 
 export function holesOf({ path, body = '' }: RequestTemplate): readonly string[] {
   const text = `${path} ${body}`;
   const isGraphQl = /graphql|"query"\s*:|\b(query|mutation)\b[\w\s]*[({]/i.test(text);
-  return placeholdersIn(text, isGraphQl ? requestScope : anyScope).map(({ inner }) => inner);
+  const unknown = isGraphQl ? [] : placeholdersIn(text, anyScope).filter(({ inner }) => !requestScope.form.test(inner));
+  return [...placeholdersIn(text, requestScope), ...unknown].map(({ inner }) => inner);
 }
 
 /** Fills a template in. The look of its body decides on content type and escaping: JSON, a form, or plain text. */

@@ -25,7 +25,7 @@ const atOnce = 'must be how many nodes may be lost at once';
 export const requestsSchema = z.object({
   name: z
     .string()
-    .regex(/^[\w.-]+$/, 'must be one word')
+    .regex(/^[\w.-]+$/, 'may hold only the letters a to z and A to Z, digits, ".", "_" and "-"')
     .default('own-system'),
   version: z.coerce.string().default('unknown'),
   read: request('GET /{key}'),

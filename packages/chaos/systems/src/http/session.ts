@@ -14,6 +14,9 @@ type NotSent = Extract<Exchange, { readonly came: 'refusal' }>;
 /** The exchange of a request that was not sent for want of credentials. */
 const notSent = (why: string, cause: Cause): NotSent => ({ came: 'refusal', why: `the login failed: ${why}`, cause });
 
+/** One long word with letters and digits that is no date. */
+const TOKEN = /^(?!\d{4}-\d\d-\d\d)(?=.*\d)(?=.*[A-Za-z])\S{12,4096}$/;
+
 /** The login that all clients of one cluster share. */
 export class Session {
   readonly #request: PlainRequest;
@@ -48,6 +51,10 @@ export class Session {
   #accept(response: Exchange): Credentials | NotSent {
     if (response.came !== 'answer' || response.status >= 400)
       return notSent(transcriptOf(response, this.#request), response.came === 'answer' ? 'status' : response.cause);
+    // A server may log its response, with tokens that no request takes.
+    for (const [, value] of leavesOf(documentOf(response.text))) {
+      if (typeof value === 'string' && TOKEN.test(value)) this.#secrets.add(value);
+    }
     const filling = captured(response, this.#placeholders);
     if (typeof filling === 'string')
       return notSent(`its response has nothing for {${filling}}; ${shapeOf(response)}`, 'status');

@@ -10,8 +10,9 @@ export class NeedsShell extends Error {
   override readonly name = 'NeedsShell';
 }
 
-/** The words of a command line, split at spaces outside of quotes. Nothing else is special. @throws NeedsShell */
-export function wordsOf(line: string): readonly string[] {
+/** The words of a command line, split at spaces outside of quotes. A backslash joins two lines; nothing else is special. @throws NeedsShell */
+export function wordsOf(lines: string): readonly string[] {
+  const line = lines.replace(/("[^"]*"|'[^']*')|\\[ \t]*\r?\n|(?<=\s)\\(?=\s)/g, (_, inQuotes) => inQuotes ?? ' ');
   const quoted = /"[^"]*"|'[^']*'/g;
   const [open] = /["']/.exec(line.replace(quoted, '')) ?? [];
   if (open !== undefined) throw new NeedsShell(`a quote ${open} has no end`);

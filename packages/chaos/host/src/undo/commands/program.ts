@@ -6,6 +6,8 @@ import type { Command, ProcessIdentity, ProgramExit } from '@qflow/core';
 import { endOfOutput } from '../../processes/last-words.ts';
 import { signal } from '../../processes/signals.ts';
 import { type ProcessExit, type SpawnRequest, spawnProcess } from '../../processes/spawned-process.ts';
+import { credentialsIn } from '../../secrets/credentials.ts';
+import { maskOf } from '../../secrets/mask.ts';
 
 export interface RunningProgram {
   /** With its process group. Null when it did not start. */
@@ -64,14 +66,9 @@ function exitOf({ exitCode, signal: killedBy }: ProcessExit, stderr: string): Pr
   return { code, summary: stderr === '' ? how : `${how}: ${JSON.stringify(stderr)}` };
 }
 
-/** Programs quote their input in errors, and any variable or argument may be a secret. Names of options are none. */
-function masked(text: string, { arguments: words = [], environment = {} }: Command): string {
-  const parts = words.flatMap((word) => word.split(/[\s=:@&"',]+/)).filter((part) => !part.startsWith('-'));
-  return [...Object.values(environment), ...parts]
-    .filter((value) => value.length >= 6)
-    .sort((one, other) => other.length - one.length)
-    .reduce((rest, value) => rest.replaceAll(value, '***'), text);
-}
+/** Programs quote their input in errors. The watchdog and `recover` have no run whose mask would cover that. */
+const masked = (text: string, { arguments: words = [], environment = {} }: Command): string =>
+  maskOf(credentialsIn({ words, env: environment })).text(text);
 
 /** A pipe would break when this process dies, and kill an undo halfway. Null on a full disk: the undo has to run there too. */
 function anonymousFile(): number | null {

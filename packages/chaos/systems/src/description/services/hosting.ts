@@ -56,7 +56,7 @@ export function servicesHosting(description: WrittenSystem, directory: string): 
       labels: async () => ({ origin: 'run', ...ownLabels(), ...description.labels }),
       commandLine: (index) =>
         describe(byIndex[index]!) +
-        (index === 0 && description.before ? ` (before it: ${line(description.before)})` : ''),
+        (index === 0 && description.before ? ` (before it: ${description.before.map(line).join(', then ')})` : ''),
 
       async prepare(request) {
         const dataOf = (index: number): string => unusedIn(resolve(request.directory ?? '', `node-${index + 1}`));
@@ -90,7 +90,7 @@ function programsOf(description: WrittenSystem, base: string): readonly NeededPr
     return isKnownLater ? [] : [{ name: program, directory: resolve(base, service.directory ?? '.'), ...saidIn }];
   });
   if (before === undefined || 'PATH' in env) return ofServices;
-  return [...ofServices, { name: before[0]!, directory: base, saidIn: 'target.before' }];
+  return [...ofServices, { name: before[0]![0]!, directory: base, saidIn: 'target.before' }];
 }
 
 function describe(service: WrittenService): string {

@@ -65,7 +65,7 @@ function inPlaceholders(description: Processes): readonly Mistake[] {
 const placedTexts = (path: Path, keys: Partial<Pick<Processes, 'start' | 'upgrade' | 'before' | 'env'>>) => [
   ...(['start', 'upgrade', 'before'] as const).map((key) => ({
     path: [...path, key],
-    text: keys[key]?.join(' ') ?? '',
+    text: keys[key]?.flat().join(' ') ?? '',
   })),
   ...Object.entries(keys.env ?? {}).map(([name, text]) => ({ path: [...path, 'env', name], text })),
 ];

@@ -85,10 +85,12 @@ export async function prepareServices(
     observe: async (node, endpoint, withinMs) => ({ node, ...(await observe(nodes[node.index]!, endpoint, withinMs)) }),
 
     async before(endpoints) {
-      const { before: start, env, startsWithin = 0 } = description;
-      if (start === undefined) return;
-      const command = commandOf({ start, env }, nodes[0]!.place, ({ place, url }) => endpoints[place.index] ?? url);
-      await run({ name: 'before', command, withinMs: Math.max(beforeWithinMs, startsWithin) });
+      const { before = [], env, startsWithin = 0 } = description;
+      for (const [index, start] of before.entries()) {
+        const command = commandOf({ start, env }, nodes[0]!.place, ({ place, url }) => endpoints[place.index] ?? url);
+        const name = index === 0 ? 'before' : `before.${index + 1}`;
+        await run({ name, command, withinMs: Math.max(beforeWithinMs, startsWithin) });
+      }
     },
   };
 }

@@ -11,7 +11,7 @@ export interface Processes extends Omit<CommandService, 'start'> {
   readonly nodes: number | readonly { readonly start?: readonly string[] | undefined }[];
   readonly start?: readonly string[] | undefined;
   readonly upgrade?: readonly string[] | undefined;
-  readonly before?: readonly string[] | undefined;
+  readonly before?: readonly (readonly string[])[] | undefined;
   readonly services?: Readonly<Record<string, WrittenService>> | undefined;
   readonly tolerates?: number | undefined;
 }
@@ -52,7 +52,7 @@ export function topologyOf(description: Processes): readonly Service[] {
         hasData,
       };
     }
-    const mentions = [...before, ...others.flatMap(([, other]) => textsOf(other))];
+    const mentions = [...before.flat(), ...others.flatMap(([, other]) => textsOf(other))];
     const protocol = protocolBy(name, service, mentions);
     return {
       name,

@@ -1,4 +1,4 @@
-import { decoded, isCredentialName, isWord } from './credentials.ts';
+import { decoded, isCredentialName, isWord, looksGenerated } from './credentials.ts';
 
 /** Replaces credentials by `***`. Masking happens on the way out: checks always judge the unmasked history. */
 export interface Mask {
@@ -23,6 +23,15 @@ const patterns = [
   /(\b(?:Bearer|Basic) )(?=[\w.~+/-]*[\d=])[\w.~+/=-]{8,}/g,
 ];
 
+/** A setting as programs log it: `NAME=value`, `"name": "value"` or `name: 'value'`. The program may have read it from anywhere. */
+const setting = /(?<![\w.-])([\w.-]{2,64})(=["']?|\\?["']?: ?\\?["'])([^\s"'\\&;,]{8,})/g;
+
+/** The keys of a workload and fencing tokens have such names too, but are short, numbers or plain words. */
+const maskedSetting = (whole: string, name: string, sign: string, value: string): string =>
+  name !== 'key' && isCredentialName(name) && looksGenerated(value) && /[A-Za-z]/.test(value)
+    ? name + sign + MASKED
+    : whole;
+
 /** Fields that programs look up, compare or run, and text that an experiment's author wrote. */
 const ownFields: ReadonlySet<string> = new Set([
   ...['id', 'experiment', 'name', 'fault', 'node', 'nodes', 'components', 'run', 'version', 'artefacts', 'replay'],
@@ -30,14 +39,16 @@ const ownFields: ReadonlySet<string> = new Set([
   ...['at', 'startedAt', 'settings', 'configuration', 'unit', 'definition', 'question', 'expectation', 'marks'],
 ]);
 
-export function maskOf(credentials: readonly string[]): Mask {
-  const all = [...new Set(credentials.flatMap(spellings))]
+/** @param declared values that the user has called secrets: these are masked in the tool's own text too, even if they are words */
+export function maskOf(credentials: readonly string[], declared: readonly string[] = []): Mask {
+  const all = [...new Set([...credentials, ...declared].flatMap(spellings))]
     .filter(({ length }) => length >= MIN_LENGTH)
     .sort((one, other) => other.length - one.length);
-  const distinctive = all.filter((one) => !isWord(one) || /[ =]/.test(one));
-  const long = all.filter(({ length }) => length >= 2 * MIN_PREFIX);
+  const distinctive = all.filter((one) => !isWord(one) || /[ =]/.test(one) || declared.includes(one));
+  // A credential with its name in front would mask that name wherever it stands alone.
+  const long = all.filter((one) => one.length >= 2 * MIN_PREFIX && labelOf(decoded(one.replaceAll('+', ' '))) === '');
   const [maskAll, ownText] = [replacing(all), replacing(distinctive)];
-  const text = (given: string): string => long.reduce(withoutPrefix, maskAll(given));
+  const text = (given: string): string => long.reduce(withoutPrefix, maskAll(given)).replace(setting, maskedSetting);
 
   function data(value: unknown, isOwn: boolean): unknown {
     if (typeof value === 'string') return isOwn ? ownText(value) : text(value);
@@ -57,10 +68,15 @@ export function maskOf(credentials: readonly string[]): Mask {
 }
 
 /** Also masks credentials that are learned during the run, such as the token of a login. */
-export function growingMask(learned: ReadonlySet<string>, credentials: readonly string[]): Mask {
-  let built = { size: 0, mask: maskOf(credentials) };
+export function growingMask(
+  learned: ReadonlySet<string>,
+  credentials: readonly string[],
+  declared: readonly string[] = [],
+): Mask {
+  let built = { size: 0, mask: maskOf(credentials, declared) };
   const current = (): Mask => {
-    if (built.size !== learned.size) built = { size: learned.size, mask: maskOf([...credentials, ...learned]) };
+    if (built.size !== learned.size)
+      built = { size: learned.size, mask: maskOf([...credentials, ...learned], declared) };
     return built.mask;
   };
   return {
@@ -81,17 +97,19 @@ function spellings(credential: string): readonly string[] {
   });
 }
 
+/** The name in front of a credential, with its sign. It stays, so that a reader can tell which credential was there. */
+function labelOf(credential: string): string {
+  const [label = '', name = ''] = /^([A-Za-z_.-][\w.-]*)[ =](?=[^=])/.exec(credential) ?? [];
+  return /^(Bearer|Basic)$/.test(name) || isCredentialName(name) ? label : '';
+}
+
 function replacing(credentials: readonly string[]): (text: string) => string {
   const sources = credentials.map((one) => {
     const literal = one.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
     return one.length < 8 ? `(?<![A-Za-z0-9])${literal}(?![A-Za-z0-9])` : literal;
   });
   const known = new RegExp(sources.join('|') || '(?!)', 'g');
-  // The name stays, so that a reader can tell which credential was there.
-  const masked = (found: string): string => {
-    const [label = '', name = ''] = /^([A-Za-z_.-]+)[ =](?=[^=])/.exec(found) ?? [];
-    return /^(Bearer|Basic)$/.test(name) || isCredentialName(name) ? label + MASKED : MASKED;
-  };
+  const masked = (found: string): string => labelOf(found) + MASKED;
   return (text) =>
     patterns.reduce((rest, pattern) => rest.replace(pattern, `$1${MASKED}`), text.replace(known, masked));
 }

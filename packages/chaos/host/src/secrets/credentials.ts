@@ -1,15 +1,24 @@
 /** Names of headers, query parameters, flags, variables and fields that hold a credential. */
 export const isCredentialName = (name: string): boolean => {
-  const words = name.replace(/([a-z])([A-Z])/g, '$1-$2').toLowerCase();
+  const words = name
+    .replace(/([a-z])([A-Z])/g, '$1-$2')
+    .toLowerCase()
+    .replace(/([-_.](base64|b64|hex|pem|old|new|\d+))+$/, '');
   if (/[-_.](file|path|dir|sock|url|type|mode|ttl|timeout)$/.test(words)) return false;
-  return /token|secret|passw|passphrase|credential|authorization|cookie|signature|(api|access)key|requirepass|masterauth|(^|[-_.])(key|auth|pass|sig|jwt)$|[-_.]pwd$/.test(
+  return /token|secret|passw|passphrase|credential|authorization|cookie|signature|(api|access|private)[-_.]?key|requirepass|masterauth|(^|[-_.])(key|auth|pass|pw|sig|jwt|salt|pepper)$|[-_.](pwd|keys)$/.test(
     words,
   );
 };
 
 /** Headers that say how to read a message, never who sent it. */
 const plainHeader = /^(accept(-.*)?|content-.*|user-agent|host|origin|cache-control|connection)$/i;
-const assignment = /(?<![\w.-])(?=(([\w.-]+)=([^\s&;"']+)))/g;
+const assignment = /(?<![\w.-])(?=(([\w.-]+)=(?:'([^']+)'|"([^"]+)"|\{([^{}]*;[^{}]*)\}|([^\s&;"']+))))/g;
+/** In a connection string; the shell's variable of this name is a directory. */
+const odbcPassword = /(?:^|;)\s*pwd\s*=\s*\{?((?<=\{)[^}]+|[^;/][^;]*)/gi;
+/** A login without a scheme: `app:PASSWORD@tcp(host)/db` of Go, `app/PASSWORD@//host` of Oracle. */
+const bareLogin = /\w\/([^\s/]+)@\/\/|(?:^|[\s=])[\w.-]+:(?!\S*:?\/\/)(\S+)@(?=[\w(/[])(?!sha256:)/g;
+const userFlag = /(?<!\S)(?:-u|--(?:[\w-]+-)?(?:user|login|basic))[ =]['"]?[^\s:'"]+:([^\s'"]+)/g;
+const url = /https?:\/\/[^\s"']+/g;
 const flag = /(?<!\S)(?=(--?([\w.-]+)\s+(?:'([^']+)'|"([^"]+)"|([^\s"'-][^\s"']*))))/g;
 const jsonField = /"([\w.-]+)"\s*:\s*"([^"]+)"/g;
 const headerLine = /(?:^|["'])([\w-]+): ([^"']+)/g;
@@ -24,8 +33,27 @@ export function credentialsIn(configuration: unknown): readonly string[] {
 /** Credentials among environment variables, which a module may read on its own. */
 export function credentialsOfVariables(variables: Readonly<Record<string, string | undefined>>): readonly string[] {
   return Object.entries(variables).flatMap(([name, value = '']) =>
-    isCredentialName(name) && value.length >= 8 && !isSetting(value) ? [value] : [],
+    isCredentialName(name) && value.length >= 8 && !isSetting(value)
+      ? [value]
+      : /hook/i.test(name)
+        ? webhookParts(value)
+        : [],
   );
+}
+
+/** The values that stand under this name anywhere, also as `NAME=value` or `--NAME value` within a text. */
+export function valuesNamed(name: string, within: unknown, depth = 0): readonly string[] {
+  if (typeof within === 'string') {
+    return [...within.matchAll(assignment), ...within.matchAll(flag)].flatMap(([, , found = '', ...value]) =>
+      found.replace(/^-+/, '') === name ? value.join('') : [],
+    );
+  }
+  if (typeof within !== 'object' || within === null || depth > MAX_DEPTH) return [];
+  return Object.entries(within).flatMap(([key, part]) => {
+    const isNamed =
+      key.toLowerCase() === name.toLowerCase() || (Array.isArray(within) && within[Number(key) - 1] === `--${name}`);
+    return isNamed && ['string', 'number'].includes(typeof part) ? String(part) : valuesNamed(name, part, depth + 1);
+  });
 }
 
 /** Bounds the walk through an object that refers to itself. */
@@ -38,23 +66,26 @@ function inValue(value: unknown, path: readonly string[]): readonly string[] {
     return value.flatMap((part, at) => {
       const before: unknown = value[at - 1];
       const followsFlag = typeof part === 'string' && typeof before === 'string' && /^--?[\w.-]+$/.test(before);
-      return [...inValue(part, [...path, `${at}`]), ...(followsFlag ? named(before, part, `${before} ${part}`) : [])];
+      const afterFlag = followsFlag
+        ? [...named(before, part, `${before} ${part}`), ...inText(`${before} ${part}`)]
+        : [];
+      return [...inValue(part, [...path, `${at}`]), ...afterFlag];
     });
   }
   const [name = '', parent] = [path.at(-1), path.at(-2)];
   if (typeof value === 'number' && parent === 'env') return named(name, `${value}`, `${name}=${value}`);
   if (typeof value !== 'string') return [];
   if (parent === 'headers') return inHeader(name, value);
-  // The path of a webhook is its only credential at Slack and its like.
-  const webhookParts =
-    parent === 'webhook'
-      ? value
-          .split(/[/?&=]/)
-          .slice(3)
-          .filter(looksGenerated)
-      : [];
-  return [...(name === 'key' ? [] : named(name, value, `${name}=${value}`)), ...inText(value), ...webhookParts];
+  const ofWebhook = /hook/i.test(`${parent} ${name}`) ? webhookParts(value) : [];
+  return [...(name === 'key' ? [] : named(name, value, `${name}=${value}`)), ...inText(value), ...ofWebhook];
 }
+
+/** The path of a webhook is its only credential at Slack and its like. */
+const webhookParts = (address: string): readonly string[] =>
+  address
+    .split(/[/?&=]/)
+    .slice(3)
+    .filter(looksGenerated);
 
 function inHeader(name: string, value: string): readonly string[] {
   if (plainHeader.test(name) || isSetting(value) || (!isCredentialName(name) && isWord(value))) return [];
@@ -68,7 +99,11 @@ function inText(text: string): readonly string[] {
   const each = (pattern: RegExp, found: (match: RegExpMatchArray) => readonly string[]) =>
     [...text.matchAll(pattern)].flatMap(found);
   return [
-    ...each(assignment, ([, whole = '', name = '', value = '']) => named(name, value, whole)),
+    ...each(assignment, ([, whole = '', name = '', ...value]) => named(name, value.join(''), whole)),
+    ...[odbcPassword, bareLogin, userFlag].flatMap((pattern) =>
+      each(pattern, ([, ...value]) => [value.join('')].filter((one) => !isSetting(one) && !/^\d{1,5}$/.test(one))),
+    ),
+    ...each(url, ([address]) => (/hook/i.test(address) ? webhookParts(address) : [])),
     ...each(flag, ([, whole = '', name = '', ...value]) => named(name, value.join(''), whole)),
     ...each(jsonField, ([whole, name = '', value = '']) => named(name, value, whole)),
     ...each(headerLine, ([, name = '', value = '']) => (isCredentialName(name) ? inHeader(name, value) : [])),
@@ -85,9 +120,13 @@ const named = (name: string, value: string, withContext: string): readonly strin
 
 /** A placeholder, a switch, another flag or the file of a key: no credential itself, whatever its name. */
 const isSetting = (value: string): boolean =>
-  /\{[\w.:-]+\}|^(true|false|yes|no|on|off|none|\$[A-Z_]+|--[a-z-]+|)$|\.(pem|key|crt|json)$/.test(value);
+  /^(true|false|yes|no|on|off|none|\$[A-Z_]+|--[a-z-]+|)$|\.(pem|key|crt|json)$/.test(value) ||
+  (value.search(placeholder) >= 0 && value.split(placeholder).every((part) => !/\d|.[A-Z]/.test(part)));
 
-const looksGenerated = (value: string): boolean => !isWord(value) && /\d|[A-Z]/.test(value) && !isSetting(value);
+/** A password may have braces too, but seldom only plain words beside them. */
+const placeholder = /\$\{\w+\}|\{[a-z][a-z\d-]*(?:[.:][\w.-]+)?\}/;
+
+export const looksGenerated = (value: string): boolean => !isWord(value) && /\d|[A-Z]/.test(value) && !isSetting(value);
 
 /** Text that may well stand in a result for another reason, such as `test`, `postgres`, `leader-failure` or a date. */
 export const isWord = (text: string): boolean => text.length < 8 || /^([a-z-]{1,19}|[\d.-]{1,11})$/.test(text);

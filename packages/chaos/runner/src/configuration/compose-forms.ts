@@ -1,0 +1,74 @@
+import { readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { parse } from 'dotenv';
+import { decode, type Path } from './document.ts';
+import { type Fields, isFields } from './fields.ts';
+
+/** Says something about a place in the file. */
+export interface Remarks {
+  warn(path: Path, text: string): void;
+  refuse(path: Path, text: string): never;
+}
+
+/** Changes each part of the file that describes a program: the target, its services, and the faults. */
+export function mapPrograms(file: Fields, change: (program: Fields, path: Path) => Fields): Fields {
+  const each = (parts: unknown, path: Path): unknown =>
+    isFields(parts)
+      ? Object.fromEntries(
+          Object.entries(parts).map(([name, part]) => [name, isFields(part) ? change(part, [...path, name]) : part]),
+        )
+      : parts;
+  const { target, faults } = file;
+  const changed = faults === undefined ? file : { ...file, faults: each(faults, ['faults']) };
+  // The keys of a preset are its plugin's own.
+  if (!isFields(target) || 'preset' in target) return changed;
+  const services = 'services' in target && { services: each(target.services, ['target', 'services']) };
+  return { ...changed, target: change({ ...target, ...services }, ['target']) };
+}
+
+/** Leaves out `x-` keys, which hold anchors, and makes a map of an `env` that is a list. */
+export function withoutComposeForms(file: Fields, { refuse }: Remarks): Fields {
+  return mapPrograms(withoutExtensions(file), (program, path) => {
+    const { env } = program;
+    if (!Array.isArray(env) && !isFields(env)) return withoutExtensions(program);
+    const entries = Array.isArray(env)
+      ? env.map((entry, at) => {
+          const [, name, value] = /^([^\s=]+)(?:=(.*))?$/s.exec(typeof entry === 'string' ? entry : '') ?? [];
+          return [name ?? refuse([...path, 'env', at], 'must be NAME=value, in quotes if it has ": " in it'), value];
+        })
+      : Object.entries(env);
+    // As in Compose, a name alone takes the value of the tool's own variable.
+    const filled = entries.map(([name, value]) => [name, value ?? `\${${name}}`]);
+    return { ...withoutExtensions(program), env: Object.fromEntries(filled) };
+  });
+}
+
+const withoutExtensions = (fields: Fields): Fields =>
+  Object.fromEntries(Object.entries(fields).filter(([key]) => !key.startsWith('x-')));
+
+/** Adds the variables of each `envFile` to the `env` beside it, which wins. Their values are taken literally. */
+export function withEnvFiles(file: Fields, directory: string, { warn, refuse }: Remarks): Fields {
+  return mapPrograms(file, (program, path) => {
+    const key = ['envFile', 'env_file'].find((one) => one in program);
+    if (key === undefined || (program.env !== undefined && !isFields(program.env))) return program;
+    const { [key]: files, ...others } = program;
+    const place = [...path, key];
+    const variables = [files].flat().flatMap((name) => {
+      if (typeof name !== 'string') return refuse(place, 'must be the path of a file, or a list of paths');
+      try {
+        return Object.entries(parse(decode(readFileSync(resolve(directory, name)))));
+      } catch (thrown) {
+        return refuse(
+          place,
+          `${name} cannot be read (${(thrown as NodeJS.ErrnoException).code}); paths start at this file`,
+        );
+      }
+    });
+    const env = { ...Object.fromEntries(variables), ...program.env };
+    for (const [name, value] of variables) {
+      if (env[name] === value && /\$\{\w+/.test(value))
+        warn(place, `${name} is passed as typed, with its \${…}; set it under "env"`);
+    }
+    return { ...others, env };
+  });
+}

@@ -1,0 +1,21 @@
+export type Fields = Readonly<Record<string, unknown>>;
+
+export const isFields = (value: unknown): value is Fields =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);
+
+/** Keys whose value is a command. A service may be one, too. */
+export const isCommandAt = (path: readonly (string | number)[]): boolean =>
+  commandKeys.has(path.at(-1)) || (path.length === 3 && path[0] === 'target' && path[1] === 'services');
+
+const commandKeys: ReadonlySet<unknown> = new Set([
+  'start',
+  'before',
+  'upgrade',
+  'command',
+  'inject',
+  'verify',
+  'undo',
+]);
+
+/** A YAML alias can make a value contain itself. */
+export const MAX_DEPTH = 12;
