@@ -24,7 +24,10 @@ export function applicationFrom(requests: Requests, hosting: Hosting, services: 
   const mentions = [...Object.keys(without).map((name) => ['without', name]), ['once.ask', once?.ask?.service]];
   for (const [key = '', name] of mentions) {
     if (name === undefined || names.includes(name)) continue;
-    throw new WrongSetting(['promises', ...key.split('.')], `there is no service "${name}"; known are ${names.join(', ')}`);
+    throw new WrongSetting(
+      ['promises', ...key.split('.')],
+      `there is no service "${name}"; known are ${names.join(', ')}`,
+    );
   }
   return { requests, hosting, services, invariant, overwrites: mayOverwrite(requests), holds: new Map() };
 }
