@@ -1,5 +1,6 @@
 import type { LinkRule } from '@qflow/core';
 import { type Draw, drawLatency, drawsOf, strikes, TokenBucket, unharmed } from '@qflow/links';
+import { lossShares, purposeOfResponse } from '../../deployment/response-loss.ts';
 import { PROBE_PORT } from './kernel.ts';
 import { FIN, type Packet, RST, turnIntoReset } from './packet.ts';
 
@@ -57,9 +58,6 @@ export function effectOf({ rule, seed, from, to }: RelayRule, sinceMs: number): 
   }
 }
 
-/** Most responses have to arrive, or a caller would never get to the last step of a transaction, nor finish a retry. */
-const lossShares = { write: 1 / 3, unknown: 1 / 6, read: 1 / 12, setup: 0 };
-
 /** The first response to a possible write is always lost, so that even rare writes meet the fault. */
 function responseLoss(draw: Draw): Effect {
   let hasHitWrite = false;
@@ -70,19 +68,11 @@ function responseLoss(draw: Draw): Effect {
       // Only real calls count as effects.
       return null;
     }
-    const purpose = purposeOf(tcp.payload.toString('latin1'));
+    const purpose = purposeOfResponse(tcp.payload.toString('latin1'));
     const isFirst = !hasHitWrite && (purpose === 'write' || purpose === 'unknown');
     hasHitWrite ||= isFirst;
     if (!isFirst && draw() >= lossShares[purpose]) return null;
     turnIntoReset(frame, tcp.at);
     return [nowMs];
   };
-}
-
-/** The relay sees no requests. PostgreSQL's responses tell of the login and of commits; an HTTP response may be to a write. */
-function purposeOf(response: string): keyof typeof lossShares {
-  if (response.startsWith('HTTP/1.')) return 'write';
-  if (response === 'N' || response.startsWith('R\0\0\0')) return 'setup';
-  if (response.slice(-6, -1) !== 'Z\0\0\0\x05') return 'unknown';
-  return /(INSERT|UPDATE|DELETE|MERGE|COPY|CALL|COMMIT)[ \d]*.Z.{4}I$/s.test(response) ? 'write' : 'read';
 }

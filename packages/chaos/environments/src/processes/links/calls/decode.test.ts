@@ -102,6 +102,28 @@ describe.each([1, 7, 1_000])('in pieces of %i bytes', (size) => {
     expect(seen.closed).toBe('reset');
   });
 
+  test('PostgreSQL loses the response to a prepared statement that writes under the tag SELECT', () => {
+    const { seen, inject, send, respond } = connection(size);
+    send(startup);
+    respond(pg('Z', 'I'));
+    send(pg('P', 's\0WITH x AS (DELETE FROM t RETURNING a) TABLE x\0\0\0') + pg('S', ''));
+    respond(pg('1', '') + pg('Z', 'I'));
+    inject({ kind: 'response-loss' });
+    send(pg('B', '\0s\0') + pg('E', '\0') + pg('S', ''));
+    respond(pg('2', '') + pg('C', 'SELECT 1\0') + pg('Z', 'I'));
+    expect(seen.closed).toBe('reset');
+  });
+
+  test('Redis loses the reply to a write after a subscription of RESP 3, and no push', () => {
+    const { seen, inject, send, respond } = connection(size);
+    inject({ kind: 'response-loss' });
+    send(command('subscribe', 'a') + command('incr', 'a'));
+    respond(`>3\r\n$9\r\nsubscribe\r\n$1\r\na\r\n:1\r\n>${command('message', 'a', 'b').slice(1)}`);
+    expect(seen.closed).toBe('');
+    respond(':1\r\n');
+    expect(seen.closed).toBe('reset');
+  });
+
   test('a repeated request is recognised whatever its headers', () => {
     const { log, send } = connection(size);
     for (const [trace, id] of [1, 1, 2].entries()) send(`GET /notes/${id} HTTP/1.1\r\nTrace: ${trace}\r\n\r\n`);

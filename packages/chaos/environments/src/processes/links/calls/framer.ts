@@ -2,7 +2,7 @@
 export type Grammar<Result = void> = Generator<'line' | number, Result, string>;
 
 /** The most of one part that is kept in memory. */
-const MAX_TEXT = 16 * 1024;
+export const MAX_TEXT = 16 * 1024;
 
 export const clipped = (text: string): string => text.slice(0, MAX_TEXT);
 

@@ -1,21 +1,26 @@
+import { postgresPurpose, type StatementEnd } from '../../../deployment/response-loss.ts';
 import type { LoggedCall } from './call-log.ts';
-import { clipped, framer, type Grammar } from './framer.ts';
+import { clipped, framer, type Grammar, MAX_TEXT } from './framer.ts';
 import { opaque } from './opaque.ts';
 import type { Completed, Decoder, Session } from './session.ts';
+import { statementsOf, writes } from './sql.ts';
 
 /** SSLRequest and GSSENCRequest, to which the server replies with one byte. */
 const encryptionRequests = [80877103, 80877104];
-const writeTags = /^(INSERT|UPDATE|DELETE|MERGE|COPY|CALL|COMMIT)/;
 const MAX_STATEMENTS = 1_000;
+/** Room for the name of a statement, which precedes its text. */
+const MAX_NAME = 256;
 
 const int32 = (text: string): number => Buffer.from(text.padEnd(4), 'latin1').readUInt32BE();
 
 /** The frontend/backend protocol 3: a call ends with ReadyForQuery, and is a write where it has committed one. */
 export function postgres(session: Session): Decoder {
   const startup = session.begin(true);
-  const pending: LoggedCall[] = [startup];
+  /** `writing` has a verdict for each statement of the call that has not ended yet. */
+  const pending: { call: LoggedCall; writing: boolean[] }[] = [{ call: startup, writing: [] }];
   const completed: Completed[] = [];
   const statements = new Map<string, string>();
+  const prepared = new Map<string, boolean>();
   let isNegotiating = false;
   let encrypted: Decoder | undefined;
 
@@ -32,7 +37,8 @@ export function postgres(session: Session): Decoder {
 
   function* query(first: Message): Grammar {
     const call = session.begin();
-    pending.push(call);
+    const writing: boolean[] = [];
+    pending.push({ call, writing });
     let [sql, values] = ['', ''];
     for (let { type, body } = first; ; { type, body } = yield* message()) {
       const [one = '', two = ''] = body.split('\0', 2);
@@ -43,20 +49,33 @@ export function postgres(session: Session): Decoder {
         sql = statements.get(two) ?? '';
         values = clipped(values + body.slice(one.length + two.length));
       }
+      if ('QB'.includes(type)) writing.push(...verdictsOn(sql));
       if ('QSF'.includes(type)) break;
     }
     session.log.identify(call, sql.replace(/'[^']*'/g, ''), values);
   }
 
+  function verdictsOn(sql: string): boolean[] {
+    // The write of a long text may lie in the part that was not kept.
+    const isClipped = sql.length > MAX_TEXT - MAX_NAME;
+    return statementsOf(sql).map((statement, index, all) => {
+      const [, name, body = ''] = /^PREPARE (\S+) .*?\bAS (.*)/.exec(statement) ?? [];
+      if (name !== undefined && (prepared.has(name) || prepared.size < MAX_STATEMENTS))
+        prepared.set(name, writes(body, prepared));
+      return writes(statement, prepared) || (isClipped && index === all.length - 1 && statement.startsWith('WITH '));
+    });
+  }
+
   function* responses(): Grammar {
-    for (let hasWritten = false; ; ) {
+    for (const ends: StatementEnd[] = []; ; ) {
       const { type, body } = yield* message();
-      hasWritten ||= type === 'C' && writeTags.test(body);
+      // PortalSuspended ends a statement of which the caller wants only some rows.
+      if ('Cs'.includes(type)) ends.push({ tag: body || 'SELECT', writes: pending[0]?.writing.shift() });
+      if (type === 'E') ends.push({ tag: null });
       if (type !== 'Z') continue;
-      const call = pending.shift();
-      const isCommitted = hasWritten && body === 'I';
-      if (call) completed.push({ call, purpose: call.isSetup ? 'setup' : isCommitted ? 'write' : 'read' });
-      hasWritten = false;
+      const purpose = postgresPurpose(ends.splice(0), body);
+      const call = pending.shift()?.call;
+      if (call) completed.push({ call, purpose: call.isSetup ? 'setup' : purpose });
     }
   }
 

@@ -1,4 +1,5 @@
 import type { Call, CallRule } from '@qflow/core';
+import { lossShares, type Purpose } from '../../../deployment/response-loss.ts';
 import type { Direction } from '../direction.ts';
 import type { RuleOnLink } from '../rule-on-link.ts';
 import type { CallLog, LoggedCall } from './call-log.ts';
@@ -17,11 +18,6 @@ export interface Decoder {
   fromCaller(bytes: Buffer): void;
   fromDependency(bytes: Buffer): void;
 }
-
-/** Most responses have to arrive, or a caller would never get to the last step of a transaction, nor finish a retry. */
-const lossShares = { write: 1 / 3, unknown: 1 / 6, read: 1 / 12, setup: 0 };
-
-export type Purpose = keyof typeof lossShares;
 
 /** The calls on one connection, and the rules that apply to them. */
 export class Session {
