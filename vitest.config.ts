@@ -30,6 +30,8 @@ export default defineConfig({
   ssr: { resolve: { conditions: ['import', 'default'], externalConditions: ['import', 'default'] } },
   test: {
     server: { deps: { external: [/\/packages\/[^/]+\/[^/]+\/dist\//] } },
+    // A halt that a test starts must not reach the other runs of this machine.
+    env: { QFLOW_CHAOS_HALT_SCOPE: 'state' },
     pool: 'forks',
     // With a process for each file, most files spent their time on loading the same code again.
     isolate: false,

@@ -37,7 +37,12 @@ async function ran(words: readonly string[]): Promise<Ran> {
     if (text.startsWith('Speaks ')) setImmediate(() => end('SIGINT'));
   };
   const exitCode = await main(words, {
-    environment: { PATH: process.env.PATH, XDG_STATE_HOME: mkdtempSync(join(place, 'state-')) },
+    // A halt of a test must not reach the other runs of this machine.
+    environment: {
+      PATH: process.env.PATH,
+      QFLOW_CHAOS_HALT_SCOPE: 'state',
+      XDG_STATE_HOME: mkdtempSync(join(place, 'state-')),
+    },
     workingDirectory: place,
     colors: false,
     columns: () => undefined,

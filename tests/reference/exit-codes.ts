@@ -9,5 +9,5 @@ export const exitCodesPage = (): string =>
       ['code', 'means', 'what to do'],
       endings.map(({ code, means, next }) => [code, means, next]),
     ),
-    '`halt --check` ends with 4 while runs are halted, and `recover --check` with 5 while something is left. `doctor` ends with 3 where the environment does not run.',
+    '`halt` ends with 5 when a run or its faults are left, and `resume` with 4 while the halt of root holds. `halt --check` ends with 4 while runs are halted, and `recover --check` with 5 while something is left. `doctor` ends with 3 where the environment does not run.',
   );

@@ -87,7 +87,8 @@ async function ran(
   let error = '';
   let heard: ((signal: EndingSignal) => void) | undefined;
   const io: Io = {
-    environment: { XDG_STATE_HOME: join(place, 'state'), ...environment },
+    // A halt of a test must not reach the other runs of this machine.
+    environment: { XDG_STATE_HOME: join(place, 'state'), QFLOW_CHAOS_HALT_SCOPE: 'state', ...environment },
     workingDirectory: place,
     colors: false,
     out: (text) => {
@@ -145,7 +146,7 @@ test('a halt blocks new runs, stops one that runs, and is lifted by resume', asy
       halting ??= ran('halt fire');
     },
   });
-  await halting;
+  expect(await halting).toMatchObject({ exitCode: 0 });
   expect(stopped.exitCode).toBe(4);
   const result = resultSchema.parse(JSON.parse(readFileSync(join(place, 'out/result.json'), 'utf8')));
   expect(result.nodeFailure.details).toMatchObject([

@@ -34,7 +34,7 @@ Examples:
   $ qflow-chaos run nodes --dry-run                  print the plan; start nothing
   $ qflow-chaos history                              list earlier runs; see also compare and trend
   $ qflow-chaos serve --config chaos.yaml            run schedules, with an API and a dashboard
-  $ qflow-chaos halt "customers complain"            stop and heal every run on this machine
+  $ qflow-chaos halt "customers complain"            stop and heal your runs; with sudo, those of all users
   $ qflow-chaos recover                              undo what a killed run left
   $ qflow-chaos doctor --env namespaces              check what this machine can do
   $ qflow-chaos proxy                                run faulty links for a test suite of your own
@@ -72,7 +72,9 @@ export async function main(
       const { halt } = await import('./commands/halt.ts');
       exitCode = await halt(reason, flags, io);
     },
-    resume: async (flags) => (await import('./commands/halt.ts')).resume(io, flags),
+    resume: async (flags) => {
+      exitCode = await (await import('./commands/halt.ts')).resume(io, flags);
+    },
     replay: async (file, flags) => {
       const { replay } = await import('./commands/replay.ts');
       exitCode = await replay(file, flags, io, await load());
@@ -232,14 +234,18 @@ function programOf(io: Io, actions: Actions): Command {
 
   const halt = program
     .command('halt')
-    .description('stop and heal every run on this machine, and block new ones until "resume"')
+    .description('stop and heal your runs (as root: all runs on this machine), and block new ones until "resume"')
     .argument('[reason]', 'shown to everybody whose run it stops')
     .option('--check', 'only tell whether runs are halted; exit with 4 when they are')
+    .option(
+      '--wait <seconds>',
+      'how long to wait until the faults are gone; exit with 5 when a run is left (default: 60)',
+    )
     .option('--json', 'print JSON')
     .action((reason: string | undefined, flags: HaltFlags) => actions.halt(reason, flags));
   const resume = program
     .command('resume')
-    .description('allow runs again after a halt')
+    .description('allow runs again after a halt; only root lifts the halt of root')
     .action((flags: PlaceFlags) => actions.resume(flags));
 
   program

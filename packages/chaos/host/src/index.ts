@@ -58,14 +58,18 @@ export {
   spawnProcess,
 } from './processes/spawned-process.ts';
 export { tagFor, tagOf, tagWrapper } from './processes/tags.ts';
+export { isWriterOf } from './processes/writer.ts';
 export { type Channel, channelTo } from './programs/channel.ts';
 export { ProgramFailed, runProgram } from './programs/run-program.ts';
 export { hostCommands } from './undo/commands/host-commands.ts';
+export { type HaltedRun, untilStopped } from './undo/halted-runs.ts';
+export { type Halting, haltRuns, mayUse, type Reach, reachOf, resumeRuns } from './undo/halting.ts';
 export { readHarmFile, writeHarmFile } from './undo/harm-file.ts';
 export { closeEntries, openEntries } from './undo/journal-lines.ts';
+export { announce, leverOfRun } from './undo/presence.ts';
 export { type Found, findLeftovers, isNothing, type Leftover, type Recovered, recover } from './undo/recovery.ts';
-export { privateDirectoryOf, readRunRecords, removeRunRecord, writeRunRecord } from './undo/run-records.ts';
-export { fileLever } from './undo/safety-lever.ts';
+export { isIdentity, privateDirectoryOf, readRunRecords, removeRunRecord, writeRunRecord } from './undo/run-records.ts';
+export { fileLever, machineHalt } from './undo/safety-lever.ts';
 export { removeSharedMemory } from './undo/shared-memory.ts';
 export { stateDirectory, whyStateIsUnwritable } from './undo/state-directory.ts';
 export { openSyncedLines, readLines } from './undo/synced-lines.ts';

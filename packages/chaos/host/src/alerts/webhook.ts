@@ -51,7 +51,7 @@ export function webhook({ url, headers = {}, on, ...delivery }: WebhookOptions):
 /** Slack refuses JSON without `text`, and takes `<…>` in it for a link or a mention. */
 function textOf({ event, experiment, run, reason, residue = [] }: Alert): string {
   return [
-    `Qflow Chaos: ${event} in ${experiment} (run ${run}): ${reason}`,
+    `Qflow Chaos: ${event}${run === '' ? '' : ` in ${experiment} (run ${run})`}: ${reason}`,
     ...residue.map(({ what, remedy }) => `${what}: ${remedy}`),
   ]
     .join('\n')

@@ -30,6 +30,7 @@ export const processesWith = (variable: string, value: string): readonly Process
 export interface MarkedProcess {
   readonly mark: string;
   readonly process: ProcessIdentity;
+  readonly framework: ProcessIdentity | null;
   /** Whether the framework that started it lives, as far as it can be told. */
   readonly isLookedAfter: boolean;
 }
@@ -38,7 +39,7 @@ export interface MarkedProcess {
 export const markedProcesses = (): readonly MarkedProcess[] =>
   livingWith(markVariable).map(({ value, process }) => {
     const framework = identityIn(variableOf(process.pid, frameworkVariable) ?? '');
-    return { mark: value, process, isLookedAfter: framework !== null && stateOf(framework) !== 'gone' };
+    return { mark: value, process, framework, isLookedAfter: framework !== null && stateOf(framework) !== 'gone' };
   });
 
 function livingWith(variable: string): readonly { readonly value: string; readonly process: ProcessIdentity }[] {

@@ -41,6 +41,8 @@ export async function writeRunRecord(state: string, record: RunRecord): Promise<
   return path;
 }
 
+export const recordsFolderOf = (state: string): string => join(state, folder);
+
 export const stateOfRecord = (path: string): string => dirname(dirname(path));
 
 export const privateDirectoryOf = (record: string): string => `${record}.private`;

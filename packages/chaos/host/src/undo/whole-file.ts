@@ -3,11 +3,13 @@ import { dirname } from 'node:path';
 import { syncDirectory } from './synced-lines.ts';
 
 /** Writes a small file of the owner's own, durable before it resolves; readers see the whole of it or none. */
-export async function writeWholeFile(path: string, value: unknown): Promise<void> {
+export async function writeWholeFile(path: string, value: unknown, mode = 0o600): Promise<void> {
   await mkdir(dirname(path), { recursive: true, mode: 0o700 });
   const temporary = `${path}.${process.pid}.part`;
   const file = await open(temporary, 'w', 0o600);
   try {
+    // The umask must not hide a file that is meant for all.
+    if (mode !== 0o600) await file.chmod(mode);
     await file.writeFile(`${JSON.stringify(value)}\n`);
     await file.datasync();
   } finally {

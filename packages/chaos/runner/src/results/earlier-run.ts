@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { identityOf, isIdentity, isWriterOf, stateOf } from '@qflow/host';
 
 const resultFile = 'result.json';
 const seedsFile = 'seeds.json';
@@ -23,7 +24,7 @@ export const reportFiles = [
 ];
 
 export const printUnfinished = (experiments: readonly string[]): string =>
-  `${JSON.stringify({ pid: process.pid, experiments: experiments.map((id) => ({ id })) }, undefined, 2)}\n`;
+  `${JSON.stringify({ pid: process.pid, writer: identityOf(process.pid), experiments: experiments.map((id) => ({ id })) }, undefined, 2)}\n`;
 
 /** The files and folders of the run that had a directory before; none where no run had it. */
 export function writtenBefore(path: string, entries: readonly string[]): readonly string[] {
@@ -43,9 +44,11 @@ export function writtenBefore(path: string, entries: readonly string[]): readonl
 /** The process of an unfinished run, if it still runs. */
 export function activeWriter(path: string): number | undefined {
   try {
-    const { pid } = JSON.parse(readFileSync(join(path, unfinishedFile), 'utf8'));
+    const file = join(path, unfinishedFile);
+    const { pid, writer } = JSON.parse(readFileSync(file, 'utf8'));
     // In a container every run may have the same pid.
-    return pid > 0 && pid !== process.pid && process.kill(pid, 0) ? pid : undefined;
+    if (!Number.isSafeInteger(pid) || pid <= 0 || pid === process.pid) return undefined;
+    return (isIdentity(writer) ? stateOf(writer) !== 'gone' : isWriterOf(file, pid)) ? pid : undefined;
   } catch {
     return undefined;
   }

@@ -2,6 +2,7 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { resultSchema } from '@qflow/core';
+import { identityOf } from '@qflow/host';
 import { formats } from '@qflow/report';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { runDirectory } from './run-directory.ts';
@@ -100,7 +101,10 @@ test('takes over the directory of a killed run, and of one that ended before its
 });
 
 test('refuses the directory of a run that still runs', () => {
-  writeFileSync(join(place, 'unfinished.json'), JSON.stringify({ pid: process.ppid }));
+  writeFileSync(
+    join(place, 'unfinished.json'),
+    JSON.stringify({ pid: process.ppid, writer: identityOf(process.ppid) }),
+  );
 
   expect(() => runDirectory('.', place)).toThrow(`another run (pid ${process.ppid}) writes there`);
 });

@@ -1,5 +1,5 @@
 import { type Experiment, Misuse, type Obstacle, type SafetyLever } from '@qflow/core';
-import { fileLever, stateDirectory } from '@qflow/host';
+import { leverOfRun, machineHalt, stateDirectory } from '@qflow/host';
 import { whyMissing } from '@qflow/systems';
 import { leftoversOf } from '../leftovers/leftovers.ts';
 import { fitting } from '../request/fitting.ts';
@@ -31,11 +31,12 @@ export async function ifAdmitted(
   const failOn = failOnFrom(flags.failOn);
   const allowed = await asOwnSystemAllows(asked, tried);
 
-  const lever = fileLever(stateDirectory(io.environment));
+  const lever = leverOfRun(stateDirectory(io.environment));
   const halt = lever.halted();
   if (halt !== null) {
+    const by = machineHalt() === null ? '' : ' as root';
     io.error(
-      `qflow-chaos: halted since ${halt.at}: ${halt.reason}. Nothing was started; "qflow-chaos resume" allows runs again\n`,
+      `qflow-chaos: halted since ${halt.at}: ${halt.reason}. Nothing was started; "qflow-chaos resume"${by} allows runs again\n`,
     );
     return 4;
   }

@@ -23,12 +23,24 @@ function serverMetrics({ store, queue, scheduler, setup }: Service): string {
   const totals = verdictSchema.options.map((verdict): Sample => [store.totals.get(verdict) ?? 0, { verdict }]);
   const paused = setup.schedules.map(({ name }): Sample => [store.pauses.has(name), { schedule: name }]);
   const next = setup.schedules.map((one): Sample => [seconds(scheduler.nextOf(one)), { schedule: one.name }]);
+  const skips = (count: 'total' | 'inARow') =>
+    setup.schedules.map(({ name }): Sample => [scheduler.skipsOf(name)[count], { schedule: name }]);
   return [
     family('runs_total', 'Runs that the server has finished.', totals),
     family('runs_running', 'Runs in progress.', [[count('running')]]),
     family('runs_queued', 'Runs in the queue.', [[count('queued')]]),
     family('halted', '1 while the kill switch is on.', [[queue.halted() !== null]]),
     family('schedule_paused', '1 while the schedule is paused.', paused),
+    family(
+      'schedule_skips_total',
+      'Times of the schedule that the server has skipped since its start.',
+      skips('total'),
+    ),
+    family(
+      'schedule_consecutive_skips',
+      'Times that the server has skipped since the schedule last ran.',
+      skips('inARow'),
+    ),
     family('schedule_next_timestamp_seconds', 'The next time of the schedule.', next),
   ].join('');
 }

@@ -30,7 +30,7 @@ export const shell = `<!doctype html>
 <b>Qflow Chaos <span id="target" class="quiet"></span></b>
 <div id="controls" hidden>
 <span id="state" role="status"></span>
-<button id="halt" data-post="halt" data-reason="halted on the page" title="Stops all runs on this machine, and blocks new ones">Halt all</button>
+<button id="halt" data-post="halt" data-reason="halted on the page" title="Stops all runs with the state directory of this server, and blocks new ones">Halt all</button>
 <button id="stop" data-post="abort" class="danger" title="Stops the run, removes its faults and empties the queue">Stop</button>
 </div>
 <p id="problem" class="notice fail" role="alert" hidden></p>

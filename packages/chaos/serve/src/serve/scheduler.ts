@@ -1,3 +1,4 @@
+import type { Alert } from '@qflow/core';
 import type { Schedule } from '@qflow/runner/schedules';
 import { type Due, pickExperiments, Timetable } from '../schedules/timetable.ts';
 import { actors } from '../state/audit-log.ts';
@@ -5,12 +6,26 @@ import type { Context } from './context.ts';
 import { unwritableLog } from './refusal.ts';
 import type { RunQueue } from './run-queue.ts';
 
-/** Turns due schedules into runs, and sends the alerts of schedules that a failure has paused. */
+/** The skips of a schedule since the server started. */
+interface Skips {
+  total: number;
+  inARow: number;
+  /** The skips in a row that count towards an alert. A run of the server counts once, however long it lasts. */
+  strikes: number;
+  lastRun?: string | undefined;
+}
+
+const MIN_STRIKES = 3;
+
+/** Turns due schedules into runs, and sends the alerts of schedules that a failure has paused or that it keeps skipping. */
 export class Scheduler {
   readonly #context: Context;
   readonly #queue: RunQueue;
   readonly #timetable: Timetable;
   readonly #alerting = new Map<string, Promise<void>>();
+  readonly #skips = new Map<string, Skips>();
+  /** Schedules whose alert about skips is still to be sent, with the reason of the skip. */
+  readonly #starved = new Map<string, string>();
 
   constructor(context: Context, queue: RunQueue) {
     const { setup, store } = context;
@@ -22,6 +37,10 @@ export class Scheduler {
   /** Null while the schedule is paused. */
   nextOf(schedule: Schedule): number | null {
     return this.#context.store.pauses.has(schedule.name) ? null : this.#timetable.nextOf(schedule);
+  }
+
+  skipsOf(name: string): Readonly<Skips> {
+    return this.#skips.get(name) ?? { total: 0, inARow: 0, strikes: 0 };
   }
 
   pause({ name }: Schedule, reason: string, by: string): void {
@@ -48,34 +67,62 @@ export class Scheduler {
     if (reason === null) {
       const dueAt = new Date(dueMs).toISOString();
       this.#queue.add(pickExperiments(schedule), `schedule ${name}`, { schedule: name, dueAt });
-    } else if (store.skips.get(name) !== reason) {
-      // Only the first of equal skips is logged, or a long halt would fill the log.
-      store.record(actors.server, { event: 'schedule-skipped', schedule: name, reason });
+      this.#skips.set(name, { total: this.skipsOf(name).total, inARow: 0, strikes: 0 });
+    } else {
+      this.#skip(name, reason);
     }
+  }
+
+  #skip(name: string, reason: string): void {
+    const { store, setup } = this.#context;
+    // Only the first of equal skips is logged, or a long halt would fill the log.
+    if (store.skips.get(name) !== reason)
+      store.record(actors.server, { event: 'schedule-skipped', schedule: name, reason });
+    const before = this.skipsOf(name);
+    const lastRun = store.unfinished.find(({ status }) => status === 'running')?.id;
+    const isStrike = lastRun === undefined || lastRun !== before.lastRun;
+    const strikes = before.strikes + Number(isStrike);
+    this.#skips.set(name, { total: before.total + 1, inARow: before.inARow + 1, strikes, lastRun });
+    // Schedules with the same times take turns, so each may wait for a run of every schedule.
+    if (isStrike && strikes === Math.max(MIN_STRIKES, setup.schedules.length + 1)) this.#starved.set(name, reason);
   }
 
   /** Resolves when each open alert was sent, or has failed. */
   async sendAlerts(): Promise<void> {
     const { store, setup } = this.#context;
     if (!setup.alerts.some(({ on }) => on?.includes('failure') ?? true)) return;
-    for (const name of store.unalerted) if (!this.#alerting.has(name)) this.#alerting.set(name, this.#alert(name));
+    for (const name of new Set([...store.unalerted, ...this.#starved.keys()])) {
+      if (!this.#alerting.has(name)) this.#alerting.set(name, this.#alert(name));
+    }
     await Promise.all(this.#alerting.values());
   }
 
   async #alert(schedule: string): Promise<void> {
     const { store, setup, host } = this.#context;
-    const { run = '', at, reason } = store.pauses.get(schedule)!;
+    const isOfPause = store.unalerted.has(schedule);
     const alert = {
       event: 'failure' as const,
-      run,
-      experiment: store.runs.get(run)?.experiments.join(', ') ?? '',
-      at,
-      reason: `the schedule ${schedule} is paused: ${reason}`,
+      ...(isOfPause ? this.#pauseOf(schedule) : this.#starvationOf(schedule)),
       schedule,
     };
+    this.#starved.delete(schedule);
     const { exitCode, error } = await host.startJob({ kind: 'alert', channels: setup.alerts, alert }).ended;
+    this.#alerting.delete(schedule);
+    // Either entry would close the alert of a pause that came meanwhile.
+    if (!isOfPause && store.unalerted.has(schedule)) return;
     if (exitCode === 0) store.record(actors.server, { event: 'alert-sent', schedule });
     else store.record(actors.server, { event: 'alert-failed', schedule, reason: error });
-    this.#alerting.delete(schedule);
+  }
+
+  #pauseOf(schedule: string): Omit<Alert, 'event'> {
+    const { store } = this.#context;
+    const { run = '', at, reason } = store.pauses.get(schedule)!;
+    const experiment = store.runs.get(run)?.experiments.join(', ') ?? '';
+    return { run, experiment, at, reason: `the schedule ${schedule} is paused: ${reason}` };
+  }
+
+  #starvationOf(schedule: string): Omit<Alert, 'event'> {
+    const reason = `the schedule ${schedule} is skipped again and again: ${this.#starved.get(schedule)}`;
+    return { run: '', experiment: '', at: new Date().toISOString(), reason };
   }
 }

@@ -1,6 +1,8 @@
 import { appendFileSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { identityOf } from '@qflow/host';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { metricsRoute } from '../http/metrics.ts';
 import { eachMinute, fakeHost } from '../testing/fake-host.ts';
 import type { Service } from './service.ts';
 
@@ -89,6 +91,39 @@ describe('a schedule', () => {
     },
   );
 
+  test('runs although a killed run has left a pid that is now that of another process', async () => {
+    const { service, runs, results } = await scheduled();
+    mkdirSync(join(results, 'killed'));
+    writeFileSync(join(results, 'killed/unfinished.json'), JSON.stringify({ pid: 1, experiments: [] }));
+    tickAt(service, '10:01:00');
+    expect(runs).toHaveLength(1);
+  });
+
+  test('alerts once when it is skipped again and again, and counts its skips', async () => {
+    const { service, alerts, host } = await scheduled();
+    const metrics = () => metricsRoute(service).handle({} as never);
+    await host.killSwitch.halt('forgotten');
+    tickAt(service, '10:01:00', '10:02:00', '10:02:01');
+    expect(alerts).toEqual([]);
+
+    for (const time of ['10:03:00', '10:04:00', '10:05:00']) {
+      tickAt(service, time);
+      await service.scheduler.sendAlerts();
+    }
+    expect(alerts).toMatchObject([{ alert: { schedule: 'often', reason: expect.stringMatching(/skipped.*halted/) } }]);
+    expect(await metrics()).toContain('schedule_consecutive_skips{schedule="often"} 5');
+
+    await host.killSwitch.resume();
+    tickAt(service, '10:06:00');
+    expect(await metrics()).toMatch(/skips_total{schedule="often"} 5\n.*consecutive_skips{schedule="often"} 0/s);
+  });
+
+  test('sends no alert for the times that one long run of the server covers', async () => {
+    const { service, alerts } = await scheduled();
+    tickAt(service, '10:01:00', '10:02:00', '10:03:00', '10:04:00', '10:05:00', '10:05:01');
+    expect([alerts, service.scheduler.skipsOf('often').inARow]).toEqual([[], 4]);
+  });
+
   test('is not paused by a halt of the command line, and runs again after it', async () => {
     const { service, runs, finish, host } = await scheduled();
     tickAt(service, '10:01:00');
@@ -117,7 +152,10 @@ describe('the queue', () => {
   test('waits for a run of the command line in the same folder', async () => {
     const { service, runs, results, add } = await opened();
     mkdirSync(join(results, 'manual'));
-    writeFileSync(join(results, 'manual/unfinished.json'), JSON.stringify({ pid: process.ppid }));
+    writeFileSync(
+      join(results, 'manual/unfinished.json'),
+      JSON.stringify({ pid: process.ppid, writer: identityOf(process.ppid) }),
+    );
     add();
     expect(runs).toEqual([]);
 

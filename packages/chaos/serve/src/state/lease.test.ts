@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, expect, test, vi } from 'vitest';
@@ -33,6 +33,17 @@ test('of several that find a silent holder on another machine, one takes over', 
   for (const lease of leases) lease?.[Symbol.dispose]();
 
   expect(leases.filter((lease) => lease !== null)).toHaveLength(1);
+});
+
+test('a lock whose pid belongs to a later process is free at once', async () => {
+  using _first = await attempt();
+  const path = join(folder, '.serve.1.lock');
+  const holder = JSON.parse(readFileSync(path, 'utf8'));
+  writeFileSync(path, JSON.stringify({ ...holder, identity: { ...holder.identity, startTime: '1' } }));
+
+  // The first holder still sends heartbeats, so only its identity can free the lock.
+  using second = await attempt();
+  expect(second.isHeld()).toBe(true);
 });
 
 test('a holder learns that it has lost its lock', async () => {

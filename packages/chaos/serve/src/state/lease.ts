@@ -12,6 +12,8 @@ import {
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { ProcessIdentity } from '@qflow/core';
+import { identityOf, isIdentity, stateOf } from '@qflow/host';
 
 export interface LeaseOptions {
   /** Called at each heartbeat of another holder. It may throw, to give up waiting. */
@@ -29,6 +31,8 @@ interface Holder {
   /** Tells a lock from a later one of the same name, in a folder that was emptied. */
   readonly id: string;
   readonly pid: number;
+  /** Absent in the locks of released versions, which expire by their heartbeat when the pid is another's. */
+  readonly identity?: ProcessIdentity | null;
   readonly host: string;
   readonly pidNamespace: string;
 }
@@ -89,12 +93,15 @@ async function untilFree(path: string, heartbeatMs: number, onHeld: LeaseOptions
 
 const self = (): Omit<Holder, 'id'> => ({
   pid: process.pid,
+  identity: identityOf(process.pid),
   host: hostname(),
   pidNamespace: existsSync('/proc/self/ns/pid') ? readlinkSync('/proc/self/ns/pid') : '',
 });
 
-function isDead({ pid, host, pidNamespace }: Holder): boolean {
+function isDead({ pid, identity, host, pidNamespace }: Holder): boolean {
   if (host !== self().host || pidNamespace !== self().pidNamespace) return false;
+  // /proc may hide the process of another user, while a signal still tells whether the pid is taken.
+  if (isIdentity(identity) && identityOf(pid) !== null) return stateOf(identity) === 'gone';
   try {
     return !process.kill(pid, 0);
   } catch (thrown) {
