@@ -16,6 +16,7 @@ export async function bundled(source: string, folder: string): Promise<string> {
     bundle: true,
     platform: 'node',
     format: 'esm',
+    target: 'node20',
     conditions: ['source'],
     logLevel: 'error',
   });

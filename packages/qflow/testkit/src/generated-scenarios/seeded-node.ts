@@ -29,6 +29,7 @@ export async function seededNode({ file, change: [sound, broken] }: HostBug): Pr
     outfile,
     bundle: true,
     platform: 'node',
+    target: 'node20',
     conditions: ['source'],
     external: ['@chainsafe/blst'],
     define: { 'import.meta.url': 'bundleUrl' },
