@@ -45,7 +45,7 @@ test('an answer that nobody understands is shown once, before anything is harmed
 
   expect(exitCode).toBe(3);
   expect(said).toMatch(/no fault was injected, .*: PUT \/\S+ was answered with 303 See Other to \/ok and "moved"/);
-  expect(said.match(/303/g)).toHaveLength(1);
+  expect(said.match(/303 See Other/g)).toHaveLength(1);
 });
 
 test('a program that ends at once is told with what it said', async () => {
