@@ -155,6 +155,10 @@ export const detailSchema = z.strictObject({
   phases: z.array(phaseSchema),
   faults: z.array(faultRecordSchema),
   checks: z.array(checkResultSchema),
+  /** Failed checks that no promise stands behind. They are not among `checks`, and decide nothing. Absent: none. */
+  warnings: z.array(checkResultSchema).optional(),
+  /** Failed checks that the file accepts, with its reason. They are not among `checks`, and decide nothing. Absent: none. */
+  accepted: z.array(checkResultSchema.extend({ why: z.string() })).optional(),
   /** What of the experiment could not be had of this target, though its question was answered without, and why. Absent: nothing. */
   leftOut: z.array(z.strictObject({ what: z.string(), why: z.string() })).optional(),
   /** The kind of reason why it was not runnable. Absent in results up to 0.2.0. */
@@ -244,6 +248,18 @@ const auditSchema = z.strictObject({
   objectives: z.strictObject({ rtoMs: z.number().optional(), rpoMs: z.number().optional() }),
   /** Experiments of the target that were no part of this run. */
   omitted: z.array(z.strictObject({ id: z.string(), reason: z.string() })),
+  /** The entries of `accept`. One that is past its `until` accepts nothing. Absent: none. */
+  accept: z
+    .array(
+      z.strictObject({
+        check: z.string(),
+        why: z.string(),
+        in: z.array(z.string()).optional(),
+        until: z.string().optional(),
+        isExpired: z.literal(true).optional(),
+      }),
+    )
+    .optional(),
 });
 
 /** The Zod schema of `result.json`. */
