@@ -1,7 +1,7 @@
 import { type Experiment, suiteOf, type Target } from '@qflow/core';
 import type { Application } from './application.ts';
 import { APP_SUITE } from './experiment.ts';
-import { quickNames } from './suite.ts';
+import { quickNames } from './quick.ts';
 
 interface Described {
   readonly application: Application;

@@ -40,7 +40,6 @@ const BRIEF_MS = [1_500, 1_000, 1_000] as const;
 const RESTART_MS = [500, 500, 500] as const;
 /** Between two calls a process has work half done, but on loopback only for microseconds. A delay lets a signal meet that state. */
 const slowing = { delayMs: 20, leadMs: 100, lastsMs: 600 };
-const QUICK_EXPERIMENTS = 4;
 
 /** The suite `app`: it follows from the services and their roles. */
 export function appSuite(application: Application): readonly Experiment[] {
@@ -57,30 +56,7 @@ export function appSuite(application: Application): readonly Experiment[] {
   ];
 }
 
-/** The names of the most telling experiments: first those that test a stated promise, then one for each service. */
-export function quickNames(application: Application): readonly string[] {
-  const { once, without: optional = {} } = application.requests.promises ?? {};
-  const [dependencies, workers, servers] = byRole(application);
-  const named = (services: readonly Service[], scenario: string): string[] =>
-    services.map(({ name }) => `${APP_SUITE}/${name}-${scenario}`);
-  const counted = dependencies.find(({ name }) => name === once?.ask?.service) ?? dependencies[0];
-  const ranked = [
-    ...named(dependencies.slice(0, 1), 'down'),
-    ...named(once === undefined || counted === undefined ? [] : [counted], 'answer-lost'),
-    ...named(
-      dependencies.filter(({ name }) => Object.hasOwn(optional, name)),
-      'silent',
-    ),
-    ...named(workers, 'killed'),
-    ...named(servers, application.hosting.stopScenario ?? 'stopped'),
-    ...named(dependencies.slice(1), 'down'),
-    ...named(servers, 'killed'),
-    ...named(dependencies, 'answer-lost'),
-  ];
-  return [...new Set(ranked)].slice(0, QUICK_EXPERIMENTS);
-}
-
-function byRole({ services }: Application) {
+export function byRole({ services }: Application) {
   const having = (wanted: Service['role']) => services.filter(({ role = 'server' }) => role === wanted);
   return [having('dependency'), having('worker'), having('server')] as const;
 }
