@@ -73,7 +73,7 @@ export { leaderOf, NoVictim, select } from './cluster/select.ts';
 export type { NodeSelection } from './cluster/selection.ts';
 export { describeSelection } from './cluster/selection.ts';
 export { clusterNodesOf, reachedBy, type Service, serversOf } from './cluster/services.ts';
-export { NodeDidNotStart, startTimeoutMs } from './cluster/starting.ts';
+export { NodeDidNotStart, restartTimeoutMs, startTimeoutMs } from './cluster/starting.ts';
 export type {
   AttachedCommand,
   ClientRequest,
@@ -111,7 +111,7 @@ export type { Opportunity, Schedule } from './experiment/schedule.ts';
 export { greatestDurationMs, greatestHarm, hasRounds, scheduleOf } from './experiment/schedule.ts';
 export type { Probe, StopCondition } from './experiment/stop-condition.ts';
 export { defaultStopConditions, describeStop, stopConditionSchema } from './experiment/stop-condition.ts';
-export { failoverWaitMs } from './experiment/terms.ts';
+export { failoverWaitMs, LEAST_RATE } from './experiment/terms.ts';
 export type { TimelineEntry } from './experiment/timeline.ts';
 export { at, every, inTurn, seconds, when } from './experiment/timeline.ts';
 export { worstByService } from './experiment/worst-by-service.ts';

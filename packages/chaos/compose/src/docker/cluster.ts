@@ -1,4 +1,12 @@
-import { type Client, type Cluster, clusterNodesOf, harming, type ProcessIdentity, startTimeoutMs } from '@qflow/core';
+import {
+  type Client,
+  type Cluster,
+  clusterNodesOf,
+  harming,
+  type ProcessIdentity,
+  restartTimeoutMs,
+  startTimeoutMs,
+} from '@qflow/core';
 import type { Closing } from '@qflow/environments/containers';
 import {
   agentCommand,
@@ -30,7 +38,9 @@ export async function openCluster(site: Site, closing: Closing): Promise<Cluster
   const lose = (reason: string): unknown => isStopped || lost.abort(new Error(reason));
   void keeper.ended.then((reason) => lose(`the keeper container was lost, and its faults with it: ${reason}`));
 
-  const containers: readonly Container[] = (await containersOf(site)).map((found, index) =>
+  const { inspections, startedAtMs } = await containersOf(site);
+  let restartsWithinMs = startTimeoutMs(target);
+  const containers: readonly Container[] = inspections.map((found, index) =>
     followContainer(site, nodes[index]!, found, {
       onChange: () => void followChange(links).catch(({ message }: Error) => lose(message)),
       // A limit would outlive the exit, and hit the next incarnation.
@@ -64,7 +74,7 @@ export async function openCluster(site: Site, closing: Closing): Promise<Cluster
     close(),
   );
   const probe = await closing.hold('the scheduling probe', startSchedulingProbe(), (started) => started.stop());
-  const { processes, restart } = lifecycle(site, containers, access);
+  const { processes, restart } = lifecycle(site, containers, access, () => restartsWithinMs);
   const paused = {
     lift: (name: string) => named(name).restore('pause'),
     on: async () =>
@@ -134,11 +144,12 @@ export async function openCluster(site: Site, closing: Closing): Promise<Cluster
     containers.map(({ id }) => id),
   );
   await untilServing(site, cluster, containers);
+  if (startedAtMs !== null) restartsWithinMs = restartTimeoutMs(target, performance.now() - startedAtMs);
   await Promise.all(network.nodes.filter(network.locate).map(links.sidecar));
   await links.refresh();
   for (const container of containers) container.setServing(true);
   await refuseFailed(site, await Promise.all(containers.map(({ refresh }) => refresh())));
-  return cluster;
+  return { ...cluster, restartsWithinMs };
 }
 
 /** A sidecar cannot join a container that has just exited again. The event of that exit arrives before long. */

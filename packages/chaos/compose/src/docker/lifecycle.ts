@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { type ClusterNode, NodeDidNotStart, type ProcessControl, startTimeoutMs } from '@qflow/core';
+import { type ClusterNode, NodeDidNotStart, type ProcessControl } from '@qflow/core';
 import { hostClock, NodeIsDown, NodeIsUp, startsWithinHint, until } from '@qflow/host';
 import type { Access } from './access.ts';
 import type { Container } from './container.ts';
@@ -7,7 +7,12 @@ import { stateOf } from './inspection.ts';
 import type { Site } from './project.ts';
 
 /** Kills, stops, pauses and starts containers. Docker applies no restart policy after `kill` or `stop`. */
-export function lifecycle({ request, logs, keeper }: Site, containers: readonly Container[], access: Access) {
+export function lifecycle(
+  { request, logs, keeper }: Site,
+  containers: readonly Container[],
+  access: Access,
+  restartsWithinMs: () => number,
+) {
   const of = ({ index }: ClusterNode): Container => containers[index]!;
   const state = async (node: ClusterNode) => stateOf(await of(node).refresh());
   const record = (action: string, node: ClusterNode): void =>
@@ -41,7 +46,7 @@ export function lifecycle({ request, logs, keeper }: Site, containers: readonly 
   /** Resolves once the node serves again, under the rules of its links. */
   async function restart(node: ClusterNode, onRunning: () => void = () => undefined): Promise<void> {
     const container = of(node);
-    const [before, withinMs] = [container.exits.length, startTimeoutMs(request.target)];
+    const [before, withinMs] = [container.exits.length, restartsWithinMs()];
     container.setServing(false);
     await container.inject('down', ['start'], ['start']);
     onRunning();

@@ -21,19 +21,26 @@ const PREPARE_MS = 3_600_000;
 const UP_MS = 120_000;
 const built = new WeakSet<ComposeProject>();
 
+interface Started {
+  readonly inspections: readonly Inspection[];
+  /** When `up` began, after pulls and builds, by `performance.now()`. Null for containers that ran already. */
+  readonly startedAtMs: number | null;
+}
+
 /** The containers of the target's nodes, in their order, once all are healthy and all jobs are done. @throws Error in one line */
-export async function containersOf(site: Site): Promise<readonly Inspection[]> {
+export async function containersOf(site: Site): Promise<Started> {
   const { containers, deployment } = site.project;
   if (deployment === undefined) {
     const found = await Promise.all(containers.map(({ id = '' }) => inspect(site.keeper, id)));
     await refuseFailed(site, found);
-    return found;
+    return { inspections: found, startedAtMs: null };
   }
-  const all = await up(site, deployment);
-  return containers.map(({ service }, index) => {
+  const { inspections: all, startedAtMs } = await up(site, deployment);
+  const inspections = containers.map(({ service }, index) => {
     const replica = containers.slice(0, index).filter((one) => one.service === service).length;
     return all.filter((one) => serviceOf(one) === service)[replica]!;
   });
+  return { inspections, startedAtMs };
 }
 
 /** All containers of the run's own project, jobs too. */
@@ -44,7 +51,7 @@ export async function ownContainers({ keeper, id }: Site): Promise<readonly Insp
   return all.sort((one, other) => one.Name.localeCompare(other.Name, 'en', { numeric: true }));
 }
 
-async function up(site: Site, deployment: NonNullable<ComposeProject['deployment']>): Promise<readonly Inspection[]> {
+async function up(site: Site, deployment: NonNullable<ComposeProject['deployment']>): Promise<Started> {
   const { engine, id, project, request } = site;
   const input = deployment.model({ [OWNER_LABEL]: id }, await copy(site, deployment.copied));
   const base = ['compose', '--project-name', id, '--project-directory', deployment.directory, '--file', '-'];
@@ -58,7 +65,8 @@ async function up(site: Site, deployment: NonNullable<ComposeProject['deployment
     built.add(project);
   }
   const withinMs = request.target.startsWithinMs ?? UP_MS;
-  const endMs = performance.now() + withinMs;
+  const startedAtMs = performance.now();
+  const endMs = startedAtMs + withinMs;
   const failure = await compose(['up', '--detach'], withinMs).then(
     () => null,
     (error: Error) => error,
@@ -83,7 +91,7 @@ async function up(site: Site, deployment: NonNullable<ComposeProject['deployment
       );
     }
     if (failure !== null) throw failure;
-    if (pending.length === 0) return all;
+    if (pending.length === 0) return { inspections: all, startedAtMs };
   }
 }
 

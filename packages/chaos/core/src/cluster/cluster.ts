@@ -60,6 +60,8 @@ export interface Cluster extends ReleasedClusterControls {
   readonly services?: readonly Service[] | undefined;
   readonly clock: RunClock;
   readonly random: Random;
+  /** Longest restart of any node, derived from the first start. Absent: the target's `startsWithinMs`. */
+  readonly restartsWithinMs?: number;
 
   /** Added by the run, in every environment. */
   readonly commands?: CommandControl;

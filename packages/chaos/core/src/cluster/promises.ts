@@ -24,10 +24,16 @@ export interface Terms {
   readonly promises?: Promises | undefined;
   /** Longest time from the start of a node until it is ready. */
   readonly startsWithinMs?: number | undefined;
+  /** `startsWithinMs` is a default that no user has stated, so a slow first start extends it for restarts. */
+  readonly isStartTimeoutDefault?: boolean | undefined;
+  /** Longest restart, as the trial's cluster has derived it. */
+  readonly restartsWithinMs?: number | undefined;
   /** Longest time for which an orchestrator may delay a restart. It does not count against the system. */
   readonly restartDelayMs?: number | undefined;
   /** Timeout of one request. */
   readonly timeoutMs?: number | undefined;
   /** Requests a second, of all clients together. */
   readonly ratePerSecond?: number | undefined;
+  /** The share of a workload's default rate that the system has proved to keep up with. A stated rate ignores it. */
+  readonly loadShare?: number | undefined;
 }

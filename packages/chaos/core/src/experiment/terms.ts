@@ -1,5 +1,6 @@
 import type { Checker } from '@qflow/checkers';
 import type { Promises, Terms } from '../cluster/promises.ts';
+import type { Workload } from '../workloads/workload.ts';
 import { withContention } from './contention.ts';
 import { asEventual } from './eventual.ts';
 import type { Experiment } from './experiment.ts';
@@ -9,6 +10,16 @@ import { defaultStopConditions, type StopCondition } from './stop-condition.ts';
 const DEFAULT_FAILOVER_WAIT_MS = 60_000;
 /** A baseline with fewer requests gives no success rate and no latency to compare with. */
 const BASELINE_REQUESTS = 25;
+
+/** Fewer requests a second meet too few faults to show anything. */
+export const LEAST_RATE = 4;
+
+/** The requests a second that a workload sends to this target. */
+export function rateOf({ ratePerSecond, isRateStated }: Workload, target: Terms): number {
+  const { loadShare = 1 } = target;
+  const lowered = Math.max(LEAST_RATE, Math.round(loadShare * ratePerSecond));
+  return target.ratePerSecond ?? (isRateStated || loadShare === 1 ? ratePerSecond : Math.min(ratePerSecond, lowered));
+}
 
 export const failoverWaitMs = ({ failoverMs }: Promises): number => failoverMs ?? DEFAULT_FAILOVER_WAIT_MS;
 
@@ -34,19 +45,27 @@ export function withHint(reason: string, key: keyof typeof hints, promises: Prom
  * @param windowMs length of the fault window in this run
  */
 export function withTerms(experiment: Experiment, target: Terms, windowMs: number): Experiment {
-  const { promises, startsWithinMs, timeoutMs, ratePerSecond } = target;
-  if ((promises ?? startsWithinMs ?? timeoutMs ?? ratePerSecond) === undefined) return experiment;
+  const { promises, timeoutMs, ratePerSecond } = target;
+  const rate = rateOf(experiment.workload, target);
+  const loadShare = Math.min(1, rate / experiment.workload.ratePerSecond);
+  const loaded: Experiment = {
+    ...experiment,
+    workload: { ...experiment.workload, ratePerSecond: rate, timeoutMs: timeoutMs ?? experiment.workload.timeoutMs },
+    baselineMs:
+      loadShare < 1 ? Math.max(experiment.baselineMs, (BASELINE_REQUESTS / rate) * 1_000) : experiment.baselineMs,
+  };
+  if ((promises ?? target.startsWithinMs ?? timeoutMs ?? ratePerSecond) === undefined) {
+    if (loadShare === 1) return experiment;
+    return { ...loaded, checks: experiment.checks.map((check) => check.relaxedTo?.({ loadShare }) ?? check) };
+  }
 
+  const startsWithinMs = target.restartsWithinMs ?? target.startsWithinMs;
   const delayedMs = target.restartDelayMs === undefined ? undefined : (startsWithinMs ?? 0) + target.restartDelayMs;
   const terms = { promises, startsWithinMs: delayedMs ?? startsWithinMs };
-  const { workload, baselineMs, recovery, checks, stopConditions } = experiment;
-  const rate = ratePerSecond ?? workload.ratePerSecond;
-  const loadShare = Math.min(1, rate / workload.ratePerSecond);
+  const { recovery, checks, stopConditions } = experiment;
   const adapted: Experiment = {
-    ...experiment,
+    ...loaded,
     terms,
-    workload: { ...workload, ratePerSecond: rate, timeoutMs: timeoutMs ?? workload.timeoutMs },
-    baselineMs: loadShare < 1 ? Math.max(baselineMs, (BASELINE_REQUESTS / rate) * 1_000) : baselineMs,
     // An election may still be under way when the last fault ends.
     recovery: { withinMs: promises?.withinMs ?? recovery.withinMs + (promises?.failoverMs ?? 0) },
     checks: checks.map((check) =>

@@ -1,6 +1,7 @@
 import { messageOf } from '../cluster/bounded.ts';
 import type { ResidueFinding } from '../cluster/residue.ts';
 import { recordHistory } from '../history/record.ts';
+import { overloadOf } from './overload.ts';
 import { guardPhases } from './phase-bounds.ts';
 import { watchForExits } from './phases/application.ts';
 import { baseline } from './phases/baseline.ts';
@@ -41,7 +42,8 @@ export async function runExperiment(request: ExperimentRequest): Promise<Experim
     if (stage !== undefined && !(thrown instanceof NeverEnds)) throw thrown;
     cut = request.signal?.aborted ? request.signal.reason : thrown;
   }
-  return stage === undefined ? neverDeployed(request, history, cut) : closing(request, stage, cut, residue);
+  if (stage === undefined) return neverDeployed(request, history, cut);
+  return { overload: overloadOf(stage, cut), ...closing(request, stage, cut, residue) };
 }
 
 async function runGuardedPhases(request: ExperimentRequest, stage: Stage): Promise<unknown> {

@@ -1,6 +1,8 @@
 import { messageOf } from '../cluster/bounded.ts';
+import type { Target } from '../cluster/target.ts';
 import { suiteOf } from '../experiment/define.ts';
 import type { Experiment } from '../experiment/experiment.ts';
+import { rateOf } from '../experiment/terms.ts';
 import type { Progress, Reporter } from '../result/reporter.ts';
 import type { ChaosTestResults, ExperimentResult } from '../result/result.ts';
 import { type AlertChannel, alertsOf } from '../safety/alert.ts';
@@ -13,6 +15,7 @@ import { assemble, type FinishedExperiment } from './assemble.ts';
 import { choose } from './choose.ts';
 import { Interrupted } from './interrupted.ts';
 import type { RawFigures } from './merge.ts';
+import type { Overload } from './overload.ts';
 import type { RunPlace } from './place.ts';
 import { ChaosTestRunner, type RunnerOptions } from './runner.ts';
 import type { ExperimentOutcome } from './verdict/experiment-outcome.ts';
@@ -37,6 +40,8 @@ export interface SuiteOptions extends Omit<RunnerOptions, 'onProgress'> {
   readonly replayFlags?: readonly string[];
   /** For merging this result with those of other shards. */
   onRawFigures?(figures: RawFigures): void;
+  /** The experiment `id` overloaded the system, so a workload like its own gets `loweredTo` requests a second from now on. */
+  onLoadLowered?(lowering: Overload & { readonly id: string; readonly loweredTo: number }): void;
 }
 
 /** Runs chosen experiments one after another over an environment and a target. */
@@ -47,10 +52,13 @@ export class ChaosTestSuite {
   readonly #cut = new AbortController();
   readonly #breaker: CircuitBreaker;
   readonly #alerts: Alerting;
+  /** With the load that it has proved to keep up with. */
+  #target: Target;
 
   /** @throws Misuse when a name is none of the catalogue's */
   constructor(options: SuiteOptions) {
     this.#options = options;
+    this.#target = options.target;
     this.#experiments = choose(options.catalogue, options.names);
     this.#breaker = new CircuitBreaker(
       (options.rules ?? defaultSafetyRules).stopAfterAborts,
@@ -97,6 +105,8 @@ export class ChaosTestSuite {
       this.#breaker.note(one.result);
       for (const alert of alertsOf(one.result, this.#options.runId, place.calendar())) this.#alerts.raise(alert);
       for (const reporter of reporters) reporter.onExperimentEnd?.(one.result);
+      const { overload } = one.outcome;
+      if (overload && position + 1 < this.#experiments.length) this.#lowerLoad(experiment, overload);
     }
 
     const results = assemble(this.#options, finished, {
@@ -109,12 +119,21 @@ export class ChaosTestSuite {
     return results;
   }
 
+  #lowerLoad({ name, workload }: Experiment, overload: Overload): void {
+    const target = { ...this.#target, loadShare: (this.#target.loadShare ?? 1) / 2 };
+    const loweredTo = rateOf(workload, target);
+    if (loweredTo >= overload.ratePerSecond) return;
+    this.#target = target;
+    this.#options.onLoadLowered?.({ ...overload, id: name, loweredTo });
+  }
+
   async #one(experiment: Experiment): Promise<FinishedExperiment> {
     const { place } = this.#options;
     const startedAt = place.calendar();
     const startMs = place.monotonicMs();
     const runner = new ChaosTestRunner({
       ...this.#options,
+      target: this.#target,
       signal: this.#cut.signal,
       onProgress: (progress) => {
         this.#tell(progress);
@@ -147,8 +166,12 @@ export class ChaosTestSuite {
       outcome = runner.notRun(experiment, 'inconclusive', `the framework failed: ${messageOf(thrown)}`);
     }
 
+    const { loadShare } = this.#target;
+    const isLowered =
+      rateOf(experiment.workload, this.#target) < rateOf(experiment.workload, { ...this.#target, loadShare: 1 });
     const result: ExperimentResult = {
       ...outcome.detail,
+      ...(isLowered ? { settings: { ...outcome.detail.settings, loadShare: loadShare! } } : {}),
       startedAt,
       artefacts: { ...artefacts },
       replay: this.#replay(experiment),

@@ -25,6 +25,8 @@ export interface Workload {
   /** Options that a generated scenario changes. */
   vary?(random: Random): Readonly<Record<string, Json>>;
   readonly ratePerSecond: number;
+  /** The user's file states this rate, so an overload does not lower it. */
+  readonly isRateStated?: boolean;
   /** So many operations fall due at once, at the same overall rate. Evenly spaced ones seldom overlap on a fast system. */
   readonly burst?: number;
   /** How long a client waits before it calls the outcome unknown. */

@@ -21,7 +21,8 @@ export async function deploy(request: DeployRequest, options: DeploymentOptions,
       await infrastructure.prepared.setUp?.(deployed.nodes.map(({ endpoint }) => endpoint()));
       await Promise.all(deployed.nodes.map(({ volume }) => volume.settle?.()));
     });
-    return cluster;
+    const timeoutsMs = deployed.nodes.map((node) => node.timeoutMs?.() ?? 0);
+    return { ...cluster, restartsWithinMs: Math.max(startTimeoutMs(request.target), ...timeoutsMs) };
   } catch (error) {
     await closing.now().catch((left: Error) => {
       throw new AggregateError([error, left], `${(error as Error).message}. ${left.message}`);

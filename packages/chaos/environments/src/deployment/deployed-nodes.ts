@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { type ClusterNode, type LogLine, type Observation, type PreparedTarget, startTimeoutMs } from '@qflow/core';
+import type { ClusterNode, LogLine, Observation, PreparedTarget } from '@qflow/core';
 import { hostClock } from '@qflow/host';
 import { onItsVolume } from '../disks/node-on-volume.ts';
 import { type ExtensionSlot, extensionSlot } from '../extension-slot.ts';
@@ -36,7 +36,7 @@ export function deployedNodes(infrastructure: Infrastructure): DeployedNodes {
     const made = (isExternal ? externalNode : nodeProcess)({
       ...slot,
       runtime,
-      startsWithinMs: slot.specification.startsWithinMs ?? startTimeoutMs(target),
+      terms: { ...target, startsWithinMs: slot.specification.startsWithinMs ?? target.startsWithinMs },
       logPath: join(logs, name),
       register: journal.register,
       uncared: () => watchdog.lost(),

@@ -6,6 +6,8 @@ import {
   type Observation,
   type ProcessIdentity,
   type ProcessState,
+  restartTimeoutMs,
+  type Terms,
   type Undo,
 } from '@qflow/core';
 import { describeExit, followOutput, NodeIsUp, type ProcessExit } from '@qflow/host';
@@ -34,6 +36,8 @@ export interface NodeProcess {
   start(runs?: () => void): Promise<void>;
   /** Resolves once its latest process has ended and all that it said is written down. */
   exited(): Promise<ProcessExit>;
+  /** Longest time that its next start may take. */
+  timeoutMs?(): number;
 }
 
 export interface NodeProcessOptions {
@@ -41,7 +45,7 @@ export interface NodeProcessOptions {
   readonly specification: CommandSpecification;
   readonly volume: Volume;
   readonly runtime: Pick<Runtime, 'start'>;
-  readonly startsWithinMs: number;
+  readonly terms: Pick<Terms, 'startsWithinMs' | 'isStartTimeoutDefault'>;
   /** Its standard output and error go to `PATH.out` and `PATH.err`, of all its lives. */
   readonly logPath: string;
   /** Journals the undos of each incarnation before `start` resolves. */
@@ -68,7 +72,9 @@ interface NodeExit extends ProcessExit {
 const straysEveryMs = 80;
 
 export function nodeProcess(options: NodeProcessOptions): NodeProcess {
-  const { node, specification, runtime, logPath, startsWithinMs } = options;
+  const { node, specification, runtime, logPath, terms } = options;
+  let firstStartMs: number | undefined;
+  const timeoutMs = (): number => restartTimeoutMs(terms, firstStartMs ?? 0);
   let latest: Instance | null = null;
   let ended: Promise<ProcessExit> | null = null;
   let exit: ProcessExit | undefined;
@@ -102,8 +108,9 @@ export function nodeProcess(options: NodeProcessOptions): NodeProcess {
       specification.listening && setInterval(() => void registerStrays().catch(() => undefined), straysEveryMs);
     try {
       await Promise.all(undosOf(started, options).map(options.register));
-      const attempt = { node, beganMs: performance.now(), startsWithinMs, exit: () => exit, output };
+      const attempt = { node, beganMs: performance.now(), startsWithinMs: timeoutMs(), exit: () => exit, output };
       const endpoint = await readyEndpoint(attempt, address.found);
+      firstStartMs ??= performance.now() - attempt.beganMs;
       await registerStrays();
       lastEndpoint = endpoint;
     } catch (error) {
@@ -163,6 +170,7 @@ export function nodeProcess(options: NodeProcessOptions): NodeProcess {
     endpoint: () => (exit === undefined ? lastEndpoint : null),
     lastEndpoint: () => lastEndpoint,
     start,
+    timeoutMs,
     exited: () => ended ?? Promise.resolve({ exitCode: null, signal: null }),
   };
 }

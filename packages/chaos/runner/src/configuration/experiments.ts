@@ -9,6 +9,7 @@ import {
   type NodeSelection,
   type Registry,
   type TimelineEntry,
+  type Workload,
 } from '@qflow/core';
 import * as z from 'zod';
 import type { ConfigurationFile, Path } from './document.ts';
@@ -116,7 +117,7 @@ export function experimentFrom(written: WrittenExperiment, registry: Registry, p
     name,
     ...wordingOf(written, timeline, checks),
     cluster: { nodes },
-    workload: placed(['workload'], () => registry.workload(...nameAndOptions(workload))),
+    workload: placed(['workload'], () => workloadFrom(workload, registry)),
     timeline,
     recovery: { withinMs: RECOVERS_WITHIN_MS },
     checks,
@@ -124,6 +125,12 @@ export function experimentFrom(written: WrittenExperiment, registry: Registry, p
     ...(beyondTolerance === undefined ? {} : { beyondTolerance }),
   };
   return placed([], () => experiment(definition));
+}
+
+export function workloadFrom(written: NonNullable<WrittenExperiment['workload']>, registry: Registry): Workload {
+  const [name, options] = nameAndOptions(written);
+  const workload = registry.workload(name, options);
+  return Object.hasOwn(options ?? {}, 'ratePerSecond') ? { ...workload, isRateStated: true } : workload;
 }
 
 export const timelineFrom = (

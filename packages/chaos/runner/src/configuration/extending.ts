@@ -15,12 +15,12 @@ import {
 import { suggestion } from '../terminal/nearest.ts';
 import {
   checksFrom,
-  nameAndOptions,
   type Placed,
   RECOVERS_WITHIN_MS,
   timelineFrom,
   type WrittenExperiment,
   wordingOf,
+  workloadFrom,
 } from './experiments.ts';
 
 export interface Scope {
@@ -75,7 +75,7 @@ export function extending(written: WrittenExperiment, scope: Scope, placed: Plac
         ? aroundSignal && waitsForLog
           ? load
           : base.workload
-        : placed(['workload'], () => registry.workload(...nameAndOptions(workload))),
+        : placed(['workload'], () => workloadFrom(workload, registry)),
     baselineMs: base.baselineMs,
     timeline,
     isPaced: true as const,

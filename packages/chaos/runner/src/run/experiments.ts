@@ -50,7 +50,14 @@ async function runSuite(run: Admitted, { options, earlier, note }: Stage, asked:
   const { request, directory, root, keep, failOn, obstacles = [], io } = run;
   const { environment, mask } = request;
   const figures: RawFigures[] = [];
-  const suite = new ChaosTestSuite({ ...options, onRawFigures: (one) => figures.push(one) });
+  const suite = new ChaosTestSuite({
+    ...options,
+    onRawFigures: (one) => figures.push(one),
+    onLoadLowered: ({ id, cause, ratePerSecond, loweredTo }) =>
+      note(
+        `Warning: ${id} ${cause === 'queueing' ? 'queued up' : 'was not served'} at ${ratePerSecond} requests a second before any fault, so the load drops to ${loweredTo}${request.own === null ? '' : '; "rate" overrides that'}`,
+      ),
+  });
   const result = mask.data(await suite.run());
 
   for (const detail of detailsOf(result).filter(({ verdict }) => verdict === 'fail' || verdict === 'aborted')) {

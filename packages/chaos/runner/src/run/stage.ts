@@ -95,19 +95,19 @@ function headingOf({ request: { target, environment, seed, seeds, shard } }: Adm
   return `Qflow Chaos ${version()}: ${subject} with ${targetTitle(target)} on ${environment.name}, ${chance}${shard ? `, ${nameOf(shard)}` : ''}`;
 }
 
-/** The target at the rate that its trial sustained. @throws NotAsDescribed */
+/** The target with the terms that its trial measured. @throws NotAsDescribed */
 async function triedTarget({ request, first, runId }: Admitted, signal: AbortSignal, note: Note): Promise<Target> {
   const { target } = request;
   // The trial would send requests past the guards of production.
   const isTried = first !== undefined && request.production === undefined;
   const found = isTried ? await guardedTrial(request, first, runId, signal) : undefined;
   if (found === undefined) return target;
-  const { nodes, readyAfterMs, remark, ratePerSecond } = found;
+  const { nodes, readyAfterMs, remark, terms } = found;
   note(
     `Tried first: ${nodes} ${nodes === 1 ? 'node serves' : 'nodes serve'} after ${(readyAfterMs / 1_000).toFixed(1)} s`,
   );
   if (remark !== null) note(`Warning: ${remark}`);
-  return ratePerSecond === undefined ? target : { ...target, ratePerSecond };
+  return { ...target, ...terms };
 }
 
 const sizesOf = ({ experiments }: Work): readonly string[] =>

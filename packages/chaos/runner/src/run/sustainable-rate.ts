@@ -1,11 +1,10 @@
-import { type Cluster, rehearsal, serversOf, type Workload } from '@qflow/core';
+import { type Cluster, LEAST_RATE, rehearsal, serversOf, type Workload } from '@qflow/core';
 
 const BURST = 24;
 /** The first burst also opens the connections of a pool. */
 const BURSTS = 2;
 /** The rest of the capacity works off the backlog of a fault. */
 const UTILIZATION = 0.5;
-const LEAST_RATE = 4;
 
 /** A lower rate for an application that the workload's own would overload, or null. Overload would look like a missing recovery. */
 export async function sustainableRate(

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type Experiment, NeverEnds, recordHistory } from '@qflow/core';
+import { type Experiment, NeverEnds, recordHistory, startTimeoutMs, type Terms } from '@qflow/core';
 import { hostCommands } from '@qflow/host';
 import { disagreement, whyNotServing } from '@qflow/systems';
 import type { RunRequest } from '../request/request.ts';
@@ -22,8 +22,8 @@ export interface Trial {
   readonly readyAfterMs: number;
   /** What is strange, and may be right all the same. */
   readonly remark: string | null;
-  /** In place of a default that would overload the system. */
-  readonly ratePerSecond?: number;
+  /** The terms that were measured, for the target of the experiments. */
+  readonly terms: Pick<Terms, 'loadShare' | 'restartsWithinMs'>;
 }
 
 /** A trial, or nothing where simulated nodes loop for ever: the experiments then fail with the stack. */
@@ -79,11 +79,18 @@ export async function trial(
     if (typeof problem === 'string') throw new NotAsDescribed(problem);
     const isMeasured = isOfApplication && target.ratePerSecond === undefined && target.attached === undefined;
     const ratePerSecond = isMeasured ? await sustainableRate(cluster, workload, signal) : null;
+    const { restartsWithinMs = 0 } = cluster;
+    const terms = restartsWithinMs > startTimeoutMs(target) ? { restartsWithinMs } : {};
     if (ratePerSecond !== null) {
       const remark = `the application responds slowly, so it gets ${ratePerSecond} requests a second, not ${workload.ratePerSecond}; "rate" overrides that`;
-      return { nodes: size, readyAfterMs, remark, ratePerSecond };
+      return {
+        nodes: size,
+        readyAfterMs,
+        remark,
+        terms: { ...terms, loadShare: ratePerSecond / workload.ratePerSecond },
+      };
     }
-    return { nodes: size, readyAfterMs, remark: await disagreement(preflight) };
+    return { nodes: size, readyAfterMs, remark: await disagreement(preflight), terms };
   } finally {
     await Promise.all([cluster.stop(), commands.close()]);
     // Logs of a system that failed are looked at; these are not.

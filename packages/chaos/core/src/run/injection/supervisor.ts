@@ -14,7 +14,7 @@ export interface UnexpectedExit {
 }
 
 interface SupervisorOptions {
-  readonly target: Pick<Target, 'attached' | 'startsWithinMs'>;
+  readonly target: Pick<Target, 'attached' | 'startsWithinMs' | 'restartsWithinMs'>;
   onFailedRestart(error: NodeDidNotStart): void;
 }
 
@@ -47,7 +47,8 @@ export class Supervisor {
   /** The journal, read along for planned restarts. The watchdog's deadlines grow by slow starts, behind which undos queue. */
   journal(journal: Journal): Journal {
     const { clock, nodes } = this.#cluster;
-    const startsMs = (this.#options.target.startsWithinMs ?? 0) * nodes.length;
+    const { target } = this.#options;
+    const startsMs = (target.restartsWithinMs ?? target.startsWithinMs ?? 0) * nodes.length;
     return {
       write: (entry) => {
         if (entry.entry !== 'registered') return journal.write(entry);

@@ -84,7 +84,7 @@ export async function deploy(request: ExperimentRequest, history: RecordedHistor
     ...(request.production?.allowWrites === false ? { client: readOnlyClients(connect) } : {}),
   });
   // A simulated node starts in no time.
-  const startsWithinMs = cluster.fingerprint === undefined ? startTimeoutMs(target) : 0;
+  const startsWithinMs = cluster.fingerprint === undefined ? (deployed.restartsWithinMs ?? startTimeoutMs(target)) : 0;
   const restartsWithinMs = startsWithinMs + (target.restartDelayMs ?? 0);
   // For environments that have no clock before their cluster runs.
   history.startClock(cluster.clock);

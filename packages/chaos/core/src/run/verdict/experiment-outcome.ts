@@ -14,6 +14,7 @@ import { patternsOf } from '../../metrics/patterns/catalogue.ts';
 import { seriesOf, seriesParts } from '../../metrics/series.ts';
 import type { ExperimentResult, FailurePoint, FaultRecord, ResilientBehavior } from '../../result/result.ts';
 import type { ChaosTestConfig } from '../../settings/settings.ts';
+import type { Overload } from '../overload.ts';
 import type { ExperimentRequest } from '../phases/deploy.ts';
 import { budgetMetrics } from '../phases/ramp.ts';
 import type { Stage } from '../stage.ts';
@@ -33,6 +34,7 @@ export interface ExperimentOutcome {
   readonly failurePoints: readonly FailurePoint[];
   readonly samples: Samples;
   readonly host: HostReading | null;
+  readonly overload?: Overload | null;
 }
 
 /** Raw figures, pooled over experiments. Times in milliseconds. */

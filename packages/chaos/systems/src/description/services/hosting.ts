@@ -50,6 +50,7 @@ export function servicesHosting(description: WrittenSystem, directory: string): 
       offers: offersOf({ mayLoseDisk: false }),
       refuses: refusalsOf(topology),
       startsWithinMs: Math.max(...timeouts),
+      isStartTimeoutDefault: [description, ...byIndex].every((one) => 'url' in one || one.startsWithin === undefined),
       ...(hasPeers || services === undefined ? { dialsDirectly: true } : {}),
       // A network namespace has no route to a server outside it.
       ...(topology.some(({ external }) => external) ? { environment: 'processes' } : {}),

@@ -1,0 +1,18 @@
+import { overloadIn } from './phases/application.ts';
+import { NotSteady, type Stage } from './stage.ts';
+
+/** A load that the system did not keep up with before any fault. */
+export interface Overload {
+  /** `unserved`: too few requests of the baseline were served. `queueing`: their latency kept rising. */
+  readonly cause: 'unserved' | 'queueing';
+  readonly ratePerSecond: number;
+}
+
+/** Null also in simulation, where a seed must give the same run whatever ran before it. */
+export function overloadOf(stage: Stage, cut: unknown): Overload | null {
+  const { cluster, experiment, history, baselineShare } = stage;
+  if (cluster.fingerprint !== undefined || baselineShare === null) return null;
+  const { ratePerSecond } = experiment.workload;
+  if (cut instanceof NotSteady && stage.recovery === null) return { cause: 'unserved', ratePerSecond };
+  return overloadIn(history.soFar()) === null ? null : { cause: 'queueing', ratePerSecond };
+}
