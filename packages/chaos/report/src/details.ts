@@ -28,8 +28,17 @@ export function outcomeOf(detail: ExperimentResult): string {
   if (detail.verdict !== 'pass') return detail.reason;
   const checks = counted(detail.checks.filter(({ verdict }) => verdict === 'pass').length, 'check');
   const faults = verifiedFaults(detail).length;
-  return `${checks}, ${faults === 0 ? 'no fault' : counted(faults, 'fault')}`;
+  return [checks, faults === 0 ? 'no fault' : counted(faults, 'fault'), ...remarkCounts([detail])].join(', ');
 }
+
+/** `2 warnings`, `1 accepted failure`; nothing for none. */
+export const remarkCounts = (details: readonly ExperimentResult[]): readonly string[] =>
+  (
+    [
+      [details.flatMap(({ warnings = [] }) => warnings).length, 'warning'],
+      [details.flatMap(({ accepted = [] }) => accepted).length, 'accepted failure'],
+    ] as const
+  ).flatMap(([count, noun]) => (count === 0 ? [] : counted(count, noun)));
 
 /** What went wrong at the front; those of one verdict stay in their order. */
 export const worstFirst = (details: readonly ExperimentResult[]): readonly ExperimentResult[] =>

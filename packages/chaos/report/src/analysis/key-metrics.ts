@@ -72,7 +72,7 @@ export const keyMetrics: readonly KeyMetric[] = [
     unit: 'violation',
     better: 'lower',
     definition:
-      'Failed checks of safety and durability, such as for stale reads, duplicates and lost writes. Inconclusive checks are not counted.',
+      'Failed checks of safety and durability, such as for stale reads, duplicates and lost writes. Accepted failures are counted, and inconclusive checks are not.',
     read: violations,
     basis: (samples) => (samples === 0 ? 'of safety or durability' : `in ${counted(samples, 'check')}`),
   },
@@ -94,9 +94,10 @@ const isAboutData = ({ category }: { readonly category?: string | undefined }): 
 
 /** Results of earlier releases give a category only in their failure points. */
 function violations(result: ChaosTestResults): Reading {
-  const failed = failurePointsOf(result).filter(isAboutData).length;
+  const accepted = detailsOf(result).flatMap((detail) => detail.accepted?.filter(isAboutData) ?? []).length;
+  const failed = failurePointsOf(result).filter(isAboutData).length + accepted;
   const decided = detailsOf(result).flatMap(({ checks }) =>
     checks.filter((check) => isAboutData(check) && check.verdict !== 'inconclusive'),
   );
-  return { value: failed + decided.length === 0 ? null : failed, n: decided.length };
+  return { value: failed + decided.length === 0 ? null : failed, n: decided.length + accepted };
 }

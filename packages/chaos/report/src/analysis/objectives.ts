@@ -65,11 +65,13 @@ function assess({ text, ms, isExact }: Finding, limitMs: number | undefined): As
   return { text, status: isExact ? 'met' : 'not shown' };
 }
 
-function recoveryTime({ metrics: { longestOutage }, checks }: ExperimentResult): Finding {
+function recoveryTime({ metrics: { longestOutage }, checks, accepted = [] }: ExperimentResult): Finding {
   const ms = longestOutage?.value ?? longestOutage?.atLeast;
   if (ms === undefined) return unknown;
   const text = ms === 0 ? 'no outage' : measured(longestOutage);
-  const hasFailed = checks.some(({ category, verdict }) => category === 'recovery' && verdict === 'fail');
+  const hasFailed = [...checks, ...accepted].some(
+    ({ category, verdict }) => category === 'recovery' && verdict === 'fail',
+  );
   return {
     text: hasFailed ? `${text}, recovery failed` : text,
     ms,
@@ -82,9 +84,10 @@ const lossSchema = z.object({ lostWrites: z.number(), lostSpanMs: z.number() });
 const ANY_LOSS_MS = Number.MIN_VALUE;
 
 /** Null where the experiment has no durability check. */
-function dataLoss({ id, checks }: ExperimentResult, result: ChaosTestResults): Finding | null {
-  const failures = failurePointsOf(result).filter(
-    ({ experiment, category }) => experiment === id && category === 'durability',
+function dataLoss({ id, checks, accepted = [] }: ExperimentResult, result: ChaosTestResults): Finding | null {
+  // An accepted loss is a loss all the same.
+  const failures = [...failurePointsOf(result).filter(({ experiment }) => experiment === id), ...accepted].filter(
+    ({ category }) => category === 'durability',
   );
   const losses = failures.flatMap(({ evidence }) => evidence.flatMap((line) => lossSchema.safeParse(line).data ?? []));
   const [loss] = losses.toSorted((one, other) => other.lostSpanMs - one.lostSpanMs);

@@ -1,5 +1,6 @@
 import type { ExperimentResult, Progress, Reporter } from '@qflow/core';
 import { outcomeOf } from '../details.ts';
+import { remarksOf } from '../remarks.ts';
 import { paintOf } from './paint.ts';
 import { idle, isNews, logLine, next, statusLine } from './status.ts';
 import { summary } from './summary.ts';
@@ -53,10 +54,11 @@ export function consoleReporter(options: ConsoleOptions): ConsoleReporter {
     },
 
     onExperimentEnd(result: ExperimentResult) {
-      const line = `${result.id}: ${oneLine(outcomeOf(result))}`;
       const columns = options.columns();
-      const room = columns === undefined ? line : fit(line, columns - 2 - result.verdict.length);
-      note(`${paint(result.verdict)(result.verdict)} ${room}`);
+      const tell = (word: Parameters<typeof paint>[0], line: string): void =>
+        note(`${paint(word)(word)} ${columns === undefined ? oneLine(line) : fit(line, columns - 2 - word.length)}`);
+      tell(result.verdict, `${result.id}: ${outcomeOf(result)}`);
+      for (const { kind, text } of remarksOf(result)) tell(kind, `${result.id} ${text}`);
     },
 
     onRunEnd(result) {

@@ -1,8 +1,9 @@
 import type { ChaosVerdict } from '@qflow/core';
 import picocolors from 'picocolors';
+import type { Remark } from '../remarks.ts';
 
 /** The colour of each verdict, or none. */
-export function paintOf(colors: boolean): (verdict: ChaosVerdict) => (text: string) => string {
+export function paintOf(colors: boolean): (verdict: ChaosVerdict | Remark['kind']) => (text: string) => string {
   const paint = picocolors.createColors(colors);
   const paints = {
     pass: paint.green,
@@ -10,6 +11,8 @@ export function paintOf(colors: boolean): (verdict: ChaosVerdict) => (text: stri
     aborted: paint.magenta,
     inconclusive: paint.yellow,
     'not-runnable': paint.dim,
+    warning: paint.yellow,
+    accepted: paint.cyan,
   };
   return (verdict) => paints[verdict];
 }

@@ -9,15 +9,17 @@ import {
   headlines,
   outcomeOf,
   partsLeftOut,
+  remarkCounts,
   type SeenBehavior,
 } from '../details.ts';
 import { distributionsOf } from '../distributions.ts';
 import { patternsForConsole } from '../patterns/tables.ts';
 import { duration, measured } from '../quantities.ts';
-import { readable } from '../story/wording.ts';
+import { type Remark, remarksOf, staleAcceptances } from '../remarks.ts';
+import { listed, readable } from '../story/wording.ts';
 import { targetTitle } from '../target-title.ts';
 import { paintOf } from './paint.ts';
-import { storyLines } from './story.ts';
+import { storyLines, trailLines } from './story.ts';
 import { fit, oneLine, pad, padLeft, widthOf, wrap } from './width.ts';
 
 export interface SummaryOptions {
@@ -55,6 +57,10 @@ export function summary(result: ChaosTestResults, options: SummaryOptions): stri
       lines.push(...paragraph(`${what}: ${why} (${whereOf(experiments)})`, width));
     }
   }
+
+  for (const remark of detailsOf(result).flatMap(remarksOf)) lines.push('', ...remarkLines(remark, options, width));
+  const stale = staleAcceptances(result);
+  if (stale.length > 0) lines.push('', bold('Stale entries'), ...stale.flatMap((line) => paragraph(line, width)));
 
   for (const detail of detailsOf(result)) {
     if (detail.verdict !== 'pass') lines.push('', ...notPassed(detail, options, width));
@@ -145,6 +151,16 @@ function notPassed(detail: ExperimentResult, options: SummaryOptions, width: num
   return lines;
 }
 
+/** A warning comes with one example. An accepted failure is known, and needs none. */
+function remarkLines({ kind, experiment, check, text }: Remark, { colors }: SummaryOptions, width: number): string[] {
+  const cure = check.advice === undefined ? [] : [`cure: ${check.advice}`];
+  const evidence = kind === 'warning' ? [...trailLines(check).slice(0, 1), ...cure] : [];
+  return [
+    ...wrap(`${kind} ${experiment} ${text}`, width).map(paintOf(colors)(kind)),
+    ...evidence.flatMap((line) => paragraph(line, width)),
+  ];
+}
+
 const paragraph = (text: string, width: number): string[] =>
   wrap(text, width - 2 * indent.length).map((line, at) => `${at === 0 ? indent : indent + indent}${line}`);
 
@@ -163,10 +179,9 @@ function metricLines(result: ChaosTestResults): readonly string[] {
   return rows.map(([title, value, note]) => [pad(title, widest(0)), pad(value, widest(1)), note].join(indent));
 }
 
-function totals({
-  summary: { totalTests, passed, failed, aborted, inconclusive, notRunnable },
-  run,
-}: ChaosTestResults): string {
+function totals(result: ChaosTestResults): string {
+  const { run } = result;
+  const { totalTests, passed, failed, aborted, inconclusive, notRunnable } = result.summary;
   const others = [
     [failed, 'failed'],
     [aborted, 'aborted'],
@@ -174,5 +189,7 @@ function totals({
     [notRunnable, 'not runnable'],
   ] as const;
   const counted = others.filter(([count]) => count > 0).map(([count, word]) => `, ${count} ${word}`);
-  return `${passed} of ${totalTests} passed${counted.join('')} in ${duration(run.durationMs)}: ${targetTitle(run.target)} on ${run.environment}, seed ${run.seed}`;
+  const remarks = remarkCounts(detailsOf(result));
+  const remarked = remarks.length === 0 ? '' : `, with ${listed(remarks)}`;
+  return `${passed} of ${totalTests} passed${counted.join('')} in ${duration(run.durationMs)}${remarked}: ${targetTitle(run.target)} on ${run.environment}, seed ${run.seed}`;
 }

@@ -1,5 +1,6 @@
 import { detailsOf, failurePointsOf, headlineOf, headlines, resilientBehaviorsOf } from '../details.ts';
 import { withoutControls } from '../markup.ts';
+import { remarksOf } from '../remarks.ts';
 import type { ReportFormat } from './format.ts';
 
 /** Tables for spreadsheets: experiments, resilient behaviours, failure points. RFC 4180. */
@@ -16,6 +17,8 @@ export const csv: ReportFormat = {
           'seed',
           'durationMs',
           ...headlines.flatMap(({ metric }) => [metric, `${metric}Unit`]),
+          'warnings',
+          'accepted',
         ],
         detailsOf(result).map((detail) => [
           detail.id,
@@ -27,6 +30,11 @@ export const csv: ReportFormat = {
             const found = headlineOf(detail, metric);
             return [found?.value ?? '', found?.unit ?? ''];
           }),
+          ...['warning', 'accepted'].map((wanted) =>
+            remarksOf(detail)
+              .flatMap(({ kind, text }) => (kind === wanted ? text : []))
+              .join('\n'),
+          ),
         ]),
       ),
     },

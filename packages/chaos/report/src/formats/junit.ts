@@ -1,6 +1,8 @@
 import type { ChaosTestResults, ExperimentResult } from '@qflow/core';
 import { categoriesOf } from '@qflow/core';
 import { escapeMarkup, withoutControls } from '../markup.ts';
+import { remarksOf } from '../remarks.ts';
+import { trailOf } from '../story/trail.ts';
 import type { ReportFormat } from './format.ts';
 
 /**
@@ -32,8 +34,14 @@ function document(result: ChaosTestResults): string {
 function testCase(detail: ExperimentResult): string {
   const [suite = detail.id, name = detail.id] = detail.id.split('/');
   const opening = `    <testcase classname="${escapeMarkup(suite)}" name="${escapeMarkup(name)}" time="${seconds(detail.durationMs)}"`;
-  const outcome = outcomeOf(detail);
-  return outcome === null ? `${opening}/>` : `${opening}>\n      ${outcome}\n    </testcase>`;
+  const parts = [outcomeOf(detail), outputOf(detail)].flatMap((part) => (part === null ? [] : `      ${part}\n`));
+  return parts.length === 0 ? `${opening}/>` : `${opening}>\n${parts.join('')}    </testcase>`;
+}
+
+/** Warnings and accepted failures stand in the output of their case, which no reader counts as a failure. */
+function outputOf(detail: ExperimentResult): string | null {
+  const lines = remarksOf(detail).flatMap(({ kind, text, check }) => [`${kind} ${text}`, ...trailOf(check).requests]);
+  return lines.length === 0 ? null : `<system-out>${escapeMarkup(withoutControls(lines.join('\n')))}</system-out>`;
 }
 
 /** JUnit knows no "inconclusive": it stands as skipped, with its reason, so that it is never counted as passed. */

@@ -7,6 +7,7 @@ import { headline } from '../headline.ts';
 import { withoutControls } from '../markup.ts';
 import { patternsForMarkdown } from '../patterns/tables.ts';
 import { duration, measured } from '../quantities.ts';
+import { type Remark, remarksOf, staleAcceptances } from '../remarks.ts';
 import { harmInAll } from '../story/harm.ts';
 import { storyOf } from '../story/story.ts';
 import { trailOf } from '../story/trail.ts';
@@ -32,6 +33,7 @@ function page(result: ChaosTestResults): string {
   const broken = details.filter(({ verdict }) => verdict === 'fail' || verdict === 'aborted');
   const score = resilienceScore(result).value;
   const harm = harmInAll(details);
+  const remarks = details.flatMap(remarksOf);
 
   return [
     `# ${headline(result)}`,
@@ -39,6 +41,9 @@ function page(result: ChaosTestResults): string {
     `${text(targetTitle(run.target))} on ${text(run.environment)}, seed ${run.seed}, ${duration(run.durationMs)}. Done to it: ${harm.length === 0 ? 'nothing' : text(listed(harm))}.${score === null ? '' : ` Resilience: ${score} of 100.`}`,
     '',
     ...broken.flatMap(failure),
+    ...section('Warnings', remarks.filter(({ kind }) => kind === 'warning').map(remark)),
+    ...section('Accepted failures', remarks.filter(({ kind }) => kind === 'accepted').map(remark)),
+    ...section('Stale entries', staleAcceptances(result).map(text)),
     `| | experiment | ${headlines.map(({ title }) => title).join(' | ')} | what came of it |`,
     `| --- | --- | ${headlines.map(() => '---:').join(' | ')} | --- |`,
     ...details.map(
@@ -73,6 +78,9 @@ function page(result: ChaosTestResults): string {
 
 const section = (title: string, entries: readonly string[]): readonly string[] =>
   entries.length === 0 ? [] : [`## ${title}`, '', ...entries.map((entry) => `- ${entry}`), ''];
+
+const remark = ({ experiment, check, text: found }: Remark): string =>
+  [`**${text(experiment)}**, ${text(found)}`, ...trailOf(check).requests.map(code)].join('\n  - ');
 
 /** A failure as a story, what to do about it, and its evidence one click away. */
 function failure(detail: ExperimentResult): readonly string[] {

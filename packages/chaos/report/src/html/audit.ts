@@ -6,6 +6,7 @@ import { headline } from '../headline.ts';
 import type { RunRecord } from '../history/record.ts';
 import { type Markup, markup } from '../markup.ts';
 import { counted, dateOf, duration } from '../quantities.ts';
+import { acceptancesOf, remarksOf } from '../remarks.ts';
 import { harmIn } from '../story/harm.ts';
 import { verdictOf } from './marks.ts';
 
@@ -25,7 +26,7 @@ ${table(
   ['Experiment', 'Started (UTC)', 'Verified faults', ...objectives.map(({ title }) => title), 'Verdict'],
   started.map((detail) => experimentRow(detail, objectives)),
 )}
-<h3>Never tested</h3>
+${accepted(result)}${warnings(result)}<h3>Never tested</h3>
 <p><small>${scope} that have no pass or failure in this run${earlier.length === 0 ? '' : `, or in the ${counted(earlier.length, 'earlier run')} read from its results folder`}. Failures that no experiment covers are not listed.</small></p>
 ${gaps(never)}
 <h3>Further gaps of this run</h3>
@@ -88,6 +89,28 @@ const experimentRow = (detail: ExperimentResult, objectives: readonly Objective[
   }),
   verdictOf(detail.verdict),
 ];
+
+function accepted(result: ChaosTestResults): Markup {
+  const rows = acceptancesOf(result).map(({ check, why, in: scope, until, status, experiments }) => [
+    check,
+    why,
+    scope?.join(', ') ?? 'all experiments',
+    until ?? 'no date',
+    status === 'not tested'
+      ? 'matched nothing: the check gave no verdict in this run'
+      : `${status}${status === 'expired' ? '' : ` in ${experiments.join(', ')}`}`,
+  ]);
+  return rows.length === 0
+    ? markup``
+    : markup`<h3>Accepted failures</h3>\n${table(['Check', 'Why', 'Scope', 'Until', 'Result'], rows)}\n`;
+}
+
+function warnings(result: ChaosTestResults): Markup {
+  const rows = detailsOf(result)
+    .flatMap(remarksOf)
+    .flatMap(({ kind, experiment, text }) => (kind === 'warning' ? [[experiment, text]] : []));
+  return rows.length === 0 ? markup`` : markup`<h3>Warnings</h3>\n${table(['Experiment', 'Finding'], rows)}\n`;
+}
 
 const gaps = (all: readonly Gap[]): Markup =>
   table(

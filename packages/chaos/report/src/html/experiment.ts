@@ -5,6 +5,7 @@ import { distributionsOf } from '../distributions.ts';
 import { type ExperimentTrend, trendParameters } from '../history/trend.ts';
 import { type Markup, markup } from '../markup.ts';
 import { duration, interval, measured } from '../quantities.ts';
+import { type Remark, remarksOf } from '../remarks.ts';
 import { boundsOf } from '../story/bounds.ts';
 import type { Breach } from '../story/breach.ts';
 import { storyOf } from '../story/story.ts';
@@ -12,7 +13,7 @@ import { trailOf } from '../story/trail.ts';
 import { capital, readable } from '../story/wording.ts';
 import { anchorOf } from './anchor.ts';
 import { filterClasses } from './filter.ts';
-import { boundList, signOf, verdictOf } from './marks.ts';
+import { boundList, remarkBadge, signOf, verdictOf } from './marks.ts';
 import { seriesParts } from './parts.ts';
 import { proof } from './proof.ts';
 import { smallTimeline } from './small-timeline.ts';
@@ -36,7 +37,7 @@ export function experiment(detail: ExperimentResult, trend: ExperimentTrend | un
 ${hasBroken(detail) ? told(story) : verdict === 'pass' ? '' : markup`<p>${story.seen}</p>`}
 ${boundList(boundsOf(detail))}
 ${breaches.map((breach, at) => breachFound(breach, at, detail.faults))}
-${advice(detail)}
+${advice(detail)}${remarksOf(detail).map(remarked)}
 ${timeline(detail)}
 ${seriesParts(detail)}
 ${checks(detail.checks)}
@@ -77,6 +78,14 @@ const breachFound = ({ check, sentence, steps }: Breach, at: number, all: readon
 ${at === 0 ? '' : markup`<p>${capital(sentence)}</p>`}
 ${trail(check)}${proof(steps, all)}
 ${raw(check)}</section>`;
+
+const remarked = (remark: Remark): Markup => {
+  const { check, text } = remark;
+  return markup`<section class="breach"><h3>${remarkBadge(remark)} ${check.name} <small>${check.meaning ?? ''}</small></h3>
+<p>${text}</p>
+${trail(check)}${check.advice === undefined ? '' : markup`<p class="quiet">${check.advice}</p>`}
+${raw(check)}</section>`;
+};
 
 function trail(check: CheckResult): Markup {
   const { requests, logs } = trailOf(check);

@@ -1,6 +1,7 @@
 import type { ChaosVerdict } from '@qflow/core';
 import { type Markup, markup } from '../markup.ts';
 import { duration, share } from '../quantities.ts';
+import type { Remark } from '../remarks.ts';
 import type { Bound } from '../story/bounds.ts';
 
 /** A sign beside each word, for those who see no colours. */
@@ -17,6 +18,9 @@ export const signOf = (verdict: ChaosVerdict): Markup => markup`<i class="sign $
 
 export const verdictOf = (verdict: ChaosVerdict): Markup =>
   markup`<span class="verdict ${verdict}"><i aria-hidden="true">${signs[verdict]}</i> ${verdict}</span>`;
+
+export const remarkBadge = ({ kind }: Remark): Markup =>
+  markup`<span class="verdict ${kind === 'warning' ? 'inconclusive' : 'untested'}">${kind}</span>`;
 
 /** Measured figures beside what they may be, with a tick or a cross. */
 export const boundList = (bounds: readonly Bound[]): Markup =>

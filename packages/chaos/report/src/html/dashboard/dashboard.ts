@@ -8,7 +8,7 @@ import { counted, dateOf, duration } from '../../quantities.ts';
 import { targetTitle } from '../../target-title.ts';
 import { anchorOf } from '../anchor.ts';
 import { signOf } from '../marks.ts';
-import { failures } from './failures.ts';
+import { failures, remarks } from './failures.ts';
 import { grid } from './grid.ts';
 import { serviceMap } from './service-map.ts';
 import { tiles } from './tiles.ts';
@@ -26,7 +26,7 @@ export function dashboard(result: ChaosTestResults, earlier: readonly RunRecord[
 <div class="overview"><div><h1>${signOf(worstFirst(details)[0]?.verdict ?? 'not-runnable')} ${headline(result)}</h1>
 <p class="quiet">${factsOf(result).join(' · ')}</p></div>
 ${counts(details)}</div>
-${failures(result, hrefOf)}
+${failures(result, hrefOf)}${remarks(result, hrefOf)}
 ${tiles(recordOf(result), earlier)}
 <div class="pictures">${serviceMap(topologyOf(result), hrefOf)}${grid('Suites', cells)}</div>
 </div>`;

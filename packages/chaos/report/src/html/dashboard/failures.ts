@@ -2,10 +2,11 @@ import type { ChaosTestResults, ExperimentResult, FailurePoint } from '@qflow/co
 import { recommendationsOf } from '../../analysis/recommendations.ts';
 import { detailsOf, failurePointsOf, hasBroken, worstFirst } from '../../details.ts';
 import { type Markup, markup } from '../../markup.ts';
+import { remarksOf, staleAcceptances } from '../../remarks.ts';
 import { storyOf } from '../../story/story.ts';
 import { capital } from '../../story/wording.ts';
 import type { HrefOf } from '../anchor.ts';
-import { verdictOf } from '../marks.ts';
+import { remarkBadge, verdictOf } from '../marks.ts';
 
 /** More would push the tiles off the first screen. */
 const MOST_SHOWN = 3;
@@ -47,6 +48,23 @@ export function failures(result: ChaosTestResults, hrefOf: HrefOf): Markup {
   });
   return markup`<section class="card failures ${first.verdict}"><h2>${hasBroken(first) ? 'What broke' : 'Left open'}${next === undefined ? '' : markup` <a href="${hrefOf(next)}">and ${listed.length - MOST_SHOWN} more</a>`}</h2>
 <ul>${items}</ul></section>`;
+}
+
+/** Warnings first, then accepted failures, then the entries of `accept` that need a look. */
+export function remarks(result: ChaosTestResults, hrefOf: HrefOf): Markup {
+  const found = detailsOf(result).flatMap(remarksOf);
+  const all = ['warning', 'accepted'].flatMap((wanted) => found.filter(({ kind }) => kind === wanted));
+  const stale = staleAcceptances(result);
+  if (all.length + stale.length === 0) return markup``;
+  const next = all[MOST_SHOWN];
+  const items = all
+    .slice(0, MOST_SHOWN)
+    .map(
+      (one) =>
+        markup`<li><div><a href="${hrefOf({ id: one.experiment })}">${one.experiment}</a> ${remarkBadge(one)}</div><p>${one.text}</p></li>\n`,
+    );
+  return markup`<section class="card failures inconclusive"><h2>Warnings and accepted failures${next === undefined ? '' : markup` <a href="${hrefOf({ id: next.experiment })}">and ${all.length - MOST_SHOWN} more</a>`}</h2>
+<ul>${items}${stale.map((line) => markup`<li><div>Stale entry</div><p>${capital(line)}.</p></li>\n`)}</ul></section>`;
 }
 
 const causeAndAdvice = (detail: ExperimentResult): Markup =>
