@@ -24,6 +24,8 @@ export interface Checker {
   readonly isFinalOnceFailed?: true;
   /** A run that gave it nothing to judge may still pass. An `inconclusive` with `decided` counts all the same: the checker gave up. */
   readonly spare?: true;
+  /** A failure is a warning, and decides nothing. The result leaves the check out unless it fails. */
+  readonly onlyWarns?: true;
   /**
    * Kinds of node events without which it can judge nothing, such as `vote`. Absent: it reads what clients and the
    * framework record, which every run has.

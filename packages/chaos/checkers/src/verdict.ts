@@ -1,7 +1,13 @@
 /** What a checker says of a history. The worst of several wins: fail, then inconclusive, then pass. */
 export type Verdict =
   | { readonly verdict: 'pass'; readonly measured?: readonly Evidence[] }
-  | { readonly verdict: 'fail'; readonly reason: string; readonly evidence: readonly Evidence[] }
+  | {
+      readonly verdict: 'fail';
+      readonly reason: string;
+      readonly evidence: readonly Evidence[];
+      /** In place of the check's own category: the system is late, and has broken nothing for good. */
+      readonly category?: 'liveness';
+    }
   | { readonly verdict: 'inconclusive'; readonly reason: string; readonly decided?: DecidedPrefix };
 
 /** A line of the history, or a fact derived from some, that shows the violation. */

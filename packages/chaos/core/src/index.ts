@@ -2,7 +2,7 @@ export { messageOf } from './cluster/bounded.ts';
 export type { Call, CallControl, CallProbe, CallProtocol, CallTraffic } from './cluster/calls.ts';
 export { type Cause, causeOf, errorAndCauseOf, measuredCause, NOT_UNDERSTOOD } from './cluster/cause.ts';
 export type { Client, Outcome, PlannedOperation } from './cluster/client.ts';
-export { ABORTED, MISMATCH, onlyReads } from './cluster/client.ts';
+export { ABORTED, MISMATCH, onlyReads, REFUSED } from './cluster/client.ts';
 export type { Cluster, ClusterNode, Holdings, HostReading, LogLine, Observation, RunClock } from './cluster/cluster.ts';
 export {
   type Command,
@@ -180,6 +180,7 @@ export { armStops } from './run/injection/armed-stop.ts';
 export { rehearsal } from './run/injection/rehearsal.ts';
 export { Interrupted } from './run/interrupted.ts';
 export { mergeResults, type RawFigures } from './run/merge.ts';
+export { type Look, quietMsOn, type Rest, untilAtRest } from './run/phases/rest.ts';
 export type { ExperimentPlace, RunPlace } from './run/place.ts';
 export { memoryPlace } from './run/place.ts';
 export type { RunnerOptions } from './run/runner.ts';
@@ -188,6 +189,7 @@ export type { SuiteOptions } from './run/suite.ts';
 export { ChaosTestSuite } from './run/suite.ts';
 export { NeverEnds, TERMINATES } from './run/verdict/endless.ts';
 export { exitCodeOf, MISUSE_EXIT_CODE } from './run/verdict/exit-code.ts';
+export { frameworkChecks } from './run/verdict/framework-checks.ts';
 export { logsOf } from './run/verdict/log-evidence.ts';
 export { forbidden } from './safety/admission.ts';
 export type { Alert, AlertChannel, AlertEvent } from './safety/alert.ts';

@@ -28,6 +28,9 @@ export const MISMATCH = 'mismatch';
 /** The error of a transaction that the system rolled back because of a conflict. It counts as served, too. */
 export const ABORTED = 'aborted by a conflict';
 
+/** The error of a write that got a status which the description lists under `refused`. It counts as served, too. */
+export const REFUSED = 'refused, as described';
+
 /** Whether the operation changes nothing, so that a missing response is a sure failure. */
 export const onlyReads = ({ f, value }: PlannedOperation): boolean =>
   f === 'read' || f === 'drain' || (f === 'txn' && Array.isArray(value) && value.every((step) => step?.[0] === 'r'));

@@ -1,4 +1,4 @@
-import type { Checker } from '@qflow/checkers';
+import { type Checker, type History, isOperation } from '@qflow/checkers';
 import type { Promises, Terms } from '../cluster/promises.ts';
 import type { Workload } from '../workloads/workload.ts';
 import { withContention } from './contention.ts';
@@ -76,6 +76,10 @@ export function withTerms(experiment: Experiment, target: Terms, windowMs: numbe
   return promises?.consistency === 'eventual' ? asEventual(adapted, windowMs) : adapted;
 }
 
+/** Whether the system has acknowledged a write with 202. */
+export const hasQueuedWrites = ({ events }: History): boolean =>
+  events.some((event) => isOperation(event) && event.type === 'ok' && event.exchange?.status === 202);
+
 function hinted(checker: Checker, promises: Promises | undefined): Checker {
   const { promise } = checker;
   if (promise === undefined) return checker;
@@ -83,7 +87,12 @@ function hinted(checker: Checker, promises: Promises | undefined): Checker {
     ...checker,
     check(history) {
       const found = checker.check(history);
-      return found.verdict === 'fail' ? { ...found, reason: withHint(found.reason, promise, promises) } : found;
+      if (found.verdict !== 'fail') return found;
+      const isQueued = promise === 'consistency' && hasQueuedWrites(history);
+      const reason = isQueued
+        ? `${found.reason}; writes got 202 Accepted, so the system applies them later`
+        : found.reason;
+      return { ...found, reason: withHint(reason, promise, promises) };
     },
   };
 }

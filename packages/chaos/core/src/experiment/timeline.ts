@@ -41,6 +41,8 @@ export interface TimelineEntry {
   readonly repeats?: { readonly everyMs: number; readonly times: number };
   /** Left out, and said to be, where it cannot be done to the target; else the experiment cannot be run there. */
   readonly ifPossible?: true;
+  /** It only widens the window for another fault, so its verification decides nothing. */
+  readonly isAuxiliary?: true;
   /** Checks that judge this harm alone, by name: they are left out with it. */
   readonly judgedBy?: readonly string[];
   /** Comes at `afterMs` where the target does not tell of its moment; else the experiment cannot be run there. */
@@ -49,7 +51,16 @@ export interface TimelineEntry {
 
 type EntryOptions = Pick<
   TimelineEntry,
-  'label' | 'onLog' | 'lastsMs' | 'awaitsFailover' | 'quiet' | 'whenReady' | 'repeats' | 'ifPossible' | 'judgedBy'
+  | 'label'
+  | 'onLog'
+  | 'lastsMs'
+  | 'awaitsFailover'
+  | 'quiet'
+  | 'whenReady'
+  | 'repeats'
+  | 'ifPossible'
+  | 'isAuxiliary'
+  | 'judgedBy'
 >;
 
 /** The fault, `atMs` after the start of the fault phase. */

@@ -42,6 +42,8 @@ export const faultRecordSchema = z.strictObject({
   /** As it resolved: nodes, times, options. Null when it was never injected, with the reason. */
   effective: json.nullable(),
   reason: z.string().optional(),
+  /** It only widened the window for another fault, so its verification decides nothing. */
+  isAuxiliary: z.literal(true).optional(),
   /** Milliseconds since the run's start on the history's clock. */
   injectedAtMs: z.number().nullable(),
   healedAtMs: z.number().nullable(),

@@ -97,6 +97,10 @@ export type RecoveryOutcome = { readonly reachedAfterMs: Readonly<Record<string,
       readonly forGood?: string;
       /** The system refused requests and was not merely late, so a starved host is no excuse. */
       readonly isRefusal?: true;
+      /** The system served, and was only late with writes that it had queued. */
+      readonly isBacklog?: true;
+      /** A change to the description that the responses suggest. */
+      readonly hint?: string;
     }
 );
 

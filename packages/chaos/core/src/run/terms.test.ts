@@ -1,4 +1,4 @@
-import { completedOperations, type Json, linearizable, noLostWrites, recovered } from '@qflow/checkers';
+import { completedOperations, type Json, linearizable, noLostElements, noLostWrites, recovered } from '@qflow/checkers';
 import { fakeEnvironment, fakeTarget } from '@qflow/testkit';
 import { describe, expect, test } from 'vitest';
 import type { Outcome, PlannedOperation } from '../cluster/client.ts';
@@ -248,5 +248,92 @@ describe('a long run', () => {
     const result = await run(({ wasRestarted }) => wasRestarted && refused, {}, outage, { duration: 120_000 });
 
     expect(result).toMatchObject({ ...failed('promises.within'), faults: [{ fault: 'crash' }] });
+  });
+});
+
+/** The store as a real one, on a host that may be starved. */
+function real(habit: Habit, load = 0): Environment {
+  const store = storeWith(habit);
+  return {
+    ...store,
+    async deploy(request) {
+      const { fingerprint: _, ...cluster } = await store.deploy(request);
+      return { ...cluster, host: async () => ({ ...(await cluster.host()), load }) };
+    },
+  };
+}
+const restart = { timeline: [at(500, crash({ nodes: { names: ['n4'] } }), { lastsMs: 1_000 })], harmMs: 2_000 };
+
+describe('a store that queues its writes', () => {
+  const ofSet = { ...restart, workload: set({ ratePerSecond: 10 }), checks: [noLostElements()] };
+  /** After the restart it applies one write in `everyMs`, and never the one named. */
+  function queueing(everyMs: number, dropped?: string): Habit {
+    let restartedAtMs: number | undefined;
+    return ({ f, log, nowMs, wasRestarted }) => {
+      if (wasRestarted) restartedAtMs ??= nowMs;
+      const applied = log.slice(0, restartedAtMs === undefined ? undefined : (nowMs - restartedAtMs) / everyMs);
+      return f === 'read' && { type: 'ok', value: applied.map(({ value }) => value).filter((one) => one !== dropped) };
+    };
+  }
+
+  test.each([
+    [100, undefined, 'pass', 'no-lost-elements'],
+    [400, undefined, 'inconclusive', 'were late, and none is lost'],
+    [400, 10_000, 'fail', 'were late, and none is lost'],
+    [2_000, undefined, 'inconclusive', 'still showing up'],
+  ])('at %i ms a write, with the bound %s, is a %s', async (everyMs, withinMs, verdict, words) => {
+    expect(await run(real(queueing(everyMs)), { promises: { withinMs } }, ofSet)).toMatchObject({
+      verdict,
+      reason: expect.stringContaining(words),
+    });
+  });
+
+  test('has lost only the write that is missing once it has come to rest', async () => {
+    expect(await run(real(queueing(400, 'e3')), {}, ofSet)).toMatchObject(failed('no-lost-elements: 1 of '));
+  });
+
+  test('gets its stale reads explained by the 202', async () => {
+    const accepting: Habit = (moment) => {
+      if (moment.f === 'read') return readAsOf(moment, moment.nowMs - 500);
+      moment.log.push({ key: moment.key, value: moment.value, atMs: moment.nowMs });
+      return { type: 'ok', value: moment.value, exchange: { request: 'PUT /', response: '202', status: 202 } };
+    };
+
+    expect(await run(accepting)).toMatchObject(failed('writes got 202 Accepted'));
+  });
+});
+
+describe('an application that gives prompt errors after a restart', () => {
+  const application = { ...restart, ...untimed, isOfApplication: true } as const;
+  const errors = (status: number, share: number, forMs = Infinity): Habit => {
+    let [restartedAtMs, count] = [Infinity, 0];
+    const exchange = { request: 'POST /', response: String(status), status };
+    return ({ f, wasRestarted, nowMs }) => {
+      if (wasRestarted) restartedAtMs = Math.min(restartedAtMs, nowMs);
+      const isDue = f === 'write' && wasRestarted && nowMs < restartedAtMs + forMs;
+      return isDue && count++ % 10 < 10 * share && { type: 'info', error: String(status), exchange };
+    };
+  };
+  const withoutLeader = (store: Environment): Environment => ({
+    ...store,
+    async deploy(request) {
+      const cluster = await store.deploy(request);
+      return { ...cluster, observe: async (ms) => (await cluster.observe(ms)).map(({ leader: _, ...rest }) => rest) };
+    },
+  });
+  const starved = (habit: Habit) => run(withoutLeader(real(habit, 1_000)), {}, application);
+
+  test.each([1, 0.7, 0.2])('fails on a starved host too, at a share of %s', async (share) => {
+    expect(await starved(errors(500, share))).toMatchObject(failed('recovers: '));
+  });
+
+  test('is excused on a starved host where it is only late', async () => {
+    expect(await starved(errors(500, 1, 14_000))).toMatchObject({ verdict: 'inconclusive' });
+    expect(await run(withoutLeader(real(errors(500, 1, 14_000))), {}, application)).toMatchObject(failed('recovers: '));
+  });
+
+  test('is told of "refused" for a 409, and not for a 429', async () => {
+    expect(await starved(errors(409, 0.9))).toMatchObject(failed('add "refused: [409]"'));
+    expect((await starved(errors(429, 0.9))).reason).not.toContain('refused');
   });
 });

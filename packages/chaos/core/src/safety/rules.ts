@@ -3,6 +3,14 @@ import { stopConditionSchema } from '../experiment/stop-condition.ts';
 
 const labels = z.record(z.string().min(1), z.string());
 
+/** A known failure. Its check still runs, and decides nothing. */
+const acceptedSchema = z.strictObject({
+  check: z.string(),
+  why: z.string(),
+  /** Names of experiments and suites. Absent: all. */
+  in: z.array(z.string()).optional(),
+});
+
 /** What the user demands of every run besides the settings, whatever an experiment says. Data: it stands in a file. */
 export const safetyRulesSchema = z.strictObject({
   /** Labels that every node of a cluster has to carry, or nothing of it is harmed. */
@@ -13,6 +21,7 @@ export const safetyRulesSchema = z.strictObject({
   stopConditions: z.array(stopConditionSchema).default([]),
   /** After so many experiments in a row that were aborted for safety, nothing more is injected in the run. */
   stopAfterAborts: z.int().positive().default(2),
+  accept: z.array(acceptedSchema).optional(),
 });
 
 export type SafetyRules = Readonly<z.infer<typeof safetyRulesSchema>>;

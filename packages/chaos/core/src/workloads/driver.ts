@@ -1,6 +1,6 @@
 import type { OperationEvent } from '@qflow/checkers';
 import type { Random } from '@qflow/ports';
-import { ABORTED, MISMATCH, type Outcome, type PlannedOperation } from '../cluster/client.ts';
+import { ABORTED, MISMATCH, type Outcome, type PlannedOperation, REFUSED } from '../cluster/client.ts';
 import type { RunClock } from '../cluster/cluster.ts';
 import type { LogicalProcesses } from './logical-processes.ts';
 import { Tally } from './tally.ts';
@@ -11,9 +11,9 @@ const MOST_OPEN = 512;
 /** A low rate makes bursts smaller, because recovery is judged by the half second. */
 const LEAST_BURSTS_PER_SECOND = 2;
 
-/** The system answered, be it that an expectation did not hold or a transaction met a conflict. */
+/** The system answered, also where an expectation did not hold, a transaction met a conflict, or a write was rightly refused. */
 export const isServed = (outcome: Pick<OperationEvent, 'type' | 'error'>): boolean =>
-  outcome.type === 'ok' || (outcome.type === 'fail' && (outcome.error === MISMATCH || outcome.error === ABORTED));
+  outcome.type === 'ok' || (outcome.type === 'fail' && [MISMATCH, ABORTED, REFUSED].includes(outcome.error ?? ''));
 
 /** A workload that is running. */
 export interface Load {

@@ -1,5 +1,6 @@
 import { settingsSchema } from '@qflow/core';
 import * as z from 'zod';
+import { acceptSchema } from './accept.ts';
 import { duration } from './duration.ts';
 import { experimentSchema } from './experiments.ts';
 import { faultsSchema } from './faults.ts';
@@ -26,6 +27,7 @@ export const configurationSchema = z.strictObject({
   report: z.array(z.string()).optional(),
   compress: z.boolean().optional().describe('Stores histories and logs with gzip. Default: only under "serve".'),
   strict: z.boolean().optional(),
+  accept: acceptSchema.optional(),
   secrets: z
     .array(z.string().min(1))
     .optional()

@@ -18,6 +18,7 @@ import {
 import { credentialsIn, credentialsOfVariables, growingMask, type Mask, valuesNamed } from '@qflow/host/secrets';
 import { formats, type ReportFormat } from '@qflow/report';
 import { applicationOf, descriptionOf } from '@qflow/systems';
+import { type Acceptance, acceptancesOf, checkNamesOf, withAccepted } from '../configuration/accept.ts';
 import { openConfiguration } from '../configuration/document.ts';
 import { fromFile, readConfiguration } from '../configuration/read.ts';
 import { alertsOf, objectivesOf, probesOf, rulesOf } from '../configuration/safety.ts';
@@ -59,6 +60,8 @@ export interface RunRequest extends Exploration {
   readonly wantsAll: boolean;
   readonly settings: ChaosTestConfig;
   readonly rules: SafetyRules;
+  /** The file's entries, also those that have expired. `rules` has the others. */
+  readonly accept: readonly Acceptance[];
   readonly production: Production | undefined;
   readonly objectives: ReturnType<typeof objectivesOf>;
   /** Every experiment of the target, chosen or not. */
@@ -120,7 +123,8 @@ export async function resolveRequest(
     throw new Misuse('--env', `this target runs in "${target.environment}", not in "${environment}"; remove ${where}`);
   }
   const settings = settingsOf(flags, io.environment, file);
-  const rules = rulesOf(file.safety);
+  const accept = acceptancesOf(file.accept);
+  const rules = withAccepted(rulesOf(file.safety), accept);
   const production = productionOf(file, flags, io.workingDirectory, { target, settings, rules });
   const seed = flags.seed === undefined ? (file.seed ?? randomInt(greatestSeed + 1)) : seedOf(flags.seed);
   const inFiles = new Map(
@@ -158,6 +162,10 @@ export async function resolveRequest(
             named,
           ),
         );
+  for (const [place, entry] of accept.entries()) {
+    const all = withFiles([...worlds, ...chosenOne.experiments]);
+    fromFile(flags.config, io.workingDirectory, ['accept', place], () => checkNamesOf(entry, all, registry));
+  }
   const exploration = explorationOf(flags, { environment, target, seed }, experiments, io.workingDirectory);
   const { seeds, draws, configuration } = exploration;
   const [firstFile] = inFiles.keys();
@@ -198,6 +206,7 @@ export async function resolveRequest(
     wantsAll: named.length === 0,
     settings,
     rules,
+    accept,
     production,
     objectives: objectivesOf(file.objectives),
     known: chosenOne.experiments,
@@ -211,8 +220,9 @@ export async function resolveRequest(
       ...chosenOne.replayFlags,
       ...exploration.replayFlags,
       ...(endsOnFailure ? ['--end-on-failure'] : []),
-      // Flags say all that a file may say, but for its rules of safety and its plugins.
-      ...((file.safety === undefined && catalogues.config === undefined) || chosenOne.replayFlags.includes(configFlag)
+      // Flags say all that a file may say, but for its rules of safety, its accepted failures and its plugins.
+      ...(((file.safety ?? file.accept) === undefined && catalogues.config === undefined) ||
+      chosenOne.replayFlags.includes(configFlag)
         ? []
         : [configFlag]),
     ],

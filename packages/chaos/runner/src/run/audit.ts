@@ -13,6 +13,7 @@ export function auditOf(request: RunRequest, variables: Io['environment']): Chao
     production: request.production !== undefined,
     objectives: request.objectives,
     omitted: omittedFrom(request),
+    ...(request.accept.length > 0 && { accept: [...request.accept] }),
   };
 }
 

@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import type { Cluster, Service } from '@qflow/core';
+import { Conventions } from '../http/conventions.ts';
 import type { Hosting } from '../http/hosting.ts';
 import { fieldsIn, holesOf } from '../http/request-template.ts';
 import type { Requests } from '../http/requests.ts';
@@ -11,6 +12,7 @@ export interface Application {
   readonly hosting: Hosting;
   readonly services: readonly Service[];
   readonly invariant: readonly string[] | undefined;
+  readonly conventions: Conventions;
   /** Whether a second write to a key replaces the first. The preflight clears it where the API rejects one. */
   overwrites: boolean;
   /** Requests that keep back the end of their body until the promise resolves, by their key. */
@@ -29,7 +31,15 @@ export function applicationFrom(requests: Requests, hosting: Hosting, services: 
       `there is no service "${name}"; known are ${names.join(', ')}`,
     );
   }
-  return { requests, hosting, services, invariant, overwrites: mayOverwrite(requests), holds: new Map() };
+  return {
+    requests,
+    hosting,
+    services,
+    invariant,
+    conventions: new Conventions(requests),
+    overwrites: mayOverwrite(requests),
+    holds: new Map(),
+  };
 }
 
 function mayOverwrite({ read, write, headers, promises }: Requests): boolean {

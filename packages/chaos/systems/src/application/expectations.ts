@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { FINAL_READS, type History, type Json, type Operation, operations } from '@qflow/checkers';
+import { REFUSED } from '@qflow/core';
 import { leavesOf } from '../http/fields.ts';
 import { fieldsIn, holesOf } from '../http/request-template.ts';
 import type { Application } from './application.ts';
@@ -14,6 +15,8 @@ export interface Expectation {
   readonly f: 'read' | 'count';
   readonly server: string;
   readonly attempts: readonly Operation[];
+  /** All requests of the item that are like the attempts, also those before the final reads. */
+  readonly looks: readonly Operation[];
   /** How a successful request breaks the promise, or null. */
   problemIn(attempt: Operation): Problem | null;
 }
@@ -32,6 +35,23 @@ export function isMet(expectation: Expectation): boolean {
   return last !== undefined && expectation.problemIn(last) === null;
 }
 
+/**
+ * The unmet expectations that a queue may not have reached yet: no request has shown them met, and no later write has got through.
+ */
+export function behindAmong(all: readonly Expectation[]): readonly Expectation[] {
+  const acknowledged = all.filter(({ write }) => write.outcome === 'ok');
+  const unmet = acknowledged.filter((one) => !isMet(one));
+  const open = new Set(unmet.map(({ write }) => write));
+  const reachedAt = acknowledged.reduce((at, { write }) => (open.has(write) ? at : Math.max(at, write.invokedAt)), -1);
+  return unmet.filter((one) => {
+    const { write, looks, problemIn } = one;
+    const last = lastServed(one);
+    const isUndone = last !== undefined && ['missing', 'stale', 'unfinished'].includes(problemIn(last)!.kind);
+    const wasMet = looks.some((look) => look.outcome === 'ok' && problemIn(look) === null);
+    return isUndone && !wasMet && write.completedAt > reachedAt;
+  });
+}
+
 /** Everything that must hold in the end for the writes of a history. The final reads and the checks share this list. */
 export function expectationsIn(
   history: History,
@@ -39,9 +59,10 @@ export function expectationsIn(
 ): readonly Expectation[] {
   const { becomes, once } = requests.promises ?? {};
   const servers = services.flatMap(({ role = 'server', nodes }) => (role === 'server' ? nodes : []));
+  const readNeedsId = fieldsIn('write', holesOf(requests.read)).length > 0;
   const countNeedsId = fieldsIn('write', holesOf(once?.ask ?? requests.read)).length > 0;
 
-  return byItem(history).flatMap((all) => {
+  return byItem(operations(history)).flatMap((all) => {
     const writes = all.filter(({ f }) => f === 'write');
     const write = writes.findLast(({ outcome }) => outcome === 'ok') ?? writes[0];
     if (write === undefined) return [];
@@ -51,13 +72,12 @@ export function expectationsIn(
       server: string,
       problemIn: Expectation['problemIn'],
     ): Expectation => {
-      const attempts = all.filter(
-        (one) =>
-          one.f === f && one.phase === FINAL_READS && one.invocation.node === server && one.invokedAt > write.invokedAt,
-      );
-      return { promise, write, f, server, attempts, problemIn };
+      const looks = all.filter((one) => one.f === f && one.invokedAt > write.invokedAt);
+      const attempts = looks.filter((one) => one.phase === FINAL_READS && one.invocation.node === server);
+      return { promise, write, f, server, attempts, looks, problemIn };
     };
     const isAcknowledged = write.outcome === 'ok';
+    const isRefused = write.completion?.error === REFUSED && !readNeedsId;
     const isCounted = once !== undefined && writes.length === 1 && (isAcknowledged || !countNeedsId);
     return [
       ...(isAcknowledged ? servers : []).flatMap((server) => [
@@ -66,6 +86,9 @@ export function expectationsIn(
           ? []
           : [expect('becomes', 'read', server, (read) => wrongField(read, becomes as Json))]),
       ]),
+      ...(isRefused
+        ? [expect('kept', 'read', servers[0]!, ({ result }) => (result === null ? null : refusedWrite))]
+        : []),
       ...(isCounted
         ? [expect('once', once.ask ? 'count' : 'read', servers[0]!, (one) => wrongCount(one, isAcknowledged))]
         : []),
@@ -73,14 +96,16 @@ export function expectationsIn(
   });
 }
 
-function byItem(history: History): readonly Operation[][] {
+export function byItem(all: readonly Operation[]): readonly Operation[][] {
   const found = new Map<string | undefined, Operation[]>();
-  for (const operation of operations(history)) {
+  for (const operation of all) {
     if (!found.has(operation.key)) found.set(operation.key, []);
     found.get(operation.key)!.push(operation);
   }
   return [...found.values()];
 }
+
+const refusedWrite: Problem = { kind: 'refused-write', text: 'shows the value of a refused write' };
 
 function wrongValue({ result }: Operation, acknowledged: Operation, writes: readonly Operation[]): Problem | null {
   const source = writes.find(({ value }) => value === result);
@@ -89,12 +114,10 @@ function wrongValue({ result }: Operation, acknowledged: Operation, writes: read
       ? { kind: 'missing', text: 'is missing' }
       : { kind: 'altered', text: 'shows a value that was never written' };
   if (source === acknowledged || source.outcome === 'info') return null;
-  return source.outcome === 'ok'
-    ? { kind: 'stale', text: 'shows an older value' }
-    : { kind: 'refused-write', text: 'shows the value of a refused write' };
+  return source.outcome === 'ok' ? { kind: 'stale', text: 'shows an older value' } : refusedWrite;
 }
 
-function wrongField({ result, completion }: Operation, becomes: Json): Problem | null {
+export function wrongField({ result, completion }: Operation, becomes: Json): Problem | null {
   if (result === null) return { kind: 'unfinished', text: 'is missing' };
   const fields: Readonly<Record<string, Json>> = Object(completion?.exchange?.fields);
   for (const [path, written] of leavesOf(becomes)) {

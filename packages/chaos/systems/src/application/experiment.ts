@@ -3,6 +3,7 @@ import { type Experiment, experiment, register } from '@qflow/core';
 import { answersUnderstood } from '../system/understood.ts';
 import type { Application } from './application.ts';
 import { frameworkChecks } from './checks/by-name.ts';
+import { honestErrors } from './checks/honest-errors.ts';
 import { itemCheck } from './checks/items.ts';
 import { invariant } from './invariant.ts';
 import { atWork } from './signals.ts';
@@ -72,5 +73,6 @@ function promisesOf(application: Application): readonly Checker[] {
   return [
     ...(write === undefined ? [] : (['kept', ...stated] as const)).map((name) => itemCheck(name, application)),
     ...(application.invariant === undefined ? [] : [invariant()]),
+    honestErrors(application.requests),
   ];
 }

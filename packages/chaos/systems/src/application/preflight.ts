@@ -1,8 +1,8 @@
-import { FINAL_READS } from '@qflow/checkers';
-import { type Outcome, rehearsal, serversOf, type WorkloadRun } from '@qflow/core';
-import { type Preflight, retry } from '../system/preflight.ts';
+import { FINAL_READS, type Json, operations } from '@qflow/checkers';
+import { type Outcome, REFUSED, rehearsal, serversOf, type WorkloadRun } from '@qflow/core';
+import { isLoginRejected, type Preflight, retry } from '../system/preflight.ts';
 import { type Application, readOf, writeOf } from './application.ts';
-import { expectationsIn, isMet } from './expectations.ts';
+import { expectationsIn, isMet, wrongField } from './expectations.ts';
 import { WITHIN_MS } from './experiment.ts';
 import { invariant } from './invariant.ts';
 import { settle } from './settle.ts';
@@ -20,20 +20,24 @@ export async function firstItem(application: Application, preflight: Preflight):
       const operation = write === undefined ? readOf() : writeOf();
       return { key: operation.key, outcome: await run.apply(serversOf(cluster)[0]!, operation) };
     },
-    ({ outcome: { type, exchange } }) =>
-      type === 'ok' ? 'final' : Number(exchange?.status) < 500 ? 'rejected' : 'unserved',
+    ({ outcome }) => {
+      if (outcome.type === 'ok') return 'final';
+      return Number(outcome.exchange?.status) < 500 || isLoginRejected(outcome) ? 'rejected' : 'unserved';
+    },
   );
   if (outcome.type !== 'ok') {
+    if (isLoginRejected(outcome)) return `${outcome.error}. Check "login"`;
     const lack = outcome.exchange?.lacks === undefined ? '' : `, which has nothing for {${outcome.exchange.lacks}}`;
     return `${write === undefined ? 'a read was not served' : 'a write was not acknowledged'}: ${shown(outcome)}${lack}`;
   }
-  const problem = await brokenPromise(application, run);
+  const problem = (await brokenPromise(application, run)) ?? (await echoIn(application, run, key));
   if (problem !== null || !application.overwrites) return problem;
 
   const again = await run.apply(serversOf(cluster)[0]!, writeOf(key, 2));
   if (again.type === 'ok') return brokenPromise(application, run);
   const status = Number(again.exchange?.status);
-  const createsOnly = status === 409 || (write?.method === 'POST' && status >= 400 && status !== 429);
+  const createsOnly =
+    again.error === REFUSED || status === 409 || (write?.method === 'POST' && status >= 400 && status !== 429);
   if (!createsOnly) return `a second write to a key was not acknowledged: ${shown(again)}`;
   application.overwrites = false;
   return null;
@@ -58,6 +62,20 @@ async function brokenPromise(application: Application, run: WorkloadRun): Promis
   return held === undefined || held.verdict === 'pass'
     ? null
     : `"invariant" does not hold without any fault: ${held.reason}`;
+}
+
+/** A read that repeats its query holds the value whatever is stored. So the tool reads an item that nobody has written. */
+async function echoIn({ requests }: Application, run: WorkloadRun, writtenKey: string): Promise<string | null> {
+  if (requests.write === undefined) return null;
+  const outcome = await run.apply(serversOf(run.cluster)[0]!, { ...readOf(), value: writtenKey });
+  if (outcome.type !== 'ok' || outcome.value === null) return null;
+  // A promise may tell a stored item from an echo.
+  const becomes = (requests.promises?.becomes ?? {}) as Json;
+  if (outcome.exchange?.count === 0 || wrongField(operations(run.history.soFar()).at(-1)!, becomes) !== null)
+    return null;
+  const remedy =
+    'Name the field of the stored value with "valueAt: PATH", or the text of an empty result with "nothing: TEXT"';
+  return `the read repeats its query, and so finds a value that was never written: ${shown(outcome)}. ${remedy}`;
 }
 
 const shown = ({ exchange, error }: Pick<Outcome, 'exchange'> & { readonly error?: string } = {}): string =>

@@ -1,5 +1,5 @@
 import { FINAL_READS } from '@qflow/checkers';
-import { type Cluster, rehearsal } from '@qflow/core';
+import { type Cluster, isServed, rehearsal } from '@qflow/core';
 import { expect, test } from 'vitest';
 import { httpSystem } from '../description/target.ts';
 import { type PlainRequest, requestFor } from '../http/request-template.ts';
@@ -12,6 +12,7 @@ import type { ItemPromise } from './expectations.ts';
 import { firstItem } from './preflight.ts';
 import { settle } from './settle.ts';
 import { items, lifecycles } from './workload.ts';
+import { Written } from './written.ts';
 
 type Reply = readonly [status: number, body?: unknown, location?: string];
 const server = { name: 'server', index: 0 };
@@ -35,14 +36,16 @@ function applicationWith(description: object, respond: (request: PlainRequest, s
       answer: { came: 'answer', status, reason: '', text, ...(location && { location }) },
     };
   };
-  const client = itemClient(application, new Map(), { send, close: () => undefined });
+  const client = itemClient(application, new Written(), { send, close: () => undefined });
   const cluster = { nodes: [server], clock: { nowNs: () => nowNs, sleep }, client: () => client } as unknown as Cluster;
   const { signal } = new AbortController();
   return {
     client,
     check: (promise: ItemPromise) => itemCheck(promise, application),
     preflight: () =>
-      firstItem(application, { cluster, workload: items(application), scope: 'run', withinMs: 5_000, signal }),
+      application.conventions.tried(() =>
+        firstItem(application, { cluster, workload: items(application), scope: 'run', withinMs: 5_000, signal }),
+      ),
     async verdict(promise: ItemPromise, writes = [writeOf('a'), writeOf('b')]) {
       const run = rehearsal(cluster, 1_000, signal);
       for (const write of writes) await run.apply(server, write);
@@ -54,10 +57,14 @@ function applicationWith(description: object, respond: (request: PlainRequest, s
 }
 
 /** Its ids are the written values. */
-const notes = (promises: object, read: (value: string, seconds: number) => Reply) =>
-  applicationWith({ promises }, ({ body, path }, seconds) =>
-    body ? [202, { id: body.text }] : read(path.slice(1), seconds),
+function notes(promises: object, read: (value: string, seconds: number, isWritten: boolean) => Reply) {
+  const written = new Set<string>();
+  return applicationWith({ promises }, ({ body, path }, seconds) =>
+    body
+      ? written.add(body.text) && [202, { id: body.text }]
+      : read(path.slice(1), seconds, written.has(path.slice(1))),
   );
+}
 
 test.each<[string, string, (text: string, seconds: number) => Reply]>([
   ['pass', 'lies deep in a document', (text) => [200, { data: [{ text }] }]],
@@ -95,6 +102,7 @@ test.each([
   [9, undefined, 'pass'],
   [11, undefined, 'inconclusive'],
   [11, '10s', 'fail'],
+  [25, undefined, 'inconclusive'],
   [99, undefined, 'fail'],
 ])('a backlog that is done after %i s, with the bound %s, is a %s', async (lastSeconds, within, verdict) => {
   const application = notes({ becomes: { job: { state: 'done' } }, within }, (text, seconds) => [
@@ -134,7 +142,8 @@ test.each<[string, Reply, string]>([
 });
 
 test('the first item shows the request and response at which a description is wrong', async () => {
-  const sound = (text: string): Reply => [200, { text, state: 'new' }];
+  const sound = (text: string, _: number, isWritten: boolean): Reply =>
+    isWritten ? [200, { text, state: 'new' }] : [404];
 
   expect(await notes({}, sound).preflight()).toBeNull();
   expect(await notes({}, () => [404]).preflight()).toMatch(
@@ -161,8 +170,8 @@ test.each([{ acknowledged: false }, { saved: false }, { status: 'busy' }, { days
 );
 
 test('the advice on a broken promise follows its kind', async () => {
-  const application = applicationWith(byKey, ({ body }) => (body ? [200] : [200, 'av1']));
-  const verdict = await application.verdict('kept', [writeOf('a'), writeOf('a', 2)]);
+  const application = applicationWith(byKey, ({ body }) => (body ? [200] : [200, 'av1 bv1']));
+  const verdict = await application.verdict('kept', [writeOf('a'), writeOf('a', 2), writeOf('b')]);
 
   expect(verdict.verdict === 'fail' && application.check('kept').advice!(verdict.evidence)).toMatch(/^A cache entry/);
 });
@@ -178,4 +187,142 @@ test('a key is read between its two writes, and never written a third time', () 
 
   expect([...lives.values()].filter((life) => !/^w(rw)?r*$/.test(life))).toEqual([]);
   expect([...lives.values()].filter((life) => life.startsWith('wrw')).length).toBeGreaterThan(30);
+});
+
+/** A queue that takes `seconds` for each write, in order. A write for which `isAcknowledged` is false gets a 504. */
+function queue(description: object, seconds: (value: string) => number, isAcknowledged: (value: string) => boolean) {
+  const doneAt = new Map<string, number>();
+  return applicationWith(description, ({ body, path }, now) => {
+    if (body !== undefined) {
+      doneAt.set(body.text, Math.max(0, ...doneAt.values()) + seconds(body.text));
+      return isAcknowledged(body.text) ? [202, { id: body.text }] : [504];
+    }
+    const [text] = [...doneAt].find(([value, at]) => value.startsWith(path.slice(1)) && at <= now) ?? [];
+    return text === undefined ? [404] : [200, { text }];
+  });
+}
+const timedOut = Array.from({ length: 14 }, (_, place) => writeOf(`t${place}x`));
+
+test.each([
+  ['no read can show', byId, 1.5],
+  ['a read by key shows', byKey, 1],
+  ['take longer than the reads wait', byKey, 6],
+])('a write behind timed-out ones that %s is late, and not lost', async (_, description, seconds) => {
+  const application = queue(
+    description,
+    (value) => (value.startsWith('t') ? seconds : 0),
+    (value) => !value.startsWith('t'),
+  );
+
+  expect(await application.verdict('kept', [writeOf('a'), ...timedOut, writeOf('b')])).toMatchObject({
+    verdict: 'inconclusive',
+    reason: expect.stringMatching(/late/),
+  });
+});
+
+test('a queue that stands still fails as late, and counts as no loss', async () => {
+  const verdict = await queue(
+    byId,
+    (value) => (value === 'av1' ? 0 : 1e6),
+    () => true,
+  ).verdict('kept');
+
+  expect(verdict).toMatchObject({
+    verdict: 'fail',
+    category: 'liveness',
+    reason: expect.stringMatching(/1 of 2 items stayed late or were dropped, and nothing has moved for 10 s$/),
+  });
+  expect(JSON.stringify(verdict)).not.toContain('lostWrites');
+});
+
+test('only the items that a later write has overtaken are lost', async () => {
+  const application = notes({}, (text) => (text === 'bv1' ? [200, text] : [404]));
+
+  expect(
+    await application.verdict(
+      'kept',
+      ['a', 'b', 'c', 'd'].map((key) => writeOf(key)),
+    ),
+  ).toMatchObject({
+    reason: expect.stringContaining('is missing; 1 of 4 items stayed wrong, and 2 more did not get through'),
+    evidence: expect.arrayContaining([expect.objectContaining({ lostWrites: 1 })]),
+  });
+});
+
+/** A search that repeats its query. */
+function search(description: object) {
+  const stored = new Set<string>();
+  const application = applicationWith({ read: 'GET /{write.text}', ...description }, ({ body, path }) => {
+    if (body !== undefined) return stored.add(body.text) && [201, { text: body.text }];
+    const query = path.slice(1);
+    return [200, { query, hits: stored.has(query) ? [query] : [], total: Number(stored.has(query)) }];
+  });
+  return { ...application, forget: () => stored.clear() };
+}
+
+test('a read that repeats its query is refused before any fault', async () => {
+  expect(await search({}).preflight()).toMatch(/repeats its query.*"hits":\[\].*valueAt: PATH.*nothing: TEXT/);
+  expect(await search({ nothing: 'query' }).preflight()).not.toBeNull();
+  expect(await search({ promises: { becomes: { query: '{value}' } } }).preflight()).toContain('repeats its query');
+  expect(await search({ promises: { becomes: { total: 1 } } }).preflight()).toBeNull();
+});
+
+test.each([{ valueAt: 'hits' }, { valueAt: 'hits.0' }, { nothing: '"hits":[]' }])(
+  'with %j an echo is no stored value',
+  async (description) => {
+    const { preflight, client, forget } = search(description);
+    expect(await preflight()).toBeNull();
+    await client.apply(writeOf('a'), 1_000);
+
+    expect(await client.apply(readOf('a'), 1_000)).toMatchObject({ type: 'ok', value: 'av1' });
+    forget();
+    expect(await client.apply(readOf('a'), 1_000)).toMatchObject({ type: 'ok', value: null });
+  },
+);
+
+test('a "nothing" text that stored items have too leaves their values alone', async () => {
+  const application = applicationWith({ nothing: 'null' }, ({ body, path }) =>
+    body
+      ? [201, { id: body.text.slice(0, -2).toUpperCase() }]
+      : [200, { text: `${path.slice(1).toLowerCase()}v1`, error: null }],
+  );
+
+  expect(await application.preflight()).toBeNull();
+  expect(await application.verdict('kept')).toMatchObject({ verdict: 'pass' });
+});
+
+test.each([{ acknowledged: false }, { status: 'busy' }, { ok: false }, { error: 'E_TYPO' }])(
+  'the field %j is no error once it has come with a stored item',
+  async (field) => {
+    const stored: string[] = [];
+    let more = {};
+    const { preflight, client } = applicationWith({}, ({ body, path }) =>
+      body ? [200, { id: stored.push(body.text), ...field, ...more }] : [200, stored[Number(path.slice(1)) - 1]],
+    );
+
+    expect(await preflight()).toBeNull();
+    expect(await client.apply(writeOf('a'), 1_000)).toMatchObject({ type: 'ok' });
+    more = { error: 'disk full' };
+    expect(await client.apply(writeOf('b'), 1_000)).toMatchObject({ type: 'info' });
+  },
+);
+
+test('an error in a 200 stays an error where nothing is stored', async () => {
+  const { preflight, client } = applicationWith({}, ({ body }) => (body ? [200, { id: 1, ok: false }] : [404]));
+
+  expect(await preflight()).toContain('a write was not acknowledged');
+  expect(await client.apply(writeOf('a'), 1_000)).toMatchObject({ type: 'info' });
+});
+
+test.each([
+  [404, 'pass'],
+  [200, 'fail'],
+])('a refused write is served, and a read that gets %i for it is a %s', async (status, verdict) => {
+  const application = applicationWith({ ...byKey, refused: 409 }, ({ body, path }) => {
+    if (body !== undefined) return [path === '/a' ? 200 : 409];
+    return [path === '/a' ? 200 : status, `${path.slice(1)}v1`];
+  });
+
+  expect(isServed(await application.client.apply(writeOf('b'), 1_000))).toBe(true);
+  expect(await application.verdict('kept')).toMatchObject({ verdict });
 });

@@ -1,7 +1,8 @@
-import { type History, isDeed, isNodeEvent, type Json } from '@qflow/checkers';
-import { serversOf, type WorkloadRun } from '@qflow/core';
+import { FINAL_READS, type History, isDeed, isNodeEvent, type Json, type Operation, operations } from '@qflow/checkers';
+import { type Look, quietMsOn, serversOf, untilAtRest, type WorkloadRun } from '@qflow/core';
+import { fieldsIn, holesOf } from '../http/request-template.ts';
 import { type Application, readOf, urlOf } from './application.ts';
-import { type Expectation, expectationsIn, isMet } from './expectations.ts';
+import { behindAmong, type Expectation, expectationsIn, isMet } from './expectations.ts';
 import { awaitInvariant } from './invariant.ts';
 
 /** How the final reads ended: the value of the node event `settled`. */
@@ -9,6 +10,8 @@ export type Settlement = {
   readonly deadlineNs: number;
   /** Items were still coming right when the reads gave up. */
   readonly isProgressing: boolean;
+  /** The time without progress in the end. Absent in histories up to 0.2.0. */
+  readonly quietMs?: number;
   /** A sound item was read after the last attempt at the others. */
   readonly isServing: boolean;
   readonly starvation: string | null;
@@ -18,9 +21,6 @@ const SETTLED = 'settled';
 const PARALLEL = 8;
 /** A pass ends after so many errors in a row: a server that hangs would cost a timeout for each item. */
 const MOST_ERRORS = 8;
-/** Without progress for so long, an item is stuck and not just last in a queue. */
-const quietNs = { usual: 3e9, starved: 8e9 };
-const LONGEST_OVERTIME_NS = 60e9;
 
 export function settlementIn({ events }: History): Settlement | undefined {
   return events.filter(isNodeEvent).findLast(({ event }) => event === SETTLED)?.value as Settlement | undefined;
@@ -32,7 +32,7 @@ export async function settle(application: Application, run: WorkloadRun, deadlin
   const { clock } = cluster;
   const expectations = (): readonly Expectation[] => expectationsIn(history.soFar(), application);
 
-  const isProgressing = await untilMet(application, run, deadlineNs);
+  const { state, quietMs } = await untilAtRest(run, deadlineNs, passesOf(application, run));
   const counts = expectations().filter((one) => one.promise === 'once' && isMet(one));
   if (counts.length > 0) {
     // A job that a killed process held may be delivered again at any time up to the deadline.
@@ -43,42 +43,66 @@ export async function settle(application: Application, run: WorkloadRun, deadlin
   const server = serversOf(cluster)[0]!;
   const sound = expectations().find((one) => one.promise === 'kept' && isMet(one));
   const isServing = sound !== undefined && (await run.apply(server, readOf(sound.write.key))).type === 'ok';
-  await awaitInvariant(application, run, Math.max(deadlineNs, clock.nowNs() + quietNsOf(run)));
+  await awaitInvariant(application, run, Math.max(deadlineNs, clock.nowNs() + quietMsOn(run) * 1e6));
 
-  const value: Json = { deadlineNs, isProgressing, isServing, starvation: run.starvation() } satisfies Settlement;
+  const value: Json = {
+    deadlineNs,
+    isProgressing: state === 'moving',
+    quietMs,
+    isServing,
+    starvation: run.starvation(),
+  } satisfies Settlement;
   history.nodeEvent({ node: server.name, event: SETTLED, value, honest: true, time: clock.nowNs() });
 }
-
-const quietNsOf = (run: WorkloadRun): number => (run.starvation() === null ? quietNs.usual : quietNs.starved);
 
 const mayRedeliver = ({ services }: Application, { events }: History): boolean =>
   services.some(({ role }) => role === 'worker') &&
   events.some((event) => isDeed(event) && event.f === 'processes.kill');
 
-/** Resolves with whether it gave up on a system that was still making progress. */
-async function untilMet(application: Application, run: WorkloadRun, deadlineNs: number): Promise<boolean> {
-  const { clock } = run.cluster;
-  const unmet = () => expectationsIn(run.history.soFar(), application).filter((one) => !isMet(one));
-  let progressNs = clock.nowNs();
-  for (let open = unmet(); ; ) {
-    const startNs = clock.nowNs();
-    await request(application, run, open);
-    const left = unmet();
-    if (left.length === 0) return false;
-    if (left.length < open.length) progressNs = clock.nowNs();
-    if (startNs > Math.max(deadlineNs, progressNs + quietNsOf(run))) return false;
-    if (startNs > deadlineNs + LONGEST_OVERTIME_NS) return true;
-    open = left;
-    await clock.sleep(Math.min(500, 100 + 10 * open.length), run.signal);
-  }
+type Wanted = Pick<Expectation, 'f' | 'server' | 'write' | 'attempts'>;
+
+/** The passes over the open items. A queue also holds writes whose outcome is unknown, so these are read too, where they can be. */
+function passesOf(application: Application, run: WorkloadRun): () => Promise<Look> {
+  const areReadable = fieldsIn('write', holesOf(application.requests.read)).length === 0;
+  const server = serversOf(run.cluster)[0]!.name;
+  let wanted: readonly Wanted[] = expectationsIn(run.history.soFar(), application).filter((one) => !isMet(one));
+  return async () => {
+    await request(application, run, wanted);
+    const history = run.history.soFar();
+    const expectations = expectationsIn(history, application);
+    const open = expectations.filter((one) => !isMet(one));
+    const all = operations(history);
+    const isBehind = behindAmong(expectations).length > 0;
+    const unsure = isBehind ? unseenWrites(all) : [];
+    wanted = [
+      ...open,
+      ...(areReadable ? unsure : []).map((write): Wanted => ({ f: 'read', server, write, attempts: [] })),
+    ];
+    const shown = all.filter(
+      ({ phase, outcome, result }) => phase === FINAL_READS && outcome === 'ok' && result !== null,
+    );
+    return {
+      open: open.length,
+      states: shown.map(stateOf),
+      ...(isBehind && { hiddenWrites: areReadable ? 0 : unsure.length }),
+    };
+  };
+}
+
+/** A count that goes on growing is no progress. */
+function stateOf({ f, key, result, invocation, completion }: Operation): string {
+  const { fields, count } = completion?.exchange ?? { fields: null, count: null };
+  return JSON.stringify([key, invocation.node, f === 'read' && result, fields, Number(count) > 0]);
+}
+
+/** Writes with an unknown outcome whose value no read has shown. */
+function unseenWrites(all: readonly Operation[]): readonly Operation[] {
+  const seen = new Set(all.map(({ f, result }) => f === 'read' && result));
+  return all.filter(({ f, outcome, value }) => f === 'write' && outcome === 'info' && !seen.has(value as string));
 }
 
 /** One pass. Promises that the same request shows share it, and the least tried go first. */
-async function request(
-  application: Application,
-  run: WorkloadRun,
-  expectations: readonly Expectation[],
-): Promise<void> {
+async function request(application: Application, run: WorkloadRun, expectations: readonly Wanted[]): Promise<void> {
   const service = application.requests.promises?.once?.ask?.service;
   const url = service === undefined ? null : await urlOf(application, service, run.cluster);
   const distinct = new Map(expectations.map((one) => [`${one.f} ${one.server} ${one.write.key}`, one]));

@@ -140,7 +140,11 @@ function ofProcess(
 }
 
 const slowed = (atMs: number, fault: Fault, lastsMs: number) => [
-  at(atMs, latency({ nodes: fault.nodes, delayMs: slowing.delayMs }), { lastsMs: slowing.lastsMs, ifPossible: true }),
+  at(atMs, latency({ nodes: fault.nodes, delayMs: slowing.delayMs }), {
+    lastsMs: slowing.lastsMs,
+    ifPossible: true,
+    isAuxiliary: true,
+  }),
   at(atMs + slowing.leadMs, fault, { lastsMs }),
 ];
 

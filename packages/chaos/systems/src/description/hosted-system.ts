@@ -8,10 +8,11 @@ import {
   serversOf,
 } from '@qflow/core';
 import { applicationFrom, isItemKey } from '../application/application.ts';
-import { type Ids, itemClient } from '../application/client.ts';
+import { itemClient } from '../application/client.ts';
 import type { DescribedTarget } from '../application/described.ts';
 import { firstItem } from '../application/preflight.ts';
 import { ITEMS } from '../application/workload.ts';
+import { Written } from '../application/written.ts';
 import { httpClient } from '../http/client.ts';
 import { Elements } from '../http/elements.ts';
 import type { Hosting } from '../http/hosting.ts';
@@ -35,7 +36,7 @@ export function hostedSystem(
   requests: Requests,
   hosting: Hosting,
 ): OwnSystem & { readonly checks: readonly Checker[] } {
-  const { name, version, login, rate, read, write, cas, nothing, mismatch, ready, leader } = requests;
+  const { name, version, login, rate, read, write, cas, mismatch, ready, leader } = requests;
   const { target, directory, hint, program, experiments = [], metrics = [] } = hosting;
   const headers = { ...hosting.headers, ...requests.headers };
   const nodes = clusterNodesOf(target, target.attached?.nodes ?? target.size ?? 1);
@@ -46,6 +47,7 @@ export function hostedSystem(
   const observer = new HttpObserver({ ready, leader, headers: headersFor(headers, {}), tls, called, hint });
   const services = target.services ?? [{ name: 'server', nodes: nodes.map((node) => node.name), tolerance: 0 }];
   const application = applicationFrom(requests, hosting, services);
+  const { conventions } = application;
   const isApplication = !isStore(requests, services);
   const secrets = new Set<string>();
 
@@ -55,13 +57,13 @@ export function hostedSystem(
     const templates = { read, write, cas };
     const session =
       login && new Session(login, fieldsIn('login', Object.values(placeholdersOf(requests)).flat()), secrets);
-    const ids: Ids = new Map();
-    const options = { session, templates, headers, naming, elements, called, nothing, mismatch, tls };
+    const written = new Written();
+    const options = { session, templates, headers, naming, elements, called, conventions, mismatch, tls };
     return {
       ...prepared,
       client(client) {
         const route = { ...client, servers };
-        const ofItems = itemClient(application, ids, sender(options, route));
+        const ofItems = itemClient(application, written, sender(options, route));
         return isApplication ? ofItems : byKey(ofItems, named(httpClient(options, route), naming));
       },
       observe: async (node, endpoint, withinMs) =>
@@ -83,8 +85,9 @@ export function hostedSystem(
     workloads: isApplication ? [ITEMS] : ['register', 'set', ITEMS],
     prepare,
     preflight: async (request) =>
-      (await (request.workload.name === ITEMS ? firstItem(application, request) : readBack(request))) ??
-      observer.whyNoLeader(request),
+      (await conventions.tried(() =>
+        request.workload.name === ITEMS ? firstItem(application, request) : readBack(request),
+      )) ?? observer.whyNoLeader(request),
     described: () => ({ application, isApplication, secrets }),
   };
   return {
@@ -103,7 +106,8 @@ function isStore({ read, write, invariant, promises = {} }: Requests, services: 
     write !== undefined &&
     fieldsIn('write', holesOf(read)).length === 0 &&
     services.every(({ role = 'server' }) => role === 'server') &&
-    (invariant ?? promises.invariant ?? promises.becomes ?? promises.once ?? promises.without) === undefined
+    (invariant ?? promises.invariant ?? promises.becomes ?? promises.once ?? promises.without) === undefined &&
+    promises.honestErrors !== true
   );
 }
 

@@ -1,11 +1,12 @@
-import type { Client, PlannedOperation } from '@qflow/core';
+import type { Client, Outcome, PlannedOperation } from '@qflow/core';
 import type { Naming } from '../system/naming.ts';
 import type { Transcribed } from '../system/preflight.ts';
+import type { Conventions } from './conventions.ts';
 import type { Elements } from './elements.ts';
 import { type Route, serversInTurn } from './in-turn.ts';
 import type { RequestTemplate } from './request-template.ts';
 import { outcomeOfCas, outcomeOfRead, outcomeOfWrite, transcriptOf } from './responses.ts';
-import { type SenderOptions, sender } from './sender.ts';
+import { exchangeOf, type SenderOptions, type Sent, sender } from './sender.ts';
 
 /** How a system is asked, by the names of operations. */
 export interface HttpTemplates {
@@ -18,23 +19,22 @@ export interface HttpClientOptions extends SenderOptions {
   readonly templates: HttpTemplates;
   readonly naming: Pick<Naming, 'valuesIn'>;
   readonly elements: Elements;
-  /** What stands in an answer where there is nothing. */
-  readonly nothing?: string | undefined;
+  readonly conventions?: Conventions;
   /** Part of the response to a cas where another value is there. */
   readonly mismatch?: string | undefined;
 }
 
 /** Speaks HTTP by templates. */
 export function httpClient(
-  { templates, naming, elements, nothing, mismatch, ...options }: HttpClientOptions,
+  { templates, naming, elements, conventions, mismatch, ...options }: HttpClientOptions,
   request: Route,
 ): Client {
   const { send, close } = sender(options, request);
   const closing = new AbortController();
 
   async function read(key: string, withinMs: number): Promise<Transcribed> {
-    const { request: plain, answer, node } = await send(templates.read, { key }, withinMs);
-    return { ...outcomeOfRead(answer, plain, naming.valuesIn, nothing), node, transcript: transcriptOf(answer, plain) };
+    const sent = await send(templates.read, { key }, withinMs);
+    return transcribed(outcomeOfRead(sent.answer, sent.request, naming.valuesIn, conventions), sent);
   }
 
   async function readSet(set: string, withinMs: number): Promise<Transcribed> {
@@ -53,11 +53,12 @@ export function httpClient(
     if (template === undefined) return { type: 'fail', error: `the target does not say how to ${f}`, cause: 'other' };
     const [expected, written] = (Array.isArray(value) ? value : [null, value]) as readonly (string | null)[];
     const filling = { key, value: written ?? null, expected: expected ?? null };
-    const { request: plain, answer, node } = await send(template, filling, withinMs);
+    const sent = await send(template, filling, withinMs);
+    const { request: plain, answer } = sent;
     const outcome = isGuarded
-      ? outcomeOfCas(answer, plain, [expected ?? null, written ?? null], mismatch)
-      : outcomeOfWrite(answer, plain, value);
-    return { ...outcome, node, transcript: transcriptOf(answer, plain) };
+      ? outcomeOfCas(answer, plain, [expected ?? null, written ?? null], mismatch, conventions)
+      : outcomeOfWrite(answer, plain, value, conventions);
+    return transcribed(outcome, sent);
   }
 
   return {
@@ -72,3 +73,10 @@ export function httpClient(
     },
   };
 }
+
+const transcribed = (outcome: Outcome, sent: Sent): Transcribed => ({
+  ...outcome,
+  ...(sent.loginStatus !== undefined && { exchange: exchangeOf(sent) }),
+  node: sent.node,
+  transcript: transcriptOf(sent.answer, sent.request),
+});

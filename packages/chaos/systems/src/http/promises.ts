@@ -41,4 +41,5 @@ export const applicationPromises = {
     )
     .optional(),
   invariant: invariantSchema.optional(),
+  honestErrors: z.boolean('must be true or false').optional(),
 };

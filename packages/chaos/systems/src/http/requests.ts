@@ -3,7 +3,7 @@ import { termsSchema } from '../system/terms.ts';
 import { applicationPromises, invariantSchema } from './promises.ts';
 import { mistakesIn, unknownIn } from './request-rules.ts';
 import { holesOf, requestTemplate } from './request-template.ts';
-import { readBy } from './schema-parts.ts';
+import { either, readBy } from './schema-parts.ts';
 import { tlsSchema } from './tls.ts';
 
 const request = (example: string) =>
@@ -18,6 +18,9 @@ export const asking = (example: string) =>
 
 const headerName = z.string().regex(/^[\w!#$%&'*+.^`|~-]+$/);
 const headerValue = z.string().regex(/^[\t -~\x80-\xff]*$/, 'must be one line of Latin-1 text');
+
+const refusalWanted = 'must be a status from 400 to 499, or a list of them, as in [409]; a 5xx is an outage';
+const refusal = z.int(refusalWanted).min(400, refusalWanted).max(499, refusalWanted);
 
 const atOnce = 'must be how many nodes may be lost at once';
 
@@ -36,6 +39,14 @@ export const requestsSchema = z.object({
   cas: request('POST /{key}?from={expected} {value}').optional(),
   /** What stands in the answer to a read where there is nothing, beside 404. */
   nothing: z.string().min(1).optional(),
+  /** The path of the field that holds the stored value in the response to a read. Absent: any place. */
+  valueAt: z.string('must be the path of a field, such as hits or data.text').min(1).optional(),
+  /** Statuses of a write that are a correct "no": it did not happen, and counts as served. */
+  refused: either(
+    Array.isArray,
+    z.array(refusal),
+    refusal.transform((one) => [one]),
+  ).optional(),
   /** Part of the response to a cas where another value is there, beside 409 and 412. */
   mismatch: z.string().min(1).optional(),
   /** For HTTPS. With it, nodes that the run starts are reached over HTTPS. */

@@ -1,6 +1,7 @@
 import { MISMATCH } from '@qflow/core';
 import { expect, test } from 'vitest';
 import { namingFor } from '../system/naming.ts';
+import { Conventions } from './conventions.ts';
 import type { Exchange } from './exchange.ts';
 import { failureOf, outcomeOfCas, outcomeOfRead, outcomeOfWrite } from './responses.ts';
 
@@ -73,6 +74,7 @@ test('any other answer is told with what was asked', () => {
     type: 'info',
     error: 'answer not understood: GET /r1 was answered with 400 Bad Request and "no such field"',
     cause: 'not-understood',
+    exchange: { request: 'GET /r1', response: '400 no such field', status: 400 },
   });
   expect(read(answer(200, `${value} ${naming.value('v8')}`)).type).toBe('fail');
 });
@@ -80,10 +82,25 @@ test('any other answer is told with what was asked', () => {
 test('what means that there is nothing may be said', () => {
   const text = answer(200, 'value: not found');
 
-  expect(outcomeOfRead(text, asked, naming.valuesIn, 'not found')).toEqual({ type: 'ok', value: null });
+  expect(outcomeOfRead(text, asked, naming.valuesIn, new Conventions({ nothing: 'not found' }))).toEqual({
+    type: 'ok',
+    value: null,
+  });
   expect(outcomeOfRead(text, asked, naming.valuesIn)).toMatchObject({
     error: expect.stringMatching(/"value: not found"; where that means that there is nothing, say "nothing: TEXT"$/),
   });
+});
+
+test.each([
+  [{ nothing: 'deleted' }, { state: 'deleted', last: value }, null],
+  [{ nothing: 'deleted' }, { state: 'live', last: value }, value],
+  [{ valueAt: 'now' }, { now: null, last: value, version: 2 }, null],
+  [{ valueAt: 'now' }, { last: value }, null],
+  [{ valueAt: 'now' }, { now: value, last: naming.value('v6') }, value],
+])('with %j the response %j shows %s', (stated, body, shown) => {
+  const outcome = outcomeOfRead(answer(200, JSON.stringify(body)), asked, naming.valuesIn, new Conventions(stated));
+
+  expect(outcome).toEqual({ type: 'ok', value: shown });
 });
 
 test('padding belongs to a value, and a damaged value is not mistaken for the written one', () => {
@@ -107,8 +124,8 @@ test.each([
   const error = expect.stringMatching(/^\d{3} and /);
 
   expect(read(response)).toEqual({ type: 'fail', error, cause: 'status' });
-  expect(write(response)).toEqual({ type: 'info', error, cause: 'status' });
-  expect(outcomeOfCas(response, asked, ['v6', 'v7'])).toEqual({ type: 'info', error, cause: 'status' });
+  expect(write(response)).toMatchObject({ type: 'info', error, cause: 'status' });
+  expect(outcomeOfCas(response, asked, ['v6', 'v7'])).toMatchObject({ type: 'info', error, cause: 'status' });
 });
 
 test.each([

@@ -1,7 +1,8 @@
 import type { Json } from '@qflow/checkers';
-import { MISMATCH, type Outcome } from '@qflow/core';
+import { MISMATCH, type Outcome, REFUSED } from '@qflow/core';
 import { notUnderstood } from '../system/understood.ts';
-import { acknowledges, currentValuesIn, parseBody, reportsAbsence, reportsError, reportsMismatch } from './envelope.ts';
+import { Conventions } from './conventions.ts';
+import { parseBody, reportsError, reportsMismatch } from './envelope.ts';
 import type { Answer, Exchange } from './exchange.ts';
 import type { PlainRequest } from './request-template.ts';
 
@@ -54,12 +55,23 @@ export function failureOf(column: Column, answer: Exchange, asked: PlainRequest,
   return { type, error: column === 'store' ? summaryOf(answer) : briefOf(answer), cause: 'status' } as const;
 }
 
+export const refusal = { type: 'fail', error: REFUSED, cause: 'status' } as const;
+
 /** @param value of a write, or the pair of a cas */
-export function outcomeOfWrite(answer: Exchange, asked: PlainRequest, value: Json): Outcome {
-  const written = Array.isArray(value) ? value[1] : value;
-  return answer.came === 'answer' && isSuccess(answer) && acknowledges(parseBody(answer.text), written)
-    ? { type: 'ok', value }
-    : failureOf('store', answer, asked, 'info');
+export function outcomeOfWrite(
+  answer: Exchange,
+  asked: PlainRequest,
+  value: Json,
+  conventions = new Conventions(),
+): Outcome {
+  if (answer.came !== 'answer') return failureOf('store', answer, asked, 'info');
+  if (conventions.refuses(answer)) return refusal;
+  const isAcknowledged = isSuccess(answer) && conventions.acknowledges(answer, Array.isArray(value) ? value[1] : value);
+  const outcome: Outcome = isAcknowledged ? { type: 'ok', value } : failureOf('store', answer, asked, 'info');
+  // These statuses may explain a verdict. Other exchanges would only swell the history of a store.
+  const { status } = answer;
+  if (status !== 202 && (status < 400 || status >= 500)) return outcome;
+  return { ...outcome, exchange: { request: `${asked.method} ${asked.path}`, response: briefOf(answer), status } };
 }
 
 /** @param mismatch part of the response where another value is there */
@@ -68,6 +80,7 @@ export function outcomeOfCas(
   asked: PlainRequest,
   value: readonly Json[],
   mismatch?: string,
+  conventions = new Conventions(),
 ): Outcome {
   if (answer.came !== 'answer') return failureOf('store', answer, asked, 'info');
   // Some APIs cannot expect the absence of a value, and reject the request.
@@ -77,30 +90,29 @@ export function outcomeOfCas(
     (mismatch === undefined
       ? isSuccess(answer) && reportsMismatch(parseBody(answer.text))
       : says('store', answer, mismatch));
-  return isMismatch ? { type: 'fail', error: MISMATCH, cause: 'status' } : outcomeOfWrite(answer, asked, value);
+  return isMismatch
+    ? { type: 'fail', error: MISMATCH, cause: 'status' }
+    : outcomeOfWrite(answer, asked, value, conventions);
 }
 
-/**
- * The value of a read, or null where the system says that it has none. A read changes nothing, so one that broke off failed.
- * @param nothing part of the response where there is no value
- */
+/** The value of a read, or null where the system says that it has none. A read changes nothing, so one that broke off failed. */
 export function outcomeOfRead(
   answer: Exchange,
   asked: PlainRequest,
   valuesIn: (text: string) => readonly string[],
-  nothing?: string,
+  conventions = new Conventions(),
 ): Outcome {
   if (answer.came !== 'answer') return failureOf('store', answer, asked, 'fail');
-  const found = isSuccess(answer) ? currentValuesIn(answer.text, valuesIn) : [];
+  const found = isSuccess(answer) ? conventions.valuesIn(answer, valuesIn) : [];
   if (found.length === 1) return { type: 'ok', value: found[0]! };
-  if (isGone(answer) || (found.length === 0 && says('store', answer, nothing))) return { type: 'ok', value: null };
+  if (isGone(answer) || (found.length === 0 && says('store', answer, conventions.nothing)))
+    return { type: 'ok', value: null };
   if (!isSuccess(answer)) return failureOf('store', answer, asked, 'fail');
   const unexpected = { type: 'fail', ...notUnderstood(transcriptOf(answer, asked)) } as const;
   if (found.length > 1) return unexpected;
 
-  const body = parseBody(answer.text);
-  if (answer.status !== 202 && reportsAbsence(body)) return { type: 'ok', value: null };
-  const failure = reportsError(body) ? failureOf('store', answer, asked, 'fail') : unexpected;
+  if (answer.status !== 202 && conventions.reportsAbsence(answer)) return { type: 'ok', value: null };
+  const failure = reportsError(parseBody(answer.text)) ? failureOf('store', answer, asked, 'fail') : unexpected;
   return { ...failure, error: `${failure.error}; where that means that there is nothing, say "nothing: TEXT"` };
 }
 

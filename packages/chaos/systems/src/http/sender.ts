@@ -1,9 +1,11 @@
-import { ConnectionPool, type Exchange, type ExchangeOptions, exchange } from './exchange.ts';
+import type { Outcome } from '@qflow/core';
+import { type Answer, ConnectionPool, type Exchange, type ExchangeOptions, exchange } from './exchange.ts';
 import { type Asked, askInTurn, type Route, serversInTurn } from './in-turn.ts';
 import type { Called } from './leader.ts';
 import { redirectOf } from './redirect.ts';
 import { type Filling, headersFor, type PlainRequest, type RequestTemplate, requestFor } from './request-template.ts';
-import type { Session } from './session.ts';
+import { briefOf, excerpt } from './responses.ts';
+import type { Credentials, NotSent, Session } from './session.ts';
 import type { Tls } from './tls.ts';
 
 export interface SenderOptions {
@@ -18,6 +20,31 @@ export interface SenderOptions {
 export interface Sent extends Asked {
   /** With `***` for the fields of the login. */
   readonly request: PlainRequest;
+  /** The number of the login whose credentials it carried. */
+  readonly login?: number | undefined;
+  /** The status of a login that failed. */
+  readonly loginStatus?: number | undefined;
+  /** The 401 that led to that login. */
+  readonly rejection?: Answer;
+}
+
+/** A request and its response, as the history records them. */
+export function exchangeOf({
+  request,
+  login,
+  loginStatus,
+  rejection,
+  ...sent
+}: Sent): NonNullable<Outcome['exchange']> {
+  const answer = rejection ?? sent.answer;
+  return {
+    request: `${request.method} ${request.path} ${excerpt(request.body?.text ?? '')}`.trim(),
+    ...(answer.came === 'answer'
+      ? { response: briefOf(answer), status: answer.status }
+      : { response: answer.why, isSent: answer.came !== 'refusal' }),
+    ...(login !== undefined && { login }),
+    ...(loginStatus !== undefined && { loginStatus }),
+  };
 }
 
 export interface Sender {
@@ -58,20 +85,23 @@ export function sender({ headers, tls, session, called }: SenderOptions, route: 
       const logIn = async (login: PlainRequest) =>
         (await follow(login, leftMs, { headers: headersFor(headers, {}) })).answer;
       const request = requestFor(template, filling);
-      for (let isRepeat = false; ; isRepeat = true) {
-        const credentials = await session?.credentials(logIn);
+      const sendWith = async (credentials?: Credentials | NotSent): Promise<Sent> => {
         if (credentials !== undefined && 'came' in credentials) {
-          return { request, answer: credentials, node: serversInTurn(route)[0]!.name };
+          return { request, answer: credentials, node: serversInTurn(route)[0]!.name, loginStatus: credentials.status };
         }
         const whole = { ...filling, ...credentials?.filling };
         const options = { hold, headers: { ...credentials?.headers, ...headersFor(headers, whole) } };
-        const { answer, node } = await follow(requestFor(template, whole), leftMs, options);
-        if (credentials === undefined || answer.came !== 'answer' || answer.status !== 401)
-          return { request, answer, node };
-        session?.expire(credentials);
-        // The server of a held request is shutting down, and has responded.
-        if (isRepeat || hold !== undefined) return { request, answer, node };
-      }
+        return { request, ...(await follow(requestFor(template, whole), leftMs, options)), login: credentials?.number };
+      };
+      const credentials = await session?.credentials(logIn);
+      const first = await sendWith(credentials);
+      const { answer } = first;
+      // The server of a held request is shutting down, and has responded.
+      const isFinal = answer.came !== 'answer' || answer.status !== 401 || hold !== undefined;
+      if (credentials === undefined || 'came' in credentials || isFinal) return first;
+      const renewed = await session!.credentials(logIn, credentials);
+      const second = await sendWith(renewed);
+      return 'came' in renewed ? { ...second, node: first.node, login: first.login, rejection: answer } : second;
     },
     close: () => pool.close(),
   };

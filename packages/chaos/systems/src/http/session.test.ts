@@ -18,11 +18,10 @@ test('clients share one login until its credentials are rejected, and these beco
 
   const [first] = await Promise.all([session.credentials(send), session.credentials(send)]);
   for (let rejection = 0; rejection < 2; rejection++) {
-    session.expire(first as Credentials);
-    await session.credentials(send);
+    await session.credentials(send, first as Credentials);
   }
 
-  expect(first).toEqual({ filling: { 'login.auth.token': 't0ken' }, headers: { cookie: 'sid=c00kie' } });
+  expect(first).toEqual({ number: 1, filling: { 'login.auth.token': 't0ken' }, headers: { cookie: 'sid=c00kie' } });
   expect(send).toHaveBeenCalledTimes(2);
   expect([...secrets]).toEqual(['t0ken', 'c00kie']);
 });
@@ -31,6 +30,7 @@ test('a wrong path shows the fields of the response, and none of their values', 
   expect(await new Session(login, ['login.token'], new Set()).credentials(async () => response)).toEqual({
     came: 'refusal',
     cause: 'status',
+    status: 200,
     why: 'the login failed: its response has nothing for {login.token}; it is a 200 with the fields auth.token',
   });
 });

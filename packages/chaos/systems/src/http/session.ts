@@ -1,18 +1,24 @@
-import type { Cause } from '@qflow/core';
 import type { Answer, Exchange } from './exchange.ts';
 import { captured, documentOf, leavesOf } from './fields.ts';
 import { type Filling, type PlainRequest, type RequestTemplate, requestFor } from './request-template.ts';
 import { transcriptOf } from './responses.ts';
 
 export interface Credentials {
+  /** Counts the logins of a session, from 1. */
+  readonly number: number;
   readonly filling: Filling;
   readonly headers: Readonly<Record<string, string>>;
 }
 
-type NotSent = Extract<Exchange, { readonly came: 'refusal' }>;
+/** `status` is that of the login's response. */
+export type NotSent = Extract<Exchange, { readonly came: 'refusal' }> & { readonly status?: number };
 
 /** The exchange of a request that was not sent for want of credentials. */
-const notSent = (why: string, cause: Cause): NotSent => ({ came: 'refusal', why: `the login failed: ${why}`, cause });
+const notSent = (why: string, login: Exchange): NotSent => ({
+  came: 'refusal',
+  why: `the login failed: ${why}`,
+  ...(login.came === 'answer' ? { cause: 'status', status: login.status } : { cause: login.cause }),
+});
 
 /** One long word with letters and digits that is no date. */
 const TOKEN = /^(?!\d{4}-\d\d-\d\d)(?=.*\d)(?=.*[A-Za-z])\S{12,4096}$/;
@@ -32,9 +38,15 @@ export class Session {
     this.#secrets = secrets;
   }
 
-  /** The credentials, or why there are none. Concurrent callers wait for one login. */
-  async credentials(send: (request: PlainRequest) => Promise<Exchange>): Promise<Credentials | NotSent> {
-    if (this.#current !== undefined) return this.#current;
+  /**
+   * The credentials, or why there are none. Concurrent callers wait for one login.
+   * @param rejected credentials that got a 401. They stay in use until a login succeeds, since the 401 may be wrong.
+   */
+  async credentials(
+    send: (request: PlainRequest) => Promise<Exchange>,
+    rejected?: Credentials,
+  ): Promise<Credentials | NotSent> {
+    if (this.#current !== undefined && this.#current !== rejected) return this.#current;
     this.#pending ??= send(this.#request)
       .then((response) => this.#accept(response))
       .finally(() => {
@@ -43,26 +55,25 @@ export class Session {
     return this.#pending;
   }
 
-  /** A late 401 for earlier credentials leaves newer ones alone. */
-  expire(rejected: Credentials): void {
-    if (this.#current === rejected) this.#current = undefined;
-  }
-
   #accept(response: Exchange): Credentials | NotSent {
     if (response.came !== 'answer' || response.status >= 400)
-      return notSent(transcriptOf(response, this.#request), response.came === 'answer' ? 'status' : response.cause);
+      return notSent(transcriptOf(response, this.#request), response);
     // A server may log its response, with tokens that no request takes.
     for (const [, value] of leavesOf(documentOf(response.text))) {
       if (typeof value === 'string' && TOKEN.test(value)) this.#secrets.add(value);
     }
     const filling = captured(response, this.#placeholders);
     if (typeof filling === 'string')
-      return notSent(`its response has nothing for {${filling}}; ${shapeOf(response)}`, 'status');
+      return notSent(`its response has nothing for {${filling}}; ${shapeOf(response)}`, response);
 
     const cookies = (response.cookies ?? []).map((cookie) => cookie.split(';')[0]!);
     const values = [...Object.values(filling), ...cookies.map((cookie) => cookie.slice(cookie.indexOf('=') + 1))];
     for (const value of values) this.#secrets.add(String(value));
-    this.#current = { filling, headers: cookies.length === 0 ? {} : { cookie: cookies.join('; ') } };
+    this.#current = {
+      number: (this.#current?.number ?? 0) + 1,
+      filling,
+      headers: cookies.length === 0 ? {} : { cookie: cookies.join('; ') },
+    };
     return this.#current;
   }
 }

@@ -7,6 +7,7 @@ import {
   measuredCause,
   type Outcome,
   type PlannedOperation,
+  REFUSED,
   serversOf,
   type Target,
   type Workload,
@@ -50,6 +51,10 @@ export async function retry<Result>(
   }
 }
 
+/** Whether the system has understood a login, and has not let it in. Waiting would not change that. */
+export const isLoginRejected = ({ exchange }: Outcome): boolean =>
+  Number(exchange?.loginStatus) < 500 && exchange?.loginStatus !== 429;
+
 type OfWorkload = Preflight & { readonly workload: Pick<Workload, 'finalReads'> };
 
 /** Waits until every server takes a write, and a read before and after it. Resolves with the reason why one does not, or null. */
@@ -59,8 +64,9 @@ export async function whyNotServing(preflight: OfWorkload): Promise<string | nul
   async function failureAt(node: ClusterNode, attempt: number): Promise<Failure | null> {
     for (const operation of [...reads, workload.probe(`${node.name}-${attempt}`), ...reads]) {
       const outcome = await send(operation, preflight, node);
-      if (outcome.type === 'ok') continue;
-      if (outcome.cause === 'not-understood') return { progress: 'rejected', reason: outcome.error };
+      if (outcome.type === 'ok' || outcome.error === REFUSED) continue;
+      if (outcome.cause === 'not-understood' || isLoginRejected(outcome))
+        return { progress: 'rejected', reason: outcome.error };
       return {
         progress: 'unserved',
         reason: `${node.name} did not serve within ${withinMs / 1_000} s: ${outcome.error}`,
@@ -189,7 +195,8 @@ function meets({ expects, value }: Step, outcome: Outcome): boolean {
 
 function progressOf(outcome: Outcome): Progress {
   if (outcome.type === 'ok') return 'final';
-  return outcome.error === MISMATCH || outcome.cause === 'not-understood' ? 'rejected' : 'unserved';
+  const isRejected = [MISMATCH, REFUSED].includes(outcome.error) || outcome.cause === 'not-understood';
+  return isRejected || isLoginRejected(outcome) ? 'rejected' : 'unserved';
 }
 
 function readUntilVisible(step: Step, preflight: Preflight): Promise<Transcribed> {

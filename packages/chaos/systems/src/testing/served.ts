@@ -40,6 +40,7 @@ export async function systemAt(urls: readonly string[], description: Omit<Parame
   onTestFinished(() => client.close());
   const timeoutMs = 60_000;
   return {
+    cluster,
     nowMs: () => nowNs / 1e6,
     observe: () => cluster.observe(timeoutMs),
     apply: (f: string, key: string, value: string | null = null, withinMs = timeoutMs) =>

@@ -88,6 +88,7 @@ export function recordOf(injection: Injection, cluster: Cluster): FaultRecord {
         }
       : null,
     ...(reason === undefined ? {} : { reason }),
+    ...(entry.isAuxiliary && { isAuxiliary: entry.isAuxiliary }),
     injectedAtMs,
     healedAtMs,
     proof,

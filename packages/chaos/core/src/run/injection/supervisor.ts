@@ -26,6 +26,9 @@ export class Supervisor {
   /** Times in which a fault means a node to end: from the registration of its restart until that restart. */
   readonly #planned: { readonly node: string; readonly fromNs: number; toNs: number }[] = [];
   readonly #failedRestarts = new Map<string, NodeDidNotStart>();
+  /** Nodes whose start is in progress. */
+  readonly #starting = new Set<string>();
+  readonly #revivals = new Map<string, Promise<boolean>>();
 
   constructor(cluster: Cluster, options: SupervisorOptions) {
     this.#cluster = cluster;
@@ -65,11 +68,22 @@ export class Supervisor {
     return events.flatMap((event) => {
       if (!isNodeEvent(event) || event.event !== 'process-exited') return [];
       const { unexpected: how } = (event.value ?? {}) as { readonly unexpected?: unknown };
-      const isPlanned = this.#planned.some(({ node, fromNs, toNs }) => {
-        return node === event.node && fromNs <= event.time && event.time <= toNs;
-      });
-      return typeof how === 'string' && !isPlanned ? [{ event, how }] : [];
+      return typeof how === 'string' && !this.#isPlanned(event.node, event.time) ? [{ event, how }] : [];
     });
+  }
+
+  /** Starts a node that has exited by itself, and resolves with whether it runs. While a fault lasts, the start may fail. */
+  async revive(node: string): Promise<boolean> {
+    const cluster = this.#cluster;
+    if (this.#starting.has(node) || this.#isPlanned(node, cluster.clock.nowNs())) return false;
+    const revival = this.#start(node, () => cluster.undo({ undo: 'processes.start', node }))
+      .then(
+        () => true,
+        () => false,
+      )
+      .finally(() => this.#revivals.delete(node));
+    this.#revivals.set(node, revival);
+    return revival;
   }
 
   /** The first node that failed to restart, even if the run had been cut short by then. */
@@ -87,6 +101,10 @@ export class Supervisor {
   /** Starts every node that is gone. */
   async restartExited(): Promise<void> {
     await Promise.all(this.#cluster.nodes.map(({ name }) => this.#undo({ undo: 'processes.start', node: name })));
+  }
+
+  #isPlanned(name: string, atNs: number): boolean {
+    return this.#planned.some(({ node, fromNs, toNs }) => node === name && fromNs <= atNs && atNs <= toNs);
   }
 
   #watched(control: ProcessControl): ProcessControl {
@@ -116,6 +134,7 @@ export class Supervisor {
       for (const { name } of cluster.nodes.filter((node) => this.#mayResume(undo, node))) this.downtime.end(name);
       return cluster.undo(undo, lifted);
     }
+    if (this.#revivals.has(undo.node)) await this.#revivals.get(undo.node);
     const failed = this.#failedRestarts.get(undo.node);
     // Only a service that has to outlive the run is worth another wait.
     if (failed !== undefined && this.#options.target.attached === undefined) throw failed;
@@ -137,7 +156,12 @@ export class Supervisor {
 
   async #start(node: string, start: () => Promise<void>): Promise<void> {
     this.downtime.end(node);
-    await start();
+    this.#starting.add(node);
+    try {
+      await start();
+    } finally {
+      this.#starting.delete(node);
+    }
     const nowNs = this.#cluster.clock.nowNs();
     for (const planned of this.#planned.filter((one) => one.node === node))
       planned.toNs = Math.min(planned.toNs, nowNs);

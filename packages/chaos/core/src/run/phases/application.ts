@@ -2,11 +2,10 @@ import { type History, operations } from '@qflow/checkers';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { ProcessControl } from '../../cluster/controls.ts';
 import { serversOf } from '../../cluster/services.ts';
-import { policyOf } from '../../experiment/run-policy.ts';
+import { isServed } from '../../workloads/driver.ts';
 import type { Workload } from '../../workloads/workload.ts';
 import type { WorkloadRun } from '../../workloads/workload-run.ts';
 import type { Stage } from '../stage.ts';
-import { FailedForGood } from '../verdict/failed-for-good.ts';
 
 const POLL_MS = 500;
 /** Enough timeouts for a server to work off the requests that it has queued. */
@@ -42,19 +41,6 @@ export function withTimedSignals(
   return { ...members, processes: timed };
 }
 
-/** Ends an application's experiment once a process has exited: each later wait would only run into its bound. */
-export async function watchForExits(stage: Stage): Promise<void> {
-  const { cluster, history, supervisor, experiment, cut } = stage;
-  const { endsOnExit, checks } = policyOf(experiment);
-  if (!endsOnExit || experiment.allowsExits === true) return;
-  for (let position = 0; !cut.signal.aborted; ) {
-    const events = history.soFar().events.slice(position);
-    position += events.length;
-    if (supervisor.unexpectedExits({ events }).length > 0) return cut.abort(new FailedForGood(checks.exits));
-    await cluster.clock.sleep(POLL_MS, cut.signal).catch(() => undefined);
-  }
-}
-
 /** Why the load alone explains a missing recovery, or null: latencies that climb before any fault show a growing queue. */
 export function overloadIn(history: History): string | null {
   const latenciesMs = operations(history).flatMap(({ phase, outcome, invocation, completion }) =>
@@ -72,15 +58,17 @@ export function overloadIn(history: History): string | null {
 /** Repeats the last failed read and write, one request at a time. A starved host does not explain failures without load. */
 export async function failsWhenIdle(stage: Stage): Promise<boolean> {
   const { cluster, history, apply, signal } = workloadRunOf(stage);
-  const failed = operations(history.soFar()).filter(({ outcome }) => outcome !== 'ok');
+  const failed = operations(history.soFar()).filter(
+    ({ completion }) => completion === undefined || !isServed(completion),
+  );
   const keepsFailing = async (kind: string): Promise<boolean> => {
     const last = failed.findLast(({ f }) => f === kind);
     const node = serversOf(cluster).find(({ name }) => name === last?.invocation.node);
     if (last === undefined || node === undefined) return false;
     for (let attempt = 1; attempt <= IDLE_ATTEMPTS; attempt++) {
       const operation = kind === 'read' ? last.invocation : stage.experiment.workload.probe(`idle-${attempt}`);
-      const [{ type }] = await Promise.all([apply(node, operation), cluster.clock.sleep(POLL_MS, signal)]);
-      if (type === 'ok') return false;
+      const [outcome] = await Promise.all([apply(node, operation), cluster.clock.sleep(POLL_MS, signal)]);
+      if (isServed(outcome)) return false;
     }
     return true;
   };

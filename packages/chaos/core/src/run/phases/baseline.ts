@@ -1,7 +1,7 @@
 import { isOperation } from '@qflow/checkers';
-import { MISMATCH } from '../../cluster/client.ts';
-import { startLoad } from '../../workloads/driver.ts';
+import { isServed, startLoad } from '../../workloads/driver.ts';
 import { NotSteady, type Stage } from '../stage.ts';
+import { refusalHint } from './refusal-hint.ts';
 import { tellHoldings } from './tell-holdings.ts';
 import { tellLoad } from './tell-load.ts';
 
@@ -33,8 +33,10 @@ export async function baseline(stage: Stage): Promise<void> {
       const failed = stage.history
         .soFar()
         .events.filter(isOperation)
-        .findLast(({ error = MISMATCH }) => error !== MISMATCH);
-      const cause = failed === undefined ? '' : `; last error: ${failed.error}`;
+        .findLast((event) => event.type !== 'invoke' && !isServed(event));
+      const hint = refusalHint(stage.history.soFar());
+      const cause =
+        failed === undefined ? '' : `; last error: ${failed.error}${hint === undefined ? '' : ` (${hint})`}`;
       throw new NotSteady(
         `${served} of ${due} operations were served before any fault, needed is a share of ${needed}${cause}`,
       );

@@ -1,18 +1,77 @@
-import { eventuallyConsistent, FINAL_READS, noLostElements, noLostWrites } from '@qflow/checkers';
+import {
+  eventuallyConsistent,
+  FINAL_READS,
+  type History,
+  noLostElements,
+  noLostWrites,
+  operations,
+} from '@qflow/checkers';
+import { serversOf } from '../../cluster/services.ts';
+import { hasQueuedWrites } from '../../experiment/terms.ts';
 import type { Stage } from '../stage.ts';
+import { workloadRunOf } from './application.ts';
 import { readAll } from './final-reads.ts';
+import { type Look, untilAtRest } from './rest.ts';
 
-/** Rehearses the final reads. Says why they would fail now, or null: an eventually consistent system gets its time first. */
-export async function notConverged(stage: Stage): Promise<string | null> {
+export type Convergence =
+  /** `readAtNs`: the start of the first pass that showed everything. `isBacklog`: a queue, and no replica, may have been late. */
+  | { readonly readAtNs: number; readonly isAtOnce: boolean; readonly isBacklog: boolean }
+  /** The system is at rest, and the final reads will fail for this reason. */
+  | { readonly missing: string };
+
+/** An application's workload polls for its own items, and the reads of a queue cannot be repeated. */
+export const rehearsesFinalReads = ({ experiment: { terms, workload }, cluster }: Stage): boolean =>
+  terms?.promises !== undefined &&
+  workload.settle === undefined &&
+  (terms.promises.consistency === 'eventual' ||
+    (cluster.fingerprint === undefined && ['set', 'register'].includes(workload.name)));
+
+/**
+ * Rehearses the final reads until they would pass, or the system has come to rest: a write that waits in a queue is late, and
+ * not lost. A system with a promise of time gets that time in any case. @throws Error where the system does not come to rest
+ */
+export async function convergence(stage: Stage, deadlineNs: number): Promise<Convergence> {
   const { history, cluster, experiment } = stage;
-  const index = history.soFar().events.length;
-  const phase = { type: 'phase', phase: FINAL_READS, index, time: cluster.clock.nowNs() } as const;
-  await readAll(stage, experiment.workload.finalReads());
+  const { consistency, withinMs } = experiment.terms?.promises ?? {};
+  const isEventual = consistency === 'eventual';
+  const notBeforeNs = isEventual || withinMs !== undefined ? deadlineNs : cluster.clock.nowNs();
+  const checkers = [noLostWrites(), noLostElements(), ...(isEventual ? [eventuallyConsistent()] : [])];
+  let passes = 0;
+  let readAtNs = 0;
+  let missing: string | undefined;
 
-  const events = history.soFar().events.toSpliced(index, 0, phase);
-  for (const checker of [noLostWrites(), noLostElements(), eventuallyConsistent()]) {
-    const found = checker.check({ events });
-    if (found.verdict === 'fail') return `the nodes have not converged: ${found.reason}`;
+  const { state } = await untilAtRest(workloadRunOf(stage), notBeforeNs, async () => {
+    passes += 1;
+    readAtNs = cluster.clock.nowNs();
+    const index = history.soFar().events.length;
+    await readAll(stage, experiment.workload.finalReads());
+    const events = history
+      .soFar()
+      .events.toSpliced(index, 0, { type: 'phase', phase: FINAL_READS, index, time: readAtNs });
+    const [failure] = checkers.map((one) => one.check({ events })).filter((found) => found.verdict === 'fail');
+    missing = failure?.reason;
+    return failure === undefined ? { open: 0, states: [] } : lookAt({ events });
+  });
+  if (state === 'moving') {
+    throw new Error(
+      'acknowledged writes were still showing up when the reads gave up; lower "rate", or raise promises.within',
+    );
   }
-  return null;
+  if (missing !== undefined) return { missing };
+  const isBacklog = !isEventual || serversOf(cluster).length === 1 || hasQueuedWrites(history.soFar());
+  return { readAtNs, isAtOnce: passes === 1, isBacklog };
+}
+
+function lookAt(history: History): Look {
+  const served = operations(history).filter(({ outcome }) => outcome === 'ok');
+  const shown = served
+    .filter(({ phase }) => phase === FINAL_READS)
+    .flatMap(({ invocation: { node }, key, result }) => [result].flat().map((value) => ({ node, key, value })));
+  const newest = served.findLast(({ f }) => f === 'add' || f === 'write');
+  const isBehind = !shown.some(({ key, value }) => key === newest?.key && value === newest?.value);
+  return {
+    open: shown.length + 1,
+    states: shown.map((one) => JSON.stringify(one)),
+    ...(isBehind && { hiddenWrites: 0 }),
+  };
 }

@@ -1,3 +1,4 @@
+import { onlyReads } from '../../cluster/client.ts';
 import type { ClusterNode } from '../../cluster/cluster.ts';
 import type { Promises } from '../../cluster/promises.ts';
 import { leaderOf } from '../../cluster/select.ts';
@@ -5,6 +6,7 @@ import { failoverWaitMs } from '../../experiment/terms.ts';
 import type { Injection } from '../injection/injection.ts';
 import type { Pace } from '../injection/pace.ts';
 import type { Failover, Stage } from '../stage.ts';
+import { errorsExcusedForMs, isPrompt, mayLoseLeader } from './excuse.ts';
 import { isAcknowledgedWrite, type Request, requestsFromNow } from './requests.ts';
 
 const POLL_MS = 100;
@@ -25,10 +27,18 @@ export function paceOf(stage: Stage, promises: Promises): Pace {
       if (isStuck) return;
       const requests = requestsFromNow(stage.history);
       const { withinMs } = stage.experiment.recovery;
-      isStuck = !(await until(stage, nowMs(stage) + withinMs, () => requests().some(showsService(stage))));
-      const missing =
-        stage.experiment.workload.isReadOnly === true ? 'no read was served' : 'no write was acknowledged';
-      if (isStuck) stage.recovery ??= { isRecovered: false, missing, withinMs, reachedAfterMs: {} };
+      const { isReadOnly, timeoutMs } = stage.experiment.workload;
+      const startMs = nowMs(stage);
+      const servesWithin = (ms: number) => until(stage, startMs + ms, () => requests().some(showsService(stage)));
+      isStuck = !(await servesWithin(withinMs));
+      if (!isStuck) return;
+      const awaited = requests().filter(({ invocation }) => isReadOnly === true || !onlyReads(invocation));
+      const isRefusal =
+        !mayLoseLeader(stage) &&
+        2 * awaited.filter((one) => isPrompt(one, timeoutMs)).length > awaited.length &&
+        !(await servesWithin(await errorsExcusedForMs(stage)));
+      const missing = isReadOnly === true ? 'no read was served' : 'no write was acknowledged';
+      stage.recovery ??= { isRecovered: false, missing, withinMs, reachedAfterMs: {}, ...(isRefusal && { isRefusal }) };
     },
   };
 }

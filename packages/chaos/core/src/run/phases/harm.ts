@@ -2,6 +2,7 @@ import { serversOf } from '../../cluster/services.ts';
 import { conditionsOf } from '../../safety/conditions.ts';
 import { monitor } from '../../safety/monitor.ts';
 import type { Stage } from '../stage.ts';
+import { restartsExited } from './exits.ts';
 import { paceOf } from './failover.ts';
 import { runRounds, triesEachAsLeader } from './rounds.ts';
 import { runTimeline, sectionWaitsMs } from './sections.ts';
@@ -68,7 +69,7 @@ async function endLoadEarly(stage: Stage, signal: AbortSignal): Promise<void> {
 export async function heal(stage: Stage): Promise<void> {
   stage.enter('heal', null);
   await stage.injector.healAll();
-  if (stage.experiment.allowsExits === true) await stage.supervisor.restartExited();
+  if (restartsExited(stage)) await stage.supervisor.restartExited();
 }
 
 /** Rejects with the signal's reason once it is aborted: a fault that hangs must not delay the healing. */

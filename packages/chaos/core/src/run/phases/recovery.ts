@@ -1,13 +1,13 @@
 import type { Observation } from '../../cluster/cluster.ts';
 import { digestsOf } from '../../cluster/released-observation.ts';
-import { serversOf } from '../../cluster/services.ts';
 import { policyOf } from '../../experiment/run-policy.ts';
 import { SUCCESS_TOLERANCE } from '../../metrics/outages.ts';
 import { NotSteady, type RecoveryOutcome, type Stage } from '../stage.ts';
 import { failsWhenIdle, overloadIn } from './application.ts';
-import { notConverged } from './convergence.ts';
+import { convergence, rehearsesFinalReads } from './convergence.ts';
 import { falseHealthOf } from './health.ts';
 import { livenessOf } from './liveness.ts';
+import { refusalHint } from './refusal-hint.ts';
 import { steadyService } from './steady-service.ts';
 
 const POLL_MS = 50;
@@ -67,8 +67,7 @@ export async function recovery(stage: Stage): Promise<void> {
     const steady = await steadyService(stage);
     if ('missing' in steady) {
       missing = steady.missing;
-      // Several nodes on a starved host may lose their leader again and again, and refuse for that reason.
-      if (steady.isRefusal && serversOf(cluster).length === 1) {
+      if (steady.isRefusal) {
         stage.recovery = { isRecovered: false, missing, withinMs, reachedAfterMs, isRefusal: true };
       }
     } else {
@@ -87,15 +86,41 @@ export async function recovery(stage: Stage): Promise<void> {
   }
   await stage.host.read();
   await reach('caughtUp', async () => caughtUp(await observed()));
-  if (promises?.consistency === 'eventual' && experiment.workload.settle === undefined)
-    await reach('converged', () => notConverged(stage));
+  if (rehearsesFinalReads(stage)) {
+    const beforeMs = tookMs();
+    const beforeNs = cluster.clock.nowNs();
+    const found = await convergence(stage, beforeNs + (withinMs - beforeMs) * 1e6);
+    const afterMs = 'missing' in found || found.isAtOnce ? beforeMs : beforeMs + (found.readAtNs - beforeNs) / 1e6;
+    confirmingMs += tookMs() - afterMs;
+    if ('missing' in found) {
+      // Otherwise the checks alone tell of the loss.
+      if (promises?.consistency === 'eventual') missing ??= `the nodes have not converged: ${found.missing}`;
+    } else if (missing === null) {
+      reachedAfterMs.converged = afterMs;
+      if (!found.isAtOnce && afterMs > withinMs) {
+        missing = `acknowledged writes were late, and none is lost: the last showed after ${Math.round(afterMs)} ms`;
+        stage.recovery ??= {
+          isRecovered: false,
+          missing,
+          withinMs,
+          reachedAfterMs,
+          ...(found.isBacklog && { isBacklog: true }),
+        };
+      }
+    }
+  }
   // An earlier recovery that was missed stands, whatever came later.
   stage.recovery ??= outcomeOf(missing, tookMs(), withinMs, reachedAfterMs);
   if (policyOf(experiment).diagnosesByRequests && !stage.recovery.isRecovered) {
     const overload = overloadIn(stage.history.soFar());
-    if (overload !== null) throw new NotSteady(overload);
-    if (await failsWhenIdle(stage)) stage.recovery = { ...stage.recovery, isRefusal: true };
+    // An overloaded server may shed load with prompt errors, too, but not once the load has stopped.
+    const fails = (overload === null || stage.recovery.isRefusal === true) && (await failsWhenIdle(stage));
+    if (overload !== null && !fails) throw new NotSteady(overload);
+    if (fails) stage.recovery = { ...stage.recovery, isRefusal: true };
   }
+  const hint =
+    stage.recovery.isRecovered || 'served' in reachedAfterMs ? undefined : refusalHint(stage.history.soFar());
+  if (hint !== undefined && !stage.recovery.isRecovered) stage.recovery = { ...stage.recovery, hint };
   // Late or not, what is read in the end says what is lost, and not what is still on its way.
   const isVirtual = experiment.isStorm === true && cluster.fingerprint !== undefined;
   const settledByMs = tookMs() + (isVirtual ? FOR_GOOD_MS : SETTLED_WITHIN_MS);

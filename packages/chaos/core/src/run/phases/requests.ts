@@ -1,5 +1,5 @@
 import { isOperation, type OperationEvent } from '@qflow/checkers';
-import { onlyReads } from '../../cluster/client.ts';
+import { onlyReads, REFUSED } from '../../cluster/client.ts';
 import type { RecordedHistory } from '../../history/record.ts';
 
 export interface Request {
@@ -30,5 +30,6 @@ export function requestsFromNow(history: Pick<RecordedHistory, 'soFar'>): () => 
   };
 }
 
+/** A write that is rightly refused shows service, too. */
 export const isAcknowledgedWrite = ({ invocation, completion }: Request): boolean =>
-  !onlyReads(invocation) && completion?.type === 'ok';
+  !onlyReads(invocation) && (completion?.type === 'ok' || completion?.error === REFUSED);

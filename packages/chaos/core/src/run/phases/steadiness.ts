@@ -21,7 +21,7 @@ interface Demand {
 
 export type Steadiness =
   | { readonly afterMs: number }
-  /** `isRefusal`: the system had served again, and then went back to prompt errors. */
+  /** `isRefusal`: a starved host is no excuse, as where the system had served again and went back to prompt errors. */
   | { readonly missing: string; readonly isRefusal: boolean };
 
 const SLICE_MS = 500;
@@ -62,6 +62,15 @@ export function steadiness(
     missing: `${lacking} are not served steadily: ${failed.length} of ${sent.length} failed, the last after ${lastMs} ms`,
     isRefusal: hasRelapsed && failed.every(({ isPrompt }) => isPrompt),
   };
+}
+
+/** Whether prompt errors alone keep the service from being steady, or null while that is open. */
+export function keepsRefusing(samples: readonly Sample[], nowMs: number, demand: Demand): boolean | null {
+  const lateAsServed = samples.map((one) =>
+    one.isServed === false && !one.isPrompt ? { ...one, isServed: true } : one,
+  );
+  const found = steadiness(lateAsServed, nowMs, demand);
+  return found && 'missing' in found;
 }
 
 /** A single error is no trend, however few the requests. */

@@ -3,8 +3,9 @@ import { serversOf } from '../../cluster/services.ts';
 import { policyOf } from '../../experiment/run-policy.ts';
 import { isServed } from '../../workloads/driver.ts';
 import type { Stage } from '../stage.ts';
+import { errorsExcusedForMs, isPrompt, mayLoseLeader } from './excuse.ts';
 import { requestsFromNow } from './requests.ts';
-import { type Sample, type Steadiness, steadiness } from './steadiness.ts';
+import { keepsRefusing, type Sample, type Steadiness, steadiness } from './steadiness.ts';
 import { tellHoldings } from './tell-holdings.ts';
 
 const LEAST_REQUESTS = 10;
@@ -39,6 +40,7 @@ export async function steadyService(stage: Stage): Promise<Steadiness> {
   const requests = requestsFromNow(stage.history);
   const probes: Sample[] = [];
   const watchesResources = experiment.checks.some(({ reads }) => reads?.includes('resources'));
+  let missed: { readonly missing: string; readonly excusedForMs: number } | undefined;
   for (let poll = 0; ; poll++) {
     if (watchesResources && poll % POLLS_PER_RESOURCE_SAMPLE === 0) await tellHoldings(stage);
     const node = readable[probes.length % readable.length];
@@ -52,11 +54,11 @@ export async function steadyService(stage: Stage): Promise<Steadiness> {
     await cluster.clock.sleep(POLL_MS, cut.signal);
 
     const sent = requests().map(
-      ({ invocation, completion }): Sample => ({
-        kind: invocation.f === 'read' ? 'reads' : 'writes',
-        atMs: sinceStartMs(invocation.time),
-        isPrompt: completion !== undefined && (completion.time - invocation.time) / 1e6 < timeoutMs / 2,
-        isServed: completion === undefined ? null : isServed(completion as Parameters<typeof isServed>[0]),
+      (request): Sample => ({
+        kind: request.invocation.f === 'read' ? 'reads' : 'writes',
+        atMs: sinceStartMs(request.invocation.time),
+        isPrompt: isPrompt(request, timeoutMs),
+        isServed: request.completion === undefined ? null : isServed(request.completion),
       }),
     );
     // A client that ignores its timeout must not hold up the verdict.
@@ -64,8 +66,16 @@ export async function steadyService(stage: Stage): Promise<Steadiness> {
     const samples = [...sent, ...probes].map((one) =>
       one.isServed === null && one.atMs < overdueMs ? { ...one, isServed: false } : one,
     );
-    const found = steadiness(samples, sinceStartMs(), demand);
-    if (found !== null) return found;
+    const nowMs = sinceStartMs();
+    if (missed === undefined) {
+      const found = steadiness(samples, nowMs, demand);
+      if (found === null) continue;
+      if (!('missing' in found)) return found;
+      if (found.isRefusal || mayLoseLeader(stage)) return { ...found, isRefusal: !mayLoseLeader(stage) };
+      missed = { missing: found.missing, excusedForMs: await errorsExcusedForMs(stage) };
+    }
+    const isRefusal = keepsRefusing(samples, nowMs, { ...demand, withinMs: missed.excusedForMs });
+    if (isRefusal !== null) return { missing: missed.missing, isRefusal };
   }
 }
 

@@ -1,3 +1,4 @@
+import { REFUSED } from '../../cluster/client.ts';
 import { leaderOf } from '../../cluster/select.ts';
 import { serversOf } from '../../cluster/services.ts';
 import { NotSteady, type Stage } from '../stage.ts';
@@ -31,7 +32,7 @@ export async function steadyState(stage: Stage): Promise<void> {
       [...waiting.keys()].map(async (node) => {
         const probe = workload.probe(`${node.name}-${attempt}`);
         const outcome = await processes.applyAt(node, probe, workload.timeoutMs);
-        if (outcome.type === 'ok') waiting.delete(node);
+        if (outcome.type === 'ok' || outcome.error === REFUSED) waiting.delete(node);
         else waiting.set(node, outcome.error);
       }),
     );

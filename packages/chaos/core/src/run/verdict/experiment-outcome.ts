@@ -12,12 +12,19 @@ import { type Measured, measured } from '../../metrics/measured.ts';
 import { type Outage, observedSpan, outages } from '../../metrics/outages.ts';
 import { patternsOf } from '../../metrics/patterns/catalogue.ts';
 import { seriesOf, seriesParts } from '../../metrics/series.ts';
-import type { ExperimentResult, FailurePoint, FaultRecord, ResilientBehavior } from '../../result/result.ts';
+import type {
+  CheckResult,
+  ExperimentResult,
+  FailurePoint,
+  FaultRecord,
+  ResilientBehavior,
+} from '../../result/result.ts';
 import type { ChaosTestConfig } from '../../settings/settings.ts';
 import type { Overload } from '../overload.ts';
 import type { ExperimentRequest } from '../phases/deploy.ts';
 import { budgetMetrics } from '../phases/ramp.ts';
 import type { Stage } from '../stage.ts';
+import { acceptedIn } from './accepted.ts';
 import { diagnosed } from './diagnosis.ts';
 import { explained } from './explain.ts';
 import { failurePointsOf } from './failure-points.ts';
@@ -64,6 +71,7 @@ export function closing(
   const found = judge({
     experiment,
     history,
+    accepted: acceptedIn(stage),
     isControlRun: stage.schedule.isControlRun,
     faults: stage.injector.usedRecords().map(checked),
     exits: supervisor.unexpectedExits(history),
@@ -76,10 +84,13 @@ export function closing(
     starvation: stage.host.starvation(),
     cut,
   });
-  const judgement = diagnosed(found, history, request.target.extension);
+  const { warnings, accepted, ...judgement } = diagnosed(found, history, request.target.extension);
   const { logs } = stage;
-  const judged = judgement.checks.map((check) => (logs === undefined ? check : withLogs(check, history, logs)));
-  const checks = explained(judged, [...experiment.checks, ...frameworkChecks(stage.liveness)]);
+  const told = (results: readonly CheckResult[]): CheckResult[] =>
+    explained(
+      results.map((check) => (logs === undefined ? check : withLogs(check, history, logs))),
+      [...experiment.checks, ...frameworkChecks(stage.liveness)],
+    );
   // Requests that the environment has lost are no outage of the system.
   const isLost = cut !== undefined && cut === stage.cluster.lost?.reason;
   const isMeasured = settings.metricsCollection && !isLost;
@@ -87,7 +98,9 @@ export function closing(
 
   const detail: ExperimentOutcome['detail'] = {
     ...identity(request),
-    ...withoutRecovery({ ...judgement, checks }, settings),
+    ...withoutRecovery({ ...judgement, checks: told(judgement.checks) }, settings),
+    ...(warnings && { warnings: told(warnings) }),
+    ...(accepted && { accepted: told(accepted).map((check, place) => ({ ...check, why: accepted[place]!.why })) }),
     fingerprint: stage.cluster.fingerprint?.() ?? null,
     settings: resolved(stage),
     durationMs: run.endMs,
@@ -184,7 +197,10 @@ const leaderless: LeftOut = {
 };
 
 /** Without automatic recovery the second half of an experiment does not take place, and nothing can pass. */
-function withoutRecovery(judgement: Judgement, { autoRecovery }: ChaosTestConfig) {
+function withoutRecovery(
+  judgement: Pick<Judgement, 'verdict' | 'reason' | 'checks'>,
+  { autoRecovery }: ChaosTestConfig,
+) {
   const checks = judgement.checks.map((check) => ({ ...check }));
   if (autoRecovery || judgement.verdict === 'fail' || judgement.verdict === 'aborted') return { ...judgement, checks };
   const reason = 'autoRecovery is off: the faults were not removed, so recovery and final reads were left out';

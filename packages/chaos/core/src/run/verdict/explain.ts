@@ -11,7 +11,7 @@ export const explained = (results: readonly CheckResult[], checks: readonly Expl
     if (check === undefined) return result;
     const { meaning, timing, sizing, severity, category = timing || sizing ? 'performance' : undefined } = check;
     const ofFailure = result.verdict === 'fail' ? { severity, advice: result.advice ?? adviceOf(check, result) } : {};
-    return { ...result, ...validOnly({ meaning, category, ...ofFailure }) };
+    return { ...result, ...validOnly({ meaning, category: result.category ?? category, ...ofFailure }) };
   });
 
 function adviceOf({ advice }: Explanation, { evidence }: CheckResult): string | undefined {

@@ -27,6 +27,7 @@ test('a check that takes long is asked once while a run goes on, and a quick one
     experiment: { checks: [taking('slow', 1_500), taking('quick', 5)] },
     cluster: { clock },
     history: { soFar: () => ({ events: [] }) },
+    rules: {},
     cut: new AbortController(),
   };
   await watchForFailure(stage as unknown as Stage, new AbortController().signal);
@@ -49,6 +50,7 @@ test('a check of what nodes say, which comes late, has to fail twice in a row; t
     experiment: { checks: [reading] },
     cluster: { clock: { nowNs: () => 0, sleep: async () => undefined } },
     history: { soFar: () => ({ events: [] }) },
+    rules: {},
     cut: new AbortController(),
     load: {
       async stop() {

@@ -1,5 +1,6 @@
 import type { Checker } from '@qflow/checkers';
 import type { Stage } from '../stage.ts';
+import { acceptedIn } from './accepted.ts';
 import { runCheck } from './run-check.ts';
 
 /** A check has failed, and nothing that comes later could change that. */
@@ -28,7 +29,8 @@ export async function watchForFailure(stage: Stage, over: AbortSignal): Promise<
   // Bounds of size say nothing in a world that they are not meant for.
   const counts = ({ isFinalOnceFailed, sizing }: Checker): boolean =>
     isFinalOnceFailed === true && !(sizing === true && configuration?.isTimed === false);
-  const decisive = new Set(checks.filter(counts));
+  const accepted = acceptedIn(stage);
+  const decisive = new Set(checks.filter((one) => counts(one) && one.onlyWarns !== true && !accepted.has(one.name)));
   const failing = new Set<Checker>();
   const msSince = (startNs: number): number => (clock.nowNs() - startNs) / 1e6;
   for (let pauseMs = EVERY_MS; decisive.size > 0; ) {

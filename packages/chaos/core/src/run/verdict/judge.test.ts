@@ -275,3 +275,36 @@ describe('in a drawn world', () => {
     );
   });
 });
+
+describe('a failure that decides nothing', () => {
+  const accepted = new Map([
+    ['broken', 'it is known'],
+    ['silent', 'it is flaky'],
+  ]);
+
+  test('is a warning, and its check stands nowhere while it holds', () => {
+    const judgement = verdictOf([holds, { ...broken, onlyWarns: true }, { ...holds, name: 'quiet', onlyWarns: true }]);
+
+    expect(judgement).toMatchObject({ verdict: 'pass', warnings: [{ name: 'broken', reason: 'n1 and n2 disagree' }] });
+    expect(judgement.checks.map(({ name }) => name)).toEqual(verdictOf([holds]).checks.map(({ name }) => name));
+  });
+
+  test('is accepted with its reason, and every other check decides', () => {
+    expect(verdictOf([holds, broken, silent], { accepted })).toMatchObject({
+      verdict: 'pass',
+      reason: expect.not.stringContaining('broken'),
+      accepted: [{ name: 'broken', verdict: 'fail', why: 'it is known' }],
+    });
+    expect(verdictOf([broken, slow], { accepted })).toMatchObject({ verdict: 'fail', reason: 'slow: it took 9 s' });
+    expect(verdictOf([broken], { accepted, residue: [left] })).toMatchObject({ verdict: 'fail' });
+  });
+});
+
+test('a fault that only widens a window decides nothing, and is not counted', () => {
+  const faults = [fault, ...[fault, unproved, unhealed].map((one) => ({ ...one, isAuxiliary: true as const }))];
+
+  expect(verdictOf([holds], { faults })).toMatchObject({
+    verdict: 'pass',
+    reason: expect.stringMatching(/1 verified fault$/),
+  });
+});

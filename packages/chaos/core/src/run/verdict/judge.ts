@@ -44,6 +44,8 @@ export interface Findings {
     'checks' | 'terms' | 'configuration' | 'isStorm' | 'allowsExits' | 'isOfApplication' | 'safetyOnly' | 'inapplicable'
   >;
   readonly history: History;
+  /** The user's reason for each accepted check. */
+  readonly accepted?: ReadonlyMap<string, string>;
   readonly isControlRun: boolean;
   /** Those that were to be injected; what `failureRate` left out is not among them. */
   readonly faults: readonly FaultRecord[];
@@ -66,6 +68,9 @@ export interface Judgement {
   readonly verdict: Exclude<ChaosVerdict, 'not-runnable'>;
   readonly reason: string;
   readonly checks: readonly CheckResult[];
+  /** Failed checks that decide nothing, and are not among `checks`. */
+  readonly warnings?: readonly CheckResult[];
+  readonly accepted?: readonly (CheckResult & { readonly why: string })[];
 }
 
 /** A check with whether it judges how long something took, or how large it was. */
@@ -78,6 +83,7 @@ type Judged = CheckResult & {
   readonly isSpare?: boolean;
   /** No node told of what it judges. Harm that a seed has drawn need not bring that about. */
   readonly isUnmet?: boolean;
+  readonly onlyWarns?: boolean;
 };
 
 /**
@@ -112,9 +118,24 @@ export function judge(findings: Findings): Judgement {
     ...found.filter(({ name }) => name === STARTS_AGAIN),
   ];
 
-  const checks = judged.map(({ isTimed, isSized, isFinal, isSpare, isUnmet, ...check }) => check);
-  return { ...verdictOf(judged, findings), checks };
+  const { accepted: reasons = new Map<string, string>() } = findings;
+  const failed = judged.filter(({ verdict }) => verdict === 'fail');
+  const accepted = failed.filter(({ name }) => reasons.has(name));
+  const warnings = failed.filter(({ name, onlyWarns }) => onlyWarns === true && !reasons.has(name));
+  const deciding = judged
+    .filter((check) => check.onlyWarns !== true && !accepted.includes(check))
+    .map((check) => (reasons.has(check.name) ? { ...check, isSpare: true } : check));
+  return {
+    ...verdictOf(deciding, findings),
+    checks: deciding.map(resultOf),
+    ...(warnings.length > 0 && { warnings: warnings.map(resultOf) }),
+    ...(accepted.length > 0 && {
+      accepted: accepted.map((one) => ({ ...resultOf(one), why: reasons.get(one.name)! })),
+    }),
+  };
 }
+
+const resultOf = ({ isTimed, isSized, isFinal, isSpare, isUnmet, onlyWarns, ...check }: Judged): CheckResult => check;
 
 /** No check counts. A safety stop may be the cause, since the watchdog ends file servers, or the consequence. */
 function onBrokenDisk(why: string, { cut }: Findings): Pick<Judgement, 'verdict' | 'reason'> {
@@ -124,10 +145,11 @@ function onBrokenDisk(why: string, { cut }: Findings): Pick<Judgement, 'verdict'
 
 function verdictOf(judged: readonly Judged[], findings: Findings): Pick<Judgement, 'verdict' | 'reason'> {
   const { residue, cut, isControlRun, experiment } = findings;
-  const proved = findings.faults.filter(({ proof }) => proof.proved);
+  const asked = findings.faults.filter(({ isAuxiliary }) => isAuxiliary !== true);
+  const proved = asked.filter(({ proof }) => proof.proved);
   const isDrawn = isDrawnWorld(experiment);
   // Where the seed draws harm, some of it finds nobody to show it, and there is more of it than enough.
-  const faults = (isDrawn || experiment.isStorm === true) && proved.length > 0 ? proved : findings.faults;
+  const faults = (isDrawn || experiment.isStorm === true) && proved.length > 0 ? proved : asked;
 
   const failed = judged.find(({ verdict }) => verdict === 'fail');
   if (failed !== undefined) return { verdict: 'fail', reason: `${failed.name}: ${failed.reason}` };
@@ -175,8 +197,14 @@ const quoted = (kinds: readonly string[]): string => kinds.map((kind) => `"${kin
 
 /** A checker that crashes has judged nothing, and neither has one that none of the events came for that it reads. */
 function judgedBy(checker: Checker, history: History): Judged {
-  const { timing = false, sizing = false, spare = false, isFinalOnceFailed: isFinal = false } = checker;
-  const base = { name: checker.name, isTimed: timing, isSized: sizing, isFinal, isSpare: spare };
+  const {
+    timing = false,
+    sizing = false,
+    spare = false,
+    isFinalOnceFailed: isFinal = false,
+    onlyWarns = false,
+  } = checker;
+  const base = { name: checker.name, isTimed: timing, isSized: sizing, isFinal, isSpare: spare, onlyWarns };
   const { reads = [] } = checker;
   if (reads.length > 0 && !history.events.some((event) => isNodeEvent(event) && reads.includes(event.event))) {
     const reason = `no node ever wrote ${quoted(reads)}`;
@@ -188,7 +216,7 @@ function judgedBy(checker: Checker, history: History): Judged {
       case 'pass':
         return { ...base, verdict: 'pass', evidence: [...(found.measured ?? [])] };
       case 'fail':
-        return { ...base, verdict: 'fail', reason: found.reason, evidence: [...found.evidence] };
+        return { ...base, ...found, evidence: [...found.evidence] };
       case 'inconclusive': {
         // A checker that gave up had evidence to judge, which may hold a violation.
         const excuses = found.decided === undefined ? { isUnmet: reads.length > 0 } : { isSpare: false };
@@ -205,6 +233,11 @@ function judgedRecovery(recovery: RecoveryOutcome, { liveness, experiment }: Fin
   const { checks, diagnosesByRequests } = policyOf(experiment);
   const base = { name: checks.recovery, isTimed: true };
   if (recovery.isRecovered) return { ...base, verdict: 'pass', evidence: [{ ...recovery }] };
+  if (recovery.isBacklog === true && experiment.terms?.promises?.withinMs === undefined) {
+    // The run's own load may have caused the backlog, so only a stated bound fails.
+    const reason = `${recovery.missing}; state promises.within, or lower "rate"`;
+    return { ...base, verdict: 'inconclusive', reason, evidence: [{ ...recovery }] };
+  }
   if (recovery.forGood !== undefined) {
     const reason = `it never came to rest after the healing: ${recovery.forGood}`;
     return { ...base, isTimed: false, verdict: 'fail', reason, evidence: [{ ...recovery }] };
@@ -217,7 +250,10 @@ function judgedRecovery(recovery: RecoveryOutcome, { liveness, experiment }: Fin
     ...base,
     isTimed: recovery.isRefusal !== true,
     verdict: 'fail',
-    reason: withHint(reason, 'within', experiment.terms?.promises),
+    reason:
+      recovery.hint === undefined
+        ? withHint(reason, 'within', experiment.terms?.promises)
+        : `${reason} (${recovery.hint})`,
     evidence,
   };
 }

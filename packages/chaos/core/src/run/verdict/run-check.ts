@@ -11,9 +11,15 @@ export function runCheck(checker: Checker, history: History): Verdict {
     result.catch(() => undefined);
     throw new TypeError('it returned a promise; a check must return its verdict synchronously');
   }
-  const { verdict, reason = 'the check gave no reason', evidence, measured, decided } = Object(result);
+  const { verdict, reason = 'the check gave no reason', evidence, measured, decided, category } = Object(result);
   if (verdict === 'pass') return { verdict, measured: evidenceOf(measured) };
-  if (verdict === 'fail') return { verdict, reason: String(reason), evidence: evidenceOf(evidence) };
+  if (verdict === 'fail')
+    return {
+      verdict,
+      reason: String(reason),
+      evidence: evidenceOf(evidence),
+      ...(category === 'liveness' && { category }),
+    };
   if (verdict === 'inconclusive')
     return { verdict, reason: String(reason), ...(Number.isInteger(decided?.events) && { decided }) };
   const shown = JSON.stringify(result)?.slice(0, 80) ?? typeof result;

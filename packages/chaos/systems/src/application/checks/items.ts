@@ -11,6 +11,7 @@ import {
 import { meaningOf } from '../../http/responses.ts';
 import type { Application } from '../application.ts';
 import {
+  behindAmong,
   type Expectation,
   expectationsIn,
   type ItemPromise,
@@ -30,6 +31,9 @@ const cures = {
   unreadable: 'Look for a lock without expiry, or for a half-written record of this item.',
   unfinished:
     'Store the job in the same transaction as the item (an outbox), and acknowledge it only after its work is done. Let claims and locks expire, and let workers reconnect.',
+  stalled:
+    'No write has got through since this one. Look for a worker that does not reconnect, a job that blocks its queue, or a swallowed error of the store.',
+  'refused-write': 'Refuse a write before it is stored, or roll it back with the refusal.',
   doubled:
     'A call without a response may have succeeded. Send an idempotency key with every retry and redelivery, and let the receiver drop duplicates.',
 };
@@ -69,17 +73,32 @@ function cureFor(promise: ItemPromise, kind: string): string {
 function judged(promise: ItemPromise, history: History, application: Described): Verdict {
   const settlement = settlementIn(history);
   if (settlement === undefined) return inconclusive('the run ended before the final reads');
-  const all = expectationsIn(history, application).filter((one) => one.promise === promise);
+  const ofAllPromises = expectationsIn(history, application);
+  const all = ofAllPromises.filter((one) => one.promise === promise);
   if (!all.some(({ write }) => write.outcome === 'ok')) return inconclusive('no write was acknowledged');
   const total = writesOf(all).length;
   const share = (some: readonly Expectation[]): string => `${writesOf(some).length} of ${total} items`;
 
-  const broken = all.filter((one) => problemOf(one, settlement) !== null);
-  const [first] = broken;
-  if (first !== undefined && settlement.isProgressing) {
+  const wrong = all.filter((one) => problemOf(one, settlement) !== null);
+  // No work of the application can take back a second effect.
+  const isDoubled = (one: Expectation): boolean => problemOf(one, settlement)?.kind === 'doubled';
+  if (wrong.length > 0 && settlement.isProgressing && !wrong.some(isDoubled)) {
     return inconclusive(
-      `the application was still working on ${share(broken)}; lower "rate", or raise promises.within`,
+      `the application was late, and still working on ${share(wrong)}; lower "rate", or raise promises.within`,
     );
+  }
+  const queued = new Set(behindAmong(ofAllPromises));
+  const behind = wrong.filter((one) => queued.has(one));
+  const broken = wrong.filter((one) => (settlement.isProgressing ? isDoubled(one) : !queued.has(one)));
+  const [first] = broken;
+  if (first === undefined && behind[0] !== undefined) {
+    const [{ write }] = behind;
+    const last = lastServed(behind[0])!;
+    const { text: problem } = problemOf(behind[0], settlement)!;
+    const quiet = `nothing has moved for ${Math.round((settlement.quietMs ?? 0) / 1_000)} s`;
+    const reason = `an acknowledged item ${problem}, and no later write has got through; ${share(behind)} stayed late or were dropped, and ${quiet}`;
+    const evidence = [...linesOf(write), ...linesOf(last), { problem, problemKind: 'stalled' }];
+    return { verdict: 'fail', category: 'liveness', reason, evidence };
   }
   if (first !== undefined) {
     const { kind, text: problem } = problemOf(first, settlement)!;
@@ -96,7 +115,8 @@ function judged(promise: ItemPromise, history: History, application: Described):
     const item = first.write.outcome === 'ok' ? 'an acknowledged item' : 'an unacknowledged item';
     const mayComeLater = application.requests.promises?.within === undefined && kind !== 'doubled';
     const hint = mayComeLater ? ' (promises.within sets the wait)' : '';
-    return fail(`${item} ${problem}; ${share(broken)} stayed wrong${hint}`, evidence);
+    const late = behind.length === 0 ? '' : `, and ${writesOf(behind).length} more did not get through`;
+    return fail(`${item} ${problem}; ${share(broken)} stayed wrong${late}${hint}`, evidence);
   }
 
   const unread = all.filter((one) => !isMet(one));
@@ -108,7 +128,7 @@ function judged(promise: ItemPromise, history: History, application: Described):
 
   const late = all.filter((one) => lateAttempt(one, settlement) !== undefined);
   if (late[0] === undefined) return pass([{ items: total }]);
-  const reason = `${share(late)} came right only after promises.within`;
+  const reason = `${share(late)} came right late, after promises.within`;
   if (settlement.starvation !== null)
     return inconclusive(`${reason}, but the host was starved (${settlement.starvation})`);
   // The run's own load may have caused the backlog, so only a stated bound fails.

@@ -9,6 +9,7 @@ import {
   operations,
   pass,
 } from '@qflow/checkers';
+import { REFUSED } from '@qflow/core';
 import { settlementIn } from '../settle.ts';
 
 const SHARE = 0.95;
@@ -50,7 +51,9 @@ function servedIn(all: readonly Operation[]): (operation: Operation) => boolean 
   const seen = all.filter(({ f, result }) => f === 'read' && typeof result === 'string');
   const firstSeenAt = new Map(seen.toReversed().map(({ key, completedAt }) => [key, completedAt]));
   return ({ outcome, key, invokedAt, completion }) =>
-    outcome === 'ok' && (Number(completion?.exchange?.status) < 400 || invokedAt < (firstSeenAt.get(key) ?? Infinity));
+    completion?.error === REFUSED ||
+    (outcome === 'ok' &&
+      (Number(completion?.exchange?.status) < 400 || invokedAt < (firstSeenAt.get(key) ?? Infinity)));
 }
 
 function faultWindows({ events }: History): readonly (readonly [fromNs: number, toNs: number])[] {

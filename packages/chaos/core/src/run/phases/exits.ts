@@ -1,0 +1,34 @@
+import { policyOf } from '../../experiment/run-policy.ts';
+import type { Stage } from '../stage.ts';
+import { acceptedIn } from '../verdict/accepted.ts';
+import { FailedForGood } from '../verdict/failed-for-good.ts';
+
+const POLL_MS = 500;
+
+const acceptsExits = (stage: Stage): boolean => acceptedIn(stage).has(policyOf(stage.experiment).checks.exits);
+
+/** Whether the removal of the faults also starts the nodes that have exited by themselves. */
+export const restartsExited = (stage: Stage): boolean => stage.experiment.allowsExits === true || acceptsExits(stage);
+
+/**
+ * Ends an application's experiment once a process has exited: each later wait would only run into its bound. Where the user
+ * accepts exits, it restarts the process as a supervisor would.
+ */
+export async function watchForExits(stage: Stage): Promise<void> {
+  const { cluster, history, supervisor, experiment, cut } = stage;
+  const { endsOnExit, checks } = policyOf(experiment);
+  const revives = acceptsExits(stage) && cluster.fingerprint === undefined;
+  if (!(endsOnExit || revives) || experiment.allowsExits === true) return;
+  const exited = new Set<string>();
+  for (let position = 0; !cut.signal.aborted; ) {
+    const events = history.soFar().events.slice(position);
+    position += events.length;
+    for (const { event } of supervisor.unexpectedExits({ events })) exited.add(event.node);
+    if (exited.size > 0 && !revives) return cut.abort(new FailedForGood(checks.exits));
+    for (const node of exited) {
+      exited.delete(node);
+      void supervisor.revive(node).then((runs) => runs || exited.add(node));
+    }
+    await cluster.clock.sleep(POLL_MS, cut.signal).catch(() => undefined);
+  }
+}

@@ -1,0 +1,98 @@
+import type { Json } from '@qflow/checkers';
+import { acknowledges, currentValuesIn, isComposite, parseBody, reportsAbsence, reportsError } from './envelope.ts';
+import type { Answer } from './exchange.ts';
+import { documentOf, leavesOf, valueAt } from './fields.ts';
+
+/** The keys of a description that say how to read a response. */
+export interface Stated {
+  readonly nothing?: string | undefined;
+  readonly valueAt?: string | undefined;
+  readonly refused?: readonly number[] | undefined;
+}
+
+/** The sign of a response that has both the value and the `nothing` text. Other signs are fields with their values. */
+const NOTHING = 'nothing';
+
+/**
+ * How one system's responses are read. The `nothing` text outranks a value, and a field such as `"saved": false` is an
+ * error. The preflight waives such a sign where it comes with an item that is stored.
+ */
+export class Conventions {
+  readonly #stated: Stated;
+  #waived: ReadonlySet<string> = new Set();
+  #seen = new Set<string>();
+  #state: 'untried' | 'waiving' | 'settled' = 'untried';
+
+  constructor(stated: Stated = {}) {
+    this.#stated = stated;
+  }
+
+  get nothing(): string | undefined {
+    return this.#stated.nothing;
+  }
+
+  /** Whether the response to a write is a correct "no". */
+  refuses({ status }: Answer): boolean {
+    return this.#stated.refused?.includes(status) === true;
+  }
+
+  /** Whether the body of a 2xx acknowledges a write. */
+  acknowledges({ text }: Answer, written: unknown): boolean {
+    const body = this.#withoutWaived(parseBody(text));
+    return acknowledges(body, written) || this.#waives(leavesOf(body as Json).map(signOf));
+  }
+
+  /** The values that the body of a 2xx to a read shows as stored. */
+  valuesIn({ text }: Answer, valuesIn: (text: string) => readonly string[]): readonly string[] {
+    const { nothing, valueAt: path } = this.#stated;
+    const values = currentValuesIn(path === undefined ? text : JSON.stringify(this.#payloadOf(text)), valuesIn);
+    const isQuoted = values.length > 0 && nothing !== undefined && text.includes(nothing);
+    return !isQuoted || this.#waived.has(NOTHING) || this.#waives([NOTHING]) ? values : [];
+  }
+
+  /** Whether the body of a 2xx to a read says that there is no value. */
+  reportsAbsence({ text }: Answer): boolean {
+    const body = parseBody(text);
+    const isEmptyThere = this.#stated.valueAt !== undefined && isComposite(body) && !reportsError(body);
+    return reportsAbsence(body) || (isEmptyThere && reportsAbsence(this.#payloadOf(text)));
+  }
+
+  /** Runs a preflight. If that fails over a sign, it runs once more without signs, and a success waives those that it met. */
+  async tried(preflight: () => Promise<string | null>): Promise<string | null> {
+    const problem = await preflight();
+    if (problem === null) this.#state = 'settled';
+    if (this.#state !== 'untried' || this.#seen.size === 0) return problem;
+    this.#state = 'waiving';
+    this.#seen = new Set();
+    try {
+      if ((await preflight()) !== null) return problem;
+      this.#waived = this.#seen;
+      this.#state = 'settled';
+      return null;
+    } finally {
+      if (this.#state === 'waiving') this.#state = 'untried';
+    }
+  }
+
+  #waives(signs: readonly string[]): boolean {
+    if (this.#state !== 'settled') for (const sign of signs) this.#seen.add(sign);
+    return this.#state === 'waiving';
+  }
+
+  #payloadOf(text: string): Json {
+    return valueAt(documentOf(text), this.#stated.valueAt!) ?? null;
+  }
+
+  #withoutWaived(body: unknown, path = ''): unknown {
+    if (this.#waived.size === 0) return body;
+    if (!isComposite(body) || Array.isArray(body)) return this.#waived.has(signOf([path, body])) ? null : body;
+    return Object.fromEntries(
+      Object.entries(body).map(([name, value]) => [
+        name,
+        this.#withoutWaived(value, path === '' ? name : `${path}.${name}`),
+      ]),
+    );
+  }
+}
+
+const signOf = (field: readonly [path: string, value: unknown]): string => JSON.stringify(field);
