@@ -25,3 +25,6 @@ export const pass = (measured?: readonly Evidence[]): Verdict =>
 export const fail = (reason: string, evidence: readonly Evidence[]): Verdict => ({ verdict: 'fail', reason, evidence });
 export const inconclusive = (reason: string, decided?: DecidedPrefix): Verdict =>
   decided === undefined ? { verdict: 'inconclusive', reason } : { verdict: 'inconclusive', reason, decided };
+
+/** A checker stopped before it had judged its evidence, which may hold a violation. Such a verdict is never excused. */
+export const gaveUp = (reason: string): Verdict => inconclusive(reason, { events: 0 });

@@ -49,9 +49,11 @@ test('says why a history is bad, with evidence, a picture and JSON when asked fo
   expect(judged.outcome).toBe('fail');
   expect(judged.picture).toMatch(/^<svg .*<\/svg>\n$/s);
   expect(lineOf(judged, { json: false, explain: true }).split('\n')).toEqual([
-    `${file}: fail: no order of the operations explains them: a read returned 2, which nobody wrote`,
+    `${file}: fail: "read 2" by process 2 (events 2–3) found 2, which nobody wrote; the last write to end before it was "write 1" by process 1 (events 0–1)`,
     '    event 2: process 2 invoke read null',
     '    event 3: process 2 ok read 2',
+    '    event 0: process 1 invoke write 1',
+    '    event 1: process 1 ok write 1',
     '',
   ]);
   expect(JSON.parse(lineOf(judged, { json: true, explain: false }))).toMatchObject({ file, verdict: 'fail' });

@@ -18,7 +18,7 @@ export function lineOf(judged: FileVerdict, { json, explain }: Pick<CheckArgumen
   if (verdict === undefined) return `${file}: refused: ${problem}\n`;
   if (verdict.verdict === 'pass') return `${file}: pass\n${noted}`;
   if (verdict.verdict === 'inconclusive') {
-    const decided = verdict.decided === undefined ? '' : ` (decided: the first ${verdict.decided.events} events)`;
+    const decided = verdict.decided?.events ? ` (decided: the first ${verdict.decided.events} events)` : '';
     return `${file}: inconclusive: ${reason}${decided}\n${noted}`;
   }
   const evidence = explain

@@ -193,7 +193,7 @@ test('with --json each file is one object a line, whatever came of it', async ()
   const lines = out.trimEnd().split('\n');
   expect(lines.map((line) => JSON.parse(line))).toMatchObject([
     { file: files[0], verdict: 'pass' },
-    { file: files[1], verdict: 'fail', evidence: [{ index: 2 }, { index: 3 }] },
+    { file: files[1], verdict: 'fail', evidence: [2, 3, 0, 1].map((index) => ({ index })) },
     { file: files[2], verdict: 'refused', reason: 'there is no such file' },
   ]);
 });

@@ -3,7 +3,7 @@ import { type Patience, patienceOf } from '../budget/patience.ts';
 import type { Checker } from '../checker.ts';
 import type { Json } from '../history/history.ts';
 import { givenBy, linesOf, type Operation } from '../history/operations.ts';
-import { fail, inconclusive, pass } from '../verdict.ts';
+import { fail, gaveUp, pass } from '../verdict.ts';
 import { type Finding, judgedApart } from './apart.ts';
 
 export interface SetFullOptions {
@@ -52,7 +52,7 @@ function judge(all: readonly Operation[], linearizable: boolean, patience: Patie
 
   const contents = new Map<Operation, ReadonlySet<string>>();
   for (const read of reads) {
-    if (patience.isOver()) return inconclusive(patience.reason()!);
+    if (patience.isOver()) return gaveUp(patience.reason()!);
     const names = elementsOf(read.result!);
     const distinct = new Set(names);
     contents.set(read, distinct);
@@ -73,7 +73,7 @@ function judge(all: readonly Operation[], linearizable: boolean, patience: Patie
 
   const counts = { lost: 0, stale: 0, neverRead: 0, stable: 0 };
   for (const [name, { adds, seenBy }] of elements) {
-    if (patience.isOver()) return inconclusive(patience.reason()!);
+    if (patience.isOver()) return gaveUp(patience.reason()!);
     // It was surely there from the first of: an acknowledgement, the end of a read that saw it.
     let thereAt = Number.POSITIVE_INFINITY;
     for (const { outcome, completedAt } of adds) if (outcome === 'ok') thereAt = Math.min(thereAt, completedAt);

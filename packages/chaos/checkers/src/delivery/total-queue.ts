@@ -3,7 +3,7 @@ import { type Patience, patienceOf } from '../budget/patience.ts';
 import type { Checker } from '../checker.ts';
 import type { Json } from '../history/history.ts';
 import { givenBy, linesOf, type Operation } from '../history/operations.ts';
-import { fail, inconclusive, pass } from '../verdict.ts';
+import { fail, gaveUp, inconclusive, pass } from '../verdict.ts';
 import { type Finding, judgedApart } from './apart.ts';
 import { type Delivery, flawInOrder } from './queue-order.ts';
 
@@ -70,7 +70,7 @@ function judge(
   /** The last that surely left nothing behind. */
   let emptied: Operation | undefined;
   for (const operation of all) {
-    if (patience.isOver()) return inconclusive(patience.reason()!);
+    if (patience.isOver()) return gaveUp(patience.reason()!);
     const { f, outcome, result } = operation;
     if (f !== 'dequeue' && f !== 'drain') continue;
     if (outcome === 'info') mayHaveTaken += f === 'drain' ? Number.POSITIVE_INFINITY : 1;

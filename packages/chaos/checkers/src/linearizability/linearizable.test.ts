@@ -37,7 +37,7 @@ test('fails on a stale read, with the operations that show it and no others', ()
   );
 });
 
-test('says what the state could have been when a swap cannot have happened', () => {
+test('names the last write when a swap cannot have happened', () => {
   // A repeated value leaves the history to the search.
   const history = historyOf(
     '1 invoke write 1',
@@ -49,7 +49,8 @@ test('says what the state could have been when a swap cannot have happened', () 
   );
   expect(linearizable().check(history)).toMatchObject({
     verdict: 'fail',
-    reason: 'no order of the operations explains "cas 2 → 3" by process 2, when the state could only be 1',
+    reason:
+      '"cas 2 → 3" by process 2 (events 4–5) found 2, which nobody wrote; the last write to end before it was "write 1" by process 1 (events 2–3)',
   });
 });
 
@@ -83,7 +84,7 @@ test('judges each key apart, and names the one that is wrong', () => {
   );
   expect(linearizable().check(history)).toMatchObject({
     verdict: 'fail',
-    reason: 'no order of the operations of "x" explains them: a read returned 7, which nobody wrote',
+    reason: expect.stringContaining('key "x": "read 7" by process 2 (events 4–5) found 7, which nobody wrote'),
   });
 });
 

@@ -1,9 +1,10 @@
 import { type Budget, type Spending, spendingOf } from '../budget/budget.ts';
 import type { Checker } from '../checker.ts';
+import { named } from '../evidence/named.ts';
 import { short } from '../evidence/short.ts';
 import type { Json } from '../history/history.ts';
-import { clientOf, linesOf, type Operation, operations } from '../history/operations.ts';
-import { type DecidedPrefix, fail, inconclusive, pass, type Verdict } from '../verdict.ts';
+import { linesOf, type Operation, operations } from '../history/operations.ts';
+import { type DecidedPrefix, fail, gaveUp, inconclusive, pass, type Verdict } from '../verdict.ts';
 import { staleReadAdvice } from './advice.ts';
 import { initialBehind, refusedSources, saidToHaveFailed } from './explanations.ts';
 import { type Core, minimal, upTo } from './minimal.ts';
@@ -51,13 +52,13 @@ export function linearizable({ model, budget = {}, startingWith, ...options }: L
         const to = firstOf[object + 1]!;
         const isWhole = names.length === 1;
         const stopped = spending(0, 0);
-        if (stopped !== undefined) return inconclusive(stopped);
+        if (stopped !== undefined) return gaveUp(stopped);
         const name = String(names[object]!);
         const own = isWhole ? kept : kept.slice(from, to);
         const ownCalls = isWhole ? calls : calls.slice(from, to);
         const result = judge(judged, name, own, ownCalls, spending);
         if (!('core' in result)) {
-          if (result.verdict === 'inconclusive') open ??= result;
+          if (result.verdict === 'inconclusive' && decidedIn(result) < decidedIn(open)) open = result;
           continue;
         }
         const refused = refusedSources(result.core.operations, own, all);
@@ -77,6 +78,10 @@ export function linearizable({ model, budget = {}, startingWith, ...options }: L
     },
   };
 }
+
+/** Of several objects that were given up, the one with the shortest decided prefix speaks for the history. */
+const decidedIn = (verdict: Verdict | undefined): number =>
+  (verdict?.verdict === 'inconclusive' ? verdict.decided?.events : undefined) ?? Number.POSITIVE_INFINITY;
 
 /** The operations that a model knows, those of one object beside each other: `object` has those from `firstOf[object]`. */
 interface Objects {
@@ -125,6 +130,8 @@ function objectsOf(model: Model, all: readonly Operation[]): Objects {
 interface Violation {
   readonly reason: string;
   readonly core: Core;
+  /** The operations that the reason names. They stand first in the evidence. */
+  readonly first: readonly Operation[];
 }
 
 const whereOf = (name: string): string => (name === '' ? '' : ` of ${JSON.stringify(name)}`);
@@ -161,10 +168,12 @@ function judge(
   const decision = model.decide?.(kept, calls) ?? violationIn(beginsOf(kept), model, spending);
   if (decision !== undefined) {
     if (decision.linearizable) return pass();
+    const blamed = blame(model, name, kept, calls);
+    if (blamed !== undefined) return blamed;
     const core: Core = decision.isSmallest
       ? { operations: decision.operations, from: 0, stopped: undefined }
       : minimal(model, decision.operations, Number.POSITIVE_INFINITY, spending);
-    return { reason: `no order of the operations${where} explains them: ${decision.reason}`, core };
+    return { reason: `no order of the operations${where} explains them: ${decision.reason}`, core, first: [] };
   }
 
   const problem = problemOf(model, kept, calls);
@@ -174,6 +183,8 @@ function judge(
     return inconclusive(`${result.reason}${where}`, decidedBefore(result.event, problem.events, kept));
   }
 
+  const blamed = blame(model, name, kept, calls);
+  if (blamed !== undefined) return blamed;
   const culprit = ~problem.events[result.event]!;
   const operation = kept[culprit]!;
   const states = result.states.slice(0, 5).map((state) => short(inText(state), 80));
@@ -183,21 +194,31 @@ function judge(
   const whatever = core.from === 0 ? '' : `, whatever came before event ${indexAt(core.from, kept)}`;
   const what = inWords(model, calls[culprit]!);
   return {
-    reason: `no order of the operations${where} explains "${what}" by process ${clientOf(operation)}${couldBe}${whatever}`,
+    reason: `no order of the operations${where} explains ${named(operation, what)}${couldBe}${whatever}`,
     core,
+    first: [],
   };
 }
 
+function blame(model: Model, name: string, kept: readonly Operation[], calls: readonly Call[]): Violation | undefined {
+  const witness = model.blame?.(kept, calls);
+  if (witness === undefined) return undefined;
+  const { reason, operations: all } = witness;
+  const core = { operations: all, from: 0, stopped: undefined };
+  return { reason: name === '' ? reason : `key ${JSON.stringify(name)}: ${reason}`, core, first: all.slice(0, 2) };
+}
+
 /**
- * The lines of the operations in the order of the history; and a note in front where there may be fewer that show as
+ * The lines of the operations that the reason names, then of the others in the order of the history; and a note in front where there may be fewer that show as
  * much. `refused` are those that were said to have failed, and must have happened.
  */
-function violation({ reason, core }: Violation, refused: readonly Operation[]): Verdict {
-  const lines = [...refused, ...core.operations].flatMap(linesOf);
+function violation({ reason, core, first }: Violation, refused: readonly Operation[]): Verdict {
+  const lines = [...refused, ...core.operations].filter((one) => !first.includes(one)).flatMap(linesOf);
   lines.sort((one, other) => Number(one.index) - Number(other.index));
-  const [first] = refused;
-  return fail(first === undefined ? reason : `${reason}; ${saidToHaveFailed(first)}`, [
+  const [source] = refused;
+  return fail(source === undefined ? reason : `${reason}; ${saidToHaveFailed(source)}`, [
     ...(core.stopped === undefined ? [] : [{ note: core.stopped }]),
+    ...first.flatMap(linesOf),
     ...lines,
   ]);
 }

@@ -19,7 +19,8 @@ test("a model of one's own needs no more than a start and a step", () => {
   expect(check(...did(1, 'enter'), ...did(2, 'enter')).verdict).toBe('pass');
   expect(check(...did(1, 'enter'), ...did(2, 'enter'), ...did(3, 'enter'))).toMatchObject({
     verdict: 'fail',
-    reason: 'no order of the operations explains "enter null" by process 3, when the state could only be 0',
+    reason:
+      'no order of the operations explains "enter null" by process 3 (events 4–5), when the state could only be 0',
   });
   expect(check(...did(1, 'enter'), ...did(2, 'enter'), '1 invoke leave', ...did(3, 'enter')).verdict).toBe('pass');
 });

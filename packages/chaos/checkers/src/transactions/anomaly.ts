@@ -1,5 +1,5 @@
 import { linesOf, type Operation } from '../history/operations.ts';
-import { type Evidence, fail, inconclusive, pass, type Verdict } from '../verdict.ts';
+import { type Evidence, fail, gaveUp, inconclusive, pass, type Verdict } from '../verdict.ts';
 import type { Cycle } from './cycles.ts';
 import type { EdgeList } from './graph.ts';
 import { type AnomalyName, forbids, type Level, standing } from './levels.ts';
@@ -69,7 +69,7 @@ export function judged(
     ];
     return fail(`not ${level} (${left}): ${worst!.why}${also}`, evidence);
   }
-  if (undecided !== undefined) return inconclusive(undecided);
+  if (undecided !== undefined) return gaveUp(undecided);
   if (committed === 0) return inconclusive(`no ${workload} transaction committed`);
   return pass([{ transactions: committed, anomalies: names }]);
 }

@@ -4,7 +4,7 @@ import type { Checker } from '../checker.ts';
 import type { Json } from '../history/history.ts';
 import { amountOf, sumOf } from '../history/numbers.ts';
 import { clientOf, linesOf, operations } from '../history/operations.ts';
-import { fail, inconclusive, pass } from '../verdict.ts';
+import { fail, gaveUp, inconclusive, pass } from '../verdict.ts';
 
 export interface BankOptions {
   /** The sum of all balances. By default what most reads say. */
@@ -40,7 +40,7 @@ export function bank({ total, mayBeNegative = false, budget }: BankOptions = {})
       const expected = total ?? mostFrequent(reads.map(({ balances }) => totalOf(balances)));
       const accounts = reads.reduce((most, { balances }) => Math.max(most, balances.size), 0);
       for (const { operation, balances } of reads) {
-        if (patience.isOver()) return inconclusive(patience.reason()!);
+        if (patience.isOver()) return gaveUp(patience.reason()!);
         const wrong = problemOf(balances, expected, accounts, mayBeNegative);
         if (wrong !== undefined) return fail(`${wrong} (process ${clientOf(operation)})`, linesOf(operation));
       }

@@ -224,6 +224,7 @@ test('is inconclusive when its budget is used up, unless it found something by t
   expect(listAppend({ budget: { steps: 1 } }).check(give('none'))).toEqual({
     verdict: 'inconclusive',
     reason: 'the check took more than 1 steps',
+    decided: { events: 0 },
   });
   expect(listAppend({ budget: { timeMs: 10, nowMs: clockOf(6) } }).check(give('stale-read'))).toMatchObject({
     verdict: 'inconclusive',

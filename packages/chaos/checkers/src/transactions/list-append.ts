@@ -92,12 +92,12 @@ function judge(transactions: Transactions, level: Level, patience: Patience): Ve
     if (contradicted !== undefined) found.push({ name: unseen, why, operations: contradicted });
   }
   // What breaks a weak level breaks a stronger one too, so that there is nothing to look for where nothing was found.
-  const open = isOpen ? 'the order of appends that nobody saw is open' : undefined;
+  const open = tooManyUnseen(keys, level) ?? (isOpen ? 'the order of appends that nobody saw is open' : undefined);
   if (found.length === 0 || patience.isOver())
     return judged('list-append', level, committed, found, patience.reason() ?? open);
   const weak = weakAnomalies(kept, listVersions(keys, kept), patience, edges);
   found.push(...weak.found);
-  const why = patience.reason() ?? (level === 'causal' ? weak.unjudged : open);
+  const why = patience.reason() ?? (level === 'causal' ? weak.unjudged : undefined) ?? open;
   return judged('list-append', level, committed, found, why);
 }
 
@@ -342,8 +342,15 @@ const SNAPSHOTS: ReadonlyMap<Level, AnomalyName> = new Map<Level, AnomalyName>([
   ['strong-snapshot-isolation', 'G-single-realtime'],
 ]);
 
-/** Edges to more than so many that nobody saw would add nothing that those to the first of them do not show. */
-const UNSEEN = 64;
+/** Most appends to one key that nobody saw and that are judged: the work grows with their square. */
+const UNSEEN = 256;
+
+/** The two weakest levels let a read miss any append. */
+function tooManyUnseen(keys: Keys, level: Level): string | undefined {
+  const crowded = [...keys.values()].find(({ unseen }) => unseen.length > UNSEEN);
+  if (crowded === undefined || level === 'read-uncommitted' || level === 'read-committed') return undefined;
+  return `more than ${UNSEEN} appends to ${JSON.stringify(crowded.key)} were never read, and only that many were judged`;
+}
 
 function addUnseen(key: Key, node: number, edges: EdgeList): void {
   for (const append of key.unseen) edges.add(node, append.node, RW, append.version);
@@ -357,7 +364,7 @@ function unseenOf(key: Key, kept: readonly Transaction[], happened: ReadonlySet<
     .filter(({ isSeen, node }) => !isSeen && node !== -1)
     .filter(({ node }) => kept[node]!.operation.outcome === 'ok' || happened.has(node))
     .sort((one, other) => (endOf(one) < endOf(other) ? -1 : 1))
-    .slice(0, UNSEEN);
+    .slice(0, UNSEEN + 1);
 }
 
 function firstDifference(elements: readonly Json[], longest: readonly Json[]): number {

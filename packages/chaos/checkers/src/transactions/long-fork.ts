@@ -3,7 +3,7 @@ import { patienceOf } from '../budget/patience.ts';
 import type { Checker } from '../checker.ts';
 import { linesOf } from '../history/operations.ts';
 import { keyOf, type ValueKey } from '../history/value-key.ts';
-import { fail, inconclusive, pass } from '../verdict.ts';
+import { fail, gaveUp, inconclusive, pass } from '../verdict.ts';
 import { type Transaction, transactionsOf } from './transaction.ts';
 
 type Name = ValueKey;
@@ -35,13 +35,13 @@ export function longFork({ budget }: LongForkOptions = {}): Checker {
       // Readers of the same keys form a chain, or two neighbours in it by size disagree.
       const groups = new Map<string, typeof readers>();
       for (const reader of readers) {
-        if (patience.isOver()) return inconclusive(patience.reason()!);
+        if (patience.isOver()) return gaveUp(patience.reason()!);
         const group = groups.get(reader.keys);
         if (group === undefined) groups.set(reader.keys, [reader]);
         else group.push(reader);
       }
       for (const group of groups.values()) {
-        if (patience.isOver()) return inconclusive(patience.reason()!);
+        if (patience.isOver()) return gaveUp(patience.reason()!);
         group.sort((one, other) => one.seen.size - other.seen.size);
         for (let at = 1; at < group.length; at += 1) {
           const fewer = group[at - 1]!;

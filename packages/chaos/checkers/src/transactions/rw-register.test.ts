@@ -174,6 +174,7 @@ test('is inconclusive when its budget is used up', () => {
   expect(rwRegister({ budget: { steps: 10 } }).check(history)).toEqual({
     verdict: 'inconclusive',
     reason: 'the check took more than 10 steps',
+    decided: { events: 0 },
   });
   expect(rwRegister({ budget: { steps: 1e6 } }).check(history).verdict).toBe('pass');
 });

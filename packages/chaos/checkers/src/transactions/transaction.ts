@@ -2,7 +2,7 @@ import type { History, Json } from '../history/history.ts';
 import { MalformedHistory } from '../history/malformed.ts';
 import { type Operation, operations } from '../history/operations.ts';
 import { keyOf } from '../history/value-key.ts';
-import { inconclusive, type Verdict } from '../verdict.ts';
+import { gaveUp, type Verdict } from '../verdict.ts';
 
 /** One step of a transaction: what it did to a key, and the value it wrote or (null: unknown or nothing) read. */
 export type Step = readonly [f: 'r' | 'w' | 'append', key: Json, value: Json];
@@ -47,7 +47,7 @@ export function judgedWithout(
     writers.length > 1
       ? `twice to ${JSON.stringify(key)} (${places.length > 1 ? 'events' : 'event'}`
       : `to ${JSON.stringify(key)}, which held it at first (event`;
-  return inconclusive(
+  return gaveUp(
     `${JSON.stringify(value)} was written ${how} ${events}): who wrote what was read shows only where values are unique`,
   );
 }

@@ -1,3 +1,5 @@
+import { named } from '../../evidence/named.ts';
+import { short } from '../../evidence/short.ts';
 import type { Json } from '../../history/history.ts';
 import type { Operation } from '../../history/operations.ts';
 import type { Decision } from '../models/model.ts';
@@ -7,8 +9,6 @@ import { violation } from './chain.ts';
 export interface Block {
   /** What is current while the block lasts. */
   readonly name: Json;
-  /** The value at its end, where the block changes it. */
-  readonly lastName?: Json;
   /** The first completion and the last invocation among its operations. */
   readonly firstEnd: number;
   readonly lastBegin: number;
@@ -33,22 +33,28 @@ export function inSomeOrder<Kind extends Block>(
   for (let at = 1; at < forward.length; at += 1) {
     const earlier = forward[at - 1]!;
     const later = forward[at]!;
-    if (earlier.lastBegin > later.firstEnd) {
-      return both(`${show(earlier)} and ${show(later)} were both the surely current value`, earlier, later);
-    }
+    if (earlier.lastBegin > later.firstEnd) return both(earlier, later);
   }
 
   let at = -1;
   for (const block of backward) {
     while (at + 1 < forward.length && forward[at + 1]!.firstEnd < block.lastBegin) at += 1;
     const around = forward[at];
-    if (around !== undefined && block.firstEnd < around.lastBegin) {
-      return both(`${show(block)} came and went while ${show(around)} was surely current`, block, around);
-    }
+    if (around !== undefined && block.firstEnd < around.lastBegin) return both(around, block);
   }
   return { linearizable: true };
 
-  function both(reason: string, one: Kind, other: Kind): Decision {
+  /** Why one block must come before the other. */
+  function precedes(one: Kind, other: Kind): string {
+    const ends = witnesses(one).find(({ completedAt }) => completedAt === one.firstEnd);
+    const begins = witnesses(other).find(({ invokedAt }) => invokedAt === other.lastBegin);
+    const order = `${show(one)} came before ${show(other)}`;
+    if (one.firstEnd < 0) return `${order}, as the initial value`;
+    return ends && begins ? `${order}, since ${named(ends)} ended before ${named(begins)} began` : order;
+  }
+
+  function both(one: Kind, other: Kind): Decision {
+    const reason = `${precedes(one, other)}; yet ${precedes(other, one)}`;
     const involved = new Set([...witnesses(one), ...witnesses(other)]);
     return violation(
       reason,
@@ -62,5 +68,4 @@ export function witnessesOf(...operations: readonly (Operation | undefined)[]): 
   return [...new Set(operations)].filter((operation) => operation !== undefined);
 }
 
-const show = ({ name, lastName }: Block): string =>
-  JSON.stringify(name) + (lastName === undefined ? '' : ` (later ${JSON.stringify(lastName)})`);
+const show = ({ name }: Block): string => short(JSON.stringify(name), 80);

@@ -1,3 +1,4 @@
+import { named } from '../../evidence/named.ts';
 import type { Json } from '../../history/history.ts';
 import type { Operation } from '../../history/operations.ts';
 import { keyOf, type ValueKey } from '../../history/value-key.ts';
@@ -93,8 +94,13 @@ function decide(versions: Versions): Decision {
 
   for (const chain of chains) {
     const fork = chain.find(({ successors }) => successors.length > 1);
-    if (fork !== undefined)
-      return violation(`two compare-and-sets both replaced ${show(fork.value)}`, operationsOf(chain));
+    if (fork !== undefined) {
+      const [one, other] = fork.successors.map(({ writer }) => named(writer!));
+      return violation(
+        `two compare-and-sets both replaced ${show(fork.value)}: ${one} and ${other}`,
+        operationsOf(chain),
+      );
+    }
     const order = inThisOrder(groupsOf(chain));
     if (!order.linearizable) return violation(order.reason, operationsOf(chain));
   }
@@ -113,13 +119,12 @@ const groupsOf = (chain: readonly Version[]): readonly (readonly Operation[])[] 
 const operationsOf = (chain: readonly Version[]): readonly Operation[] => groupsOf(chain).flat();
 
 function blockOf(chain: readonly Version[]): Block & { readonly operations: readonly Operation[] } {
-  const [first, last] = [chain[0]!, chain.at(-1)!];
+  const first = chain[0]!;
   const operations = operationsOf(chain);
   // The initial value was written before time.
   const writtenAt = first.writer?.completedAt ?? -1;
   return {
     name: first.value,
-    ...(last !== first && { lastName: last.value }),
     firstEnd: operations.reduce((least, { completedAt }) => Math.min(least, completedAt), writtenAt),
     lastBegin: operations.reduce((most, { invokedAt }) => Math.max(most, invokedAt), -1),
     operations,

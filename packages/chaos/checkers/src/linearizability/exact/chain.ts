@@ -1,4 +1,4 @@
-import { short } from '../../evidence/short.ts';
+import { named } from '../../evidence/named.ts';
 import type { Operation } from '../../history/operations.ts';
 import type { Decision } from '../models/model.ts';
 
@@ -13,7 +13,7 @@ export function inThisOrder(groups: Iterable<readonly Operation[]>): Decision {
       if (latest !== undefined && operation.completedAt < latest.invokedAt) {
         return {
           linearizable: false,
-          reason: `${show(operation)} ended before ${show(latest)} began, which took effect without it`,
+          reason: `${named(operation)} ended before ${named(latest)} began, which took effect without it`,
           operations: [operation, latest],
         };
       }
@@ -33,6 +33,3 @@ export const violation = (
   reason,
   operations,
 });
-
-/** An operation as it is called in a sentence. */
-const show = ({ f, value, result }: Operation): string => `"${f} ${short(JSON.stringify(result ?? value), 40)}"`;

@@ -54,6 +54,9 @@ export interface Model<State = unknown> {
    */
   decide?(operations: readonly Operation[], calls: readonly Call[]): Decision | undefined;
 
+  /** Of a history that is not linearizable: the one operation that is wrong in every order, where there is one. */
+  blame?(operations: readonly Operation[], calls: readonly Call[]): Witness | undefined;
+
   /**
    * Names of the parts of the state that a call touches. A history stays linearizable when all calls of a part are
    * left out, so that evidence can be made small. Calls that observe can be left out in any case.
@@ -62,6 +65,12 @@ export interface Model<State = unknown> {
 
   /** A call in words, for evidence. */
   describe?(call: Call): string;
+}
+
+/** A violation that a few operations show. The wrong one comes first, then the one that it contradicts. */
+export interface Witness {
+  readonly reason: string;
+  readonly operations: readonly Operation[];
 }
 
 /** What a test without search found out. */

@@ -2,6 +2,7 @@ import type { Json } from '../../history/history.ts';
 import { givenBy } from '../../history/operations.ts';
 import { casChains } from '../exact/cas-chains.ts';
 import { registerZones } from '../exact/register-zones.ts';
+import { wrongRead } from '../wrong-read.ts';
 import type { Call, Model } from './model.ts';
 
 export interface RegisterOptions {
@@ -73,13 +74,16 @@ export function register({
     // Where a refusal tells that the value differs, even a value that nobody reads has to be there.
     ...(refusedCas === 'nothing' ? { parts: partsOf } : {}),
 
-    describe({ f, value, result }) {
-      if (f === 'read') return `read ${result === undefined ? '(no answer)' : JSON.stringify(result)}`;
-      if (f !== 'cas' || !Array.isArray(value)) return `${f} ${JSON.stringify(value)}`;
-      const [from, to] = value;
-      return `${result === false ? 'refused ' : ''}cas ${JSON.stringify(from)} → ${JSON.stringify(to)}`;
-    },
+    blame: (operations, calls) => wrongRead(operations, calls, initial, describe),
+    describe,
   };
+}
+
+function describe({ f, value, result }: Call): string {
+  if (f === 'read') return `read ${result === undefined ? '(no answer)' : JSON.stringify(result)}`;
+  if (f !== 'cas' || !Array.isArray(value)) return `${f} ${JSON.stringify(value)}`;
+  const [from, to] = value;
+  return `${result === false ? 'refused ' : ''}cas ${JSON.stringify(from)} → ${JSON.stringify(to)}`;
 }
 
 function writtenBy({ f, value, result }: Call): Json | undefined {

@@ -49,6 +49,6 @@ test('its serializable reads are found stale', unless(obstacle), async () => {
 
   expect(await verdictOf(etcd({ reads: 'serializable' }), cutOff, 'namespaces')).toMatchObject({
     verdict: 'fail',
-    reason: expect.stringContaining('linearizable: no order of the operations'),
+    reason: expect.stringMatching(/^linearizable: key .* is stale: before it began, /),
   });
 });
