@@ -16,7 +16,7 @@ import type { RecoverFlags } from './commands/recover.ts';
 import type { ReplayFlags } from './commands/replay.ts';
 import type { ShrinkFlags } from './commands/shrink.ts';
 import type { TrendFlags } from './commands/trend.ts';
-import { addExploreFlags, addRunFlags, plainSwitch } from './flags.ts';
+import { addExploreFlags, addRunFlags, failOnHelp, plainSwitch } from './flags.ts';
 import type { ServeFlags } from './serve/flags.ts';
 
 const help = `
@@ -212,6 +212,7 @@ function programOf(io: Io, actions: Actions): Command {
     .argument('<sources...>', 'directories that hold shards, or logs of runs with --print-shard; - is standard input')
     .option('--out <directory>', 'write the result to this directory (default: results/<run>)')
     .option('--report <formats>', 'for experiments, write these beside JSON: html, junit, markdown, csv (html)')
+    .option('--fail-on <what>', failOnHelp)
     .action((sources: string[], flags: MergeFlags) => actions.merge(sources, flags));
 
   program

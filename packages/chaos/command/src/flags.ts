@@ -1,5 +1,7 @@
 import { type Command, Option } from 'commander';
 
+export const failOnHelp = 'what makes the run fail: fail, regression, inconclusive (the default), or warning as well';
+
 /** Names of the settings that are switches: `--no-NAME` and `--NAME=false` turn one off. */
 const switches = [
   ['safety-checks', 'abort and heal when a stop condition holds'],
@@ -70,7 +72,7 @@ export function addRunFlags(run: Command): void {
   run.optionsGroup('What to do with the result:');
   option('--out <directory>', 'write results, histories and logs to this directory (default: results/<run>)');
   option('--report <formats>', 'write these beside JSON: html, junit, markdown, csv, with commas between (html)');
-  option('--fail-on <what>', 'what makes the run fail: fail, regression, or inconclusive (the default)');
+  option('--fail-on <what>', failOnHelp);
   option('--keep <number>', 'afterwards delete all runs but the newest ones (default: keep all)');
   option('--compress', 'store histories and logs with gzip, as history.jsonl.gz');
   option('--strict', 'exit with 3 instead of 0 when an experiment could not run here');

@@ -32,6 +32,7 @@ export { type Admitted, ifAdmitted } from './run/admission.ts';
 export { describeSize } from './run/configuration-size.ts';
 export { dryRun, runExperiments } from './run/experiments.ts';
 export { type Invocation, type Mode, runResolved } from './run/mode.ts';
+export { sparedServicesLine } from './run/spared-services.ts';
 export { onStage } from './run/stage.ts';
 export type { ExperimentsPart, SeedsPart } from './shards/format.ts';
 export { mergeExperiments } from './shards/merge-experiments.ts';

@@ -2,6 +2,7 @@ export { promiseChecks } from './application/checks/by-name.ts';
 export { without } from './application/checks/without.ts';
 export { applicationOf, defaultsOf } from './application/described.ts';
 export { appExperiment } from './application/experiment.ts';
+export { QUICK_EXPERIMENTS, quickNames } from './application/quick.ts';
 export type { AttachOptions } from './command/attached.ts';
 export { type CommandOptions, command } from './command/command.ts';
 export type { DeployOptions, StartedNode } from './command/deployed.ts';

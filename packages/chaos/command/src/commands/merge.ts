@@ -2,8 +2,10 @@ import { dirname, join } from 'node:path';
 import { Misuse } from '@qflow/core';
 import { consoleReporter, recordOf } from '@qflow/report';
 import type { ExperimentsPart, SeedsPart } from '@qflow/runner';
-import { type FoundShard, formatsOf, mergeExperiments, nameOf, readShards } from '@qflow/runner';
+import { type FoundShard, formatsOf, mergeExperiments, nameOf, readShards, sparedServicesLine } from '@qflow/runner';
 import {
+  exitCodeUnder,
+  failOnFrom,
   keepRecords,
   newRunId,
   readHistory,
@@ -18,12 +20,16 @@ import { mergeSeeds } from '@qflow/search';
 export interface MergeFlags {
   readonly out?: string;
   readonly report?: string;
+  readonly failOn?: string;
 }
 
 /** Makes one result of the shards of a run. Resolves with the exit code of the whole run. @throws Misuse */
 export async function merge(sources: readonly string[], flags: MergeFlags, io: Io): Promise<number> {
   const formats = formatsOf((flags.report ?? 'html').split(','));
+  const failOn = failOnFrom(flags.failOn);
   const shards = await readShards(sources, io);
+  if (flags.failOn !== undefined && shards[0]!.part.kind === 'seeds')
+    throw new Misuse('--fail-on', '--fail-on is for single runs; leave it out with the shards of --seeds');
   const runId = newRunId();
   const directory = runDirectory(flags.out || join('results', runId), io.workingDirectory);
   if (shards.some((shard) => shard.directory === directory.path)) {
@@ -60,7 +66,16 @@ export async function merge(sources: readonly string[], flags: MergeFlags, io: I
     ),
   );
   for (const file of [recordFile(recordOf(result)), ...files]) directory.write(file);
-  return finish(files.map(({ name }) => name).reverse(), result.exitCode);
+  const note = (line: string): void => io.out(`${line}\n`);
+  const spared = sparedServicesLine(result);
+  const exitCode = exitCodeUnder(failOn, result, { ...earlier, runs: before }, note);
+  // No choice excuses a missing shard.
+  const code = finish(
+    files.map(({ name }) => name).reverse(),
+    gaps.length > 0 ? exitCode || result.exitCode : exitCode,
+  );
+  if (spared !== null) note(spared);
+  return code;
 }
 
 function gapsIn(shards: readonly FoundShard[]): readonly string[] {

@@ -163,6 +163,8 @@ export const detailSchema = z.strictObject({
   accepted: z.array(checkResultSchema.extend({ why: z.string() })).optional(),
   /** What of the experiment could not be had of this target, though its question was answered without, and why. Absent: nothing. */
   leftOut: z.array(z.strictObject({ what: z.string(), why: z.string() })).optional(),
+  /** Of an inconclusive experiment: the system did not start, serve or give its data back, and no starved host explains that. */
+  isCausedBySystem: z.literal(true).optional(),
   /** The kind of reason why it was not runnable. Absent in results up to 0.2.0. */
   obstacle: z.enum(obstacleKinds).optional(),
   /** Absent when the run did not get as far as its recovery. */

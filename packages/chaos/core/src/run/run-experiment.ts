@@ -18,6 +18,7 @@ import type { Stage } from './stage.ts';
 import { NeverEnds } from './verdict/endless.ts';
 import { closing, type ExperimentOutcome, neverDeployed } from './verdict/experiment-outcome.ts';
 import { watchForFailure } from './verdict/failed-for-good.ts';
+import { isCausedBySystem } from './verdict/system-cause.ts';
 
 /** Runs one experiment through its phases, and judges what it left in the history. Never throws. */
 export async function runExperiment(request: ExperimentRequest): Promise<ExperimentOutcome> {
@@ -42,8 +43,12 @@ export async function runExperiment(request: ExperimentRequest): Promise<Experim
     if (stage !== undefined && !(thrown instanceof NeverEnds)) throw thrown;
     cut = request.signal?.aborted ? request.signal.reason : thrown;
   }
-  if (stage === undefined) return neverDeployed(request, history, cut);
-  return { overload: overloadOf(stage, cut), ...closing(request, stage, cut, residue) };
+  const outcome =
+    stage === undefined
+      ? neverDeployed(request, history, cut)
+      : { overload: overloadOf(stage, cut), ...closing(request, stage, cut, residue) };
+  const { detail } = outcome;
+  return isCausedBySystem(detail, stage, cut) ? { ...outcome, detail: { ...detail, isCausedBySystem: true } } : outcome;
 }
 
 async function runGuardedPhases(request: ExperimentRequest, stage: Stage): Promise<unknown> {

@@ -26,6 +26,7 @@ export const recordSchema = z.object({
       id: z.string(),
       verdict: verdictSchema,
       reason: z.string(),
+      isCausedBySystem: z.literal(true).optional(),
       seed: z.number(),
       /** The headline figures by their names in `metrics` of the result; null where there is no value. */
       figures: z.record(z.string(), z.number().nullable()),
@@ -40,13 +41,14 @@ export const recordOf = (result: ChaosTestResults): RunRecord => {
     format: 'qflow-chaos-record',
     formatVersion: 1,
     ...{ id, startedAt, durationMs, version: result.version, environment, target, seed, settings },
-    ...sourceOf(result),
+    ...sourceOf(target.name, detailsOf(result)[0]?.replay ?? ''),
     exitCode: result.exitCode,
     metrics: Object.fromEntries(keyMetrics.map(({ name, read }) => [name, read(result)])),
     experiments: detailsOf(result).map((detail) => ({
       id: detail.id,
       verdict: detail.verdict,
       reason: detail.reason,
+      ...(detail.isCausedBySystem ? { isCausedBySystem: true as const } : {}),
       seed: detail.seed,
       figures: Object.fromEntries(headlines.map(({ metric }) => [metric, headlineOf(detail, metric)?.value ?? null])),
     })),
@@ -57,16 +59,20 @@ export const recordOf = (result: ChaosTestResults): RunRecord => {
 const defaultNames = ['own-system', 'command'];
 
 /** Read from the replay command, which the results of every release have. */
-function sourceOf(result: ChaosTestResults): Pick<RunRecord, 'source'> {
-  const [, file] = / --(?:config|target) (.+?)(?= --|$)/.exec(detailsOf(result)[0]?.replay ?? '') ?? [];
-  if (file === undefined || !defaultNames.includes(result.run.target.name)) return {};
+export function sourceOf(targetName: string, replay: string): Pick<RunRecord, 'source'> {
+  const [, file] = / --(?:config|target) (.+?)(?= --|$)/.exec(replay) ?? [];
+  if (file === undefined || !defaultNames.includes(targetName)) return {};
   return { source: file.replace(/^'(.*)'$/, '$1').replace(/^\.\//, '') };
 }
 
+export type Conditions = Pick<RunRecord, 'environment' | 'settings' | 'source'> & {
+  readonly target: { readonly name: string };
+};
+
 /** Runs of one system in one environment under the same settings. Records of earlier releases have no source, and match any. */
-export const areComparable = (one: RunRecord, other: RunRecord): boolean =>
+export const areComparable = (one: Conditions, other: Conditions): boolean =>
   conditionsOf(one) === conditionsOf(other) &&
   (one.source === undefined || other.source === undefined || one.source === other.source);
 
-const conditionsOf = ({ environment, target, settings }: RunRecord): string =>
+const conditionsOf = ({ environment, target, settings }: Conditions): string =>
   JSON.stringify([environment, target.name, Object.entries(settings).sort(([one], [other]) => (one < other ? -1 : 1))]);

@@ -12,6 +12,8 @@ export interface PastVerdict {
   readonly run: string;
   readonly startedAt: string;
   readonly verdict: ChaosVerdict;
+  /** The system itself kept it from a verdict. */
+  readonly isCausedBySystem?: true;
 }
 
 /** Something that got worse in the last runs, compared with those before. */
@@ -61,7 +63,12 @@ export function trendOf(records: readonly RunRecord[]): readonly ExperimentTrend
     const worse = changes.filter((change) => shown[all.indexOf(change)]);
     return {
       id,
-      verdicts: outcomes.map(({ run, verdict }) => ({ run: run.id, startedAt: run.startedAt, verdict })),
+      verdicts: outcomes.map(({ run, verdict, isCausedBySystem }) => ({
+        run: run.id,
+        startedAt: run.startedAt,
+        verdict,
+        ...(isCausedBySystem && { isCausedBySystem }),
+      })),
       worse,
       flaky: worse.some(({ what }) => what === 'failures') ? null : flakinessOf(outcomes),
     };

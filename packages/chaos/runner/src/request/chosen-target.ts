@@ -31,7 +31,7 @@ export interface ChosenTarget {
   readonly experiments: readonly Experiment[];
   /** The experiments of a run that names none. Absent: all. */
   readonly defaults?: readonly Experiment[];
-  /** What a first run takes. */
+  /** The experiments of `--quick`, unless the target is an application or the file lists its own. */
   readonly quickSet: readonly Experiment[];
   /** Without these, a run would be about another system. */
   readonly replayFlags: readonly string[];
@@ -153,10 +153,8 @@ function own(
   const { target } = system;
   const experiments = experimentsOf(system, registry.experiments.all);
   refuseRepeated(experiments, registry, target);
-  const { all: defaults, quick = [...quickSet.map((one) => one.name), 'nodes/acknowledged-writes'] } = defaultsOf(
-    target,
-    experiments,
-  );
+  const { all: defaults } = defaultsOf(target, experiments);
+  const quick = [...quickSet.map((one) => one.name), 'nodes/acknowledged-writes'];
   const usual = experiments.filter((one) => quick.includes(one.name));
   const isServed = (one: Experiment) => target.workloads.includes(one.workload.name) && one.onlyIfNamed !== true;
   // A queue, for one, serves none of the usual ones.

@@ -3,6 +3,7 @@ import { openConfiguration } from '../configuration/document.ts';
 import type { Catalogues } from '../plugins/catalogues.ts';
 import type { Io } from '../terminal/io.ts';
 import type { RunFlags } from '../terminal/run-flags.ts';
+import { withQuickGuess } from './quick.ts';
 import { type RunRequest, resolveRequest } from './request.ts';
 
 /**
@@ -27,9 +28,9 @@ export async function requestFor(
   }
   const request = await resolveRequest(names, flags, io, catalogues);
   const why = flags.quick === true && !request.isEnvironmentNamed ? await whyNothingRuns(request) : null;
-  if (why === null) return request;
+  if (why === null) return withQuickGuess(request);
   io.out(`The quick set runs in simulation, since it cannot run on real processes here: ${why.replace(/\.$/, '')}.\n`);
-  return resolveRequest(names, { ...flags, env: 'simulation' }, io, catalogues);
+  return withQuickGuess(await resolveRequest(names, { ...flags, env: 'simulation' }, io, catalogues));
 }
 
 /** Null when one of them can run. */

@@ -44,6 +44,8 @@ export interface RunRequest extends Exploration {
   /** With the plugins of the configuration file. */
   readonly catalogues: Catalogues;
   readonly experiments: readonly Experiment[];
+  /** With `--quick`, for an application or a file that lists its experiments: the experiments to choose from. */
+  readonly quickCandidates?: readonly Experiment[];
   readonly environment: Environment;
   /** Whether anybody has named it. */
   readonly isEnvironmentNamed: boolean;
@@ -150,18 +152,19 @@ export async function resolveRequest(
   if (unreal !== undefined) {
     throw new Misuse(unreal.name, `${unreal.name} runs on Qflow in simulation, or with --seeds; add --env simulation`);
   }
-  const experiments =
-    flags.quick === true
-      ? chosenOne.quickSet
-      : told('experiments', names.length > 0, () =>
-          chosen(
-            withFiles([
-              ...(hasWorlds ? worlds : []),
-              ...((named.length === 0 && chosenOne.defaults) || chosenOne.experiments),
-            ]),
-            named,
-          ),
-        );
+  const isApplication = applicationOf(target)?.isApplication === true;
+  const hasQuickSet = flags.quick === true && named.length === 0 && !isApplication;
+  const experiments = hasQuickSet
+    ? chosenOne.quickSet
+    : told('experiments', names.length > 0, () =>
+        chosen(
+          withFiles([
+            ...(hasWorlds ? worlds : []),
+            ...((named.length === 0 && chosenOne.defaults) || chosenOne.experiments),
+          ]),
+          named,
+        ),
+      );
   for (const [place, entry] of accept.entries()) {
     const all = withFiles([...worlds, ...chosenOne.experiments]);
     fromFile(flags.config, io.workingDirectory, ['accept', place], () => checkNamesOf(entry, all, registry));
@@ -179,15 +182,20 @@ export async function resolveRequest(
   }
   const configFlag = `--config ${shellWord(flags.config ?? '')}`;
   const how = configuration ?? (draws ? ('drawn' as const) : ('own' as const));
+  // A range configures each of its runs on its own.
+  const configuredOnes =
+    seeds === null && !exploration.isRealSearch
+      ? experiments.map((own) => configuredFor({ configuration: how, settings, seed }, own, target, registry))
+      : experiments;
+  const isUsual = ({ name }: Experiment): number => Number(chosenOne.quickSet.some((one) => one.name === name));
   return {
     ...exploration,
     shard: shardOf(flags, file.seed, io),
     catalogues,
-    // A range configures each of its runs on its own.
-    experiments:
-      seeds === null && !exploration.isRealSearch
-        ? experiments.map((own) => configuredFor({ configuration: how, settings, seed }, own, target, registry))
-        : experiments,
+    experiments: configuredOnes,
+    ...(flags.quick === true && !hasQuickSet
+      ? { quickCandidates: configuredOnes.toSorted((one, other) => isUsual(other) - isUsual(one)) }
+      : {}),
     environment: told('environment', flags.env !== undefined, () => registry.environment(environment)),
     isEnvironmentNamed: namedEnvironment !== undefined,
     // Programs of others run nowhere but on real machines.

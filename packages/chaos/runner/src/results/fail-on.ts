@@ -1,9 +1,9 @@
-import { type ChaosTestResults, Misuse } from '@qflow/core';
+import { type ChaosTestResults, categoriesOf, Misuse } from '@qflow/core';
 import { recordOf, regressionsIn, trendOf } from '@qflow/report';
 import { suggestion } from '../terminal/nearest.ts';
 import type { RunHistory } from './read.ts';
 
-const choices = ['fail', 'inconclusive', 'regression'] as const;
+const choices = ['fail', 'inconclusive', 'regression', 'warning'] as const;
 /** What makes a run end with an exit code that is not 0. */
 export type FailOn = (typeof choices)[number];
 
@@ -24,6 +24,14 @@ export function exitCodeUnder(
 ): number {
   const { exitCode } = result;
   if (failOn === 'inconclusive' || ![0, 1, 3].includes(exitCode)) return exitCode;
+  if (failOn === 'warning') {
+    const warned = categoriesOf(result).flatMap(({ details }) =>
+      details.filter(({ warnings = [] }) => warnings.length > 0),
+    );
+    if (warned.length === 0) return exitCode;
+    note(`Warnings fail the run under --fail-on warning: ${warned.map(({ id }) => id).join(', ')}`);
+    return 1;
+  }
   if (failOn === 'fail') return exitCode === 1 ? 1 : 0;
 
   const found = regressionsIn(trendOf([...runs.map(({ record }) => record), recordOf(result)]));

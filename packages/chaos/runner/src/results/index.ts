@@ -1,4 +1,5 @@
 export { activeWriter, finalFiles, searchFile, unfinishedFile } from './earlier-run.ts';
+export { exitCodeUnder, failOnFrom } from './fail-on.ts';
 export { keepRecords, recordFile } from './keep.ts';
 export { deleteRun, keepOf, prune } from './prune.ts';
 export { namesIn, readHistory, recordsFolder, recordsIn, runsCompared, type Strange } from './read.ts';

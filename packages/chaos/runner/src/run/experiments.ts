@@ -11,6 +11,7 @@ import {
 import { type ReportFile, recordOf } from '@qflow/report';
 import { thisProgram } from '../request/build.ts';
 import { fileOf } from '../request/one-run.ts';
+import { isRankedByTraffic, quickSetOf } from '../request/quick.ts';
 import type { RunRequest } from '../request/request.ts';
 import { checkEnough, dealt } from '../request/shard.ts';
 import { exitCodeUnder } from '../results/fail-on.ts';
@@ -26,6 +27,7 @@ import { type Admitted, asOwnSystemAllows, ifAdmitted } from './admission.ts';
 import type { Mode } from './mode.ts';
 import { notRunLine } from './not-run.ts';
 import { plan } from './plan.ts';
+import { sparedServicesLine } from './spared-services.ts';
 import { onStage, type Stage } from './stage.ts';
 import { untestedPowerLine } from './untested-power.ts';
 
@@ -42,6 +44,7 @@ export const runExperiments: Mode = (invocation) =>
     return onStage(run, {
       subject: `${experiments.length} ${experiments.length === 1 ? 'experiment' : 'experiments'}`,
       experiments,
+      ...(isRankedByTraffic(run.request) && { rank: (traffic) => quickSetOf(run.request, traffic) }),
       perform: (stage) => runSuite(run, stage, invocation.request),
     });
   });
@@ -71,7 +74,9 @@ async function runSuite(run: Admitted, { options, earlier, note }: Stage, asked:
   const kinds = detailsOf(result).flatMap(({ obstacle }) => obstacle ?? []);
   const notRun = notRunLine([...obstacles.map(({ kind }) => kind), ...kinds], asked.experiments.length);
   const untested = untestedPowerLine(request, detailsOf(result));
+  const spared = sparedServicesLine(result);
   if (untested !== null) note(untested);
+  if (spared !== null) note(spared);
   if (notRun !== null) note(notRun);
   return code;
 }

@@ -20,6 +20,7 @@ import {
   worstByService,
 } from '@qflow/core';
 import { targetTitle } from '@qflow/report';
+import { isRankedByTraffic } from '../request/quick.ts';
 import type { RunRequest } from '../request/request.ts';
 import { type Planned, startLines, summaryOf } from './plan-summary.ts';
 
@@ -32,6 +33,9 @@ export async function plan(request: RunRequest, hasDetails = false): Promise<str
     `Settings: ${Object.entries(settings)
       .map(([name, value]) => `${name} ${value}`)
       .join(', ')}`,
+    ...(isRankedByTraffic(request)
+      ? ['This quick set is a first guess: a run ranks the services by the traffic of its trial.']
+      : []),
     ...demands(request),
     ...(environment.notes?.(target) ?? []),
     '',

@@ -4,6 +4,7 @@ import {
   exitCodeOf,
   Halted,
   Interrupted,
+  type LinkTraffic,
   Misuse,
   type Reporter,
   type Reservation,
@@ -11,7 +12,7 @@ import {
   type Target,
 } from '@qflow/core';
 import { compileSparingly, type Leftover } from '@qflow/host';
-import { consoleReporter, targetTitle } from '@qflow/report';
+import { consoleReporter, regressionsOfTrial, sourceOf, targetTitle } from '@qflow/report';
 import { describeLeftover, leftoversOf, undoLeftovers } from '../leftovers/leftovers.ts';
 import { platformOf } from '../platforms/built-in.ts';
 import { nameOf } from '../request/shard.ts';
@@ -19,6 +20,7 @@ import { compressingPlace } from '../results/compress.ts';
 import { dropData } from '../results/drop-data.ts';
 import { keepRecords } from '../results/keep.ts';
 import { type RunHistory, readHistory, runsCompared } from '../results/read.ts';
+import { shownPath } from '../results/run-directory.ts';
 import { listen } from '../terminal/interruption.ts';
 import { version } from '../terminal/version.ts';
 import type { Admitted } from './admission.ts';
@@ -26,7 +28,7 @@ import { auditOf } from './audit.ts';
 import { describeSize } from './configuration-size.ts';
 import { maskedOutputs } from './masked-outputs.ts';
 import { runPlace } from './run-place.ts';
-import { guardedTrial, NotAsDescribed } from './trial.ts';
+import { guardedTrial, NotAsDescribed, type Trial } from './trial.ts';
 
 /** A system that is reserved and tried, on a machine without leftovers. */
 export interface Stage {
@@ -41,6 +43,8 @@ interface Work {
   /** For the first line, as in `3 experiments`. */
   readonly subject: string;
   readonly experiments: readonly Experiment[];
+  /** Chooses the experiments anew, by the bytes that the links carried in the trial. */
+  rank?(traffic: readonly LinkTraffic[]): readonly Experiment[];
   /** The work prints its own progress. */
   readonly isQuiet?: true;
   /** Resolves with the exit code. */
@@ -60,20 +64,24 @@ export async function onStage(run: Admitted, work: Work): Promise<number> {
   const { note } = console;
   const interruption = listen(io, note);
   let reservation: Reservation | undefined;
+  let earlier: RunHistory = { runs: [], strange: [] };
   try {
     if (!(await undoLeftovers(leftovers, false, note))) return 5;
     reservation = await reserve(run, interruption.signal, note);
-    const earlier = readHistory(run.root, runsCompared);
+    earlier = readHistory(run.root, runsCompared);
     directory.create();
     keepRecords(earlier, directory);
     for (const line of [headingOf(run, work), ...run.remarks]) note(line);
-    const target = await triedTarget(run, reservation.signal, note);
-    for (const line of [...sizesOf(work), ...warningsOf(request.settings)]) note(line);
-    const options = optionsOf(run, work, target, work.isQuiet ? [] : [console], reservation.signal);
+    const found = await tried(run, work, reservation.signal, note);
+    const target = { ...request.target, ...found?.terms };
+    const ranked = rankedBy(found, work, note);
+    for (const line of [...sizesOf(ranked), ...warningsOf(request.settings)]) note(line);
+    const chosen = work.rank ? { ...run, request: { ...request, experiments: ranked.experiments } } : run;
+    const options = optionsOf(chosen, ranked, target, work.isQuiet ? [] : [console], reservation.signal);
     const code = await work.perform({ options, earlier, interruption: interruption.signal, note });
     return (await reservation.release()) ? code : 5;
   } catch (thrown) {
-    return exitCodeAfter(thrown, interruption.signal, reservation, run);
+    return exitCodeAfter(thrown, interruption.signal, reservation, run, earlier);
   } finally {
     await reservation?.release();
     interruption.stopListening();
@@ -95,19 +103,34 @@ function headingOf({ request: { target, environment, seed, seeds, shard } }: Adm
   return `Qflow Chaos ${version()}: ${subject} with ${targetTitle(target)} on ${environment.name}, ${chance}${shard ? `, ${nameOf(shard)}` : ''}`;
 }
 
-/** The target with the terms that its trial measured. @throws NotAsDescribed */
-async function triedTarget({ request, first, runId }: Admitted, signal: AbortSignal, note: Note): Promise<Target> {
-  const { target } = request;
+/** Undefined where no trial takes place. @throws NotAsDescribed */
+async function tried(run: Admitted, work: Work, signal: AbortSignal, note: Note): Promise<Trial | undefined> {
+  const { request, first, runId, directory } = run;
   // The trial would send requests past the guards of production.
-  const isTried = first !== undefined && request.production === undefined;
-  const found = isTried ? await guardedTrial(request, first, runId, signal) : undefined;
-  if (found === undefined) return target;
-  const { nodes, readyAfterMs, remark, terms } = found;
+  if (first === undefined || request.production !== undefined) return undefined;
+  const options = {
+    runId,
+    signal,
+    ranked: (work.rank && request.quickCandidates) ?? [],
+    logsFolder: () => directory.experiment('trial/logs'),
+  };
+  const found = await guardedTrial(request, first, options);
+  if (found === undefined) return undefined;
+  const { nodes, readyAfterMs, remark } = found;
   note(
     `Tried first: ${nodes} ${nodes === 1 ? 'node serves' : 'nodes serve'} after ${(readyAfterMs / 1_000).toFixed(1)} s`,
   );
   if (remark !== null) note(`Warning: ${remark}`);
-  return { ...target, ...terms };
+  return found;
+}
+
+function rankedBy(trial: Trial | undefined, work: Work, note: Note): Work {
+  if (work.rank === undefined) return work;
+  const traffic = trial?.traffic;
+  const experiments = traffic === undefined ? work.experiments : work.rank(traffic);
+  const how = traffic === undefined ? 'a guess, since the trial could not count its traffic' : "by the trial's traffic";
+  note(`Quick set, ${how}: ${experiments.map(({ name }) => name).join(', ')}`);
+  return { ...work, experiments };
 }
 
 const sizesOf = ({ experiments }: Work): readonly string[] =>
@@ -145,8 +168,10 @@ function exitCodeAfter(
   thrown: unknown,
   { aborted, reason }: AbortSignal,
   reservation: Reservation | undefined,
-  { io, request: { mask } }: Admitted,
+  run: Admitted,
+  earlier: RunHistory,
 ): number {
+  const { io } = run;
   if (aborted && reason instanceof Interrupted) {
     return exitCodeOf({ verdicts: [], hasResidue: false, interruption: reason.signal, strict: false });
   }
@@ -158,8 +183,28 @@ function exitCodeAfter(
     return 4;
   }
   if (!(thrown instanceof NotAsDescribed)) throw thrown;
-  io.error(`qflow-chaos: no fault was injected, since the system does not serve: ${mask.text(thrown.message)}\n`);
-  return 3;
+  return afterFailedTrial(thrown, run, earlier);
+}
+
+function afterFailedTrial(failure: NotAsDescribed, { io, request, failOn }: Admitted, { runs }: RunHistory): number {
+  const { mask, environment, target, settings, replayFlags, experiments, quickCandidates = experiments } = request;
+  const { message, logs, isHostStarved } = failure;
+  const lines = [
+    `qflow-chaos: no fault was injected, since the system does not serve: ${message}`,
+    ...(logs?.quoted ?? []).map((line) => `  log: ${line}`),
+    ...(logs === undefined ? [] : [`Logs: ${shownPath(logs.folder, io.workingDirectory)}`]),
+  ];
+  io.error(`${mask.text(lines.join('\n'))}\n`);
+  if (failOn !== 'regression' || isHostStarved) return 3;
+
+  const source = sourceOf(target.name, ` ${replayFlags.join(' ')}`);
+  const found = regressionsOfTrial(
+    runs.map(({ record }) => record),
+    { environment: environment.name, target, settings: { ...settings }, ...source },
+    quickCandidates.map(({ name }) => name),
+  );
+  for (const { experiment, why } of found) io.out(`Regression: ${experiment} ${why}\n`);
+  return found.length > 0 ? 1 : 3;
 }
 
 /** What is switched off that would protect the target. */

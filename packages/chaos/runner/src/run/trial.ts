@@ -1,12 +1,28 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type Experiment, NeverEnds, recordHistory, startTimeoutMs, type Terms } from '@qflow/core';
+import {
+  type Cluster,
+  clusterNodesOf,
+  type DeployRequest,
+  type Experiment,
+  HostWatch,
+  type LinkTraffic,
+  NeverEnds,
+  needsOf,
+  recordHistory,
+  serversOf,
+  startTimeoutMs,
+  type Target,
+  type Terms,
+  type Workload,
+} from '@qflow/core';
 import { hostCommands } from '@qflow/host';
 import { disagreement, whyNotServing } from '@qflow/systems';
 import type { RunRequest } from '../request/request.ts';
 import { maskLogs } from './masked-outputs.ts';
 import { sustainableRate } from './sustainable-rate.ts';
+import { type KeptLogs, keptLogs, saveLogs } from './trial-logs.ts';
 
 /** Longest wait until every node serves, where the target states no times. */
 const SERVES_WITHIN_MS = 15_000;
@@ -14,6 +30,8 @@ const SERVES_WITHIN_MS = 15_000;
 /** The system does not do what was said of it, so that no experiment would show anything. */
 export class NotAsDescribed extends Error {
   override readonly name = 'NotAsDescribed';
+  logs: KeptLogs | undefined;
+  isHostStarved = false;
 }
 
 /** What was found out before anything is harmed. */
@@ -24,6 +42,8 @@ export interface Trial {
   readonly remark: string | null;
   /** The terms that were measured, for the target of the experiments. */
   readonly terms: Pick<Terms, 'loadShare' | 'restartsWithinMs'>;
+  /** The bytes that each link carried during its requests, where they were counted. */
+  readonly traffic: readonly LinkTraffic[] | undefined;
 }
 
 /** A trial, or nothing where simulated nodes loop for ever: the experiments then fail with the stack. */
@@ -38,63 +58,130 @@ export async function guardedTrial(...given: Parameters<typeof trial>): Promise<
   return found;
 }
 
+type Tried = Pick<RunRequest, 'environment' | 'target' | 'seed' | 'mask'>;
+
+interface TrialOptions {
+  readonly runId: string;
+  readonly signal: AbortSignal;
+  /** The experiments that are to be ranked by the trial's traffic. None: no traffic is counted. */
+  readonly ranked: readonly Experiment[];
+  /** Makes the folder for the logs of a trial that failed. */
+  logsFolder(): string;
+}
+
 /**
  * Starts a system once, writes and reads through every node, and ends it: what is wrong with its description shows in
  * seconds, and once, not in every experiment. It is asked what an experiment asks that fits it. @throws NotAsDescribed
  */
-export async function trial(
-  { environment, target, seed, mask }: Pick<RunRequest, 'environment' | 'target' | 'seed' | 'mask'>,
-  { workload: written, cluster: { nodes } }: Pick<Experiment, 'workload' | 'cluster'>,
-  runId: string,
-  signal: AbortSignal,
+async function trial(
+  request: Tried,
+  experiment: Pick<Experiment, 'workload' | 'cluster'>,
+  options: TrialOptions,
 ): Promise<Trial> {
+  const { environment, target, seed, mask } = request;
+  const { runId, signal } = options;
   const directory = mkdtempSync(join(tmpdir(), 'qflow-chaos-trial-'));
   const startMs = performance.now();
-  const size = target.attached?.nodes ?? target.size ?? nodes;
+  const size = target.attached?.nodes ?? target.size ?? experiment.cluster.nodes;
+  const deploy = (more = {}) =>
+    environment.deploy({
+      target,
+      size,
+      seed,
+      runId,
+      directory,
+      history: recordHistory(() => undefined),
+      signal,
+      ...more,
+    });
+  /** The undo journal of a deployment that was not ended must stay. */
+  let isEnded = false;
+  try {
+    const cluster = await deployed(deploy, options).catch((thrown) => {
+      isEnded = !(thrown instanceof AggregateError);
+      throw new NotAsDescribed(thrown instanceof Error ? thrown.message : String(thrown));
+    });
+    const commands = hostCommands({ runId, directory });
+    try {
+      return await examined({ ...cluster, commands }, target, experiment.workload, { ...options, startMs });
+    } catch (thrown) {
+      if (thrown instanceof NotAsDescribed && !signal.aborted) {
+        thrown.isHostStarved = await isStarved(cluster);
+        await saveLogs(cluster, join(directory, 'logs')).catch(() => undefined);
+      }
+      throw thrown;
+    } finally {
+      await Promise.all([cluster.stop(), commands.close()]);
+      isEnded = true;
+    }
+  } catch (thrown) {
+    await maskLogs(directory, mask);
+    if (thrown instanceof NotAsDescribed && !signal.aborted) {
+      const servers = serversOf({ nodes: clusterNodesOf(target, size), services: target.services });
+      thrown.logs = keptLogs(join(directory, 'logs'), options.logsFolder, servers, thrown.message);
+    }
+    throw thrown;
+  } finally {
+    if (isEnded) rmSync(directory, { recursive: true, force: true });
+  }
+}
+
+/** Pods get sidecars, which count their traffic, only where a link fault needs them. A cluster may refuse sidecars. */
+async function deployed(
+  deploy: (more?: Pick<DeployRequest, 'needs'>) => Promise<Cluster>,
+  { ranked, signal }: TrialOptions,
+): Promise<Cluster> {
+  const cluster = await deploy();
+  const needs = ranked.flatMap(needsOf).filter((need) => need.startsWith('links.'));
+  if (cluster.links !== undefined || needs.length === 0) return cluster;
+  await cluster.stop();
+  return deploy({ needs }).catch((thrown) => (signal.aborted ? Promise.reject(thrown) : deploy()));
+}
+
+async function examined(
+  cluster: Cluster,
+  target: Target,
+  written: Workload,
+  { signal, ranked, startMs }: TrialOptions & { readonly startMs: number },
+): Promise<Trial> {
   const { promises, startsWithinMs = 0, timeoutMs = written.timeoutMs } = target;
   const workload = { ...written, timeoutMs };
   const isOfApplication = workload.settle !== undefined && workload.burst === undefined;
   const withinMs = Math.max(SERVES_WITHIN_MS, startsWithinMs) + (promises?.failoverMs ?? 0);
-  const history = recordHistory(() => undefined);
-  const cluster = await environment
-    .deploy({ target, size, seed, runId, directory, history, signal })
-    .catch(async (thrown) => {
-      await maskLogs(directory, mask);
-      throw new NotAsDescribed(thrown instanceof Error ? thrown.message : String(thrown));
-    });
-  const commands = hostCommands({ runId, directory });
-  try {
-    const preflight = {
-      cluster: { ...cluster, commands },
-      workload,
-      promises,
-      scope: 'run' as const,
-      withinMs,
-      signal,
-    };
-    // The preflight of an application waits for its service, and shows the request that fails.
-    const unserved = isOfApplication ? null : await whyNotServing(preflight);
-    const readyAfterMs = performance.now() - startMs;
-    const problem = unserved ?? (await target.preflight?.(preflight));
-    if (typeof problem === 'string') throw new NotAsDescribed(problem);
-    const isMeasured = isOfApplication && target.ratePerSecond === undefined && target.attached === undefined;
-    const ratePerSecond = isMeasured ? await sustainableRate(cluster, workload, signal) : null;
-    const { restartsWithinMs = 0 } = cluster;
-    const terms = restartsWithinMs > startTimeoutMs(target) ? { restartsWithinMs } : {};
-    if (ratePerSecond !== null) {
-      const remark = `the application responds slowly, so it gets ${ratePerSecond} requests a second, not ${workload.ratePerSecond}; "rate" overrides that`;
-      return {
-        nodes: size,
-        readyAfterMs,
-        remark,
-        terms: { ...terms, loadShare: ratePerSecond / workload.ratePerSecond },
-      };
-    }
-    return { nodes: size, readyAfterMs, remark: await disagreement(preflight), terms };
-  } finally {
-    await Promise.all([cluster.stop(), commands.close()]);
-    // Logs of a system that failed are looked at; these are not.
-    if (signal.aborted) await maskLogs(directory, mask);
-    else rmSync(directory, { recursive: true, force: true });
-  }
+  const preflight = { cluster, workload, promises, scope: 'run' as const, withinMs, signal };
+  const carried = async () => (ranked.length > 0 ? cluster.links?.traffic?.().catch(() => undefined) : undefined);
+  const before = await carried();
+
+  // The preflight of an application waits for its service, and shows the request that fails.
+  const unserved = isOfApplication ? null : await whyNotServing(preflight);
+  const readyAfterMs = performance.now() - startMs;
+  const problem = unserved ?? (await target.preflight?.(preflight));
+  if (typeof problem === 'string') throw new NotAsDescribed(problem);
+  const isMeasured = isOfApplication && target.ratePerSecond === undefined && target.attached === undefined;
+  const rate = isMeasured ? await sustainableRate(cluster, workload, signal) : null;
+  const after = await carried();
+
+  const { restartsWithinMs = 0 } = cluster;
+  return {
+    nodes: cluster.nodes.length,
+    readyAfterMs,
+    remark:
+      rate === null
+        ? await disagreement(preflight)
+        : `the application responds slowly, so it gets ${rate} requests a second, not ${workload.ratePerSecond}; "rate" overrides that`,
+    terms: {
+      ...(restartsWithinMs > startTimeoutMs(target) ? { restartsWithinMs } : {}),
+      ...(rate === null ? {} : { loadShare: rate / workload.ratePerSecond }),
+    },
+    traffic: before && after?.map((link) => ({ ...link, bytes: link.bytes - bytesOn(link, before) })),
+  };
+}
+
+const bytesOn = ({ from, to }: LinkTraffic, links: readonly LinkTraffic[]): number =>
+  links.find((link) => link.from === from && link.to === to)?.bytes ?? 0;
+
+async function isStarved(cluster: Cluster): Promise<boolean> {
+  const host = new HostWatch(cluster);
+  await host.read().catch(() => undefined);
+  return host.starvation() !== null;
 }

@@ -1,7 +1,7 @@
 import { type Experiment, suiteOf, type Target } from '@qflow/core';
 import type { Application } from './application.ts';
 import { APP_SUITE } from './experiment.ts';
-import { quickNames } from './quick.ts';
+import { QUICK_EXPERIMENTS, quickNames } from './quick.ts';
 
 interface Described {
   readonly application: Application;
@@ -18,7 +18,7 @@ export interface DescribedTarget extends Target {
 
 export const applicationOf = (target: DescribedTarget): Described | undefined => target.described?.();
 
-/** The experiments of a run that names none, and the names that `--quick` takes for an application. */
+/** The experiments of a run that names none, and the first guess of `--quick` for an application. */
 export function defaultsOf(target: Target, experiments: readonly Experiment[]) {
   const { application, isApplication } = applicationOf(target) ?? {};
   if (application === undefined) return { all: experiments };
@@ -26,5 +26,6 @@ export function defaultsOf(target: Target, experiments: readonly Experiment[]) {
   const all = experiments.filter((one) =>
     isApplication ? suiteOf(one) === APP_SUITE : one.isOfApplication !== true || isOfHosting(one),
   );
-  return isApplication ? { all, quick: quickNames(application) } : { all };
+  const names = all.map(({ name }) => name);
+  return isApplication ? { all, quick: quickNames(application, names).slice(0, QUICK_EXPERIMENTS) } : { all };
 }

@@ -1,29 +1,85 @@
-import type { Service } from '@qflow/core';
+import type { LinkTraffic, Service } from '@qflow/core';
 import type { Application } from './application.ts';
 import { APP_SUITE } from './experiment.ts';
 import { byRole } from './suite.ts';
 
-const QUICK_EXPERIMENTS = 4;
+export const QUICK_EXPERIMENTS = 4;
 
-/** The names of the most telling experiments: first those that test a stated promise, then one for each service. */
-export function quickNames(application: Application): readonly string[] {
-  const { once, without: optional = {} } = application.requests.promises ?? {};
+/** Each list names the scenarios that ask one question, the best first. A hosting offers only some of them. */
+const OUTAGE = ['down', 'deleted', 'partitioned', 'silent'];
+const CRASH = ['killed', 'deleted'];
+const SHUTDOWN = ['stopped', 'deleted', 'evicted'];
+
+const databaseName = /(^|-)(db|database|store|pg)\d*($|-)|postgres|sql|maria|mongo/;
+const cacheName = /cache/;
+
+/**
+ * The experiments of an application in the order of what they tell: first an outage of each store that the entry's requests reach,
+ * and the stated promises, then the entry, then the rest.
+ * @param runnable the names of the experiments to rank; those of no service are left out
+ * @param traffic the bytes on each link during some requests. Absent: the description gives a first guess.
+ */
+export function quickNames(
+  application: Application,
+  runnable: readonly string[],
+  traffic?: readonly LinkTraffic[],
+): readonly string[] {
+  const { once, becomes, without = {} } = application.requests.promises ?? {};
   const [dependencies, workers, servers] = byRole(application);
-  const named = (services: readonly Service[], scenario: string): string[] =>
-    services.map(({ name }) => `${APP_SUITE}/${name}-${scenario}`);
-  const counted = dependencies.find(({ name }) => name === once?.ask?.service) ?? dependencies[0];
+  const named = (services: readonly Service[], ...scenarios: readonly string[]): readonly string[] =>
+    services.flatMap(
+      ({ name }) => scenarios.map((one) => `${APP_SUITE}/${name}-${one}`).find((one) => runnable.includes(one)) ?? [],
+    );
+  const bytesOf = (one: Service, others: readonly Service[] = application.services): number =>
+    (traffic ?? [])
+      .filter(({ from, to }) => others.some((other) => joins(one, other, from, to) || joins(one, other, to, from)))
+      .reduce((sum, { bytes }) => sum + bytes, 0);
+  const busiestFirst = (services: readonly Service[]) =>
+    services.toSorted((one, other) => bytesOf(other) - bytesOf(one) || guessFor(other) - guessFor(one));
+  const isUsed = (one: Service): boolean => traffic === undefined || bytesOf(one) > 0;
+
+  // Containers also show the calls that no description tells.
+  const reached = new Set([...servers, ...dependencies.filter((one) => bytesOf(one, servers) > 0)]);
+  for (const caller of reached) {
+    for (const callee of dependencies.filter(({ name }) => caller.calls?.includes(name)))
+      if (traffic === undefined || bytesOf(callee, [caller]) > 0) reached.add(callee);
+  }
+  const onPath = busiestFirst(dependencies.filter((one) => reached.has(one)));
+  // A service behind a proxy passes the requests on, and keeps nothing.
+  const stores = onPath.filter(({ calls = [] }) => !onPath.some(({ name }) => calls.includes(name)));
+  const behind = busiestFirst(dependencies.filter((one) => !reached.has(one) && isUsed(one)));
+  // A store that no other service names counts as a worker.
+  const unnamed = busiestFirst(workers.filter((one) => bytesOf(one, servers) > 0));
+  const busy = busiestFirst(workers.filter(isUsed));
+  const counted = dependencies.find(({ name }) => name === once?.ask?.service) ?? stores[0];
+
   const ranked = [
-    ...named(dependencies.slice(0, 1), 'down'),
+    ...named(stores, ...OUTAGE),
+    ...named(stores.length === 0 ? unnamed : [], ...CRASH),
     ...named(once === undefined || counted === undefined ? [] : [counted], 'answer-lost'),
     ...named(
-      dependencies.filter(({ name }) => Object.hasOwn(optional, name)),
+      dependencies.filter(({ name }) => Object.hasOwn(without, name)),
       'silent',
+      'partitioned',
     ),
-    ...named(workers, 'killed'),
-    ...named(servers, application.hosting.stopScenario ?? 'stopped'),
-    ...named(dependencies.slice(1), 'down'),
-    ...named(servers, 'killed'),
-    ...named(dependencies, 'answer-lost'),
+    ...named(becomes === undefined ? [] : busiestFirst(workers).slice(0, 1), ...CRASH),
+    ...named(servers, application.hosting.stopScenario ?? 'stopped', ...SHUTDOWN),
+    ...named(onPath, ...OUTAGE),
+    ...named([...unnamed, ...busy], ...CRASH),
+    ...named(behind, ...OUTAGE),
+    ...named(servers, ...CRASH),
+    ...['answer-lost', 'silent', 'slow'].flatMap((scenario) => named(onPath, scenario)),
+    ...named(workers, ...CRASH),
+    ...named(dependencies, ...OUTAGE),
   ];
-  return [...new Set(ranked)].slice(0, QUICK_EXPERIMENTS);
+  return [...new Set(ranked)];
+}
+
+const joins = (one: Service, other: Service, from: string, to: string): boolean =>
+  one !== other && one.nodes.includes(from) && other.nodes.includes(to);
+
+/** How likely a service is to hold the application's data. */
+function guessFor({ name, protocol }: Service): number {
+  if (protocol === 'postgres' || databaseName.test(name)) return 1;
+  return cacheName.test(name) ? -1 : 0;
 }
