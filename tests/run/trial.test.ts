@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
@@ -8,7 +8,7 @@ const directory = mkdtempSync(join(tmpdir(), 'trial-'));
 afterAll(() => rmSync(directory, { recursive: true }));
 
 /** Runs what can be asked of one node whose program handles each request so. */
-async function ranWith(handler: string) {
+async function ranWith(handler: string, ...flags: string[]) {
   writeFileSync(
     join(directory, 'server.mjs'),
     `import { createServer } from 'node:http';
@@ -19,11 +19,12 @@ async function ranWith(handler: string) {
     `target:
       nodes: 1
       start: node server.mjs {port}
+      env: { API_TOKEN: very-secret-value }
       read: GET /{key}
       write: PUT /{key} {value}`,
   );
   const said: string[] = [];
-  const exitCode = await main(['run', '--config', 'chaos.yaml'], {
+  const exitCode = await main(['run', '--config', 'chaos.yaml', ...flags], {
     environment: { ...process.env, XDG_STATE_HOME: join(directory, 'state') },
     workingDirectory: directory,
     colors: false,
@@ -53,4 +54,20 @@ test('a program that ends at once is told with what it said', async () => {
 
   expect(exitCode).toBe(3);
   expect(said).toMatch(/n1 did not start: it ended with exit code 7/);
+});
+
+test('a failed trial keeps its logs with the results, and quotes their errors, both masked', async () => {
+  const { exitCode, said } = await ranWith(
+    `({ method }, response) => {
+    console.error('Error: no such table for ' + process.env.API_TOKEN);
+    response.writeHead(method === 'GET' ? 404 : 303).end();
+  }`,
+    '--out',
+    'out',
+  );
+
+  expect(exitCode).toBe(3);
+  expect(said).toContain('  log: n1 | Error: no such table for ***\nLogs: out/trial/logs\n');
+  expect(readFileSync(join(directory, 'out/trial/logs/n1.err'), 'utf8')).toMatch(/^(Error: no such table for \*+\n)+$/);
+  expect((await ranWith('process.exit(7)', '--out', 'out')).said).toContain('n1 did not start');
 });

@@ -70,10 +70,7 @@ export async function merge(sources: readonly string[], flags: MergeFlags, io: I
   const spared = sparedServicesLine(result);
   const exitCode = exitCodeUnder(failOn, result, { ...earlier, runs: before }, note);
   // No choice excuses a missing shard.
-  const code = finish(
-    files.map(({ name }) => name).reverse(),
-    gaps.length > 0 ? exitCode || result.exitCode : exitCode,
-  );
+  const code = finish(files.map(({ name }) => name).reverse(), gaps.length > 0 ? exitCode || 3 : exitCode);
   if (spared !== null) note(spared);
   return code;
 }

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { compared } from './comparison.ts';
 import { holm, rankSumTest, signedRankTest } from './rank-tests.ts';
 import type { RunRecord } from './record.ts';
-import { regressionsIn } from './regressions.ts';
+import { regressionsIn, regressionsOfTrial } from './regressions.ts';
 import { trendOf } from './trend.ts';
 
 describe('the tests', () => {
@@ -155,4 +155,13 @@ test('a regression is a failure that is new, or more of them; one that is known 
   expect(found('pfif')).toEqual([]);
   expect(found('pppppppppppfffff')).toEqual(['failures got worse (exact rank-sum test, p = 0.00023)']);
   expect(found('pppp')).toEqual([]);
+});
+
+test('a failed trial is a regression of each experiment that last passed under the same conditions', () => {
+  const records = runs({ a: 'fpi', b: 'ppf', c: 'ppp' });
+  const found = (conditions: RunRecord) =>
+    regressionsOfTrial(records, conditions, ['a', 'b', 'new']).map(({ experiment }) => experiment);
+
+  expect(found(records[0]!)).toEqual(['a']);
+  expect(found({ ...records[0]!, environment: 'docker' })).toEqual([]);
 });

@@ -46,3 +46,43 @@ test('the failure of one unnamed system does not excuse that of another', () => 
   expect(after(recordOf(of('old.yaml', 'cart')), of('new.yaml', 'cart'))).toBe(0);
   expect(after({ ...recordOf(of('cart.yaml')), source: undefined }, of('cart.yaml'))).toBe(0);
 });
+
+/** The fixture's run, with every experiment changed alike. */
+function withDetails(changes: object, exitCode: number): ChaosTestResults {
+  const text = JSON.stringify(ended(exitCode), (_, value) => (value?.replay ? { ...value, ...changes } : value));
+  return resultSchema.parse(JSON.parse(text));
+}
+
+const finding = { name: 'drains', verdict: 'fail', reason: 'a request was dropped', evidence: [] };
+const passed = withDetails({ verdict: 'pass' }, 0);
+
+function under(failOn: string, later: ChaosTestResults, ...before: readonly ChaosTestResults[]): number {
+  const runs = before.map((one) => ({ record: recordOf(one), directory: 'x' }));
+  return exitCodeUnder(failOnFrom(failOn), later, { runs, strange: [] }, () => undefined);
+}
+
+test('a warning fails the run only where that is asked for', () => {
+  const warned = withDetails({ verdict: 'pass', warnings: [finding] }, 0);
+
+  expect(['warning', 'inconclusive', 'fail', 'regression'].map((one) => under(one, warned))).toEqual([1, 0, 0, 0]);
+  expect([3, 4, 5].map((exitCode) => under('warning', { ...warned, exitCode }))).toEqual([1, 4, 5]);
+  expect([0, 1, 3].map((exitCode) => under('warning', { ...passed, exitCode }))).toEqual([0, 1, 3]);
+});
+
+test('an accepted failure is neither a warning nor a regression', () => {
+  const accepted = withDetails({ verdict: 'pass', accepted: [{ ...finding, why: 'known' }] }, 0);
+
+  expect([under('warning', accepted, passed), under('regression', accepted, passed)]).toEqual([0, 0]);
+});
+
+test('a pass that the system turns into no verdict is a regression, until there is a verdict again', () => {
+  const unserved = withDetails({ verdict: 'inconclusive', isCausedBySystem: true }, 3);
+  const starved = withDetails({ verdict: 'inconclusive' }, 3);
+  const failed = withDetails({ verdict: 'fail' }, 1);
+
+  expect(under('regression', unserved, passed)).toBe(1);
+  expect(under('regression', unserved, passed, starved, unserved)).toBe(1);
+  expect(under('regression', starved, passed)).toBe(0);
+  expect(under('regression', unserved)).toBe(0);
+  expect(under('regression', unserved, passed, failed)).toBe(0);
+});

@@ -9,13 +9,17 @@ import { NotSteady, type Stage } from '../stage.ts';
  * @param stage undefined where the cluster did not start
  */
 export function isCausedBySystem(
-  { verdict, checks }: Pick<ExperimentResult, 'verdict' | 'checks'>,
+  { verdict, checks, faults }: Pick<ExperimentResult, 'verdict' | 'checks' | 'faults'>,
   stage: Stage | undefined,
   cut: unknown,
 ): boolean {
   if (verdict !== 'inconclusive') return false;
   if (stage === undefined) return cut instanceof NodeDidNotStart && cut.failure === 'exited';
   if (cut !== undefined && !(cut instanceof NotSteady)) return false;
+  // A fault that may still be in force explains whatever came after it.
+  const mayStand =
+    !stage.settings.autoRecovery || faults.some((one) => one.injectedAtMs !== null && !one.healed.proved);
+  if (cut === undefined && mayStand) return false;
 
   const isStarved = stage.host.starvation() !== null;
   const failures = lastFailures(stage, cut === undefined);
