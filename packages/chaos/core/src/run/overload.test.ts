@@ -1,4 +1,4 @@
-import { completedOperations } from '@qflow/checkers';
+import { completedOperations, inconclusive, pass } from '@qflow/checkers';
 import { fakeEnvironment, fakeTarget } from '@qflow/testkit';
 import { expect, test } from 'vitest';
 import type { Environment } from '../cluster/environment.ts';
@@ -8,6 +8,9 @@ import { at } from '../experiment/timeline.ts';
 import { crash } from '../faults/crash.ts';
 import { settingsSchema } from '../settings/settings.ts';
 import { register } from '../workloads/register.ts';
+import type { Workload } from '../workloads/workload.ts';
+import type { WorkloadRun } from '../workloads/workload-run.ts';
+import { untilAtRest } from './phases/rest.ts';
 import { memoryPlace } from './place.ts';
 import { ChaosTestSuite } from './suite.ts';
 
@@ -35,7 +38,15 @@ function slowServer(serviceMs: number, queue: number, isSimulated: boolean): Env
   };
 }
 
-async function run({ queue = 2, terms = {} as Terms, isRateStated = false, isSimulated = false, serviceMs = 60 }) {
+async function run({
+  queue = 2,
+  terms = {} as Terms,
+  isRateStated = false,
+  isSimulated = false,
+  serviceMs = 60,
+  settle = undefined as Workload['settle'],
+  checks = [completedOperations({ atLeast: 1 })],
+}) {
   const lowerings: object[] = [];
   const { nodeFailure } = await new ChaosTestSuite({
     catalogue: ['first', 'second', 'third'].map((name) =>
@@ -44,11 +55,11 @@ async function run({ queue = 2, terms = {} as Terms, isRateStated = false, isSim
         question: 'Does the system survive a crash?',
         expectation: 'It does.',
         cluster: { nodes: 4 },
-        workload: { ...register({ ratePerSecond: 40 }), timeoutMs: 20_000, isRateStated },
+        workload: { ...register({ ratePerSecond: 40 }), timeoutMs: 20_000, isRateStated, ...(settle && { settle }) },
         baselineMs: 3_000,
         timeline: [at(0, crash({ nodes: { names: ['n4'] } }), { lastsMs: 500 })],
         recovery: { withinMs: 5_000 },
-        checks: [completedOperations({ atLeast: 1 })],
+        checks,
       }),
     ),
     names: [],
@@ -80,6 +91,21 @@ test('a queue that grows in the baseline halves the load too', async () => {
   const { lowerings } = await run({ queue: Number.POSITIVE_INFINITY, serviceMs: 40 });
 
   expect(lowerings).toEqual([{ id: 'nodes/first', cause: 'queueing', ratePerSecond: 40, loweredTo: 20 }]);
+});
+
+test.each([
+  ['inconclusive', [{ id: 'nodes/first', cause: 'backlog', ratePerSecond: 40, loweredTo: 20 }]],
+  ['pass', []],
+] as const)('a backlog halves the load only if it costs the verdict: %s', async (verdict, expected) => {
+  const check = () => (verdict === 'pass' ? pass() : inconclusive('late'));
+  async function settle(workloadRun: WorkloadRun): Promise<void> {
+    let open = workloadRun.ratePerSecond === 40 ? 2 : 1;
+    await untilAtRest(workloadRun, 0, async () => ({ open: --open, states: [] }));
+  }
+
+  const { lowerings } = await run({ serviceMs: 1, settle, checks: [{ name: 'kept', check }] });
+
+  expect(lowerings).toEqual(expected);
 });
 
 test.each([

@@ -1,18 +1,23 @@
+import type { ChaosVerdict } from '../result/result.ts';
 import { overloadIn } from './phases/application.ts';
 import { NotSteady, type Stage } from './stage.ts';
 
-/** A load that the system did not keep up with before any fault. */
+/** A load that the system did not keep up with. */
 export interface Overload {
-  /** `unserved`: too few requests of the baseline were served. `queueing`: their latency kept rising. */
-  readonly cause: 'unserved' | 'queueing';
+  /**
+   * `unserved`: too few requests of the baseline were served. `queueing`: their latency kept rising.
+   * `backlog`: writes took effect too late for a verdict.
+   */
+  readonly cause: 'unserved' | 'queueing' | 'backlog';
   readonly ratePerSecond: number;
 }
 
 /** Null also in simulation, where a seed must give the same run whatever ran before it. */
-export function overloadOf(stage: Stage, cut: unknown): Overload | null {
+export function overloadOf(stage: Stage, cut: unknown, verdict: ChaosVerdict): Overload | null {
   const { cluster, experiment, history, baselineShare } = stage;
   if (cluster.fingerprint !== undefined || baselineShare === null) return null;
   const { ratePerSecond } = experiment.workload;
   if (cut instanceof NotSteady && stage.recovery === null) return { cause: 'unserved', ratePerSecond };
+  if (verdict === 'inconclusive' && stage.hasBacklog) return { cause: 'backlog', ratePerSecond };
   return overloadIn(history.soFar()) === null ? null : { cause: 'queueing', ratePerSecond };
 }

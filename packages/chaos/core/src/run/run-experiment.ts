@@ -43,12 +43,13 @@ export async function runExperiment(request: ExperimentRequest): Promise<Experim
     if (stage !== undefined && !(thrown instanceof NeverEnds)) throw thrown;
     cut = request.signal?.aborted ? request.signal.reason : thrown;
   }
-  const outcome =
-    stage === undefined
-      ? neverDeployed(request, history, cut)
-      : { overload: overloadOf(stage, cut), ...closing(request, stage, cut, residue) };
+  const outcome = stage === undefined ? neverDeployed(request, history, cut) : closing(request, stage, cut, residue);
   const { detail } = outcome;
-  return isCausedBySystem(detail, stage, cut) ? { ...outcome, detail: { ...detail, isCausedBySystem: true } } : outcome;
+  return {
+    ...outcome,
+    detail: isCausedBySystem(detail, stage, cut) ? { ...detail, isCausedBySystem: true } : detail,
+    overload: stage === undefined ? null : overloadOf(stage, cut, detail.verdict),
+  };
 }
 
 async function runGuardedPhases(request: ExperimentRequest, stage: Stage): Promise<unknown> {

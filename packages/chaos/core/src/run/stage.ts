@@ -70,6 +70,8 @@ export interface Stage {
   readonly failovers: Failover[];
   recovery: RecoveryOutcome | null;
   liveness: Liveness | null;
+  /** Writes were still coming right after their deadline. */
+  hasBacklog?: true;
   falseHealth?: FalseHealth | undefined;
   /** The output of an application's nodes, read before they are ended. */
   logs?: ReadonlyMap<string, readonly LogLine[]>;

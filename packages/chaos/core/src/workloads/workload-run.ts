@@ -25,4 +25,6 @@ export interface WorkloadRun {
   apply(node: ClusterNode, operation: SessionOperation, timeoutMs?: number): Promise<Outcome>;
   /** Why late responses say nothing about the system, or null. */
   starvation(): string | null;
+  /** Tells the run that writes were still coming right after their deadline. */
+  onBacklog?(): void;
 }

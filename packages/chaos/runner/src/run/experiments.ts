@@ -31,6 +31,12 @@ import { sparedServicesLine } from './spared-services.ts';
 import { onStage, type Stage } from './stage.ts';
 import { untestedPowerLine } from './untested-power.ts';
 
+const overloadWords = {
+  unserved: 'was not served before any fault',
+  queueing: 'built up a queue before any fault',
+  backlog: 'left a backlog of writes',
+};
+
 /** Prints the plan of `runExperiments`, and starts nothing. */
 export const dryRun: Mode = async ({ request, flags, io }) => {
   io.out(await plan(await ownPart(request), flags.details));
@@ -58,7 +64,7 @@ async function runSuite(run: Admitted, { options, earlier, note }: Stage, asked:
     onRawFigures: (one) => figures.push(one),
     onLoadLowered: ({ id, cause, ratePerSecond, loweredTo }) =>
       note(
-        `Warning: ${id} ${cause === 'queueing' ? 'queued up' : 'was not served'} at ${ratePerSecond} requests a second before any fault, so the load drops to ${loweredTo}${request.own === null ? '' : '; "rate" overrides that'}`,
+        `Warning: ${id} ${overloadWords[cause]} at ${ratePerSecond} requests a second, so the load drops to ${loweredTo}${request.own === null ? '' : '; "rate" overrides that'}`,
       ),
   });
   const result = mask.data(await suite.run());

@@ -12,7 +12,8 @@ const POLL_MS = 500;
 const IDLE_ATTEMPTS = 5;
 const QUEUEING_MS = 400;
 
-export function workloadRunOf({ cluster, history, cut, experiment, processes, host }: Stage): WorkloadRun {
+export function workloadRunOf(stage: Stage): WorkloadRun {
+  const { cluster, history, cut, experiment, processes, host } = stage;
   const { timeoutMs, ratePerSecond } = experiment.workload;
   return {
     cluster,
@@ -22,6 +23,9 @@ export function workloadRunOf({ cluster, history, cut, experiment, processes, ho
     ratePerSecond,
     apply: (node, operation, withinMs = timeoutMs) => processes.applyAt(node, operation, withinMs),
     starvation: () => host.starvation(),
+    onBacklog() {
+      stage.hasBacklog = true;
+    },
   };
 }
 

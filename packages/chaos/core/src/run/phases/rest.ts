@@ -32,7 +32,7 @@ export const quietMsOn = (run: Pick<WorkloadRun, 'starvation'>): number =>
 
 /** Reads until every item is right, or until the deadline has passed and nothing moves any more. Only then is a write lost. */
 export async function untilAtRest(
-  run: Pick<WorkloadRun, 'cluster' | 'signal' | 'starvation'>,
+  run: Pick<WorkloadRun, 'cluster' | 'signal' | 'starvation' | 'onBacklog'>,
   deadlineNs: number,
   look: () => Promise<Look>,
 ): Promise<Rest> {
@@ -46,8 +46,10 @@ export async function untilAtRest(
     const startMs = nowMs();
     const { open, states, hiddenWrites } = await look();
     const quietMs = startMs - progressMs;
+    const hasMoved = open === 0 || states.some((state) => !seen.has(state));
+    if (!isFirst && hasMoved && startMs > deadlineMs) run.onBacklog?.();
     if (open === 0) return { state: 'right', quietMs };
-    if (isFirst || states.some((state) => !seen.has(state))) {
+    if (isFirst || hasMoved) {
       if (!isFirst && startMs > deadlineMs + OVERTIME_MS) return { state: 'moving', quietMs };
       for (const state of states) seen.add(state);
       longestPauseMs = Math.max(longestPauseMs, quietMs);
