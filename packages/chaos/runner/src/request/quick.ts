@@ -1,4 +1,4 @@
-import type { Experiment, LinkTraffic } from '@qflow/core';
+import { type Experiment, type LinkTraffic, needsOf } from '@qflow/core';
 import { applicationOf, QUICK_EXPERIMENTS, quickNames } from '@qflow/systems';
 import { fitting } from './fitting.ts';
 import type { RunRequest } from './request.ts';
@@ -12,7 +12,7 @@ export async function withQuickGuess(request: RunRequest): Promise<RunRequest> {
 }
 
 /** The most telling candidates. Those without a rank, such as a file's own, keep their order behind the others. */
-export function quickSetOf(
+function quickSetOf(
   { target, quickCandidates = [] }: Pick<RunRequest, 'target' | 'quickCandidates'>,
   traffic?: readonly LinkTraffic[],
 ): readonly Experiment[] {
@@ -23,6 +23,18 @@ export function quickSetOf(
     .slice(0, QUICK_EXPERIMENTS)
     .map((name) => quickCandidates[names.indexOf(name)]!);
 }
+
+/** The quick set after the trial. Without traffic the trial had no control of the links, so their faults are replaced too. */
+export function quickSetAfterTrial(
+  request: Pick<RunRequest, 'target' | 'quickCandidates'>,
+  traffic: readonly LinkTraffic[] | undefined,
+): readonly Experiment[] {
+  const others = request.quickCandidates?.filter((one) => linkNeedsOf(one).length === 0) ?? [];
+  const isReplaced = traffic === undefined && others.length >= QUICK_EXPERIMENTS;
+  return quickSetOf(isReplaced ? { ...request, quickCandidates: others } : request, traffic);
+}
+
+export const linkNeedsOf = (experiment: Experiment) => needsOf(experiment).filter((need) => need.startsWith('links.'));
 
 /** Whether the traffic of a trial can change the quick set. Shards keep the guess, since all of them must deal the same set. */
 export const isRankedByTraffic = ({ target, quickCandidates = [], shard, production }: RunRequest): boolean =>

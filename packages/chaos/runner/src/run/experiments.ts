@@ -11,7 +11,7 @@ import {
 import { type ReportFile, recordOf } from '@qflow/report';
 import { thisProgram } from '../request/build.ts';
 import { fileOf } from '../request/one-run.ts';
-import { isRankedByTraffic, quickSetOf } from '../request/quick.ts';
+import { isRankedByTraffic, quickSetAfterTrial } from '../request/quick.ts';
 import type { RunRequest } from '../request/request.ts';
 import { checkEnough, dealt } from '../request/shard.ts';
 import { exitCodeUnder } from '../results/fail-on.ts';
@@ -50,7 +50,7 @@ export const runExperiments: Mode = (invocation) =>
     return onStage(run, {
       subject: `${experiments.length} ${experiments.length === 1 ? 'experiment' : 'experiments'}`,
       experiments,
-      ...(isRankedByTraffic(run.request) && { rank: (traffic) => quickSetOf(run.request, traffic) }),
+      ...(isRankedByTraffic(run.request) && { rank: (traffic) => quickSetAfterTrial(run.request, traffic) }),
       perform: (stage) => runSuite(run, stage, invocation.request),
     });
   });

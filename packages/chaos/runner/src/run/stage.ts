@@ -44,7 +44,7 @@ interface Work {
   readonly subject: string;
   readonly experiments: readonly Experiment[];
   /** Chooses the experiments anew, by the bytes that the links carried in the trial. */
-  rank?(traffic: readonly LinkTraffic[]): readonly Experiment[];
+  rank?(traffic: readonly LinkTraffic[] | undefined): readonly Experiment[];
   /** The work prints its own progress. */
   readonly isQuiet?: true;
   /** Resolves with the exit code. */
@@ -127,7 +127,7 @@ async function tried(run: Admitted, work: Work, signal: AbortSignal, note: Note)
 function rankedBy(trial: Trial | undefined, work: Work, note: Note): Work {
   if (work.rank === undefined) return work;
   const traffic = trial?.traffic;
-  const experiments = traffic === undefined ? work.experiments : work.rank(traffic);
+  const experiments = work.rank(traffic);
   const how = traffic === undefined ? 'a guess, since the trial could not count its traffic' : "by the trial's traffic";
   note(`Quick set, ${how}: ${experiments.map(({ name }) => name).join(', ')}`);
   return { ...work, experiments };

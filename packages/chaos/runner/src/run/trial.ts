@@ -9,7 +9,6 @@ import {
   HostWatch,
   type LinkTraffic,
   NeverEnds,
-  needsOf,
   recordHistory,
   serversOf,
   startTimeoutMs,
@@ -19,6 +18,7 @@ import {
 } from '@qflow/core';
 import { hostCommands } from '@qflow/host';
 import { disagreement, whyNotServing } from '@qflow/systems';
+import { linkNeedsOf } from '../request/quick.ts';
 import type { RunRequest } from '../request/request.ts';
 import { maskLogs } from './masked-outputs.ts';
 import { sustainableRate } from './sustainable-rate.ts';
@@ -132,7 +132,7 @@ async function deployed(
   { ranked, signal }: TrialOptions,
 ): Promise<Cluster> {
   const cluster = await deploy();
-  const needs = ranked.flatMap(needsOf).filter((need) => need.startsWith('links.'));
+  const needs = ranked.flatMap(linkNeedsOf);
   if (cluster.links !== undefined || needs.length === 0) return cluster;
   await cluster.stop();
   return deploy({ needs }).catch((thrown) => (signal.aborted ? Promise.reject(thrown) : deploy()));
