@@ -28,8 +28,15 @@ export function outcomeOf(detail: ExperimentResult): string {
   if (detail.verdict !== 'pass') return detail.reason;
   const checks = counted(detail.checks.filter(({ verdict }) => verdict === 'pass').length, 'check');
   const faults = verifiedFaults(detail).length;
-  return [checks, faults === 0 ? 'no fault' : counted(faults, 'fault'), ...remarkCounts([detail])].join(', ');
+  const met = detail.underFaults === undefined ? '' : ` met by ${counted(detail.underFaults.requests, 'request')}`;
+  return [checks, faults === 0 ? 'no fault' : `${counted(faults, 'fault')}${met}`, ...remarkCounts([detail])].join(
+    ', ',
+  );
 }
+
+/** The framework adds `lives` to every experiment on an application. */
+export const isOfApplication = ({ checks, accepted = [] }: ExperimentResult): boolean =>
+  [...checks, ...accepted].some(({ name }) => name === 'lives' || name === 'recovers');
 
 /** `2 warnings`, `1 accepted failure`; nothing for none. */
 export const remarkCounts = (details: readonly ExperimentResult[]): readonly string[] =>

@@ -30,9 +30,10 @@ export const throughputMetrics: readonly Metric[] = phases.map((phase) => ({
 export const degradation: Metric = {
   name: 'degradation',
   unit: 'ratio',
-  definition: '99th percentile of latency under faults ÷ that of the baseline.',
+  definition:
+    '99th percentile of latency under faults ÷ that of the baseline, without its first third and requests that outlasted it.',
   measure(run) {
-    const before = quantileOf(latencies(run, 'baseline'), 0.99, 'nothing succeeded in the baseline');
+    const before = quantileOf(warmLatencies(run), 0.99, 'nothing succeeded in the baseline');
     const under = quantileOf(latencies(run, 'harm'), 0.99, 'nothing succeeded under faults');
     if (before.value === null) return before;
     if (under.value === null) return under;
@@ -40,6 +41,19 @@ export const degradation: Metric = {
     return { value: under.value / before.value, n: under.n, interval: null };
   },
 };
+
+/**
+ * The 99th percentile of a short baseline is its slowest request. That must be neither one of the first, which meet cold caches
+ * and empty pools, nor one of the last, which meet the first fault.
+ */
+function warmLatencies(run: Measured): readonly number[] {
+  const span = run.phases.get('baseline');
+  if (span === undefined) return [];
+  const warmMs = span.fromMs + (span.toMs - span.fromMs) / 3;
+  const operations = run.operations.filter(({ dueMs, endedMs }) => dueMs >= warmMs && (endedMs ?? 0) <= span.toMs);
+  const warm = latencies({ ...run, operations }, 'baseline');
+  return warm.length > 0 ? warm : latencies(run, 'baseline');
+}
 
 function latencies({ operations, phases: spans }: Measured, phase: MeasuredPhase): readonly number[] {
   const span = spans.get(phase);

@@ -1,7 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { metricSchema } from '../result/result.ts';
+import { type FaultRecord, metricSchema } from '../result/result.ts';
 import { measureAll, metricCatalogue } from './catalogue.ts';
+import { downtimeMetrics } from './downtime.ts';
 import type { Measured, ScheduledOperation } from './measured.ts';
 import { outages } from './outages.ts';
 import { seriesOf, seriesParts } from './series.ts';
@@ -265,4 +266,49 @@ test('the series by node and by operation has a number for each second of the wh
     { by: 'operation', name: 'read', served: [1, 1] },
     { by: 'operation', name: 'write', served: [0, 1] },
   ]);
+});
+
+test('under a light load, each failed request stands for the time until the next one', () => {
+  const light = (fails: (dueMs: number) => boolean): Measured => {
+    const all = run((dueMs) => (fails(dueMs) ? null : 5));
+    return { ...all, operations: all.operations.filter(({ dueMs }) => dueMs % 500 === 0) };
+  };
+
+  expect(outages(light((dueMs) => dueMs === 1_500 || dueMs === 2_000))).toEqual([
+    { fromMs: 1_500, toMs: 2_500, isOver: true },
+  ]);
+  expect(
+    measure(
+      'mttr',
+      light((dueMs) => dueMs === 2_000),
+    ),
+  ).toMatchObject({ value: 500, n: 1 });
+});
+
+test('failing writes are an outage, although they were slow before the faults too', () => {
+  const isWrite = (dueMs: number): boolean => dueMs % 40 === 0;
+  const broken = run((dueMs) => (!isWrite(dueMs) ? 5 : between(2_000, 3_000)(dueMs) ? null : 80));
+
+  expect(outages(broken)).toHaveLength(1);
+});
+
+test('degradation compares with neither the warm-up nor the requests that met the first fault', () => {
+  const warming = run((dueMs) => (dueMs < 60 || dueMs === 980 ? 40 : dueMs < 1_000 ? 5 : 10));
+
+  expect(measure('degradation', warming)?.value).toBe(2);
+});
+
+test('downtime is split where the removal of a fault begins, and overlapping faults count once', () => {
+  const faults = [
+    { injectedAtMs: 2_000, removalAtMs: 2_300, healedAtMs: 2_900 },
+    { injectedAtMs: 2_100, removalAtMs: 2_200, healedAtMs: 2_200 },
+    { injectedAtMs: null, healedAtMs: null },
+  ] as FaultRecord[];
+  const downUntil = (toMs: number) => run((dueMs) => (between(2_000, toMs)(dueMs) ? null : 5));
+
+  expect(downtimeMetrics(downUntil(3_000), faults)).toMatchObject({
+    downtimeUnderFaults: { value: 300 },
+    downtimeAdded: { value: 680 },
+  });
+  expect(downtimeMetrics(downUntil(5_000), faults).downtimeAdded).toMatchObject({ value: null, atLeast: 2_700 });
 });

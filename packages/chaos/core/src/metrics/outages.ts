@@ -21,6 +21,7 @@ export interface Outage extends Span {
  * Intervals in which windowed open-loop success is under tolerance × baseline, where success is an answer in time.
  * An outage begins when the first operation without success fell due, and ends when the last such one was served at
  * last, or fell due if it never was: its edges are those of operations, not of windows.
+ * It lasts at least the usual time between two operations, and failures make one however slow the baseline was.
  * Null where there is no telling: there was no harm phase, or nothing was served before it to compare with.
  */
 export function outages({ operations, phases }: Measured): readonly Outage[] | null {
@@ -38,6 +39,8 @@ export function outages({ operations, phases }: Measured): readonly Outage[] | n
   const succeeded = ({ isServed, dueMs, endedMs }: ScheduledOperation): boolean =>
     isServed && endedMs !== null && endedMs - dueMs <= lateMs;
   const needed = SUCCESS_TOLERANCE * (before.filter(succeeded).length / before.length);
+  const neededAtAll = SUCCESS_TOLERANCE * (latencies.length / before.length);
+  const gapMs = (baseline.toMs - baseline.fromMs) / before.length;
 
   const found: { fromMs: number; toMs: number; isOver: boolean }[] = [];
   // Operations stand in the order of their due times: each window is a slice that only moves forward.
@@ -48,10 +51,11 @@ export function outages({ operations, phases }: Measured): readonly Outage[] | n
     while (next < operations.length && operations[next]!.dueMs < fromMs + WINDOW_MS) next += 1;
     const window = operations.slice(first, next);
     const without = window.filter((operation) => !succeeded(operation));
-    if (without.length === 0 || (window.length - without.length) / window.length >= needed) continue;
+    const isServing = window.filter(({ isServed }) => isServed).length / window.length >= neededAtAll;
+    if (without.length === 0 || (isServing && (window.length - without.length) / window.length >= needed)) continue;
 
     const begins = without[0]!.dueMs;
-    const ends = without.reduce((last, one) => Math.max(last, one.isServed ? one.endedMs! : one.dueMs), begins);
+    const ends = without.reduce((last, one) => Math.max(last, one.isServed ? one.endedMs! : one.dueMs), begins + gapMs);
     const current = found[found.length - 1];
     const isOver = fromMs + WINDOW_MS < observed.toMs;
     const toMs = isOver ? ends : Math.max(ends, observed.toMs);

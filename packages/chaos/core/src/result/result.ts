@@ -47,6 +47,10 @@ export const faultRecordSchema = z.strictObject({
   /** Milliseconds since the run's start on the history's clock. */
   injectedAtMs: z.number().nullable(),
   healedAtMs: z.number().nullable(),
+  /** When its removal began; `healedAtMs` is when that was complete. Absent in results up to 0.2.0. */
+  removalAtMs: z.number().optional(),
+  /** Its removal started processes again. */
+  isRestarted: z.literal(true).optional(),
   proof: proofSchema,
   healed: proofSchema,
 });
@@ -135,6 +139,26 @@ export const failurePointSchema = z.strictObject({
   evidence: z.array(json),
 });
 
+/** A request meets a fault if it is under way at any time between the injection and the end of the removal. */
+const underFaultsSchema = z.strictObject({
+  /** How many requests met a verified fault. */
+  requests: z.int().nonnegative(),
+  byFault: z.array(
+    z.strictObject({
+      /** The description of a fault. Its rounds count together. */
+      fault: z.string(),
+      responses: z.array(
+        z.strictObject({
+          operation: z.string(),
+          /** An HTTP status, or else `ok`, `timeout`, `refused`, `reset`, `error` or `unknown`. */
+          response: z.string(),
+          count: z.int().positive(),
+        }),
+      ),
+    }),
+  ),
+});
+
 export const detailSchema = z.strictObject({
   id: z.string(),
   question: z.string(),
@@ -156,6 +180,8 @@ export const detailSchema = z.strictObject({
   startNs: z.number().optional(),
   phases: z.array(phaseSchema),
   faults: z.array(faultRecordSchema),
+  /** Absent when nothing was run, and in results up to 0.2.0. */
+  underFaults: underFaultsSchema.optional(),
   checks: z.array(checkResultSchema),
   /** Failed checks that no promise stands behind. They are not among `checks`, and decide nothing. Absent: none. */
   warnings: z.array(checkResultSchema).optional(),

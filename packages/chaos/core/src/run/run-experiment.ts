@@ -9,6 +9,7 @@ import { putAway } from './phases/end-experiment.ts';
 import { watchForExits } from './phases/exits.ts';
 import { finalReads } from './phases/final-reads.ts';
 import { harm, heal } from './phases/harm.ts';
+import { invariantBeforeFaults } from './phases/invariant.ts';
 import { ramp } from './phases/ramp.ts';
 import { recovery } from './phases/recovery.ts';
 import { readableNodes } from './phases/steady-service.ts';
@@ -68,6 +69,8 @@ async function runPhases(request: ExperimentRequest, stage: Stage): Promise<unkn
     const endWatching = watch(stage, request.target.extension?.hooks);
     await baseline(stage);
     void watchForExits(stage);
+    const { invariant } = stage.experiment.workload;
+    if (invariant !== undefined) await invariantBeforeFaults(stage, invariant);
     if (production === undefined || (await ramp(stage, production))) await harm(stage);
     if (request.settings.autoRecovery) {
       await heal(stage);

@@ -22,6 +22,7 @@ export const phaseNames = [
   'deploy',
   'steady-state',
   'baseline',
+  'invariant',
   'ramp',
   'harm',
   'heal',

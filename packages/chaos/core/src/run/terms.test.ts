@@ -337,3 +337,26 @@ describe('an application that gives prompt errors after a restart', () => {
     expect((await starved(errors(429, 0.9))).reason).not.toContain('refused');
   });
 });
+
+test.each([
+  [false, ['baseline', 'invariant', 'harm']],
+  [true, ['baseline', 'invariant', 'baseline', 'harm']],
+])('an invariant that is broken under load (%s) is judged at rest, before a new baseline', async (isBroken, phases) => {
+  const sentAtRest: number[] = [];
+  const workload: ExperimentDefinition['workload'] = {
+    ...register({ ratePerSecond: 20, mix: { read: 1, write: 1, cas: 0 } }),
+    invariant: {
+      isBroken: async () => isBroken,
+      async recordAtRest({ cluster, history, signal }) {
+        const before = history.soFar().events.length;
+        await cluster.clock.sleep(1_000, signal);
+        sentAtRest.push(history.soFar().events.length - before);
+      },
+    },
+  };
+  const detail = await run(sound, {}, { ...untimed, workload });
+
+  expect(detail).toMatchObject({ ...passed, metrics: { availability: { value: 1 } } });
+  expect(detail.phases.map(({ phase }) => phase).join()).toContain(phases.join());
+  expect(sentAtRest).toEqual(isBroken ? [0] : []);
+});

@@ -54,6 +54,12 @@ export interface Workload {
   finalReads(): readonly PlannedOperation[];
   /** Reads after the recovery until the system has finished its work, which it promises by `deadlineNs`. */
   settle?(run: WorkloadRun, deadlineNs: number): Promise<void>;
+  /** A property of the stored data, which the run also looks at before the first fault. */
+  readonly invariant?: {
+    isBroken(run: WorkloadRun): Promise<boolean>;
+    /** Waits without load until it holds or the deadline has passed, and records the outcome. */
+    recordAtRest(run: WorkloadRun, deadlineNs: number): Promise<void>;
+  };
   /** Puts requests under way, and calls `send` once, so that the signal meets a node at work. */
   aroundSignal?<End>(
     run: WorkloadRun,

@@ -1,10 +1,15 @@
 import type { ChaosTestResults, ExperimentResult } from '@qflow/core';
 import * as z from 'zod';
 import { detailsOf, failurePointsOf } from '../details.ts';
-import { counted, measured, medianOf } from '../quantities.ts';
+import { counted, duration, measured, medianOf } from '../quantities.ts';
 
-/** `atLeast` stands in for a value that is only known to be greater. `n` counts the samples. */
-export const readingSchema = z.object({ value: z.number().nullable(), atLeast: z.number().optional(), n: z.number() });
+/** `atLeast` stands in for a value that is only known to be greater. `n` counts the samples. `underFaultsMs` is the rest of the downtime. */
+export const readingSchema = z.object({
+  value: z.number().nullable(),
+  atLeast: z.number().optional(),
+  n: z.number(),
+  underFaultsMs: z.number().optional(),
+});
 export type Reading = z.infer<typeof readingSchema>;
 
 /** One of the metrics of a whole run that the page and the console both show. */
@@ -16,7 +21,7 @@ export interface KeyMetric {
   readonly definition: string;
   read(result: ChaosTestResults): Reading;
   /** The samples behind a reading, in a few words. */
-  basis(samples: number): string;
+  basis(reading: Reading): string;
 }
 
 const readingOf = ({ value, atLeast, n }: Reading): Reading => ({
@@ -35,7 +40,7 @@ export const keyMetrics: readonly KeyMetric[] = [
       'Mean length of an outage. In an outage, timely responses fall below 90 % of their share before the faults. Timely means within ten times the median latency before the faults, or within 50 ms.',
     // A bound on the MTBF shows that outages were looked for, and that none was found.
     read: ({ summary }) => (summary.mtbf.atLeast ? { value: 0, n: 0 } : readingOf(summary.mttr)),
-    basis: (samples) => (samples === 0 ? 'no outage' : `mean of ${counted(samples, 'outage')}`),
+    basis: ({ n: samples }) => (samples === 0 ? 'no outage' : `mean of ${counted(samples, 'outage')}`),
   },
   {
     name: 'mtbf',
@@ -45,7 +50,7 @@ export const keyMetrics: readonly KeyMetric[] = [
     definition:
       'Time without an outage ÷ outages, during faults and recovery. It depends on how often faults were injected, and does not predict failures in normal operation.',
     read: ({ summary }) => (summary.mtbf.atLeast === 0 ? { value: null, n: 0 } : readingOf(summary.mtbf)),
-    basis: (samples) => (samples === 0 ? 'no outage' : 'under injected faults'),
+    basis: ({ n: samples }) => (samples === 0 ? 'no outage' : 'under injected faults'),
   },
   {
     name: 'availability',
@@ -54,7 +59,17 @@ export const keyMetrics: readonly KeyMetric[] = [
     better: 'higher',
     definition: 'Successful requests ÷ all requests, during faults and recovery. A timeout is no success.',
     read: ({ summary }) => readingOf(summary.availability),
-    basis: (samples) => `of ${counted(samples, 'request')}`,
+    basis: ({ n: samples }) => `of ${counted(samples, 'request')}`,
+  },
+  {
+    name: 'downtimeAdded',
+    title: 'Added downtime',
+    unit: 'ms',
+    better: 'lower',
+    definition:
+      'Total time of outages while no fault was in force: restarts, reconnects and backlogs. Beside it stands their time under faults, which the experiments chose. Both lower the availability.',
+    read: (result) => downtime(detailsOf(result)),
+    basis: ({ underFaultsMs = 0 }) => `beside ${duration(underFaultsMs)} under faults`,
   },
   {
     name: 'degradation',
@@ -62,9 +77,9 @@ export const keyMetrics: readonly KeyMetric[] = [
     unit: 'ratio',
     better: 'lower',
     definition:
-      'p99 latency of successful requests during the faults ÷ that before them; the median of the experiments.',
+      'p99 latency of successful requests during the faults ÷ that before them, after the warm-up; the median of the experiments. Up to 1× it reads "none".',
     read: (result) => medianDegradation(detailsOf(result)),
-    basis: (samples) => (samples === 1 ? 'p99 against baseline' : `p99, median of ${samples}`),
+    basis: ({ n: samples }) => (samples === 1 ? 'p99 against baseline' : `p99, median of ${samples}`),
   },
   {
     name: 'consistency',
@@ -74,14 +89,30 @@ export const keyMetrics: readonly KeyMetric[] = [
     definition:
       'Failed checks of safety and durability, such as for stale reads, duplicates and lost writes. Accepted failures are counted, and inconclusive checks are not.',
     read: violations,
-    basis: (samples) => (samples === 0 ? 'of safety or durability' : `in ${counted(samples, 'check')}`),
+    basis: ({ n: samples }) => (samples === 0 ? 'of safety or durability' : `in ${counted(samples, 'check')}`),
   },
 ];
 
 /** A reading as people read it; null where nothing was measured. */
 export function readingText({ unit }: KeyMetric, reading: Reading): string | null {
   if (reading.value === null && reading.atLeast === undefined) return null;
+  // Faults make nothing faster: a smaller ratio is noise, or the slow requests have failed.
+  if (unit === 'ratio' && reading.value !== null && reading.value <= 1) return 'none';
   return unit === 'violation' ? counted(reading.value ?? 0, unit) : measured({ ...reading, unit });
+}
+
+function downtime(details: readonly ExperimentResult[]): Reading {
+  const all = details.flatMap(({ metrics: { downtimeAdded: added, downtimeUnderFaults: under } }) =>
+    added === undefined || typeof under?.value !== 'number' ? [] : { ...added, underMs: under.value },
+  );
+  if (all.length === 0) return { value: null, n: 0 };
+  const sum = (of: (one: (typeof all)[number]) => number): number => all.reduce((total, one) => total + of(one), 0);
+  const addedMs = sum(({ value, atLeast }) => value ?? atLeast ?? 0);
+  return {
+    ...(all.some(({ value }) => value === null) ? { value: null, atLeast: addedMs } : { value: addedMs }),
+    n: sum(({ n }) => n),
+    underFaultsMs: sum(({ underMs }) => underMs),
+  };
 }
 
 function medianDegradation(details: readonly ExperimentResult[]): Reading {

@@ -70,7 +70,7 @@ function recoveryTime({ metrics: { longestOutage }, checks, accepted = [] }: Exp
   if (ms === undefined) return unknown;
   const text = ms === 0 ? 'no outage' : measured(longestOutage);
   const hasFailed = [...checks, ...accepted].some(
-    ({ category, verdict }) => category === 'recovery' && verdict === 'fail',
+    ({ name, category, verdict }) => category === 'recovery' && verdict === 'fail' && name !== 'drains',
   );
   return {
     text: hasFailed ? `${text}, recovery failed` : text,

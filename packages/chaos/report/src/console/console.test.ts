@@ -107,3 +107,21 @@ test('wrapping loses no character but spaces', () => {
     }),
   );
 });
+
+test('a pass says how many requests met its faults, and the summary what they got', () => {
+  const responses = [
+    { operation: 'read', response: '404', count: 6 },
+    { operation: 'read', response: '200', count: 1 },
+    { operation: 'write', response: 'timeout', count: 2 },
+  ];
+  const detail = {
+    ...fixture.nodeFailure.details[0]!,
+    checks: [{ name: 'lives', verdict: 'pass' as const, evidence: [] }],
+    underFaults: { requests: 9, byFault: [{ fault: 'kill db', responses }] },
+  };
+  const result = { ...fixture, nodeFailure: { ...fixture.nodeFailure, details: [detail] } };
+  const text = summary(result, { width: undefined, colors: false });
+
+  expect(text).toContain('1 check, 2 faults met by 9 requests');
+  expect(text).toContain(`${id}: kill db: read 404 ×6, 200 ×1; write timeout ×2`);
+});

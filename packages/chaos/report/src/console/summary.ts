@@ -7,6 +7,7 @@ import {
   detailsOf,
   headlineOf,
   headlines,
+  isOfApplication,
   outcomeOf,
   partsLeftOut,
   remarkCounts,
@@ -16,6 +17,7 @@ import { distributionsOf } from '../distributions.ts';
 import { patternsForConsole } from '../patterns/tables.ts';
 import { duration, measured } from '../quantities.ts';
 import { type Remark, remarksOf, staleAcceptances } from '../remarks.ts';
+import { responsesOf } from '../responses.ts';
 import { listed, readable } from '../story/wording.ts';
 import { targetTitle } from '../target-title.ts';
 import { paintOf } from './paint.ts';
@@ -37,6 +39,14 @@ export function summary(result: ChaosTestResults, options: SummaryOptions): stri
   const { bold } = picocolors.createColors(options.colors);
   const width = options.width ?? Number.POSITIVE_INFINITY;
   const lines: string[] = [...table(result, options, width), ...patternsForConsole(result, width, bold)];
+
+  // Other systems have no statuses, and their suites too many faults for a screen.
+  const responses = detailsOf(result)
+    .filter(isOfApplication)
+    .flatMap((detail) => responsesOf(detail).map(({ fault, text }) => `${detail.id}: ${fault}: ${text}`));
+  if (responses.length > 0) {
+    lines.push('', bold('Responses under faults'), ...responses.flatMap((line) => paragraph(line, width)));
+  }
 
   const behaviors = behaviorsSeen(result);
   if (behaviors.length > 0) {
@@ -169,7 +179,7 @@ function metricLines(result: ChaosTestResults): readonly string[] {
   const metrics = keyMetrics.map((metric) => {
     const reading = metric.read(result);
     const text = readingText(metric, reading);
-    return [metric.title, text ?? '–', text === null ? 'not measured' : metric.basis(reading.n)] as const;
+    return [metric.title, text ?? '–', text === null ? 'not measured' : metric.basis(reading)] as const;
   });
   const objectives = objectivesOf(result).flatMap(({ title, text, name, limitMs, status }) =>
     limitMs === undefined ? [] : [[title, text, `${name} of ${duration(limitMs)} ${status}`] as const],

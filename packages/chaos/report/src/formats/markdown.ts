@@ -1,15 +1,25 @@
 import type { ChaosTestResults, CheckResult, ExperimentResult } from '@qflow/core';
 import { recommendationsOf } from '../analysis/recommendations.ts';
 import { resilienceScore } from '../analysis/score.ts';
-import { behaviorsSeen, detailsOf, headlineOf, headlines, partsLeftOut, worstFirst } from '../details.ts';
+import {
+  behaviorsSeen,
+  detailsOf,
+  headlineOf,
+  headlines,
+  isOfApplication,
+  outcomeOf,
+  partsLeftOut,
+  worstFirst,
+} from '../details.ts';
 import { distributionsOf } from '../distributions.ts';
 import { headline } from '../headline.ts';
 import { withoutControls } from '../markup.ts';
 import { patternsForMarkdown } from '../patterns/tables.ts';
 import { duration, measured } from '../quantities.ts';
 import { type Remark, remarksOf, staleAcceptances } from '../remarks.ts';
+import { responsesOf } from '../responses.ts';
 import { harmInAll } from '../story/harm.ts';
-import { storyOf } from '../story/story.ts';
+import { seenIn, storyOf } from '../story/story.ts';
 import { trailOf } from '../story/trail.ts';
 import { listed, readable } from '../story/wording.ts';
 import { targetTitle } from '../target-title.ts';
@@ -48,10 +58,18 @@ function page(result: ChaosTestResults): string {
     `| --- | --- | ${headlines.map(() => '---:').join(' | ')} | --- |`,
     ...details.map(
       (detail) =>
-        `| ${signs[detail.verdict]} ${detail.verdict} | ${text(detail.id)} | ${headlines.map(({ metric }) => text(measured(headlineOf(detail, metric)))).join(' | ')} | ${text(readable(detail.reason))} |`,
+        `| ${signs[detail.verdict]} ${detail.verdict} | ${text(detail.id)} | ${headlines.map(({ metric }) => text(measured(headlineOf(detail, metric)))).join(' | ')} | ${text(resultOf(detail))} |`,
     ),
     '',
     ...patternsForMarkdown(result, text),
+    ...section(
+      'Responses under faults',
+      details
+        .filter(isOfApplication)
+        .flatMap((detail) =>
+          responsesOf(detail).map((one) => `**${text(detail.id)}**, ${text(`${one.fault}: ${one.text}`)}`),
+        ),
+    ),
     ...section(
       'How it held',
       behaviorsSeen(result).map(
@@ -76,6 +94,9 @@ function page(result: ChaosTestResults): string {
     .replace(/\n+$/, '\n');
 }
 
+const resultOf = (detail: ExperimentResult): string =>
+  readable(detail.verdict === 'pass' && detail.underFaults ? `${detail.reason} (${outcomeOf(detail)})` : detail.reason);
+
 const section = (title: string, entries: readonly string[]): readonly string[] =>
   entries.length === 0 ? [] : [`## ${title}`, '', ...entries.map((entry) => `- ${entry}`), ''];
 
@@ -85,15 +106,26 @@ const remark = ({ experiment, check, text: found }: Remark): string =>
 /** A failure as a story, what to do about it, and its evidence one click away. */
 function failure(detail: ExperimentResult): readonly string[] {
   const { done, seen, after, breaches } = storyOf(detail);
-  const { requests, logs } = trailOf(breaches[0]?.check ?? { evidence: [] });
+  const trail = (check: Pick<CheckResult, 'evidence'> = { evidence: [] }): readonly string[] => {
+    const { requests, logs } = trailOf(check);
+    return [...requests, ...logs].map((line) => `  - ${code(line)}`);
+  };
   return [
     `## ${signs[detail.verdict]} ${text(detail.id)}`,
     '',
     `- **Done:** ${text(done)}`,
     `- **Seen:** ${text(seen)}`,
-    ...[...requests, ...logs].map((line) => `  - ${code(line)}`),
+    ...trail(breaches[0]?.check),
+    ...breaches
+      .slice(1)
+      .flatMap((breach) => [
+        `- **Also ${text(breach.check.name)}:** ${text(seenIn(breach, detail))}`,
+        ...trail(breach.check),
+      ]),
     ...(after === '' ? [] : [`- **After:** ${text(after)}`]),
-    ...recommendationsOf(detail).map(({ what }) => `- **To do:** ${text(what)}`),
+    ...recommendationsOf(detail).map(
+      ({ what, because }) => `- **To do:** ${text(what)}${breaches.length > 1 ? ` (${text(because)})` : ''}`,
+    ),
     '',
     ...breaches.flatMap(({ check }) => evidence(check)),
     `Again: ${code(detail.replay)}`,

@@ -6,9 +6,10 @@ import { type ExperimentTrend, trendParameters } from '../history/trend.ts';
 import { type Markup, markup } from '../markup.ts';
 import { duration, interval, measured } from '../quantities.ts';
 import { type Remark, remarksOf } from '../remarks.ts';
+import { responsesOf } from '../responses.ts';
 import { boundsOf } from '../story/bounds.ts';
 import type { Breach } from '../story/breach.ts';
-import { storyOf } from '../story/story.ts';
+import { seenIn, storyOf } from '../story/story.ts';
 import { trailOf } from '../story/trail.ts';
 import { capital, readable } from '../story/wording.ts';
 import { anchorOf } from './anchor.ts';
@@ -36,9 +37,9 @@ export function experiment(detail: ExperimentResult, trend: ExperimentTrend | un
 <p><b>${detail.question}</b> <span class="quiet">Expected: ${detail.expectation}</span></p>
 ${hasBroken(detail) ? told(story) : verdict === 'pass' ? '' : markup`<p>${story.seen}</p>`}
 ${boundList(boundsOf(detail))}
-${breaches.map((breach, at) => breachFound(breach, at, detail.faults))}
+${breaches.map((breach, at) => breachFound(breach, at, detail))}
 ${advice(detail)}${remarksOf(detail).map(remarked)}
-${timeline(detail)}
+${timeline(detail)}${responses(detail)}
 ${seriesParts(detail)}
 ${checks(detail.checks)}
 ${leftOut(detail)}
@@ -73,11 +74,13 @@ ${after === '' ? '' : markup`<li><b>After</b> ${after}</li>`}
 </ol>`;
 
 /** The first one is what the story tells of already. */
-const breachFound = ({ check, sentence, steps }: Breach, at: number, all: readonly FaultRecord[]): Markup =>
-  markup`<section class="breach"><h3>${check.name} <small>${check.meaning ?? ''}</small></h3>
-${at === 0 ? '' : markup`<p>${capital(sentence)}</p>`}
-${trail(check)}${proof(steps, all)}
+const breachFound = (breach: Breach, at: number, detail: ExperimentResult): Markup => {
+  const { check, steps } = breach;
+  return markup`<section class="breach"><h3>${check.name} <small>${check.meaning ?? ''}</small></h3>
+${at === 0 ? '' : markup`<p>${seenIn(breach, detail)}</p>`}
+${trail(check)}${proof(steps, detail.faults)}
 ${raw(check)}</section>`;
+};
 
 const remarked = (remark: Remark): Markup => {
   const { check, text } = remark;
@@ -113,6 +116,13 @@ function checks(all: readonly CheckResult[]): Markup {
   return markup`<h3>${others.length === all.length ? 'Checks' : 'Other checks'}</h3>
 <ul class="checks">
 ${others.map((check) => markup`<li>${verdictOf(check.verdict)} <b>${check.name}</b> <small>${check.meaning ?? ''}</small>${check.reason === undefined ? '' : markup` <span>${capital(readable(check.reason))}</span>`}</li>\n`)}</ul>`;
+}
+
+function responses(detail: ExperimentResult): Markup {
+  const all = responsesOf(detail);
+  if (all.length === 0) return markup``;
+  return markup`<h3>Responses under faults</h3>
+<ul>${all.map(({ fault, text }) => markup`<li>${fault}: <b>${text}</b></li>\n`)}</ul>`;
 }
 
 const leftOut = ({ leftOut: parts = [] }: ExperimentResult): Markup =>

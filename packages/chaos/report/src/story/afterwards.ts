@@ -1,8 +1,10 @@
 import type { ExperimentResult } from '@qflow/core';
+import { isOfApplication } from '../details.ts';
 import { duration } from '../quantities.ts';
 import { listed, readable } from './wording.ts';
 
 export const isRecovery = (check: string): boolean => ['back-to-steady-state', 'recovers'].includes(check);
+export const isExit = (check: string): boolean => ['stays-up', 'lives'].includes(check);
 
 /** What came back after the harm, how late, and what never did. */
 export function afterwards(detail: ExperimentResult): readonly string[] {
@@ -12,6 +14,7 @@ export function afterwards(detail: ExperimentResult): readonly string[] {
     ({ injectedAtMs, proof, healed }) => injectedAtMs !== null && proof.proved && !healed.proved,
   );
   return [
+    ...restart(detail),
     ...service(detail),
     ...lost.map(
       ({ nodes, healed }) =>
@@ -21,15 +24,22 @@ export function afterwards(detail: ExperimentResult): readonly string[] {
   ];
 }
 
-function service({ liveness, checks }: ExperimentResult): readonly string[] {
+/** A killed process counts as healed once it is ready again, so the time after the healing leaves out its start. */
+function restart({ faults }: ExperimentResult): readonly string[] {
+  const last = faults.findLast(({ isRestarted, healed }) => isRestarted && healed.proved);
+  const tookMs = last === undefined ? 0 : last.healedAtMs! - last.removalAtMs!;
+  return last === undefined || tookMs < 1 ? [] : [`${listed(last.nodes)} took ${duration(tookMs)} to restart`];
+}
+
+function service(detail: ExperimentResult): readonly string[] {
+  const { liveness, checks } = detail;
   if (liveness === undefined) return ['the run ended before the system could recover'];
   const { madeProgress, firstServedAfterMs, withinMs, could, summary } = liveness;
   const allowed = duration(withinMs);
   if (!madeProgress) {
     const why = could ? ', although enough nodes were there' : `: ${readable(summary.replace(/^.*?could not: /, ''))}`;
     // An application has no quorum that would explain it.
-    const isApplication = checks.some(({ name }) => name === 'recovers');
-    return [`nothing was served in the ${allowed} after the last healing${isApplication ? '' : why}`];
+    return [`nothing was served in the ${allowed} after the last healing${isOfApplication(detail) ? '' : why}`];
   }
   const recovery = checks.find(({ name }) => isRecovery(name));
   const [found] = (recovery?.evidence ?? []) as readonly { readonly tookMs?: number }[];
@@ -39,6 +49,7 @@ function service({ liveness, checks }: ExperimentResult): readonly string[] {
       : recovery?.verdict === 'fail'
         ? [`it was not as before within ${allowed}`]
         : [];
+  if (detail.metrics.availability?.value === 1 && recovery?.verdict === 'pass') return ['every request was served'];
   const first = firstServedAfterMs ?? 0;
   return [`served again ${first < 1 ? 'right' : duration(first)} after the last healing`, ...back];
 }

@@ -72,6 +72,13 @@ export function harmDone({
 const isArmed = ({ asked }: FaultRecord): boolean =>
   typeof asked === 'object' && asked !== null && 'when' in asked && asked.when !== null;
 
+/** A fault that was not verified may have had its effect all the same. */
+export const isBeforeFaults = (atMs: number, faults: readonly FaultRecord[]): boolean =>
+  faults.every((fault) => fault.injectedAtMs === null || (fault.injectedAtMs > atMs && !isArmed(fault)));
+
+/** A signal follows the injection by up to this much, since it waits for a request to be under way. */
+const SAME_MOMENT_MS = 500;
+
 /** A moment by the nearest fault, which may come after it: a write can be lost to a crash that follows. */
 export function nearFault(atMs: number, faults: readonly FaultRecord[]): string {
   const done = faults.filter(isDone);
@@ -80,8 +87,8 @@ export function nearFault(atMs: number, faults: readonly FaultRecord[]): string 
     Math.max(0, injectedAtMs! - atMs, atMs - (healedAtMs ?? atMs));
   const [nearest] = (onNodes.length > 0 ? onNodes : done).toSorted((one, other) => distanceMs(one) - distanceMs(other));
   if (nearest === undefined) return 'before any fault';
-  if (distanceMs(nearest) === 0) return `when ${harmDone(nearest)}`;
   const offsetMs = atMs - nearest.injectedAtMs!;
+  if (distanceMs(nearest) === 0 && offsetMs < SAME_MOMENT_MS) return `when ${harmDone(nearest)}`;
   return `${duration(Math.abs(offsetMs))} ${offsetMs < 0 ? 'before' : 'after'} ${harmDone(nearest)}`;
 }
 

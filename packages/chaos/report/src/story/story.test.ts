@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { type ExperimentResult, resultSchema } from '@qflow/core';
 import { expect, test } from 'vitest';
+import { storyLines } from '../console/story.ts';
 import { detailsOf } from '../details.ts';
 import { harmIn, harmInAll, sinceHarm } from './harm.ts';
 import { stepsIn } from './steps.ts';
@@ -100,4 +101,47 @@ test('the name of a service keeps its case at the start of a sentence', () => {
   const faults = [{ ...cut!, fault: 'crash', wording: { nodes: 'killed' }, nodes: ['db'] }];
 
   expect(storyOf({ ...staleRead, faults }).done).toMatch(/^db killed/);
+});
+
+const exitAt = (seconds: number) => ({
+  ...breaking('lives', 'web exited by itself', [
+    { type: 'event', node: 'web', event: 'process-exited', time: seconds * 1e9 },
+  ]),
+  faults: [cut!],
+});
+
+test('an exit before the first fault says that no fault was needed', () => {
+  expect(storyOf(exitAt(1)).seen).toBe(
+    'web exited by itself. No fault was needed: this happened before the first one.',
+  );
+  expect(storyOf(exitAt(3)).seen).toBe('web exited by itself (916 ms after the network was cut).');
+});
+
+test('a fault that was not verified may still have been needed', () => {
+  const faults = [{ ...cut!, proof: { proved: false } }];
+
+  expect(storyOf({ ...exitAt(3), faults }).seen).not.toContain('No fault was needed');
+});
+
+test('the time of a restart is told beside the time after it', () => {
+  const faults = [{ ...cut!, nodes: ['web'], isRestarted: true as const, removalAtMs: 3_000, healedAtMs: 5_100 }];
+
+  expect(storyOf({ ...staleRead, faults }).after).toMatch(/^web took 2.1 s to restart; served again 24.1 ms after/);
+});
+
+test('each failed check has its own sentence and cure', () => {
+  const failed = (name: string, advice: string) => ({
+    name,
+    verdict: 'fail' as const,
+    reason: `${name} broke`,
+    advice,
+    evidence: [],
+  });
+  const checks = [failed('recovers', 'Reconnect.'), failed('invariant', 'Look for a race.')];
+
+  expect(storyLines({ ...staleRead, checks }).slice(-3)).toEqual([
+    'cure:  Reconnect.',
+    'also:  invariant: Invariant broke.',
+    'cure:  Look for a race.',
+  ]);
 });

@@ -1,7 +1,7 @@
 import type { ExperimentResult } from '@qflow/core';
-import { afterwards } from './afterwards.ts';
+import { afterwards, isExit } from './afterwards.ts';
 import { type Breach, breachesOf } from './breach.ts';
-import { harmIn, nearFault, sinceHarm } from './harm.ts';
+import { harmIn, isBeforeFaults, nearFault, sinceHarm } from './harm.ts';
 import { trailOf } from './trail.ts';
 import { capital, readable } from './wording.ts';
 
@@ -26,22 +26,35 @@ export function storyOf(detail: ExperimentResult): Story {
     ...(harm.length === 0 ? ['no fault was injected'] : harm),
     ...(unproved === 0 ? [] : [`${unproved} more not verified`]),
   ];
-  const seen =
-    first === undefined ? readable(detail.reason) : `${first.sentence.replace(logPath, '')}${momentOf(first, detail)}`;
-  // A breach is retold from its evidence, which would drop the key that changes a default.
-  const [hint = ''] = / \([^()]*promises\.[^()]*\)$/.exec(first?.check?.reason ?? '') ?? [];
   const names = nodesIn(detail);
   return {
     done: sentence(done.join(', '), names),
-    seen: sentence(seen.includes(hint) ? seen : `${seen}${hint}`, names),
+    seen: first === undefined ? sentence(readable(detail.reason), names) : seenIn(first, detail),
     after: sentence(afterwards(detail).join('; '), names),
     breaches,
   };
 }
 
-function momentOf({ check, steps: [step], atMs, sentence: told }: Breach, { faults }: ExperimentResult): string {
+/** One failed check as a sentence, with its moment among the faults. */
+export function seenIn(breach: Breach, detail: ExperimentResult): string {
+  const seen = `${breach.sentence.replace(logPath, '')}${momentOf(breach, detail)}`;
+  // A breach is retold from its evidence, which would drop the key that changes a default.
+  const [hint = ''] = / \([^()]*promises\.[^()]*\)$/.exec(breach.check.reason ?? '') ?? [];
+  return sentence(seen.includes(hint) ? seen : `${seen}${hint}`, nodesIn(detail));
+}
+
+function momentOf({ check, steps, atMs, sentence: told }: Breach, { faults, configuration }: ExperimentResult): string {
+  const [step] = steps;
   // Some checks say it themselves.
   if (atMs === null || told.includes(' after the start')) return '';
+  // An invariant is looked at long after it broke, and says by itself whether it needed a fault.
+  if (check.name === 'invariant') return '';
+  // The evidence of other checks may end before the violation does, and a generated scenario has conditions beside its faults.
+  const isWhole = check.category === 'safety' || isExit(check.name);
+  const seenAtMs = isExit(check.name) ? step!.fromMs : atMs;
+  if (isWhole && configuration === undefined && isBeforeFaults(seenAtMs, faults))
+    return '. No fault was needed: this happened before the first one';
+  if (isExit(check.name)) return ` (${sinceHarm(seenAtMs, faults)})`;
   if (step === undefined || trailOf(check).requests.length === 0) return ` (${sinceHarm(atMs, faults)})`;
   return `. The ${step.operation?.f ?? 'request'} was sent ${nearFault(step.fromMs, faults)}`;
 }

@@ -1,19 +1,39 @@
 import { type Checker, fail, inconclusive, isDeed, isNodeEvent, pass } from '@qflow/checkers';
-import { type Cluster, fillPlaceholders, placeholdersIn, serversOf, type WorkloadRun } from '@qflow/core';
+import {
+  type Cluster,
+  fillPlaceholders,
+  placeholdersIn,
+  serversOf,
+  type Workload,
+  type WorkloadRun,
+} from '@qflow/core';
 import { serviceScope } from '../http/placeholders.ts';
 import { type Application, urlOf } from './application.ts';
 
 const INVARIANT = 'invariant';
+const BEFORE_FAULTS = 'invariant-before-faults';
 const TIMEOUT_MS = 30_000;
 const POLL_MS = 500;
 
 type Exit = { readonly code: number | null; readonly summary: string };
+
+/** The workload's part: the command also runs before the first fault, to tell whether a violation needs one. */
+export const invariantOf = (application: Application): Pick<Workload, 'invariant'> =>
+  application.invariant === undefined
+    ? {}
+    : {
+        invariant: {
+          isBroken: async ({ cluster }) => Boolean((await exitOf(application, cluster).catch(() => null))?.code),
+          recordAtRest: (run, deadlineNs) => awaitInvariant(application, run, deadlineNs, BEFORE_FAULTS),
+        },
+      };
 
 /** Runs the user's command until it exits with 0 or the deadline has passed, and records its last exit. */
 export async function awaitInvariant(
   application: Application,
   { cluster, history, signal }: WorkloadRun,
   deadlineNs: number,
+  event = INVARIANT,
 ): Promise<void> {
   if (application.invariant === undefined) return;
   const { clock } = cluster;
@@ -25,7 +45,7 @@ export async function awaitInvariant(
     }));
     if (exit.code === 0 || exit.code === null || isLast) {
       const node = serversOf(cluster)[0]!.name;
-      return history.nodeEvent({ node, event: INVARIANT, value: exit, honest: true, time: clock.nowNs() });
+      return history.nodeEvent({ node, event, value: exit, honest: true, time: clock.nowNs() });
     }
     await clock.sleep(POLL_MS, signal);
   }
@@ -72,14 +92,22 @@ export const invariant = (): Checker => ({
   name: 'invariant',
   meaning: 'In the end the command of "invariant" exits with 0.',
   category: 'safety',
-  advice:
-    'Make changes that belong together in one transaction. Where they span two systems, write an outbox, and make its consumer idempotent.',
+  advice: (evidence) =>
+    evidence.some((line) => line.process === 'nemesis')
+      ? 'Run it with --failure-rate 0 to see whether the load alone breaks it. If not, make changes that belong together in one transaction, or write an outbox.'
+      : 'Look for a race between concurrent requests, or for a mistake in the command.',
   check({ events }) {
     const last = events.filter(isNodeEvent).findLast(({ event }) => event === INVARIANT);
     if (last === undefined) return inconclusive('the run ended before the command was run');
     const { code, summary } = last.value as Exit;
     if (code === 0) return pass();
     if (code === null) return inconclusive(`the command ${summary}`);
+    const early = events.filter(isNodeEvent).find(({ event }) => event === BEFORE_FAULTS);
+    const before = early?.value as Exit | undefined;
+    if (before?.code) {
+      const reason = `no fault was needed: before the first one, and with the load stopped, the command ${before.summary}`;
+      return fail(reason, [{ ...early! }, { ...last }]);
+    }
     // The log lines of a fault tell more than those of the idle end.
     const faults = events.filter((event) => isDeed(event) && event.phase === 'proved').slice(0, 1);
     return fail(

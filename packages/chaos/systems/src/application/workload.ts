@@ -1,5 +1,6 @@
 import type { Due, Workload } from '@qflow/core';
 import { type Application, newKey, readOf, writeOf } from './application.ts';
+import { invariantOf } from './invariant.ts';
 import { settle } from './settle.ts';
 
 export const ITEMS = 'items';
@@ -23,6 +24,7 @@ export function items(application: Application): Workload {
     probe: () => (isReadOnly ? readOf() : writeOf()),
     finalReads: () => [],
     settle: (run, deadlineNs) => settle(application, run, deadlineNs),
+    ...invariantOf(application),
   };
 }
 

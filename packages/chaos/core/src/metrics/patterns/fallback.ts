@@ -16,7 +16,12 @@ export function fallback(traffic: Traffic): Finding | null {
   const saved = operations.filter(([name, all]) => servedOf(all) >= 0.9 * all.length && usesDependency(traffic, name));
   const lost = operations.filter(([, all]) => all.filter(({ isServed }) => !isServed).length >= all.length / 2);
   const counted = [...saved, ...lost].flatMap(([, all]) => all);
-  if (counted.length === 0) return notObserved('no request is seen to need the dependency');
+  if (counted.length === 0) {
+    const isHeld = operations.some(([, all]) => within(window, all).length <= all.length / 2);
+    return notObserved(
+      isHeld ? 'requests waited until the dependency was back' : 'no request is seen to need the dependency',
+    );
+  }
 
   const names = (some: typeof operations) =>
     some

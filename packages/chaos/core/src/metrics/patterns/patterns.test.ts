@@ -100,3 +100,9 @@ test('repeated cache misses of reads are not matched up as retries', () => {
   const requests = traffic.requests.map((request) => ({ ...request, f: request.f === 'read' ? 'write' : 'read' }));
   expect(retries({ ...traffic, requests })?.figures).not.toHaveProperty('retries');
 });
+
+test('requests that outlast the fault are said to wait for the dependency', () => {
+  expect(fallback(errors(() => ({ ...hanging, tookMs: 3_000, isServed: true })))?.summary).toBe(
+    'requests waited until the dependency was back',
+  );
+});

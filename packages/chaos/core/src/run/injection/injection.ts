@@ -25,6 +25,7 @@ export interface Injection {
   reason?: string;
   injectedAtMs: number | null;
   healedAtMs: number | null;
+  removalAtMs?: number;
   proof: FaultRecord['proof'];
   healed: FaultRecord['healed'];
 }
@@ -63,7 +64,7 @@ export function sharesLimit({ state, isEnding, proof, opportunity, victims }: In
 
 /** As it stands in the result. */
 export function recordOf(injection: Injection, cluster: Cluster): FaultRecord {
-  const { opportunity, victims, state, injectedAtMs, healedAtMs, proof, healed, loggedBy } = injection;
+  const { opportunity, victims, state, injectedAtMs, healedAtMs, removalAtMs, proof, healed, loggedBy } = injection;
   const { entry, lastsMs, offsetMs = 0 } = opportunity;
   const atMs = offsetMs + opportunity.atMs;
   const reason = injection.reason ?? opportunity.leftOut ?? undefined;
@@ -91,6 +92,8 @@ export function recordOf(injection: Injection, cluster: Cluster): FaultRecord {
     ...(entry.isAuxiliary && { isAuxiliary: entry.isAuxiliary }),
     injectedAtMs,
     healedAtMs,
+    ...(removalAtMs === undefined ? {} : { removalAtMs }),
+    ...(removalAtMs !== undefined && entry.fault.needs.includes('processes.restart') ? { isRestarted: true } : {}),
     proof,
     healed,
   };

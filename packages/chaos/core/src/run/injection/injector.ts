@@ -99,6 +99,7 @@ export class FailureInjector {
 
   /** Removes all faults that are in force; further ones may follow. Never throws. */
   async healRound(): Promise<void> {
+    for (const one of this.#injections) if (one.state === 'injected') one.removalAtMs ??= this.#options.sinceStartMs();
     await this.#options.healing.now();
     await Promise.all(
       this.#injections
@@ -244,6 +245,7 @@ export class FailureInjector {
 
   async #heal(injection: Injection): Promise<void> {
     injection.isEnding = true;
+    injection.removalAtMs ??= this.#options.sinceStartMs();
     // A node that is harmed while it starts would never be back.
     this.#victims.awaits(injection, true);
     await injection.scope.now();

@@ -8,10 +8,12 @@ import { serversOf } from '../../cluster/services.ts';
 import type { LeftOut } from '../../experiment/experiment.ts';
 import { operationsUnderHarm } from '../../metrics/availability.ts';
 import { measureAll } from '../../metrics/catalogue.ts';
+import { downtimeMetrics } from '../../metrics/downtime.ts';
 import { type Measured, measured } from '../../metrics/measured.ts';
 import { type Outage, observedSpan, outages } from '../../metrics/outages.ts';
 import { patternsOf } from '../../metrics/patterns/catalogue.ts';
 import { seriesOf, seriesParts } from '../../metrics/series.ts';
+import { underFaults } from '../../metrics/under-faults.ts';
 import type {
   CheckResult,
   ExperimentResult,
@@ -89,28 +91,34 @@ export function closing(
   const told = (results: readonly CheckResult[]): CheckResult[] =>
     explained(
       results.map((check) => (logs === undefined ? check : withLogs(check, history, logs))),
-      [...experiment.checks, ...frameworkChecks(stage.liveness)],
+      [...experiment.checks, ...frameworkChecks(stage.liveness, hitsDependency(stage))],
     );
+  const checks = told(judgement.checks);
   // Requests that the environment has lost are no outage of the system.
   const isLost = cut !== undefined && cut === stage.cluster.lost?.reason;
   const isMeasured = settings.metricsCollection && !isLost;
   const patterns = patternsOf(history, run, stage.history.startNs(), experiment.workload.timeoutMs);
+  const faults = stage.injector.records().map(checked);
 
   const detail: ExperimentOutcome['detail'] = {
     ...identity(request),
-    ...withoutRecovery({ ...judgement, checks: told(judgement.checks) }, settings),
+    ...withoutRecovery({ ...judgement, reason: reasonAfter(judgement, checks), checks }, settings),
     ...(warnings && { warnings: told(warnings) }),
     ...(accepted && { accepted: told(accepted).map((check, place) => ({ ...check, why: accepted[place]!.why })) }),
     fingerprint: stage.cluster.fingerprint?.() ?? null,
     settings: resolved(stage),
     durationMs: run.endMs,
     startNs: stage.history.startNs(),
-    phases: phasesOf(history, run),
-    faults: stage.injector.records().map(checked),
+    phases: phasesOf(history, run, stage.history.startNs()),
+    faults,
+    underFaults: underFaults(history, stage.history.startNs(), faults),
     ...leftOutOf(stage),
     ...(stage.liveness === null ? {} : { liveness: stage.liveness }),
     marks: marks.filter((mark) => mark.isReached(history)).map(({ name }) => name),
-    metrics: { ...(isMeasured ? measureAll(run, request.metrics) : {}), ...budgetMetrics(stage) },
+    metrics: {
+      ...(isMeasured ? { ...downtimeMetrics(run, faults), ...measureAll(run, request.metrics) } : {}),
+      ...budgetMetrics(stage),
+    },
     ...(isMeasured ? { series: seriesOf(run), seriesParts: seriesParts(run) } : {}),
     ...(patterns.length === 0 ? {} : { patterns }),
     ...(stage.abort === null ? {} : { abort: stage.abort }),
@@ -215,11 +223,25 @@ const resolved = ({ settings, schedule, experiment, cluster, baselineShare }: St
   baselineShare,
 });
 
-function phasesOf(history: History, run: Measured): ExperimentResult['phases'] {
-  return history.events.filter(isPhase).map(({ phase }) => {
-    const { fromMs, toMs } = run.phases.get(phase)!;
-    return { phase, startedAtMs: fromMs, endedAtMs: toMs };
-  });
+function phasesOf(history: History, run: Measured, startNs: number): ExperimentResult['phases'] {
+  const starts = history.events.filter(isPhase).map(({ phase, time }) => ({ phase, atMs: (time - startNs) / 1e6 }));
+  return starts.map(({ phase, atMs }, place) => ({
+    phase,
+    startedAtMs: atMs,
+    endedAtMs: starts[place + 1]?.atMs ?? run.endMs,
+  }));
+}
+
+/** The logs may have corrected the reason of the check that decided. */
+function reasonAfter({ reason, checks: before }: Judgement, checks: Judgement['checks']): string {
+  const decisive = checks[before.findIndex((check) => reason === `${check.name}: ${check.reason}`)];
+  return decisive === undefined ? reason : `${decisive.name}: ${decisive.reason}`;
+}
+
+/** Whether a service that others call got a fault. */
+function hitsDependency({ injector, cluster }: Stage): boolean {
+  const dependencies = cluster.services?.flatMap(({ role, nodes }) => (role === 'dependency' ? nodes : [])) ?? [];
+  return injector.usedRecords().some(({ nodes }) => nodes.some((node) => dependencies.includes(node)));
 }
 
 function samplesOf(run: Measured): Samples {

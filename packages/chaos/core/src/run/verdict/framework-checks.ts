@@ -1,3 +1,4 @@
+import type { Evidence } from '@qflow/checkers';
 import type { Liveness } from '../../result/result.ts';
 import { TERMINATES } from './endless.ts';
 import type { Explanation } from './explain.ts';
@@ -13,7 +14,7 @@ import {
 } from './judge.ts';
 
 /** The checks that the framework adds to every experiment. */
-export const frameworkChecks = (liveness: Liveness | null): readonly Explanation[] => [
+export const frameworkChecks = (liveness: Liveness | null, hitsDependency = false): readonly Explanation[] => [
   {
     name: BACK_TO_STEADY_STATE,
     meaning: 'After the faults the system returns to its steady state, within the bound.',
@@ -49,17 +50,36 @@ export const frameworkChecks = (liveness: Liveness | null): readonly Explanation
     name: LIVES,
     meaning: 'No process of the application exits by itself.',
     category: 'recovery',
-    advice:
-      'Handle the error that the log shows. Listen for errors on every pool and connection, and catch them in request handlers and worker loops.',
+    advice: exitAdvice,
   },
   {
     name: RECOVERS,
     meaning: 'After the faults, reads and writes are each served as before, for three seconds on end.',
     category: 'recovery',
-    advice:
-      'Reconnect after a lost connection, return pooled connections on every error path, and give each call a timeout and each lock an expiry.',
+    advice: (evidence) => recoveryAdvice(evidence, hitsDependency),
   },
 ];
+
+/** A process that a signal ended has had no say in it. */
+function exitAdvice(evidence: readonly Evidence[]): string | undefined {
+  const stack = evidence.filter(({ isStack }) => isStack === true);
+  if (stack.some(({ text }) => String(text).includes("Unhandled 'error' event")))
+    return 'Handle the error that the log shows. Listen for errors on every pool and connection.';
+  if (Object(evidence[0]?.value).signal) return undefined;
+  const accept = 'If the process exits on purpose and a supervisor restarts it, add "lives" to "accept".';
+  return stack.length > 0 ? `Handle the error that the log shows. ${accept}` : accept;
+}
+
+/** By the last request that failed after the faults. A restarted process has new connections, so only a dependency's fault breaks them. */
+function recoveryAdvice(evidence: readonly Evidence[], hitsDependency: boolean): string | undefined {
+  const failed = evidence.findLast(({ type }) => type === 'fail' || type === 'info');
+  const isServerError = Number(Object(failed?.exchange).status) >= 500;
+  if (failed?.cause !== 'timeout' && !isServerError) return undefined;
+  if (!hitsDependency) return 'Look for state that the fault left behind, such as a lock without expiry.';
+  return isServerError
+    ? 'Reconnect after a lost connection, and discard a connection or session after an error.'
+    : 'Give each call a timeout, return pooled connections on every error path, and reconnect after a lost connection.';
+}
 
 function standstillAdvice({ could, alive, able, needed }: Liveness): string {
   if (could)

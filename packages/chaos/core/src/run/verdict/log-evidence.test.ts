@@ -25,3 +25,49 @@ test('a failure gets the lines that name its item and the errors of its moment, 
     { text: 'dropped job k7' },
   ]);
 });
+
+const linesAt = (seconds: number, ...texts: string[]) => texts.map((text) => ({ timeNs: seconds * 1e9, text }));
+
+test('an item is found by the id that the application gave it, and bystanders add no plain lines', () => {
+  const write = { time: 10e9, key: 'k7', node: 'web', exchange: { 'write.task-id': '596b9643-afd8' } };
+  const logs = new Map([
+    ['worker', linesAt(10, 'Task [596b9643-afd8] received', 'Heartbeat')],
+    ['queue', linesAt(10, 'Background saving started')],
+  ]);
+
+  const { evidence } = withLogs({ name: 'kept', verdict: 'fail', evidence: [write] }, { events: [] }, logs);
+
+  expect(evidence.slice(1)).toMatchObject([{ node: 'worker', text: 'Task [596b9643-afd8] received' }]);
+});
+
+const exited = (workerLog: ReturnType<typeof linesAt>) =>
+  withLogs(
+    {
+      name: 'lives',
+      verdict: 'fail',
+      reason: 'worker exited by itself: it ended with exit code 1; it said "bye"',
+      evidence: [{ type: 'event', event: 'process-exited', node: 'worker', time: 60e9 }],
+    },
+    { events: [] },
+    new Map([
+      ['web', linesAt(60, 'Error: connection lost')],
+      ['worker', workerLog],
+    ]),
+  );
+
+test('a process that exited is quoted with its stack, also after a slow shutdown', () => {
+  const { reason, evidence } = exited([...linesAt(55, 'TypeError: bad', '    at job (a.js:1)'), ...linesAt(59, 'bye')]);
+
+  expect(reason).toBe('worker exited by itself: it ended with exit code 1; it said "TypeError: bad"');
+  expect(evidence.slice(1)).toMatchObject([
+    { node: 'worker', text: 'TypeError: bad', isStack: true },
+    { node: 'worker', text: 'at job (a.js:1)', isStack: true },
+  ]);
+});
+
+test('without a recent stack its last lines are quoted, and none of its next start', () => {
+  const old = linesAt(5, 'TypeError: bad', '    at job (a.js:1)');
+  const { evidence } = exited([...old, ...linesAt(59, 'bye'), ...linesAt(62, 'starting')]);
+
+  expect(evidence.slice(1)).toEqual([{ type: 'log', node: 'worker', time: 59e9, text: 'bye' }]);
+});

@@ -6,6 +6,7 @@ import { objectivesOf } from '../../analysis/objectives.ts';
 import { topologyOf } from '../../analysis/topology.ts';
 import { untestedIn } from '../../analysis/untested.ts';
 import { recordOf } from '../../history/record.ts';
+import { failures } from './failures.ts';
 import { layoutOf } from './map-layout.ts';
 import { tiles } from './tiles.ts';
 
@@ -23,10 +24,11 @@ function runOf(
   const failurePoints = details.flatMap(({ id, checks }) =>
     checks
       .filter(({ verdict }) => verdict === 'fail')
-      .map(({ category = 'other', evidence }) => ({
+      .map(({ name, category = 'other', evidence }) => ({
         ...fixture.nodeFailure.failurePoints[0]!,
         experiment: id,
         category,
+        description: `${name}: it failed`,
         evidence,
       })),
   );
@@ -119,4 +121,25 @@ test('no call passes through a service on the map, even with cycles', () => {
       for (const { from, to } of calls) expect(slotOf(from).column).not.toBe(slotOf(to).column);
     }),
   );
+});
+
+test('a dropped request is no failed recovery', () => {
+  const checks = [{ name: 'drains', category: 'recovery' as const, verdict: 'fail' as const, evidence: [] }];
+  const result = runOf([{ verdict: 'fail', checks, ...outage(400) }]);
+
+  expect(failures(result, () => '').text).toContain(': requests dropped');
+  expect(objectivesOf(result)[0]).toMatchObject({ text: '400 ms', status: 'met' });
+});
+
+test('the tiles keep added downtime apart from that under faults, and show no speed-up', () => {
+  const metric = (value: number, unit = 'ms') => ({ value, unit, n: 1, interval: null, definition: '' });
+  const metrics = {
+    downtimeAdded: metric(700),
+    downtimeUnderFaults: metric(4_500),
+    degradation: metric(0.64, 'ratio'),
+  };
+  const { text } = tiles(recordOf(runOf([{ metrics }, { metrics }])), []);
+
+  expect(text).toContain('<b>1.4 s</b><small>beside 9 s under faults</small>');
+  expect(text).toContain('<h2>Degradation</h2>\n<b>none</b>');
 });

@@ -3,7 +3,7 @@ import { recommendationsOf } from '../../analysis/recommendations.ts';
 import { detailsOf, failurePointsOf, hasBroken, worstFirst } from '../../details.ts';
 import { type Markup, markup } from '../../markup.ts';
 import { remarksOf, staleAcceptances } from '../../remarks.ts';
-import { storyOf } from '../../story/story.ts';
+import { seenIn, storyOf } from '../../story/story.ts';
 import { capital } from '../../story/wording.ts';
 import type { HrefOf } from '../anchor.ts';
 import { remarkBadge, verdictOf } from '../marks.ts';
@@ -22,6 +22,13 @@ const consequences: Readonly<Record<FailurePoint['category'], string>> = {
   other: 'a check failed',
 };
 
+/** These checks share their category with those of the recovery, and fail in a system that recovers. */
+const consequencesOfChecks = new Map([
+  ['drains', 'requests dropped'],
+  ['lives', 'a process exited'],
+  ['stays-up', 'a node exited'],
+]);
+
 /** The gravest failures; without any, the inconclusive experiments. The first comes with its fault and its advice. */
 export function failures(result: ChaosTestResults, hrefOf: HrefOf): Markup {
   const points = severities.flatMap((severity) =>
@@ -39,12 +46,15 @@ export function failures(result: ChaosTestResults, hrefOf: HrefOf): Markup {
   const next = listed[MOST_SHOWN];
   const items = listed.slice(0, MOST_SHOWN).map((detail) => {
     const point = pointOf(detail);
+    const story = storyOf(detail);
+    const breach = story.breaches.find(({ check }) => point?.description.startsWith(`${check.name}: `));
+    const advice = breach === undefined ? recommendationsOf(detail)[0]?.what : breach.check.advice;
     const label =
       point === undefined
         ? verdictOf(detail.verdict)
-        : markup`<span class="verdict fail">${capital(point.severity)}: ${consequences[point.category]}</span>`;
+        : markup`<span class="verdict fail">${capital(point.severity)}: ${consequencesOfChecks.get(breach?.check.name ?? '') ?? consequences[point.category]}</span>`;
     return markup`<li><div><a href="${hrefOf(detail)}">${detail.id}</a> ${label}</div>
-<div><p>${storyOf(detail).seen}</p>${detail === first && detail.verdict === 'fail' ? causeAndAdvice(detail) : ''}</div></li>\n`;
+<div><p>${breach === undefined ? story.seen : seenIn(breach, detail)}</p>${detail === first && detail.verdict === 'fail' ? markup`<p class="quiet">${story.done} ${advice ?? ''}</p>` : ''}</div></li>\n`;
   });
   return markup`<section class="card failures ${first.verdict}"><h2>${hasBroken(first) ? 'What broke' : 'Left open'}${next === undefined ? '' : markup` <a href="${hrefOf(next)}">and ${listed.length - MOST_SHOWN} more</a>`}</h2>
 <ul>${items}</ul></section>`;
@@ -66,6 +76,3 @@ export function remarks(result: ChaosTestResults, hrefOf: HrefOf): Markup {
   return markup`<section class="card failures inconclusive"><h2>Warnings and accepted failures${next === undefined ? '' : markup` <a href="${hrefOf({ id: next.experiment })}">and ${all.length - MOST_SHOWN} more</a>`}</h2>
 <ul>${items}${stale.map((line) => markup`<li><div>Stale entry</div><p>${capital(line)}.</p></li>\n`)}</ul></section>`;
 }
-
-const causeAndAdvice = (detail: ExperimentResult): Markup =>
-  markup`<p class="quiet">${storyOf(detail).done} ${recommendationsOf(detail)[0]?.what ?? ''}</p>`;

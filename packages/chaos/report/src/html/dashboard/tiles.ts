@@ -33,7 +33,7 @@ function tile(metric: KeyMetric, readings: readonly Reading[]): Markup {
   const text = readingText(metric, latest);
   const isViolated = metric.unit === 'violation' && (latest.value ?? 0) > 0;
   return markup`<section class="card tile${isViolated ? ' fail' : ''}" title="${metric.definition}"><h2>${metric.title}</h2>
-<b>${text ?? '–'}</b><small>${text === null ? 'not measured' : metric.basis(latest.n)}</small>
+<b>${text ?? '–'}</b><small>${text === null ? 'not measured' : metric.basis(latest)}</small>
 ${text === null ? '' : markup`<div class="trend">${change(metric, readings.at(-2) ?? unmeasured, latest)}${sparkline(readings)}</div>`}</section>\n`;
 }
 
