@@ -1,4 +1,4 @@
-import { FINAL_READS } from '@qflow/checkers';
+import { type Evidence, FINAL_READS } from '@qflow/checkers';
 import { type Cluster, isServed, rehearsal } from '@qflow/core';
 import { expect, test } from 'vitest';
 import { httpSystem } from '../description/target.ts';
@@ -173,7 +173,9 @@ test('the advice on a broken promise follows its kind', async () => {
   const application = applicationWith(byKey, ({ body }) => (body ? [200] : [200, 'av1 bv1']));
   const verdict = await application.verdict('kept', [writeOf('a'), writeOf('a', 2), writeOf('b')]);
 
-  expect(verdict.verdict === 'fail' && application.check('kept').advice!(verdict.evidence)).toMatch(/^A cache entry/);
+  expect(verdict.verdict === 'fail' && application.check('kept').advice!(verdict.evidence)).toMatch(
+    /a cache entry outlived/,
+  );
 });
 
 test('a key is read between its two writes, and never written a third time', () => {
@@ -325,4 +327,18 @@ test.each([
 
   expect(isServed(await application.client.apply(writeOf('b'), 1_000))).toBe(true);
   expect(await application.verdict('kept')).toMatchObject({ verdict });
+});
+
+test('a cure is given only where the evidence supports it', () => {
+  const cureOf = (services: object, ...evidence: Evidence[]) =>
+    (applicationWith({ services }, () => [200]).check('kept').advice as (lines: Evidence[]) => string | undefined)(
+      evidence,
+    );
+  const problem = (problemKind: string) => ({ problem: '', problemKind });
+
+  expect(cureOf({}, problem('missing'))).not.toContain('worker');
+  expect(cureOf({ worker: 'work' }, problem('missing'))).toContain('worker');
+  expect(cureOf({}, problem('altered'))).toBeUndefined();
+  expect(cureOf({}, { type: 'ok', f: 'read', value: null }, problem('unfinished'))).toBeUndefined();
+  expect(cureOf({}, { type: 'ok', f: 'read', value: 'late' })).toBeUndefined();
 });

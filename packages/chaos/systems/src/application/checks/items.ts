@@ -1,5 +1,6 @@
 import {
   type Checker,
+  type Evidence,
   fail,
   type History,
   inconclusive,
@@ -24,10 +25,9 @@ import { type Settlement, settlementIn } from '../settle.ts';
 type Described = Pick<Application, 'requests' | 'services'>;
 
 const cures = {
-  missing:
-    'Acknowledge a write only after it is committed, and never swallow an error of the store. Take a job from its queue only after its work is done.',
+  missing: 'Acknowledge a write only after it is committed, and never swallow an error of the store.',
   stale:
-    'A cache entry probably outlived a failed invalidation. Give entries a short expiry, or repeat the invalidation until it succeeds.',
+    'If the store has the newer value, a cache entry outlived its invalidation: give entries a short expiry. If not, the update was acknowledged before its commit.',
   unreadable: 'Look for a lock without expiry, or for a half-written record of this item.',
   unfinished:
     'Store the job in the same transaction as the item (an outbox), and acknowledge it only after its work is done. Let claims and locks expire, and let workers reconnect.',
@@ -61,13 +61,19 @@ const unreadable: Problem = { kind: 'unreadable', text: 'cannot be read, while o
 /** The check of one promise about items. */
 export const itemCheck = (promise: ItemPromise, application: Described): Checker => ({
   ...explanations[promise],
-  advice: (evidence) => cureFor(promise, String(evidence.find((line) => 'problem' in line)?.problemKind)),
+  advice: (evidence) => cureFor(evidence, application),
   check: (history) => judged(promise, history, application),
 });
 
-function cureFor(promise: ItemPromise, kind: string): string {
-  if (Object.hasOwn(cures, kind)) return cures[kind as keyof typeof cures];
-  return promise === 'kept' ? cures.missing : cures.unfinished;
+/** Altered values and late items have no usual cause. */
+function cureFor(evidence: readonly Evidence[], { services }: Described): string | undefined {
+  const kind = String(evidence.find((line) => 'problem' in line)?.problemKind);
+  // An item that is gone cannot finish either, and `kept` has the cure for that.
+  if (kind === 'unfinished' && evidence.some(({ type, f, value }) => type === 'ok' && f === 'read' && value === null))
+    return undefined;
+  if (kind === 'missing' && services.some(({ role }) => role === 'worker'))
+    return `${cures.missing} If a worker stores the item, acknowledge its job only after the work is done.`;
+  return Object.hasOwn(cures, kind) ? cures[kind as keyof typeof cures] : undefined;
 }
 
 function judged(promise: ItemPromise, history: History, application: Described): Verdict {

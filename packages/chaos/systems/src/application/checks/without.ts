@@ -19,7 +19,10 @@ export const without = (service: string, kinds: readonly ('read' | 'write')[]): 
   name: 'without',
   meaning: '95 % of the promised requests are served while that service is faulty.',
   category: 'liveness',
-  advice: `Give every call to ${service} a short timeout, catch its errors, and go on without it. Switch off any queue in which its client holds calls until it reconnects.`,
+  advice: (evidence) =>
+    evidence.some(({ cause }) => cause === 'timeout')
+      ? `Give every call to ${service} a short timeout, and go on without it. Switch off any queue in which its client holds calls until it reconnects.`
+      : `Catch the errors of every call to ${service}, and go on without it.`,
   check(history) {
     const all = operations(history);
     const isServed = servedIn(all);
