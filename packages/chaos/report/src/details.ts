@@ -21,7 +21,7 @@ export const hasBroken = ({ verdict }: Pick<ExperimentResult, 'verdict'>): boole
 export const suiteOf = ({ id }: Pick<ExperimentResult, 'id'>): string => id.split('/')[0] ?? id;
 
 export const verifiedFaults = ({ faults }: ExperimentResult): ExperimentResult['faults'] =>
-  faults.filter(({ injectedAtMs, proof }) => injectedAtMs !== null && proof.proved);
+  faults.filter(({ injectedAtMs, proof, isAuxiliary }) => injectedAtMs !== null && proof.proved && !isAuxiliary);
 
 /** The reason of a verdict. That of a pass lists every check, so it is told by its counts. */
 export function outcomeOf(detail: ExperimentResult): string {
