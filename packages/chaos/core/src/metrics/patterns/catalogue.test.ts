@@ -1,10 +1,11 @@
+import type { Json } from '@qflow/checkers';
 import { expect, test } from 'vitest';
 import { recordHistory } from '../../history/record.ts';
 import { measured } from '../measured.ts';
 import { patternsOf } from './catalogue.ts';
 
 /** A call every 50 ms. Those from second 2 to second 5 fail, and both ends of the fault are recorded late. */
-function breakerOf(killed: readonly string[], exited = 'db') {
+function breakerOf(killed: readonly string[], exited = 'db', value: Json = { unexpected: 'exit code 1' }) {
   const history = recordHistory();
   let nowMs = 0;
   history.startClock({ nowNs: () => nowMs * 1e6 });
@@ -13,7 +14,7 @@ function breakerOf(killed: readonly string[], exited = 'db') {
   history.phase('harm');
   nowMs = 2_100;
   for (const node of killed) history.deed({ f: 'processes.kill', phase: 'invoked', value: { node } });
-  history.nodeEvent({ node: exited, event: 'process-exited', value: null, honest: true, time: 2.1e9 });
+  history.nodeEvent({ node: exited, event: 'process-exited', value, honest: true, time: 2.1e9 });
   nowMs = 6_000;
   history.deed({ f: 'crash', phase: 'healed', value: { nodes: killed } });
   const calls = Array.from({ length: 160 }, (_, place) => {
@@ -34,4 +35,5 @@ test('an outage lasts from the first failed call to the first good one', () => {
 test('nothing is concluded beside another fault, or of a caller that exited', () => {
   expect(breakerOf(['db', 'queue'])).toBeUndefined();
   expect(breakerOf(['db'], 'web')).toMatchObject({ state: 'not-observed', summary: 'the caller exited' });
+  expect(breakerOf(['db'], 'web', { exitCode: 0 })).toMatchObject({ summary: 'the run ended early' });
 });

@@ -64,10 +64,12 @@ export function patternsOf(
       windows,
       endMs,
     };
-    const hasExited = run.nodeEvents.some(
+    const exit = run.nodeEvents.find(
       (one) => one.node === link.from && one.event === 'process-exited' && one.atMs < endMs,
     );
-    const obstacle = hasExited ? 'the caller exited' : obstacleIn(traffic);
+    // A run that is cut short ends every process itself.
+    const isOwnExit = run.phases.has('final-reads') || Object(exit?.value).unexpected !== undefined;
+    const obstacle = exit === undefined ? obstacleIn(traffic) : isOwnExit ? 'the caller exited' : 'the run ended early';
 
     return patterns.flatMap(([pattern, measure]) => {
       const found = measure(traffic);

@@ -40,12 +40,12 @@ test('an item is found by the id that the application gave it, and bystanders ad
   expect(evidence.slice(1)).toMatchObject([{ node: 'worker', text: 'Task [596b9643-afd8] received' }]);
 });
 
-const exited = (workerLog: ReturnType<typeof linesAt>) =>
+const exited = (workerLog: ReturnType<typeof linesAt>, said = '"bye"') =>
   withLogs(
     {
       name: 'lives',
       verdict: 'fail',
-      reason: 'worker exited by itself: it ended with exit code 1; it said "bye"',
+      reason: `worker exited by itself: it ended with exit code 1; it said ${said}`,
       evidence: [{ type: 'event', event: 'process-exited', node: 'worker', time: 60e9 }],
     },
     { events: [] },
@@ -70,4 +70,12 @@ test('without a recent stack its last lines are quoted, and none of its next sta
   const { evidence } = exited([...old, ...linesAt(59, 'bye'), ...linesAt(62, 'starting')]);
 
   expect(evidence.slice(1)).toEqual([{ type: 'log', node: 'worker', time: 59e9, text: 'bye' }]);
+});
+
+test('the reason keeps the stream that has the error, and drops the other', () => {
+  const stack = linesAt(59, 'TypeError: bad', '    at job (a.js:1)');
+
+  expect(exited(stack, '"TypeError: bad" (w.err) and "Welcome" (w.out)').reason).toMatch(
+    /said "TypeError: bad" \(w\.err\)$/,
+  );
 });

@@ -90,12 +90,13 @@ function withEndOfLog(check: CheckResult, exit: Evidence, { events }: History, l
     return { ...check, evidence: [...check.evidence, ...last.map((line) => quoted(node, line))] };
   }
   const trace = stack.places.map((place) => ({ ...quoted(node, lines[place]!), isStack: true }));
-  // The reason quotes the end of the output, which may be of a later error.
+  // The reason quotes the end of the output, of each stream, which may be a later error or a greeting.
   const error = shortened(lines[stack.error]!.text);
-  const { reason = '' } = check;
+  const [how, output = ''] = (check.reason ?? '').split(/; it said (.*)/s);
+  const quote = output.split(/(?<=\)) and (?=")/).find((one) => one.includes(error.replace(/…$/, '')));
   return {
     ...check,
-    reason: reason.includes(error.replace(/…$/, '')) ? reason : `${reason.split('; it said ')[0]}; it said "${error}"`,
+    reason: `${how}; it said ${quote ?? `"${error}"`}`,
     evidence: [...check.evidence, ...trace],
   };
 }
