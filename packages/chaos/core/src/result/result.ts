@@ -47,6 +47,8 @@ export const faultRecordSchema = z.strictObject({
   /** Milliseconds since the run's start on the history's clock. */
   injectedAtMs: z.number().nullable(),
   healedAtMs: z.number().nullable(),
+  /** When the signal was sent, where the injection waited for requests to be under way. */
+  signalAtMs: z.number().optional(),
   /** When its removal began; `healedAtMs` is when that was complete. Absent in results up to 0.2.0. */
   removalAtMs: z.number().optional(),
   /** Its removal started processes again. */

@@ -23,7 +23,9 @@ export function topologyOf(result: ChaosTestResults): Topology {
   const { services = [] } = result.run;
   const details = worstFirst(detailsOf(result));
   const testedBy = (hits: (fault: FaultRecord) => boolean): Tested => ({
-    experiments: details.filter(({ faults }) => faults.some((fault) => fault.injectedAtMs !== null && hits(fault))),
+    experiments: details.filter(({ faults }) =>
+      faults.some((fault) => fault.injectedAtMs !== null && !fault.isAuxiliary && hits(fault)),
+    ),
   });
   return {
     services: services.map((service) => ({

@@ -76,8 +76,9 @@ const isArmed = ({ asked }: FaultRecord): boolean =>
 export const isBeforeFaults = (atMs: number, faults: readonly FaultRecord[]): boolean =>
   faults.every((fault) => fault.injectedAtMs === null || (fault.injectedAtMs > atMs && !isArmed(fault)));
 
-/** A signal follows the injection by up to this much, since it waits for a request to be under way. */
-const SAME_MOMENT_MS = 500;
+const SAME_MOMENT_MS = 100;
+
+const doneAtMs = ({ signalAtMs, injectedAtMs }: FaultRecord): number => signalAtMs ?? injectedAtMs!;
 
 /** A moment by the nearest fault, which may come after it: a write can be lost to a crash that follows. */
 export function nearFault(atMs: number, faults: readonly FaultRecord[]): string {
@@ -87,7 +88,7 @@ export function nearFault(atMs: number, faults: readonly FaultRecord[]): string 
     Math.max(0, injectedAtMs! - atMs, atMs - (healedAtMs ?? atMs));
   const [nearest] = (onNodes.length > 0 ? onNodes : done).toSorted((one, other) => distanceMs(one) - distanceMs(other));
   if (nearest === undefined) return 'before any fault';
-  const offsetMs = atMs - nearest.injectedAtMs!;
+  const offsetMs = atMs - doneAtMs(nearest);
   if (distanceMs(nearest) === 0 && offsetMs < SAME_MOMENT_MS) return `when ${harmDone(nearest)}`;
   return `${duration(Math.abs(offsetMs))} ${offsetMs < 0 ? 'before' : 'after'} ${harmDone(nearest)}`;
 }
@@ -98,7 +99,8 @@ export function sinceHarm(atMs: number, faults: readonly FaultRecord[]): string 
   const last = done.findLast(({ injectedAtMs }) => injectedAtMs! <= atMs);
   if (last !== undefined) {
     const healed = last.healedAtMs !== null && last.healedAtMs <= atMs ? ', and healed since' : '';
-    return `${duration(atMs - last.injectedAtMs!)} after ${harmDone(last)}${healed}`;
+    const offsetMs = atMs - doneAtMs(last);
+    return `${duration(Math.abs(offsetMs))} ${offsetMs < 0 ? 'before' : 'after'} ${harmDone(last)}${healed}`;
   }
   const [next] = done;
   if (next === undefined || !isArmed(next)) return 'before any fault';

@@ -145,3 +145,10 @@ test('each failed check has its own sentence and cure', () => {
     'cure:  Look for a race.',
   ]);
 });
+
+test('a moment is told by the signal, where that came after the start of the injection', () => {
+  const killed = { ...cut!, wording: { nodes: 'killed' }, nodes: ['db'], injectedAtMs: 2_000, signalAtMs: 2_100 };
+
+  expect(sinceHarm(2_010, [killed])).toBe('90 ms before db was killed');
+  expect(sinceHarm(2_140, [killed])).toBe('40 ms after db was killed');
+});

@@ -1,4 +1,4 @@
-import { type History, isPhase } from '@qflow/checkers';
+import { type History, isDeed, isPhase } from '@qflow/checkers';
 import { messageOf } from '../../cluster/bounded.ts';
 import type { HostReading } from '../../cluster/cluster.ts';
 import type { HistoryRecorder } from '../../cluster/recorder.ts';
@@ -98,7 +98,7 @@ export function closing(
   const isLost = cut !== undefined && cut === stage.cluster.lost?.reason;
   const isMeasured = settings.metricsCollection && !isLost;
   const patterns = patternsOf(history, run, stage.history.startNs(), experiment.workload.timeoutMs);
-  const faults = stage.injector.records().map(checked);
+  const faults = stage.injector.records().map((fault) => withSignal(checked(fault), history, stage));
 
   const detail: ExperimentOutcome['detail'] = {
     ...identity(request),
@@ -230,6 +230,20 @@ function phasesOf(history: History, run: Measured, startNs: number): ExperimentR
     startedAtMs: atMs,
     endedAtMs: starts[place + 1]?.atMs ?? run.endMs,
   }));
+}
+
+/** A workload may keep a signal back for a while after the injection has begun. */
+function withSignal(fault: FaultRecord, { events }: History, { experiment, history }: Stage): FaultRecord {
+  const { injectedAtMs, healedAtMs, nodes, isRestarted } = fault;
+  if (experiment.workload.aroundSignal === undefined || injectedAtMs === null || !isRestarted) return fault;
+  const signalAtMs = events
+    .filter(isDeed)
+    .filter(
+      ({ f, value }) => ['processes.kill', 'processes.terminate'].includes(f) && nodes.includes(Object(value).node),
+    )
+    .map(({ time }) => (time - history.startNs()) / 1e6)
+    .find((atMs) => atMs >= injectedAtMs && atMs <= (healedAtMs ?? atMs));
+  return signalAtMs === undefined ? fault : { ...fault, signalAtMs };
 }
 
 /** The logs may have corrected the reason of the check that decided. */
