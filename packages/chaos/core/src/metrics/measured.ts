@@ -19,6 +19,8 @@ export interface ScheduledOperation {
   /** `ok`, or an answer that an expectation did not hold. */
   readonly isServed: boolean;
   readonly f: string;
+  /** An application responded to a read, and showed no value. */
+  readonly isEmpty?: boolean;
   /** Who answered, or was asked. */
   readonly node?: string | undefined;
 }
@@ -83,6 +85,7 @@ function scheduled(history: History, atMs: (time: number) => number): readonly S
       endedMs: atMs(event.time),
       outcome,
       f: invoked.f,
+      isEmpty: outcome === 'ok' && invoked.f === 'read' && event.exchange !== undefined && event.value === null,
       node: event.node ?? invoked.node,
       isServed: isServed({ type: outcome, ...(event.error === undefined ? {} : { error: event.error }) }),
     });

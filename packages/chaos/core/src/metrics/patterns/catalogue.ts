@@ -45,7 +45,13 @@ export function patternsOf(
       .filter(({ fromMs }) => fromMs < endMs);
     const requests = run.operations
       .filter(({ node }) => node === link.from)
-      .map(({ f, isServed, dueMs, endedMs }) => ({ f, isServed, fromMs: dueMs, toMs: endedMs ?? NEVER }));
+      .map(({ f, isServed, isEmpty = false, dueMs, endedMs }) => ({
+        f,
+        isServed,
+        isEmpty,
+        fromMs: dueMs,
+        toMs: endedMs ?? NEVER,
+      }));
     const windows = [
       asSeen(
         first,

@@ -12,12 +12,16 @@ export function fallback(traffic: Traffic): Finding | null {
   // Later requests may just outlast the fault.
   const early = startedIn({ ...window, toMs: window.fromMs + lengthOf(window) / 2 }, traffic.requests);
   const operations = [...grouped(early, ({ f }) => f)].filter(([, all]) => all.length >= MIN_REQUESTS);
-  const servedOf = (all: readonly Request[]) => within(window, all).filter(({ isServed }) => isServed).length;
+  // "Not found" is no fallback for a read that used to find its item.
+  const findsItems = startedIn(traffic.baseline, traffic.requests).some(({ f, isEmpty }) => f === 'read' && !isEmpty);
+  const servedOf = (all: readonly Request[]) =>
+    within(window, all).filter(({ isServed, isEmpty }) => isServed && !(isEmpty && findsItems)).length;
   const saved = operations.filter(([name, all]) => servedOf(all) >= 0.9 * all.length && usesDependency(traffic, name));
   const lost = operations.filter(([, all]) => all.filter(({ isServed }) => !isServed).length >= all.length / 2);
   const counted = [...saved, ...lost].flatMap(([, all]) => all);
   if (counted.length === 0) {
     const isHeld = operations.some(([, all]) => within(window, all).length <= all.length / 2);
+    if (early.some(({ isEmpty }) => isEmpty && findsItems)) return notObserved('reads found nothing during the fault');
     return notObserved(
       isHeld ? 'requests waited until the dependency was back' : 'no request is seen to need the dependency',
     );

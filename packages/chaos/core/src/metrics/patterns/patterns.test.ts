@@ -106,3 +106,14 @@ test('requests that outlast the fault are said to wait for the dependency', () =
     'requests waited until the dependency was back',
   );
 });
+
+test('a read that finds nothing during the fault has no fallback', () => {
+  const traffic = errors(() => ({ ...failing, isServed: true }));
+  const reads = (isEmpty: boolean) =>
+    traffic.requests.flatMap((one) =>
+      one.f === 'write' ? { ...one, f: 'read', isEmpty: isEmpty && one.fromMs >= 2_000 } : [],
+    );
+
+  expect(fallback({ ...traffic, requests: reads(false) })?.state).toBe('present');
+  expect(fallback({ ...traffic, requests: reads(true) })?.state).not.toBe('present');
+});

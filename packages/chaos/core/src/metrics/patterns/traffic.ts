@@ -4,7 +4,7 @@ import type { Span } from '../measured.ts';
 import { quantile } from './finding.ts';
 
 export type TimedCall = Omit<Call, 'startNs' | 'endNs'> & Span;
-export type Request = Span & { readonly f: string; readonly isServed: boolean };
+export type Request = Span & { readonly f: string; readonly isServed: boolean; readonly isEmpty?: boolean };
 
 /** Both sides of one caller while one dependency fails. A span that never ended lasts to infinity. */
 export interface Traffic {
