@@ -42,7 +42,5 @@ test('a request meets a verified fault if it is under way at any time of it, and
 });
 
 test('a request that succeeded while the signal waited for its moment has met nothing', () => {
-  const signal = { process: 'nemesis', type: 'info', phase: 'invoked', time: 165e6 } as HistoryEvent;
-
-  expect(underFaults({ events: [...events, signal] }, 0, [fault('kill db', 100, 200)]).requests).toBe(2);
+  expect(underFaults({ events }, 0, [{ ...fault('kill db', 100, 200), signalAtMs: 165 }]).requests).toBe(2);
 });

@@ -1,4 +1,4 @@
-import { type History, isDeed, isOperation, type OperationEvent } from '@qflow/checkers';
+import { type History, isOperation, type OperationEvent } from '@qflow/checkers';
 import type { ExperimentResult, FaultRecord } from '../result/result.ts';
 import type { Span } from './measured.ts';
 
@@ -19,20 +19,14 @@ export function underFaults(history: History, startNs: number, faults: readonly 
   const verified = faults.filter(
     ({ injectedAtMs, proof, isAuxiliary }) => injectedAtMs !== null && proof.proved && !isAuxiliary,
   );
-  const deedsAtMs = history.events.flatMap((event) =>
-    isDeed(event) && event.phase === 'invoked' ? (event.time - startNs) / 1e6 : [],
-  );
-  const meeting = (some: readonly FaultRecord[]): readonly Request[] => {
-    const spans = some.map(({ injectedAtMs, healedAtMs }) => ({
-      begunMs: injectedAtMs!,
-      doneMs: deedsAtMs.find((atMs) => atMs >= injectedAtMs!) ?? injectedAtMs!,
-      healedMs: healedAtMs ?? Infinity,
-    }));
-    // An injection may wait for its moment, and is recorded just after it. Requests that succeed meanwhile have met nothing.
-    return requests.filter(({ fromMs, toMs, isOk }) =>
-      spans.some(({ begunMs, doneMs, healedMs }) => toMs > (isOk ? doneMs : begunMs) && fromMs < healedMs),
+  // A signal is recorded just after it was sent, so a request that failed before that record has met it too.
+  const meeting = (some: readonly FaultRecord[]): readonly Request[] =>
+    requests.filter(({ fromMs, toMs, isOk }) =>
+      some.some(
+        ({ injectedAtMs, signalAtMs = injectedAtMs, healedAtMs }) =>
+          toMs > (isOk ? signalAtMs : injectedAtMs)! && fromMs < (healedAtMs ?? Infinity),
+      ),
     );
-  };
   return {
     requests: meeting(verified).length,
     byFault: [...new Set(verified.map(({ description }) => description))].map((fault) => ({

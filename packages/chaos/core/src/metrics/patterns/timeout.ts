@@ -35,7 +35,7 @@ function ofCalls(traffic: Traffic, calls: readonly TimedCall[]): Finding {
     const others = longestMs > 1.5 * Math.max(...closedMs) ? `, but other calls waited ${time(longestMs)}` : '';
     return present(`${typical(closedMs)}${others}`, closedMs.length, { timeoutMs: median(closedMs) });
   }
-  return waitsMs.length === 0 ? notObserved('no call met the fault') : ofResponses(traffic, longestMs);
+  return waitsMs.length === 0 ? notObserved('no call began during the fault') : ofResponses(traffic, longestMs);
 }
 
 /** Many libraries give up on a call and leave its connection open. That shows in the caller's own responses alone. */

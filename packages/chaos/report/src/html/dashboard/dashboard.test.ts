@@ -143,3 +143,14 @@ test('the tiles keep added downtime apart from that under faults, and show no sp
   expect(text).toContain('<b>1.4 s</b><small>beside 9 s under faults</small>');
   expect(text).toContain('<h2>Degradation</h2>\n<b>none</b>');
 });
+
+test('an item that is missing behind a worker may be stuck, and not lost', () => {
+  const labelWith = (role: string) =>
+    failures(
+      runOf([{ verdict: 'fail', ...kept('fail') }], { services: [{ name: 'a', nodes: ['a'], role, calls: [] }] }),
+      () => '',
+    ).text;
+
+  expect(labelWith('worker')).toContain('data lost or stuck<');
+  expect(labelWith('server')).toContain('data lost<');
+});

@@ -49,10 +49,12 @@ export function failures(result: ChaosTestResults, hrefOf: HrefOf): Markup {
     const story = storyOf(detail);
     const breach = story.breaches.find(({ check }) => point?.description.startsWith(`${check.name}: `));
     const advice = breach === undefined ? recommendationsOf(detail)[0]?.what : breach.check.advice;
+    // A queue may still hold the job of a missing item, and deliver it an hour later.
+    const mayBeStuck = breach?.check.name === 'kept' && result.run.services?.some(({ role }) => role === 'worker');
     const label =
       point === undefined
         ? verdictOf(detail.verdict)
-        : markup`<span class="verdict fail">${capital(point.severity)}: ${consequencesOfChecks.get(breach?.check.name ?? '') ?? consequences[point.category]}</span>`;
+        : markup`<span class="verdict fail">${capital(point.severity)}: ${consequencesOfChecks.get(breach?.check.name ?? '') ?? consequences[point.category]}${mayBeStuck && point.category === 'durability' ? ' or stuck' : ''}</span>`;
     return markup`<li><div><a href="${hrefOf(detail)}">${detail.id}</a> ${label}</div>
 <div><p>${breach === undefined ? story.seen : seenIn(breach, detail)}</p>${detail === first && detail.verdict === 'fail' ? markup`<p class="quiet">${story.done} ${advice ?? ''}</p>` : ''}</div></li>\n`;
   });
