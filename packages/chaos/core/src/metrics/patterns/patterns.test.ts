@@ -100,3 +100,20 @@ test('repeated cache misses of reads are not matched up as retries', () => {
   const requests = traffic.requests.map((request) => ({ ...request, f: request.f === 'read' ? 'write' : 'read' }));
   expect(retries({ ...traffic, requests })?.figures).not.toHaveProperty('retries');
 });
+
+test('requests that outlast the fault are said to wait for the dependency', () => {
+  expect(fallback(errors(() => ({ ...hanging, tookMs: 3_000, isServed: true })))?.summary).toBe(
+    'requests waited until the dependency was back',
+  );
+});
+
+test('a read that finds nothing during the fault has no fallback', () => {
+  const traffic = errors(() => ({ ...failing, isServed: true }));
+  const reads = (isEmpty: boolean) =>
+    traffic.requests.flatMap((one) =>
+      one.f === 'write' ? { ...one, f: 'read', isEmpty: isEmpty && one.fromMs >= 2_000 } : [],
+    );
+
+  expect(fallback({ ...traffic, requests: reads(false) })?.state).toBe('present');
+  expect(fallback({ ...traffic, requests: reads(true) })?.state).not.toBe('present');
+});
