@@ -34,6 +34,7 @@ export { dryRun, runExperiments } from './run/experiments.ts';
 export { type Invocation, type Mode, runResolved } from './run/mode.ts';
 export { sparedServicesLine } from './run/spared-services.ts';
 export { onStage } from './run/stage.ts';
+export { tryOnly } from './run/try.ts';
 export type { ExperimentsPart, SeedsPart } from './shards/format.ts';
 export { mergeExperiments } from './shards/merge-experiments.ts';
 export { type FoundShard, readShards } from './shards/read.ts';

@@ -6,6 +6,7 @@ import {
   requestFor,
   runExperiments,
   runResolved,
+  tryOnly,
 } from '@qflow/runner';
 import type { Io, RunFlags } from '@qflow/runner/terminal';
 
@@ -18,6 +19,7 @@ export async function run(names: readonly string[], flags: RunFlags, io: Io, cat
 }
 
 async function modeOf({ isRealSearch, seeds, searchMs }: RunRequest, flags: RunFlags): Promise<Mode> {
+  if (flags.try) return tryOnly;
   if ((seeds ?? searchMs) === null) return flags.dryRun ? dryRun : runExperiments;
   const { dryRunSearch, searchSimulation, searchSystem } = await import('../many-runs.ts');
   if (!isRealSearch) return searchSimulation;

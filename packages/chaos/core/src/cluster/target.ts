@@ -104,6 +104,8 @@ export interface PrepareRequest {
     readonly name: string;
     readonly command: Pick<CommandSpecification, 'executable' | 'arguments' | 'environment' | 'directory'>;
     readonly withinMs: number;
+    /** Receives standard output as it comes. */
+    onOutput?(text: string): void;
   }) => Promise<void>;
 }
 

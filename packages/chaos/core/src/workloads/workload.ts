@@ -31,6 +31,8 @@ export interface Workload {
   readonly burst?: number;
   /** How long a client waits before it calls the outcome unknown. */
   readonly timeoutMs: number;
+  /** Among so many operations each kind occurs once. Recovery then judges each kind by itself. */
+  readonly cycle?: number;
   /** Every operation is a read, also the probe. */
   readonly isReadOnly?: boolean;
   /** Whether what a node is asked is done by it alone, so that each of them has to be asked all the time. */

@@ -5,7 +5,8 @@ export const isFields = (value: unknown): value is Fields =>
 
 /** Keys whose value is a command. A service may be one, too. */
 export const isCommandAt = (path: readonly (string | number)[]): boolean =>
-  commandKeys.has(path.at(-1)) || (path.length === 3 && path[0] === 'target' && path[1] === 'services');
+  (commandKeys.has(path.at(-1)) && path.at(-2) !== 'operations') ||
+  (path.length === 3 && path[0] === 'target' && path[1] === 'services');
 
 const commandKeys: ReadonlySet<unknown> = new Set([
   'start',

@@ -1,5 +1,6 @@
 import {
   type ChaosTestConfig,
+  type Client,
   type Experiment,
   exitCodeOf,
   Halted,
@@ -45,6 +46,8 @@ interface Work {
   readonly experiments: readonly Experiment[];
   /** Chooses the experiments anew, by the bytes that the links carried in the trial. */
   rank?(traffic: readonly LinkTraffic[] | undefined): readonly Experiment[];
+  /** Follows the requests of the trial. */
+  readonly trial?: { watched(client: Client): Client; onEnd(): void };
   /** The work prints its own progress. */
   readonly isQuiet?: true;
   /** Resolves with the exit code. */
@@ -113,8 +116,9 @@ async function tried(run: Admitted, work: Work, signal: AbortSignal, note: Note)
     signal,
     ranked: (work.rank && request.quickCandidates) ?? [],
     logsFolder: () => directory.experiment('trial/logs'),
+    watched: work.trial?.watched,
   };
-  const found = await guardedTrial(request, first, options);
+  const found = await guardedTrial(request, first, options).finally(work.trial?.onEnd);
   if (found === undefined) return undefined;
   const { nodes, readyAfterMs, remark } = found;
   note(

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import {
+  type Client,
   type Cluster,
   clusterNodesOf,
   type DeployRequest,
@@ -67,6 +68,8 @@ interface TrialOptions {
   readonly ranked: readonly Experiment[];
   /** Makes the folder for the logs of a trial that failed. */
   logsFolder(): string;
+  /** Wraps each client. Such a trial is read by a person, so it sends no bursts to measure the rate. */
+  readonly watched?: ((client: Client) => Client) | undefined;
 }
 
 /**
@@ -103,7 +106,9 @@ async function trial(
     });
     const commands = hostCommands({ runId, directory });
     try {
-      return await examined({ ...cluster, commands }, target, experiment.workload, { ...options, startMs });
+      const { watched = (client) => client } = options;
+      const client: Cluster['client'] = (node) => watched(cluster.client(node));
+      return await examined({ ...cluster, commands, client }, target, experiment.workload, { ...options, startMs });
     } catch (thrown) {
       if (thrown instanceof NotAsDescribed && !signal.aborted) {
         thrown.isHostStarved = await isStarved(cluster);
@@ -142,7 +147,7 @@ async function examined(
   cluster: Cluster,
   target: Target,
   written: Workload,
-  { signal, ranked, startMs }: TrialOptions & { readonly startMs: number },
+  { signal, ranked, watched, startMs }: TrialOptions & { readonly startMs: number },
 ): Promise<Trial> {
   const { promises, startsWithinMs = 0, timeoutMs = written.timeoutMs } = target;
   const workload = { ...written, timeoutMs };
@@ -157,7 +162,8 @@ async function examined(
   const readyAfterMs = performance.now() - startMs;
   const problem = unserved ?? (await target.preflight?.(preflight));
   if (typeof problem === 'string') throw new NotAsDescribed(problem);
-  const isMeasured = isOfApplication && target.ratePerSecond === undefined && target.attached === undefined;
+  const isMeasured =
+    watched === undefined && isOfApplication && target.ratePerSecond === undefined && target.attached === undefined;
   const rate = isMeasured ? await sustainableRate(cluster, workload, signal) : null;
   const after = await carried();
 

@@ -29,6 +29,7 @@ export interface RunFlags {
   readonly strict?: true;
   readonly endOnFailure?: true;
   readonly dryRun?: true;
+  readonly try?: true;
   readonly details?: true;
   readonly recover?: true;
   readonly keep?: string;

@@ -1,20 +1,18 @@
 import { randomBytes } from 'node:crypto';
-import type { Cluster, Service } from '@qflow/core';
-import { Conventions } from '../http/conventions.ts';
+import type { Cluster, PlannedOperation, Service } from '@qflow/core';
 import type { Hosting } from '../http/hosting.ts';
-import { fieldsIn, holesOf } from '../http/request-template.ts';
 import type { Requests } from '../http/requests.ts';
 import { WrongSetting } from '../system/wrong-setting.ts';
+import { type ItemOperation, itemOperationsOf } from './operations.ts';
 
 /** A description as the workload, the client and the checks of an application share it. */
 export interface Application {
   readonly requests: Requests;
+  /** None: the application is only read. */
+  readonly operations: readonly ItemOperation[];
   readonly hosting: Hosting;
   readonly services: readonly Service[];
   readonly invariant: readonly string[] | undefined;
-  readonly conventions: Conventions;
-  /** Whether a second write to a key replaces the first. The preflight clears it where the API rejects one. */
-  overwrites: boolean;
   /** Requests that keep back the end of their body until the promise resolves, by their key. */
   readonly holds: Map<string, () => Promise<void>>;
 }
@@ -23,29 +21,34 @@ export interface Application {
 export function applicationFrom(requests: Requests, hosting: Hosting, services: readonly Service[]): Application {
   const { without = {}, once, invariant = requests.invariant } = requests.promises ?? {};
   const names = services.map(({ name }) => name);
-  const mentions = [...Object.keys(without).map((name) => ['without', name]), ['once.ask', once?.ask?.service]];
+  const mentions = [
+    ...Object.keys(without).map((name) => ['promises.without', name]),
+    ['promises.once.ask', once?.ask?.service],
+    ...Object.entries(requests.operations ?? {}).map(([name, one]) => [
+      `operations.${name}.once.ask`,
+      one.once?.ask?.service,
+    ]),
+  ];
   for (const [key = '', name] of mentions) {
     if (name === undefined || names.includes(name)) continue;
-    throw new WrongSetting(
-      ['promises', ...key.split('.')],
-      `there is no service "${name}"; known are ${names.join(', ')}`,
-    );
+    throw new WrongSetting(key.split('.'), `there is no service "${name}"; known are ${names.join(', ')}`);
   }
-  return {
-    requests,
-    hosting,
-    services,
-    invariant,
-    conventions: new Conventions(requests),
-    overwrites: mayOverwrite(requests),
-    holds: new Map(),
-  };
+  return { requests, operations: itemOperationsOf(requests), hosting, services, invariant, holds: new Map() };
 }
 
-function mayOverwrite({ read, write, headers, promises }: Requests): boolean {
-  const isIdempotencyKey =
-    write?.method === 'POST' && (promises?.once !== undefined || Object.values(headers).join().includes('{key}'));
-  return write !== undefined && !isIdempotencyKey && fieldsIn('write', holesOf(read)).length === 0;
+export const operationNamed = (
+  { operations }: Pick<Application, 'operations'>,
+  wanted: string,
+): ItemOperation | undefined => operations.find(({ name }) => name === wanted);
+
+/** The first operation that needs no other. */
+export const firstOperation = ({ operations }: Application): ItemOperation | undefined =>
+  operations.find(({ chain }) => chain.length === 1);
+
+/** A request that needs no earlier one: a write, or else the read. */
+export function probeOf(application: Application): PlannedOperation & { readonly key: string } {
+  const first = firstOperation(application);
+  return first === undefined ? readOf() : writeOf(newKey(), 1, first.name);
 }
 
 /** The URL of a service, past all faults. */
@@ -60,7 +63,12 @@ export async function urlOf({ hosting, services }: Application, service: string,
 /** Keys and values are single words of one length: validators accept them, and a search for one finds no other. */
 export const newKey = (): string => `qc${randomBytes(6).toString('hex')}`;
 export const isItemKey = (key = ''): boolean => /^qc[0-9a-f]{12}$/.test(key);
-export const valueFor = (key: string, version: 1 | 2): string => `${key}v${version}`;
+/** @param version counts the writes of the item, from 1 to 9 */
+export const valueFor = (key: string, version: number): string => `${key}v${version}`;
 
-export const writeOf = (key = newKey(), version: 1 | 2 = 1) => ({ f: 'write', key, value: valueFor(key, version) });
-export const readOf = (key = newKey()) => ({ f: 'read', key, value: null });
+export const writeOf = (key = newKey(), version = 1, f = 'write') => ({ f, key, value: valueFor(key, version) });
+/** @param of the operation whose read it is */
+export const readOf = (key = newKey(), of = 'write') => ({ f: 'read', key, value: of === 'write' ? null : { of } });
+/** The operation that a read or a count is about. */
+export const readsOf = (value: unknown): string => Object(value).of ?? 'write';
+export const isWrite = ({ f }: { readonly f: string }): boolean => !['read', 'count', 'ping'].includes(f);

@@ -1,89 +1,133 @@
-import type { Json } from '@qflow/checkers';
-import type { Client, Outcome } from '@qflow/core';
-import { reportsAbsence, reportsError } from '../http/envelope.ts';
+import type { Client, Outcome, PlannedOperation } from '@qflow/core';
+import { reportsError } from '../http/envelope.ts';
 import { type Answer, exchange } from '../http/exchange.ts';
-import { captured, documentOf, leavesOf, valueAt } from '../http/fields.ts';
-import { type Filling, fieldsIn, holesOf, requestFor } from '../http/request-template.ts';
-import { failureOf, isGone, isSuccess, refusal, says } from '../http/responses.ts';
+import { captured, documentOf } from '../http/fields.ts';
+import { placeholdersOf } from '../http/request-rules.ts';
+import { type Filling, fieldsIn, requestFor } from '../http/request-template.ts';
+import { failureOf, refusal } from '../http/responses.ts';
 import { exchangeOf, type Sender, type Sent } from '../http/sender.ts';
 import { notUnderstood } from '../system/understood.ts';
-import { type Application, valueFor } from './application.ts';
-import type { Written } from './written.ts';
+import { type Application, isWrite, operationNamed, readsOf, valueFor } from './application.ts';
+import { type ItemOperation, isSent } from './operations.ts';
+import { countIn, pageIn, type Reading, valueIn } from './readings.ts';
+import type { Item, Written } from './written.ts';
+
+/** `lacks`: the placeholder that the response has no field for. `isUsual`: no response ever had one. */
+type Acknowledgement = Reading | 'refused' | { readonly lacks: string; readonly isUsual: boolean };
 
 /**
- * A response as the history records it, or the placeholder that it has no field for, and whether any response ever had one.
- * Null: it is an error.
- */
-type Reading =
-  | { readonly value: Json; readonly facts?: Readonly<Record<string, Json>> }
-  | { readonly lacks: string; readonly isUsual: boolean }
-  | 'refused'
-  | null;
-
-/**
- * Serves the operations on items: `write`, `read`, `count` (the request of `once`; its value is the URL of the service)
- * and `ping` (any response will do). A `read` with a key as its value asks for its own item as if it were that one.
+ * Serves the requests on items: a write by the name of its operation, `read`, `count` (the request of `once`) and `ping` (any
+ * response will do). The value of a read or a count may have `of`, the operation; `url`, the address of the service that counts;
+ * and `like`, a key whose fields stand in for those of an item that nobody has written.
  */
 export function itemClient(application: Application, written: Written, sender: Sender): Client {
-  const { requests, conventions } = application;
-  const { read, write, ready, promises } = requests;
-  const ask = promises?.once?.ask;
-  const needed = fieldsIn('write', [read, ask ?? read].flatMap(holesOf));
+  const { requests, holds } = application;
+  const wanted = placeholdersOf(requests);
 
-  function acknowledgement(response: Answer, key: string, value: Json): Reading {
-    if (conventions.refuses(response)) return 'refused';
-    const isCreated =
-      isSuccess(response) || ([302, 303].includes(response.status) && needed.includes('write.location'));
-    if (!isCreated || !conventions.acknowledges(response, value)) return null;
-    const body = documentOf(response.text);
-    const fields = captured(response, needed);
-    if (typeof fields === 'string')
-      return reportsError(body) ? null : { lacks: fields, isUsual: written.fields.size === 0 };
-    written.fields.set(key, fields);
-    const lacks = written.lackIn(response.status, body);
-    return { value, facts: lacks === undefined ? fields : { ...fields, lacks } };
+  /** The item's fields, with the `{key}`, `{value}` and `{uuid}` of one of its operations. */
+  function fillingOf(key: string, { fields }: Item, name: string): Filling {
+    const defaults = { key, value: valueFor(key, 1), uuid: written.uuidOf(key) };
+    const own = Object.entries(defaults).map(([hole, value]) => [hole, fields[`${name}:${hole}`] ?? value]);
+    return { ...fields, ...Object.fromEntries(own) };
   }
 
-  function fieldsLike(other: string, key: string): Filling {
-    const fields = Object.entries(written.fields.get(other) ?? {});
-    return Object.fromEntries(
-      fields.map(([name, one]) => [name, typeof one === 'string' ? one.replaceAll(other, key) : one]),
+  async function write(
+    { name, write: template, conventions }: ItemOperation,
+    key: string,
+    value: string,
+    withinMs: number,
+  ) {
+    const item = written.begin(key);
+    const isRepeat = item.values.some((one) => one.value === value);
+    // Each operation has ids of its own, so that an idempotency key does not drop the next write of the item.
+    const id = item.fields[`${name}:key`] ?? (value === valueFor(key, 1) ? key : `${key}${value.at(-1)}`);
+    const own = Object.entries({ key: id, value, uuid: written.uuidOf(String(id)) });
+    item.fields = { ...item.fields, ...Object.fromEntries(own.map(([hole, one]) => [`${name}:${hole}`, one])) };
+    item.values.push({ operation: name, value });
+    const needed = fieldsIn(name, wanted);
+
+    function acknowledgement(response: Answer): Acknowledgement {
+      if (conventions.refuses(response)) return 'refused';
+      if (!conventions.acknowledges(response, value, needed.includes(`${name}.location`))) return null;
+      const body = documentOf(response.text);
+      const found = needed.map((hole) => {
+        const fields = captured(response, [hole]);
+        return typeof fields === 'string' && isSent(hole) ? { [hole]: item.fields[hole.replace('.', ':')]! } : fields;
+      });
+      const lacking = found.find((one) => typeof one === 'string');
+      // The response to a duplicate may be no more than "done already".
+      if (lacking !== undefined && isRepeat) return { value, facts: lacking in item.fields ? {} : { isUnnamed: true } };
+      if (lacking !== undefined)
+        return reportsError(body) ? null : { lacks: lacking, isUsual: !written.wasAcknowledged(name) };
+      const fields: Filling = Object.assign({}, ...found);
+      item.fields = { ...item.fields, ...fields };
+      const lacks = isRepeat ? undefined : written.lackIn(name, response.status, body);
+      return { value, facts: lacks === undefined ? fields : { ...fields, lacks } };
+    }
+
+    return outcomeOf(
+      await sender.send(template, fillingOf(key, item, name), withinMs, holds.get(key)),
+      'info',
+      acknowledgement,
     );
   }
 
-  return {
-    async apply({ f, key = '', value }, withinMs) {
-      const fields = f === 'read' && typeof value === 'string' ? fieldsLike(value, key) : written.fields.get(key);
-      const filling = { key, value: f === 'write' ? String(value) : valueFor(key, 1), ...fields };
-      const hold = application.holds.get(key);
-      if (f === 'write' && write !== undefined) {
-        const sent = await sender.send(write, filling, withinMs, hold);
-        return outcomeOf(sent, 'info', (response) => acknowledgement(response, key, value));
-      }
-      if (f === 'count' && ask !== undefined) {
-        const request = requestFor(ask, filling);
-        // Another service gets none of the server's credentials.
-        const sent =
-          ask.service === undefined || application.services[0]?.name === ask.service
-            ? await sender.send(ask, filling, withinMs)
-            : { request, node: ask.service, answer: await exchange(String(value), request, withinMs) };
-        return outcomeOf(sent, 'fail', (response) => counted(application, response, key));
-      }
-      if (f === 'ping') {
-        return outcomeOf(await sender.send(ready ?? { method: 'GET', path: '/' }, {}, withinMs), 'fail', () => ({
-          value: null,
-        }));
-      }
-      return outcomeOf(await sender.send(read, filling, withinMs, hold), 'fail', (response) =>
-        found(application, response, key),
+  function itemLike(other: string, key: string): Item {
+    const { fields, values } = written.item(other);
+    const moved = (text: string): string => text.replaceAll(other, key);
+    return {
+      fields: Object.fromEntries(
+        Object.entries(fields).map(([name, one]) => [name, typeof one === 'string' ? moved(one) : one]),
+      ),
+      values: values.map(({ operation, value }) => ({ operation, value: moved(value) })),
+    };
+  }
+
+  async function read({ f, key = '', value }: PlannedOperation, withinMs: number): Promise<Outcome> {
+    const { like, url } = Object(value);
+    const item = like === undefined ? written.item(key) : itemLike(like, key);
+    const operation = operationNamed(application, readsOf(value));
+    if (operation === undefined) {
+      const sent = await sender.send(requests.read!, fillingOf(key, item, ''), withinMs, holds.get(key));
+      return outcomeOf(sent, 'fail', (response) => pageIn(requests, response));
+    }
+    if (f === 'read') {
+      const sent = await sender.send(
+        operation.read!,
+        fillingOf(key, item, operation.subject),
+        withinMs,
+        holds.get(key),
       );
+      return outcomeOf(sent, 'fail', (response) => valueIn(application, operation, response, { key, ...item }));
+    }
+    const ask = operation.once!.ask!;
+    const filling = fillingOf(key, item, operation.name);
+    const request = requestFor(ask, filling);
+    // Another service gets none of the server's credentials.
+    const sent =
+      ask.service === undefined || application.services[0]?.name === ask.service
+        ? await sender.send(ask, filling, withinMs)
+        : { request, node: ask.service, answer: await exchange(String(url), request, withinMs) };
+    const mark = application.operations.length === 1 ? key : String(filling.value);
+    return outcomeOf(sent, 'fail', (response) => countIn(application, operation, response, mark));
+  }
+
+  return {
+    async apply(planned, withinMs) {
+      const { f, key = '', value } = planned;
+      if (f === 'ping') {
+        const sent = await sender.send(requests.ready ?? { method: 'GET', path: '/' }, {}, withinMs);
+        return outcomeOf(sent, 'fail', () => ({ value: null }));
+      }
+      const operation = isWrite(planned) ? operationNamed(application, f) : undefined;
+      return operation === undefined ? read(planned, withinMs) : write(operation, key, String(value), withinMs);
     },
     close: () => sender.close(),
   };
 }
 
 /** @param unsure the outcome of a request that may have arrived */
-function outcomeOf(sent: Sent, unsure: 'info' | 'fail', read: (response: Answer) => Reading): Outcome {
+function outcomeOf(sent: Sent, unsure: 'info' | 'fail', read: (response: Answer) => Acknowledgement): Outcome {
   const { request, answer, node } = sent;
   const exchange = exchangeOf(sent);
   const reading = answer.came === 'answer' ? read(answer) : null;
@@ -96,46 +140,3 @@ function outcomeOf(sent: Sent, unsure: 'info' | 'fail', read: (response: Answer)
   const failure = isUsual ? notUnderstood(error) : ({ error, cause: 'status' } as const);
   return { type: 'info', ...failure, node, exchange: { ...exchange, lacks } };
 }
-
-/** The item's value in the response, or null while there is none. */
-function found({ requests, conventions }: Application, response: Answer, key: string): Reading {
-  const { read, write, nothing, promises: { becomes, once } = {} } = requests;
-  if (isGone(response)) return write !== undefined || holesOf(read).includes('key') ? { value: null } : null;
-  const saysNothing = says('application', response, nothing);
-  if (!isSuccess(response)) return saysNothing ? { value: null } : null;
-
-  const document = documentOf(response.text);
-  const valuesIn = (part: string): readonly string[] => {
-    const whole = [valueFor(key, 2), valueFor(key, 1)].filter((one) => part.toLowerCase().includes(one));
-    // A value with a flipped bit is wrong data, which tells more than a missing item.
-    return whole.length > 0 ? whole : (new RegExp(`${key}[a-uw-z][12]`).exec(part) ?? []);
-  };
-  const [value] = conventions.valuesIn(response, valuesIn);
-  if (value === undefined)
-    return saysNothing || reportsAbsence(document) || !reportsError(document) ? { value: null } : null;
-
-  const fields = leavesOf((becomes ?? {}) as Json).map(([path]) => [path, valueAt(document, path) ?? null]);
-  const facts = {
-    ...(becomes === undefined ? {} : { fields: Object.fromEntries(fields) }),
-    ...(once === undefined || once.ask !== undefined ? {} : { count: sizeOf(valueAt(document, once.count)) }),
-  };
-  return { value, facts };
-}
-
-function counted({ requests }: Application, response: Answer, key: string): Reading {
-  const { ask, count: path } = requests.promises!.once!;
-  if (isGone(response)) return { value: 0, facts: { count: 0 } };
-  const document = documentOf(response.text);
-  const entries = valueAt(document, path);
-  if (!isSuccess(response) || (entries === undefined && reportsError(document))) return null;
-  // A request that names no item lists the entries of all.
-  const isShared = holesOf(ask!).every((name) => name.startsWith('login.'));
-  const count = isShared
-    ? [entries ?? []].flat().filter((entry) => JSON.stringify(entry).includes(key)).length
-    : sizeOf(entries);
-  return { value: count, facts: { count } };
-}
-
-/** PostgreSQL's drivers return a count as a string. */
-const sizeOf = (entries: Json | undefined): number =>
-  Array.isArray(entries) ? entries.length : /^\d+$/.test(String(entries)) ? Number(entries) : 0;

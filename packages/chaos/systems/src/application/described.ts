@@ -9,6 +9,8 @@ interface Described {
   readonly isApplication: boolean;
   /** Credentials that logins have returned so far. */
   readonly secrets: ReadonlySet<string>;
+  /** Each is told of every step of a login or a set-up, with its response. */
+  readonly stepListeners: Set<(key: string, text: string) => void>;
 }
 
 export interface DescribedTarget extends Target {

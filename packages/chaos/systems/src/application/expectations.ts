@@ -3,7 +3,7 @@ import { FINAL_READS, type History, type Json, type Operation, operations } from
 import { REFUSED } from '@qflow/core';
 import { leavesOf } from '../http/fields.ts';
 import { fieldsIn, holesOf } from '../http/request-template.ts';
-import type { Application } from './application.ts';
+import { type Application, isWrite, operationNamed, readsOf } from './application.ts';
 
 export type ItemPromise = 'kept' | 'becomes' | 'once';
 
@@ -23,7 +23,15 @@ export interface Expectation {
 
 /** A broken promise. Its text goes on from "an item". */
 export interface Problem {
-  readonly kind: 'missing' | 'altered' | 'stale' | 'refused-write' | 'unreadable' | 'unfinished' | 'doubled';
+  readonly kind:
+    | 'missing'
+    | 'altered'
+    | 'stale'
+    | 'refused-write'
+    | 'unreadable'
+    | 'unfinished'
+    | 'doubled'
+    | 'undeleted';
   readonly text: string;
 }
 
@@ -46,7 +54,8 @@ export function behindAmong(all: readonly Expectation[]): readonly Expectation[]
   return unmet.filter((one) => {
     const { write, looks, problemIn } = one;
     const last = lastServed(one);
-    const isUndone = last !== undefined && ['missing', 'stale', 'unfinished'].includes(problemIn(last)!.kind);
+    const isUndone =
+      last !== undefined && ['missing', 'stale', 'unfinished', 'undeleted'].includes(problemIn(last)!.kind);
     const wasMet = looks.some((look) => look.outcome === 'ok' && problemIn(look) === null);
     return isUndone && !wasMet && write.completedAt > reachedAt;
   });
@@ -55,45 +64,69 @@ export function behindAmong(all: readonly Expectation[]): readonly Expectation[]
 /** Everything that must hold in the end for the writes of a history. The final reads and the checks share this list. */
 export function expectationsIn(
   history: History,
-  { requests, services }: Pick<Application, 'requests' | 'services'>,
+  application: Pick<Application, 'operations' | 'services'>,
 ): readonly Expectation[] {
-  const { becomes, once } = requests.promises ?? {};
-  const servers = services.flatMap(({ role = 'server', nodes }) => (role === 'server' ? nodes : []));
-  const readNeedsId = fieldsIn('write', holesOf(requests.read)).length > 0;
-  const countNeedsId = fieldsIn('write', holesOf(once?.ask ?? requests.read)).length > 0;
+  const servers = application.services.flatMap(({ role = 'server', nodes }) => (role === 'server' ? nodes : []));
 
   return byItem(operations(history)).flatMap((all) => {
-    const writes = all.filter(({ f }) => f === 'write');
-    const write = writes.findLast(({ outcome }) => outcome === 'ok') ?? writes[0];
-    if (write === undefined) return [];
+    const writes = all.filter(isWrite);
+    // An operation may have changed the item in any way, so only the last one that may have happened is judged.
+    const operation = operationNamed(
+      application,
+      (writes.findLast(({ outcome }) => outcome !== 'fail') ?? writes[0])?.f ?? '',
+    );
+    if (operation === undefined) return [];
+    const { name, effect, becomes, once, needsId, isRetried } = operation;
+    const own = writes.filter(({ f }) => f === name);
+    const write = own.findLast(({ outcome }) => outcome === 'ok') ?? own[0]!;
     const expect = (
       promise: ItemPromise,
       f: Expectation['f'],
       server: string,
       problemIn: Expectation['problemIn'],
     ): Expectation => {
-      const looks = all.filter((one) => one.f === f && one.invokedAt > write.invokedAt);
+      const looks = all.filter((one) => one.f === f && readsOf(one.value) === name && one.invokedAt > write.invokedAt);
       const attempts = looks.filter((one) => one.phase === FINAL_READS && one.invocation.node === server);
       return { promise, write, f, server, attempts, looks, problemIn };
     };
     const isAcknowledged = write.outcome === 'ok';
-    const isRefused = write.completion?.error === REFUSED && !readNeedsId;
-    const isCounted = once !== undefined && writes.length === 1 && (isAcknowledged || !countNeedsId);
+    const hasId = isAcknowledged && write.completion?.exchange?.isUnnamed !== true;
+    const isRefused =
+      own.every(({ completion }) => completion?.error === REFUSED) && effect === 'stored' && !needsId.read;
+    const isCounted =
+      once !== undefined && own.every(({ value }) => value === write.value) && (hasId || !needsId.count);
+    const isReadable = isAcknowledged && (hasId || !needsId.read);
+    const ofKept = (read: Operation) => (effect === 'gone' ? undeleted(read) : wrongValue(read, write, writes));
     return [
-      ...(isAcknowledged ? servers : []).flatMap((server) => [
-        expect('kept', 'read', server, (read) => wrongValue(read, write, writes)),
+      ...(isReadable ? servers : []).flatMap((server) => [
+        ...(effect === null ? [] : [expect('kept', 'read', server, ofKept)]),
         ...(becomes === undefined
           ? []
           : [expect('becomes', 'read', server, (read) => wrongField(read, becomes as Json))]),
       ]),
       ...(isRefused
-        ? [expect('kept', 'read', servers[0]!, ({ result }) => (result === null ? null : refusedWrite))]
+        ? [expect('kept', 'read', servers[0]!, ({ result }) => (result === write.value ? refusedWrite : null))]
         : []),
       ...(isCounted
         ? [expect('once', once.ask ? 'count' : 'read', servers[0]!, (one) => wrongCount(one, isAcknowledged))]
         : []),
+      ...(isRetried && once === undefined && isReadable && operation.read !== undefined
+        ? [expect('once', 'read', servers[0]!, () => secondRecord(own, fieldsIn(name, holesOf(operation.read!))))]
+        : []),
     ];
   });
+}
+
+const undeleted = ({ result }: Operation): Problem | null =>
+  result === null ? null : { kind: 'undeleted', text: 'is still there after its deletion' };
+
+/** Two acknowledgements of one write that name different records. */
+function secondRecord(attempts: readonly Operation[], ids: readonly string[]): Problem | null {
+  const valuesOf = (id: string) => [...new Set(attempts.flatMap(({ completion }) => completion?.exchange?.[id] ?? []))];
+  const id = ids.find((one) => valuesOf(one).length > 1);
+  return id === undefined
+    ? null
+    : { kind: 'doubled', text: `was stored again when it was repeated: {${id}} is ${valuesOf(id).join(' and ')}` };
 }
 
 export function byItem(all: readonly Operation[]): readonly Operation[][] {
@@ -108,12 +141,16 @@ export function byItem(all: readonly Operation[]): readonly Operation[][] {
 const refusedWrite: Problem = { kind: 'refused-write', text: 'shows the value of a refused write' };
 
 function wrongValue({ result }: Operation, acknowledged: Operation, writes: readonly Operation[]): Problem | null {
-  const source = writes.find(({ value }) => value === result);
+  const attempts = writes.filter(({ value }) => value === result);
+  const source =
+    attempts.find(({ outcome }) => outcome === 'ok') ??
+    attempts.find(({ outcome }) => outcome === 'info') ??
+    attempts[0];
   if (source === undefined)
     return result === null
       ? { kind: 'missing', text: 'is missing' }
       : { kind: 'altered', text: 'shows a value that was never written' };
-  if (source === acknowledged || source.outcome === 'info') return null;
+  if (result === acknowledged.value || source.outcome === 'info') return null;
   return source.outcome === 'ok' ? { kind: 'stale', text: 'shows an older value' } : refusedWrite;
 }
 

@@ -68,10 +68,14 @@ export function withItems(written: Experiment, application: Application): Experi
 }
 
 function promisesOf(application: Application): readonly Checker[] {
-  const { write, promises } = application.requests;
-  const stated = (['becomes', 'once'] as const).filter((name) => promises?.[name] !== undefined);
+  const stated = (['kept', 'becomes', 'once'] as const).filter((promise) =>
+    application.operations.some(
+      ({ effect, becomes, once, isRetried, read }) =>
+        ({ kept: effect, becomes, once: once ?? (isRetried && read) })[promise],
+    ),
+  );
   return [
-    ...(write === undefined ? [] : (['kept', ...stated] as const)).map((name) => itemCheck(name, application)),
+    ...stated.map((name) => itemCheck(name, application)),
     ...(application.invariant === undefined ? [] : [invariant()]),
     honestErrors(application.requests),
   ];

@@ -1,77 +1,141 @@
 import { FINAL_READS, type Json, operations } from '@qflow/checkers';
 import { type Outcome, REFUSED, rehearsal, serversOf, type WorkloadRun } from '@qflow/core';
+import { holesOf } from '../http/request-template.ts';
 import { isLoginRejected, type Preflight, retry } from '../system/preflight.ts';
-import { type Application, readOf, writeOf } from './application.ts';
+import { type Application, newKey, readOf, writeOf } from './application.ts';
 import { expectationsIn, isMet, wrongField } from './expectations.ts';
 import { WITHIN_MS } from './experiment.ts';
-import { invariant } from './invariant.ts';
+import { awaitInvariant, invariant } from './invariant.ts';
+import type { ItemOperation } from './operations.ts';
 import { settle } from './settle.ts';
 
-/** Takes one item the whole way. Resolves with the request and response at which it stopped, or null. */
-export async function firstItem(application: Application, preflight: Preflight): Promise<string | null> {
-  const { cluster, workload, signal } = preflight;
-  const { write } = application.requests;
+/** An update whose value the read of its item does not show in this time is taken for one that it never shows. */
+const SHOWS_WITHIN_MS = 3_000;
+
+/** Takes one item of each operation the whole way. Resolves with the request and response at which it stopped, or null. */
+export async function firstItems(application: Application, preflight: Preflight): Promise<string | null> {
+  // An operation comes after those that it needs, so that a mistake is told where it stands.
+  const inOrder = application.operations.toSorted((one, other) => one.chain.length - other.chain.length);
+  for (const operation of inOrder) {
+    const problem = await operation.conventions.tried(() => firstItem(application, operation, preflight));
+    if (problem !== null) return operation.name === 'write' ? problem : `operations.${operation.name}: ${problem}`;
+  }
+  const run = rehearsalOf(preflight);
+  if (inOrder.length === 0) {
+    const { outcome } = await firstRequest(run, preflight, readOf);
+    if (outcome.type !== 'ok') return notServed('a read was not served', outcome);
+  }
+  if (application.invariant === undefined) return null;
+  await awaitInvariant(application, run, deadlineOf(application, run));
+  const held = invariant().check(run.history.soFar());
+  return held.verdict === 'pass' ? null : `"invariant" does not hold without any fault: ${held.reason}`;
+}
+
+function rehearsalOf({ cluster, workload, signal }: Preflight): WorkloadRun {
   const run = rehearsal(cluster, workload.timeoutMs, signal);
   run.history.phase(FINAL_READS);
+  return run;
+}
 
-  const { key, outcome } = await retry(
+const send = (run: WorkloadRun, request: Parameters<WorkloadRun['apply']>[1]) =>
+  run.apply(serversOf(run.cluster)[0]!, request);
+
+/** The application may still be starting. Each attempt has a new key, since one with an unknown outcome may still arrive. */
+const firstRequest = (run: WorkloadRun, preflight: Preflight, requestOf: (key: string) => Parameters<typeof send>[1]) =>
+  retry(
     preflight,
     async () => {
-      const operation = write === undefined ? readOf() : writeOf();
-      return { key: operation.key, outcome: await run.apply(serversOf(cluster)[0]!, operation) };
+      const key = newKey();
+      return { key, outcome: await send(run, requestOf(key)) };
     },
     ({ outcome }) => {
       if (outcome.type === 'ok') return 'final';
       return Number(outcome.exchange?.status) < 500 || isLoginRejected(outcome) ? 'rejected' : 'unserved';
     },
   );
-  if (outcome.type !== 'ok') {
-    if (isLoginRejected(outcome)) return `${outcome.error}. Check "login"`;
-    const lack = outcome.exchange?.lacks === undefined ? '' : `, which has nothing for {${outcome.exchange.lacks}}`;
-    return `${write === undefined ? 'a read was not served' : 'a write was not acknowledged'}: ${shown(outcome)}${lack}`;
-  }
-  const problem = (await brokenPromise(application, run)) ?? (await echoIn(application, run, key));
-  if (problem !== null || !application.overwrites) return problem;
 
-  const again = await run.apply(serversOf(cluster)[0]!, writeOf(key, 2));
+function notServed(what: string, outcome: Outcome & { readonly error: string }): string {
+  const { step = 'login', lacks } = outcome.exchange ?? { step: undefined, lacks: undefined };
+  if (isLoginRejected(outcome)) return `${outcome.error}. Check "${step}"`;
+  return `${what}: ${shown(outcome)}${lacks === undefined ? '' : `, which has nothing for {${lacks}}`}`;
+}
+
+async function firstItem(
+  application: Application,
+  operation: ItemOperation,
+  preflight: Preflight,
+): Promise<string | null> {
+  const { name, chain, subject } = operation;
+  const run = rehearsalOf(preflight);
+  let { key, outcome } = await firstRequest(run, preflight, (one) => writeOf(one, 1, chain[0]));
+  for (let version = 2; version <= chain.length && outcome.type === 'ok'; version++) {
+    const problem = await brokenPromise(application, run);
+    if (problem !== null) return problem;
+    outcome = await send(run, writeOf(key, version, chain[version - 1]));
+    // An operation may be there to be refused.
+    if (outcome.type !== 'ok' && outcome.error === REFUSED && version === chain.length) return null;
+  }
+  if (outcome.type !== 'ok') return notServed('a write was not acknowledged', outcome);
+  if (subject !== name && operation.effect === 'stored' && !operation.conventions.isSettled) {
+    const { value } = outcome;
+    const shows = (read: Outcome): boolean => read.type === 'ok' && read.value === value;
+    const read = () => send(run, readOf(key, name));
+    const last = await retry({ ...preflight, withinMs: SHOWS_WITHIN_MS }, read, (one) =>
+      shows(one) ? 'final' : 'stale',
+    );
+    if (!shows(last)) operation.effect = null;
+  }
+  const problem = (await brokenPromise(application, run)) ?? (await echoIn(operation, run, key));
+  if (problem !== null || !operation.overwrites) return problem;
+
+  const again = await send(run, writeOf(key, 2));
   if (again.type === 'ok') return brokenPromise(application, run);
   const status = Number(again.exchange?.status);
-  const createsOnly =
-    again.error === REFUSED || status === 409 || (write?.method === 'POST' && status >= 400 && status !== 429);
-  if (!createsOnly) return `a second write to a key was not acknowledged: ${shown(again)}`;
-  application.overwrites = false;
+  // A form shows its error with a 200.
+  const isRejected = operation.write.method === 'POST' && (status === 200 || status >= 400) && status !== 429;
+  if (again.error !== REFUSED && status !== 409 && !isRejected)
+    return `a second write to a key was not acknowledged: ${shown(again)}`;
+  operation.overwrites = false;
   return null;
 }
 
+/** A worker may still be starting, so a short bound does not apply yet. */
+const withinMsOf = ({ requests }: Application): number => Math.max(WITHIN_MS, requests.promises?.within ?? 0);
+const deadlineOf = (application: Application, run: WorkloadRun): number =>
+  run.cluster.clock.nowNs() + withinMsOf(application) * 1e6;
+
 async function brokenPromise(application: Application, run: WorkloadRun): Promise<string | null> {
-  // A worker may still be starting, so a short bound does not apply yet.
-  const withinMs = Math.max(WITHIN_MS, application.requests.promises?.within ?? 0);
-  await settle(application, run, run.cluster.clock.nowNs() + withinMs * 1e6);
-  const history = run.history.soFar();
-  const unmet = expectationsIn(history, application).find((one) => one.write.outcome === 'ok' && !isMet(one));
-  if (unmet !== undefined) {
-    const { promise, write, attempts, problemIn } = unmet;
-    const last = attempts.at(-1);
-    const problem = last?.outcome === 'ok' ? problemIn(last)?.text : 'cannot be read';
-    const keys =
-      promise === 'kept' ? '"write" and "read", whose response must hold the written value' : `promises.${promise}`;
-    const trail = `${shown(write.completion)}, then ${shown(last?.completion)}`;
-    return `without any fault, an item ${problem} after ${withinMs / 1_000} s: ${trail}. Check ${keys}`;
-  }
-  const held = application.invariant && invariant().check(history);
-  return held === undefined || held.verdict === 'pass'
-    ? null
-    : `"invariant" does not hold without any fault: ${held.reason}`;
+  await settle({ ...application, invariant: undefined }, run, deadlineOf(application, run));
+  const unmet = expectationsIn(run.history.soFar(), application).find(
+    (one) => one.write.outcome === 'ok' && !isMet(one),
+  );
+  if (unmet === undefined) return null;
+  const { promise, write, attempts, problemIn } = unmet;
+  const last = attempts.at(-1);
+  const problem = last?.outcome === 'ok' ? problemIn(last) : null;
+  const ofKept =
+    problem?.kind === 'undeleted'
+      ? '"read"; if a deleted item is only marked, say how with "becomes"'
+      : '"write" and "read", whose response must hold the written value';
+  const keys = promise === 'kept' ? ofKept : write.f === 'write' ? `promises.${promise}` : `"${promise}"`;
+  const trail = `${shown(write.completion)}, then ${shown(last?.completion)}`;
+  return `without any fault, an item ${problem?.text ?? 'cannot be read'} after ${withinMsOf(application) / 1_000} s: ${trail}. Check ${keys}`;
 }
 
 /** A read that repeats its query holds the value whatever is stored. So the tool reads an item that nobody has written. */
-async function echoIn({ requests }: Application, run: WorkloadRun, writtenKey: string): Promise<string | null> {
-  if (requests.write === undefined) return null;
-  const outcome = await run.apply(serversOf(run.cluster)[0]!, { ...readOf(), value: writtenKey });
+async function echoIn(
+  { name, subject, hasValue, read, becomes = {} }: ItemOperation,
+  run: WorkloadRun,
+  like: string,
+): Promise<string | null> {
+  if (subject !== name || !hasValue || read === undefined) return null;
+  const fields = operations(run.history.soFar()).findLast(({ f }) => f === name)?.completion?.exchange;
+  // A read by an id alone has nothing to repeat.
+  if (!holesOf(read).some((hole) => ['key', 'value'].includes(hole) || String(fields?.[hole]).includes(like))) return null;
+  const outcome = await send(run, { ...readOf(), value: { of: name, like } });
   if (outcome.type !== 'ok' || outcome.value === null) return null;
   // A promise may tell a stored item from an echo.
-  const becomes = (requests.promises?.becomes ?? {}) as Json;
-  if (outcome.exchange?.count === 0 || wrongField(operations(run.history.soFar()).at(-1)!, becomes) !== null)
+  if (outcome.exchange?.count === 0 || wrongField(operations(run.history.soFar()).at(-1)!, becomes as Json) !== null)
     return null;
   const remedy =
     'Name the field of the stored value with "valueAt: PATH", or the text of an empty result with "nothing: TEXT"';

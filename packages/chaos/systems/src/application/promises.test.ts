@@ -9,7 +9,7 @@ import { itemCheck } from './checks/items.ts';
 import { itemClient } from './client.ts';
 import { applicationOf } from './described.ts';
 import type { ItemPromise } from './expectations.ts';
-import { firstItem } from './preflight.ts';
+import { firstItems } from './preflight.ts';
 import { settle } from './settle.ts';
 import { items, lifecycles } from './workload.ts';
 import { Written } from './written.ts';
@@ -40,12 +40,11 @@ function applicationWith(description: object, respond: (request: PlainRequest, s
   const cluster = { nodes: [server], clock: { nowNs: () => nowNs, sleep }, client: () => client } as unknown as Cluster;
   const { signal } = new AbortController();
   return {
+    application,
     client,
     check: (promise: ItemPromise) => itemCheck(promise, application),
     preflight: () =>
-      application.conventions.tried(() =>
-        firstItem(application, { cluster, workload: items(application), scope: 'run', withinMs: 5_000, signal }),
-      ),
+      firstItems(application, { cluster, workload: items(application), scope: 'run', withinMs: 5_000, signal }),
     async verdict(promise: ItemPromise, writes = [writeOf('a'), writeOf('b')]) {
       const run = rehearsal(cluster, 1_000, signal);
       for (const write of writes) await run.apply(server, write);
@@ -179,7 +178,7 @@ test('the advice on a broken promise follows its kind', async () => {
 });
 
 test('a key is read between its two writes, and never written a third time', () => {
-  const next = lifecycles(true);
+  const next = lifecycles(applicationWith(byKey, () => [200]).application);
   const lives = new Map<string | undefined, string>();
   for (let sequence = 0; sequence < 200; sequence++) {
     const { f, key, onOutcome } = next(sequence);

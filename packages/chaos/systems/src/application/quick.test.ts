@@ -22,7 +22,12 @@ interface Setup {
 }
 
 function firstFour(services: readonly Service[], { traffic, scenarios, promises }: Setup = {}) {
-  const application = { services, requests: { promises }, hosting: {} } as unknown as Application;
+  const application = {
+    services,
+    requests: { promises },
+    operations: [promises ?? {}],
+    hosting: {},
+  } as unknown as Application;
   const runnable = services.flatMap(({ name, role }) =>
     (scenarios ?? (role === 'dependency' ? ['down', 'silent', 'answer-lost'] : ['killed', 'stopped'])).map(
       (one) => `app/${name}-${one}`,

@@ -24,7 +24,9 @@ export function quickNames(
   runnable: readonly string[],
   traffic?: readonly LinkTraffic[],
 ): readonly string[] {
-  const { once, becomes, without = {} } = application.requests.promises ?? {};
+  const { without = {} } = application.requests.promises ?? {};
+  const [once] = application.operations.flatMap((one) => one.once ?? []);
+  const [becomes] = application.operations.flatMap((one) => one.becomes ?? []);
   const [dependencies, workers, servers] = byRole(application);
   const named = (services: readonly Service[], ...scenarios: readonly string[]): readonly string[] =>
     services.flatMap(

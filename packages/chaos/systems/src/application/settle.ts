@@ -1,7 +1,15 @@
 import { FINAL_READS, type History, isDeed, isNodeEvent, type Json, type Operation, operations } from '@qflow/checkers';
-import { type Look, quietMsOn, serversOf, untilAtRest, type WorkloadRun } from '@qflow/core';
-import { fieldsIn, holesOf } from '../http/request-template.ts';
-import { type Application, readOf, urlOf } from './application.ts';
+import {
+  type ClusterNode,
+  type Look,
+  type PlannedOperation,
+  quietMsOn,
+  REFUSED,
+  serversOf,
+  untilAtRest,
+  type WorkloadRun,
+} from '@qflow/core';
+import { type Application, isWrite, operationNamed, readOf, urlOf } from './application.ts';
 import { behindAmong, type Expectation, expectationsIn, isMet } from './expectations.ts';
 import { awaitInvariant } from './invariant.ts';
 
@@ -32,6 +40,7 @@ export async function settle(application: Application, run: WorkloadRun, deadlin
   const { clock } = cluster;
   const expectations = (): readonly Expectation[] => expectationsIn(history.soFar(), application);
 
+  await finishRetries(application, run);
   const { state, quietMs } = await untilAtRest(run, deadlineNs, passesOf(application, run));
   const counts = expectations().filter((one) => one.promise === 'once' && isMet(one));
   if (counts.length > 0) {
@@ -42,7 +51,8 @@ export async function settle(application: Application, run: WorkloadRun, deadlin
   }
   const server = serversOf(cluster)[0]!;
   const sound = expectations().find((one) => one.promise === 'kept' && isMet(one));
-  const isServing = sound !== undefined && (await run.apply(server, readOf(sound.write.key))).type === 'ok';
+  const isServing =
+    sound !== undefined && (await run.apply(server, readOf(sound.write.key, sound.write.f))).type === 'ok';
   await awaitInvariant(application, run, Math.max(deadlineNs, clock.nowNs() + quietMsOn(run) * 1e6));
 
   const value: Json = {
@@ -59,11 +69,31 @@ const mayRedeliver = ({ services }: Application, { events }: History): boolean =
   services.some(({ role }) => role === 'worker') &&
   events.some((event) => isDeed(event) && event.f === 'processes.kill');
 
+/** Repeats the retried writes that the load has left unacknowledged. */
+async function finishRetries(application: Application, run: WorkloadRun): Promise<void> {
+  const retried = operations(run.history.soFar()).filter(({ f }) => operationNamed(application, f)?.isRetried === true);
+  const done = new Set(
+    retried
+      .filter(({ outcome, completion }) => outcome === 'ok' || completion?.error === REFUSED)
+      .map(({ value }) => value),
+  );
+  const open = new Map(
+    retried.filter(({ value }) => !done.has(value)).map(({ f, key, value }) => [value, { f, key: key!, value }]),
+  );
+  await sendAll(
+    run,
+    [...open.values()].map((write) => [serversOf(run.cluster)[0]!, write]),
+  );
+}
+
 type Wanted = Pick<Expectation, 'f' | 'server' | 'write' | 'attempts'>;
 
 /** The passes over the open items. A queue also holds writes whose outcome is unknown, so these are read too, where they can be. */
 function passesOf(application: Application, run: WorkloadRun): () => Promise<Look> {
-  const areReadable = fieldsIn('write', holesOf(application.requests.read)).length === 0;
+  const isReadable = ({ f }: Operation): boolean => {
+    const operation = operationNamed(application, f);
+    return operation?.effect === 'stored' && !operation.needsId.read;
+  };
   const server = serversOf(run.cluster)[0]!.name;
   let wanted: readonly Wanted[] = expectationsIn(run.history.soFar(), application).filter((one) => !isMet(one));
   return async () => {
@@ -76,15 +106,18 @@ function passesOf(application: Application, run: WorkloadRun): () => Promise<Loo
     const unsure = isBehind ? unseenWrites(all) : [];
     wanted = [
       ...open,
-      ...(areReadable ? unsure : []).map((write): Wanted => ({ f: 'read', server, write, attempts: [] })),
+      ...unsure.filter(isReadable).map((write): Wanted => ({ f: 'read', server, write, attempts: [] })),
     ];
+    const deleted = expectations.filter(
+      (one) => operationNamed(application, one.write.f)?.effect === 'gone' && isMet(one),
+    );
     const shown = all.filter(
-      ({ phase, outcome, result }) => phase === FINAL_READS && outcome === 'ok' && result !== null,
+      (one) => one.phase === FINAL_READS && !isWrite(one) && one.outcome === 'ok' && one.result !== null,
     );
     return {
       open: open.length,
-      states: shown.map(stateOf),
-      ...(isBehind && { hiddenWrites: areReadable ? 0 : unsure.length }),
+      states: [...shown.map(stateOf), ...deleted.map(({ write, server }) => `${write.key} is gone at ${server}`)],
+      ...(isBehind && { hiddenWrites: unsure.filter((write) => !isReadable(write)).length }),
     };
   };
 }
@@ -95,27 +128,42 @@ function stateOf({ f, key, result, invocation, completion }: Operation): string 
   return JSON.stringify([key, invocation.node, f === 'read' && result, fields, Number(count) > 0]);
 }
 
-/** Writes with an unknown outcome whose value no read has shown. */
+/** Writes with an unknown outcome that no read has shown, and no repetition has settled. */
 function unseenWrites(all: readonly Operation[]): readonly Operation[] {
-  const seen = new Set(all.map(({ f, result }) => f === 'read' && result));
-  return all.filter(({ f, outcome, value }) => f === 'write' && outcome === 'info' && !seen.has(value as string));
+  const seen = new Set(all.map(({ result }) => result));
+  return all.filter((one) => isWrite(one) && one.outcome === 'info' && !seen.has(one.value as string));
 }
 
 /** One pass. Promises that the same request shows share it, and the least tried go first. */
 async function request(application: Application, run: WorkloadRun, expectations: readonly Wanted[]): Promise<void> {
-  const service = application.requests.promises?.once?.ask?.service;
-  const url = service === undefined ? null : await urlOf(application, service, run.cluster);
+  const urls = new Map<string, string>();
+  for (const { name, once } of application.operations) {
+    if (once?.ask?.service !== undefined) urls.set(name, await urlOf(application, once.ask.service, run.cluster));
+  }
   const distinct = new Map(expectations.map((one) => [`${one.f} ${one.server} ${one.write.key}`, one]));
-  const queue = [...distinct.values()].sort((one, other) => one.attempts.length - other.attempts.length).values();
+  const leastTriedFirst = [...distinct.values()].sort((one, other) => one.attempts.length - other.attempts.length);
+  await sendAll(
+    run,
+    leastTriedFirst.map(({ f, server, write }) => {
+      const read = readOf(write.key, write.f);
+      const count = { ...read, f, value: { of: write.f, url: urls.get(write.f) ?? null } };
+      return [run.cluster.nodes.find(({ name }) => name === server)!, f === 'read' ? read : count];
+    }),
+  );
+}
+
+async function sendAll(
+  run: WorkloadRun,
+  requests: readonly (readonly [ClusterNode, PlannedOperation])[],
+): Promise<void> {
+  const queue = requests.values();
   let errors = 0;
-  const reader = async (): Promise<void> => {
-    for (const { f, server, write } of queue) {
+  const lane = async (): Promise<void> => {
+    for (const [node, operation] of queue) {
       run.signal.throwIfAborted();
-      const node = run.cluster.nodes.find(({ name }) => name === server)!;
-      const { type } = await run.apply(node, { f, key: write.key!, value: f === 'count' ? url : null });
-      errors = type === 'ok' ? 0 : errors + 1;
+      errors = (await run.apply(node, operation)).type === 'ok' ? 0 : errors + 1;
       if (errors >= MOST_ERRORS) return;
     }
   };
-  await Promise.all(Array.from({ length: PARALLEL }, reader));
+  await Promise.all(Array.from({ length: PARALLEL }, lane));
 }

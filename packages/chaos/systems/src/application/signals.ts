@@ -1,6 +1,6 @@
 import { isDeed } from '@qflow/checkers';
 import { type ClusterNode, serversOf, type Workload, type WorkloadRun } from '@qflow/core';
-import { type Application, readOf, writeOf } from './application.ts';
+import { type Application, firstOperation, probeOf, readOf } from './application.ts';
 
 /** The node event that names the request which is meant to be under way at a SIGTERM. */
 export const DRAINING = 'draining';
@@ -19,21 +19,26 @@ export const atWork =
   async (run, node, signal, send) => {
     const { role = 'server' } = application.services.find(({ nodes }) => nodes.includes(node.name)) ?? {};
     if (role === 'server' && signal === 'SIGTERM') return duringRequest(application, run, node, send);
-    if (application.requests.write !== undefined) {
-      await burst(run, role === 'server' ? node : serversOf(run.cluster)[0]!, role !== 'dependency');
+    if (application.operations.length > 0) {
+      await burst(application, run, role === 'server' ? node : serversOf(run.cluster)[0]!, role !== 'dependency');
     }
     run.signal.throwIfAborted();
     return send();
   };
 
 /** Sends at most a second's worth of writes, and resolves in the middle of the last few. A lead fills the queue of a worker that polls. */
-async function burst({ apply, cluster, signal, ratePerSecond }: WorkloadRun, server: ClusterNode, hasLead: boolean) {
+async function burst(
+  application: Application,
+  { apply, cluster, signal, ratePerSecond }: WorkloadRun,
+  server: ClusterNode,
+  hasLead: boolean,
+) {
   const third = Math.min(20, Math.max(2, Math.floor(ratePerSecond / 6)));
   for (let sent = 0; hasLead && sent < 2 * third; sent++) {
-    void apply(server, writeOf());
+    void apply(server, probeOf(application));
     await cluster.clock.sleep(LEAD_MS / (2 * third), signal);
   }
-  const writes = Array.from({ length: third }, () => apply(server, writeOf()));
+  const writes = Array.from({ length: third }, () => apply(server, probeOf(application)));
   await Promise.race([writes[Math.floor(third / 3)], cluster.clock.sleep(PING_WITHIN_MS, signal)]);
 }
 
@@ -42,15 +47,16 @@ async function burst({ apply, cluster, signal, ratePerSecond }: WorkloadRun, ser
  * in their order, so the response to a later one shows that the server has this one.
  */
 async function duringRequest<End>(
-  { requests, holds }: Application,
+  application: Application,
   run: WorkloadRun,
   node: ClusterNode,
   send: () => Promise<End>,
 ) {
   const { cluster, history, signal } = run;
   const sleep = (ms: number): Promise<void> => cluster.clock.sleep(ms, signal);
-  const operation = requests.write === undefined ? readOf() : writeOf();
-  const hasBody = (requests.write ?? requests.read).body !== undefined;
+  const { requests, holds } = application;
+  const operation = probeOf(application);
+  const hasBody = (firstOperation(application)?.write ?? requests.read)?.body !== undefined;
   const from = history.soFar().events.length;
   let isOver = false;
   const isSignalled = (): boolean =>

@@ -41,7 +41,6 @@ test('a key-value store keeps its experiments, and gets the suite only by name',
 });
 
 test.each([
-  [{ read: 'GET /notes' }, 'read: must have {key} in it'],
   [{ write: undefined }, 'write: must be a request'],
   [{ write: 'POST /{write.id} {value}' }, 'write: {write.id} stands for nothing here'],
   [{ headers: { authorization: '{login.token}' } }, 'headers: {login.token} needs a "login" request'],

@@ -112,14 +112,14 @@ function ofDependency(service: Service, { requests }: Application): readonly Sce
 /** Replicas are hit one at a time. */
 function ofProcess(
   { nodes, role = 'server', external, calls = [] }: Service,
-  { requests, hosting }: Application,
+  { operations, hosting }: Application,
 ): readonly Scenario[] {
   if (external === true) return [];
   const victim = (round: number) => ({ nodes: { names: [nodes[round % nodes.length]!] } });
   // A container loses its link rules when it ends, so there the removal of the delay could not be verified.
   const isSlowed = calls.length > 0 && (hosting.target.environment ?? 'processes') === 'processes';
   // Reads alone are judged on staying alive and recovering, and are often too quick to be caught under way.
-  const draining: Checker = requests.write === undefined ? { ...drains(), spare: true } : drains();
+  const draining: Checker = operations.length === 0 ? { ...drains(), spare: true } : drains();
   return [
     {
       name: 'killed',

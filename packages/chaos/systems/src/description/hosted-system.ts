@@ -7,10 +7,10 @@ import {
   type Service,
   serversOf,
 } from '@qflow/core';
-import { applicationFrom, isItemKey } from '../application/application.ts';
+import { applicationFrom, isItemKey, newKey, valueFor } from '../application/application.ts';
 import { itemClient } from '../application/client.ts';
 import type { DescribedTarget } from '../application/described.ts';
-import { firstItem } from '../application/preflight.ts';
+import { firstItems } from '../application/preflight.ts';
 import { ITEMS } from '../application/workload.ts';
 import { Written } from '../application/written.ts';
 import { httpClient } from '../http/client.ts';
@@ -18,8 +18,8 @@ import { Elements } from '../http/elements.ts';
 import type { Hosting } from '../http/hosting.ts';
 import { calledAt } from '../http/leader.ts';
 import { HttpObserver } from '../http/observe.ts';
-import { placeholdersOf } from '../http/request-rules.ts';
-import { fieldsIn, headersFor, holesOf } from '../http/request-template.ts';
+import { placeholdersOf, sessionSourcesOf } from '../http/request-rules.ts';
+import { headersFor, holesOf, sourceOf } from '../http/request-template.ts';
 import type { Requests } from '../http/requests.ts';
 import { sender } from '../http/sender.ts';
 import { Session } from '../http/session.ts';
@@ -31,40 +31,70 @@ import { readBack } from '../system/preflight.ts';
 import { termsOf } from '../system/terms.ts';
 import { answersUnderstood } from '../system/understood.ts';
 
+/** The end of the output of `before`, whose last line requests may take fields of. */
+const MOST_PRINTED = 65_536;
+
 /** Adds the clients and checks of a description to its hosting. */
 export function hostedSystem(
   requests: Requests,
   hosting: Hosting,
 ): OwnSystem & { readonly checks: readonly Checker[] } {
-  const { name, version, login, rate, read, write, cas, mismatch, ready, leader } = requests;
+  const { name, version, login, setup, rate, read, write, cas, mismatch, ready, leader } = requests;
   const { target, directory, hint, program, experiments = [], metrics = [] } = hosting;
   const headers = { ...hosting.headers, ...requests.headers };
+  const sources = sessionSourcesOf(requests);
+  const wanted = placeholdersOf(requests);
+  // A file without any of these sends no cookies, as in 0.2.0.
+  const hasSession =
+    (login ?? setup ?? requests.operations) !== undefined || wanted.some((hole) => sources.includes(sourceOf(hole)));
   const nodes = clusterNodesOf(target, target.attached?.nodes ?? target.size ?? 1);
   const servers = serversOf({ nodes, services: target.services });
   const called = hosting.called ?? (() => calledAt(servers.map(({ name }) => ({ name, host: name, ports: [] }))));
   const elements = new Elements();
   const tls = requests.tls && loadTls(requests.tls, directory);
-  const observer = new HttpObserver({ ready, leader, headers: headersFor(headers, {}), tls, called, hint });
+  const observer = new HttpObserver({ ready, leader, headers: headersFor(headers, {}, sources), tls, called, hint });
   const services = target.services ?? [{ name: 'server', nodes: nodes.map((node) => node.name), tolerance: 0 }];
   const application = applicationFrom(requests, hosting, services);
-  const { conventions } = application;
+  const conventions = application.operations[0]?.conventions;
   const isApplication = !isStore(requests, services);
   const secrets = new Set<string>();
+  const stepListeners = new Set<(key: string, text: string) => void>();
+  const onStep = (key: string, text: string): void => {
+    for (const listener of stepListeners) listener(key, text);
+  };
 
   async function prepare(request: PrepareRequest): Promise<PreparedTarget> {
-    const prepared = await target.prepare(request);
+    const { run } = request;
+    let printed = '';
+    const onOutput = (text: string): void => {
+      printed = (printed + text).slice(-MOST_PRINTED);
+    };
+    const prepared = await target.prepare(
+      run === undefined ? request : { ...request, run: (job) => run({ ...job, onOutput }) },
+    );
     const naming = namingFor(request.runId);
-    const templates = { read, write, cas };
-    const session =
-      login && new Session(login, fieldsIn('login', Object.values(placeholdersOf(requests)).flat()), secrets);
-    const written = new Written();
-    const options = { session, templates, headers, naming, elements, called, conventions, mismatch, tls };
+    const written = new Written(request.seed);
+    const key = newKey();
+    const own = { key, value: valueFor(key, 1), uuid: written.uuidOf(key) };
+    const session = hasSession
+      ? new Session({
+          login: login ?? [],
+          setup: setup ?? [],
+          wanted,
+          own,
+          printed: () => printed.trimEnd().split('\n').at(-1)!,
+          secrets,
+          onStep,
+        })
+      : undefined;
+    const options = { session, headers, sources, called, tls };
+    const ofStore = { ...options, templates: { read: read!, write, cas }, naming, elements, conventions, mismatch };
     return {
       ...prepared,
       client(client) {
         const route = { ...client, servers };
         const ofItems = itemClient(application, written, sender(options, route));
-        return isApplication ? ofItems : byKey(ofItems, named(httpClient(options, route), naming));
+        return isApplication ? ofItems : byKey(ofItems, named(httpClient(ofStore, route), naming));
       },
       observe: async (node, endpoint, withinMs) =>
         servers.some(({ index }) => index === node.index)
@@ -81,14 +111,14 @@ export function hostedSystem(
     name,
     version,
     // An application's rate counts its writes, and as many reads come with them.
-    ratePerSecond: rate && rate * (isApplication && write !== undefined ? 2 : 1),
+    ratePerSecond: rate && rate * (isApplication && application.operations.length > 0 ? 2 : 1),
     workloads: isApplication ? [ITEMS] : ['register', 'set', ITEMS],
     prepare,
     preflight: async (request) =>
-      (await conventions.tried(() =>
-        request.workload.name === ITEMS ? firstItem(application, request) : readBack(request),
-      )) ?? observer.whyNoLeader(request),
-    described: () => ({ application, isApplication, secrets }),
+      (await (request.workload.name === ITEMS
+        ? firstItems(application, request)
+        : conventions!.tried(() => readBack(request)))) ?? observer.whyNoLeader(request),
+    described: () => ({ application, isApplication, secrets, stepListeners }),
   };
   return {
     target: whole,
@@ -101,10 +131,15 @@ export function hostedSystem(
 }
 
 /** Equal nodes that keep values under the tool's keys, and make none of an application's promises. */
-function isStore({ read, write, invariant, promises = {} }: Requests, services: readonly Service[]): boolean {
+function isStore(requests: Requests, services: readonly Service[]): boolean {
+  const { read, write, operations, retried, invariant, promises = {} } = requests;
+  const ofRead = read === undefined ? [] : holesOf(read);
   return (
     write !== undefined &&
-    fieldsIn('write', holesOf(read)).length === 0 &&
+    (operations ?? retried) === undefined &&
+    ofRead.includes('key') &&
+    !ofRead.some((hole) => hole === 'value' || sourceOf(hole) === 'write') &&
+    !placeholdersOf(requests).includes('uuid') &&
     services.every(({ role = 'server' }) => role === 'server') &&
     (invariant ?? promises.invariant ?? promises.becomes ?? promises.once ?? promises.without) === undefined &&
     promises.honestErrors !== true

@@ -19,7 +19,7 @@ export interface HttpClientOptions extends SenderOptions {
   readonly templates: HttpTemplates;
   readonly naming: Pick<Naming, 'valuesIn'>;
   readonly elements: Elements;
-  readonly conventions?: Conventions;
+  readonly conventions?: Conventions | undefined;
   /** Part of the response to a cas where another value is there. */
   readonly mismatch?: string | undefined;
 }

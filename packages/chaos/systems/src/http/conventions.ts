@@ -8,6 +8,7 @@ export interface Stated {
   readonly nothing?: string | undefined;
   readonly valueAt?: string | undefined;
   readonly refused?: readonly number[] | undefined;
+  readonly acknowledged?: readonly number[] | undefined;
 }
 
 /** The sign of a response that has both the value and the `nothing` text. Other signs are fields with their values. */
@@ -22,9 +23,15 @@ export class Conventions {
   #waived: ReadonlySet<string> = new Set();
   #seen = new Set<string>();
   #state: 'untried' | 'waiving' | 'settled' = 'untried';
+  #isForm = false;
 
   constructor(stated: Stated = {}) {
     this.#stated = stated;
+  }
+
+  /** Whether a preflight has succeeded. */
+  get isSettled(): boolean {
+    return this.#state === 'settled';
   }
 
   get nothing(): string | undefined {
@@ -36,8 +43,17 @@ export class Conventions {
     return this.#stated.refused?.includes(status) === true;
   }
 
-  /** Whether the body of a 2xx acknowledges a write. */
-  acknowledges({ text }: Answer, written: unknown): boolean {
+  /**
+   * Whether a response acknowledges a write. A form that redirects on success responds with 200 when it shows its errors.
+   * @param takesLocation whether a later request needs the Location header
+   */
+  acknowledges({ status, text }: Answer, written: unknown, takesLocation = false): boolean {
+    if (this.#stated.acknowledged?.includes(status) === true) {
+      if (this.#state !== 'settled' && status >= 300 && status < 400) this.#isForm = true;
+      return true;
+    }
+    const isCreated = (status >= 200 && status < 300) || (takesLocation && [302, 303].includes(status));
+    if (!isCreated || (this.#isForm && status === 200)) return false;
     const body = this.#withoutWaived(parseBody(text));
     return acknowledges(body, written) || this.#waives(leavesOf(body as Json).map(signOf));
   }

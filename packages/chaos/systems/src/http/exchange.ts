@@ -1,4 +1,4 @@
-import { Agent, type IncomingMessage, request } from 'node:http';
+import { Agent, type IncomingHttpHeaders, type IncomingMessage, request } from 'node:http';
 import { Agent as SecureAgent, request as secureRequest } from 'node:https';
 import { brotliDecompressSync, inflateRawSync, unzipSync } from 'node:zlib';
 import { type Cause, errorAndCauseOf } from '@qflow/core';
@@ -15,7 +15,7 @@ export type Exchange =
       /** Where it sends whoever asked. */
       readonly location?: string;
       readonly cookies?: readonly string[] | undefined;
-      readonly date?: string | undefined;
+      readonly headers?: Readonly<IncomingHttpHeaders>;
     }
   /** Nobody took the connection: the request surely did nothing. */
   | { readonly came: 'refusal'; readonly why: string; readonly cause: Cause }
@@ -89,7 +89,7 @@ export function exchange(
             status,
             reason,
             text,
-            date: headers.date,
+            headers,
             cookies: headers['set-cookie'],
             ...(location === undefined ? {} : { location }),
           });

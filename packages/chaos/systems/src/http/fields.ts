@@ -1,4 +1,5 @@
 import type { Json } from '@qflow/checkers';
+import { Parser } from 'htmlparser2';
 import { isComposite, parseBody } from './envelope.ts';
 import type { Answer } from './exchange.ts';
 
@@ -23,14 +24,33 @@ export const leavesOf = (document: Json, path = ''): readonly (readonly [string,
     ? Object.entries(document).flatMap(([name, value]) => leavesOf(value, path === '' ? name : `${path}.${name}`))
     : [[path, document]];
 
+/** The values of the inputs and meta tags of a page, by their names. The first of a name counts. */
+export function inputsOf(html: string): ReadonlyMap<string, string> {
+  const inputs = new Map<string, string>();
+  const parser = new Parser({
+    onopentag(tag, { name, value, content }) {
+      const found = tag === 'input' ? value : tag === 'meta' ? content : undefined;
+      if (name !== undefined && found !== undefined && !inputs.has(name)) inputs.set(name, found);
+    },
+  });
+  parser.end(html);
+  return inputs;
+}
+
 /** The values of placeholders such as `write.id` in a response, or the first placeholder that it lacks. */
 export function captured(response: Answer, placeholders: readonly string[]): Record<string, string | number> | string {
   const document = documentOf(response.text);
+  const inputs = typeof document === 'string' && placeholders.length > 0 ? inputsOf(document) : undefined;
   const values: Record<string, string | number> = {};
   for (const placeholder of placeholders) {
     const path = placeholder.slice(placeholder.indexOf('.') + 1);
-    const header = path === 'location' ? response.location : undefined;
-    const value = header ?? valueAt(document, path) ?? (path === 'body' ? document : undefined);
+    const header = path.startsWith('header.')
+      ? response.headers?.[path.slice('header.'.length).toLowerCase()]
+      : undefined;
+    const value =
+      (path === 'location' ? response.location : undefined) ??
+      valueAt(document, path) ??
+      (path === 'body' ? document : (inputs?.get(path) ?? header));
     if (value === '' || (typeof value !== 'string' && typeof value !== 'number')) return placeholder;
     values[placeholder] = value;
   }

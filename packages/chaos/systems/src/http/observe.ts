@@ -43,7 +43,7 @@ export class HttpObserver {
     this.#hasResponded ||= response.came === 'answer';
     if (!answered) return { answered, cause: this.#hasResponded || !hint ? transcript : `${transcript} (${hint})` };
     const named = leading && this.#leaderIn(leading.response, node);
-    const dateMs = Date.parse(response.date ?? '');
+    const dateMs = Date.parse(response.headers?.date ?? '');
     return {
       answered,
       ...(ready && { ready: true }),

@@ -1,47 +1,109 @@
-import { fieldsIn, holesIn, holesOf, type RequestTemplate } from './request-template.ts';
+import { Circle, chainOf, LONGEST_CHAIN, type OperationKeys, operationsOf, parentsOf } from './operations.ts';
+import {
+  allHolesOf,
+  fieldsIn,
+  holesIn,
+  holesOf,
+  isGraphQl,
+  type RequestTemplate,
+  sourceOf,
+} from './request-template.ts';
+import type { Step } from './session.ts';
 
-interface Templates {
-  readonly read: RequestTemplate;
-  readonly write?: RequestTemplate | undefined;
+interface Templates extends OperationKeys {
   readonly cas?: RequestTemplate | undefined;
-  readonly login?: RequestTemplate | undefined;
+  readonly login?: readonly Step[] | undefined;
+  readonly setup?: readonly Step[] | undefined;
   readonly headers: Readonly<Record<string, string>>;
+  readonly before?: unknown;
   readonly invariant?: unknown;
   readonly promises?:
-    | {
-        readonly becomes?: unknown;
+    | (NonNullable<OperationKeys['promises']> & {
         readonly invariant?: unknown;
-        readonly once?: { readonly ask?: RequestTemplate | undefined } | undefined;
         readonly without?: Readonly<Record<string, readonly string[]>> | undefined;
-      }
+      })
     | undefined;
 }
 
-/** The placeholders of each request, by its key. */
-export function placeholdersOf({ read, write, cas, headers, promises }: Templates) {
-  const of = (template?: RequestTemplate): readonly string[] => (template === undefined ? [] : holesOf(template));
-  return {
-    read: of(read),
-    write: of(write),
-    cas: of(cas),
-    headers: Object.values(headers).flatMap(holesIn),
-    'promises.once.ask': of(promises?.once?.ask),
-  };
+type Mistake = readonly [key: string, message: string];
+
+/** Names of other placeholders, and of the operations in a history. */
+const reserved = /^(key|value|expected|uuid|write|login|cookie|before|read|count|ping|drain)$/;
+
+const namesOf = (steps: readonly Step[] = []): readonly string[] => steps.flatMap(({ as }) => as ?? []);
+
+/** The placeholders of all requests and headers. */
+export function placeholdersOf(requests: Templates): readonly string[] {
+  const { read, cas, headers, login = [], setup = [] } = requests;
+  const ofOperations = [...operationsOf(requests).values()].flatMap(({ write, read, once }) => [
+    write,
+    read,
+    once?.ask,
+  ]);
+  const templates = [read, cas, ...ofOperations, ...[...login, ...setup].map(({ send }) => send)];
+  return [...new Set([...templates.flatMap(allHolesOf), ...Object.values(headers).flatMap(holesIn)])];
 }
+
+/** The names that a session gives values to. */
+export const sessionSourcesOf = ({ login, setup, before }: Templates): readonly string[] => [
+  ...(login === undefined ? [] : ['login']),
+  ...namesOf(login),
+  ...namesOf(setup),
+  ...(before === undefined ? [] : ['before']),
+  'cookie',
+];
 
 /** A placeholder that the request does not take. `write.PATH` among `known` stands for all fields of that response. */
 export function unknownIn(holes: readonly string[], known: readonly string[]): string | null {
   const unknown = holes.find((name) => !known.includes(name.replace(/\..+/, '.PATH')));
   if (unknown === undefined) return null;
-  return `{${unknown}} stands for nothing here; this request takes ${known.map((name) => `{${name}}`).join(' ') || 'no placeholders'}`;
+  const shown = known.map((name) => `{${name.replace('cookie.PATH', 'cookie.NAME')}}`);
+  return `{${unknown}} stands for nothing here; this request takes ${shown.join(' ') || 'no placeholders'}`;
 }
 
 /** The mistakes between the requests of a description, each with its key. */
-export function* mistakesIn(requests: Templates): Generator<readonly [key: string, message: string]> {
-  const { write, login, promises = {} } = requests;
-  const holes = placeholdersOf(requests);
+export function* mistakesIn(requests: Templates): Generator<Mistake> {
+  const ofNames = [...inNames(requests)];
+  yield* ofNames;
+  if (ofNames.length > 0) return;
+  yield* inTopLevel(requests);
+  yield* inPlaceholders(requests);
+  yield* inOperations(requests);
+  if (requests.invariant !== undefined && requests.promises?.invariant !== undefined)
+    yield ['invariant', 'stands under "promises" too; keep one'];
+}
+
+function* inNames({ login = [], setup = [], operations = {} }: Templates): Generator<Mistake> {
+  const ofSteps = (key: string, steps: readonly Step[]) =>
+    steps.flatMap(({ as }, place) => (as === undefined ? [] : [[`${key}.${place}.as`, as] as const]));
+  const named = [
+    ...ofSteps('login', login).filter(([key, name]) => name !== 'login' || key !== `login.${login.length - 1}.as`),
+    ...ofSteps('setup', setup),
+    ...Object.keys(operations).map((name) => [name.includes('.') ? 'operations' : `operations.${name}`, name] as const),
+  ];
+  for (const [place, [key, name]] of named.entries()) {
+    if (!/^[A-Za-z][\w-]{0,63}$/.test(name))
+      yield [key, `the name "${name}" must be up to 64 letters, digits, "_" and "-", a letter first`];
+    else if (reserved.test(name)) yield [key, `the name "${name}" is reserved; choose another`];
+    else if (named.findIndex(([, other]) => other === name) < place) yield [key, `the name "${name}" stands twice`];
+  }
+}
+
+function* inTopLevel(requests: Templates): Generator<Mistake> {
+  const { read, write, cas, headers, promises = {}, operations = {} } = requests;
+  const hasOperations = Object.keys(operations).length > 0;
+  if (read === undefined && (write !== undefined || !hasOperations))
+    return yield ['read', 'must be a request such as "GET /{key}"'];
+  if (hasOperations && cas !== undefined)
+    yield ['cas', 'is for key-value stores, and cannot be combined with "operations"'];
+  if (write === undefined && hasOperations) {
+    if (read !== undefined)
+      yield ['read', 'needs a "write" beside it; or move it into the operation whose item it reads'];
+    return;
+  }
+  const [ofRead, ofWrite, ofCas] = [allHolesOf(read), allHolesOf(write), allHolesOf(cas)];
   if (write === undefined) {
-    const needs = [promises.becomes, promises.once, requests.cas, ...fieldsIn('write', holes.read)];
+    const needs = [promises.becomes, promises.once, cas, requests.retried, ...fieldsIn('write', ofRead)];
     const isNeeded =
       needs.some((one) => one !== undefined) ||
       Object.values(promises.without ?? {})
@@ -49,39 +111,100 @@ export function* mistakesIn(requests: Templates): Generator<readonly [key: strin
         .includes('write');
     if (isNeeded) yield ['write', 'must be a request such as "PUT /{key} {value}", since other keys refer to it'];
   } else {
-    if (!holes.write.includes('value')) yield ['write', 'must have {value} in it, as in "PUT /{key} {value}"'];
-    if (!holes.read.some((name) => name === 'key' || name.startsWith('write.'))) {
-      yield [
-        'read',
-        'must have {key} in it, as in "GET /{key}", or a field of the write\'s response, as in "GET /notes/{write.id}"',
-      ];
-    }
-    if (
-      [...holes.read, ...holes['promises.once.ask']].includes('key') &&
-      ![...holes.write, ...holes.headers].includes('key')
-    ) {
-      yield ['write', 'must have {key} in it, as in "PUT /{key} {value}"'];
+    if (!ofWrite.includes('value')) yield ['write', 'must have {value} in it, as in "PUT /{key} {value}"'];
+    const sent = [...ofWrite, ...Object.values(headers).flatMap(holesIn)];
+    for (const id of ['key', 'uuid']) {
+      if ([...ofRead, ...allHolesOf(promises.once?.ask)].includes(id) && !sent.includes(id))
+        yield ['write', `must have {${id}} in it, as in "PUT /{${id}} {value}"`];
     }
   }
-  const missing = requests.cas && ['key', 'value', 'expected'].find((name) => !holes.cas.includes(name));
+  const missing = cas && ['key', 'value', 'expected'].find((name) => !ofCas.includes(name));
   if (missing !== undefined) yield ['cas', `must have {${missing}} in it, as in "POST /{key}?from={expected} {value}"`];
-  const known = {
-    read: ['key', 'write.PATH'],
-    write: ['key', 'value'],
-    cas: ['key', 'value', 'expected'],
-    headers: ['key', 'value'],
-    'promises.once.ask': ['key', 'value', 'write.PATH'],
-  };
-  for (const [key, names] of Object.entries(holes)) {
-    const [field] = fieldsIn('login', names);
-    if (field !== undefined && login === undefined)
-      yield [key, `{${field}} needs a "login" request, such as "POST /session"`];
-    const unknown = unknownIn(names, [
-      ...known[key as keyof typeof known],
-      ...(login === undefined ? [] : ['login.PATH']),
-    ]);
+}
+
+function* inPlaceholders(requests: Templates): Generator<Mistake> {
+  const { read, cas, headers, login, setup = [], before } = requests;
+  const operations = operationsOf(requests);
+  const fieldsOf = (sources: readonly string[]): readonly string[] => sources.map((name) => `${name}.PATH`);
+  const ofSession = fieldsOf(sessionSourcesOf(requests));
+  const declared = ['write', 'login', ...sessionSourcesOf(requests), ...operations.keys()];
+  // A file of 0.2.0 sends other braces in headers and in GraphQL as typed. One that names its responses means placeholders.
+  const hasNames = requests.operations !== undefined || namesOf([...(login ?? []), ...setup]).length > 0;
+  const meant = (holes: readonly string[]) =>
+    holes.filter((hole) => hasNames || ['', ...declared].includes(sourceOf(hole)));
+  const holesFrom = (template?: RequestTemplate) =>
+    template && isGraphQl(template) ? meant(allHolesOf(template)) : allHolesOf(template);
+
+  const own = ['key', 'value', 'uuid'];
+  const always = fieldsOf([...(before === undefined ? [] : ['before']), 'cookie']);
+  const ofSteps = (key: string, steps: readonly Step[], earlier: readonly string[]) =>
+    steps.map(({ send }, place) => {
+      const known = [...earlier, ...fieldsOf(namesOf(steps.slice(0, place))), ...always];
+      return [steps.length === 1 ? key : `${key}.${place}`, holesFrom(send), known] as const;
+    });
+  const ofOperations = [...operations].flatMap(([name, { write, read, once }]) => {
+    const key = (part: string): string => (name === 'write' ? part : `operations.${name}.${part}`);
+    const all = fieldsOf([...operations.keys()]);
+    return [
+      [key('write'), holesFrom(write), [...own, ...all.filter((one) => one !== `${name}.PATH`), ...ofSession]],
+      [key('read'), holesFrom(read), [...own, ...all, ...ofSession]],
+      [
+        name === 'write' || once === requests.promises?.once ? 'promises.once.ask' : key('once.ask'),
+        holesFrom(once?.ask),
+        [...own, ...all, ...ofSession],
+      ],
+    ] as const;
+  });
+  const places = [
+    ...ofSteps('login', login ?? [], []),
+    ...ofSteps('setup', setup, [...own, ...fieldsOf(login === undefined ? [] : ['login', ...namesOf(login)])]),
+    ...(operations.size === 0
+      ? ([['read', holesFrom(read), ['key', 'uuid', 'write.PATH', ...ofSession]]] as const)
+      : ofOperations),
+    ['cas', holesFrom(cas), ['key', 'value', 'expected', ...ofSession]] as const,
+    ['headers', meant(Object.values(headers).flatMap(holesIn)), [...own, ...ofSession]] as const,
+  ];
+  for (const [key, holes, known] of places) {
+    const [ofLogin] = login === undefined ? fieldsIn('login', holes) : [];
+    if (ofLogin !== undefined) yield [key, `{${ofLogin}} needs a "login" request, such as "POST /session"`];
+    const unknown = unknownIn(holes, known);
     if (unknown !== null) yield [key, unknown];
   }
-  if (requests.invariant !== undefined && promises.invariant !== undefined)
-    yield ['invariant', 'stands under "promises" too; keep one'];
+}
+
+function* inOperations(requests: Templates): Generator<Mistake> {
+  const all = operationsOf(requests);
+  for (const [name, { write, read, becomes, once }] of all) {
+    const key = name === 'write' ? name : `operations.${name}`;
+    let chain: readonly string[];
+    try {
+      chain = chainOf(name, all);
+    } catch (thrown) {
+      if (!(thrown instanceof Circle)) throw thrown;
+      return yield [key, `operations name each other in a circle: ${thrown.message}`];
+    }
+    if (chain.length > LONGEST_CHAIN)
+      yield [
+        key,
+        `needs ${chain.length - 1} other operations first; at most ${LONGEST_CHAIN - 1} are allowed, so move some to "setup"`,
+      ];
+    const hasRead = chain.some((one) => all.get(one)!.read !== undefined);
+    if (!hasRead && (becomes !== undefined || (once !== undefined && once.ask === undefined)))
+      yield [key, `needs a "read", in which its ${becomes === undefined ? '"once"' : '"becomes"'} can show`];
+    const isAlone = read !== undefined && parentsOf(name, all).length === 0 && !holesOf(write).includes('value');
+    if (
+      isAlone &&
+      name !== 'write' &&
+      !holesOf(read).some((hole) => ['key', 'uuid'].includes(hole) || sourceOf(hole) === name)
+    )
+      yield [
+        key,
+        `has a "read" that cannot tell its item: put {value} into "write", or a field such as {${name}.id} into "read"`,
+      ];
+  }
+  if (all.size > 0 && [...all.values()].every(({ read }) => read === undefined))
+    yield [
+      'operations',
+      'must have one operation with a "read", as in { write: "POST /cards {value}", read: "GET /cards/{card.id}" }',
+    ];
 }

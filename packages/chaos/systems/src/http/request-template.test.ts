@@ -55,7 +55,7 @@ test('a placeholder that a request cannot fill is refused, and a GraphQL selecti
     httpSystem({ nodes: 1, start: 'a {port}', write: 'PUT /{key} {value}', read });
 
   expect(reading('GET /{name}/{key}')).toThrow('read: {name} stands for nothing here; this request takes {key}');
-  expect(reading('POST /{key} {value}')).toThrow('{value} stands for nothing');
+  expect(reading('POST /{key} {expected}')).toThrow('{expected} stands for nothing');
   expect(reading(String.raw`POST /api {"query": "{item(id: \"{key}\") {text}}"}`)).not.toThrow();
 });
 

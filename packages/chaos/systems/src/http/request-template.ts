@@ -7,6 +7,8 @@ export interface RequestTemplate {
   readonly path: string;
   /** Absent: the request has no body. */
   readonly body?: string;
+  /** Beside those of the description, with their placeholders. */
+  readonly headers?: Readonly<Record<string, string>> | undefined;
 }
 
 /** What stands in the placeholders of a template. Null stands for a value that is not there yet. */
@@ -19,16 +21,24 @@ export interface PlainRequest {
 }
 
 const methods = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE'];
-const requestScope: PlaceholderScope = { form: /^(key|value|expected|(write|login)\.[^:]+)$/ };
+const requestScope: PlaceholderScope = { form: /^(key|value|expected|uuid|[^.:]+\.[^:]+)$/ };
+/** These placeholders count wherever they stand. The others came later, and leave alone what a file of 0.2.0 sent as typed. */
+const released = /^(key|value|expected|(write|login)\.[^:]+)$/;
 /** Takes misspelt placeholders too, so that they can be reported. `${name}` belongs to a template of the server's. */
 const anyScope: PlaceholderScope = { form: /./, notAfter: ['$'] };
 
-const fill = (text: string, lookUp: (placeholder: Placeholder) => string): string =>
-  fillPlaceholders(text, requestScope, lookUp);
+export const isGraphQl = ({ path, body = '' }: RequestTemplate): boolean =>
+  /graphql|"query"\s*:|\b(query|mutation)\b[\w\s]*[({]/i.test(`${path} ${body}`);
 
-/** A path may begin with a link that the write returned. */
+/** In GraphQL, `{uuid}` selects a field unless it stands where a value does. */
+function counts({ inner, offset }: Placeholder, text: string, inGraphQl = false): boolean {
+  if (released.test(inner)) return true;
+  return text[offset - 1] !== '$' && !(inGraphQl && inner === 'uuid' && !/["=:/]\s*$/.test(text.slice(0, offset)));
+}
+
+/** A path may begin with a link that an earlier response returned. */
 const linkOf = (path: string): Placeholder | undefined =>
-  placeholdersIn(path, requestScope).find(({ name, offset }) => name === 'write' && offset === 0);
+  placeholdersIn(path, requestScope).find((one) => one.path !== undefined && one.name !== 'login' && one.offset === 0);
 
 /** @throws SyntaxError that says what is wrong, for whoever wrote it */
 export function requestTemplate(text: string, example: string): RequestTemplate {
@@ -42,16 +52,28 @@ export function requestTemplate(text: string, example: string): RequestTemplate 
   return { method, path, ...(body === undefined ? {} : { body }) };
 }
 
-/** The placeholders that a template has, such as `key`, known or not. Other braces in GraphQL select fields. */
-export function holesOf({ path, body = '' }: RequestTemplate): readonly string[] {
-  const text = `${path} ${body}`;
-  const isGraphQl = /graphql|"query"\s*:|\b(query|mutation)\b[\w\s]*[({]/i.test(text);
-  const unknown = isGraphQl ? [] : placeholdersIn(text, anyScope).filter(({ inner }) => !requestScope.form.test(inner));
-  return [...placeholdersIn(text, requestScope), ...unknown].map(({ inner }) => inner);
+/** The placeholders of a template's path and body, such as `key`, known or not. Other braces in GraphQL select fields. */
+export function holesOf(template: RequestTemplate): readonly string[] {
+  const text = `${template.path} ${template.body ?? ''}`;
+  const inGraphQl = isGraphQl(template);
+  const known = placeholdersIn(text, requestScope).filter((one) => counts(one, text, inGraphQl));
+  const unknown = inGraphQl ? [] : placeholdersIn(text, anyScope).filter(({ inner }) => !requestScope.form.test(inner));
+  return [...known, ...unknown].map(({ inner }) => inner);
 }
 
+/** The placeholders of a template, with those of its own headers. */
+export const allHolesOf = (template?: RequestTemplate): readonly string[] =>
+  template === undefined ? [] : [...holesOf(template), ...Object.values(template.headers ?? {}).flatMap(holesIn)];
+
 /** Fills a template in. The look of its body decides on content type and escaping: JSON, a form, or plain text. */
-export function requestFor({ method, path, body }: RequestTemplate, filling: Filling): PlainRequest {
+export function requestFor(template: RequestTemplate, filling: Filling): PlainRequest {
+  const { method, path, body } = template;
+  const fill = (text: string, lookUp: (placeholder: Placeholder) => string): string =>
+    fillPlaceholders(text, requestScope, (one) =>
+      released.test(one.inner) || (one.inner in filling && counts(one, text, isGraphQl(template)))
+        ? lookUp(one)
+        : undefined,
+    );
   const filled = (name: string) => filling[name] ?? (name.startsWith('login.') ? '***' : null);
   const textOf = (name: string): string => filled(name)?.toString() ?? '';
   const urlEncoded = (text: string): string => fill(text, ({ inner }) => encodeURIComponent(textOf(inner)));
@@ -82,20 +104,36 @@ function pathOf(url: string): string {
   return pathname + search;
 }
 
-/** The known placeholders of a header. */
+/** The placeholders of a header. */
 export const holesIn = (text: string): readonly string[] =>
-  placeholdersIn(text, requestScope).map(({ inner }) => inner);
+  placeholdersIn(text, requestScope).flatMap((one) => (counts(one, text) ? one.inner : []));
+
+/** The name of the response that a placeholder takes a field of, or an empty text. */
+export const sourceOf = (hole: string): string => hole.slice(0, Math.max(0, hole.indexOf('.')));
 
 /** The placeholders that stand for fields of this response, each once. */
-export const fieldsIn = (response: 'write' | 'login', holes: readonly string[]): readonly string[] =>
-  [...new Set(holes)].filter((name) => name.startsWith(`${response}.`));
+export const fieldsIn = (response: string, holes: readonly string[]): readonly string[] =>
+  [...new Set(holes)].filter((name) => sourceOf(name) === response);
 
-/** Fills headers in, and leaves out those whose placeholders have no value for this request. */
-export const headersFor = (headers: Readonly<Record<string, string>>, filling: Filling): Record<string, string> =>
-  Object.fromEntries(
+/**
+ * Fills headers in, and leaves out those whose placeholders have no value for this request.
+ * @param sources the names that the description gives to responses; braces with another name stay as typed
+ */
+export function headersFor(
+  headers: Readonly<Record<string, string>>,
+  filling: Filling,
+  sources: readonly string[] = [],
+): Record<string, string> {
+  const needsValue = (hole: string): boolean => released.test(hole) || ['', ...sources].includes(sourceOf(hole));
+  const filled = (text: string): string =>
+    fillPlaceholders(text, requestScope, (one) =>
+      counts(one, text) && one.inner in filling ? String(filling[one.inner]) : undefined,
+    );
+  return Object.fromEntries(
     Object.entries(headers)
-      .filter(([, text]) => holesIn(text).every((name) => name in filling))
-      .map(([header, text]) => [header, fill(text, ({ inner }) => String(filling[inner]))]),
+      .filter(([, text]) => holesIn(text).every((hole) => hole in filling || !needsValue(hole)))
+      .map(([header, text]) => [header, filled(text)]),
   );
+}
 
 const endsInsideString = (json: string): boolean => json.replace(/\\./g, '').split('"').length % 2 === 0;

@@ -66,7 +66,7 @@ export function outcomeOfWrite(
 ): Outcome {
   if (answer.came !== 'answer') return failureOf('store', answer, asked, 'info');
   if (conventions.refuses(answer)) return refusal;
-  const isAcknowledged = isSuccess(answer) && conventions.acknowledges(answer, Array.isArray(value) ? value[1] : value);
+  const isAcknowledged = conventions.acknowledges(answer, Array.isArray(value) ? value[1] : value);
   const outcome: Outcome = isAcknowledged ? { type: 'ok', value } : failureOf('store', answer, asked, 'info');
   // These statuses may explain a verdict. Other exchanges would only swell the history of a store.
   const { status } = answer;

@@ -1,16 +1,19 @@
 import type { Outcome } from '@qflow/core';
+import type { Cookies } from './cookies.ts';
 import { type Answer, ConnectionPool, type Exchange, type ExchangeOptions, exchange } from './exchange.ts';
 import { type Asked, askInTurn, type Route, serversInTurn } from './in-turn.ts';
 import type { Called } from './leader.ts';
 import { redirectOf } from './redirect.ts';
 import { type Filling, headersFor, type PlainRequest, type RequestTemplate, requestFor } from './request-template.ts';
 import { briefOf, excerpt } from './responses.ts';
-import type { Credentials, NotSent, Session } from './session.ts';
+import { type Credentials, missingCookieIn, type NotSent, type SendStep, type Session } from './session.ts';
 import type { Tls } from './tls.ts';
 
 export interface SenderOptions {
   /** With their placeholders. */
   readonly headers: Readonly<Record<string, string>>;
+  /** The names that the description gives to responses. */
+  readonly sources?: readonly string[];
   readonly tls?: Tls | undefined;
   readonly session?: Session | undefined;
   /** How nodes are called where one sends a client to another. */
@@ -18,11 +21,12 @@ export interface SenderOptions {
 }
 
 export interface Sent extends Asked {
-  /** With `***` for the fields of the login. */
+  /** With `***` for the secrets of the session. */
   readonly request: PlainRequest;
   /** The number of the login whose credentials it carried. */
   readonly login?: number | undefined;
-  /** The status of a login that failed. */
+  /** The key of the step that failed, and the status of its response. */
+  readonly step?: NotSent['step'];
   readonly loginStatus?: number | undefined;
   /** The 401 that led to that login. */
   readonly rejection?: Answer;
@@ -32,6 +36,7 @@ export interface Sent extends Asked {
 export function exchangeOf({
   request,
   login,
+  step,
   loginStatus,
   rejection,
   ...sent
@@ -43,7 +48,7 @@ export function exchangeOf({
       ? { response: briefOf(answer), status: answer.status }
       : { response: answer.why, isSent: answer.came !== 'refusal' }),
     ...(login !== undefined && { login }),
-    ...(loginStatus !== undefined && { loginStatus }),
+    ...(loginStatus !== undefined && { loginStatus, step: step ?? 'login' }),
   };
 }
 
@@ -55,21 +60,36 @@ export interface Sender {
 const MOST_REDIRECTS = 3;
 
 /** Sends the requests of one client: logs in, follows redirects among the servers, and repeats a request once after a 401. */
-export function sender({ headers, tls, session, called }: SenderOptions, route: Route): Sender {
+export function sender({ headers, sources, tls, session, called }: SenderOptions, route: Route): Sender {
   const pool = new ConnectionPool();
 
-  async function follow(request: PlainRequest, leftMs: () => number, own: ExchangeOptions): Promise<Asked> {
-    const options = { ...own, tls, pool };
-    let asked = await askInTurn(route, request, leftMs(), options);
-    for (let time = 0; time < MOST_REDIRECTS; time++) {
+  /** A step has no pool, since it may outlive the client that began it. */
+  async function follow(template: RequestTemplate, filling: Filling, endMs: number, own: Own): Promise<Asked> {
+    const { cookies, pool, hold } = own;
+    const stated = {
+      ...headersFor(headers, own.ofHeaders ?? filling, sources),
+      ...headersFor(template.headers ?? {}, filling, sources),
+    };
+    const leftMs = (): number => Math.max(1, endMs - performance.now());
+    const optionsFor = ({ path }: PlainRequest) => ({
+      tls,
+      hold,
+      ...(pool && { pool }),
+      headers: cookies?.addedTo(stated, path) ?? stated,
+    });
+    let request = requestFor(template, filling);
+    let asked = await askInTurn(route, request, leftMs(), optionsFor(request));
+    for (let time = 0; asked.answer.came === 'answer'; time++) {
+      if (cookies !== undefined) session!.store(cookies, asked.answer, request.path);
       const redirect = redirectOf(asked, request, called(), endpointOf(asked.node));
-      if (redirect === null) break;
+      if (redirect === null || time === MOST_REDIRECTS || (pool && session?.leadsToLogin(asked.answer))) break;
       const { to: node } = redirect;
       const base = endpointOf(node);
+      request = redirect.request;
       const answer: Exchange =
         base === undefined
           ? { came: 'refusal', why: `${node} is down, and was named as the one to ask`, cause: 'refused' }
-          : await exchange(new URL('/', base).href, redirect.request, leftMs(), options);
+          : await exchange(new URL('/', base).href, request, leftMs(), optionsFor(request));
       asked = { answer, node };
     }
     return asked;
@@ -78,31 +98,96 @@ export function sender({ headers, tls, session, called }: SenderOptions, route: 
   const endpointOf = (node: string): string | undefined =>
     route.endpoints()[serversInTurn(route).find(({ name }) => name === node)?.index ?? -1] ?? undefined;
 
+  /** A redirect to the login counts as a 401: it neither acknowledges a write nor shows an item to be missing. */
+  function asRejection(answer: Exchange): Exchange {
+    if (answer.came !== 'answer' || session?.leadsToLogin(answer) !== true) return answer;
+    return { came: 'answer', status: 401, reason: '', text: `(a ${answer.status} to the login at ${answer.location})` };
+  }
+
+  async function sendInSession(session: Session, { template, filling, withinMs, hold }: Sending): Promise<Sent> {
+    const endMs = performance.now() + withinMs;
+    const sendStep: SendStep = async (step, values, cookies, setupMs) => {
+      // The description's headers take the `{key}`, `{value}` and `{uuid}` of an item, and a step is none.
+      const { key, value, uuid, ...ofHeaders } = values;
+      const { answer } = await follow(step, values, performance.now() + (setupMs ?? withinMs), { cookies, ofHeaders });
+      return setupMs === undefined ? answer : asRejection(answer);
+    };
+    const credentialsBy = (rejected?: Credentials) => inTime(session.credentials(sendStep, rejected), endMs);
+    const unsent = (answer: Exchange, more = {}): Sent => ({
+      request: requestFor(template, filling),
+      answer,
+      node: serversInTurn(route)[0]!.name,
+      ...more,
+    });
+
+    async function sendWith(credentials: Credentials | NotSent): Promise<Sent> {
+      if ('came' in credentials)
+        return unsent(credentials, { step: credentials.step, loginStatus: credentials.status });
+      const ofSession = session.fillingOf(credentials);
+      const why = missingCookieIn(template, ofSession);
+      if (why !== undefined) return unsent({ came: 'refusal', why, cause: 'other' });
+      const { answer, node } = await follow(template, { ...filling, ...ofSession }, endMs, {
+        cookies: credentials.cookies,
+        pool,
+        hold,
+      });
+      const request = requestFor(template, { ...filling, ...session.masked(ofSession) });
+      return { request, answer: asRejection(answer), node, login: credentials.number };
+    }
+
+    const credentials = session.ready ?? (await credentialsBy());
+    const first = await sendWith(credentials);
+    const { answer } = first;
+    // The server of a held request is shutting down, and has responded.
+    if (
+      'came' in credentials ||
+      answer.came !== 'answer' ||
+      answer.status !== 401 ||
+      hold !== undefined ||
+      !session.hasLogin
+    )
+      return first;
+    const renewed = await credentialsBy(credentials);
+    const second = await sendWith(renewed);
+    return 'came' in renewed
+      ? { ...first, ...second, request: first.request, node: first.node, rejection: answer }
+      : second;
+  }
+
   return {
-    async send(template, filling, withinMs, hold) {
-      const endMs = performance.now() + withinMs;
-      const leftMs = (): number => Math.max(1, endMs - performance.now());
-      const logIn = async (login: PlainRequest) =>
-        (await follow(login, leftMs, { headers: headersFor(headers, {}) })).answer;
-      const request = requestFor(template, filling);
-      const sendWith = async (credentials?: Credentials | NotSent): Promise<Sent> => {
-        if (credentials !== undefined && 'came' in credentials) {
-          return { request, answer: credentials, node: serversInTurn(route)[0]!.name, loginStatus: credentials.status };
-        }
-        const whole = { ...filling, ...credentials?.filling };
-        const options = { hold, headers: { ...credentials?.headers, ...headersFor(headers, whole) } };
-        return { request, ...(await follow(requestFor(template, whole), leftMs, options)), login: credentials?.number };
-      };
-      const credentials = await session?.credentials(logIn);
-      const first = await sendWith(credentials);
-      const { answer } = first;
-      // The server of a held request is shutting down, and has responded.
-      const isFinal = answer.came !== 'answer' || answer.status !== 401 || hold !== undefined;
-      if (credentials === undefined || 'came' in credentials || isFinal) return first;
-      const renewed = await session!.credentials(logIn, credentials);
-      const second = await sendWith(renewed);
-      return 'came' in renewed ? { ...second, node: first.node, login: first.login, rejection: answer } : second;
-    },
+    send: async (template, filling, withinMs, hold) =>
+      session === undefined
+        ? {
+            request: requestFor(template, filling),
+            ...(await follow(template, filling, performance.now() + withinMs, { pool, hold })),
+          }
+        : sendInSession(session, { template, filling, withinMs, hold }),
     close: () => pool.close(),
   };
+}
+
+interface Sending {
+  readonly template: RequestTemplate;
+  readonly filling: Filling;
+  readonly withinMs: number;
+  readonly hold: ExchangeOptions['hold'];
+}
+
+interface Own extends Pick<ExchangeOptions, 'pool' | 'hold'> {
+  readonly cookies?: Cookies;
+  readonly ofHeaders?: Filling;
+}
+
+/** The steps go on after a request has stopped waiting for them, so that the next one finds them done. */
+function inTime(credentials: Promise<Credentials | NotSent>, endMs: number): Promise<Credentials | NotSent> {
+  return new Promise((resolve, reject) => {
+    const late: NotSent = {
+      came: 'refusal',
+      step: 'login',
+      why: 'the login or the set-up has not ended',
+      cause: 'timeout',
+    };
+    const timer = setTimeout(resolve, Math.max(1, endMs - performance.now()), late);
+    credentials.then(resolve, reject).finally(() => clearTimeout(timer));
+  });
 }

@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Client, Cluster, ClusterNode, Target, Workload } from '@qflow/core';
 import { onTestFinished } from 'vitest';
+import { applicationOf } from '../application/described.ts';
 import { httpSystem } from '../description/target.ts';
 
 /** Listens on loopback until the test ends. Resolves with the port. */
@@ -41,6 +42,7 @@ export async function systemAt(urls: readonly string[], description: Omit<Parame
   const timeoutMs = 60_000;
   return {
     cluster,
+    described: applicationOf(target)!,
     nowMs: () => nowNs / 1e6,
     observe: () => cluster.observe(timeoutMs),
     apply: (f: string, key: string, value: string | null = null, withinMs = timeoutMs) =>

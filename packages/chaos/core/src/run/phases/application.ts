@@ -76,5 +76,7 @@ export async function failsWhenIdle(stage: Stage): Promise<boolean> {
     }
     return true;
   };
-  return (await Promise.all(['read', 'write'].map(keepsFailing))).includes(true);
+  return (
+    await Promise.all([...new Set(['read', stage.experiment.workload.probe('idle').f])].map(keepsFailing))
+  ).includes(true);
 }

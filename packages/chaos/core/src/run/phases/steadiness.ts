@@ -2,7 +2,8 @@ import { SUCCESS_TOLERANCE } from '../../metrics/outages.ts';
 
 /** One request after the last fault. */
 export interface Sample {
-  readonly kind: 'reads' | 'writes';
+  /** In the plural, such as `reads`. */
+  readonly kind: string;
   /** When it was sent, in milliseconds since the last fault was removed. */
   readonly atMs: number;
   /** Null while it is open. */
@@ -25,7 +26,6 @@ export type Steadiness =
   | { readonly missing: string; readonly isRefusal: boolean };
 
 const SLICE_MS = 500;
-const kinds = ['writes', 'reads'] as const;
 
 /**
  * When steady service began, why it did not begin in time, or null while that is open. Service is steady if reads and writes
@@ -75,7 +75,7 @@ export function keepsRefusing(samples: readonly Sample[], nowMs: number, demand:
 
 /** A single error is no trend, however few the requests. */
 function kindBelow(share: number, samples: readonly Sample[]): Sample['kind'] | undefined {
-  return kinds.find((wanted) => {
+  return [...new Set(['writes', ...samples.map(({ kind }) => kind)])].find((wanted) => {
     const sent = samples.filter(({ kind }) => kind === wanted);
     const served = sent.filter(({ isServed }) => isServed).length;
     return sent.length - served > 1 && served < share * sent.length;

@@ -9,6 +9,8 @@ import { keepsRefusing, type Sample, type Steadiness, steadiness } from './stead
 import { tellHoldings } from './tell-holdings.ts';
 
 const LEAST_REQUESTS = 10;
+/** A single error of an operation is no trend, so each has to occur several times. */
+const CYCLES = 3;
 const POLL_MS = 100;
 const POLLS_PER_RESOURCE_SAMPLE = 10;
 
@@ -28,15 +30,19 @@ export async function readableNodes(stage: Stage, workloads: readonly string[]):
 /** Waits until reads and writes are each served steadily. Resolves with the time at which that began, or with its lack. */
 export async function steadyService(stage: Stage): Promise<Steadiness> {
   const { cluster, experiment, schedule, readable, cut } = stage;
-  const { ratePerSecond, timeoutMs } = experiment.workload;
+  const { ratePerSecond, timeoutMs, cycle = 0 } = experiment.workload;
   const startNs = cluster.clock.nowNs();
   const sinceStartMs = (timeNs = cluster.clock.nowNs()): number => (timeNs - startNs) / 1e6;
   const { steadyMs } = policyOf(experiment);
   const demand = {
-    forMs: Math.max(Math.min(steadyMs, schedule.harmMs), (LEAST_REQUESTS / ratePerSecond) * 1_000),
+    forMs: Math.max(
+      Math.min(steadyMs, schedule.harmMs),
+      (Math.max(LEAST_REQUESTS, CYCLES * cycle) / ratePerSecond) * 1_000,
+    ),
     withinMs: experiment.recovery.withinMs,
     baselineShare: stage.baselineShare ?? 1,
   };
+  const kindOf = (f: string): string => (f === 'read' ? 'reads' : cycle === 0 ? 'writes' : `requests of "${f}"`);
   const requests = requestsFromNow(stage.history);
   const probes: Sample[] = [];
   const watchesResources = experiment.checks.some(({ reads }) => reads?.includes('resources'));
@@ -55,7 +61,7 @@ export async function steadyService(stage: Stage): Promise<Steadiness> {
 
     const sent = requests().map(
       (request): Sample => ({
-        kind: request.invocation.f === 'read' ? 'reads' : 'writes',
+        kind: kindOf(request.invocation.f),
         atMs: sinceStartMs(request.invocation.time),
         isPrompt: isPrompt(request, timeoutMs),
         isServed: request.completion === undefined ? null : isServed(request.completion),

@@ -105,7 +105,7 @@ function withEndOfLog(check: CheckResult, exit: Evidence, { events }: History, l
 function namesIn(evidence: readonly Evidence[], { key }: Evidence): readonly string[] {
   if (typeof key !== 'string') return [];
   const facts = evidence.flatMap((line) => (line.key === key ? Object.entries(Object(line.exchange)) : []));
-  const ids = facts.flatMap(([name, id]) => (name.startsWith('write.') ? String(id) : []));
+  const ids = facts.flatMap(([name, id]) => (name.includes('.') ? String(id) : []));
   return [key, ...ids.filter(({ length }) => length >= SHORTEST_ID)];
 }
 
@@ -115,7 +115,7 @@ function lastFailure(history: History, reason = ''): readonly Evidence[] {
   const failed = operations(history).filter(
     ({ outcome, invocation }) => outcome !== 'ok' && invocation.due !== undefined && invocation.time >= healedNs,
   );
-  const last = failed.findLast(({ f }) => reason.includes(` ${f}`)) ?? failed.at(-1);
+  const last = failed.findLast(({ f }) => reason.includes(` ${f}`) || reason.includes(`"${f}"`)) ?? failed.at(-1);
   return last === undefined ? [] : linesOf(last);
 }
 

@@ -1,6 +1,7 @@
 import { type Checker, FINAL_READS, fail, isDeed, linesOf, type Operation, operations, pass } from '@qflow/checkers';
 import { isServed } from '@qflow/core';
 import type { Requests } from '../../http/requests.ts';
+import { isWrite, readsOf } from '../application.ts';
 import { byItem } from '../expectations.ts';
 
 const cures = {
@@ -28,7 +29,7 @@ export const honestErrors = ({ promises }: Pick<Requests, 'promises'>): Checker 
   advice: (evidence) =>
     evidence.flatMap(({ wrongAnswer }) => cures[wrongAnswer as keyof typeof cures] ?? []).join(' ') || undefined,
   check(history) {
-    const all = operations(history).filter(({ f }) => f === 'read' || f === 'write');
+    const all = operations(history).filter((one) => one.f === 'read' || isWrite(one));
     const faultAt = history.events.find(isDeed)?.index ?? Number.POSITIVE_INFINITY;
     const metFault = (one: Operation): boolean => endOf(one) > faultAt && one.phase !== FINAL_READS;
     const kinds = [absences(all, promises?.consistency === 'eventual'), denials(all), lacks(all, metFault)]
@@ -49,7 +50,7 @@ const statusOf = ({ completion }: Operation): number =>
   Number(completion?.exchange?.status ?? completion?.exchange?.loginStatus);
 
 function reasonOf({ wrong, sentence }: Kind): string {
-  const nouns = new Set(wrong.map(({ f }) => f));
+  const nouns = new Set(wrong.map((one) => (isWrite(one) ? 'write' : 'read')));
   const noun = nouns.size === 1 ? [...nouns][0] : 'request';
   const statuses = [...new Set(wrong.map(statusOf))].sort().join(' or ');
   return `${wrong.length} ${noun}${wrong.length === 1 ? '' : 's'} ${sentence(statuses)}`;
@@ -68,8 +69,10 @@ function absences(all: readonly Operation[], mayLag: boolean): Kind {
   const isShown = ({ outcome, result }: Operation): boolean => outcome === 'ok' && result !== null;
   const ofItems = byItem(reads).flatMap((ofKey) => {
     const shown = ofKey.filter(isShown);
-    const seenBy = ({ completion }: Operation) =>
-      shown.filter((one) => !mayLag || one.completion?.node === completion?.node);
+    const seenBy = ({ value, completion }: Operation) =>
+      shown.filter(
+        (one) => readsOf(one.value) === readsOf(value) && (!mayLag || one.completion?.node === completion?.node),
+      );
     return ofKey.filter((one) => one.outcome === 'ok' && !isShown(one) && between(seenBy(one), [one]).length > 0);
   });
   // An application that is only read has one page, and its 404 is a failed read.
@@ -114,7 +117,8 @@ function denials(all: readonly Operation[]): Kind {
 
 /** A field that is also missing without a fault is an optional one. */
 function lacks(all: readonly Operation[], metFault: (operation: Operation) => boolean): Kind {
-  const lackOf = ({ completion }: Operation) => completion?.exchange?.lacks?.toString().replace(/^write\./, '');
+  const lackOf = ({ f, completion }: Operation) =>
+    completion?.exchange?.lacks?.toString().replace(new RegExp(`^${f}\\.`), '');
   const lacking = all.filter((one) => lackOf(one) !== undefined);
   const optional = new Set(lacking.filter((one) => !metFault(one)).map(lackOf));
   const wrong = lacking.filter((one) => !optional.has(lackOf(one)));

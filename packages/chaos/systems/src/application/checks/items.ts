@@ -6,6 +6,7 @@ import {
   inconclusive,
   linesOf,
   lossEvidence,
+  type Operation,
   pass,
   type Verdict,
 } from '@qflow/checkers';
@@ -22,7 +23,7 @@ import {
 } from '../expectations.ts';
 import { type Settlement, settlementIn } from '../settle.ts';
 
-type Described = Pick<Application, 'requests' | 'services'>;
+type Described = Pick<Application, 'requests' | 'operations' | 'services'>;
 
 const cures = {
   missing: 'Acknowledge a write only after it is committed, and never swallow an error of the store.',
@@ -31,6 +32,7 @@ const cures = {
   unreadable: 'Look for a lock without expiry, or for a half-written record of this item.',
   unfinished:
     'Store the job in the same transaction as the item (an outbox), and acknowledge it only after its work is done. Let claims and locks expire, and let workers reconnect.',
+  undeleted: 'Acknowledge a deletion only after its commit, and remove the item from every cache.',
   stalled:
     'No write has got through since this one. Look for a worker that does not reconnect, a job that blocks its queue, or a swallowed error of the store.',
   'refused-write': 'Refuse a write before it is stored, or roll it back with the refusal.',
@@ -41,7 +43,8 @@ const cures = {
 const explanations = {
   kept: {
     name: 'kept',
-    meaning: 'In the end each item shows its last acknowledged value, or one whose outcome is unknown.',
+    meaning:
+      'In the end each item shows its last acknowledged value, or one whose outcome is unknown. A deleted item is gone.',
     category: 'durability',
   },
   becomes: {
@@ -102,7 +105,7 @@ function judged(promise: ItemPromise, history: History, application: Described):
     const last = lastServed(behind[0])!;
     const { text: problem } = problemOf(behind[0], settlement)!;
     const quiet = `nothing has moved for ${Math.round((settlement.quietMs ?? 0) / 1_000)} s`;
-    const reason = `an acknowledged item ${problem}, and no later write has got through; ${share(behind)} stayed late or were dropped, and ${quiet}`;
+    const reason = `${itemOf(write)} ${problem}, and no later write has got through; ${share(behind)} stayed late or were dropped, and ${quiet}`;
     const evidence = [...linesOf(write), ...linesOf(last), { problem, problemKind: 'stalled' }];
     return { verdict: 'fail', category: 'liveness', reason, evidence };
   }
@@ -118,7 +121,7 @@ function judged(promise: ItemPromise, history: History, application: Described):
       { problem, problemKind: kind, isRefusal, ...(kind === 'altered' && { found: last.result }) },
       ...loss,
     ];
-    const item = first.write.outcome === 'ok' ? 'an acknowledged item' : 'an unacknowledged item';
+    const item = itemOf(first.write);
     const mayComeLater = application.requests.promises?.within === undefined && kind !== 'doubled';
     const hint = mayComeLater ? ' (promises.within sets the wait)' : '';
     const late = behind.length === 0 ? '' : `, and ${writesOf(behind).length} more did not get through`;
@@ -142,6 +145,9 @@ function judged(promise: ItemPromise, history: History, application: Described):
     return inconclusive(`${reason}; state that bound, or lower "rate"`);
   return fail(reason, [...linesOf(late[0].write), ...linesOf(lateAttempt(late[0], settlement)!)]);
 }
+
+const itemOf = ({ f, outcome }: Operation): string =>
+  `${outcome === 'ok' ? 'an acknowledged' : 'an unacknowledged'} item${f === 'write' ? '' : ` of "${f}"`}`;
 
 const writesOf = (expectations: readonly Expectation[]) => [...new Set(expectations.map(({ write }) => write))];
 

@@ -10,6 +10,7 @@ import {
   pass,
 } from '@qflow/checkers';
 import { REFUSED } from '@qflow/core';
+import { isWrite, readsOf } from '../application.ts';
 import { settlementIn } from '../settle.ts';
 
 const SHARE = 0.95;
@@ -31,7 +32,12 @@ export const without = (service: string, kinds: readonly ('read' | 'write')[]): 
 
     const verdicts = kinds.map((kind) => {
       const windows = faultWindows(history).map(([fromNs, toNs]) =>
-        all.filter(({ f, invocation: { time } }) => f === kind && time >= fromNs && time < toNs),
+        all.filter(
+          (one) =>
+            (kind === 'read' ? one.f === kind : isWrite(one)) &&
+            one.invocation.time >= fromNs &&
+            one.invocation.time < toNs,
+        ),
       );
       const sent = [...new Set(windows.flat())];
       if (sent.length === 0) return inconclusive(`no ${kind} was sent while ${service} was faulty`);
@@ -52,11 +58,15 @@ export const without = (service: string, kinds: readonly ('read' | 'write')[]): 
 /** A 404 serves nobody once the item has been seen. */
 function servedIn(all: readonly Operation[]): (operation: Operation) => boolean {
   const seen = all.filter(({ f, result }) => f === 'read' && typeof result === 'string');
-  const firstSeenAt = new Map(seen.toReversed().map(({ key, completedAt }) => [key, completedAt]));
-  return ({ outcome, key, invokedAt, completion }) =>
+  const firstSeenAt = new Map(
+    seen.toReversed().map(({ key, value, completedAt }) => [`${key} ${readsOf(value)}`, completedAt]),
+  );
+  return ({ f, outcome, key, value, invokedAt, completion }) =>
     completion?.error === REFUSED ||
     (outcome === 'ok' &&
-      (Number(completion?.exchange?.status) < 400 || invokedAt < (firstSeenAt.get(key) ?? Infinity)));
+      (f !== 'read' ||
+        Number(completion?.exchange?.status) < 400 ||
+        invokedAt < (firstSeenAt.get(`${key} ${readsOf(value)}`) ?? Infinity)));
 }
 
 function faultWindows({ events }: History): readonly (readonly [fromNs: number, toNs: number])[] {

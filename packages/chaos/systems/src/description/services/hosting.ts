@@ -17,8 +17,11 @@ import type { WrittenService } from './schema.ts';
 import { definitionsOf, SERVER, textsOf, topologyOf } from './topology.ts';
 
 /** A key-value store without services keeps the node names n1, n2 and so on. */
-const isApplication = ({ services, read }: WrittenSystem): boolean =>
-  services !== undefined || holesOf(read).some((name) => name !== 'key') || holesOf(read).length === 0;
+const isApplication = ({ services, operations, read }: WrittenSystem): boolean =>
+  (services ?? operations) !== undefined ||
+  read === undefined ||
+  holesOf(read).some((name) => name !== 'key') ||
+  holesOf(read).length === 0;
 
 export const needsServicesHosting = (description: WrittenSystem): boolean =>
   description.start !== undefined &&

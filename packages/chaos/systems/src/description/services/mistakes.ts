@@ -44,12 +44,14 @@ function inPlaceholders(description: Processes): readonly Mistake[] {
   return texts.flatMap(({ path, text }) => {
     const references = services === undefined ? [] : referencesIn(text);
     const hasKnownForm = ({ path: part }: (typeof references)[number]) => [undefined, 'host', 'port'].includes(part);
-    const wrong = references.find((one) => names.includes(one.name) && !hasKnownForm(one));
+    const hasFolder = ({ name, path: part }: (typeof references)[number]) =>
+      part === 'data' && !('url' in (services?.[name] ?? {}));
+    const wrong = references.find((one) => names.includes(one.name) && !hasKnownForm(one) && !hasFolder(one));
     if (wrong !== undefined) {
       const { whole, name } = wrong;
       return {
         path,
-        message: `${whole} stands for nothing; a service has {${name}}, {${name}.host} and {${name}.port}`,
+        message: `${whole} stands for nothing; a service has {${name}}, {${name}.host} and {${name}.port}, and {${name}.data} unless it runs already`,
       };
     }
     const strangers = references.filter((one) => !names.includes(one.name) && hasKnownForm(one));

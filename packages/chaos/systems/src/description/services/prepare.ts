@@ -48,12 +48,15 @@ export async function prepareServices(
     if ('preset' in service) await presets[service.preset].initialize?.(place.data, run);
   }
 
+  const nodeOf = (service: string) => nodes.find(({ place }) => place.service === service);
+
   function commandOf(service: CommandService, place: NodePlace, urlOf: (callee: ServiceNode) => string): Command {
     const fill = (text: string): string =>
-      withServices(filledIn(text, place), (name) => {
-        const callee = nodes.find((node) => node.place.service === name);
-        return callee && urlOf(callee);
-      });
+      withServices(
+        filledIn(text, place),
+        (name) => nodeOf(name) && urlOf(nodeOf(name)!),
+        (name) => nodeOf(name)?.place.data,
+      );
     const [executable = '', ...words] = service.start.map(fill);
     const variables = Object.entries(service.env).map(([name, value]) => [name, fill(value)]);
     // Python would hold back the log lines that explain a failure.

@@ -34,12 +34,15 @@ export function topologyOf(description: Processes): readonly Service[] {
   const { nodes, tolerates, before = [] } = description;
   const definitions = [...definitionsOf(description)];
   const names = (texts: readonly string[], name: string) =>
-    texts.flatMap(referencesIn).some((one) => one.name === name);
+    texts.flatMap(referencesIn).some((one) => one.name === name && one.path !== 'data');
 
   return definitions.map(([name, service]): Service => {
     const others = definitions.filter(([other]) => other !== name);
     const calls = others.map(([other]) => other).filter((other) => names(textsOf(service), other));
-    const hasData = 'preset' in service || textsOf(service).some((text) => text.includes('{data}'));
+    const isShared = [...before.flat(), ...definitions.flatMap(([, one]) => textsOf(one))].some((text) =>
+      text.includes(`{${name}.data}`),
+    );
+    const hasData = 'preset' in service || isShared || textsOf(service).some((text) => text.includes('{data}'));
     if (name === SERVER) {
       const count = Number(nodes);
       const servers = count === 1 ? [name] : Array.from({ length: count }, (_, index) => `${name}-${index + 1}`);

@@ -1,0 +1,57 @@
+import { type Client, Misuse, type Outcome, type PlannedOperation } from '@qflow/core';
+import { applicationOf } from '@qflow/systems';
+import { ifAdmitted } from './admission.ts';
+import type { Mode } from './mode.ts';
+import { onStage } from './stage.ts';
+
+/** Starts the system, sends each step and operation once, and prints the requests with their responses. It injects no fault. */
+export const tryOnly: Mode = async (invocation) => {
+  const { request, flags, io } = invocation;
+  const [other] = (['dryRun', 'quick', 'seeds', 'shard'] as const).filter((flag) => flags[flag] !== undefined);
+  if (other !== undefined)
+    throw new Misuse('--try', `--try runs no experiment; leave out --${other.replace('R', '-r')}`);
+  if (request.own === null)
+    throw new Misuse('--try', '--try tests the description of a system; add --config chaos.yaml');
+  if (request.production !== undefined)
+    throw new Misuse('--try', '--try would send requests past the guards of production; try the file on a copy');
+
+  const lines: (readonly [label: string, text: string])[] = [];
+  const told = new Set<string>();
+  const tell = (label: string, text: string, gist = text): void => {
+    // A request is repeated until the system is ready, or an item shows.
+    if (!told.has(`${label} ${gist}`)) lines.push([label, text]);
+    told.add(`${label} ${gist}`);
+  };
+  applicationOf(request.target)?.stepListeners.add(tell);
+  const watched = (client: Client): Client => ({
+    async apply(operation, withinMs) {
+      const outcome = await client.apply(operation, withinMs);
+      tell(operation.f, textOf(operation, outcome), outcome.type === 'ok' ? undefined : outcome.error);
+      return outcome;
+    },
+    close: () => client.close(),
+  });
+  // The lines wait for the end, since a response may hold a secret that the mask learns only from it.
+  const print = (): void => {
+    const width = Math.max(...lines.map(([label]) => label.length));
+    for (const [label, text] of lines.splice(0)) io.out(`  ${label.padEnd(width)}  ${text}\n`);
+  };
+  return ifAdmitted(invocation, (run) =>
+    onStage(run, {
+      subject: 'a trial without faults',
+      experiments: [],
+      trial: { watched, onEnd: print },
+      async perform({ note }) {
+        note('The description works. No fault was injected.');
+        return 0;
+      },
+    }),
+  );
+};
+
+function textOf({ key = '', value }: PlannedOperation, outcome: Outcome & { readonly transcript?: string }): string {
+  const { exchange, transcript } = outcome;
+  const remark = Object(value).like === undefined ? '' : ' (never written)';
+  if (exchange !== undefined) return `${exchange.request} → ${exchange.response}${remark}`;
+  return transcript ?? `${key} → ${outcome.type === 'ok' ? JSON.stringify(outcome.value) : outcome.error}`;
+}

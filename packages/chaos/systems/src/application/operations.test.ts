@@ -1,0 +1,204 @@
+import { FINAL_READS, operations as operationsIn } from '@qflow/checkers';
+import { type Cluster, rehearsal } from '@qflow/core';
+import { describe, expect, test } from 'vitest';
+import { httpSystem } from '../description/target.ts';
+import { type PlainRequest, requestFor } from '../http/request-template.ts';
+import type { Sender } from '../http/sender.ts';
+import { honestErrors } from './checks/honest-errors.ts';
+import { itemCheck } from './checks/items.ts';
+import { itemClient } from './client.ts';
+import { applicationOf } from './described.ts';
+import { firstItems } from './preflight.ts';
+import { settle } from './settle.ts';
+import { items } from './workload.ts';
+import { Written } from './written.ts';
+
+type Reply = readonly [status: number, body?: unknown];
+/** `isFaulty`: the request is one of a stretch in the middle of the load. */
+type Server = (request: PlainRequest, isFaulty: boolean) => Reply;
+const node = { name: 'server', index: 0 };
+
+/** The preflight, the load and the final reads of an application that is a function, on virtual time. */
+async function runOf(description: object, respond: Server) {
+  const { application } = applicationOf(httpSystem({ start: 'web {port}', ...description }).target)!;
+  let [nowNs, isFaulty] = [0, false];
+  const send: Sender['send'] = async (template, filling) => {
+    const request = requestFor(template, filling);
+    const [status, body = {}] = respond(request, isFaulty);
+    return { request, node: node.name, answer: { came: 'answer', status, reason: '', text: JSON.stringify(body) } };
+  };
+  const client = itemClient(application, new Written(), { send, close: () => undefined });
+  const sleep = async (ms: number) => {
+    nowNs += ms * 1e6;
+  };
+  const clock = { nowNs: () => nowNs, sleep };
+  const cluster = { nodes: [node], clock, client: () => client } as unknown as Cluster;
+  const { signal } = new AbortController();
+  const workload = items(application);
+  const problem = await firstItems(application, { cluster, workload, scope: 'run', withinMs: 5_000, signal });
+  if (problem !== null) return { problem };
+
+  const run = rehearsal(cluster, 1_000, signal);
+  const next = workload.begin(undefined as never);
+  for (let sequence = 0; sequence < 240; sequence++) {
+    isFaulty = sequence >= 100 && sequence < 160;
+    const due = next(sequence);
+    due.onOutcome?.(await run.apply(node, due));
+  }
+  run.history.phase(FINAL_READS);
+  await settle(application, run, nowNs);
+  const history = run.history.soFar();
+  const checks = [
+    ...(['kept', 'becomes', 'once'] as const).map((one) => itemCheck(one, application)),
+    honestErrors({}),
+  ];
+  const failures = checks.flatMap((check) => {
+    const found = check.check(history);
+    return found.verdict === 'fail' ? `${check.name}: ${found.reason}` : [];
+  });
+  return { failures, sent: [...new Set(operationsIn(history).map(({ f }) => f))].sort() };
+}
+
+describe('a shop with cards', () => {
+  const operations = {
+    card: { write: 'POST /cards {"name": {value}}', read: 'GET /cards/{card.id}' },
+    spend: { write: 'POST /cards/{card.id}/spend {"memo": {value}}', becomes: { cents: 40 } },
+    overspend: { write: 'POST /cards/{card.id}/overspend', refused: 402 },
+    rename: 'PUT /cards/{card.id} {"name": {value}}',
+    receipt: { write: 'POST /cards/{card.id}/receipts', read: 'GET /receipts/{receipt.id}' },
+    close: 'DELETE /cards/{card.id}',
+  };
+  /** During the fault it fails one kind of write, or acknowledges it and does nothing. */
+  function shop(habit: 'fails' | 'drops' = 'fails', victim = ''): Server {
+    const records = new Map<string, object>();
+    let ids = 0;
+    return ({ method, path, body }, isFaulty) => {
+      const [, kind, id, action = method] = path.split('/');
+      const own = `/${kind}/${id}`;
+      if (method === 'GET') return records.has(own) ? [200, records.get(own)] : [404];
+      if (id !== undefined && !records.has(own)) return [404];
+      if (action === 'overspend') return [402];
+      if (isFaulty && habit === 'fails' && ids++ % 2 === 0) return [500];
+      const fields = JSON.parse(body?.text ?? '{}');
+      const effects: Record<string, () => unknown> = {
+        POST: () => records.set(`/cards/${ids}`, { ...fields, cents: 100 }),
+        receipts: () => records.set(`/receipts/${ids}`, { total: 60 }),
+        spend: () => records.set(own, { ...records.get(own), cents: 40 }),
+        PUT: () => records.set(own, { ...records.get(own), ...fields }),
+        DELETE: () => records.delete(own),
+      };
+      ids += 1;
+      if (!(isFaulty && action === victim)) effects[action]!();
+      return [200, { id: ids }];
+    };
+  }
+
+  test('takes part with every operation, and passes although writes fail', async () => {
+    expect(await runOf({ operations }, shop())).toEqual({
+      failures: [],
+      sent: ['card', 'close', 'overspend', 'read', 'receipt', 'rename', 'spend'],
+    });
+  });
+
+  test.each([
+    ['POST', 'kept: an acknowledged item of "card" is missing'],
+    ['PUT', 'kept: an acknowledged item of "rename" shows an older value'],
+    ['DELETE', 'kept: an acknowledged item of "close" is still there after its deletion'],
+    ['receipts', 'kept: an acknowledged item of "receipt" is missing'],
+    ['spend', 'becomes: an acknowledged item of "spend" has cents 100, not 40'],
+  ])('fails where it drops %s', async (victim, reason) => {
+    expect(await runOf({ operations }, shop('drops', victim))).toMatchObject({
+      failures: [expect.stringContaining(reason)],
+    });
+  });
+
+  test.each([
+    [{ close: 'DELETE /cards/{card.uid}' }, /^operations.card: .* → 200 {"id":\d+}, which has nothing for {card.uid}$/],
+    [{ close: 'DELETE /card/{card.id}' }, /^operations.close: a write was not acknowledged: DELETE \/card\/\d+ → 404/],
+    [{ close: 'DELETE /cards/{card.id}/spend' }, /^operations.close: .*still there after its deletion.*"becomes"$/],
+  ])('is told of %j before any fault', async (changed, problem) => {
+    expect(await runOf({ operations: { ...operations, ...changed } }, shop())).toEqual({
+      problem: expect.stringMatching(problem),
+    });
+  });
+});
+
+describe('a receiver of webhooks whose sender retries', () => {
+  const description = { write: 'POST /events {value}', read: 'GET /payments/{write.id}', retried: true };
+  function receiver(bug?: 'marks first' | 'stores twice'): Server {
+    const [seen, payments] = [new Map<string, number>(), new Map<number, string>()];
+    let ids = 0;
+    return ({ path, body }, isFaulty) => {
+      if (body === undefined)
+        return payments.has(Number(path.split('/')[2])) ? [200, payments.get(Number(path.split('/')[2]))] : [404];
+      if (seen.has(body.text) && bug !== 'stores twice') return [200, { id: seen.get(body.text) }];
+      if (!isFaulty || bug === 'marks first') seen.set(body.text, ++ids);
+      if (isFaulty) return [503];
+      payments.set(ids, body.text);
+      return [200, { id: ids }];
+    };
+  }
+
+  test('passes, and so does its bug where no write is repeated', async () => {
+    expect(await runOf(description, receiver())).toMatchObject({ failures: [] });
+    expect(await runOf({ ...description, retried: false }, receiver('marks first'))).toMatchObject({ failures: [] });
+  });
+
+  test.each([
+    ['marks first', /^kept: an acknowledged item is missing/],
+    ['stores twice', /^once: an acknowledged item was stored again when it was repeated: {write.id} is \d+ and \d+/],
+  ] as const)('fails where it %s', async (bug, reason) => {
+    expect(await runOf(description, receiver(bug))).toMatchObject({ failures: [expect.stringMatching(reason)] });
+  });
+});
+
+test('a read that names no item has to show every acknowledged value', async () => {
+  const document = (isLossy: boolean): Server => {
+    const lines: string[] = [];
+    return ({ body }, isFaulty) =>
+      body === undefined ? [200, { lines }] : [200, { lines: isLossy && isFaulty ? 0 : lines.push(body.text) }];
+  };
+  const description = { write: 'POST /documents/1 {value}', read: 'GET /documents/1' };
+
+  expect(await runOf(description, document(false))).toMatchObject({ failures: [] });
+  expect(await runOf(description, document(true))).toMatchObject({ failures: [expect.stringContaining('is missing')] });
+});
+
+const card = { write: 'POST /cards {value}', read: 'GET /cards/{card.id}' };
+
+test.each<[object, string]>([
+  [{ operations: { card, close: 'DELETE /{cart.id}' } }, 'operations.close.write: {cart.id} stands for nothing here'],
+  [
+    { operations: { card, a: 'PUT /{b.id}', b: 'PUT /{a.id}' } },
+    'operations.a: operations name each other in a circle: a → b → a',
+  ],
+  [{ operations: { card, read: 'GET /' } }, 'operations.read: the name "read" is reserved'],
+  [{ operations: { card }, setup: { send: 'POST /', as: 'card' } }, 'operations.card: the name "card" stands twice'],
+  [
+    { operations: { card }, setup: ['POST /{shop.id}', { send: 'POST /', as: 'shop' }] },
+    'setup.0: {shop.id} stands for nothing here',
+  ],
+  [{ operations: { card }, headers: { token: '{befor.token}' } }, 'headers: {befor.token} stands for nothing here'],
+  [{ operations: { card }, read: 'GET /' }, 'read: needs a "write" beside it'],
+  [{ operations: { poke: 'POST /' } }, 'operations: must have one operation with a "read"'],
+  [
+    { operations: { card: { write: 'POST /cards', read: 'GET /cards' } } },
+    'operations.card: has a "read" that cannot tell its item',
+  ],
+  [{ operations: { card: { ...card, refused: 503 } } }, 'operations.card.refused: must be a status from 400 to 499'],
+  [{}, 'read: must be a request such as'],
+])('%j is refused', (description, message) => {
+  expect(() => httpSystem({ start: 'web {port}', ...description })).toThrow(message);
+});
+
+test('braces that a file of 0.2.0 sent as typed stay so', () => {
+  const body = '{"query": "mutation { add(text: \\"{value} {user.name}\\") {uuid} }"}';
+  const description = {
+    write: `POST /graphql ${body}`,
+    read: 'GET /{write.id}',
+    headers: { greeting: 'Hi {user.name}' },
+  };
+  const { requests } = applicationOf(httpSystem({ start: 'web {port}', ...description }).target)!.application;
+
+  expect(requestFor(requests.write!, { value: 'v', uuid: 'u' }).body?.text).toBe(body.replace('{value}', 'v'));
+});

@@ -1,0 +1,62 @@
+import * as z from 'zod';
+import { requestTemplate } from './request-template.ts';
+import { either, readBy } from './schema-parts.ts';
+import type { Step } from './session.ts';
+
+export const request = (example: string) =>
+  readBy((text) => requestTemplate(text, example), `must be a request such as "${example}"`);
+
+const headerName = z.string().regex(/^[\w!#$%&'*+.^`|~-]+$/);
+const headerValue = z.string().regex(/^[\t -~\x80-\xff]*$/, 'must be one line of Latin-1 text');
+
+export const headersSchema = z.record(
+  headerName,
+  headerValue,
+  'must be names with values, as in { authorization: Bearer test }',
+);
+
+function statuses(least: number, most: number, example: string) {
+  const wanted = `must be a status from ${least} to ${most}, or a list of them, as in ${example}; a 5xx is an outage`;
+  const status = z.int(wanted).min(least, wanted).max(most, wanted);
+  return either(
+    Array.isArray,
+    z.array(status),
+    status.transform((one) => [one]),
+  ).optional();
+}
+
+/** The keys that say how to read the responses of an operation. The target's hold for each operation without its own. */
+export const responseKeys = {
+  /** Part of the response to a read where there is nothing, beside 404. */
+  nothing: z.string().min(1).optional(),
+  /** The path of the field that holds the stored value in the response to a read. Absent: any place. */
+  valueAt: z.string('must be the path of a field, such as hits or data.text').min(1).optional(),
+  /** Statuses that acknowledge a write, beside 2xx. */
+  acknowledged: statuses(200, 499, '[302]'),
+  /** Statuses of a write that are a correct "no": it did not happen, and counts as served. */
+  refused: statuses(400, 499, '[409]'),
+  /** Clients repeat the write until it is acknowledged, and sometimes once more. */
+  retried: z.boolean('must be true or false').optional(),
+};
+
+const MOST_STEPS = 64;
+
+/** One request or a list. A step is a line, or `{ send, as, headers }`. */
+export function stepsSchema(example: string) {
+  const step = either(
+    (said) => typeof said === 'object' && said !== null,
+    z
+      .strictObject({
+        send: request(example),
+        as: z.string('must be a name').optional(),
+        headers: headersSchema.optional(),
+      })
+      .transform(({ send, as, headers }): Step => ({ send: { ...send, headers }, as })),
+    request(example).transform((send): Step => ({ send })),
+  );
+  return either(
+    Array.isArray,
+    z.array(step).max(MOST_STEPS),
+    step.transform((one) => [one]),
+  );
+}
