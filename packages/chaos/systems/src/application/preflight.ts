@@ -131,7 +131,8 @@ async function echoIn(
   if (subject !== name || !hasValue || read === undefined) return null;
   const fields = operations(run.history.soFar()).findLast(({ f }) => f === name)?.completion?.exchange;
   // A read by an id alone has nothing to repeat.
-  if (!holesOf(read).some((hole) => ['key', 'value'].includes(hole) || String(fields?.[hole]).includes(like))) return null;
+  if (!holesOf(read).some((hole) => ['key', 'value'].includes(hole) || String(fields?.[hole]).includes(like)))
+    return null;
   const outcome = await send(run, { ...readOf(), value: { of: name, like } });
   if (outcome.type !== 'ok' || outcome.value === null) return null;
   // A promise may tell a stored item from an echo.

@@ -1,6 +1,7 @@
 import { type Experiment, register, type Workload, withNeedsOf } from '@qflow/core';
 import { applicationOf } from '../application/described.ts';
 import { withItems } from '../application/experiment.ts';
+import { startupSuite } from '../application/startup.ts';
 import { appSuite } from '../application/suite.ts';
 import { writesAndLinks, writesAndLoneNodes, writesAndNodes } from '../experiments/acknowledged-writes.ts';
 import { portableExperiments } from '../experiments/portable.ts';
@@ -24,7 +25,7 @@ export function experimentsOf(
   const hasLeader = marked({ ...writesAndNodes, about: 'leader' }).inapplicable === undefined;
   const writes = [hasLeader ? writesAndNodes : writesAndLoneNodes, writesAndLinks];
   const given = withStorageSuite([...builtIn, ...writes, ...experiments], target).map(marked);
-  const derived = (application === undefined ? [] : appSuite(application)).filter(
+  const derived = (application === undefined ? [] : [...appSuite(application), ...startupSuite(application)]).filter(
     ({ name }) => !given.some((one) => one.name === name),
   );
   return (isApplication ? [...derived, ...given] : [...given, ...derived]).map((written) => {
