@@ -28,6 +28,8 @@ export interface Fault {
   readonly nodes: NodeSelection;
   /** It reaches every node of its victims' service in turn. The victims stand for the nodes that are down at once. */
   readonly rolls?: true;
+  /** Its injection starts the victims again, so the time of its removal is not that of a restart. */
+  readonly restartsItself?: true;
   /** Added to the time that `inject` and `prove` may each take. */
   readonly timeoutMs?: number;
   /** Its command lines, for a dry run. They may hold secrets, and are in no result. */

@@ -54,6 +54,7 @@ function startWithout(dependency: Service, callers: readonly Service[], startsWi
     data: { kind: FAULT, nodes },
     needs: ['processes.kill', 'processes.restart'],
     nodes,
+    restartsItself: true,
     timeoutMs: 3 * startsWithinMs,
     describe: () => `start ${names} while ${dependency.name} is down`,
 

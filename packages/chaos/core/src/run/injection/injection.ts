@@ -93,7 +93,9 @@ export function recordOf(injection: Injection, cluster: Cluster): FaultRecord {
     injectedAtMs,
     healedAtMs,
     ...(removalAtMs === undefined ? {} : { removalAtMs }),
-    ...(removalAtMs !== undefined && entry.fault.needs.includes('processes.restart') ? { isRestarted: true } : {}),
+    ...(removalAtMs !== undefined && entry.fault.needs.includes('processes.restart') && !entry.fault.restartsItself
+      ? { isRestarted: true }
+      : {}),
     proof,
     healed,
   };

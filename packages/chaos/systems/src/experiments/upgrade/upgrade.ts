@@ -14,6 +14,7 @@ export function changeBuild(node: string, to: 'next' | 'former', builds: Builds)
     data: { kind: 'upgrade', nodes, to },
     needs: ['processes.terminate', 'processes.restart'],
     nodes,
+    restartsItself: true,
     describe: () => `restart ${node} with the ${to} build`,
 
     async inject(cluster, [victim], healing) {

@@ -1,0 +1,68 @@
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+import { root } from '../workspaces.ts';
+
+const cwd = mkdtempSync(join(tmpdir(), 'startup-'));
+afterAll(() => rmSync(cwd, { recursive: true }));
+
+/** Keeps its notes in the folder of its gate, and wants the token that `before` prints. It looks for the gate once, at its start. */
+const server = `
+import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+const [port, data, gate, habit] = process.argv.slice(2);
+const isOpen = await fetch(gate).then((one) => one.ok, () => false);
+if (!isOpen && habit === 'exits') process.exit(1);
+createServer(async (request, response) => {
+  const [text, file] = [(await request.toArray()).join(''), data + request.url];
+  if (!isOpen || request.headers.token !== 'printed-token') return response.writeHead(503).end();
+  if (request.method === 'PUT') return writeFileSync(file + '~', text), renameSync(file + '~', file), response.end();
+  if (request.url === '/' || !existsSync(file)) return response.writeHead(404).end();
+  response.end(readFileSync(file));
+}).listen(port, '127.0.0.1');`;
+writeFileSync(join(cwd, 'server.mjs'), server);
+writeFileSync(
+  join(cwd, 'gate.cjs'),
+  `require('http').createServer((_, it) => it.end()).listen(process.argv[2], '127.0.0.1');`,
+);
+writeFileSync(
+  join(cwd, 'before.cjs'),
+  `console.log('migrated'); console.log(JSON.stringify({ token: ['printed', 'token'].join('-') }));`,
+);
+
+function run(habit: string, ...words: readonly string[]) {
+  const target = {
+    start: `node server.mjs {port} {gate.data} {gate} ${habit}`,
+    before: 'node before.cjs',
+    services: { gate: 'node gate.cjs {port}' },
+    headers: { token: '{before.token}' },
+    operations: { note: { write: 'PUT /{uuid} {value}', read: 'GET /{uuid}' } },
+    promises: { within: '5s' },
+  };
+  writeFileSync(join(cwd, 'chaos.json'), JSON.stringify({ target }));
+  const main = join(root, 'packages/chaos/command/dist/main.js');
+  const env = { ...process.env, XDG_STATE_HOME: cwd };
+  return spawnSync(process.execPath, [main, 'run', ...words, '--config', 'chaos.json'], { cwd, env, encoding: 'utf8' });
+}
+
+test('a server that exits without its dependency is started again, and passes', () => {
+  const { status, stdout } = run('exits', 'startup');
+
+  expect(status, stdout).toBe(0);
+});
+
+test('a server that stays up and never looks again fails', () => {
+  expect(run('gives-up', 'startup')).toMatchObject({
+    status: 1,
+    stdout: expect.stringContaining('fail startup/gate-down: recovers'),
+  });
+});
+
+test('--try prints each request with its response', () => {
+  const { status, stdout } = run('exits', '--try');
+
+  expect(status, stdout).toBe(0);
+  expect(stdout).toMatch(/note +PUT \/([\da-f-]{36}) (\w+) → 200\n +read +GET \/\1 → 200 \2\n/);
+});
