@@ -11,6 +11,12 @@ interface Exhausted {
   readonly crowd: Crowd;
 }
 
+/**
+ * A file that was opened amid a thousand connections keeps its high number. A limit above that number would leave more descriptors free
+ * than the idle connections can take.
+ */
+const MOST_FREE = 128;
+
 /** Sets the limits of processes of this user, and connects to the nodes' APIs past every rule of their links. */
 export function exhaustedDescriptors(
   nodeOf: (node: ClusterNode) => Pick<NodeProcess, 'identity' | 'endpoint'>,
@@ -35,10 +41,10 @@ export function exhaustedDescriptors(
         throw new NodeIsDown(node, 'exhaust');
       }
       const before = originalOf(node);
-      const { highest } = openFilesOf(process.pid);
-      // Not below numbers that are in use: Node.js 20 has one in reserve, by which it turns newcomers away, and leaves them
+      const { highest, open } = openFilesOf(process.pid);
+      // Not below the low numbers that are in use: Node.js 20 has one in reserve, by which it turns newcomers away, and leaves them
       // waiting when that one is above the limit.
-      const limit = highest + 1;
+      const limit = Math.min(highest + 1, open + MOST_FREE);
       await limitOpenFiles(process, limit);
       const room = (): number => (stateOf(process) === 'gone' ? 0 : openFilesOf(process.pid).free);
       leave(node.name);

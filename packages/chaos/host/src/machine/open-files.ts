@@ -19,11 +19,18 @@ export function whyNothingIsLimited(): string | null {
 }
 
 /** What the kernel says of the open files of a process, and the highest number that one has. Throws when it is gone. */
-export function openFilesOf(pid: number): Pick<Descriptors, 'limit' | 'free'> & { readonly highest: number } {
+export function openFilesOf(
+  pid: number,
+): Pick<Descriptors, 'limit' | 'free'> & { readonly highest: number; readonly open: number } {
   const limits = limitsOf(pid);
   const limit = Number(/^Max open files\s+(\d+)/m.exec(limits)?.[1]);
   const held = readdirSync(`/proc/${pid}/fd`).map(Number);
-  return { limit, free: limit - held.filter((one) => one < limit).length, highest: Math.max(...held) };
+  return {
+    limit,
+    free: limit - held.filter((one) => one < limit).length,
+    highest: Math.max(...held),
+    open: held.length,
+  };
 }
 
 /**

@@ -20,17 +20,26 @@ const server = createServer(async (request, response) => {
   if (request.method === 'PUT') items.set(request.url, body);
   response.writeHead(items.has(request.url) ? 200 : 404).end(items.get(request.url));
 });
-server.maxConnections = 40;
+server.maxConnections = globalThis.maxConnections ?? 40;
 server.listen(process.argv[2], '127.0.0.1');`,
 );
 
-const system = httpSystem({
+writeFileSync(
+  join(directory, 'flooded.mjs'),
+  `import { closeSync, openSync } from 'node:fs';
+const files = Array.from({ length: 1500 }, () => openSync('/dev/null'));
+for (const file of files.slice(0, -1)) closeSync(file);
+globalThis.maxConnections = Infinity;`,
+);
+
+const described = {
   nodes: 1,
   start: 'node server.mjs {port}',
   directory,
   read: 'GET /{key}',
   write: 'PUT /{key} {value}',
-});
+};
+const system = httpSystem(described);
 const crowded = experiment({
   name: 'nodes/crowded',
   question: 'Does it keep what it has?',
@@ -73,4 +82,13 @@ test('of two limits on one node, the longer one stays in force, and the original
   expect(checks[0]!.evidence).toEqual(
     ['descriptors', 'descriptors', 'restore', 'descriptors', 'restore'].map((name) => ({ f: `resources.${name}` })),
   );
+});
+
+test('descriptors are used up also where one file has a high number, as after a flood of connections', async () => {
+  const flooded = httpSystem({ ...described, start: 'node --import ./flooded.mjs server.mjs {port}' });
+  const timeline = [at(0, fewDescriptors({ nodes: 'all' }), { lastsMs: 200 })];
+
+  const { faults } = await verdictOf(flooded, experiment({ ...crowded, timeline }));
+
+  expect(faults).toMatchObject([{ proof: { proved: true, evidence: { descriptors: [{ free: 0 }] } } }]);
 });

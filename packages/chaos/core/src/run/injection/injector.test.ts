@@ -10,6 +10,7 @@ import { crash } from '../../faults/crash.ts';
 import { crashLoop } from '../../faults/crash-loop.ts';
 import { damageLog } from '../../faults/damage-log.ts';
 import type { Fault } from '../../faults/fault.ts';
+import { holdConnections } from '../../faults/hold-connections.ts';
 import { pause } from '../../faults/pause.ts';
 import { relapse } from '../../faults/relapse.ts';
 import { restart } from '../../faults/restart.ts';
@@ -161,6 +162,26 @@ test('one by one, each waits until the one before is healed, however late that i
     'crash proved',
     'crash healed',
   ]);
+});
+
+test.each([
+  { silentMs: 1_500, fromMs: 1_500, toMs: 1_700 },
+  { silentMs: Number.POSITIVE_INFINITY, fromMs: 2_100, toMs: 2_400 },
+])('one by one, a fault after held connections waits for a server that is silent for $silentMs ms', async (one) => {
+  const { cluster, cut, injector } = world();
+  const observe = cluster.observe.bind(cluster);
+  cluster.observe = async (withinMs) =>
+    (await observe(withinMs)).map((seen) => ({ ...seen, answered: cluster.clock.nowNs() / 1e6 >= one.silentMs }));
+  const nodes = { names: ['n1'] };
+  const held: Fault = { ...holdConnections({ nodes }), prove: async () => ({ proved: true, evidence: {} }) };
+  const timeline = [at(0, held, { lastsMs: 100 }), at(100, pause({ nodes }), { lastsMs: 100 })];
+
+  await injector.run({ ...scheduled(timeline), isOneByOne: true }, cut.signal);
+
+  const [first, second] = injector.records();
+  expect(first!.healedAtMs).toBeLessThan(500);
+  expect(second!.injectedAtMs).toBeGreaterThanOrEqual(one.fromMs);
+  expect(second!.injectedAtMs).toBeLessThan(one.toMs);
 });
 
 test('harms nobody once nobody would undo it', async () => {

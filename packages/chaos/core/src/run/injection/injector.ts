@@ -11,6 +11,7 @@ import { describeFault } from '../../faults/describe.ts';
 import type { Fault, Proof } from '../../faults/fault.ts';
 import type { Progress } from '../../result/reporter.ts';
 import type { FaultRecord } from '../../result/result.ts';
+import { untilAcceptQueueIsEmpty } from './accept-queue.ts';
 import { armStops, triesOf } from './armed-stop.ts';
 import { type Injection, planned, recordOf, sharesLimit } from './injection.ts';
 import { awaitLogLine } from './log-trigger.ts';
@@ -85,7 +86,9 @@ export class FailureInjector {
       const followed =
         paced?.follow(injection, (hold) => this.#follow(injection, signal, hold)) ?? this.#follow(injection, signal);
       following.push(followed);
-      if (schedule.isOneByOne) await followed;
+      if (!schedule.isOneByOne) continue;
+      await followed;
+      await untilAcceptQueueIsEmpty(this.#options.cluster, injection, this.#bounds.roomWithinMs, signal);
     }
     await Promise.all(following);
     if (paced !== undefined) await paced.reach(schedule.harmMs, signal).catch(() => undefined);
