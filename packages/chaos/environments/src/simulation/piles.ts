@@ -1,6 +1,6 @@
 import { inspect } from 'node:util';
 import { queryObjects, setFlagsFromString } from 'node:v8';
-import { runInNewContext } from 'node:vm';
+import { runInNewContext, runInThisContext } from 'node:vm';
 
 /** How much each map and set holds at one moment, by the number that it has had since it was made. */
 export type Held = ReadonlyMap<number, number>;
@@ -73,13 +73,24 @@ function nameOf(container: Container | undefined): string {
   return `a ${container instanceof Set ? 'set' : 'map'}, the last entry of which is ${shown}`;
 }
 
+/**
+ * Waits for V8's background compiler. A pending compilation holds its function, and thereby all of a node that has ended since. On a
+ * busy machine the compiler lags, and such nodes would count as a leak of hundreds of functions and maps.
+ */
+function finishCompilations(): void {
+  setFlagsFromString('--allow-natives-syntax');
+  runInThisContext('%FinalizeOptimization()');
+}
+
 function collectGarbage(): void {
+  finishCompilations();
   setFlagsFromString('--expose-gc');
   (runInNewContext('gc') as () => void)();
 }
 
 /** How many functions there are: listeners, and whatever else waits to be called. It takes a second. */
 export function countFunctions(): number {
+  finishCompilations();
   const { emitWarning } = process;
   // Node.js calls it an experiment, which is nothing to its users.
   process.emitWarning = () => undefined;

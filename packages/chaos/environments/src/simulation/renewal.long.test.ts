@@ -64,12 +64,12 @@ test('what nodes keep of each link adds up, and is named', async () => {
   expect(bySet).toMatchObject({ piles: [{ what: 'the number of maps and sets' }] });
 });
 
-test('functions that stop growing are no leak', async () => {
+test('functions that rise once are no leak', async () => {
   let links = 0;
   await pilesWhere(() => () => void links++);
   const listeners: (() => number)[] = [];
   const bounded = await pilesWhere(() => (peer) => {
-    if (listeners.length < links) listeners.push(() => peer);
+    if (listeners.length < links / 2) listeners.push(() => peer);
   });
 
   expect(bounded).toMatchObject({ piles: [] });

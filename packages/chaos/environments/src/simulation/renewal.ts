@@ -6,8 +6,6 @@ import type { VirtualClock } from './virtual-clock.ts';
 
 /** The first one fills what is filled once. */
 const ROUNDS = 4;
-/** The number of functions must rise this often in a row. Rises after the second take further rounds. */
-const RISES = 4;
 /** Until links are up again, and until a node has caught up. */
 const SETTLED_MS = 300;
 
@@ -40,24 +38,15 @@ export async function renew({ world, nodes, clock, memory, history }: Parts, tim
   const looks = [await round()];
   const first = countFunctions();
   looks.push(await round());
-  let functions = countFunctions();
-  const grew = [functions - first];
+  const second = countFunctions();
   while (looks.length < ROUNDS) looks.push(await round());
-
-  // The count covers the whole process, and may rise a few times for other reasons. A leak goes on.
-  let isGrowing = functions - first >= times;
-  while (isGrowing && grew.length < RISES) {
-    if (grew.length > 1) for (let more = 2; more < ROUNDS; more++) await round();
-    const rise = countFunctions() - functions;
-    functions += rise;
-    grew.push(rise);
-    isGrowing = rise >= times * (ROUNDS - 2);
-  }
+  // A module that loads late adds its functions once. A leak goes on.
+  const later = second - first < times ? 0 : countFunctions() - second;
 
   const piles: readonly Pile[] = [
     // A young cluster keeps the state after each of its first decisions: a map or two each time are no leak.
     ...memory.pilesIn(looks, times, times * world.size),
-    ...(isGrowing ? [{ what: 'the number of functions', grew }] : []),
+    ...(later < times * (ROUNDS - 2) ? [] : [{ what: 'the number of functions', grew: [second - first, later] }]),
   ];
   const value = { times: times * ROUNDS, piles: piles.map(({ what, grew }) => ({ what, grew: [...grew] })) };
   history.deed({ f: 'links.renew', value, phase: 'invoked' });
