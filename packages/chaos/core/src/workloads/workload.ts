@@ -1,4 +1,4 @@
-import type { Json } from '@qflow/checkers';
+import type { History, Json } from '@qflow/checkers';
 import type { Random } from '@qflow/ports';
 import type { Outcome, PlannedOperation } from '../cluster/client.ts';
 import type { ClusterNode } from '../cluster/cluster.ts';
@@ -31,6 +31,11 @@ export interface Workload {
   readonly burst?: number;
   /** How long a client waits before it calls the outcome unknown. */
   readonly timeoutMs: number;
+  /** New nodes are slow at this workload, so on a real cluster it runs before the baseline, as fast as the machine serves it. */
+  readonly warmUp?: {
+    /** The history's times at which the nodes began work that goes on after its response, and has not ended. */
+    unfinishedSinceNs?(history: History): readonly number[];
+  };
   /** Every operation is a read, also the probe. */
   readonly isReadOnly?: boolean;
   /** Whether what a node is asked is done by it alone, so that each of them has to be asked all the time. */

@@ -46,6 +46,7 @@ export function blocks(options: BlocksOptions = {}): Workload {
     ratePerSecond,
     timeoutMs: registers.timeoutMs,
     asksNodesAlone: true,
+    warmUp: {},
     begin(random) {
       const nextOfRegister = registers.begin(random);
       const toAdd = keys.values();

@@ -1,4 +1,5 @@
 import { createRandom } from '@qflow/simulation';
+import { historyAt, said } from '@qflow/testkit';
 import { expect, test } from 'vitest';
 import { flows } from './flows.ts';
 
@@ -38,4 +39,15 @@ test('flows that talk wait for as many events as each of them publishes', () => 
 
   expect(steps.filter(({ type }) => type === 'event-trigger').length).toBe(published.length);
   expect(published.length).toBe(3);
+});
+
+test('the warm-up waits for executions that have not ended, unless they may wait on purpose', () => {
+  const history = historyAt(
+    [1, said('n1', 'execution-started', { execution: 'x' })],
+    [2, said('n1', 'execution-started', { execution: 'y' })],
+    [3, said('n2', 'execution-ended', { execution: 'x' })],
+  );
+
+  expect(flows().warmUp!.unfinishedSinceNs!(history)).toEqual([2e6]);
+  expect(flows({ talks: true }).warmUp).toEqual({});
 });

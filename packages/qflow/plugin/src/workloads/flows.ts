@@ -1,5 +1,7 @@
+import { type History, isNodeEvent } from '@qflow/checkers';
 import type { PlannedOperation, Workload } from '@qflow/core';
 import * as z from 'zod';
+import { field } from '../checks/field.ts';
 import { definition, flow, marked } from './marking-flow.ts';
 
 const optionsSchema = z.strictObject({
@@ -49,6 +51,8 @@ export function flows(options: FlowsOptions = {}): Workload {
     vary: (random) => ({ talks: random.unit() < 0.5 }),
     ratePerSecond,
     timeoutMs,
+    // An execution that waits for an event or is paused says nothing about the machine.
+    warmUp: talks || branches || controls > 0 ? {} : { unfinishedSinceNs },
     begin(random) {
       const latest: string[] = [];
       let versions = 0;
@@ -74,4 +78,12 @@ export function flows(options: FlowsOptions = {}): Workload {
       ...(branches && talks ? [signal] : []),
     ],
   };
+}
+
+function unfinishedSinceNs({ events }: History): readonly number[] {
+  const said = events.filter(isNodeEvent);
+  const ended = new Set(said.filter(({ event }) => event === 'execution-ended').map((one) => field(one, 'execution')));
+  return said
+    .filter((one) => one.event === 'execution-started' && !ended.has(field(one, 'execution')))
+    .map(({ time }) => time);
 }

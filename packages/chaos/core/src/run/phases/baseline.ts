@@ -4,6 +4,7 @@ import { NotSteady, type Stage } from '../stage.ts';
 import { refusalHint } from './refusal-hint.ts';
 import { tellHoldings } from './tell-holdings.ts';
 import { tellLoad } from './tell-load.ts';
+import { warmUp } from './warm-up.ts';
 
 /** Fewer operations than this say nothing about a share. */
 const FEWEST = 10;
@@ -11,10 +12,16 @@ const FEWEST = 10;
 /** Starts the workload and measures how much of it is served before any harm. @throws NotSteady when it is too little */
 export async function baseline(stage: Stage): Promise<void> {
   const { cluster, experiment, processes, cut } = stage;
-  stage.enter('baseline', experiment.baselineMs);
+  // A simulated node is as fast at its start as later.
+  const warmsUp = experiment.workload.warmUp !== undefined && cluster.fingerprint === undefined;
+  if (!warmsUp) stage.enter('baseline', experiment.baselineMs);
   const load = startLoad(experiment.workload, processes, cluster.clock, cluster.random.stream('workload'));
   stage.load = load;
   void tellLoad(stage, load);
+  if (warmsUp) {
+    await warmUp(stage, load);
+    stage.enter('baseline', experiment.baselineMs);
+  }
 
   const startMs = cluster.clock.nowNs() / 1e6;
   await cluster.clock.sleep(experiment.baselineMs, cut.signal);

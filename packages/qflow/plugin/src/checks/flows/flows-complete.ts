@@ -1,4 +1,4 @@
-import { type Checker, fail, inconclusive, isNodeEvent, type NodeEvent, pass } from '@qflow/checkers';
+import { type Checker, fail, inconclusive, isNodeEvent, isPhase, type NodeEvent, pass } from '@qflow/checkers';
 import { contractPrefix } from '../../workloads/contracts/contract.ts';
 import { runawaysIn } from './runaways.ts';
 
@@ -26,6 +26,7 @@ export function flowsComplete({ withinMs }: FlowsCompleteOptions): Checker {
       const started = firstOf(said, 'execution-started');
       const ended = firstOf(said, 'execution-ended');
       const lastNs = events.reduce((latest, { time }) => Math.max(latest, time), 0);
+      const baselineNs = events.find((event) => isPhase(event) && event.phase === 'baseline')?.time ?? 0;
       const tookMs: number[] = [];
 
       for (const event of said.filter(({ event }) => event === 'execution-ended')) {
@@ -46,7 +47,8 @@ export function flowsComplete({ withinMs }: FlowsCompleteOptions): Checker {
         }
         if (field(end, 'status') !== 'completed')
           return fail(`${execution} ended as ${field(end, 'status')}`, [{ ...end }]);
-        tookMs.push((end.time - start.time) / 1e6);
+        // An execution of the warm-up waits for the nodes' threads to start.
+        if (start.time >= baselineNs) tookMs.push((end.time - start.time) / 1e6);
       }
       const longestMs = tookMs.reduce((longest, took) => Math.max(longest, took), 0);
       if (tookMs.length === 0) return inconclusive('no node said that an execution had ended');

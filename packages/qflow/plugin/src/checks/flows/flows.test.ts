@@ -29,6 +29,15 @@ describe('flows-complete', () => {
     });
   });
 
+  test('an execution of the warm-up has to complete, but may take longer', () => {
+    const after = (...warmUp: At[]) =>
+      check.check(historyAt(begun('x', 0), [10, phase('baseline')], begun('y', 20), ended('y', 60), ...warmUp));
+
+    expect(after(ended('x', 300))).toMatchObject({ verdict: 'pass', measured: [{ executions: 1, longestMs: 40 }] });
+    expect(after(ended('x', 300, 'failed')).verdict).toBe('fail');
+    expect(after([300, phase('recovery')]).verdict).toBe('fail');
+  });
+
   test.each([
     ['one does not end', [begun('x', 0), begun('y', 1), ended('y', 150)], 'x has not ended within 100 ms'],
     ['one ends otherwise', [begun('x', 0), ended('x', 9, 'failed')], 'x ended as failed'],
