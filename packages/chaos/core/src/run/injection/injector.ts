@@ -11,7 +11,7 @@ import { describeFault } from '../../faults/describe.ts';
 import type { Fault, Proof } from '../../faults/fault.ts';
 import type { Progress } from '../../result/reporter.ts';
 import type { FaultRecord } from '../../result/result.ts';
-import { untilAcceptQueueIsEmpty } from './accept-queue.ts';
+import { holdsConnections, untilAcceptQueueIsEmpty } from './accept-queue.ts';
 import { armStops, triesOf } from './armed-stop.ts';
 import { type Injection, planned, recordOf, sharesLimit } from './injection.ts';
 import { awaitLogLine } from './log-trigger.ts';
@@ -77,8 +77,9 @@ export class FailureInjector {
     const startMs = clock.nowNs() / 1e6;
     const following: Promise<void>[] = [];
     const paced = pace && new PacedClock(clock, pace);
+    const inTurn = injections.toSorted((one, other) => one.opportunity.atMs - other.opportunity.atMs);
     // One waits at a time: each that waits listens for the end of the run.
-    for (const injection of injections.toSorted((one, other) => one.opportunity.atMs - other.opportunity.atMs)) {
+    for (const injection of inTurn) {
       const earlyMs = startMs + injection.opportunity.atMs - clock.nowNs() / 1e6;
       // Cut short: each that is left says so by itself.
       if (paced !== undefined) await paced.reach(injection.opportunity.atMs, signal).catch(() => undefined);
@@ -88,7 +89,10 @@ export class FailureInjector {
       following.push(followed);
       if (!schedule.isOneByOne) continue;
       await followed;
-      await untilAcceptQueueIsEmpty(this.#options.cluster, injection, this.#bounds.roomWithinMs, signal);
+      const next = inTurn[inTurn.indexOf(injection) + 1];
+      if (next !== undefined && holdsConnections(injection) && !holdsConnections(next)) {
+        await untilAcceptQueueIsEmpty(this.#options.cluster, injection, this.#bounds.roomWithinMs, signal);
+      }
     }
     await Promise.all(following);
     if (paced !== undefined) await paced.reach(schedule.harmMs, signal).catch(() => undefined);

@@ -17,6 +17,8 @@ function coldServer(slowRequests: number, isSimulated: boolean): Environment {
   return {
     ...fake,
     async deploy(request) {
+      // The clock of a real run has been going since its first experiment.
+      await fake.clock.sleep(60_000);
       const { fingerprint, ...cluster } = await fake.deploy(request);
       let [freeAtMs, served] = [0, 0];
       async function apply() {
@@ -61,7 +63,8 @@ async function run(own: Pick<Workload, 'warmUp'>, { slowRequests = 50, isSimulat
     reporters: [],
   }).run();
   const { verdict, reason, phases } = nodeFailure.details[0]!;
-  return { verdict, reason, baselineAtMs: phases.find(({ phase }) => phase === 'baseline')!.startedAtMs };
+  const startOf = (name: string): number => phases.find(({ phase }) => phase === name)!.startedAtMs;
+  return { verdict, reason, baselineAtMs: startOf('baseline') - startOf('steady-state') };
 }
 
 const notSteady = { verdict: 'inconclusive', reason: expect.stringContaining('too-few-copies') };

@@ -19,7 +19,7 @@ export async function warmUp(
   load: Pick<Load, 'pause' | 'resume'>,
 ): Promise<void> {
   const { cluster, experiment, history, cut } = stage;
-  const nowMs = (): number => (cluster.clock.nowNs() - history.startNs()) / 1e6;
+  const nowMs = (): number => cluster.clock.nowNs() / 1e6;
   const startMs = nowMs();
   let lateAtMs = startMs;
   while (nowMs() - lateAtMs < STEADY_MS && nowMs() - startMs < WITHIN_MS) {
