@@ -39,6 +39,8 @@ export interface Runaways {
   readonly flows: readonly RunawayFlow[];
   /** Executions that are started, of each flow in turn. */
   readonly ratePerSecond: number;
+  /** The next start waits while so many have no response. Default: no limit. */
+  readonly mostOpen?: number;
   /** Whom they are handed in at, in turn. */
   readonly nodes: readonly ClusterNode[];
 }

@@ -1,4 +1,5 @@
 import { recordHistory } from '@qflow/core';
+import { virtualClock } from '@qflow/testkit';
 import { expect, test } from 'vitest';
 import { watchRunaways } from './runaway-watch.ts';
 import { stepControl } from './step-control.ts';
@@ -44,4 +45,30 @@ async function aborted(endsAfterMs: number): Promise<void> {
 test('flows that end at the last moment are healed: nothing of them is left', async () => {
   await expect(aborted(14_980)).resolves.toBeUndefined();
   await expect(aborted(60_000)).rejects.toThrow('1 executions of stranger-1 are still under way');
+});
+
+test.each([
+  { limit: {}, starts: 50 },
+  { limit: { mostOpen: 15 }, starts: 15 },
+])('nodes that respond after a second get $starts starts in it with $limit', async ({ limit, starts }) => {
+  const clock = virtualClock();
+  let started = 0;
+  const client = () => ({
+    async apply({ f }: { readonly f: string }) {
+      if (f === 'start') {
+        started += 1;
+        await clock.sleep(1_000);
+      }
+      return { type: 'ok' as const, value: null };
+    },
+    close() {},
+  });
+  const steps = stepControl(watchRunaways(), client, clock, recordHistory());
+  const flows = [{ definition: { id: 'loops' }, ends: 'time', limits: {} } as never];
+
+  await steps.runAway({ owner: 'stranger-1', flows, ratePerSecond: 50, nodes: [{ name: 'n1', index: 0 }], ...limit });
+  await clock.sleep(990);
+  await steps.abort('stranger-1');
+
+  expect(started).toBe(starts);
 });

@@ -36,9 +36,14 @@ export function stepControl(
   const owners = new Map<string, Handing>();
   let named = 0;
 
-  async function handIn({ flows, ratePerSecond }: Runaways, { clients, over, starts }: Handing): Promise<void> {
+  async function handIn(
+    { flows, ratePerSecond, mostOpen = Infinity }: Runaways,
+    { clients, over, starts }: Handing,
+  ): Promise<void> {
     const open = new Set<Promise<void>>();
     for (let sequence = 0; !over.signal.aborted; sequence += 1) {
+      if (open.size >= mostOpen) await Promise.race(open);
+      if (over.signal.aborted) break;
       const { id } = flows[sequence % flows.length]!.definition;
       const start = clients[sequence % clients.length]!.apply({ f: 'start', key: id, value: null }, answeredWithinMs);
       const answered = start.then(({ type }) => {

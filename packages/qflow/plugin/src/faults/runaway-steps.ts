@@ -27,6 +27,9 @@ const PROVED_WITHIN_MS = 8_000;
 /** More than a node has workers. */
 const CROWD = 5;
 
+/** On a real cluster, the starts of a quarter of a second may be open. More would overload a slow machine's consensus, not its workers. */
+const mostOpenAt = (ratePerSecond: number): number => Math.max(15, Math.ceil(ratePerSecond / 4));
+
 /**
  * Starts flows whose steps never end or take all they can get, as any client may.
  *
@@ -54,7 +57,8 @@ export function runawaySteps(options: RunawayStepsOptions): Fault {
       const owner = steps.newOwner();
       await healing.register({ undo: 'lift', harm: stepsRunAway.name, on: owner, endsWithCluster: true });
       const flows = does.map((kind) => runawayFlow(kind, owner));
-      await steps.runAway({ owner, flows, ratePerSecond, nodes: victims });
+      const mostOpen = cluster.fingerprint === undefined ? mostOpenAt(ratePerSecond) : Infinity;
+      await steps.runAway({ owner, flows, ratePerSecond, mostOpen, nodes: victims });
       return { owner, flows: flows.map(({ definition }) => definition.id) };
     },
 
