@@ -12,6 +12,7 @@ export function restart({ nodes }: FaultOptions): Fault {
     data: { kind: 'restart', nodes },
     safe: true,
     needs: ['processes.kill', 'processes.restart'],
+    restartsItself: true,
     nodes,
     describe: () => `kill ${describeSelection(nodes)} with SIGKILL and start again at once`,
 
