@@ -164,6 +164,18 @@ test('a read that names no item has to show every acknowledged value', async () 
   expect(await runOf(description, document(true))).toMatchObject({ failures: [expect.stringContaining('is missing')] });
 });
 
+test('a read that names no item and shows only the last write is refused before any fault', async () => {
+  let last = '';
+  const register: Server = ({ body }) => {
+    last = body?.text ?? last;
+    return [200, { last }];
+  };
+
+  expect(await runOf({ write: 'PUT /setting {value}', read: 'GET /setting' }, register)).toEqual({
+    problem: expect.stringContaining('a second write has replaced the first'),
+  });
+});
+
 const card = { write: 'POST /cards {value}', read: 'GET /cards/{card.id}' };
 
 test.each<[object, string]>([

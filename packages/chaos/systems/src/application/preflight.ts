@@ -85,7 +85,10 @@ async function firstItem(
     );
     if (!shows(last)) operation.effect = null;
   }
-  const problem = (await brokenPromise(application, run)) ?? (await echoIn(operation, run, key));
+  const problem =
+    (await brokenPromise(application, run)) ??
+    (await echoIn(operation, run, key)) ??
+    (await displacement(application, operation, run, key));
   if (problem !== null || !operation.overwrites) return problem;
 
   const again = await send(run, writeOf(key, 2));
@@ -141,6 +144,23 @@ async function echoIn(
   const remedy =
     'Name the field of the stored value with "valueAt: PATH", or the text of an empty result with "nothing: TEXT"';
   return `the read repeats its query, and so finds a value that was never written: ${shown(outcome)}. ${remedy}`;
+}
+
+/** A read that names no item may show only the last write, and each earlier one would then look lost. */
+async function displacement(
+  application: Application,
+  operation: ItemOperation,
+  run: WorkloadRun,
+  key: string,
+): Promise<string | null> {
+  const { name, chain, read, needsId } = operation;
+  if (read === undefined || chain.length > 1 || needsId.read || holesOf(read).some((hole) => !hole.includes('.')))
+    return null;
+  await send(run, writeOf(newKey(), 1, name));
+  const problem = await brokenPromise(application, run);
+  const outcome = await send(run, readOf(key, name));
+  if (problem !== null || outcome.type !== 'ok' || outcome.value !== null) return problem;
+  return `the read names no item, and a second write has replaced the first in it: ${shown(outcome)}. Name the item by {key} or {${name}.id}`;
 }
 
 const shown = ({ exchange, error }: Pick<Outcome, 'exchange'> & { readonly error?: string } = {}): string =>
