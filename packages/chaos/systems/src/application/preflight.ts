@@ -159,7 +159,7 @@ async function displacement(
   await send(run, writeOf(newKey(), 1, name));
   const problem = await brokenPromise(application, run);
   const outcome = await send(run, readOf(key, name));
-  if (problem !== null || outcome.type !== 'ok' || outcome.value !== null) return problem;
+  if (outcome.type !== 'ok' || outcome.value !== null) return problem;
   return `the read names no item, and a second write has replaced the first in it: ${shown(outcome)}. Name the item by {key} or {${name}.id}`;
 }
 
