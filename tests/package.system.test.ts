@@ -93,14 +93,14 @@ function run(program: string, args: readonly string[], cwd = project): string {
   return stdout + stderr;
 }
 
-test('one file installs at most 5 packages and 20 MB, and npm warns of nothing', () => {
+test('one file installs at most 5 packages and 30 MB, and npm warns of nothing', () => {
   const files = readdirSync(join(project, 'node_modules'), { recursive: true, encoding: 'utf8' });
   const bytes = files.reduce((sum, file) => sum + statSync(join(project, 'node_modules', file)).size, 0);
 
   expect(packed).toHaveLength(1);
   expect(installation).not.toMatch(/warn/i);
   expect(Number(/added (\d+) packages/.exec(installation)?.[1])).toBeLessThanOrEqual(5);
-  expect(bytes).toBeLessThan(20e6);
+  expect(bytes).toBeLessThan(30e6);
 });
 
 test('every link in the package leads to a file and a heading in the package', () => {

@@ -20,10 +20,9 @@ export { type RollingUpgradeOptions, rollingUpgrade } from './experiments/upgrad
 export type { Hosting, HostingKind } from './http/hosting.ts';
 export type { WrittenOperation } from './http/operations.ts';
 export { placeholders } from './http/placeholders.ts';
-export type { RequestTemplate } from './http/request-template.ts';
+export type { RequestTemplate, Step } from './http/request-template.ts';
 export { checkRequests, requestsSchema } from './http/requests.ts';
 export { either, readBy } from './http/schema-parts.ts';
-export type { Step } from './http/session.ts';
 export { wordsOf } from './http/words.ts';
 export { Aborted, type Operations } from './operations/operations.ts';
 export { type EtcdOptions, etcd } from './presets/etcd/etcd.ts';

@@ -6,9 +6,9 @@ import {
   holesOf,
   isGraphQl,
   type RequestTemplate,
+  type Step,
   sourceOf,
 } from './request-template.ts';
-import type { Step } from './session.ts';
 
 interface Templates extends OperationKeys {
   readonly cas?: RequestTemplate | undefined;

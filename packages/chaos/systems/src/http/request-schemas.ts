@@ -1,7 +1,6 @@
 import * as z from 'zod';
-import { requestTemplate } from './request-template.ts';
+import { requestTemplate, type Step } from './request-template.ts';
 import { either, readBy } from './schema-parts.ts';
-import type { Step } from './session.ts';
 
 export const request = (example: string) =>
   readBy((text) => requestTemplate(text, example), `must be a request such as "${example}"`);

@@ -11,6 +11,12 @@ export interface RequestTemplate {
   readonly headers?: Readonly<Record<string, string>> | undefined;
 }
 
+/** A request of `login` or `setup`. Later requests take fields of its response by the name `as`. */
+export interface Step {
+  readonly send: RequestTemplate;
+  readonly as?: string | undefined;
+}
+
 /** What stands in the placeholders of a template. Null stands for a value that is not there yet. */
 export type Filling = Readonly<Record<string, string | number | null>>;
 

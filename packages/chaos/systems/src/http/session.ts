@@ -1,14 +1,16 @@
 import { Cookies } from './cookies.ts';
 import type { Answer, Exchange } from './exchange.ts';
 import { captured, documentOf, inputsOf, leavesOf } from './fields.ts';
-import { type Filling, fieldsIn, holesOf, type RequestTemplate, requestFor, sourceOf } from './request-template.ts';
+import {
+  type Filling,
+  fieldsIn,
+  holesOf,
+  type RequestTemplate,
+  requestFor,
+  type Step,
+  sourceOf,
+} from './request-template.ts';
 import { briefOf, transcriptOf } from './responses.ts';
-
-/** A request of `login` or `setup`. Later requests take fields of its response by the name `as`. */
-export interface Step {
-  readonly send: RequestTemplate;
-  readonly as?: string | undefined;
-}
 
 export interface Credentials {
   /** Counts the logins of a session, from 1. */
