@@ -34,7 +34,8 @@ test.each([
   const { code, output } = await run({ target: { compose: 'compose.yaml', entry: 'web:80', ...notes } });
 
   expect(code).toBeGreaterThan(1);
-  expect(output.trim().split('\n').at(-1)).toMatch(cause);
+  // The logs of a failed trial follow that line.
+  expect(output.match(/^qflow-chaos: .*/gm)).toEqual([expect.stringMatching(cause)]);
   expect(inventory()).toEqual(before);
 });
 

@@ -1,14 +1,14 @@
 // Workloads made of the images of .ci/beds.
 
-/** The id of a note is its text, so any replica serves any read. With STORE, each request calls that service first. */
+/** The id of a note is its text in hex, so any replica serves any read. With STORE, each request calls that service first. */
 const server = `const { STORE, GRACEFUL } = process.env;
 const server = require('http').createServer(async (request, response) => {
   if (request.url === '/ready') return response.end();
   try {
     const body = await require('stream/consumers').text(request);
     if (STORE) await (await fetch(STORE, { signal: AbortSignal.timeout(1000) })).text();
-    const text = body ? JSON.parse(body).text : request.url.split('/').pop();
-    setTimeout(() => response.end(JSON.stringify({ id: text, text })), 100);
+    const text = body ? JSON.parse(body).text : Buffer.from(request.url.split('/').pop(), 'hex').toString();
+    setTimeout(() => response.end(JSON.stringify({ id: Buffer.from(text).toString('hex'), text })), 100);
   } catch {
     response.writeHead(503).end();
   }
