@@ -1,0 +1,32 @@
+import { recordHistory } from '@qflow/core';
+import { expect, test } from 'vitest';
+import { httpSystem } from '../description/target.ts';
+import { applicationOf } from './described.ts';
+import { startupSuite } from './startup.ts';
+
+const { application } = applicationOf(
+  httpSystem({
+    start: 'web {port} {db} {mail}',
+    services: { db: 'store {port}', mail: { url: 'http://127.0.0.1:1' } },
+    write: 'POST / {value}',
+    read: 'GET /{write.id}',
+  }).target,
+)!;
+
+test('each dependency that the run starts has an experiment, which runs only by name', () => {
+  expect(startupSuite(application)).toMatchObject([{ name: 'startup/db-down', onlyIfNamed: true }]);
+});
+
+test.each([
+  ['ready', 'pass'],
+  ['exited', 'pass'],
+  ['late', 'fail'],
+])('a start that ends as %s is a %s of a check that only warns', (end, verdict) => {
+  const check = startupSuite(application)[0]!.checks.find(({ name }) => name === 'starts-or-exits')!;
+  const history = recordHistory();
+  history.startClock({ nowNs: () => 0 });
+  history.deed({ f: 'start-without', phase: 'proved', value: { evidence: { starts: { server: end } } } });
+
+  expect(check.onlyWarns).toBe(true);
+  expect(check.check(history.frozen())).toMatchObject({ verdict });
+});
