@@ -1,7 +1,6 @@
 import type { TracedCall } from '@qflow/core';
 import type { Harness } from '../harness/harness.ts';
-import { brief } from '../trace/point.ts';
-import type { Alarm } from './case.ts';
+import type { Alarm } from './alarm.ts';
 
 /** A transaction or a lock that is unchanged for so long after its request has been left behind. */
 const LEFT_AFTER_MS = 1_500;
@@ -29,15 +28,12 @@ export class Leaks {
   async find(): Promise<readonly Alarm[]> {
     const { recorder, stores } = this.#harness;
     const [last] = await this.#idleTransactions();
-    if (last !== undefined) {
-      const text = `${last.from} leaves a transaction open on ${last.to}, after "${brief(last)}"`;
-      return [{ rule: 'open-transaction', subject: recorder.serviceOf(last.from).name, text }];
-    }
+    if (last !== undefined) return [{ rule: 'open-transaction', subject: recorder.serviceOf(last.from).name, last }];
     const areReleased = await recorder.until(
       async () => (await stores.sessionLocks()) <= this.#usualLocks,
       LEFT_AFTER_MS,
     );
-    return areReleased ? [] : [{ rule: 'held-lock', subject: 'an advisory lock', text: 'an advisory lock stays held' }];
+    return areReleased ? [] : [{ rule: 'held-lock', subject: 'an advisory lock' }];
   }
 
   async #idleTransactions(): Promise<readonly TracedCall[]> {

@@ -1,4 +1,5 @@
 import type { Checker } from '@qflow/checkers';
+import type { RuleName } from './alarm.ts';
 
 type Check = Pick<Checker, 'meaning' | 'category' | 'onlyWarns'>;
 
@@ -39,6 +40,11 @@ export const checks = {
     onlyWarns: true,
     meaning: 'A race or a failed call leads to no response that misleads its client.',
   },
+  'exact-state': {
+    category: 'safety',
+    onlyWarns: true,
+    meaning: 'Logs, caches, counts of attempts and rows that a retry uses end as they do without a race or a fault.',
+  },
   'runs-twice': {
     category: 'recovery',
     onlyWarns: true,
@@ -64,10 +70,15 @@ interface Rule {
   readonly needsNewData?: true;
 }
 
-const table = {
+/** The ways in which a case can go wrong. */
+export const rules: Readonly<Record<RuleName, Rule>> = {
   'both-accepted': {
     check: 'serial-order',
     cure: 'Check and write in one step: lock the row with SELECT … FOR UPDATE, put the condition into the UPDATE, or add a unique constraint.',
+  },
+  'both-won': {
+    check: 'serial-order',
+    cure: 'Put the condition into the write, and respond by the number of rows affected.',
   },
   'no-serial-order': {
     check: 'serial-order',
@@ -93,6 +104,7 @@ const table = {
     mayHeal: true,
     cure: 'Store the job in the transaction of its data (an outbox), and remove it only when it is done. If a retry comes later, state promises.within.',
   },
+  'lost-files': { check: 'all-or-nothing', cure: 'Remove files only after the commit.' },
   'half-done': { check: 'all-or-nothing', mayHeal: true, cure: 'Make these writes in one transaction.' },
   'refused-but-done': {
     check: 'all-or-nothing',
@@ -162,6 +174,14 @@ const table = {
     check: 'across-systems',
     cure: 'A job saw the other request. Check that this outcome is intended, and state it under "invariant" if it is not.',
   },
+  'minor-difference': {
+    check: 'exact-state',
+    cure: 'If this data matters, write it in the transaction of the request.',
+  },
+  'response-in-race': {
+    check: 'clean-responses',
+    cure: 'If clients rely on this value, take it from the write itself, as with RETURNING.',
+  },
   'blocked-retry': {
     check: 'clean-responses',
     cure: 'Release the lock on every error path, and respond to a repeat as to the first request.',
@@ -175,11 +195,6 @@ const table = {
     check: 'same-outcome',
     cure: 'Run the case again with --case. If the difference is harmless, add its column to "ignore".',
   },
-} as const satisfies Record<string, Rule>;
-
-export type RuleName = keyof typeof table;
-
-/** The ways in which a case can go wrong. */
-export const rules: Readonly<Record<RuleName, Rule>> = table;
+};
 
 export const onlyWarns = (rule: RuleName): boolean => 'onlyWarns' in checks[rules[rule].check];

@@ -3,6 +3,7 @@ import { type CaseRun, type CaseSelection, casesIn } from '@qflow/core';
 import { expect, test } from 'vitest';
 import { Masks } from '../effects/masks.ts';
 import { added } from '../testing/shorthand.ts';
+import { compared } from './alarm.ts';
 import type { Case } from './case.ts';
 import { callsReached, checkOf } from './checks.ts';
 import { runCases } from './run-cases.ts';
@@ -28,7 +29,14 @@ async function historyOf(
       async attempt() {
         const next = left.shift();
         const alarms =
-          next === 'x' ? [{ rule: 'half-done' as const, subject: 'lines', text: 'half done', differences: [] }] : [];
+          next === 'x'
+            ? [
+                {
+                  rule: 'incomplete' as const,
+                  ...compared({ missing: new Masks().linesOf([added('lines')]), extra: [] }),
+                },
+              ]
+            : [];
         return next === 'x' || next === '.' ? { event: `cut ${place}`, alarms, lanes: [], steps: [] } : null;
       },
       relearn: async () => learnsMask && masks.hideRows(added('lines')),
@@ -53,7 +61,7 @@ test('cases with one cause are one finding, and only the first is repeated', asy
   expect(outcomesOf(history)).toEqual(['held', 'failed', 'failed']);
   expect(checkOf('all-or-nothing').check(history)).toMatchObject({
     verdict: 'fail',
-    reason: 'cut 1: half done',
+    reason: 'cut 1: the request was acknowledged without its whole effect on lines',
     evidence: [{ cases: { length: 2 } }],
   });
 });
@@ -62,7 +70,9 @@ test('a failure that does not repeat is a warning', async () => {
   const history = await historyOf(['x..']);
 
   expect(checkOf('all-or-nothing').check(history).verdict).toBe('pass');
-  expect(checkOf('same-outcome').check(history)).toMatchObject({ reason: 'cut 0: in one of 3 attempts, half done' });
+  expect(checkOf('same-outcome').check(history)).toMatchObject({
+    reason: 'cut 0: in one of 3 attempts, the request was acknowledged without its whole effect on lines',
+  });
 });
 
 test('a failure that goes away with a new mask is none', async () => {

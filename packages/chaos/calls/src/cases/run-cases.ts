@@ -1,9 +1,11 @@
-import { createHash } from 'node:crypto';
 import { type CaseResult, type CaseSelection, caseEvents } from '@qflow/core';
 import type { Harness } from '../harness/harness.ts';
-import { type Alarm, type Attempt, type Case, causeOf } from './case.ts';
+import { type Alarm, causeOf } from './alarm.ts';
+import type { Attempt, Case } from './case.ts';
+import { identitiesOf } from './case-id.ts';
 import type { RecordedFinding } from './checks.ts';
 import { onlyWarns, rules } from './rules.ts';
+import { differencesIn, sentenceOf } from './wording.ts';
 
 const QUICK_CASES = 12;
 /** The pauses after which a case tries again to meet its call, while a client reconnects or a circuit breaker closes. */
@@ -32,17 +34,11 @@ export async function runCases(context: Context, all: readonly Case[]): Promise<
 }
 
 function named(cases: readonly Case[]): readonly Planned[] {
-  const counts = new Map<string, number>();
-  return cases.map((one) => {
-    const { fault, point } = one;
-    // Two long statements may begin alike.
-    const count = (counts.get(`${fault} ${one.call}`) ?? 0) + 1;
-    counts.set(`${fault} ${one.call}`, count);
-    const call = count === 1 ? one.call : `${one.call} [${count}]`;
-    const name = `${fault}: ${call}`;
-    const id = createHash('sha256').update(name).digest('hex').slice(0, 8);
+  const identities = identitiesOf(cases);
+  return cases.map((one, place) => {
+    const { point } = one;
     const link = point && { link: { from: point.caller, to: point.dependency } };
-    return { ...one, result: { id, name, call, fault, outcome: 'skipped', ...link } };
+    return { ...one, result: { ...identities[place]!, outcome: 'skipped', ...link } };
   });
 }
 
@@ -63,24 +59,24 @@ async function runCase(context: Context, one: Planned, findings: Map<string, Rec
   const { alarms, event, lanes, steps, time } = counted;
   if (!alarms.every(isKnown)) await context.run.cluster.clock.sleep(LOG_LAG_MS, context.run.signal);
   for (const alarm of alarms) {
-    const { rule, text, comparedWith = '', differences = [], exit } = alarm;
-    const { check, cure } = rules[rule];
+    const shown = alarm.rule === 'unrepeated' ? alarm.failure : alarm;
+    const { check, cure } = rules[alarm.rule];
     const cause = causeOf(alarm);
     const until = context.run.cluster.clock.nowNs();
     const finding: RecordedFinding = findings.get(cause) ?? {
       type: 'finding',
       cause,
       cases: [],
-      summary: `${event}: ${text}`,
+      summary: `${event}: ${sentenceOf(alarm)}`,
       cure,
       lanes,
       steps,
-      comparedWith,
-      differences,
+      comparedWith: shown.comparedWith ?? '',
+      differences: differencesIn(alarm),
       check,
       time,
       until,
-      ...(exit && { exit }),
+      ...(shown.rule === 'crash' && { exit: shown.exit }),
     };
     findings.set(cause, { ...finding, cases: [...new Set([...finding.cases, one.result.id])] });
     context.record(caseEvents.finding, findings.get(cause)!);
@@ -105,7 +101,7 @@ async function repeated(context: Context, one: Case, first: Timed): Promise<Time
   const { version } = masks;
   await one.relearn();
   await run.cluster.clock.sleep(LOG_LAG_MS, run.signal);
-  const isExplained = ({ differences }: Alarm): boolean => differences !== undefined && masks.version > version;
+  const isExplained = ({ mismatch }: Alarm): boolean => mismatch !== undefined && masks.version > version;
   const isFailure = ({ rule }: Alarm): boolean => !onlyWarns(rule);
   const attempts = [first];
   for (let count = 0; count < 2; count++) {
@@ -124,6 +120,6 @@ async function repeated(context: Context, one: Case, first: Timed): Promise<Time
   const alarm = failureIn(failed)!;
   return {
     ...failed,
-    alarms: [{ ...alarm, rule: 'unrepeated', text: `in one of ${attempts.length} attempts, ${alarm.text}` }],
+    alarms: [{ rule: 'unrepeated', subject: alarm.subject, failure: alarm, attempts: attempts.length }],
   };
 }

@@ -3,7 +3,8 @@ import { compare, storedIn } from '../effects/compare.ts';
 import { Execution } from '../harness/execution.ts';
 import type { Harness, Reference } from '../harness/harness.ts';
 import { exchangeOf, NotServed } from '../harness/requester.ts';
-import { type Alarm, type Attempt, alarmOf, type Case, causeOf } from './case.ts';
+import { type Alarm, causeOf, compared } from './alarm.ts';
+import type { Attempt, Case } from './case.ts';
 import { Leaks } from './leaks.ts';
 import { rules } from './rules.ts';
 
@@ -93,12 +94,7 @@ export class Verifier {
     const breach = await this.#invariant();
     if (!needsRestart() && (mayBreakService || alarms.length > 0)) alarms.push(...(await this.#plainRequest()));
     for (const { event, how } of (await processes.newExits()).slice(0, 1))
-      alarms.unshift({
-        rule: 'crash',
-        subject: event.node,
-        text: `${event.node} exited by itself: ${how}`,
-        exit: event,
-      });
+      alarms.unshift({ rule: 'crash', subject: event.node, exit: event, how });
     if ((breach.length > 0 && this.#invariantBreaches === 1) || alarms.some(({ rule }) => rules[rule].needsNewData))
       await this.#startAnew();
     else if (needsRestart()) await this.#restart();
@@ -118,14 +114,10 @@ export class Verifier {
         await execution.rest();
         const mismatch = compare(harness.linesOf(samples[0]!.facts), harness.linesOf(await execution.observe()));
         if (storedIn(mismatch.missing).length === 0) return [];
-        return [
-          { ...alarmOf('no-recovery', 'afterwards a plain request lacks part of its effect', mismatch), subject },
-        ];
+        return [{ rule: 'no-recovery', ...compared(mismatch), subject, sender: 'plain' }];
       } catch (thrown) {
         if (!(thrown instanceof NotServed)) throw thrown;
-        return [
-          { rule: 'no-recovery', subject, text: `afterwards a plain request fails: ${exchangeOf(thrown.reply)}` },
-        ];
+        return [{ rule: 'no-recovery', subject, sender: 'plain', exchange: exchangeOf(thrown.reply) }];
       }
     });
   }
@@ -137,9 +129,7 @@ export class Verifier {
     const alarms = await this.untilRight(async () => {
       const { code, summary } = await runInvariant(application, run.cluster);
       if (code === null) throw new Error(`the command of "invariant" ${summary}`);
-      return code === 0
-        ? []
-        : [{ rule: 'invariant', subject: 'the command', text: `the command of "invariant" ${summary}` }];
+      return code === 0 ? [] : [{ rule: 'invariant', subject: 'the command', summary }];
     });
     this.#invariantBreaches = alarms.length === 0 ? 0 : this.#invariantBreaches + 1;
     return alarms;

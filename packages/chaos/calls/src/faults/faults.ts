@@ -1,11 +1,12 @@
 import type { ItemOperation } from '@qflow/systems';
 import type { Case } from '../cases/case.ts';
+import { nameOfCall } from '../cases/case-id.ts';
 import { runCases } from '../cases/run-cases.ts';
 import { Verifier } from '../cases/verifier.ts';
 import { Execution } from '../harness/execution.ts';
 import type { Harness } from '../harness/harness.ts';
 import { subjectsFor } from '../harness/subjects.ts';
-import { labelOf, type Point } from '../trace/point.ts';
+import type { Point } from '../trace/point.ts';
 import { type FaultContext, learnModel } from './model.ts';
 import { faultsAt, pointsOfSeries } from './plan.ts';
 import { ReadModel } from './read.ts';
@@ -51,7 +52,7 @@ function casesOfWrite(context: FaultContext): readonly Unchecked[] {
   return [
     ...[...faultsAt(calls), ...faultsAt(model.afterPause)].map((one) => ({
       ...one,
-      call: labelOf(one.point),
+      call: nameOfCall(one.point),
       attempt: () => faultWrite(context, one.point, one.fault),
     })),
     ...[...pointsOfSeries(calls)].flatMap((point) => seriesAt(harness, point, fresh)),
@@ -66,7 +67,7 @@ async function casesOfRead(context: FaultContext): Promise<readonly Unchecked[]>
     if (fault !== 'cut' && fault !== 'error') return [];
     const rank = fault === 'error' && calls.indexOf(point) < 3 ? ranks.firstOfRead : ranks.read;
     return [
-      { call: labelOf(point), fault, point, rank, isEquivalent, relearn, attempt: () => read.fault(point, fault) },
+      { call: nameOfCall(point), fault, point, rank, isEquivalent, relearn, attempt: () => read.fault(point, fault) },
     ];
   });
   const series = calls.slice(0, 1).flatMap((point) => seriesAt(context.harness, point, () => read.written()));
@@ -75,7 +76,7 @@ async function casesOfRead(context: FaultContext): Promise<readonly Unchecked[]>
 
 const seriesAt = (harness: Harness, point: Point, fresh: Parameters<typeof faultSeries>[3]): readonly Unchecked[] =>
   (['error', 'cut'] as const).map((fault) => ({
-    call: labelOf(point),
+    call: nameOfCall(point),
     fault: `${SERIES} ${fault}s`,
     point,
     rank: ranks.series,

@@ -1,4 +1,4 @@
-import { type Alarm, alarmOf } from '../cases/case.ts';
+import { type Alarm, compared } from '../cases/alarm.ts';
 import {
   areEqual,
   compare,
@@ -8,7 +8,6 @@ import {
   pathsThatDiffer,
   statusOf,
   storedIn,
-  subjectsOf,
 } from '../effects/compare.ts';
 import { STEP } from '../effects/facts.ts';
 import type { Line } from '../effects/masks.ts';
@@ -37,14 +36,9 @@ export function judgeAcknowledged(found: readonly Line[], expected: Expected): r
   const alarms = [...judgeService(mismatch, expected), ...judgeRepeats(mismatch)];
   if (mismatch.missing.length === 0 || alarms.some(({ rule }) => rule !== 'repeated-message')) return alarms;
   const missing = storedIn(mismatch.missing);
-  const subjects = subjectsOf({ missing: mismatch.missing, extra: [] });
   if (missing.length === 0 && storedIn(found).length > 0)
-    return [
-      alarmOf('stale-read', `the request was acknowledged and is stored, but ${subjects} does not show it`, mismatch),
-    ];
-  return isLeftToJob(missing, expected)
-    ? [alarmOf('lost-job', `the request was acknowledged, and its job never finishes ${subjects}`, mismatch)]
-    : [alarmOf('incomplete', `the request was acknowledged without its whole effect on ${subjects}`, mismatch)];
+    return [{ rule: 'stale-read', after: 'success', ...compared(mismatch) }];
+  return [{ rule: isLeftToJob(missing, expected) ? 'lost-job' : 'incomplete', ...compared(mismatch) }];
 }
 
 /**
@@ -75,15 +69,7 @@ export function judgeUnacknowledged(
     storedIn(found).length === 0 &&
     undone.some(({ protocol }) => protocol === 'postgres' || protocol === 'mysql')
   ) {
-    const shown = compare(none, found);
-    return [
-      alarmOf(
-        'stale-read',
-        `nothing is stored, and yet ${subjectsOf(shown)} has changed`,
-        shown,
-        'without the request',
-      ),
-    ];
+    return [{ rule: 'stale-read', after: 'failure', ...compared(compare(none, found), 'without the request') }];
   }
 
   // Two commits in a row to one store could have been one. A call to another service between commits, or a write that takes the
@@ -101,20 +87,13 @@ export function judgeUnacknowledged(
     found.some(isOfStore) &&
     missing.some((line) => isOfStore(line) && undone.some((call) => isWrittenBy(line.fact, call)));
   const isTorn = isInOneStore && !hasSteps && !isTakenBack && (isSplit || !isVisible);
-  const done = subjectsOf({ missing: [], extra: compare(none, found).extra });
-  const left = subjectsOf({ missing: mismatch.missing, extra: [] });
-  const rest =
-    isLeftToJob(missing, expected) && !isTorn
-      ? 'its job never runs'
-      : left === done
-        ? 'it is incomplete'
-        : `that of ${left} is missing`;
   return [
-    alarmOf(
-      isTorn || outage.length > 0 ? 'half-done' : 'half-done-across-systems',
-      `the request failed, the change of ${done} stays, and ${rest}`,
-      mismatch,
-    ),
+    {
+      rule: isTorn || outage.length > 0 ? 'half-done' : 'half-done-across-systems',
+      left: compare(none, found).extra,
+      isLeftToJob: isLeftToJob(missing, expected) && !isTorn,
+      ...compared(mismatch),
+    },
   ];
 }
 
@@ -144,7 +123,8 @@ function judgeService({ extra }: Mismatch, { none }: Expected): readonly Alarm[]
     {
       rule: 'no-recovery',
       subject: 'the read',
-      text: `afterwards ${broken.fact.subject} gets ${statusOf(broken) || 'no response'}`,
+      sender: 'read',
+      status: statusOf(broken),
     },
   ];
 }
@@ -163,8 +143,11 @@ export function judgeRepeats(mismatch: Mismatch): readonly Alarm[] {
       : [];
   });
   if (repeats.length === 0) return [];
-  const subjects = subjectsOf({ missing: [], extra: repeats });
-  return repeats.every(({ fact }) => isMessage(fact))
-    ? [alarmOf('repeated-message', `${subjects} is called twice`, mismatch)]
-    : [alarmOf('doubled', `the request takes effect twice on ${subjects}`, mismatch)];
+  return [
+    {
+      rule: repeats.every(({ fact }) => isMessage(fact)) ? 'repeated-message' : 'doubled',
+      repeats,
+      ...compared(mismatch),
+    },
+  ];
 }

@@ -1,5 +1,6 @@
 import { canSend, type Reply } from '@qflow/systems';
-import { type Alarm, type Attempt, alarmOf } from '../cases/case.ts';
+import { type Alarm, compared } from '../cases/alarm.ts';
+import type { Attempt } from '../cases/case.ts';
 import { compare, linesIn } from '../effects/compare.ts';
 import { factOfRead, STATUS } from '../effects/facts.ts';
 import { labelsIn } from '../effects/fields.ts';
@@ -67,14 +68,8 @@ export class ReadModel {
         : await verifier.untilRight(async () => {
             const again = await send();
             if (isServerError(again))
-              return [
-                {
-                  rule: 'no-recovery',
-                  subject: SUBJECT,
-                  text: `afterwards the read gets ${again.status || 'no response'}`,
-                },
-              ];
-            return judge(again).map((alarm) => ({ ...alarm, text: `afterwards ${alarm.text}` }));
+              return [{ rule: 'no-recovery', subject: SUBJECT, sender: 'read', status: again.status }];
+            return judge(again).map((alarm) => ({ ...alarm, when: 'afterwards' }));
           });
     return { event, alarms, steps, lanes: LANES };
   }
@@ -82,7 +77,7 @@ export class ReadModel {
   #judge(reply: Reply, fact: Line['fact'], { dependency }: Point): readonly Alarm[] {
     const { harness } = this.#context;
     const { without, honestErrors } = harness.application.requests.promises ?? {};
-    if (reply.kind === 'silent') return [{ rule: 'hang', subject: dependency, text: 'the read got no response' }];
+    if (reply.kind === 'silent') return [{ rule: 'hang', subject: dependency, sender: 'read' }];
     if (reply.kind !== 'accepted' && reply.status !== 401 && reply.status !== 403) return [];
     const mismatch = compare(harness.linesOf([this.#samples[0]!.fact]), harness.linesOf([fact]));
     const [expected, found] = linesIn(mismatch);
@@ -91,12 +86,10 @@ export class ReadModel {
     const isEmpty = [...found.fields].every(([path, value]) => path === STATUS || value === 'null');
     const lacksData =
       reply.kind === 'accepted' && (isEmpty || labelsOf(expected).some((label) => !labelsOf(found).includes(label)));
-    if (lacksData)
-      return [
-        alarmOf('wrong-read', `the read responds with ${reply.status}, and without data that is stored`, mismatch),
-      ];
+    const evidence = { sender: 'read', status: reply.status, ...compared(mismatch) } as const;
+    if (lacksData) return [{ rule: 'wrong-read', content: 'lacking', ...evidence }];
     if (without?.[dependency]?.includes('read')) return [];
-    const text = `the read responds with ${reply.status}${reply.kind === 'accepted' ? ', and with other content' : ''}`;
-    return [alarmOf(honestErrors ? 'wrong-read' : 'misleading-response', text, mismatch)];
+    const content = reply.kind === 'accepted' ? 'other' : undefined;
+    return [{ rule: honestErrors ? 'wrong-read' : 'misleading-response', content, ...evidence }];
   }
 }

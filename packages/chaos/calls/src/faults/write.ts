@@ -1,6 +1,7 @@
 import type { CaseStep } from '@qflow/core';
 import type { Reply } from '@qflow/systems';
-import { type Alarm, type Attempt, alarmOf } from '../cases/case.ts';
+import { type Alarm, compared } from '../cases/alarm.ts';
+import type { Attempt } from '../cases/case.ts';
 import { onlyWarns } from '../cases/rules.ts';
 import { areEqual, compare } from '../effects/compare.ts';
 import type { Fact } from '../effects/facts.ts';
@@ -27,8 +28,7 @@ export async function faultWrite(context: FaultContext, point: Point, fault: Cal
   const { event, mark } = describeFault(harness, point, fault, model.expected().calls);
   const steps = [...stepsOfRequest(harness, reply, execution.words, mark)];
   const attempt = (alarms: readonly Alarm[]): Attempt => ({ event, alarms, steps, lanes: LANES });
-  if (reply.kind === 'silent')
-    return attempt([{ rule: 'hang', subject: point.dependency, text: 'the request got no response' }]);
+  if (reply.kind === 'silent') return attempt([{ rule: 'hang', subject: point.dependency, sender: 'request' }]);
   const alarms = await (reply.kind === 'accepted'
     ? afterSuccess(context, execution, point)
     : afterFailure(context, execution, reply, steps));
@@ -68,7 +68,7 @@ async function afterSuccess(context: FaultContext, execution: Execution, point: 
   const isUnfinished = (fact: Fact): boolean =>
     mayBeJob(fact) && !usual.some(({ subject }) => subject === fact.subject);
   const isOptional = harness.application.requests.promises?.without?.[point.dependency]?.includes('write') === true;
-  const waiting: Alarm = { rule: 'late-job', subject: 'a queue', text: '' };
+  const waiting: Alarm = { rule: 'late-job', ...compared({ missing: [], extra: [] }) };
   const alarms = await verifier.untilRight(async () => {
     const { facts, found } = await look(context, execution);
     const wrong = judgeAcknowledged(found, model.expected()).filter(
@@ -101,12 +101,11 @@ async function afterFailure(
           if (reply.kind !== 'refused' || isUntouched || !areEqual(expected.whole, found))
             return judgeUnacknowledged(found, expected, trace);
           return [
-            alarmOf(
-              'refused-but-done',
-              `the request was refused with ${reply.status}, and has taken effect`,
-              compare(expected.none, found),
-              'without the request',
-            ),
+            {
+              rule: 'refused-but-done',
+              status: reply.status,
+              ...compared(compare(expected.none, found), 'without the request'),
+            },
           ];
         });
   if (alarms.some(({ rule }) => !onlyWarns(rule))) return alarms;
@@ -116,11 +115,19 @@ async function afterFailure(
   if (ofRetry.some(({ rule }) => !onlyWarns(rule))) return ofRetry;
   const isMisleading =
     !isServerError(reply) && reply.status >= 400 && ![408, 409, 423, 424, 429].includes(reply.status);
-  const text = `the client got ${reply.status}, which blames its request`;
   const warnings: readonly Alarm[] = [
     ...alarms,
     ...ofRetry,
-    ...(isMisleading ? [{ rule: 'misleading-response' as const, subject: String(reply.status), text }] : []),
+    ...(isMisleading
+      ? [
+          {
+            rule: 'misleading-response' as const,
+            subject: String(reply.status),
+            sender: 'request' as const,
+            status: reply.status,
+          },
+        ]
+      : []),
   ];
   return warnings.slice(0, 1);
 }
@@ -138,7 +145,7 @@ async function retry(
   const alarms = await verifier.untilRight(async () => {
     if (execution.replies[0]!.kind !== 'accepted') ofRetry = await sendAndRest(context, execution);
     const reply = execution.replies[0]!;
-    if (reply.kind === 'silent') return [{ rule: 'hang', subject: 'a retry', text: 'the retry got no response' }];
+    if (reply.kind === 'silent') return [{ rule: 'hang', subject: 'a retry', sender: 'retry' }];
     const { facts, found } = await look(context, execution);
     const isDone = [expected.whole, within(expected, expected.twice)].some((lines) => areEqual(lines, found));
     if (isDone && (reply.kind === 'accepted' || reply.status === model.repeatStatus)) return [];
@@ -151,19 +158,19 @@ async function retry(
           ? {
               ...alarm,
               rule: 'stuck-retry',
-              text: `the retry was acknowledged without its whole effect on ${alarm.subject}`,
             }
-          : { ...alarm, text: `after a retry, ${alarm.text}` },
+          : { ...alarm, when: 'retried' },
       );
     }
-    const text = `every retry gets ${reply.status || 'a broken connection'}`;
-    const mismatch = compare(expected.whole, found);
+    const evidence = { status: reply.status, ...compared(compare(expected.whole, found)) };
     // A lock that expires only delays the retry.
     const usual = model.plain.samples[0]!.facts.filter(isLease);
     const isLocked = facts.some((fact) => isLease(fact) && !usual.some(({ subject }) => subject === fact.subject));
-    if (isLocked || isDone || !(model.isRetried || wasUntouched)) return [alarmOf('blocked-retry', text, mismatch)];
+    if (isLocked || isDone || !(model.isRetried || wasUntouched)) return [{ rule: 'blocked-retry', ...evidence }];
     return [
-      isServerError(reply) ? { rule: 'no-recovery', subject: 'a retry', text } : alarmOf('stuck-retry', text, mismatch),
+      isServerError(reply)
+        ? { rule: 'no-recovery', subject: 'a retry', sender: 'retry', status: reply.status }
+        : { rule: 'stuck-retry', ...evidence },
     ];
   });
   if (alarms.length > 0) steps.push({ lane: 0, kind: 'note', text: 'the client retries' }, ...ofRetry);
@@ -180,7 +187,7 @@ async function endlessKeys(context: FaultContext, execution: Execution): Promise
         ({ table, before }) => before === undefined && harness.stores.usuallyExpires(table) && !usual.includes(table),
       )
       .slice(0, 1)
-      .map(({ table }) => ({ rule: 'endless-key', subject: table, text: `the key ${table} stays without its expiry` }));
+      .map(({ table }) => ({ rule: 'endless-key', subject: table }));
   if ((await find()).length === 0) return [];
   await sendAndRest(context, execution);
   return verifier.untilRight(find);

@@ -1,6 +1,6 @@
 import type { Reply } from '@qflow/systems';
-import { type Alarm, alarmOf } from '../cases/case.ts';
-import { areEqual, compare, linesIn, pairsIn, pathsThatDiffer, storedIn, subjectsOf } from '../effects/compare.ts';
+import { type Alarm, compared } from '../cases/alarm.ts';
+import { areEqual, compare, linesIn, pairsIn, pathsThatDiffer, storedIn } from '../effects/compare.ts';
 import type { Line } from '../effects/masks.ts';
 import { isMessage } from '../effects/relevance.ts';
 import { LETTERS, type Request } from '../harness/execution.ts';
@@ -55,35 +55,27 @@ export function judgeState(
     (one, other) => distanceOf(one) - distanceOf(other),
   )[0]!;
   const mismatch = compare(nearest.lines, found);
-  const alarm = (rule: Alarm['rule'], text: string): Alarm => ({
-    ...alarmOf(rule, text, mismatch, nearest.name),
-    subject: contested,
-  });
+  const evidence = { ...compared(mismatch, nearest.name), subject: contested };
   if (possible.length === 0) {
     const loser = isAccepted(nearest, 0) ? 1 : 0;
-    const [expected, got] = [nearest, race].map(({ replies }) => String(replies[loser]?.status));
-    const accepted = alarm(
-      'both-accepted',
-      `${isAccepted(race, 1 - loser) ? 'both were' : `${LETTERS[loser]} was`} acknowledged, although one after the other ${LETTERS[loser]} gets ${expected}`,
-    );
+    const [expected, status] = [nearest.replies[loser]!.status, race.replies[loser]!.status];
     return [
       {
-        ...accepted,
-        differences: [
-          { subject: `the response to ${LETTERS[loser]}`, expected: expected!, found: got! },
-          ...accepted.differences!,
-        ],
+        rule: 'both-accepted',
+        loser: LETTERS[loser],
+        isOtherAccepted: isAccepted(race, 1 - loser),
+        expected,
+        status,
+        ...evidence,
       },
     ];
   }
   const stored = storedIn(linesIn(mismatch));
   if (mismatch.missing.length === 0 && mismatch.extra.every(({ fact }) => isMessage(fact)))
-    return [alarm('repeated-message', `${subjectsOf(mismatch)} is called more often than in any serial order`)];
-  if (stored.length > 0 && stored.every(isOfUnpausedJob))
-    return [alarm('late-job', `a job leaves ${subjectsOf(mismatch)} as in no serial order`)];
-  if (stored.length === 0 && storedIn(found).length > 0)
-    return [alarm('stale-read', `the stored data is right, and ${subjectsOf(mismatch)} does not show it`)];
-  return [alarm('no-serial-order', `no serial order leaves this state of ${subjectsOf(mismatch)}`)];
+    return [{ rule: 'repeated-message', repeats: mismatch.extra, ...evidence }];
+  if (stored.length > 0 && stored.every(isOfUnpausedJob)) return [{ rule: 'late-job', ...evidence }];
+  if (stored.length === 0 && storedIn(found).length > 0) return [{ rule: 'stale-read', after: 'race', ...evidence }];
+  return [{ rule: 'no-serial-order', ...evidence }];
 }
 
 /** Bodies are not compared: a response that is read after the commit may rightly show the other request. */
@@ -93,14 +85,11 @@ export function judgeResponses(
 ): readonly Alarm[] {
   return replies.flatMap((reply, index): Alarm[] => {
     const usual = endings.flatMap((ending) => ending.replies[index]?.status ?? []);
-    const letter = LETTERS[index];
-    if (reply?.kind === 'silent') return [{ rule: 'hang', subject, text: `${letter} got no response` }];
+    const sender = LETTERS[index]!;
+    if (reply?.kind === 'silent') return [{ rule: 'hang', subject, sender }];
     if (reply === undefined || usual.includes(reply.status)) return [];
-    if (isServerError(reply))
-      return [{ rule: 'error-in-race', subject, text: `${letter} got ${reply.status || 'a broken connection'}` }];
+    if (isServerError(reply)) return [{ rule: 'error-in-race', subject, sender, status: reply.status }];
     const hasVanished = requests[index]!.isRead && reply.status === 404 && usual.every((status) => status < 300);
-    return hasVanished
-      ? [{ rule: 'vanishing-item', subject, text: 'the read got 404 for an item that exists before and after' }]
-      : [];
+    return hasVanished ? [{ rule: 'vanishing-item', subject }] : [];
   });
 }

@@ -1,12 +1,13 @@
 import type { ItemOperation } from '@qflow/systems';
 import type { Attempt, Case } from '../cases/case.ts';
+import { nameOfCall } from '../cases/case-id.ts';
 import { runCases } from '../cases/run-cases.ts';
 import { Verifier } from '../cases/verifier.ts';
 import { Execution, LETTERS } from '../harness/execution.ts';
 import type { Harness } from '../harness/harness.ts';
 import { NotServed } from '../harness/requester.ts';
 import { subjectsFor } from '../harness/subjects.ts';
-import { brief, labelOf } from '../trace/point.ts';
+import { brief } from '../trace/point.ts';
 import { rankOfHold } from './holds.ts';
 import { type Interleaving, interleave, type Schedule } from './interleave.ts';
 import { judgeResponses, judgeState } from './oracle.ts';
@@ -62,7 +63,7 @@ function casesOf(context: Context, pair: Pair, orders: Orders): readonly Case[] 
       const rank = rankOfHold(point, calls[held]!, written);
       const isUsual = pair.names[held] === pair.requests[0]!.operation.name;
       return {
-        call: `${isUsual ? '' : `(${pair.names[held]}) `}${labelOf(point)}`,
+        call: `${isUsual ? '' : `(${pair.names[held]}) `}${nameOfCall(point)}`,
         fault: `with ${pair.names[1 - held]}`,
         point,
         rank: rank ?? Number.MAX_VALUE,

@@ -1,13 +1,15 @@
 import type { CaseStep } from '@qflow/core';
 import { useOf } from '@qflow/systems';
-import { type Alarm, type Attempt, alarmOf, type Case } from '../cases/case.ts';
+import { type Alarm, compared } from '../cases/alarm.ts';
+import type { Attempt, Case } from '../cases/case.ts';
+import { nameOfCall } from '../cases/case-id.ts';
 import { runCases } from '../cases/run-cases.ts';
 import { callSteps } from '../cases/steps.ts';
-import { compare, linesIn, subjectsOf } from '../effects/compare.ts';
+import { compare, linesIn } from '../effects/compare.ts';
 import { type Fact, factsOf } from '../effects/facts.ts';
 import type { Harness } from '../harness/harness.ts';
 import { exchangeOf } from '../harness/requester.ts';
-import { brief, commonTo, labelOf, type Point } from '../trace/point.ts';
+import { brief, commonTo, type Point } from '../trace/point.ts';
 import { unscheduledIn } from '../trace/unscheduled.ts';
 import { runStage, type Stage, type StageEnd, stagesOf } from './stages.ts';
 
@@ -72,7 +74,7 @@ export async function runStart(harness: Harness): Promise<void> {
     harness,
     kills.map(
       (kill): Case => ({
-        call: labelOf({ ...kill.point, caller: stages[kill.place]!.name }),
+        call: nameOfCall({ ...kill.point, caller: stages[kill.place]!.name }),
         fault: 'killed',
         point: kill.point,
         rank: 0,
@@ -138,14 +140,12 @@ async function killedStart(context: Context, { place, point, next }: Kill): Prom
   let { error } = again;
   for (const later of stages.slice(place + 1)) error ??= (await runStage(harness, later)).error;
   const mismatch = compare(harness.linesOf(samples[0]!.facts), harness.linesOf(await stateOf(harness)));
-  const problem = error === undefined ? await whyNotServing(harness) : `the second attempt fails: ${error}`;
-  const text =
-    problem ??
-    (linesIn(mismatch).length > 0 ? `the second attempt leaves another state of ${subjectsOf(mismatch)}` : undefined);
-  const alarms: readonly Alarm[] =
-    text === undefined
-      ? []
-      : [{ ...alarmOf(hasFinished ? 'single-use-command' : 'broken-start', text, mismatch), subject: stage.name }];
+  const exchange = error === undefined ? await failedExchange(harness) : undefined;
+  const isSound = error === undefined && exchange === undefined && linesIn(mismatch).length === 0;
+  const rule = hasFinished ? 'single-use-command' : 'broken-start';
+  const alarms: readonly Alarm[] = isSound
+    ? []
+    : [{ rule, error, exchange, ...compared(mismatch), subject: stage.name }];
   const steps: readonly CaseStep[] = [
     ...callSteps(
       killed.trace,
@@ -177,14 +177,14 @@ async function runAgain(context: Context, place: number, isLastTry: boolean): Pr
   }
 }
 
-async function whyNotServing({ application, requester, recorder }: Harness): Promise<string | undefined> {
+async function failedExchange({ application, requester, recorder }: Harness): Promise<string | undefined> {
   const operation = application.operations.find(({ chain }) => chain.length === 1)!;
   let problem: string | undefined;
   await recorder.until(async () => {
     const words = requester.newWords();
     const key = words.key(operation.name);
     const reply = await requester.send(useOf(operation, key, words.value(key, operation.name)));
-    problem = reply.kind === 'accepted' ? undefined : `after the second attempt a request fails: ${exchangeOf(reply)}`;
+    problem = reply.kind === 'accepted' ? undefined : exchangeOf(reply);
     return problem === undefined;
   }, requester.withinMs);
   return problem;

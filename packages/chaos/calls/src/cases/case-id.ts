@@ -1,0 +1,29 @@
+import { createHash } from 'node:crypto';
+import type { Point } from '../trace/point.ts';
+import type { Case } from './case.ts';
+
+// Users have stored the names and ids of cases. So no text of this file may change, however calls are displayed.
+
+const LONGEST_SHAPE = 100;
+
+/** A call, as the name of a case has it. */
+export function nameOfCall({ caller, dependency, shape, occurrence }: Point): string {
+  const short = shape
+    .replace(/^select (.*?) from /, (whole, columns: string) => (columns.length > 30 ? 'select … from ' : whole))
+    .replace(/^(insert into \S+) ?\([^)]{30,}\)/, '$1 (…)');
+  const clipped = short.length > LONGEST_SHAPE ? `${short.slice(0, LONGEST_SHAPE)}…` : short;
+  return `${caller} → ${dependency}: ${clipped}${occurrence > 1 ? ` (no. ${occurrence})` : ''}`;
+}
+
+/** The id, the name and the row of each case of one experiment. */
+export function identitiesOf(cases: readonly Pick<Case, 'call' | 'fault'>[]) {
+  const counts = new Map<string, number>();
+  return cases.map(({ fault, call: given }) => {
+    // Two long statements may begin alike.
+    const count = (counts.get(`${fault} ${given}`) ?? 0) + 1;
+    counts.set(`${fault} ${given}`, count);
+    const call = count === 1 ? given : `${given} [${count}]`;
+    const name = `${fault}: ${call}`;
+    return { id: createHash('sha256').update(name).digest('hex').slice(0, 8), name, call, fault };
+  });
+}

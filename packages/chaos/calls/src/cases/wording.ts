@@ -1,0 +1,99 @@
+import type { CaseDifference } from '@qflow/core';
+import { differencesOf, type Mismatch, subjectsOf } from '../effects/compare.ts';
+import type { Line } from '../effects/masks.ts';
+import { brief } from '../trace/point.ts';
+import type { Alarm, RuleName, Sender } from './alarm.ts';
+
+const senders: Readonly<Record<Sender, string>> = {
+  A: 'A',
+  B: 'B',
+  request: 'the request',
+  read: 'the read',
+  retry: 'the retry',
+  plain: 'a plain request',
+};
+
+const namesOf = (lines: readonly Line[]): string => subjectsOf({ missing: lines, extra: [] });
+const missingIn = ({ missing }: Mismatch): string => namesOf(missing);
+const everyRetryGets = (status?: number): string => `every retry gets ${status || 'a broken connection'}`;
+
+function halfDone({ left, mismatch, isLeftToJob }: Alarm<'half-done' | 'half-done-across-systems'>): string {
+  const [done, missing] = [namesOf(left), missingIn(mismatch)];
+  const rest = missing === done ? 'it is incomplete' : `that of ${missing} is missing`;
+  return `the request failed, the change of ${done} stays, and ${isLeftToJob ? 'its job never runs' : rest}`;
+}
+
+function failedStart({ error, exchange, mismatch }: Alarm<'broken-start' | 'single-use-command'>): string {
+  if (error !== undefined) return `the second attempt fails: ${error}`;
+  if (exchange !== undefined) return `after the second attempt a request fails: ${exchange}`;
+  return `the second attempt leaves another state of ${subjectsOf(mismatch)}`;
+}
+
+function wrongRead({ status, content }: Alarm<'wrong-read' | 'misleading-response'>): string {
+  const remarks = { lacking: ', and without data that is stored', other: ', and with other content' };
+  return `the read responds with ${status}${content === undefined ? '' : remarks[content]}`;
+}
+
+function noRecovery({ sender, status, exchange }: Alarm<'no-recovery'>): string {
+  if (sender === 'retry') return everyRetryGets(status);
+  if (status !== undefined) return `afterwards ${senders[sender]} gets ${status || 'no response'}`;
+  return `afterwards ${senders[sender]} ${exchange === undefined ? 'lacks part of its effect' : `fails: ${exchange}`}`;
+}
+
+const sentences: { readonly [Rule in RuleName]: (alarm: Alarm<Rule>) => string } = {
+  'both-accepted': ({ loser, isOtherAccepted, expected, status }) =>
+    `${isOtherAccepted ? 'both were' : `${loser} was`} acknowledged, although one after the other ${loser} ${expected === status ? 'is refused' : `gets ${expected}`}`,
+  'both-won': () =>
+    'both got the response of the first, although one after the other the second gets another and changes nothing',
+  'no-serial-order': ({ mismatch }) => `no serial order leaves this state of ${subjectsOf(mismatch)}`,
+  'stale-read': ({ after, mismatch }) =>
+    ({
+      race: `the stored data is right, and ${subjectsOf(mismatch)} does not show it`,
+      success: `the request was acknowledged and is stored, but ${missingIn(mismatch)} does not show it`,
+      failure: `nothing is stored, and yet ${subjectsOf(mismatch)} has changed`,
+    })[after],
+  'vanishing-item': () => 'the read got 404 for an item that exists before and after',
+  'wrong-read': wrongRead,
+  incomplete: ({ mismatch }) => `the request was acknowledged without its whole effect on ${missingIn(mismatch)}`,
+  'lost-job': ({ mismatch }) => `the request was acknowledged, and its job never finishes ${missingIn(mismatch)}`,
+  'lost-files': ({ files: [first, ...others] }) =>
+    `the request failed, and has removed the file ${first}${others.length > 0 ? ` and ${others.length} more` : ''}`,
+  'half-done': halfDone,
+  'half-done-across-systems': halfDone,
+  'refused-but-done': ({ status }) => `the request was refused with ${status}, and has taken effect`,
+  doubled: ({ repeats }) => `the request takes effect twice on ${namesOf(repeats)}`,
+  'repeated-message': ({ repeats }) => `${namesOf(repeats)} is called twice`,
+  'stuck-retry': ({ status, subject }) =>
+    status === undefined ? `the retry was acknowledged without its whole effect on ${subject}` : everyRetryGets(status),
+  'blocked-retry': ({ status }) => everyRetryGets(status),
+  invariant: ({ summary }) => `the command of "invariant" ${summary}`,
+  'open-transaction': ({ last }) => `${last.from} leaves a transaction open on ${last.to}, after "${brief(last)}"`,
+  'held-lock': () => 'an advisory lock is never released',
+  'endless-key': ({ subject }) => `the key ${subject} stays without its expiry`,
+  hang: ({ sender }) => `${senders[sender]} got no response`,
+  'no-recovery': noRecovery,
+  crash: ({ exit, how }) => `${exit.node} exited by itself: ${how}`,
+  'broken-start': failedStart,
+  'single-use-command': failedStart,
+  'late-job': ({ mismatch }) => `a job leaves ${subjectsOf(mismatch)} as in no serial order`,
+  'minor-difference': ({ mismatch }) => `no sound outcome has this state of ${subjectsOf(mismatch)}`,
+  'error-in-race': ({ sender, status }) => `${senders[sender]} got ${status || 'a broken connection'}`,
+  'response-in-race': () => 'the stored data is right, and no serial order gives these responses',
+  'misleading-response': (alarm) =>
+    alarm.sender === 'read' ? wrongRead(alarm) : `the client got ${alarm.status}, which blames its request`,
+  unrepeated: ({ failure, attempts }) => `in one of ${attempts} attempts, ${sentenceOf(failure)}`,
+};
+
+/** Follows the attempt's `event` and a colon. */
+export function sentenceOf<Rule extends RuleName>(alarm: Alarm<Rule>): string {
+  const openings = { retried: 'after a retry, ', afterwards: 'afterwards ' };
+  return `${alarm.when === undefined ? '' : openings[alarm.when]}${sentences[alarm.rule](alarm)}`;
+}
+
+export function differencesIn(alarm: Alarm): readonly CaseDifference[] {
+  if (alarm.rule === 'unrepeated') return differencesIn(alarm.failure);
+  const ofState = alarm.mismatch === undefined ? [] : differencesOf(alarm.mismatch);
+  if (alarm.rule !== 'both-accepted' || alarm.expected === alarm.status) return ofState;
+  const { loser, expected, status } = alarm;
+  return [{ subject: `the response to ${loser}`, expected: String(expected), found: String(status) }, ...ofState];
+}
