@@ -1,4 +1,4 @@
-// Who may import whom, as data. ARCHITECTURE.md gives the reasons; tests/borders.system.test.ts plants a breach of every rule.
+// Who may import whom, as data. ARCHITECTURE.md gives the reasons; tests/repository/borders.system.test.ts plants a breach of every rule.
 
 import { Visitor } from '@swc/core/Visitor.js';
 

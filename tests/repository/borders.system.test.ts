@@ -3,8 +3,8 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import configuration, { floors } from '../.dependency-cruiser.mjs';
-import { placesOf, referencesOf, root, workspaces } from './workspaces.ts';
+import configuration, { floors } from '../../.dependency-cruiser.mjs';
+import { placesOf, referencesOf, root, workspaces } from '../workspaces.ts';
 
 const cruiser = join(root, 'node_modules/dependency-cruiser/bin/dependency-cruise.mjs');
 

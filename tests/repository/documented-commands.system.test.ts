@@ -2,8 +2,8 @@ import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync }
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
-import { main } from '../packages/chaos/command/src/command.ts';
-import { root } from './workspaces.ts';
+import { main } from '../../packages/chaos/command/src/command.ts';
+import { root } from '../workspaces.ts';
 
 vi.setConfig({ testTimeout: 120_000, hookTimeout: 240_000 });
 

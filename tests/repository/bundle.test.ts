@@ -23,7 +23,7 @@ require(process.argv[1]);
 `;
 
 test.for(programs)('V8 takes the code cache of %s, without which nodes start a third more slowly', (program) => {
-  const loader = fileURLToPath(new URL(`../packages/${program}-loader.cjs`, import.meta.url));
+  const loader = fileURLToPath(new URL(`../../packages/${program}-loader.cjs`, import.meta.url));
   const said = execFileSync(process.execPath, ['--eval', watching, loader], { encoding: 'utf8' });
 
   expect(said.split('\n')[0]).toBe('code cache refused: false');

@@ -13,10 +13,10 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { isSupported } from '../scripts/node-version.cjs';
-import { expectUndoneAfterKill, steps } from './support/killed-example.ts';
-import { deadLinks, pagesBelow } from './support/links.ts';
-import { root } from './workspaces.ts';
+import { isSupported } from '../../scripts/node-version.cjs';
+import { expectUndoneAfterKill, steps } from '../support/killed-example.ts';
+import { deadLinks, pagesBelow } from '../support/links.ts';
+import { root } from '../workspaces.ts';
 
 /** A user's own program: their experiment, run on virtual time. */
 const program = `

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { placesOf, referencesOf, root, workspaces } from './workspaces.ts';
+import { placesOf, referencesOf, root, workspaces } from '../workspaces.ts';
 
 /** All that is built before a package. */
 function builtBefore(place: string, found = new Set<string>()): ReadonlySet<string> {

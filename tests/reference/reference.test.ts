@@ -1,16 +1,16 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { chaosYamlPage, undescribedKeys } from './reference/chaos-yaml.ts';
-import { checksPage } from './reference/checks.ts';
-import { cliPage } from './reference/cli.ts';
-import { exitCodesPage } from './reference/exit-codes.ts';
-import { experimentsPage } from './reference/experiments.ts';
-import { faultsPage } from './reference/faults.ts';
-import { libraryPage } from './reference/library.ts';
-import { settingsPage } from './reference/settings.ts';
-import { whatWorksWherePage } from './reference/what-works-where.ts';
-import { root } from './workspaces.ts';
+import { root } from '../workspaces.ts';
+import { chaosYamlPage, undescribedKeys } from './chaos-yaml.ts';
+import { checksPage } from './checks.ts';
+import { cliPage } from './cli.ts';
+import { exitCodesPage } from './exit-codes.ts';
+import { experimentsPage } from './experiments.ts';
+import { faultsPage } from './faults.ts';
+import { libraryPage } from './library.ts';
+import { settingsPage } from './settings.ts';
+import { whatWorksWherePage } from './what-works-where.ts';
 
 const pages = {
   'chaos-yaml': chaosYamlPage,
@@ -25,7 +25,7 @@ const pages = {
 };
 
 test.each(Object.entries(pages))(
-  'the page of %s is what the catalogues say; "npx vitest run tests/reference.test.ts -u" prints it anew',
+  'the page of %s is what the catalogues say; "npx vitest run tests/reference/reference.test.ts -u" prints it anew',
   async (name, print) => {
     await expect(await print()).toMatchFileSnapshot(join(root, 'docs/testing/reference', `${name}.md`));
   },

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { deadLinks, pagesBelow } from './support/links.ts';
-import { root } from './workspaces.ts';
+import { deadLinks, pagesBelow } from '../support/links.ts';
+import { root } from '../workspaces.ts';
 
 const textOf = (page: string): string => readFileSync(join(root, page), 'utf8');
 const pagesIn = (folder: string): string[] => pagesBelow(join(root, folder)).map((file) => join(folder, file));
@@ -12,6 +12,7 @@ const pages = [
   'CONTRIBUTING.md',
   'CHANGELOG.md',
   'SECURITY.md',
+  'tests/README.md',
   ...pagesIn('docs'),
   ...pagesIn('examples'),
 ];

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { qflowExtension, qflowParts } from '@qflow/plugin';
 import { expect, test } from 'vitest';
-import { root } from './workspaces.ts';
+import { root } from '../workspaces.ts';
 
 /** Tests and their rigs try Qflow's faults too. Readers of released formats must keep the stored names. */
 const exempt = /\.test\.ts$|(^|\/)(compliance|testing)\/|(^|\/)released-[\w-]+\.ts$/;

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { placeholders } from '@qflow/systems';
 import { expect, test } from 'vitest';
-import { root } from './workspaces.ts';
+import { root } from '../workspaces.ts';
 
 const examples = join(root, 'examples');
 

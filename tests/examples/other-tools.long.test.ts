@@ -3,8 +3,8 @@ import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { needs } from './support/needs.ts';
-import { root } from './workspaces.ts';
+import { needs } from '../support/needs.ts';
+import { root } from '../workspaces.ts';
 
 // The faults of the manual, as they stand there, with the real tools.
 const page = readFileSync(join(root, 'docs/testing/faults.md'), 'utf8');

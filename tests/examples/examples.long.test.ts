@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
-import { root } from './workspaces.ts';
+import { root } from '../workspaces.ts';
 
 // Whole runs, one after the other in some tests.
 vi.setConfig({ testTimeout: 180_000 });

@@ -7,7 +7,7 @@ interface Locked {
   readonly optionalDependencies?: Readonly<Record<string, string>>;
 }
 
-const text = readFileSync(new URL('../package-lock.json', import.meta.url), 'utf8');
+const text = readFileSync(new URL('../../package-lock.json', import.meta.url), 'utf8');
 const { packages } = JSON.parse(text) as { readonly packages: Readonly<Record<string, Locked>> };
 
 test('the lock file has every optional package, or npm ci refuses it: node scripts/complete-lock.mjs adds them', () => {

@@ -1,7 +1,7 @@
 import { accessSync, constants } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { root, workspaces } from './workspaces.ts';
+import { root, workspaces } from '../workspaces.ts';
 
 test('every command is a file that is there before the build, or npm would not link it', () => {
   const commands = workspaces.flatMap(({ place, manifest }) =>

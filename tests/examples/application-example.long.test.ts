@@ -3,8 +3,8 @@ import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { needs } from './support/needs.ts';
-import { root } from './workspaces.ts';
+import { needs } from '../support/needs.ts';
+import { root } from '../workspaces.ts';
 
 vi.setConfig({ testTimeout: 600_000 });
 

@@ -1,5 +1,5 @@
 // Runs one node of a cluster that any release made, with the build that is asked for: `.ci/long upgrade` starts its nodes with it.
-// node tests/released-node.mjs QFLOW KEYS NUMBER ADDRESS PEERS DATA. ADDRESS is for clients, PEERS lists where all nodes meet.
+// node tests/qflow/released-node.mjs QFLOW KEYS NUMBER ADDRESS PEERS DATA. ADDRESS is for clients, PEERS lists where all nodes meet.
 import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
