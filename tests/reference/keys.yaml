@@ -53,13 +53,15 @@ target:
   acknowledged: &acknowledged Statuses beside 2xx that acknowledge a write, such as 302.
   refused: &refused Statuses of a write that are a correct "no". The write did not happen, and counts as served.
   retried: &retried Clients repeat the write until it is acknowledged. It must take effect once.
+  stores: &stores With `false`, the write truly stores nothing, so `races` and `calls` expect no lasting change.
   nothing: &nothing Text in a read's response which means that there is no value.
   valueAt: &valueAt The only field of a read's response in which the value counts.
   rate: Requests a second for a store. For an application it counts writes (default 20), and as many reads come on top.
   timeout: The time that one request may take. Default 3s for an application.
   promises: The [guarantees](#targetpromises) that the checks hold the system to.
   invariant: &invariant A command that must exit with 0 in the end, such as an audit of the database.
-  ignore: Services, tables and columns that `races` and `calls` do not compare.
+  ignore: Services, tables, columns, keys and HTTP calls that `races` and `calls` do not compare.
+  compare: Services, tables, columns, keys and HTTP calls whose differences fail, although their name suggests a log or a message.
   restarts: With `false`, `calls` cuts the connections of a caller instead of killing it.
   readState: Services that the run has not started, and whose data `races` and `calls` may read.
   cas: A store's request that sets `{value}` only where `{expected}` is.
@@ -103,6 +105,7 @@ target.operations.NAME:
   acknowledged: *acknowledged
   refused: *refused
   retried: *retried
+  stores: *stores
   nothing: *nothing
   valueAt: *valueAt
   becomes: &becomes Fields that the read of each acknowledged item has in the end.

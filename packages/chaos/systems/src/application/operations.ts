@@ -13,6 +13,8 @@ export interface ItemOperation extends Pick<WrittenOperation, 'write' | 'becomes
   /** The operations that come first on its item, and then itself. */
   readonly chain: readonly string[];
   readonly isRetried: boolean;
+  /** The description says `stores: false`. */
+  readonly storesNothing?: boolean;
   readonly hasValue: boolean;
   /** Whether its read, or else the request of `once`, takes a field of its own response. */
   readonly needsId: Readonly<Record<'read' | 'count', boolean>>;
@@ -69,6 +71,7 @@ export function itemOperationsOf(requests: Requests): readonly ItemOperation[] {
       subject,
       chain: chainOf(name, all),
       isRetried: retried,
+      storesNothing: written.stores === false,
       hasValue: hasValue(name),
       needsId: { read: takesId(read), count: takesId(once?.ask ?? read) },
       conventions: new Conventions(written),

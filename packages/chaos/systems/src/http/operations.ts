@@ -43,8 +43,8 @@ export interface OperationKeys extends Pick<WrittenOperation, keyof typeof respo
  * target's `becomes` and `once` are about that one, or else about each operation with a read of its own.
  */
 export function operationsOf(keys: OperationKeys): ReadonlyMap<string, WrittenOperation> {
-  const { write, read, operations = {}, nothing, valueAt, acknowledged, refused, retried } = keys;
-  const defaults = { nothing, valueAt, acknowledged, refused, retried };
+  const { write, read, operations = {}, nothing, valueAt, acknowledged, refused, retried, stores } = keys;
+  const defaults = { nothing, valueAt, acknowledged, refused, retried, stores };
   const promises = { becomes: keys.promises?.becomes, once: keys.promises?.once };
   const named = Object.entries(operations).map(([name, { headers, ...own }]): [string, WrittenOperation] => [
     name,

@@ -15,6 +15,8 @@ interface Templates extends OperationKeys {
   readonly login?: readonly Step[] | undefined;
   readonly setup?: readonly Step[] | undefined;
   readonly headers: Readonly<Record<string, string>>;
+  readonly ignore?: readonly string[] | undefined;
+  readonly compare?: readonly string[] | undefined;
   readonly before?: unknown;
   readonly invariant?: unknown;
   readonly promises?:
@@ -71,6 +73,9 @@ export function* mistakesIn(requests: Templates): Generator<Mistake> {
   yield* inOperations(requests);
   if (requests.invariant !== undefined && requests.promises?.invariant !== undefined)
     yield ['invariant', 'stands under "promises" too; keep one'];
+  for (const [place, name] of (requests.compare ?? []).entries()) {
+    if (requests.ignore?.includes(name)) yield [`compare.${place}`, `"${name}" stands under "ignore" too; keep one`];
+  }
 }
 
 function* inNames({ login = [], setup = [], operations = {} }: Templates): Generator<Mistake> {

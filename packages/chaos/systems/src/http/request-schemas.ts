@@ -36,6 +36,8 @@ export const responseKeys = {
   refused: statuses(400, 499, '[409]'),
   /** Clients repeat the write until it is acknowledged, and sometimes once more. */
   retried: z.boolean('must be true or false').optional(),
+  /** False: the write truly stores nothing, so `races` and `calls` expect no lasting change. */
+  stores: z.boolean('must be true or false').optional(),
 };
 
 const MOST_STEPS = 64;

@@ -54,6 +54,8 @@ export const requestsSchema = z.object({
 
   /** Services, tables and columns that `races` and `calls` do not compare. */
   ignore: names('must be a list of tables and columns, as in [visits, users.last_seen]').optional(),
+  /** Names whose differences fail, although they suggest a log or a message. */
+  compare: names('must be a list of tables, columns and calls, as in [activity_log, POST /mails]').optional(),
   /** False: `calls` cuts the connections of a process instead of killing it. */
   restarts: z.boolean('must be true or false').optional(),
   /** Consent that `races` and `calls` read all data of these services, which the run has not started. */
