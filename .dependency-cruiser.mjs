@@ -43,7 +43,9 @@ const mayImport = {
   'chaos/core': ['world/ports', 'world/links', 'chaos/checkers'],
   'chaos/report': ['chaos/core'],
   'chaos/host': ['world/ports', 'chaos/core'],
+  'chaos/protocols': ['chaos/core'],
   'chaos/environments': [
+    'chaos/protocols',
     'world/ports',
     'world/links',
     'world/simulation',
@@ -53,10 +55,10 @@ const mayImport = {
   ],
   'qflow/plugin': ['world/ports', 'chaos/core', 'chaos/checkers'],
   'chaos/suites': ['qflow/plugin', 'chaos/core', 'chaos/checkers'],
-  'chaos/systems': ['chaos/core', 'chaos/checkers', 'chaos/host'],
-  'chaos/calls': ['chaos/core', 'chaos/checkers', 'chaos/systems'],
+  'chaos/systems': ['chaos/core', 'chaos/checkers', 'chaos/host', 'chaos/protocols'],
+  'chaos/calls': ['chaos/core', 'chaos/checkers', 'chaos/protocols', 'chaos/systems'],
   'chaos/kubernetes': belowPlatforms,
-  'chaos/compose': belowPlatforms,
+  'chaos/compose': [...belowPlatforms, 'chaos/protocols'],
   'chaos/runner': [...belowRunner, 'chaos/calls', 'chaos/compose'],
   'chaos/search': ['chaos/checkers', 'chaos/core', 'chaos/report', 'chaos/environments', 'chaos/runner'],
   'chaos/serve': ['chaos/core', 'chaos/report', 'chaos/host', 'chaos/runner'],
@@ -130,6 +132,7 @@ export const floors = {
     ['plugin'],
     ['exploration', 'run'],
   ],
+  'chaos/protocols': [['state', 'wire'], ['sql'], ['http', 'mysql', 'postgres', 'redis'], ['readers']],
   'chaos/systems': [
     ['system'],
     ['command', 'http', 'operations'],
@@ -217,7 +220,7 @@ export default {
         // Each entry of a package.json is an index of its own.
         pathNot: [
           '^packages/$1/src/',
-          '^packages/[^/]+/[^/]+/src/(child/|compliance/|containers/|containers/agent/|processes/toxiproxy/|programs/|leftovers/|qflow/|results/|schedules/|secrets/|terminal/)?index\\.ts$',
+          '^packages/[^/]+/[^/]+/src/(child/|compliance/|containers/|containers/agent/|processes/toxiproxy/|programs/|leftovers/|qflow/|readers/|results/|schedules/|secrets/|terminal/)?index\\.ts$',
         ],
       },
     },
@@ -265,6 +268,13 @@ export default {
       comment: 'every command loads these entries, and the core alone would double the time of `--help`',
       from: { path: '^packages/chaos/runner/src/(terminal|secrets)/index\\.ts$' },
       to: { path: '^packages/chaos/core/', reachable: true },
+    },
+    {
+      name: 'proxies-load-no-driver',
+      severity: 'error',
+      comment: 'every proxy and sidecar loads this entry, so the readers of stores have their own',
+      from: { path: '^packages/chaos/protocols/src/index\\.ts$' },
+      to: { path: '^packages/chaos/protocols/src/[^/]+/reader\\.ts$', reachable: true },
     },
     {
       name: 'platforms-are-plugins',

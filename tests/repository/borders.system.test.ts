@@ -127,6 +127,11 @@ const breaches: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'border-of-chaos-host': { 'chaos/host/src/breach.ts': "export * from '@qflow/environments';" },
   'border-of-chaos-kubernetes': { 'chaos/kubernetes/src/breach.ts': "export * from '@qflow/compose';" },
   'border-of-chaos-compose': { 'chaos/compose/src/breach.ts': "export * from '@qflow/runner';" },
+  'border-of-chaos-protocols': { 'chaos/protocols/src/breach.ts': "export * from '@qflow/environments';" },
+  'proxies-load-no-driver': {
+    'chaos/protocols/src/index.ts': "export * from './redis/reader.ts';",
+    'chaos/protocols/src/redis/reader.ts': 'export const reader = 1;',
+  },
   'border-of-chaos-calls': { 'chaos/calls/src/breach.ts': "export * from '@qflow/environments';" },
   'border-of-chaos-runner': { 'chaos/runner/src/breach.ts': "export * from '@qflow/search';" },
   'help-loads-little': { 'chaos/runner/src/secrets/index.ts': "export * from '@qflow/core';" },

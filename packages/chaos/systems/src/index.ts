@@ -35,7 +35,6 @@ export { presets as servicePresets } from './presets/catalogue.ts';
 export { type EtcdOptions, etcd } from './presets/etcd/etcd.ts';
 export { nats } from './presets/nats/nats.ts';
 export { postgres } from './presets/postgres/postgres.ts';
-export { RedisConnection } from './presets/redis/connection.ts';
 export { type RedisOptions, redis } from './presets/redis/redis.ts';
 export { presetSchemas } from './presets/schemas.ts';
 export { descriptionOf, withDescription } from './system/description.ts';

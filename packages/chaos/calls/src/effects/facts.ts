@@ -1,11 +1,11 @@
 import type { CallProtocol } from '@qflow/core';
+import { KEYLESS, type RowTraits } from '@qflow/protocols/readers';
 import type { Reply } from '@qflow/systems';
-import { KEYLESS } from '../state/store.ts';
 import type { Change } from '../state/stores.ts';
 import { type Fields, fieldsOf, isEarlier, labelsIn, type NameOf } from './fields.ts';
 
 /** One part of the effect of a run: a row that it left, or the response to a read. */
-export interface Fact {
+export interface Fact extends RowTraits {
   /** `shared`: the fields in which added rows are equal. It shows a number that was given out twice, whatever its value. */
   readonly kind: 'added' | 'changed' | 'removed' | 'shared' | 'read';
   /** Absent for a read. */
@@ -30,10 +30,10 @@ const numberIn = (values: readonly string[] = []): number =>
 export const nameOfFact = ({ kind, store, subject }: Fact): string => `${kind} ${store?.service ?? ''} ${subject}`;
 
 export function factsOf(changes: readonly Change[], nameOf: NameOf): readonly Fact[] {
-  return withKeylessUpdates(changes).flatMap(({ service, protocol, table, before, after }): Fact[] => {
+  return withKeylessUpdates(changes).flatMap(({ service, protocol, table, key, before, after, ...traits }): Fact[] => {
     // A late job of an earlier case is not the doing of this one.
     if ((before === undefined || after === undefined) && isEarlier(before ?? after!, nameOf)) return [];
-    const base = { store: { service, protocol }, subject: table };
+    const base = { store: { service, protocol }, subject: table, ...traits };
     if (before === undefined) return [{ kind: 'added', owner: '', fields: fieldsOf(after, nameOf), ...base }];
     const old = fieldsOf(before, nameOf);
     const owner = [...new Set(labelsIn([...old.values()].join()))].sort().join(' ');

@@ -1,21 +1,18 @@
 import type { Service } from '@qflow/core';
-import { EXPIRING } from '../state/store.ts';
 import type { Point } from '../trace/point.ts';
 import type { Fact } from './facts.ts';
 
 /** Applications write these beside their data, and mostly outside its transaction. */
 const sideTable =
   /(^|[_.:/])(audit\w*|logs?|sessions?|activit(y|ies)|metrics|analytics|idempotency\w*|caches?|locks?|seq|sequences?|next_?id)([_:/]|$)|:ids?$/i;
-const ofQueueLibrary = /^(bull|bq|rq|asynq|resque|sidekiq|dramatiq|huey|arq|celery|_kombu|unacked|stat:|queues?\b)/;
 
 export const isSideTable = ({ store, subject }: Fact): boolean => store !== undefined && sideTable.test(subject);
 
-export const isLease = ({ kind, subject, fields }: Fact): boolean =>
-  kind === 'added' && subject.endsWith(EXPIRING) && fields.get('value')?.[0] === 'soon';
+export const isLease = ({ kind, expires }: Fact): boolean => kind === 'added' && expires === 'soon';
 
 /** An entry of a Redis list, set or stream, which may be a job that nobody has finished. */
-export const isQueued = ({ kind, store, fields }: Fact): boolean =>
-  kind === 'added' && store?.protocol === 'redis' && [...fields.keys()].some((path) => path.startsWith('member'));
+export const isQueued = ({ kind, isMember, expires }: Fact): boolean =>
+  kind === 'added' && isMember === true && !expires;
 
 /** A mail, a webhook or a query by POST. Most senders deliver these at least once, on purpose. */
 export const isMessage = ({ store, subject, fields }: Fact): boolean =>
@@ -31,9 +28,8 @@ export const isMessage = ({ store, subject, fields }: Fact): boolean =>
 export function relevanceIn(services: readonly Service[], effect: readonly Fact[]): (fact: Fact) => boolean {
   const isAlone =
     services.filter(({ role, isBackend, isTool }) => role === 'dependency' && !isBackend && !isTool).length === 1;
-  const isData = ({ store, subject }: Fact): boolean =>
-    store?.protocol !== 'redis' ||
-    (isAlone && !/cache/.test(store.service) && !subject.endsWith(EXPIRING) && !ofQueueLibrary.test(subject));
+  const isData = ({ store, expires, isOfQueueLibrary }: Fact): boolean =>
+    store?.protocol !== 'redis' || (isAlone && !/cache/.test(store.service) && !expires && !isOfQueueLibrary);
   const hasOtherData = effect.some((fact) => fact.store !== undefined && isData(fact) && !isSideTable(fact));
   return (fact) => isData(fact) && !(hasOtherData && isSideTable(fact));
 }

@@ -4,12 +4,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type Cluster, recordHistory } from '@qflow/core';
 import { processes } from '@qflow/environments';
+import { MOST_ROWS } from '@qflow/protocols/readers';
 import { type Application, applicationOf, httpSystem, whyMissing } from '@qflow/systems';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { unless } from '../../../../../tests/support/needs.ts';
 import { factsOf } from '../effects/facts.ts';
 import { Masks } from '../effects/masks.ts';
-import { MOST_ROWS } from './mirror.ts';
 import { Stores } from './stores.ts';
 
 const sql = {

@@ -1,17 +1,15 @@
 import type { CallProtocol, Cluster, Service, TracedCall } from '@qflow/core';
+import { traitsOf, whyUndecoded } from '@qflow/protocols';
+import {
+  EXPIRING,
+  Mirror,
+  type RowChange,
+  readers,
+  recordHttpWrite,
+  type Store,
+  StoreTooLarge,
+} from '@qflow/protocols/readers';
 import { type Application, urlOf } from '@qflow/systems';
-import { recordHttpWrite } from './http-writes.ts';
-import { Mirror, type RowChange, StoreTooLarge } from './mirror.ts';
-import { openMysql } from './mysql.ts';
-import { openPostgres } from './postgres.ts';
-import { openRedis } from './redis.ts';
-import { EXPIRING, type Store, type StoreOptions } from './store.ts';
-
-const openers: Partial<Record<CallProtocol, (options: StoreOptions) => Promise<Store>>> = {
-  postgres: openPostgres,
-  mysql: openMysql,
-  redis: openRedis,
-};
 
 export interface Change extends RowChange {
   readonly service: string;
@@ -49,11 +47,11 @@ export class Stores {
         service.protocol ??
         'unknown';
       const source = { service, protocol, mirror: new Mirror() };
-      const open = openers[protocol];
+      const open = readers[protocol];
       const isOwn = external !== true && hosting.target.attached === undefined;
       // The effect of a service that has a store of its own shows there.
-      const hasStore = traffic.some((link) => nodes.includes(link.from) && (link.protocol ?? '') in openers);
-      if (protocol === 'http' && !hasStore) this.#sources.push(source);
+      const hasStore = traffic.some((link) => nodes.includes(link.from) && (link.protocol ?? '') in readers);
+      if (traitsOf(protocol).effect === 'sends' && !whyUndecoded(protocol) && !hasStore) this.#sources.push(source);
       if (open === undefined) continue;
       if (!isOwn && !readState.includes(name)) {
         unread.set(name, `the run has not started it; "readState: [${name}]" consents to reading all its data`);
@@ -73,8 +71,10 @@ export class Stores {
     return unread;
   }
 
-  onCall({ to, shape, id, http, isDurable }: TracedCall): void {
+  onCall(call: TracedCall): void {
+    const { to, shape, id, http, isDurable } = call;
     const source = this.#sources.find(({ service }) => service.nodes.includes(to));
+    source?.store?.onCall?.(call);
     if (source !== undefined && http !== undefined && isDurable) recordHttpWrite(source.mirror, shape, id, http);
   }
 

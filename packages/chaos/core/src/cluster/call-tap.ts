@@ -35,6 +35,12 @@ export interface TracedCall {
   readonly isInTransaction: boolean;
   /** Its change stays, and others can see it: a commit of writes, or a write outside a transaction. Changes of the schema count. */
   readonly isDurable: boolean;
+  /** A read whose text cannot rule out a write: it calls a function that is no well-known pure one. */
+  readonly mayWrite?: true;
+  /** It runs outside a transaction, and a `hold-commit` trap can catch it. */
+  readonly canHoldCommit?: true;
+  /** The named locks that it requests, where the server cannot list them. They are payload, so results never hold them. */
+  readonly lockNames?: readonly string[];
   /** Of an HTTP write, whose effect no store shows. It holds payload, so results never do. */
   readonly http?: HttpWrite;
 }
@@ -61,10 +67,13 @@ export interface Trap {
   readonly skipsEmpty: boolean;
   /**
    * `hold`: the dependency carries the call out, and the response waits for `release`.
+   * `hold-request`: the call stays open, and reaches the dependency at `release`.
+   * `hold-commit`: the statement runs, and stays open. Its implicit commit and its response wait for `release`. It is `trapped` once
+   * it has run. A call without `canHoldCommit` counts as an occurrence, but passes, as does a statement that fails.
    * `cut`: the connection is reset, and the call never arrives.
    * `error`: the call has no effect, and the caller gets a transient error that this dependency really gives, with its consequences.
    */
-  readonly action: 'hold' | 'cut' | 'error';
+  readonly action: 'hold' | 'hold-request' | 'hold-commit' | 'cut' | 'error';
 }
 
 export interface TapReading {
@@ -84,9 +93,9 @@ export interface TapReading {
 /** Describes, holds and fails single calls on all links from callers to their dependencies. Each method is idempotent. */
 export interface CallTap {
   read(): Promise<TapReading>;
-  /** Replaces the last trap, and delivers a response that it holds. */
+  /** Replaces the last trap, and then lets a held call go on, so the new trap can catch its response or the next call. */
   set(trap: Trap): Promise<void>;
-  /** Removes the trap. A held response is delivered, or lost with its connection. */
+  /** Removes the trap. A held call goes on, or is lost with its connection. */
   release(response: 'deliver' | 'lose'): Promise<void>;
   /** Resets the connections of these callers, and each new one, until the next list leaves them out. */
   disconnect(callers: readonly string[]): Promise<void>;

@@ -1,6 +1,6 @@
 import type { LinkRule } from '@qflow/core';
 import { type Draw, drawLatency, drawsOf, strikes, TokenBucket, unharmed } from '@qflow/links';
-import { lossShares, purposeOfResponse } from '../../deployment/response-loss.ts';
+import { lossShares, purposeOfResponse } from '@qflow/protocols';
 import { PROBE_PORT } from './kernel.ts';
 import { FIN, type Packet, RST, turnIntoReset } from './packet.ts';
 

@@ -1,4 +1,4 @@
-import { Tap } from '../../deployment/links/calls/tap.ts';
+import { Tap } from '@qflow/protocols';
 import { type Link, openLink } from '../../deployment/links/link.ts';
 import { proxyMethods } from '../../deployment/links/proxy-methods.ts';
 import { nft, PROXY_GROUP, PROXY_TABLE } from './kernel.ts';

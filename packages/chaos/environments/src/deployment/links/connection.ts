@@ -1,9 +1,6 @@
 import type { Socket } from 'node:net';
-import type { CallLog } from './calls/call-log.ts';
-import { decode } from './calls/decode.ts';
-import { type Decoder, Session } from './calls/session.ts';
-import type { LinkTap } from './calls/tap.ts';
-import type { Wire } from './calls/wire.ts';
+import type { CallLog, LinkTap, Wire } from '@qflow/protocols';
+import { type Decoder, decode, Session } from '@qflow/protocols';
 import type { Direction } from './direction.ts';
 import { Flow } from './flow.ts';
 
@@ -54,7 +51,9 @@ export function join(
   // Before the flows listen: bytes that the tap has kept go ahead of the caller's end.
   if (tapped) for (const event of ['end', 'close']) dialler.once(event, () => tapped.close());
   const holdsEnd = (isOrderly: boolean): boolean => tapped?.holdsEnd(isOrderly) ?? false;
-  const session = log && new Session(wire, log, forward, connection, tapped);
+  const findRule = (kind: string) =>
+    forward.rules.find(({ rule, active }) => rule.kind === kind && active.hits(connection));
+  const session = log && new Session(wire, log, findRule, tapped);
   const decoder: Decoder = session ? decode(session) : { fromCaller: wire.toDependency, fromDependency: wire.toCaller };
   const ends = { connection, broken, breakOff, endOff };
   const there: Flow = new Flow(

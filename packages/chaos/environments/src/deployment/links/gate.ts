@@ -1,7 +1,6 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
-import type { CallLog } from './calls/call-log.ts';
-import type { LinkTap } from './calls/tap.ts';
+import type { CallLog, LinkTap } from '@qflow/protocols';
 import { type Directions, join } from './connection.ts';
 
 export interface Address {

@@ -1,5 +1,5 @@
-import { CallLog } from './calls/call-log.ts';
-import type { Tap } from './calls/tap.ts';
+import type { Tap } from '@qflow/protocols';
+import { CallLog } from '@qflow/protocols';
 import { Direction } from './direction.ts';
 import { type Address, type Gate, openGate } from './gate.ts';
 

@@ -1,6 +1,6 @@
 import type { CLIENTS } from '@qflow/core';
 import { serve } from '@qflow/host/child';
-import { Tap } from './calls/tap.ts';
+import { Tap } from '@qflow/protocols';
 import { type Address, type Link, type LinkEnds, openLink } from './link.ts';
 import { proxyMethods } from './proxy-methods.ts';
 

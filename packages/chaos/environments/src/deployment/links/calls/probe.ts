@@ -2,9 +2,9 @@ import { once } from 'node:events';
 import { createServer, request } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { CallProbe } from '@qflow/core';
+import { CallLog } from '@qflow/protocols';
 import { openGate } from '../gate.ts';
 import type { Link } from '../link.ts';
-import { CallLog } from './call-log.ts';
 
 const TIMEOUT_MS = 4_000;
 

@@ -1,0 +1,51 @@
+import { clipped, type Grammar } from '../wire/framer.ts';
+
+// The framing of HTTP/1 messages, after RFC 9112, section 6.
+
+export interface Head {
+  /** The words of the request line or status line. */
+  readonly start: readonly string[];
+  /** Null where no header states it. */
+  readonly length: number | 'chunked' | null;
+  readonly expectsContinue: boolean;
+  readonly closes: boolean;
+  readonly encoding: string | null;
+  readonly idempotencyKey: string | null;
+}
+
+export function* head(): Grammar<Head> {
+  let first = '';
+  while (first === '') first = yield 'line';
+  let length: Head['length'] = null;
+  let expectsContinue = false;
+  let encoding: string | null = null;
+  let idempotencyKey: string | null = null;
+  let closes = first.endsWith('HTTP/1.0');
+  for (let line = yield 'line'; line !== ''; line = yield 'line') {
+    if (/^transfer-encoding:.*chunked$/i.test(line)) length = 'chunked';
+    if (/^content-length:/i.test(line)) length ??= Number.parseInt(line.slice(line.indexOf(':') + 1), 10);
+    expectsContinue ||= /^expect:\s*100-continue/i.test(line);
+    encoding ??= /^content-encoding:\s*(.*)/i.exec(line)?.[1] ?? null;
+    idempotencyKey ??= /^[^:]{0,40}idempoten[^:]*:\s*(.*)/i.exec(line)?.[1] ?? null;
+    closes ||= /^connection:.*\bclose\b/i.test(line);
+  }
+  return { start: first.split(' '), length, expectsContinue, closes, encoding, idempotencyKey };
+}
+
+/** Returns the start of the content. @param halfway is called in the middle of a body, or of each of its chunks */
+export function* body(length: number | 'chunked', halfway?: () => void): Grammar<string> {
+  if (length === 0) return '';
+  if (length !== 'chunked') {
+    const firstHalf = yield Math.floor(length / 2);
+    halfway?.();
+    return clipped(firstHalf + (yield Math.ceil(length / 2)));
+  }
+  let content = '';
+  for (let size = Number.parseInt(yield 'line', 16); size !== 0; size = Number.parseInt(yield 'line', 16)) {
+    content = clipped(content + (yield* body(size, halfway)));
+    yield 'line';
+  }
+  let trailer = yield 'line';
+  while (trailer !== '') trailer = yield 'line';
+  return content;
+}

@@ -1,0 +1,131 @@
+import { SqlSession } from '../sql/session.ts';
+import type { Statement } from '../sql/statement.ts';
+import type { LoggedCall } from '../wire/call-log.ts';
+import { clipped, type Grammar, MAX_SQL, MAX_TEXT } from '../wire/framer.ts';
+import { opaque } from '../wire/opaque.ts';
+import type { Completed, Decoder, Session } from '../wire/session.ts';
+import { housekeeping, type Trace } from '../wire/tapped-connection.ts';
+import { type Command, Commands, withTypes } from './commands.ts';
+import { type Capabilities, encode, MAX_PAYLOAD, negotiated, type Packet, packet } from './packets.ts';
+import { type Response, responseTo, serverPacket, statusFlags } from './responses.ts';
+
+const DEADLOCK = 1213;
+/** The payloads of ERR 1213 and ERR 1317. */
+const deadlock = '\xff\xbd\x04#40001Deadlock found when trying to get lock; try restarting transaction';
+const interrupted = '\xff\x25\x05#70100Query execution was interrupted';
+/** COM_BINLOG_DUMP and COM_BINLOG_DUMP_GTID start a stream without end. */
+const replication = ['\x12', '\x1e'];
+
+interface Pending {
+  readonly command: Command;
+  readonly statements: readonly Statement[];
+  readonly call: LoggedCall;
+  trace?: Trace | undefined;
+  /** The packet that takes the place of the responses to the proxy's own commands, and how many those are. */
+  failure?: { readonly error: Buffer; responses: number };
+}
+
+/** The client/server protocol of MySQL and MariaDB: each command with a response is a call, and a write where it has committed one. */
+export function decoder(session: Session): Decoder {
+  const { tap } = session;
+  const [sql, commands] = [new SqlSession('mysql'), new Commands()];
+  const login: Pending = { command: { form: 'login' }, statements: [], call: session.begin(true) };
+  const pending = [login];
+  const completed: Completed[] = [];
+  let greeting = '';
+  let capabilities: Capabilities = { deprecatesEof: false, hasAttributes: false };
+  let status = 0;
+  let isUploading = false;
+  let unreadable: Decoder | undefined;
+
+  function* requests(): Grammar {
+    const { body } = yield* packet();
+    capabilities = negotiated(greeting, body);
+    if (capabilities.opaque) {
+      unreadable = opaque(session);
+      session.log.totals.protocol = capabilities.opaque;
+      return session.end(login.call, 'ok');
+    }
+    login.trace = tap?.begin(housekeeping('mysql', 'connect'));
+    for (;;) {
+      const next = yield* packet();
+      // The sequence numbers of a long file wrap around to zero, and an empty packet ends it.
+      if (isUploading) isUploading = next.length > 0;
+      else if (next.sequence === 0 && replication.includes(next.body.charAt(0))) return;
+      else if (next.sequence === 0) send(next);
+      tap?.requests.pass();
+    }
+  }
+
+  function send(request: Packet): void {
+    const dialect = status & statusFlags.noBackslashEscapes ? 'mysql-verbatim' : 'mysql';
+    const command = commands.read(request.body, capabilities, dialect);
+    if (command === undefined) return;
+    const { name, prepared, values = '' } = command;
+    const statements = (command.statements ?? []).map((statement) => sql.send(statement));
+    const description = name ? housekeeping('mysql', name) : sql.describe(statements);
+    const sent: Pending = { command, statements, call: session.begin(name !== undefined) };
+    pending.push(sent);
+    session.log.identify(sent.call, description.shape, clipped(values));
+    if (prepared?.unsent && tap?.requests.isWhole) {
+      tap.requests.rewrite((bytes) => withTypes(bytes, prepared, capabilities));
+      prepared.unsent = undefined;
+    }
+    const isDeadlock = description.kind === 'write' || description.kind === 'commit';
+    sent.trace = tap?.begin(description, (bytes) => fail(sent, request, bytes, isDeadlock));
+    if (prepared) prepared.hasLongData = false;
+  }
+
+  /** The victim of a deadlock loses its whole transaction. An interrupted read leaves it open. */
+  function fail(sent: Pending, { body, length }: Packet, bytes: Buffer, isDeadlock: boolean): Buffer {
+    const { prepared } = sent.command;
+    const query = capabilities.hasAttributes ? '\x03\0\x01' : '\x03';
+    const own = [query + (isDeadlock ? 'rollback' : 'do 0')];
+    // COM_STMT_RESET drops the values that came ahead of the execution.
+    if (prepared?.hasLongData) own.unshift(`\x1a${body.slice(1, 5)}`);
+    if (prepared && tap) {
+      prepared.unsent = bytes.toString('latin1', 4, MAX_TEXT);
+      tap.keepsRequests = true;
+    }
+    const error = encode(isDeadlock ? deadlock : interrupted, 1 + Math.floor(length / MAX_PAYLOAD));
+    sent.failure = { error, responses: own.length };
+    return Buffer.concat(own.map((payload) => encode(payload)));
+  }
+
+  function* responses(): Grammar {
+    greeting = (yield* packet()).body;
+    for (;;) {
+      tap?.responses.pass();
+      const first = yield* serverPacket();
+      const [next] = pending;
+      // A server that closes an idle connection says why.
+      if (next === undefined) continue;
+      const { failure } = next;
+      const form = failure ? 'results' : next.command.form;
+      const response = yield* responseTo(form, first, capabilities, () => {
+        isUploading = form === 'results';
+        tap?.responses.pass();
+      });
+      if (failure) tap?.responses.rewrite(() => (--failure.responses > 0 ? Buffer.alloc(0) : failure.error));
+      if (!failure?.responses) finish(pending.shift()!, response);
+    }
+  }
+
+  function finish({ command, statements, call, trace, failure }: Pending, response: Response): void {
+    status = response.status ?? status;
+    if (response.errorCode === DEADLOCK) status &= ~statusFlags.inTransaction;
+    if (command.prepared && response.prepared) commands.confirm(command.prepared, response.prepared);
+    const isInTransaction = (status & statusFlags.inTransaction) !== 0;
+    const hasFailed = failure !== undefined || response.errorCode !== undefined;
+    const result = sql.settle(statements, failure ? [] : response.results, { hasFailed, isInTransaction });
+    if (!isInTransaction && pending.length === 0) sql.idle();
+    if (trace) tap?.end(trace, result);
+    completed.push({ call, purpose: call.isSetup ? 'setup' : result.isDurable ? 'write' : 'read' });
+  }
+
+  const plain = session.decoder(requests(), responses(), completed, MAX_SQL);
+  return {
+    fromCaller: (bytes) => (unreadable ?? plain).fromCaller(bytes),
+    fromDependency: (bytes) => (unreadable ?? plain).fromDependency(bytes),
+  };
+}

@@ -1,0 +1,42 @@
+import type { Decoder, Session } from './wire/session.ts';
+
+/** The properties of a protocol that verdicts depend on. Other packages read these, and never compare its name. */
+export interface Traits {
+  /** Reads and writes can share a transaction that rolls back, as in SQL. */
+  readonly hasTransactions: boolean;
+  /** `stores`: a write changes data that a reader sees. `sends`: the call itself is the only evidence. */
+  readonly effect: 'stores' | 'sends';
+  /** Beside another store, it mostly holds copies, locks and queues. */
+  readonly usuallyCaches: boolean;
+}
+
+export interface Login {
+  readonly user?: string | undefined;
+  readonly password?: string | undefined;
+  readonly database?: string | undefined;
+}
+
+export interface Container {
+  readonly command: readonly string[];
+  /** The value of the first of these variables that is set. */
+  variable(...names: readonly string[]): string | undefined;
+}
+
+/** A protocol whose single calls a proxy can describe, hold and fail. */
+export interface Protocol {
+  readonly title: string;
+  readonly traits: Traits;
+  /** The schemes of its URLs without TLS, each with the name of its JDBC driver. */
+  readonly schemes: Readonly<Record<string, { readonly jdbc?: string }>>;
+  readonly port: number;
+  readonly speaksFirst: 'caller' | 'dependency';
+  /** Whether these are the first bytes of one of its connections. */
+  detects(first: Buffer): boolean;
+  decoder(session: Session): Decoder;
+  /** The container images of its servers. */
+  readonly images?: {
+    readonly named: RegExp;
+    /** The accounts that may read a container's data, the most privileged first. */
+    logins(container: Container, ofCaller: Login): readonly Login[];
+  };
+}

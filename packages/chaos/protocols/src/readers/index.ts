@@ -1,0 +1,16 @@
+import type { CallProtocol } from '@qflow/core';
+import { openMysql } from '../mysql/reader.ts';
+import { openPostgres } from '../postgres/reader.ts';
+import { openRedis } from '../redis/reader.ts';
+import type { Store, StoreOptions } from '../state/store.ts';
+
+export { recordHttpWrite } from '../http/writes.ts';
+export { Mirror, MOST_ROWS, type RowChange, type RowTraits, StoreTooLarge } from '../state/mirror.ts';
+export { EXPIRING, KEYLESS, type Reference, type Store, type StoreOptions } from '../state/store.ts';
+
+/** Each protocol that stores has one. */
+export const readers: Partial<Record<CallProtocol, (options: StoreOptions) => Promise<Store>>> = {
+  postgres: openPostgres,
+  mysql: openMysql,
+  redis: openRedis,
+};

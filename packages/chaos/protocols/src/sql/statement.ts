@@ -1,0 +1,161 @@
+import type { TracedCall } from '@qflow/core';
+import { MAX_SQL } from '../wire/framer.ts';
+import { bounded, unique, withoutIds } from '../wire/shape.ts';
+import { cachedBySql } from './cache.ts';
+import { shapeOf, unquoted, wordsOf } from './shape.ts';
+import { type Dialect, type Token, tokensOf } from './tokens.ts';
+
+export interface Change {
+  readonly verb: string;
+  /** Empty where the text names none. */
+  readonly table: string;
+}
+
+export interface Statement {
+  readonly shape: string;
+  readonly kind: TracedCall['kind'];
+  readonly touches: readonly string[];
+  readonly changes: readonly Change[];
+  /** A count of zero rows shows that it found and changed nothing. */
+  readonly countsRows: boolean;
+  /** Where it starts in its text. */
+  readonly index: number;
+  /** The text of a BEGIN or SET with its values, in lower case. It never leaves the proxy. */
+  readonly setting?: string;
+  /** The name of the statement that it prepares or executes. */
+  readonly name?: string;
+  readonly prepares?: Statement;
+}
+
+/** Stands for a prepared statement whose text is not known. */
+export const unknownStatement: Statement = {
+  shape: 'execute',
+  kind: 'write',
+  touches: [],
+  changes: [{ verb: 'execute', table: '' }],
+  countsRows: true,
+  index: 0,
+};
+
+const controls: readonly (readonly [RegExp, Statement['kind']])[] = [
+  [/^(begin(?! not)|start transaction|xa (start|begin))\b/, 'begin'],
+  [/^(commit|end|prepare transaction|xa commit)\b/, 'commit'],
+  [/^(rollback(?!.* to$)|abort|xa rollback)\b/, 'rollback'],
+  [
+    /^(set(?! statement )|show|reset|use|savepoint|release|rollback|discard|deallocate|prepare|close|(un)?listen|xa|do \?$)/,
+    'housekeeping',
+  ],
+];
+const queries =
+  /^(\(|select|with|values|table|explain|desc|describe|fetch|move|declare|lock|unlock|copy|set|insert|replace|update|delete|merge)$/;
+const modifiers =
+  /^(only|lateral|if|not|exists|table|tables|concurrently|low_priority|high_priority|delayed|quick|ignore|into|from)$/;
+const sessionFunctions =
+  /^(pg_catalog\.)?(select|version|now|database|schema|user|current_\w+|set_config|connection_id|pg_backend_pid|pg_is_in_recovery|cast|char|varchar|convert_tz|timediff|utc_timestamp)$/;
+/** Drivers look up types on each new connection. */
+const typeCatalogue = /^(pg_catalog\.)?pg_(type|range|enum)$/;
+const isName = (word = ''): boolean => /^["\p{L}\d_]/u.test(word);
+
+const parsers: Partial<Record<Dialect, (sql: string) => readonly Statement[]>> = {};
+
+export function parseSql(sql: string, dialect: Dialect): readonly Statement[] {
+  parsers[dialect] ??= cachedBySql((text) => parse(text, dialect));
+  return parsers[dialect](sql);
+}
+
+function parse(sql: string, dialect: Dialect): Statement[] {
+  const statements = tokensOf(sql, dialect).map((tokens) => statementOf(tokens, dialect));
+  // A clipped text ends somewhere among its values.
+  const last = sql.length > MAX_SQL - 1_024 ? statements.pop() : undefined;
+  return last ? [...statements, { ...last, shape: `${last.shape.split('?')[0]}…` }] : statements;
+}
+
+function statementOf(tokens: readonly Token[], dialect: Dialect): Statement {
+  const words = wordsOf(tokens);
+  const [verb = '', name = ''] = words;
+  const shape = bounded(/^(notify|listen|unlisten)$/.test(verb) ? withoutIds(shapeOf(words)) : shapeOf(words));
+  const base = { shape, touches: [], changes: [], countsRows: false, index: tokens[0]!.index };
+  const isBlock = verb === 'do' && dialect === 'postgres';
+  const control = isBlock ? undefined : controls.find(([pattern]) => pattern.test(shape))?.[1];
+  if (verb === 'execute') return { ...unknownStatement, name, index: base.index };
+  if (verb === 'prepare' && words.includes('as')) {
+    const body = tokens.slice(tokens.findIndex(({ text }) => /^as$/i.test(text)) + 1);
+    if (queries.test(body[0]?.text.toLowerCase() ?? ''))
+      return { kind: 'housekeeping', name, prepares: statementOf(body, dialect), ...base };
+  }
+  if (control !== undefined) {
+    const setting = tokens.slice(0, 40).map(({ text }) => text.slice(0, 40).toLowerCase());
+    return { kind: control, setting: setting.join(' '), ...base };
+  }
+
+  const countsRows = queries.test(verb);
+  const found = countsRows ? tablesOf(words, dialect) : { read: [], changes: [commandOf(words)] };
+  // MySQL qualifies a table by its database, which the connection has chosen already.
+  const local = (table: string) => (dialect === 'postgres' ? table : table.slice(table.indexOf('.') + 1)).slice(0, 200);
+  const isPlan = verb === 'explain' && !/^explain .{0,80}analy[sz]e/.test(shape);
+  const changes = isPlan ? [] : found.changes.map((change) => ({ verb: change.verb, table: local(change.table) }));
+  const touches = unique([...changes.map(({ table }) => table), ...found.read.map(local)].filter(Boolean));
+  const callsFunction = () =>
+    words.some((word, at) => words[at + 1] === '(' && isName(word) && !sessionFunctions.test(word));
+  const isPing = verb === 'select' && touches.length === 0 && !callsFunction();
+  const isHousekeeping = isPing || touches.some((table) => typeCatalogue.test(table));
+  return {
+    ...base,
+    kind: changes.length > 0 ? 'write' : isHousekeeping ? 'housekeeping' : 'read',
+    touches,
+    changes,
+    countsRows,
+  };
+}
+
+function nameAfter(words: readonly string[], index: number): string {
+  const word = words.slice(index + 1, index + 7).find((one) => !modifiers.test(one));
+  return isName(word) ? unquoted(word!) : '';
+}
+
+/** Any statement that is no query may write: DDL, CALL, DO, NOTIFY, LOAD DATA. */
+function commandOf(words: readonly string[]): Change {
+  const verb = words[0]!.slice(0, 20);
+  if (verb === 'notify') return { verb, table: withoutIds(nameAfter(words, 0)) };
+  const object = words.slice(0, 10).findIndex((word) => /^(truncate|table|view|index|trigger|policy)$/.test(word));
+  const at = /^(index|trigger|policy)$/.test(words[object] ?? '') ? words.indexOf('on') : object;
+  return { verb, table: at < 0 ? '' : nameAfter(words, at) };
+}
+
+function tablesOf(words: readonly string[], dialect: Dialect): { read: string[]; changes: Change[] } {
+  const read: string[] = [];
+  const changes: Change[] = [];
+  const noTables = new Set(['dual', 'stdin']);
+  /** The clause at each depth of brackets. FROM also occurs in functions, as in `extract(year from day)`. */
+  const clauses = [''];
+  for (const [at, word] of words.entries()) {
+    const [before = '(', next = '', clause] = [words[at - 1], words[at + 1], clauses.at(-1)];
+    const change = (verb: string) => changes.push({ verb, table: nameAfter(words, at) });
+    const startsTable =
+      /^(straight_)?join$/.test(word) ||
+      (word === 'from' && clause !== '' && before !== 'distinct') ||
+      ((word === ',' || word === 'using') && clause === 'from') ||
+      (/^(table|lock|copy)$/.test(word) && /^[()]$/.test(before));
+
+    if (word === '(' || word === '[') clauses.push('');
+    else if (word === ')' || word === ']') clauses.length = Math.max(1, clauses.length - 1);
+    else if (word === 'copy' && at === 0 && next !== '(' && words.includes('from')) change(word);
+    else if (startsTable) {
+      if (word === 'copy' || words[at + 2] !== '(') read.push(nameAfter(words, at));
+      clauses[clauses.length - 1] = 'from';
+    } else if (/^(insert|replace|merge|update|delete)$/.test(word) && clause === '' && isName(next)) {
+      // MySQL's `delete a from accounts a` names an alias first.
+      const from = word === 'delete' && words[at + 2] === 'from' ? at + 2 : at;
+      changes.push({ verb: word, table: nameAfter(words, from) });
+      clauses[clauses.length - 1] = word;
+    } else if (word === 'into' && clause === 'select' && before !== 'as' && dialect === 'postgres') change('create');
+    else if (word === 'pg_notify') changes.push({ verb: 'notify', table: '' });
+    else if (word === 'as' && clause === '' && /^(\(|materialized|not)$/.test(next)) noTables.add(unquoted(before));
+    else if (
+      /^(select|where|group|order|limit|returning|window|conflict|duplicate)$/.test(word) ||
+      (clause === 'from' && /^(set|for)$/.test(word))
+    )
+      clauses[clauses.length - 1] = word;
+  }
+  return { read: read.filter((table) => !noTables.has(table)), changes };
+}

@@ -1,0 +1,115 @@
+import type { Call, CallRule } from '@qflow/core';
+import type { CallLog, LoggedCall } from './call-log.ts';
+import { framer, type Grammar, MAX_TEXT } from './framer.ts';
+import { lossShares, type Purpose } from './response-loss.ts';
+import type { TappedConnection } from './tapped-connection.ts';
+import type { Wire } from './wire.ts';
+
+/** Follows one protocol on one connection, and passes its bytes on. */
+export interface Decoder {
+  fromCaller(bytes: Buffer): void;
+  fromDependency(bytes: Buffer): void;
+}
+
+/** A rule of the link that applies to this connection. */
+export interface RuleInForce {
+  readonly rule: { readonly kind: string };
+  readonly counter: { effects: number };
+  chance(share: number): boolean;
+}
+
+type FindRule = (kind: CallRule['kind']) => RuleInForce | undefined;
+
+/** The calls on one connection, and the rules that apply to them. */
+export class Session {
+  readonly wire: Wire;
+  readonly log: CallLog;
+  readonly tap: TappedConnection | undefined;
+  readonly #find: FindRule;
+  readonly #open = new Set<LoggedCall>();
+
+  constructor(wire: Wire, log: CallLog, find: FindRule, tap?: TappedConnection) {
+    this.tap = tap;
+    this.wire = wire;
+    this.log = log;
+    this.#find = find;
+  }
+
+  begin(isSetup = false): LoggedCall {
+    const call = this.log.begin(isSetup);
+    if (this.log.totals.fullAtNs === null) this.#open.add(call);
+    return call;
+  }
+
+  end(call: LoggedCall, outcome: Call['outcome']): void {
+    this.#open.delete(call);
+    this.log.end(call, outcome);
+  }
+
+  endAll(outcome: Call['outcome']): void {
+    for (const call of this.#open) this.end(call, outcome);
+  }
+
+  /** The rule of this kind, if one is in force. It counts as applied. */
+  apply<Kind extends CallRule['kind']>(kind: Kind): Extract<CallRule, { kind: Kind }> | undefined {
+    const found = this.#find(kind);
+    if (found === undefined) return undefined;
+    const { hitBy } = this.log.totals;
+    if (!hitBy.includes(kind)) hitBy.push(kind);
+    found.counter.effects += 1;
+    return found.rule as Extract<CallRule, { kind: Kind }>;
+  }
+
+  /** Decides on one response. The first to a write is always lost, so that even rare writes meet the fault. */
+  loses(purpose: Purpose): boolean {
+    const found = this.#find('response-loss');
+    if (found === undefined) return false;
+    const isFirst = (purpose === 'write' || purpose === 'unknown') && !this.log.hitWrite.has(found);
+    if (isFirst) this.log.hitWrite.add(found);
+    else if (!found.chance(lossShares[purpose])) return false;
+    this.apply('response-loss');
+    return true;
+  }
+
+  /** Delivers bytes that complete these calls, or resets the connection in their place. */
+  respond(bytes: Buffer, completed: readonly Completed[]): void {
+    // One decision for each purpose, or a long pipeline would never get through.
+    const purposes = new Set(completed.map(({ purpose }) => purpose));
+    if ([...purposes].some((purpose) => this.loses(purpose))) {
+      this.wire.reset();
+      return;
+    }
+    if (bytes.length > 0) this.wire.toCaller(bytes);
+    for (const { call } of completed) this.end(call, 'ok');
+  }
+
+  /**
+   * A decoder from the grammars of both directions. Without the tap, each read goes on as it came.
+   * @param completed the list to which `responses` adds the calls that it ends
+   * @param tappedText the most of one part of a request that the tap needs
+   */
+  decoder(requests: Grammar, responses: Grammar, completed: Completed[], tappedText = MAX_TEXT): Decoder {
+    const { tap } = this;
+    const parseRequests = framer(
+      requests,
+      tap ? { onPiece: tap.requests.add, onEnd: tap.stop, maxText: tappedText } : {},
+    );
+    const parseResponses = framer(responses, { onPiece: tap?.responses.add, onEnd: tap?.stop });
+    return {
+      fromCaller: (bytes) => {
+        parseRequests(bytes);
+        if (tap) tap.sendRequests();
+        else this.wire.toDependency(bytes);
+      },
+      fromDependency: (bytes) => {
+        parseResponses(bytes);
+        this.respond(tap?.takeResponses() ?? bytes, completed.splice(0));
+      },
+    };
+  }
+}
+
+export interface Completed {
+  readonly call: LoggedCall;
+  readonly purpose: Purpose;
+}
