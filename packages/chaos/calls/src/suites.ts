@@ -82,7 +82,8 @@ const faults = (application: Application, operation: ItemOperation): Definition 
     description: `cut each call of ${operation.name}, fail it, lose its response, and kill its caller`,
     needs,
     victims: 1,
-    run: async (run) => new Harness(run, application, VERSION_FIELDS).use((harness) => runFaults(harness, operation)),
+    run: async (run) =>
+      new Harness(run, application, { unsteadyFields: VERSION_FIELDS }).use((harness) => runFaults(harness, operation)),
   },
 });
 
@@ -98,7 +99,7 @@ function start(application: Application): Definition {
       description: 'kill the first start after each durable call, and start again',
       needs: [...needs, FIRST_START],
       victims: application.services.flatMap(({ nodes }) => nodes).length,
-      run: async (run) => new Harness(run, application, FIELDS_OF_ATTEMPT).use(runStart),
+      run: async (run) => new Harness(run, application, { unsteadyFields: FIELDS_OF_ATTEMPT }).use(runStart),
     },
   };
 }

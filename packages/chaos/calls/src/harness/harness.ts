@@ -4,7 +4,7 @@ import type { Application, Reply } from '@qflow/systems';
 import { type Fact, STATUS } from '../effects/facts.ts';
 import { type Line, Masks } from '../effects/masks.ts';
 import { isSideTable, relevanceIn } from '../effects/relevance.ts';
-import { Stores } from '../state/stores.ts';
+import { type OpenStore, Stores } from '../state/stores.ts';
 import { commonTo, hasData, type Point } from '../trace/point.ts';
 import { Recorder } from '../trace/recorder.ts';
 import { NO_PROXY, unscheduledIn } from '../trace/unscheduled.ts';
@@ -50,12 +50,16 @@ export class Harness implements Instruments {
   readonly #told = new Set<string>();
 
   /** @param unsteadyFields paths that this suite never compares */
-  constructor(run: CaseRun, application: Application, unsteadyFields?: RegExp) {
+  constructor(
+    run: CaseRun,
+    application: Application,
+    { unsteadyFields, openStore }: { unsteadyFields?: RegExp; openStore?: OpenStore } = {},
+  ) {
     this.run = run;
     this.application = application;
     this.recorder = new Recorder(run, application.services);
     this.requester = new Requester(run, application, this.recorder);
-    this.stores = new Stores(application, run.cluster);
+    this.stores = new Stores(application, run.cluster, openStore);
     this.processes = new Processes(run, application.services);
     this.masks = new Masks(application.requests.ignore, unsteadyFields);
     this.recorder.onCall = (call) => this.stores.onCall(call);

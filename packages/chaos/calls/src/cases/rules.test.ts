@@ -1,0 +1,233 @@
+import { describe, expect, test } from 'vitest';
+import { charge, debit, retried, type Suite, simulate } from '../testing/simulate.ts';
+import type { Handler, Program } from '../testing/simulated-application.ts';
+import type { RuleName } from './alarm.ts';
+
+/** A program with a bug, or its sound twin. */
+type Twins = readonly [Suite, (bug: boolean) => Program, alsoBroken?: readonly RuleName[]];
+
+const never = new Promise<never>(() => undefined);
+const sound: Handler = async (request) => ((await debit(request)) ? 200 : 409);
+const idempotent: Handler = async ({ db, value }) => void (await db.insert('lines', { id: value }));
+
+/** The sound handler, with its own response to an error. */
+const onError = (respond: Handler): Program => ({ spend: (request) => sound(request).catch(() => respond(request)) });
+
+const readThenWrite = (isLocked: () => boolean, price: number): Program => ({
+  spend: ({ db, id }) =>
+    db.transaction(async () => {
+      const { cents } = (await db.select('cards', id, isLocked() ? 'for update' : undefined))!;
+      if (cents < price) return 409;
+      await db.update('cards', id, () => ({ cents: cents - price }));
+      return 200;
+    }),
+});
+
+const sending =
+  (target: string) =>
+  (bug: boolean): Program => ({
+    spend: async ({ db, value }) => void (await retried(() => db.post(target, bug ? null : value))),
+  });
+
+const twins: Readonly<Record<RuleName, Twins>> = {
+  'both-accepted': ['races', (bug) => readThenWrite(() => !bug, 60)],
+  'no-serial-order': ['races', (bug) => readThenWrite(() => !bug, 10)],
+  'stale-read': [
+    'races',
+    (bug) => {
+      const cache = new Map<number, object | undefined>();
+      return {
+        spend: (request) => sound(request).finally(() => cache.delete(request.id)),
+        read: async ({ db, id }) => (bug && cache.get(id)) || cache.set(id, await db.select('cards', id)).get(id),
+      };
+    },
+  ],
+  'vanishing-item': [
+    'races',
+    (bug) => ({
+      async spend({ db, id }) {
+        if (!bug) await db.begin();
+        await db.delete('cards', id);
+        await db.insert('cards', { id, cents: 0 });
+        await db.commit();
+      },
+    }),
+  ],
+  'error-in-race': [
+    'races',
+    (bug) => ({
+      async spend({ db, id }) {
+        if (await db.select('lines', id)) return 409;
+        return (await db.insert('lines', { id })) ? 200 : bug ? 500 : 409;
+      },
+    }),
+  ],
+  'late-job': [
+    'races',
+    (bug) => ({
+      async spend({ db, id, later }) {
+        await charge({ db, id });
+        later(20, async (job) => {
+          const seen = await job.select('points', id);
+          await job.update('points', id, (row) => ({ count: ((bug ? seen : row)?.count ?? 0) + 1 }));
+        });
+      },
+    }),
+  ],
+  invariant: [
+    'races',
+    (bug) => ({
+      spend: bug
+        ? async ({ db, id }) => void (await db.update('cards', id, ({ cents }) => ({ cents: cents - 60 })))
+        : sound,
+      invariant: ({ rows }) => [...rows.values()].every(({ cents }) => cents >= 0),
+    }),
+  ],
+  'wrong-read': [
+    'calls',
+    (bug) => ({ spend: sound, read: ({ db, id }) => db.select('cards', id).catch(() => (bug ? 404 : 503)) }),
+  ],
+  incomplete: [
+    'calls',
+    (bug) => ({
+      spend: ({ db, id }) =>
+        db.transaction(async () => {
+          await charge({ db, id });
+          await db.insert('lines').catch((error) => bug || Promise.reject(error));
+        }),
+    }),
+  ],
+  'lost-job': [
+    'calls',
+    (bug) => ({
+      keys: { restarts: false },
+      async spend({ later, value }) {
+        later(20, (db) => (bug ? db.insert('lines', { id: value }) : retried(() => db.insert('lines', { id: value }))));
+      },
+    }),
+  ],
+  'half-done': [
+    'calls',
+    (bug) => ({
+      async spend({ db, id }) {
+        const work = () => charge({ db, id }).then(() => db.insert('lines'));
+        await (bug ? work() : db.transaction(work));
+      },
+    }),
+  ],
+  'half-done-across-systems': [
+    'calls',
+    (bug) => ({
+      operation: { retried: !bug },
+      spend: (request) => request.db.post('/charges', request.value).then(() => idempotent(request)),
+    }),
+  ],
+  'refused-but-done': ['calls', (bug) => onError(async () => (bug ? 409 : 503))],
+  doubled: ['calls', sending('/charges')],
+  'repeated-message': ['calls', sending('/mails')],
+  'stuck-retry': [
+    'calls',
+    (bug) => {
+      const seen = new Set<string>();
+      return {
+        operation: { retried: true },
+        spend: async (request) => (bug && seen.size === seen.add(request.value).size ? 200 : idempotent(request)),
+      };
+    },
+  ],
+  'blocked-retry': [
+    'calls',
+    (bug) => ({
+      async spend(request) {
+        if (!(await request.db.set(`busy:${request.id}`, 1, 'NX', 'EX')) && bug) return 423;
+        await idempotent(request);
+        await retried(() => request.db.del(`busy:${request.id}`));
+        return 200;
+      },
+    }),
+  ],
+  'open-transaction': [
+    'calls',
+    (bug) => ({
+      async spend({ db, id }) {
+        await db.begin();
+        await charge({ db, id })
+          .then(() => db.commit())
+          .finally(() => bug || db.close());
+      },
+    }),
+  ],
+  'held-lock': [
+    'calls',
+    (bug) => ({
+      async spend({ db, id }) {
+        await db.lock(id);
+        await charge({ db, id })
+          .then(() => db.unlock(id))
+          .finally(() => bug || db.close());
+      },
+    }),
+  ],
+  'endless-key': [
+    'calls',
+    (bug) => ({
+      async spend(request) {
+        const { db, id } = request;
+        if (!bug) await db.set(`window:${id}`, 1, 'NX', 'EX');
+        else if (await db.set(`window:${id}`, 1, 'NX')) await db.expire(`window:${id}`);
+        return sound(request);
+      },
+    }),
+  ],
+  hang: ['calls', (bug) => onError(async () => (bug ? never : 503))],
+  'no-recovery': [
+    'calls',
+    (bug) => {
+      const broken = new WeakSet<object>();
+      const { spend } = onError(async ({ data }) => (bug && broken.add(data) ? 500 : 503));
+      return { spend: async (request) => (broken.has(request.data) ? 500 : spend(request)) };
+    },
+    ['blocked-retry'],
+  ],
+  crash: ['calls', (bug) => onError(async ({ exit }) => (bug ? exit() : 503))],
+  'misleading-response': ['calls', (bug) => onError(async () => (bug ? 400 : 503))],
+  unrepeated: [
+    'calls',
+    (bug) => {
+      let errors = 0;
+      return onError(async () => (bug && ++errors === 1 ? never : 503));
+    },
+  ],
+  'broken-start': [
+    'start',
+    (bug) => ({
+      spend: sound,
+      async migrate(db) {
+        const work = async () => (await db.insert('migrations', { id: 1 })) && db.insert('plans', { id: 1 });
+        await (bug ? work() : db.transaction(work));
+      },
+    }),
+  ],
+  'single-use-command': [
+    'start',
+    (bug) => ({
+      spend: sound,
+      async migrate(db) {
+        if (!(await db.insert('users', { id: 1 })) && bug) throw new Error('the user exists');
+      },
+    }),
+  ],
+};
+
+describe.each(Object.entries(twins))('%s', (rule, [suite, program, alsoBroken = []]) => {
+  test('is broken by its bug', async () => {
+    expect((await simulate(suite, program(true))).rules).toEqual([rule, ...alsoBroken].sort());
+  });
+
+  test('holds for the twin, as every other rule does', async () => {
+    const { rules, cases } = await simulate(suite, program(false));
+
+    expect(rules).toEqual([]);
+    expect(cases).not.toEqual([]);
+  });
+});

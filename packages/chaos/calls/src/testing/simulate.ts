@@ -1,0 +1,38 @@
+import type { History, NodeEvent } from '@qflow/checkers';
+import { type CaseFinding, caseEvents, casesIn, valuesOfEvents } from '@qflow/core';
+import { runFaults } from '../faults/faults.ts';
+import { Harness } from '../harness/harness.ts';
+import { runRaces } from '../races/races.ts';
+import { runStart } from '../start/start.ts';
+import { type Program, type Request, SimulatedApplication } from './simulated-application.ts';
+
+const suites = { races: runRaces, calls: runFaults, start: runStart };
+
+export type Suite = keyof typeof suites;
+
+/** Runs a whole experiment on the operation `spend` of a program, without a server. */
+export async function simulate(suite: Suite, program: Program) {
+  const simulated = new SimulatedApplication(program);
+  const { application, time, openStore } = simulated;
+  const events: NodeEvent[] = [];
+  const run = simulated.runWith({ nodeEvent: (event) => void events.push({ type: 'event', ...event } as NodeEvent) });
+  const harness = new Harness(run, application, { openStore });
+  await time.run(harness.use(() => suites[suite](harness, application.operations[1]!)));
+  const history = { events } as unknown as History;
+  const findings = valuesOfEvents<CaseFinding>(history, caseEvents.finding);
+  const cases = casesIn(history);
+  const missed = cases.filter(({ outcome }) => outcome === 'not-reached').map(({ name }) => `not reached: ${name}`);
+  const rules = [...new Set(findings.map(({ cause }) => cause.split(':')[0]!)), ...missed].sort();
+  return { history, cases, findings, rules };
+}
+
+/** Takes 60 cents in one statement, if the card has them. */
+export const debit = ({ db, id }: Pick<Request, 'db' | 'id'>) =>
+  db.update('cards', id, ({ cents }) => cents >= 60 && { cents: cents - 60 });
+
+/** Takes 10 cents in one statement. */
+export const charge = ({ db, id }: Pick<Request, 'db' | 'id'>) =>
+  db.update('cards', id, ({ cents }) => ({ cents: cents - 10 }));
+
+/** Repeats a call after any error. */
+export const retried = <Result>(call: () => Promise<Result>): Promise<Result> => call().catch(call);
