@@ -7,6 +7,7 @@ import {
   readers,
   recordHttpWrite,
   type Store,
+  type StoreOptions,
   StoreTooLarge,
 } from '@qflow/protocols/readers';
 import { type Application, urlOf } from '@qflow/systems';
@@ -23,13 +24,19 @@ interface Source {
   readonly store?: Store;
 }
 
+export type OpenStore = (protocol: CallProtocol, options: StoreOptions) => Promise<Store>;
+
+const openReader: OpenStore = (protocol, options) => readers[protocol]!(options);
+
 /** The stored state of all dependencies that may be read. */
 export class Stores {
   readonly #application: Application;
   readonly #cluster: Cluster;
+  readonly #open: OpenStore;
   #sources: Source[] = [];
 
-  constructor(application: Application, cluster: Cluster) {
+  constructor(application: Application, cluster: Cluster, open = openReader) {
+    this.#open = open;
     this.#application = application;
     this.#cluster = cluster;
   }
@@ -47,12 +54,11 @@ export class Stores {
         service.protocol ??
         'unknown';
       const source = { service, protocol, mirror: new Mirror() };
-      const open = readers[protocol];
       const isOwn = external !== true && hosting.target.attached === undefined;
       // The effect of a service that has a store of its own shows there.
       const hasStore = traffic.some((link) => nodes.includes(link.from) && (link.protocol ?? '') in readers);
       if (traitsOf(protocol).effect === 'sends' && !whyUndecoded(protocol) && !hasStore) this.#sources.push(source);
-      if (open === undefined) continue;
+      if (!(protocol in readers)) continue;
       if (!isOwn && !readState.includes(name)) {
         unread.set(name, `the run has not started it; "readState: [${name}]" consents to reading all its data`);
         continue;
@@ -60,7 +66,7 @@ export class Stores {
       const isIgnored = (table: string): boolean => ignore.some((one) => `.${table}`.endsWith(`.${one}`));
       let store: Store | undefined;
       try {
-        store = await open({ url: await this.#urlOf(name), mirror: source.mirror, isOwn, isIgnored });
+        store = await this.#open(protocol, { url: await this.#urlOf(name), mirror: source.mirror, isOwn, isIgnored });
         await store.refresh();
         this.#sources.push({ ...source, store });
       } catch (thrown) {

@@ -1,5 +1,6 @@
 import type { NodeEvent } from '@qflow/checkers';
 import { type CaseRun, type HistoryRecorder, type PlannedOperation, REFUSED } from '@qflow/core';
+import { EXPIRING } from '@qflow/protocols/readers';
 import { type Application, applicationOf, httpSystem, type Use } from '@qflow/systems';
 import type { OpenStore } from '../state/stores.ts';
 import { ADVISORY, Data, keyShapeOf, type Row, Session } from './simulated-session.ts';
@@ -112,7 +113,8 @@ export class SimulatedApplication {
     refresh: async () => {
       const rows = protocol === links.db ? this.#rows() : this.#keys();
       const present = new Set(rows.map(({ table, key }) => `${table} ${key}`));
-      for (const { table, key, row } of rows) if (!isIgnored(table)) mirror.set(table, key, JSON.stringify(row));
+      for (const { table, key, row, ...traits } of rows)
+        if (!isIgnored(table)) mirror.set(table, key, JSON.stringify(row), traits);
       for (const table of mirror.tables) mirror.removeWhere(table, (key) => !present.has(`${table} ${key}`));
     },
     hasLockWait: async () => this.#data.waiting.size > 0,
@@ -126,9 +128,10 @@ export class SimulatedApplication {
 
   #keys() {
     return [...this.#data.keys].map(([key, { value, expires }]) => ({
-      table: `${keyShapeOf(key)}${expires ? ' (expires)' : ''}`,
+      table: `${keyShapeOf(key)}${expires ? EXPIRING : ''}`,
       key,
-      row: { key, value: expires ? 'soon' : value },
+      row: { key, value },
+      ...(expires && { expires: 'soon' as const }),
     }));
   }
 
