@@ -9,9 +9,10 @@ import { findProgram } from '@qflow/host';
 import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { needs } from '../../../../tests/support/needs.ts';
 import { decode } from './decode.ts';
+import { purposeOfResponse } from './packets.ts';
 import { purposeOfCommand } from './redis/commands.ts';
 import { CallLog } from './wire/call-log.ts';
-import { type Purpose, purposeOfResponse } from './wire/response-loss.ts';
+import type { Purpose } from './wire/response-loss.ts';
 import { type Completed, Session } from './wire/session.ts';
 
 const run = promisify(execFile);

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { describeCommand } from './redis/shape.ts';
+import { SqlSession } from './sql/session.ts';
 import { parseSql } from './sql/statement.ts';
 
 test.each([
@@ -75,4 +76,18 @@ test('texts share a cached result only where they differ in values', () => {
   ];
   expect(texts.flatMap((sql) => parseSql(sql, 'postgres')[0]!.touches)).toEqual(['a', 'b', 'c 1', 'c 2']);
   expect(parseSql("select 1, 'a' from t", 'mysql')).toBe(parseSql("select 22, 'b' from t", 'mysql'));
+});
+
+test.each([
+  ['select charge($1)', true],
+  ['select * from billing."Charge"(1)', true],
+  ["select setval('s', 1)", true],
+  ['select a from t where b in (select coalesce(public.lower(c)))', true],
+  ['select count(*) filter (where a in (1)), pg_catalog.max(b::numeric(9)) from t join u using (id)', undefined],
+  ["select 'charge(1)' from unnest($1) as t(a)", undefined],
+  ['select pg_advisory_xact_lock(hashtext($1))', undefined],
+  ['explain select charge(1)', undefined],
+])('"%s" is a read that may write: %s', (sql, expected) => {
+  const { kind, mayWrite } = new SqlSession('postgres').describe(parseSql(sql, 'postgres'));
+  expect([kind, mayWrite]).toEqual(['read', expected]);
 });

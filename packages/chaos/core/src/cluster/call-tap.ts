@@ -41,6 +41,10 @@ export interface TracedCall {
   readonly canHoldCommit?: true;
   /** The named locks that it requests, where the server cannot list them. They are payload, so results never hold them. */
   readonly lockNames?: readonly string[];
+  /** The text of its last block comment in SQL, clipped. It may hold payload. */
+  readonly comment?: string;
+  /** The cause of an error that the dependency itself has given. */
+  readonly error?: 'deadlock';
   /** Of an HTTP write, whose effect no store shows. It holds payload, so results never do. */
   readonly http?: HttpWrite;
 }

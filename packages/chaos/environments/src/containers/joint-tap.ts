@@ -42,7 +42,10 @@ export function jointTap(taps: readonly CallerTap[]): CallTap {
       };
     },
     async set(trap) {
-      await onAll((tap) => tap.set(trap));
+      // The held call goes on last, so that every caller has the trap before the calls that follow from it.
+      const holder = trapped === null ? undefined : taps[trapped % taps.length];
+      await Promise.all(taps.map((tap) => tap !== holder && tap.set(trap)));
+      await holder?.set(trap);
       trapped = null;
     },
     release: (response) => onAll((tap) => tap.release(response)),

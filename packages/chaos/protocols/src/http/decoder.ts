@@ -1,19 +1,16 @@
 import { STATUS_CODES } from 'node:http';
 import type { CallRule } from '@qflow/core';
-import type { LoggedCall } from '../wire/call-log.ts';
 import { clipped, framer, type Grammar } from '../wire/framer.ts';
-import type { Decoder, Session } from '../wire/session.ts';
-import type { Trace } from '../wire/tapped-connection.ts';
+import type { Decoder, OpenCall, Session } from '../wire/session.ts';
 import { body, type Head, head } from './grammar.ts';
 import { describeRequest, resultOf, safeMethods, textOf } from './trace.ts';
 
 type HttpError = Extract<CallRule, { kind: 'http-error' }>;
 
 interface Exchange {
-  readonly call: LoggedCall;
+  readonly call: OpenCall;
   /** Decided before the first byte goes on, so that the dependency gets all of a request or none of it. */
   error: HttpError | undefined;
-  trace?: Trace | undefined;
   request?: Head;
   isSent?: true;
 }
@@ -83,8 +80,8 @@ export class Http implements Decoder {
       const request = yield* head();
       const exchange = this.#sending ?? this.#begin();
       exchange.request = request;
-      const trace = this.#session.tap?.begin(describeRequest(request), () => Buffer.alloc(0));
-      exchange.trace = trace;
+      this.#session.describe(exchange.call, () => describeRequest(request), { fail: () => Buffer.alloc(0) });
+      const { trace } = exchange.call;
       if (trace?.fails) exchange.error = { kind: 'http-error', status: 503 };
       if (exchange.error && request.expectsContinue && this.#pending[0] === exchange) {
         this.#reply(Buffer.from('HTTP/1.1 100 Continue\r\n\r\n'));
@@ -95,7 +92,7 @@ export class Http implements Decoder {
         trace.call = { ...trace.call, http: { ...trace.call.http, request: textOf(content, request) } };
       const [method, target = ''] = request.start;
       // Headers are left out, since trace ids and signatures change with each attempt.
-      this.#session.log.identify(exchange.call, `${method} ${target.split('?')[0]}`, `${target}\n${content}`);
+      this.#session.identify(exchange.call, `${method} ${target.split('?')[0]}`, `${target}\n${content}`);
       exchange.isSent = true;
       this.#sending = undefined;
       this.#injectErrors();
@@ -138,7 +135,7 @@ export class Http implements Decoder {
   }
 
   #endTrace(exchange: Exchange | undefined, status: number, text = () => ''): void {
-    if (exchange?.trace) this.#session.tap?.end(exchange.trace, resultOf(exchange.trace.call, status, text()));
+    if (exchange) this.#session.settle(exchange.call, (traced) => resultOf(traced, status, text()));
   }
 
   #truncate(): void {

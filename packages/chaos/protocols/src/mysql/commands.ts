@@ -10,6 +10,9 @@ const LAST_PREPARED = 0xffff_ffff;
 
 export interface Prepared {
   readonly statements: readonly Statement[];
+  /** Only of a statement that takes a named lock: its text, and the types of its last execution. */
+  readonly sql?: string;
+  types?: readonly number[];
   id?: number;
   parameters?: number;
   hasLongData?: boolean;
@@ -24,6 +27,7 @@ export interface Command {
   readonly statements?: readonly Statement[];
   /** The part that differs between two calls of one shape. */
   readonly values?: string;
+  readonly opensCursor?: boolean;
   readonly prepared?: Prepared | undefined;
 }
 
@@ -53,7 +57,10 @@ export class Commands {
         return { form: 'results', statements: parseSql(sql, dialect), values: sql };
       }
       case codes.prepare: {
-        const added = { statements: parseSql(body.slice(1), dialect) };
+        const added = {
+          statements: parseSql(body.slice(1), dialect),
+          ...(/get_lock/i.test(body) && { sql: body.slice(1) }),
+        };
         remember(this.#prepared, LAST_PREPARED, added);
         return { form: 'prepared', name: 'prepare', prepared: added };
       }
@@ -63,6 +70,7 @@ export class Commands {
           form: 'results',
           statements: prepared?.statements ?? [unknownStatement],
           values: body.slice(5),
+          opensCursor: code === codes.execute && (body.charCodeAt(5) & 0x7) !== 0,
           prepared,
         };
       case codes.longData:

@@ -1,13 +1,13 @@
 import { SqlSession } from '../sql/session.ts';
 import type { Statement } from '../sql/statement.ts';
-import type { LoggedCall } from '../wire/call-log.ts';
 import { clipped, type Grammar, MAX_SQL, MAX_TEXT } from '../wire/framer.ts';
 import { opaque } from '../wire/opaque.ts';
-import type { Completed, Decoder, Session } from '../wire/session.ts';
-import { housekeeping, type Trace } from '../wire/tapped-connection.ts';
+import type { Decoder, OpenCall, Session } from '../wire/session.ts';
+import { housekeeping } from '../wire/tapped-connection.ts';
 import { type Command, Commands, withTypes } from './commands.ts';
+import { lockNamesOf } from './locks.ts';
 import { type Capabilities, encode, MAX_PAYLOAD, negotiated, type Packet, packet } from './packets.ts';
-import { type Response, responseTo, serverPacket, statusFlags } from './responses.ts';
+import { type Response, responseTo, serverPacket, splitResponse, statusFlags } from './responses.ts';
 
 const DEADLOCK = 1213;
 /** The payloads of ERR 1213 and ERR 1317. */
@@ -16,11 +16,13 @@ const interrupted = '\xff\x25\x05#70100Query execution was interrupted';
 /** COM_BINLOG_DUMP and COM_BINLOG_DUMP_GTID start a stream without end. */
 const replication = ['\x12', '\x1e'];
 
+/** The links whose caller asks for the outcome of its last statement, which a COMMIT of the proxy would reset. */
+const usesDiagnostics = new WeakSet<object>();
+
 interface Pending {
   readonly command: Command;
   readonly statements: readonly Statement[];
-  readonly call: LoggedCall;
-  trace?: Trace | undefined;
+  readonly call: OpenCall;
   /** The packet that takes the place of the responses to the proxy's own commands, and how many those are. */
   failure?: { readonly error: Buffer; responses: number };
 }
@@ -31,10 +33,11 @@ export function decoder(session: Session): Decoder {
   const [sql, commands] = [new SqlSession('mysql'), new Commands()];
   const login: Pending = { command: { form: 'login' }, statements: [], call: session.begin(true) };
   const pending = [login];
-  const completed: Completed[] = [];
   let greeting = '';
   let capabilities: Capabilities = { deprecatesEof: false, hasAttributes: false };
   let status = 0;
+  /** A BEGIN of the proxy would release these locks. */
+  let hasTableLocks = false;
   let isUploading = false;
   let unreadable: Decoder | undefined;
 
@@ -46,7 +49,7 @@ export function decoder(session: Session): Decoder {
       session.log.totals.protocol = capabilities.opaque;
       return session.end(login.call, 'ok');
     }
-    login.trace = tap?.begin(housekeeping('mysql', 'connect'));
+    session.describe(login.call, () => housekeeping('mysql', 'connect'));
     for (;;) {
       const next = yield* packet();
       // The sequence numbers of a long file wrap around to zero, and an empty packet ends it.
@@ -66,21 +69,45 @@ export function decoder(session: Session): Decoder {
     const description = name ? housekeeping('mysql', name) : sql.describe(statements);
     const sent: Pending = { command, statements, call: session.begin(name !== undefined) };
     pending.push(sent);
-    session.log.identify(sent.call, description.shape, clipped(values));
+    session.identify(sent.call, description.shape, clipped(values));
     if (prepared?.unsent && tap?.requests.isWhole) {
       tap.requests.rewrite((bytes) => withTypes(bytes, prepared, capabilities));
       prepared.unsent = undefined;
     }
     const isDeadlock = description.kind === 'write' || description.kind === 'commit';
-    sent.trace = tap?.begin(description, (bytes) => fail(sent, request, bytes, isDeadlock));
+    const { shape } = description;
+    if (/\block tables?\b|^unlock tables?$/.test(shape)) hasTableLocks = !shape.startsWith('unlock');
+    if (/\brow_count \(|^show warnings|^get diagnostics/.test(shape)) usesDiagnostics.add(session.log);
+    session.describe(
+      sent.call,
+      () =>
+        shape.includes('get_lock(')
+          ? { lockNames: lockNamesOf(command, request.body, capabilities, dialect), ...description }
+          : description,
+      { fail: (bytes) => fail(sent, request, bytes, isDeadlock), split: canSplit(sent) ? split : undefined },
+    );
     if (prepared) prepared.hasLongData = false;
   }
+
+  const query = (text: string): string => (capabilities.hasAttributes ? '\x03\0\x01' : '\x03') + text;
+
+  function canSplit({ statements, command }: Pending): boolean {
+    const commitsAlone =
+      pending.length === 1 &&
+      (status & (statusFlags.inTransaction | statusFlags.autocommit)) === statusFlags.autocommit;
+    const wouldNotice = hasTableLocks || command.opensCursor || usesDiagnostics.has(session.log);
+    return commitsAlone && !wouldNotice && statements.length === 1 && statements[0]!.isPlainWrite === true;
+  }
+
+  const split = (request: Buffer) => ({
+    run: Buffer.concat([encode(query('start transaction')), request]),
+    commit: encode(query('commit and no chain no release')),
+  });
 
   /** The victim of a deadlock loses its whole transaction. An interrupted read leaves it open. */
   function fail(sent: Pending, { body, length }: Packet, bytes: Buffer, isDeadlock: boolean): Buffer {
     const { prepared } = sent.command;
-    const query = capabilities.hasAttributes ? '\x03\0\x01' : '\x03';
-    const own = [query + (isDeadlock ? 'rollback' : 'do 0')];
+    const own = [query(isDeadlock ? 'rollback' : 'do 0')];
     // COM_STMT_RESET drops the values that came ahead of the execution.
     if (prepared?.hasLongData) own.unshift(`\x1a${body.slice(1, 5)}`);
     if (prepared && tap) {
@@ -100,6 +127,11 @@ export function decoder(session: Session): Decoder {
       const [next] = pending;
       // A server that closes an idle connection says why.
       if (next === undefined) continue;
+      if (tap && next.call.trace?.isSplit) {
+        const response = yield* splitResponse(tap, next.call.trace, capabilities);
+        finish(pending.shift()!, response);
+        continue;
+      }
       const { failure } = next;
       const form = failure ? 'results' : next.command.form;
       const response = yield* responseTo(form, first, capabilities, () => {
@@ -111,19 +143,19 @@ export function decoder(session: Session): Decoder {
     }
   }
 
-  function finish({ command, statements, call, trace, failure }: Pending, response: Response): void {
+  function finish({ command, statements, call, failure }: Pending, response: Response): void {
     status = response.status ?? status;
-    if (response.errorCode === DEADLOCK) status &= ~statusFlags.inTransaction;
+    const isDeadlock = response.errorCode === DEADLOCK;
+    if (isDeadlock) status &= ~statusFlags.inTransaction;
     if (command.prepared && response.prepared) commands.confirm(command.prepared, response.prepared);
     const isInTransaction = (status & statusFlags.inTransaction) !== 0;
     const hasFailed = failure !== undefined || response.errorCode !== undefined;
-    const result = sql.settle(statements, failure ? [] : response.results, { hasFailed, isInTransaction });
+    const result = sql.settle(statements, failure ? [] : response.results, { hasFailed, isInTransaction, isDeadlock });
     if (!isInTransaction && pending.length === 0) sql.idle();
-    if (trace) tap?.end(trace, result);
-    completed.push({ call, purpose: call.isSetup ? 'setup' : result.isDurable ? 'write' : 'read' });
+    session.settle(call, () => result, result.isDurable ? 'write' : 'read');
   }
 
-  const plain = session.decoder(requests(), responses(), completed, MAX_SQL);
+  const plain = session.decoder(requests(), responses(), MAX_SQL);
   return {
     fromCaller: (bytes) => (unreadable ?? plain).fromCaller(bytes),
     fromDependency: (bytes) => (unreadable ?? plain).fromDependency(bytes),

@@ -49,6 +49,10 @@ export class Fields {
     return first < 0xfc ? first : this.int([2, 3, 8, 0][first - 0xfc]!);
   }
 
+  text(bytes: number): string {
+    return this.#body.slice(this.at, this.skip(bytes).at);
+  }
+
   skip(bytes: number): this {
     this.at += bytes;
     return this;
@@ -95,20 +99,29 @@ export function negotiated(greeting: string, response: string): Capabilities {
   };
 }
 
+const DOUBLE = 5;
 /** The bytes of a binary value by its type. All other types state their length. */
 const fixedBytes: Partial<Record<number, number>> = { 1: 1, 2: 2, 3: 4, 4: 4, 5: 8, 6: 0, 8: 8, 9: 4, 13: 2 };
+
+/** Reads bound values as text. @param known the types of the last execution, which a caller need not send again */
+export function parametersIn(fields: Fields, count: number, hasNames: boolean, known: readonly number[] = []) {
+  const nulls = fields.text(Math.ceil(count / 8));
+  const types = count > 0 && fields.int(1) === 1 ? fields.types(count, hasNames) : known;
+  const values = types.map((type, index) => {
+    if (nulls.charCodeAt(index >> 3) & (1 << (index & 7))) return '';
+    const bytes = fields.text(fixedBytes[type] ?? fields.count());
+    if (type === DOUBLE && bytes.length === 8) return String(Buffer.from(bytes, 'latin1').readDoubleLE());
+    return type in fixedBytes ? String(new Fields(bytes).int(bytes.length)) : bytes;
+  });
+  return { types, values };
+}
 
 /** The SQL of a COM_QUERY. */
 export function queryText(body: string, { hasAttributes }: Capabilities): string {
   if (!hasAttributes) return body.slice(1);
   const fields = new Fields(body, 1);
   const count = fields.count();
-  const nulls = fields.skip(1).at;
-  if (count > 0) fields.skip(Math.ceil(count / 8) + 1);
-  for (const [index, type] of fields.types(count, true).entries()) {
-    const isNull = body.charCodeAt(nulls + (index >> 3)) & (1 << (index & 7));
-    if (!isNull) fields.skip(fixedBytes[type] ?? fields.count());
-  }
+  parametersIn(fields.skip(1), count, true);
   return body.slice(fields.at);
 }
 

@@ -1,9 +1,14 @@
 import type { RowDataPacket } from 'mysql2/promise';
+import { remember } from '../sql/session.ts';
 import { checkSizes, type Mirror, MOST_ROWS } from '../state/mirror.ts';
 import { KEYLESS, loginOf, QUERY_TIMEOUT_MS, type Store, type StoreOptions } from '../state/store.ts';
 
 /** MySQL has no version in its rows. So each table has so many checksums, and only the rows of those that differ are fetched. */
 const BUCKETS = 256;
+
+/** MariaDB fills this table only where its operator has turned it on, so the reader also tries the names that calls have used. */
+const NAMED_LOCKS = `select distinct object_name from performance_schema.metadata_locks
+  where object_type = 'USER LEVEL LOCK' and lock_status = 'GRANTED'`;
 
 type Query = (sql: string) => Promise<RowDataPacket[]>;
 
@@ -64,6 +69,7 @@ export async function openMysql({ url, mirror, isOwn, isIgnored }: StoreOptions)
   }
 
   let tables: readonly Table[] = [];
+  const lockNames = new Map<string, string>();
   let definitions: number | undefined;
   const overAll = async (select: (table: Table) => string) =>
     tables.length === 0
@@ -112,6 +118,22 @@ export async function openMysql({ url, mirror, isOwn, isIgnored }: StoreOptions)
     hasLockWait: async () =>
       (await status('Innodb_row_lock_current_waits')) > 0 ||
       (await query('show processlist')).some(({ State }) => /^(User|Waiting for .*) lock$/.test(State)),
+    onCall(call) {
+      // MySQL refuses a longer name, and only MariaDB executes the comment.
+      for (const name of call.lockNames ?? [])
+        remember(
+          lockNames,
+          name,
+          `is_used_lock(left(_utf8mb4 x'${Buffer.from(name).toString('hex')}', 64 /*M! + 128 */))`,
+        );
+    },
+    async sessionLocks() {
+      const listed = isOwn ? await query(NAMED_LOCKS).catch(() => []) : [];
+      const [{ owners }] = (await query(`select concat_ws(' ', '', ${['null', ...lockNames.values()]}) as owners`)) as [
+        RowDataPacket,
+      ];
+      return Math.max(listed.length, String(owners).split(' ').length - 1);
+    },
     async schema() {
       const rows =
         await query(`select concat('column ', table_name, '.', column_name, ' ', column_type, if(is_nullable = 'NO', ' not null', '')) as line

@@ -1,8 +1,15 @@
 import type { StatementResult } from '../sql/session.ts';
 import type { Grammar } from '../wire/framer.ts';
+import type { TappedConnection, Trace } from '../wire/tapped-connection.ts';
 import { type Capabilities, Fields, MAX_PAYLOAD, type Packet, packet } from './packets.ts';
 
-export const statusFlags = { inTransaction: 0x1, moreResults: 0x8, hasCursor: 0x40, noBackslashEscapes: 0x200 };
+export const statusFlags = {
+  inTransaction: 0x1,
+  autocommit: 0x2,
+  moreResults: 0x8,
+  hasCursor: 0x40,
+  noBackslashEscapes: 0x200,
+};
 const MAX_RESULTS = 100_000;
 
 /** The form of a response, which only its command tells. */
@@ -28,12 +35,16 @@ export function* serverPacket(): Grammar<Packet> {
   }
 }
 
-/** @param onPrompt called where the server waits for the caller, in the middle of the response */
+/**
+ * @param onPrompt called where the server waits for the caller, in the middle of the response
+ * @param onStatus called after each packet with status flags, with their distance from its end
+ */
 export function* responseTo(
   form: Form,
   first: Packet,
   { deprecatesEof }: Capabilities,
   onPrompt: () => void,
+  onStatus?: (bytesFromEnd: number) => void,
 ): Grammar<Response> {
   const response: Response = { results: [] };
 
@@ -46,6 +57,7 @@ export function* responseTo(
     }
     // EOF has a count of warnings before its flags, and OK has the affected rows and the last id.
     const [affected = 0] = last.length === 5 ? [0, fields.int(2)] : [fields.count(), fields.count()];
+    onStatus?.(last.length - fields.at);
     response.status = fields.int(2);
     const hasCommitted = !(response.status & statusFlags.inTransaction);
     const rows = found === undefined ? affected : found === 0 && response.status & statusFlags.hasCursor ? null : found;
@@ -72,6 +84,7 @@ export function* responseTo(
     if (!deprecatesEof) {
       const eof = yield* serverPacket();
       if (isError(eof) || new Fields(eof.body, 3).int(2) & statusFlags.hasCursor) return end(eof, null);
+      onStatus?.(2);
     }
     return yield* rows(yield* serverPacket());
   }
@@ -92,6 +105,23 @@ export function* responseTo(
     }
   }
   return response;
+}
+
+/** Continues after the OK of the proxy's BEGIN. The caller gets the statement's response as under autocommit, or the commit's error. */
+export function* splitResponse(tap: TappedConnection, trace: Trace, capabilities: Capabilities): Grammar<Response> {
+  const hideTransaction = (bytesFromEnd: number): void =>
+    tap.responses.rewrite((draft) => {
+      draft[draft.length - bytesFromEnd]! &= ~statusFlags.inTransaction;
+      return draft;
+    });
+  tap.responses.drop();
+  const response = yield* responseTo('results', yield* serverPacket(), capabilities, () => {}, hideTransaction);
+  const bytes = tap.responses.drop();
+  tap.hasRun(trace, response.errorCode !== undefined);
+  const commit = yield* responseTo('results', yield* serverPacket(), capabilities, () => {});
+  if (commit.errorCode !== undefined) return commit;
+  tap.responses.rewrite(() => bytes);
+  return { ...response, status: commit.status! };
 }
 
 function* skip(packets: number): Grammar {

@@ -18,9 +18,8 @@ interface Command extends Completed {
 
 /** RESP 2 and 3: each command is a call, also in a pipeline. */
 export function decoder(session: Session): Decoder {
-  const trace = session.tap && redisTrace(session.tap);
+  const trace = session.tap && redisTrace(session);
   const pending: Command[] = [];
-  const completed: Completed[] = [];
   /** RESP 2 sends messages as plain arrays while either count is above zero. */
   const subscriptions = { plain: 0, sharded: 0 };
 
@@ -38,8 +37,8 @@ export function decoder(session: Session): Decoder {
       const purpose: Completed['purpose'] = name === 'EXEC' && !hasQueuedWrite ? 'read' : purposeOfCommand(name, key);
       hasQueuedWrite = name !== 'MULTI' && (hasQueuedWrite || purpose === 'write');
       const call = session.begin(purpose === 'setup');
-      session.log.identify(call, `${name} ${key}`, text);
-      const onReply = trace?.(first.startsWith('*') ? words : first.split(' ', 1));
+      session.identify(call, `${name} ${key}`, text);
+      const onReply = trace?.(call, first.startsWith('*') ? words : first.split(' ', 1));
       pending.push({ call, purpose, name, onReply, confirmationsLeft: Number(first.slice(1)) - 1 });
     }
   }
@@ -48,11 +47,15 @@ export function decoder(session: Session): Decoder {
     for (;;) {
       const reply = yield* value();
       const command = endsCommand(reply) ? pending.shift() : undefined;
-      command?.onReply?.(reply.first, reply.isBlank);
+      if (command)
+        session.settle(
+          command.call,
+          () => command.onReply!(reply.first, reply.isBlank),
+          reply.first === '+QUEUED' ? 'setup' : command.purpose,
+        );
       // An attribute belongs to the reply that follows it.
       if (!reply.first.startsWith('|')) session.tap?.responses.pass();
       if (command?.name === 'RESET') Object.assign(subscriptions, { plain: 0, sharded: 0 });
-      if (command !== undefined) completed.push(reply.first === '+QUEUED' ? { ...command, purpose: 'setup' } : command);
     }
   }
 
@@ -69,7 +72,7 @@ export function decoder(session: Session): Decoder {
     return confirmsNext && --next.confirmationsLeft <= 0;
   }
 
-  return session.decoder(commands(), replies(), completed);
+  return session.decoder(commands(), replies());
 }
 
 /** One value of any depth: its first and last line, and its strings in a row. */

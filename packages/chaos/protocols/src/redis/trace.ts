@@ -1,5 +1,6 @@
+import type { OpenCall, Session } from '../wire/session.ts';
 import { bounded, unique } from '../wire/shape.ts';
-import type { Description, TappedConnection } from '../wire/tapped-connection.ts';
+import type { Description, Result } from '../wire/tapped-connection.ts';
 import { describeCommand, reportsChanges } from './shape.ts';
 
 /** The server refuses this command. Within MULTI that dooms the transaction, as a real refusal does. */
@@ -8,8 +9,8 @@ const discard = '*1\r\n$7\r\nDISCARD\r\n';
 const readOnly = "READONLY You can't write against a read only replica.";
 const loading = 'LOADING Redis is loading the dataset in memory';
 
-/** Ends a call. @param first the first line of the reply @param isBlank the reply has only nils, zeros and empty lists */
-export type OnReply = (first: string, isBlank: boolean) => void;
+/** @param first the first line of the reply @param isBlank the reply has only nils, zeros and empty lists */
+export type OnReply = (first: string, isBlank: boolean) => Result;
 
 interface Transaction {
   shapes: string[];
@@ -18,12 +19,12 @@ interface Transaction {
 }
 
 /** Makes calls of the commands that the decoder of Redis finds. */
-export function redisTrace(tap: TappedConnection): (words: readonly string[]) => OnReply {
+export function redisTrace(session: Session): (call: OpenCall, words: readonly string[]) => OnReply {
   /** The writes since MULTI, as sent. */
   let queued: Transaction | undefined;
   let isInTransaction = false;
 
-  return (words) => {
+  return (call, words) => {
     const own = describeCommand(words);
     const { kind, shape } = own;
     const committed = kind === 'commit' ? queued : undefined;
@@ -40,26 +41,27 @@ export function redisTrace(tap: TappedConnection): (words: readonly string[]) =>
     // A server that is loading or read-only still takes MULTI and DISCARD.
     const canFail = kind !== 'begin' && kind !== 'rollback';
     const failing = () => Buffer.from(endsTransaction ? discard : unknownCommand);
-    const trace = tap.begin(committed ? execOf(committed) : own, canFail ? failing : undefined);
+    session.describe(call, () => (committed ? execOf(committed) : own), { fail: canFail ? failing : undefined });
+    const fails = call.trace?.fails;
 
     return (first, isBlank) => {
-      if (trace.fails) {
+      if (fails) {
         const abort = kind === 'commit' ? 'EXECABORT Transaction discarded because of: ' : '';
-        tap.responses.rewrite(() => Buffer.from(`-${abort}${mayWrite ? readOnly : loading}\r\n`));
+        session.tap?.responses.rewrite(() => Buffer.from(`-${abort}${mayWrite ? readOnly : loading}\r\n`));
       }
       // EXEC replies with nil where a watched key has changed.
-      const hasFailed = trace.fails || /^[-!]/.test(first) || (kind === 'commit' && /^(\*-1|_)/.test(first));
+      const hasFailed = fails || /^[-!]/.test(first) || (kind === 'commit' && /^(\*-1|_)/.test(first));
       isInTransaction = !endsTransaction && (isInTransaction || (kind === 'begin' && !hasFailed));
       const hasChanged = mayWrite && !hasFailed && !(isBlank && isReported);
       // Workers poll with scripts, so a blank reply counts as empty, although the script may have written.
       const isEmpty = isBlank ? !hasChanged || /^(EVAL|FCALL)/.test(shape) : !canFail || kind === 'housekeeping';
-      tap.end(trace, {
+      return {
         outcome: hasFailed ? 'error' : 'ok',
         isEmpty: isEmpty && !hasFailed,
         isInTransaction,
         isDurable: hasChanged && !isInTransaction,
         ...(first.startsWith('-NOSCRIPT') && { kind: 'housekeeping', writes: [] }),
-      });
+      };
     };
   };
 }

@@ -27,7 +27,7 @@ export interface StatementResult {
 
 /** The transactions of one connection. Requests alone name a commit, since a pipeline sends it before any response. */
 export class SqlSession {
-  readonly #protocol: 'postgres' | 'mysql';
+  readonly #protocol: Description['protocol'];
   readonly #prepared = new Map<string, Statement>();
   readonly #changes = new Map<string, Change>();
   #hasBegun = false;
@@ -37,7 +37,7 @@ export class SqlSession {
   /** The isolation level of the last statement, where the caller has chosen one. */
   isolation = '';
 
-  constructor(protocol: 'postgres' | 'mysql') {
+  constructor(protocol: Description['protocol']) {
     this.#protocol = protocol;
   }
 
@@ -80,12 +80,15 @@ export class SqlSession {
     const kind = kinds.find((one) => statements.some((statement) => statement.kind === one)) ?? 'housekeeping';
     const shown = statements.filter((statement) => kind === 'housekeeping' || statement.kind !== 'housekeeping');
     const writes = unique(shown.flatMap(({ changes }) => changes.map(({ table }) => table)).filter(Boolean));
+    const comment = shown.at(-1)?.comment;
     return {
       protocol: this.#protocol,
       shape: bounded(unique(shown.map(({ shape }) => shape)).join('; ')) || 'ping',
       kind,
       touches: unique([...writes, ...shown.flatMap(({ touches }) => touches)]),
       writes,
+      ...(comment && { comment }),
+      ...(kind === 'read' && shown.some(({ functions }) => functions?.length) && { mayWrite: true }),
     };
   }
 
@@ -93,7 +96,7 @@ export class SqlSession {
   settle(
     statements: readonly Statement[],
     results: readonly StatementResult[],
-    { hasFailed, isInTransaction }: { hasFailed: boolean; isInTransaction: boolean },
+    { hasFailed, isInTransaction, isDeadlock }: { isDeadlock: boolean; hasFailed: boolean; isInTransaction: boolean },
   ): Result {
     let [isDurable, hasRows] = [false, false];
     for (const [index, { rows, hasCommitted }] of results.entries()) {
@@ -116,6 +119,7 @@ export class SqlSession {
       isEmpty: !(hasFailed || hasRows || isDurable),
       isInTransaction,
       isDurable,
+      ...(isDeadlock && { error: 'deadlock' }),
     };
   }
 }

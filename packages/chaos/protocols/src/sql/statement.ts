@@ -1,7 +1,8 @@
 import type { TracedCall } from '@qflow/core';
 import { MAX_SQL } from '../wire/framer.ts';
-import { bounded, unique, withoutIds } from '../wire/shape.ts';
+import { bounded, unique, utf8, withoutIds } from '../wire/shape.ts';
 import { cachedBySql } from './cache.ts';
+import { impureFunctionsIn } from './functions.ts';
 import { shapeOf, unquoted, wordsOf } from './shape.ts';
 import { type Dialect, type Token, tokensOf } from './tokens.ts';
 
@@ -18,6 +19,12 @@ export interface Statement {
   readonly changes: readonly Change[];
   /** A count of zero rows shows that it found and changed nothing. */
   readonly countsRows: boolean;
+  /** The functions that it calls, as far as they may write. */
+  readonly functions?: readonly string[];
+  /** It may write, and has the same effect inside a transaction. DDL, procedures and COPY do not. */
+  readonly isPlainWrite?: boolean;
+  /** The last block comment of its text. */
+  readonly comment?: string;
   /** Where it starts in its text. */
   readonly index: number;
   /** The text of a BEGIN or SET with its values, in lower case. It never leaves the proxy. */
@@ -37,6 +44,7 @@ export const unknownStatement: Statement = {
   index: 0,
 };
 
+const MAX_COMMENT = 1_000;
 const controls: readonly (readonly [RegExp, Statement['kind']])[] = [
   [/^(begin(?! not)|start transaction|xa (start|begin))\b/, 'begin'],
   [/^(commit|end|prepare transaction|xa commit)\b/, 'commit'],
@@ -64,7 +72,10 @@ export function parseSql(sql: string, dialect: Dialect): readonly Statement[] {
 }
 
 function parse(sql: string, dialect: Dialect): Statement[] {
-  const statements = tokensOf(sql, dialect).map((tokens) => statementOf(tokens, dialect));
+  const comments: string[] = [];
+  const all = tokensOf(sql, dialect, (text) => comments.push(text));
+  const comment = utf8(comments.at(-1)?.slice(0, MAX_COMMENT) ?? '');
+  const statements: Statement[] = all.map((tokens) => ({ comment, ...statementOf(tokens, dialect) }));
   // A clipped text ends somewhere among its values.
   const last = sql.length > MAX_SQL - 1_024 ? statements.pop() : undefined;
   return last ? [...statements, { ...last, shape: `${last.shape.split('?')[0]}…` }] : statements;
@@ -84,29 +95,38 @@ function statementOf(tokens: readonly Token[], dialect: Dialect): Statement {
       return { kind: 'housekeeping', name, prepares: statementOf(body, dialect), ...base };
   }
   if (control !== undefined) {
-    const setting = tokens.slice(0, 40).map(({ text }) => text.slice(0, 40).toLowerCase());
-    return { kind: control, setting: setting.join(' '), ...base };
+    return { kind: control, setting: startOf(tokens), ...base };
   }
 
   const countsRows = queries.test(verb);
   const found = countsRows ? tablesOf(words, dialect) : { read: [], changes: [commandOf(words)] };
   // MySQL qualifies a table by its database, which the connection has chosen already.
   const local = (table: string) => (dialect === 'postgres' ? table : table.slice(table.indexOf('.') + 1)).slice(0, 200);
-  const isPlan = verb === 'explain' && !/^explain .{0,80}analy[sz]e/.test(shape);
+  const isPlan = verb === 'explain' && !/^explain .{0,80}analy[sz]e(?! (false|off|0))/.test(startOf(tokens));
   const changes = isPlan ? [] : found.changes.map((change) => ({ verb: change.verb, table: local(change.table) }));
   const touches = unique([...changes.map(({ table }) => table), ...found.read.map(local)].filter(Boolean));
   const callsFunction = () =>
     words.some((word, at) => words[at + 1] === '(' && isName(word) && !sessionFunctions.test(word));
   const isPing = verb === 'select' && touches.length === 0 && !callsFunction();
   const isHousekeeping = isPing || touches.some((table) => typeCatalogue.test(table));
+  const functions = isPlan || isHousekeeping ? [] : unique(impureFunctionsIn(words));
   return {
     ...base,
     kind: changes.length > 0 ? 'write' : isHousekeeping ? 'housekeeping' : 'read',
     touches,
     changes,
     countsRows,
+    functions,
+    isPlainWrite:
+      /^(select|with|insert|replace|update|delete|merge)$/.test(verb) && changes.length + functions.length > 0,
   };
 }
+
+const startOf = (tokens: readonly Token[]): string =>
+  tokens
+    .slice(0, 40)
+    .map(({ text }) => text.slice(0, 40).toLowerCase())
+    .join(' ');
 
 function nameAfter(words: readonly string[], index: number): string {
   const word = words.slice(index + 1, index + 7).find((one) => !modifiers.test(one));

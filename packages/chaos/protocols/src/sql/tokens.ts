@@ -28,8 +28,8 @@ const lexers: Record<Dialect, RegExp> = {
   'mysql-verbatim': mysql(plain),
 };
 
-/** The tokens of each statement of a text, without comments. */
-export function tokensOf(sql: string, dialect: Dialect): Token[][] {
+/** The tokens of each statement of a text, without comments. @param onComment takes the text of each block comment */
+export function tokensOf(sql: string, dialect: Dialect, onComment?: (text: string) => void): Token[][] {
   const token = lexers[dialect];
   const statements: Token[][] = [[]];
   let isInBody = false;
@@ -37,8 +37,10 @@ export function tokensOf(sql: string, dialect: Dialect): Token[][] {
   for (let found = token.exec(sql); found !== null; found = token.exec(sql)) {
     const { 0: text, 1: comment, 2: name, index } = found;
     const tokens = statements.at(-1)!;
-    if (text === '/*') token.lastIndex = endOfComment(sql, token.lastIndex, dialect === 'postgres');
-    else if (text === ';' && !isInBody) statements.push([]);
+    if (text === '/*') {
+      token.lastIndex = endOfComment(sql, token.lastIndex, dialect === 'postgres');
+      onComment?.(sql.slice(index + 2, token.lastIndex - 2));
+    } else if (text === ';' && !isInBody) statements.push([]);
     else if (comment === undefined) {
       tokens.push({ type: name ? 'name' : found.at(-2) ? 'word' : found.at(-1) ? 'sign' : 'value', text, index });
       isInBody ||= /^(begin|atomic)$/i.test(text) && startsRoutine(tokens);

@@ -1,9 +1,8 @@
-import type { LoggedCall } from './call-log.ts';
-import type { Decoder, Session } from './session.ts';
+import type { Decoder, OpenCall, Session } from './session.ts';
 
 /** Without a known framing, a call lasts from the caller's first byte to the dependency's next one. */
 export function opaque(session: Session): Decoder {
-  let call: LoggedCall | undefined;
+  let call: OpenCall | undefined;
   return {
     fromCaller(bytes) {
       call ??= session.begin();

@@ -29,8 +29,16 @@ export class Outbox {
   };
 
   rewrite(change: (draft: Buffer) => Buffer): void {
+    this.add(change(this.drop()));
+  }
+
+  /** Removes the last bytes of the draft, and returns them. */
+  drop(bytes = this.#draftBytes): Buffer {
+    const draft = Buffer.concat(this.#draft.splice(0));
+    const kept = Math.max(0, draft.length - bytes);
     this.#draftBytes = 0;
-    this.add(change(Buffer.concat(this.#draft.splice(0))));
+    this.add(draft.subarray(0, kept));
+    return draft.subarray(kept);
   }
 
   /** Ends the current message, and lets it go. */

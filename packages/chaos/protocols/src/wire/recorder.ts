@@ -41,9 +41,14 @@ export class Recorder {
   /** Counts a call that matches the trap, and tells whether it is the wanted occurrence. */
   catches({ id }: TracedCall): boolean {
     if (this.#armed === undefined || this.#armed.counted.add(id).size < this.#armed.occurrence) return false;
+    if (this.#armed.action !== 'hold-commit') this.#trapped = id;
     this.#armed = undefined;
-    this.#trapped = id;
     return true;
+  }
+
+  /** The statement that `hold-commit` has caught has run. */
+  confirm({ id }: TracedCall): void {
+    this.#trapped = id;
   }
 
   uncount({ id }: TracedCall): void {

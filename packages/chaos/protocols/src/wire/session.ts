@@ -1,8 +1,8 @@
-import type { Call, CallRule } from '@qflow/core';
+import type { Call, CallRule, TracedCall } from '@qflow/core';
 import type { CallLog, LoggedCall } from './call-log.ts';
 import { framer, type Grammar, MAX_TEXT } from './framer.ts';
 import { lossShares, type Purpose } from './response-loss.ts';
-import type { TappedConnection } from './tapped-connection.ts';
+import type { Description, Result, Rewrites, TappedConnection, Trace } from './tapped-connection.ts';
 import type { Wire } from './wire.ts';
 
 /** Follows one protocol on one connection, and passes its bytes on. */
@@ -20,13 +20,21 @@ export interface RuleInForce {
 
 type FindRule = (kind: CallRule['kind']) => RuleInForce | undefined;
 
-/** The calls on one connection, and the rules that apply to them. */
+/** A call from its first byte to the delivery of its response. */
+export interface OpenCall {
+  readonly logged: LoggedCall;
+  /** Under the tap, once it is described. */
+  trace?: Trace | undefined;
+}
+
+/** The stream of calls on one connection. A decoder reports each call here, and the log, the tap and the rules follow it. */
 export class Session {
   readonly wire: Wire;
   readonly log: CallLog;
   readonly tap: TappedConnection | undefined;
   readonly #find: FindRule;
-  readonly #open = new Set<LoggedCall>();
+  readonly #open = new Set<OpenCall>();
+  readonly #completed: Completed[] = [];
 
   constructor(wire: Wire, log: CallLog, find: FindRule, tap?: TappedConnection) {
     this.tap = tap;
@@ -35,15 +43,31 @@ export class Session {
     this.#find = find;
   }
 
-  begin(isSetup = false): LoggedCall {
-    const call = this.log.begin(isSetup);
+  begin(isSetup = false): OpenCall {
+    const call = { logged: this.log.begin(isSetup) };
     if (this.log.totals.fullAtNs === null) this.#open.add(call);
     return call;
   }
 
-  end(call: LoggedCall, outcome: Call['outcome']): void {
+  /** The request has shown the call's shape, so a trap may apply. */
+  describe(call: OpenCall, description: () => Description, rewrites?: Rewrites): void {
+    call.trace ??= this.tap?.begin(description(), rewrites);
+  }
+
+  /** The request is complete. Equal texts mark a repeated call. */
+  identify({ logged }: OpenCall, kind: string, request: string): void {
+    this.log.identify(logged, kind, request);
+  }
+
+  /** The dependency has responded. With a purpose, the call ends when `decoder` delivers the response. */
+  settle(call: OpenCall, result: (traced: TracedCall) => Result, purpose?: Purpose): void {
+    if (call.trace) this.tap?.end(call.trace, result(call.trace.call));
+    if (purpose) this.#completed.push({ call, purpose: call.logged.isSetup ? 'setup' : purpose });
+  }
+
+  end(call: OpenCall, outcome: Call['outcome']): void {
     this.#open.delete(call);
-    this.log.end(call, outcome);
+    this.log.end(call.logged, outcome);
   }
 
   endAll(outcome: Call['outcome']): void {
@@ -85,10 +109,9 @@ export class Session {
 
   /**
    * A decoder from the grammars of both directions. Without the tap, each read goes on as it came.
-   * @param completed the list to which `responses` adds the calls that it ends
    * @param tappedText the most of one part of a request that the tap needs
    */
-  decoder(requests: Grammar, responses: Grammar, completed: Completed[], tappedText = MAX_TEXT): Decoder {
+  decoder(requests: Grammar, responses: Grammar, tappedText = MAX_TEXT): Decoder {
     const { tap } = this;
     const parseRequests = framer(
       requests,
@@ -103,13 +126,13 @@ export class Session {
       },
       fromDependency: (bytes) => {
         parseResponses(bytes);
-        this.respond(tap?.takeResponses() ?? bytes, completed.splice(0));
+        this.respond(tap?.takeResponses() ?? bytes, this.#completed.splice(0));
       },
     };
   }
 }
 
 export interface Completed {
-  readonly call: LoggedCall;
+  readonly call: OpenCall;
   readonly purpose: Purpose;
 }

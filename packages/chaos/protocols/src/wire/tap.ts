@@ -36,8 +36,8 @@ export class Tap {
   }
 
   set(trap: Trap): void {
-    this.release('deliver');
     this.#recorder.arm(trap);
+    for (const connection of this.#connections) connection.release('deliver');
   }
 
   release(response: 'deliver' | 'lose'): void {

@@ -1,4 +1,4 @@
-import type { DirectedLink, TracedCall } from '@qflow/core';
+import type { DirectedLink, TracedCall, Trap } from '@qflow/core';
 import { machineNs } from './call-log.ts';
 import { Outbox } from './outbox.ts';
 import type { Recorder } from './recorder.ts';
@@ -6,7 +6,7 @@ import type { Wire } from './wire.ts';
 
 /** The facts of a call that its request shows. */
 export type Description = Pick<TracedCall, 'protocol' | 'shape' | 'kind' | 'touches' | 'writes'> &
-  Partial<Pick<TracedCall, 'isBlocking' | 'http'>>;
+  Partial<Pick<TracedCall, 'isBlocking' | 'http' | 'mayWrite' | 'lockNames' | 'comment'>>;
 
 /** The facts that its response adds or corrects. */
 export type Result = Pick<TracedCall, 'outcome'> & Partial<TracedCall>;
@@ -15,6 +15,14 @@ export interface Trace {
   call: TracedCall;
   /** A trap has chosen it for an error, which the decoder brings about. */
   fails: boolean;
+  /** A trap has split its commit off. The decoder hides that from the caller, and reports `hasRun`. */
+  isSplit?: true;
+}
+
+/** The bytes that take the place of a request under a trap. An action without its rewrite lets the call pass. */
+export interface Rewrites {
+  readonly fail?: ((request: Buffer) => Buffer) | undefined;
+  readonly split?: ((request: Buffer) => { readonly run: Buffer; readonly commit: Buffer }) | undefined;
 }
 
 export const housekeeping = (protocol: TracedCall['protocol'], shape: string): Description => ({
@@ -45,6 +53,8 @@ export class TappedConnection {
   readonly #wire: Wire;
   readonly #open = new Set<Trace>();
   #held: TracedCall | undefined;
+  /** The call whose request or commit waits. */
+  #waiting: Trace | undefined;
   #isStopped = false;
 
   constructor(recorder: Recorder, link: DirectedLink, id: number, wire: Wire, forget: () => void) {
@@ -60,11 +70,12 @@ export class TappedConnection {
   }
 
   get isQueuedBehind(): boolean {
+    if (this.#waiting) return this.open.some(({ id }) => id > this.#waiting!.call.id);
     return this.responses.isHeld && (this.#open.size > 0 || this.last !== this.#held);
   }
 
-  /** The draft of `requests` is a call. @param failing gives the bytes that take its place where the call has to fail */
-  begin(description: Description, failing?: (request: Buffer) => Buffer): Trace {
+  /** The draft of `requests` is a call. */
+  begin(description: Description, rewrites: Rewrites = {}): Trace {
     const call: TracedCall = {
       id: this.#recorder.newCallId(),
       from: this.link.from,
@@ -77,24 +88,46 @@ export class TappedConnection {
       isEmpty: false,
       isDurable: false,
       isInTransaction: this.last?.isInTransaction ?? false,
+      ...(rewrites.split && { canHoldCommit: true }),
       ...description,
     };
     const trace = { call, fails: false };
     if (this.#isStopped) return trace;
     this.#open.add(trace);
     const trap = this.#recorder.trapOn(this.link);
-    if (trap?.shape === call.shape && this.requests.isWhole) {
-      if (trap.action === 'cut' && this.#recorder.catches(call)) {
-        this.requests.rewrite(() => Buffer.alloc(0));
-        this.sendRequests();
-        this.reset();
-      } else if (trap.action === 'error' && failing && this.#recorder.catches(call)) {
-        trace.fails = true;
-        this.requests.rewrite(failing);
-      }
-    }
+    if (trap?.shape === call.shape && this.requests.isWhole) this.#spring(trap, trace, rewrites);
     this.requests.pass();
     return trace;
+  }
+
+  #spring({ action }: Trap, trace: Trace, { fail, split }: Rewrites): void {
+    if (action === 'hold' || (action === 'error' && !fail) || !this.#recorder.catches(trace.call)) return;
+    if (action === 'cut') {
+      this.requests.drop();
+      this.sendRequests();
+      this.reset();
+    } else if (action === 'error') {
+      trace.fails = true;
+      this.requests.rewrite(fail!);
+    } else if (action === 'hold-request') {
+      this.#waiting = trace;
+      this.requests.hold();
+    } else if (split) {
+      const { run, commit } = split(this.requests.drop());
+      trace.isSplit = true;
+      this.#waiting = trace;
+      this.requests.add(run);
+      this.requests.pass();
+      this.requests.hold();
+      this.requests.add(commit);
+    }
+  }
+
+  /** The statement of a split call has ended. One that has failed has no commit to hold. */
+  hasRun(trace: Trace, hasFailed: boolean): void {
+    if (this.#waiting !== trace) return;
+    if (hasFailed) this.#releaseRequests();
+    else this.#recorder.confirm(trace.call);
   }
 
   /** The draft of `responses` completes this call. One that turns out to be housekeeping does not count for the trap. */
@@ -115,6 +148,7 @@ export class TappedConnection {
   }
 
   sendRequests(): void {
+    if (this.requests.isHeld && this.requests.isFull) this.reset();
     const mayChange = this.keepsRequests || (this.#recorder.trapOn(this.link)?.action ?? 'hold') !== 'hold';
     const bytes = this.requests.take(mayChange && this.requests.isWhole && !this.#isStopped);
     if (bytes.length > 0) this.#wire.toDependency(bytes);
@@ -122,16 +156,16 @@ export class TappedConnection {
 
   /** Removes the bytes that the caller may have now. */
   takeResponses(): Buffer {
-    if (this.responses.isHeld && this.responses.isFull) this.reset();
     const [next] = this.#open;
-    return this.responses.take(next !== undefined && (next.fails || this.#mayHold(next.call)));
+    if ((this.responses.isHeld || next?.isSplit) && this.responses.isFull) this.reset();
+    return this.responses.take(next !== undefined && (next.fails || next.isSplit || this.#mayHold(next.call)));
   }
 
   release(response: 'deliver' | 'lose'): void {
     const { isHeld } = this.responses;
-    if (isHeld && response === 'lose') this.reset();
+    if ((isHeld || this.#waiting) && response === 'lose') this.reset();
     this.responses.release();
-    this.sendRequests();
+    this.#releaseRequests();
     this.#sendResponses();
     if (isHeld) this.#wire.resume?.();
   }
@@ -147,6 +181,8 @@ export class TappedConnection {
   /** No further call can be told apart, and all later bytes pass. */
   readonly stop = (): void => {
     this.#isStopped = true;
+    // The response of a split call would report a commit that may not happen.
+    if ([...this.#open].some(({ isSplit }) => isSplit)) this.responses.drop();
     for (const trace of this.#open) this.end(trace, { outcome: 'broken', isInTransaction: false });
     if (!this.responses.isHeld) this.last = undefined;
   };
@@ -162,6 +198,12 @@ export class TappedConnection {
     this.#wire.reset();
     this.stop();
     this.#forget();
+  }
+
+  #releaseRequests(): void {
+    this.#waiting = undefined;
+    this.requests.release();
+    this.sendRequests();
   }
 
   #sendResponses(): void {

@@ -44,6 +44,7 @@ const line = (call: TracedCall) =>
 const lines = async () => (await calls()).map(line);
 const until = <Value>(condition: () => Promise<Value>) => vi.waitUntil(condition, { timeout: 20_000, interval: 5 });
 const trapped = () => until(() => read().then((reading) => ended.find(({ id }) => id === reading.trapped)));
+const waiting = () => until(() => read().then(({ open, trapped }) => open.find(({ id }) => id === trapped)));
 const trap = (action: Trap['action'], shape: string, more: Partial<Trap> = {}) =>
   link.tap.set({ from: ['web'], to: ['db'], occurrence: 1, skipsEmpty: false, action, shape, ...more });
 
@@ -165,6 +166,21 @@ function tapCompliance(
     expect(await stored()).toBe(effects);
   });
 
+  test('a held request has no effect, and traps step from it to its response and to the next call', async () => {
+    const client = await open(link.port);
+    await trap('hold-request', add[0]);
+    const failing = expect(client.add(key).then(() => client.add(key))).rejects.toThrow();
+    const { id } = await waiting();
+    expect(await stored()).toBe(0);
+    await trap('hold', add[0]);
+    expect([(await trapped()).id, await stored()]).toEqual([id, 1]);
+    await trap('hold-request', add[0]);
+    expect((await waiting()).id).toBeGreaterThan(id);
+    await link.tap.release('lose');
+    await failing;
+    expect(await stored()).toBe(1);
+  });
+
   test('an error has no effect, and the same calls work afterwards', async () => {
     const client = await open(link.port);
     for (const [step, [shape, error]] of [
@@ -227,6 +243,110 @@ function tapCompliance(
   });
 }
 
+interface SqlClient {
+  /** With values, the statement is a prepared one. */
+  sql(text: string, values?: number[]): Promise<unknown[]>;
+}
+
+/** @param schema makes the table `seats` with a unique `n`, and the function `book(n)` that inserts one */
+function commitCompliance(open: (port: number) => Promise<SqlClient>, schema: string, unsafe: readonly string[]) {
+  let direct: SqlClient;
+  const seats = async () => (await direct.sql('select n from seats')).length;
+  beforeAll(async () => {
+    direct = await open(server.port);
+    await direct.sql(schema);
+  });
+  beforeEach(async () => void (await direct.sql('delete from seats')));
+
+  describe.each([
+    ['insert into seats values (?)', 'simple'],
+    ['insert into seats values (?)', 'prepared'],
+    ['select book (?)', 'simple'],
+    ['select book (?)', 'prepared'],
+  ])('the commit of "%s", %s,', (shape, form) => {
+    const book = ({ sql }: SqlClient) => (form === 'simple' ? sql(shape.replace('?', '1')) : sql(shape, [1]));
+
+    test('waits with the response, whose bytes are the usual ones, also for an error', async () => {
+      const { seen, port } = await witness(link.port);
+      const client = await open(port);
+      const bytesOf = async (step: () => Promise<unknown>) => {
+        seen.back = createHash('sha1');
+        await step();
+        // A driver reports an error before the last byte of its response.
+        await client.sql('select 1');
+        return seen.back.copy().digest('hex');
+      };
+      const duplicate = () => expect(book(client)).rejects.toThrow(/duplicate/i);
+      await book(client);
+      const refusal = await bytesOf(duplicate);
+      await trap('hold-commit', shape);
+      const refusing = bytesOf(duplicate);
+      // A deferred constraint fails at the commit, and any other one before it.
+      await until(() =>
+        read().then(
+          (reading) => reading.trapped !== null || ended.filter(({ outcome }) => outcome === 'error').length > 1,
+        ),
+      );
+      await link.tap.release('deliver');
+      expect([await refusing, (await lines()).at(-1)]).toEqual([refusal, `${shape}: error`]);
+
+      await direct.sql('delete from seats');
+      const success = [await bytesOf(() => book(client)), (await lines()).at(-1), 1];
+      await direct.sql('delete from seats');
+      await trap('hold-commit', shape);
+      const { bytes } = seen;
+      const booking = bytesOf(() => book(client));
+      expect([await waiting(), await seats(), seen.bytes]).toMatchObject([{ canHoldCommit: true }, 0, bytes]);
+      await link.tap.release('deliver');
+      expect([await booking, (await lines()).at(-1), await seats()]).toEqual(success);
+    });
+
+    test('is lost with its connection', async () => {
+      await trap('hold-commit', shape);
+      const failing = expect(book(await open(link.port))).rejects.toThrow();
+      await waiting();
+      await link.tap.release('lose');
+      await failing;
+      await book(direct);
+      expect(await seats()).toBe(1);
+    });
+
+    test('is not held after an error of the statement', async () => {
+      const client = await open(link.port);
+      await trap('hold-commit', shape);
+      await expect(form === 'simple' ? client.sql(shape.replace('?', '0')) : client.sql(shape, [0])).rejects.toThrow(
+        /constraint/i,
+      );
+      await book(client);
+      expect([(await read()).trapped, await seats()]).toEqual([null, 1]);
+    });
+  });
+
+  test('a call tells its comment, and that it was the victim of a deadlock', async () => {
+    await direct.sql('insert into seats values (1), (2)');
+    const clients = [await open(link.port), await open(link.port)];
+    const remove = 'delete from seats where n = ? /*file=a.py*/';
+    for (const [at, { sql }] of clients.entries()) await sql('begin').then(() => sql(remove, [1 + at]));
+    await Promise.allSettled(clients.map(({ sql }, at) => sql(remove, [2 - at]).finally(() => sql('rollback'))));
+    expect((await calls()).filter(({ error }) => error)).toMatchObject([{ error: 'deadlock', comment: 'file=a.py' }]);
+  });
+
+  test('no commit is held where a transaction of the proxy would change the call', async () => {
+    const { sql } = await open(link.port);
+    await trap('hold-commit', 'delete from seats');
+    for (const text of [
+      'begin',
+      'delete from seats',
+      'commit',
+      'select count(*) from seats',
+      'truncate seats',
+      ...unsafe,
+    ])
+      await sql(text);
+    expect((await calls()).filter(({ canHoldCommit }) => canHoldCommit)).toEqual([]);
+  });
+}
+
 const [insert, select] = ['insert into notes values (?)', 'select * from notes where name = ?'];
 const ofSql = {
   add: [insert, /deadlock/i],
@@ -244,10 +364,17 @@ describe('PostgreSQL', needs(existsSync(postgresProgram('initdb')), 'PostgreSQL:
       add: (key: string) => db.query({ name: 'add', text: 'INSERT INTO public."notes" VALUES ($1)', values: [key] }),
       count: async (key: string) => (await db.query(`SELECT * FROM notes WHERE name = '${key}'`)).rows.length,
       control: (word: string) => db.query(word),
+      sql: async (text: string, values?: number[]) => (await db.query(text.replace('?', '$$1'), values)).rows,
       kill: () => db.connection.stream.destroy(),
     };
   }
   tapCompliance(startPostgres, open, ofSql);
+  commitCompliance(
+    open,
+    `create table seats (n int check (n > 0) unique deferrable initially deferred);
+    create function book(int) returns int language sql as 'insert into seats values ($1) returning n'`,
+    ['vacuum seats', 'do $$ begin commit; end $$'],
+  );
   beforeAll(async () => void (await (await open(server.port)).db.query('create table notes (name text)')));
 
   test('a BEGIN in the failed batch still runs, and its isolation level chooses the error', async () => {
@@ -293,10 +420,18 @@ describe('MariaDB', needs(existsSync(mariadbd), 'MariaDB: apt-get install mariad
       add: (key: string) => db.execute('INSERT INTO `notes` VALUES (?)', [key]),
       count: async (key: string) => ((await db.query('SELECT * FROM notes WHERE name = ?', [key]))[0] as []).length,
       control: (word: string) => db.query(word),
+      sql: async (text: string, values?: number[]) =>
+        (await (values ? db.execute(text, values) : db.query(text)))[0] as [],
       kill: () => db.destroy(),
     };
   }
   tapCompliance(startMariadb, open, ofSql);
+  commitCompliance(
+    open,
+    `create table seats (n int unique check (n > 0));
+    create function book(seat int) returns int begin insert into seats values (seat); return seat; end`,
+    ['lock tables seats write', 'delete from seats', 'unlock tables', 'select row_count()', 'delete from seats'],
+  );
   beforeAll(async () => void (await (await open(server.port)).db.query('create table notes (name text)')));
 
   test('its own client has transactions without BEGIN, which DDL commits', async () => {

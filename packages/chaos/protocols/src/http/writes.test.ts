@@ -1,0 +1,49 @@
+import { expect, test } from 'vitest';
+import { Mirror } from '../state/mirror.ts';
+import { recordHttpWrite } from './writes.ts';
+
+/** The rows of two equal requests for account 7, after one for account 6. `call` counts from 1. */
+function rowsOf(respond: (account: number, call: number) => unknown, route = 'POST /charges'): number {
+  const mirror = new Mirror();
+  for (const [at, account] of [6, 7, 7].entries()) {
+    const [method = '', target = ''] = route.replace('#', String(account)).split(' ');
+    const [request, body] = [JSON.stringify({ account, order: `order-${account}` }), respond(account, at + 1)];
+    const response = typeof body === 'string' ? body : JSON.stringify(body);
+    recordHttpWrite(mirror, route, at, { method, target, idempotencyKey: null, request, response });
+  }
+  return mirror.rowsOf(route).size - 1;
+}
+
+test.each<[string, (id: number, call: number) => unknown]>([
+  ['a counter that equals the account', (id) => ({ id })],
+  ['a name in capitals', (id) => ({ ID: `ch_${id}` })],
+  ['a reference', (id) => ({ reference: `PAY-${id}`, result: 'authorised', region: 'eu-west-1' })],
+  ['a number', (id) => ({ receipt: 100 + id })],
+  [
+    'an id among details of the response',
+    (id, call) => ({ request_id: `r${call}`, charge_id: id, created: 1_800_000_000 + call, replayed: call > 2 }),
+  ],
+  ['an id behind a constant one', (id) => ({ merchant_id: 'm1', payment: { code: `p${id}` } })],
+  ['an id beyond a double', (id) => `{"id": 900719925474099300${id}}`],
+  ['XML', (id) => `<Sent><MessageId>m-${id}</MessageId></Sent>`],
+  ['plain text', (id) => `ch_${id}\n`],
+])('%s counts once where it is the same, and twice where it is new', (_, respond) => {
+  expect([rowsOf(respond), rowsOf((_, call) => respond(call, call))]).toEqual([1, 2]);
+});
+
+test.each<[string, (account: number) => unknown]>([
+  ['no body', () => ''],
+  ['a constant', () => ({ ok: true })],
+  ['a constant id', () => ({ id: 'ch_1' })],
+  ['an echo', (account) => ({ account, order: `order-${account}` })],
+  ['an echo under other names', (account) => ({ accountId: account, id: `order-${account}` })],
+  ['an amount and a time', (account) => ({ fee: account * 30, at: `2030-01-0${account}T10:00:00Z` })],
+])('%s counts twice', (_, respond) => {
+  expect(rowsOf(respond)).toBe(2);
+});
+
+test('an update counts once unless the resource changes again', () => {
+  expect(rowsOf((id) => ({ id, plan: 'gold' }), 'PATCH /accounts/#')).toBe(1);
+  expect(rowsOf((id, call) => ({ id, cents: call * 10 }), 'PATCH /accounts/#')).toBe(2);
+  expect(rowsOf(() => '', 'PUT /accounts/#')).toBe(1);
+});

@@ -1,0 +1,200 @@
+import { doesWork, remember, SqlSession, type StatementResult } from '../sql/session.ts';
+import { parseSql, type Statement, unknownStatement } from '../sql/statement.ts';
+import { clipped, MAX_TEXT } from '../wire/framer.ts';
+import type { OpenCall, Session } from '../wire/session.ts';
+import { housekeeping } from '../wire/tapped-connection.ts';
+import { postgresPurpose, type StatementEnd } from './purpose.ts';
+import { errorFor, failing, message, split, type Work } from './rewrites.ts';
+
+const MAX_BATCH = 100_000;
+/** Room for the name of a statement, which precedes its text. */
+const MAX_NAME = 256;
+
+interface Query {
+  readonly sql: string;
+  readonly statements: readonly Statement[];
+}
+
+/** The messages up to a Sync, or one simple query. */
+interface Batch {
+  readonly call: OpenCall;
+  readonly statements: Statement[];
+  readonly results: StatementResult[];
+  readonly ends: StatementEnd[];
+  /** The text of its last query, and all its arguments. */
+  sql: string;
+  values: string;
+  /** The type of the message that has ended the request. */
+  endedBy?: string;
+  work?: Work;
+  hasFailed?: boolean;
+  isDeadlock?: boolean;
+  /** The proxy's own ROLLBACK follows it, and has not been answered yet. */
+  awaitsRollback?: boolean;
+  /** Of a simple query between the proxy's BEGIN and COMMIT: the part that responds now, and the last CommandComplete. */
+  stage: 'begin' | 'query' | 'commit';
+  completion?: Buffer;
+}
+
+/** Makes calls of the messages of one connection. */
+export class Batches {
+  readonly #session: Session;
+  readonly #sql = new SqlSession('postgres');
+  readonly #prepared = new Map<string, Query>();
+  readonly #portals = new Map<string, readonly Statement[]>();
+  readonly #pending: Batch[] = [];
+  #isInTransaction = false;
+
+  constructor(session: Session) {
+    this.#session = session;
+  }
+
+  startup(call: OpenCall, options: string): void {
+    this.#sql.configure(options.toLowerCase());
+    this.#open(call).endedBy = 'startup';
+    this.#session.describe(call, () => housekeeping('postgres', 'connect'));
+  }
+
+  /** Tells whether the request goes on after this message. */
+  request(type: string, body: string): boolean {
+    const last = this.#pending.at(-1);
+    const batch = last === undefined || last.endedBy ? this.#open(this.#session.begin()) : last;
+    const [{ call }, { tap }] = [batch, this.#session];
+    this.#read(batch, type, body);
+    if ('QSF'.includes(type)) {
+      batch.endedBy = type;
+      this.#session.identify(call, batch.sql.replace(/'[^']*'/g, ''), batch.values);
+    }
+    // After a Flush the caller may wait for the server, so the call is named by its statements so far.
+    if (batch.endedBy || (type === 'H' && batch.work)) this.#describe(batch);
+    if (batch.endedBy && call.trace?.fails && batch.work?.statement.kind === 'commit') {
+      batch.awaitsRollback = true;
+      tap?.requests.add(message('Q', 'rollback\0'));
+    }
+    if (call.trace || type === 'H') tap?.requests.pass();
+    return !batch.endedBy;
+  }
+
+  response(type: string, body: string): void {
+    const [batch] = this.#pending;
+    const responses = this.#session.tap?.responses;
+    const { fails, isSplit } = batch?.call.trace ?? {};
+    if (batch && fails && this.#hidesFailure(batch, type)) return;
+    if (batch && isSplit && batch.endedBy === 'Q' && this.#hidesTransaction(batch, type, body)) return;
+    if (batch) this.#follow(batch, type, body);
+    // A notification ahead of a response is no part of it.
+    if (type === 'A' && responses?.draftBytes === body.length + 5) responses.pass();
+    // The caller has to see a request for its password or for the rows of a COPY, and the responses to a Flush.
+    if (fails || !batch?.endedBy || 'RGW'.includes(type)) responses?.pass();
+  }
+
+  #open(call: OpenCall): Batch {
+    this.#pending.push({ call, statements: [], results: [], ends: [], sql: '', values: '', stage: 'begin' });
+    return this.#pending.at(-1)!;
+  }
+
+  #read(batch: Batch, type: string, body: string): void {
+    const [one = '', two = ''] = 'QPBEC'.includes(type) ? body.split('\0', 2) : [];
+    if (type === 'P') remember(this.#prepared, one, { sql: clipped(two), statements: this.#parse(two) });
+    if (type === 'C') (one.startsWith('S') ? this.#prepared : this.#portals).delete(one.slice(1));
+    if (type === 'E') this.#add(batch, this.#portals.get(one) ?? this.#parse('fetch'), one.length + 10);
+    if (type === 'F') this.#add(batch, this.#parse('select fastpath()'), Number.POSITIVE_INFINITY);
+    if (type === 'Q') {
+      this.#add(batch, this.#parse(one), one.length + 6);
+      batch.sql = batch.values = clipped(one);
+    }
+    if (type === 'B') {
+      const { sql = '', statements = [unknownStatement] } = this.#prepared.get(two) ?? {};
+      remember(this.#portals, one, statements);
+      batch.sql = sql;
+      // The names of portal and statement differ from connection to connection.
+      batch.values = clipped(batch.values + body.slice(one.length + two.length));
+    }
+  }
+
+  /** Without the tap less of a text is kept, and the write of a long WITH may lie in the rest. */
+  #parse(sql: string): readonly Statement[] {
+    const statements = parseSql(sql, 'postgres');
+    const isClipped = !this.#session.tap && sql.length > MAX_TEXT - MAX_NAME;
+    return isClipped && statements.at(-1)?.shape.startsWith('with ')
+      ? [...statements.slice(0, -1), unknownStatement]
+      : statements;
+  }
+
+  #add(batch: Batch, statements: readonly Statement[], messageBytes: number): void {
+    for (const sent of statements) {
+      const statement = this.#sql.send(sent);
+      if (batch.statements.length < MAX_BATCH) batch.statements.push(statement);
+      const offset = Math.max(0, (this.#session.tap?.requests.draftBytes ?? 0) - messageBytes);
+      if (doesWork(statement)) batch.work ??= { statement, offset, isolation: this.#sql.isolation };
+    }
+  }
+
+  #describe({ call, statements, endedBy, work }: Batch): void {
+    const isPreparing = statements.length === 0 && endedBy === 'S';
+    // Behind another call of a pipeline, the state of the transaction is not known yet.
+    const commitsAlone = !this.#isInTransaction && this.#pending.length === 1 && (endedBy === 'Q' || endedBy === 'S');
+    const canSplit = commitsAlone && statements.length > 0 && statements.every(({ isPlainWrite }) => isPlainWrite);
+    this.#session.describe(
+      call,
+      () => (isPreparing ? housekeeping('postgres', 'prepare') : this.#sql.describe(statements)),
+      {
+        fail: (request) => failing(request, endedBy === 'Q' || endedBy === 'F', work),
+        split: canSplit ? (request) => split(request, endedBy === 'Q') : undefined,
+      },
+    );
+  }
+
+  /** Replaces the error that the proxy has provoked. Tells whether the message answers the proxy alone. */
+  #hidesFailure(batch: Batch, type: string): boolean {
+    const { responses } = this.#session.tap!;
+    if (type === 'E' && !batch.hasFailed) responses.rewrite(() => errorFor(batch.work));
+    if (!batch.hasFailed || !(type === 'C' || (type === 'Z' && batch.awaitsRollback))) return false;
+    batch.awaitsRollback = false;
+    responses.drop();
+    return true;
+  }
+
+  /** The server completes the last statement of a simple query only once it has committed, and so does the proxy. */
+  #hidesTransaction(batch: Batch, type: string, body: string): boolean {
+    const { responses } = this.#session.tap!;
+    const { stage, results, statements, completion } = batch;
+    if (type === 'C' && stage === 'query') {
+      if (results.length === statements.length - 1) batch.completion = responses.drop(body.length + 5);
+      return false;
+    }
+    if (type !== 'C' && (type !== 'Z' || stage === 'commit')) return false;
+    responses.drop(body.length + 5);
+    if (type === 'Z') batch.stage = stage === 'begin' ? 'query' : 'commit';
+    else if (completion) responses.add(completion);
+    return true;
+  }
+
+  #follow(batch: Batch, type: string, body: string): void {
+    if (type === 'Z') this.#finish(batch, body);
+    // PortalSuspended ends a statement of which the caller wants only some rows.
+    if (!'CsE'.includes(type)) return;
+    const { call, statements, results, ends } = batch;
+    batch.isDeadlock ||= body.includes('\0C40P01\0');
+    const statement = statements[ends.length];
+    if (ends.length < MAX_BATCH) ends.push({ tag: type === 'E' ? null : body || 'SELECT', statement });
+    if (type === 'E' || (body === 'ROLLBACK\0' && statement?.kind === 'commit')) batch.hasFailed = true;
+    else if (!batch.hasFailed && results.length < MAX_BATCH) results.push({ rows: body.endsWith(' 0\0') ? 0 : null });
+    if (call.trace?.isSplit && (type === 'E' || results.length === statements.length))
+      this.#session.tap?.hasRun(call.trace, type === 'E');
+  }
+
+  #finish({ call, statements, results, ends, hasFailed = false, isDeadlock = false }: Batch, status: string): void {
+    this.#pending.shift();
+    const isInTransaction = status !== 'I';
+    this.#isInTransaction = isInTransaction;
+    const result = this.#sql.settle(statements, results, { hasFailed, isDeadlock, isInTransaction });
+    if (!isInTransaction && this.#pending.length === 0) this.#sql.idle();
+    this.#session.settle(
+      call,
+      // Statements may have followed a Flush.
+      ({ shape }) => (statements.length > 1 ? { ...this.#sql.describe(statements), ...result, shape } : result),
+      postgresPurpose(ends, status),
+    );
+  }
+}
