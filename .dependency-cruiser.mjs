@@ -141,7 +141,7 @@ export const floors = {
     ['presets'],
     ['description'],
   ],
-  'chaos/calls': [['state', 'trace'], ['effects'], ['harness'], ['cases'], ['faults', 'races', 'start']],
+  'chaos/calls': [['state', 'trace'], ['effects'], ['harness'], ['sight'], ['cases'], ['faults', 'races', 'start']],
   'chaos/kubernetes': [['environment'], ['description'], ['jobs'], ['commands']],
   'chaos/compose': [['description', 'docker']],
   'chaos/runner': [

@@ -1,13 +1,17 @@
-import { type Cluster, rehearsal, type Target } from '@qflow/core';
+import { type CaseRun, type Cluster, rehearsal, type Target, valuesOfEvents } from '@qflow/core';
 import { applicationOf, items } from '@qflow/systems';
-import { NotServed, Requester } from './harness/requester.ts';
+import { describeMasks } from './describe-masks.ts';
+import type { Fact } from './effects/facts.ts';
+import { Harness } from './harness/harness.ts';
+import { subjectsFor } from './harness/subjects.ts';
+import { survey } from './sight/survey.ts';
+import { describeUnseen, UNSEEN_EVENT, type Unseen } from './sight/unseen.ts';
 import { labelOf, type Point } from './trace/point.ts';
-import { Recorder } from './trace/recorder.ts';
-import { NO_PROXY, unscheduledIn } from './trace/unscheduled.ts';
+import { unscheduledIn } from './trace/unscheduled.ts';
 
 const MOST_CALLS = 200;
 
-/** The calls of each operation, as lines for `--try`. None where no proxy sees them. */
+/** The calls of each operation and the masks, as lines for `--try`. None where no proxy sees them. */
 export async function describeCalls(target: Target, cluster: Cluster, signal: AbortSignal): Promise<readonly string[]> {
   const { application, isApplication } = applicationOf(target) ?? {};
   if (
@@ -17,30 +21,49 @@ export async function describeCalls(target: Target, cluster: Cluster, signal: Ab
     cluster.links?.tap === undefined
   )
     return [];
-  const run = rehearsal(cluster, target.timeoutMs ?? items(application).timeoutMs, signal);
-  const recorder = new Recorder(run, application.services);
-  const requester = new Requester(run, application, recorder);
-  await recorder.listenWhileIdle();
-  const unscheduled = await unscheduledIn(cluster);
+  const run: CaseRun = {
+    ...rehearsal(cluster, target.timeoutMs ?? items(application).timeoutMs, signal),
+    selection: 'none',
+    healing: {
+      scope() {
+        throw new Error('a trial injects no fault');
+      },
+    },
+    exits: () => [],
+    onCase: () => undefined,
+  };
   const lines: string[] = [];
+  await new Harness(run, application).use(async (harness) => void lines.push(...(await describeOperations(harness))));
+  const unseen = valuesOfEvents<Unseen>(run.history.soFar(), UNSEEN_EVENT).map(
+    (one) => `Inconclusive: ${describeUnseen(one)}`,
+  );
+  const unscheduled = (await unscheduledIn(cluster)).map(({ what, why }) => `Not shown are ${what}: ${why}`);
+  return [...lines, ...new Set(unseen), ...unscheduled].map((line) => line.replace(/\p{Cc}/gu, ' '));
+}
+
+async function describeOperations(harness: Harness): Promise<readonly string[]> {
+  const { application, run } = harness;
+  const [lines, effects] = [[] as string[], [] as Fact[]];
+  // The other suites may still run, so an obstacle is a line and no error.
+  const note = ({ message }: Error): undefined => {
+    run.signal.throwIfAborted();
+    lines.push(`  unknown: ${message}`);
+  };
+  await harness.openStores().catch(note);
   for (const operation of application.operations) {
     lines.push(`Calls of ${operation.name}:`);
-    try {
-      const { calls } = await requester.profileOf(operation);
-      lines.push(...calls.slice(0, MOST_CALLS).map(lineOf));
-      if (calls.length > MOST_CALLS) lines.push(`  and ${calls.length - MOST_CALLS} more`);
-      if (calls.length === 0) lines.push(`  none${unscheduled.length === 0 ? `; ${NO_PROXY}` : ''}`);
-    } catch (thrown) {
-      if (!(thrown instanceof NotServed)) throw thrown;
-      lines.push(`  unknown: ${thrown.message}`);
-    }
+    const sample = (await survey(harness, subjectsFor(application, operation)[0]!).catch(note))?.samples[0];
+    const calls = sample?.traces[0] ?? [];
+    effects.push(...(sample?.facts ?? []));
+    lines.push(...calls.slice(0, MOST_CALLS).map(lineOf));
+    if (calls.length > MOST_CALLS) lines.push(`  and ${calls.length - MOST_CALLS} more`);
   }
-  return [...lines, ...unscheduled.map(({ what, why }) => `Not shown are ${what}: ${why}`)];
+  return [...lines, ...describeMasks(harness, effects)];
 }
 
 /** A bracket joins the calls of a transaction. */
 function lineOf(call: Point, place: number, calls: readonly Point[]): string {
   const wasOpen = calls.slice(0, place).findLast(({ connection }) => connection === call.connection)?.isInTransaction;
   const bracket = call.isInTransaction ? (wasOpen ? '│' : '┌') : wasOpen ? '└' : ' ';
-  return `  ${bracket} ${labelOf(call).replace(/\p{Cc}/gu, ' ')}${call.isDurable ? '  (durable)' : ''}`;
+  return `  ${bracket} ${labelOf(call)}${call.isDurable ? '  (durable)' : ''}`;
 }

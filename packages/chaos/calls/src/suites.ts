@@ -2,9 +2,10 @@ import { CALL_TAP, type Cases, defaultStopConditions, type Experiment, FIRST_STA
 import { type Application, appExperiment, applicationOf, type ItemOperation, items } from '@qflow/systems';
 import { callsReached, checkOf } from './cases/checks.ts';
 import type { CheckName } from './cases/rules.ts';
-import { runFaults, VERSION_FIELDS } from './faults/faults.ts';
+import { runFaults } from './faults/faults.ts';
 import { Harness } from './harness/harness.ts';
 import { runRaces } from './races/races.ts';
+import { writesSeen } from './sight/unseen.ts';
 import { FIELDS_OF_ATTEMPT, runStart } from './start/start.ts';
 import { NO_PROXY } from './trace/unscheduled.ts';
 
@@ -82,8 +83,7 @@ const faults = (application: Application, operation: ItemOperation): Definition 
     description: `cut each call of ${operation.name}, fail it, lose its response, and kill its caller`,
     needs,
     victims: 1,
-    run: async (run) =>
-      new Harness(run, application, { unsteadyFields: VERSION_FIELDS }).use((harness) => runFaults(harness, operation)),
+    run: async (run) => new Harness(run, application).use((harness) => runFaults(harness, operation)),
   },
 });
 
@@ -109,6 +109,7 @@ function experimentOf(application: Application, { checks, ...definition }: Defin
   const { services, hosting, invariant } = application;
   const names = [
     ...checks.filter((check) => check !== 'invariant' || invariant !== undefined),
+    'exact-state' as const,
     'same-outcome' as const,
   ];
   return {
@@ -121,6 +122,6 @@ function experimentOf(application: Application, { checks, ...definition }: Defin
     onlyIfNamed: true,
     workload: items(application),
     stopConditions: defaultStopConditions.filter(({ stop }) => stop.startsWith('host-')),
-    checks: [...names.map(checkOf), callsReached],
+    checks: [...names.map(checkOf), writesSeen, callsReached],
   };
 }

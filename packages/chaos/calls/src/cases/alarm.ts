@@ -1,6 +1,8 @@
 import type { NodeEvent } from '@qflow/checkers';
 import type { TracedCall } from '@qflow/core';
-import { type Mismatch, subjectsOf } from '../effects/compare.ts';
+import { type Mismatch, mismatchOf, subjectsOf } from '../effects/compare.ts';
+import { groupsOf } from '../effects/facts.ts';
+import type { Excuse, Graded } from '../effects/grader.ts';
 import type { Line } from '../effects/masks.ts';
 
 /** The difference of a case from the nearest sound outcome. */
@@ -47,7 +49,7 @@ interface Evidence {
   'broken-start': FailedStart;
   'single-use-command': FailedStart;
   'late-job': Compared;
-  'minor-difference': Compared;
+  'minor-difference': Compared & { excuse: Excuse };
   'error-in-race': { sender: Sender; status: number };
   'response-in-race': Compared;
   'misleading-response': { sender: Sender; status: number; content?: 'other' | undefined };
@@ -75,3 +77,15 @@ export const compared = (mismatch: Mismatch, comparedWith = 'without a fault'): 
   mismatch,
   comparedWith,
 });
+
+export const minorAlarm = (excuse: Excuse, mismatch: Mismatch, comparedWith?: string): Alarm => ({
+  rule: 'minor-difference',
+  excuse,
+  ...compared(mismatch, comparedWith),
+});
+
+/** One warning for each excuse. */
+export const minorIn = ({ minor }: Graded, comparedWith?: string): readonly Alarm[] =>
+  groupsOf(minor, ({ excuse }) => excuse).map((group) =>
+    minorAlarm(group[0]!.excuse, mismatchOf(group.map(({ pair }) => pair)), comparedWith),
+  );

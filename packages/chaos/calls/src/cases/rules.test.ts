@@ -1,5 +1,7 @@
+import { rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { charge, debit, retried, type Suite, simulate } from '../testing/simulate.ts';
+import { charge, debit, retried, type Suite, scratchFolder, simulate } from '../testing/simulate.ts';
 import type { Handler, Program } from '../testing/simulated-application.ts';
 import type { RuleName } from './alarm.ts';
 
@@ -32,6 +34,55 @@ const sending =
 const twins: Readonly<Record<RuleName, Twins>> = {
   'both-accepted': ['races', (bug) => readThenWrite(() => !bug, 60)],
   'no-serial-order': ['races', (bug) => readThenWrite(() => !bug, 10)],
+  'both-won': [
+    'races',
+    (bug) => ({
+      async spend({ db, id, value }) {
+        const isTaken = (await db.select('cards', id))!.owner !== undefined;
+        const won =
+          !isTaken && (await db.update('cards', id, ({ owner }) => (bug || owner === undefined) && { owner: value }));
+        return { status: won ? 'ACCEPT' : 'ABORT' };
+      },
+    }),
+  ],
+  'response-in-race': [
+    'races',
+    (bug) => ({
+      async spend({ db, id }) {
+        const written = await charge({ db, id });
+        return bug ? db.select('cards', id) : written;
+      },
+    }),
+  ],
+  'minor-difference': [
+    'calls',
+    (bug) => ({
+      async spend({ db, id }) {
+        const work = () => charge({ db, id }).then(() => db.insert('audit_log'));
+        await (bug ? work() : db.transaction(work));
+      },
+    }),
+  ],
+  'lost-files': [
+    'calls',
+    (bug) => {
+      const dataDirectory = scratchFolder();
+      const fileOf = (id: number): string => join(dataDirectory, `${id}.png`);
+      return {
+        dataDirectory,
+        async card({ db }) {
+          const card = await db.insert('cards');
+          writeFileSync(fileOf(card!.id), '');
+          return card;
+        },
+        async spend({ db, id }) {
+          if (bug) rmSync(fileOf(id), { force: true });
+          await db.update('cards', id, () => ({ picture: 'none' }));
+          rmSync(fileOf(id), { force: true });
+        },
+      };
+    },
+  ],
   'stale-read': [
     'races',
     (bug) => {

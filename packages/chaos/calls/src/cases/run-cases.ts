@@ -5,7 +5,7 @@ import type { Attempt, Case } from './case.ts';
 import { identitiesOf } from './case-id.ts';
 import type { RecordedFinding } from './checks.ts';
 import { onlyWarns, rules } from './rules.ts';
-import { differencesIn, sentenceOf } from './wording.ts';
+import { differencesIn, excuseOf, sentenceOf } from './wording.ts';
 
 const QUICK_CASES = 12;
 /** The pauses after which a case tries again to meet its call, while a client reconnects or a circuit breaker closes. */
@@ -69,6 +69,7 @@ async function runCase(context: Context, one: Planned, findings: Map<string, Rec
       cases: [],
       summary: `${event}: ${sentenceOf(alarm)}`,
       cure,
+      ...(excuseOf(alarm) && { excuse: excuseOf(alarm)! }),
       lanes,
       steps,
       comparedWith: shown.comparedWith ?? '',

@@ -1,4 +1,5 @@
 import type { CaseStep } from '@qflow/core';
+import { traitsOf } from '@qflow/protocols';
 import type { Reply } from '@qflow/systems';
 import type { Words } from '../harness/words.ts';
 import { brief, type Point } from '../trace/point.ts';
@@ -48,5 +49,7 @@ export function callSteps(
 
 function remarkOn({ outcome, isEmpty, kind, protocol }: Point): string {
   if (outcome !== 'ok') return ' (fails)';
-  return isEmpty && protocol !== 'http' && (kind === 'read' || kind === 'write') ? ' (finds nothing)' : '';
+  return isEmpty && traitsOf(protocol).effect === 'stores' && (kind === 'read' || kind === 'write')
+    ? ' (finds nothing)'
+    : '';
 }

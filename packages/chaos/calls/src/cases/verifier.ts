@@ -1,6 +1,5 @@
 import { runInvariant } from '@qflow/systems';
-import { compare, storedIn } from '../effects/compare.ts';
-import { Execution } from '../harness/execution.ts';
+import { storedIn } from '../effects/compare.ts';
 import type { Harness, Reference } from '../harness/harness.ts';
 import { exchangeOf, NotServed } from '../harness/requester.ts';
 import { type Alarm, causeOf, compared } from './alarm.ts';
@@ -15,7 +14,7 @@ const LONGEST_PAUSE_MS = 500;
 /** Gives the application time to put things right, and applies the rules that hold after every case. */
 export class Verifier {
   readonly #harness: Harness;
-  readonly #plain: Reference;
+  readonly plain: Reference;
   readonly #leaks: Leaks;
   /** Causes that have had all of `promises.within` once. */
   readonly #waitedOut = new Set<string>();
@@ -29,7 +28,7 @@ export class Verifier {
 
   private constructor(harness: Harness, plain: Reference, leaks: Leaks) {
     this.#harness = harness;
-    this.#plain = plain;
+    this.plain = plain;
     this.#leaks = leaks;
   }
 
@@ -104,15 +103,18 @@ export class Verifier {
   /** A request on a fresh item has to be acknowledged, and to change every table that it changes otherwise. */
   #plainRequest(): Promise<readonly Alarm[]> {
     const harness = this.#harness;
-    const { scenario, samples } = this.#plain;
+    const { scenario, samples } = this.plain;
     const subject = 'a plain request';
     return this.untilRight(async () => {
       try {
-        const execution = await Execution.begin(harness, scenario);
+        const execution = await harness.begin(scenario);
         const reply = await execution.send(0);
         if (reply.kind !== 'accepted') throw new NotServed(reply);
         await execution.rest();
-        const mismatch = compare(harness.linesOf(samples[0]!.facts), harness.linesOf(await execution.observe()));
+        const whole = harness.linesOf(samples[0]!.facts);
+        const mismatch = harness
+          .graderFor({ after: 'fault', outcomes: [whole] })
+          .grade(whole, harness.linesOf(await execution.observe()));
         if (storedIn(mismatch.missing).length === 0) return [];
         return [{ rule: 'no-recovery', ...compared(mismatch), subject, sender: 'plain' }];
       } catch (thrown) {
@@ -156,6 +158,7 @@ export class Verifier {
   #limitMs(alarm: Alarm): number {
     const { requester, recorder, application } = this.#harness;
     const { hasBackground, withinMs } = requester;
+    if (alarm.rule === 'minor-difference' || alarm.rule === 'response-in-race' || alarm.rule === 'both-won') return 0;
     if (this.#waitedOut.has(causeOf(alarm)))
       return Math.min(
         withinMs,

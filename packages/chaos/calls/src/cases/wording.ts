@@ -1,8 +1,20 @@
 import type { CaseDifference } from '@qflow/core';
-import { differencesOf, type Mismatch, subjectsOf } from '../effects/compare.ts';
+import {
+  differencesOf,
+  isRead,
+  linesIn,
+  type Mismatch,
+  pairsIn,
+  pathsThatDiffer,
+  subjectsOf,
+} from '../effects/compare.ts';
+import { STATUS } from '../effects/facts.ts';
+import type { Excuse } from '../effects/grader.ts';
 import type { Line } from '../effects/masks.ts';
+import { tableOf } from '../effects/names.ts';
 import { brief } from '../trace/point.ts';
 import type { Alarm, RuleName, Sender } from './alarm.ts';
+import { onlyWarns } from './rules.ts';
 
 const senders: Readonly<Record<Sender, string>> = {
   A: 'A',
@@ -96,4 +108,40 @@ export function differencesIn(alarm: Alarm): readonly CaseDifference[] {
   if (alarm.rule !== 'both-accepted' || alarm.expected === alarm.status) return ofState;
   const { loser, expected, status } = alarm;
   return [{ subject: `the response to ${loser}`, expected: String(expected), found: String(status) }, ...ofState];
+}
+
+const excuses: Readonly<Record<Excuse, string>> = {
+  refusal: 'a refused request makes this change too',
+  retry: 'a retry gives exactly the sound state',
+  'unseen-by-reads': 'the reads query this data, and show no difference',
+  expires: 'the key expires, and no read shows a difference',
+  'other-store': 'no transaction spans both stores, and no read shows a difference',
+  'error-path': 'only an error path writes this, and no read shows a difference',
+  name: 'the name suggests a log, a message or a count of attempts',
+};
+
+/** The narrowest names that cover a difference, as a list in YAML. */
+function listOf(mismatch: Mismatch): string {
+  const names = pairsIn(mismatch).flatMap((pair) => {
+    const { fact } = (pair[0] ?? pair[1])!;
+    const columns = pathsThatDiffer(...pair)
+      .filter((path) => path !== STATUS)
+      .map((path) => path.replaceAll('[]', ''));
+    if (fact.store === undefined) return columns;
+    const isRow = (fact.kind === 'added' || fact.kind === 'removed') && pair.includes(undefined);
+    return isRow ? tableOf(fact) : columns.map((column) => `${tableOf(fact)}.${column.split('.')[0]}`);
+  });
+  const widest = [...new Set(names)].filter((name) => !names.some((other) => name.startsWith(`${other}.`)));
+  return `[${widest.map((name) => (/^\w[\w./ -]*$/.test(name) ? name : `'${name.replaceAll("'", "''")}'`)).join(', ')}]`;
+}
+
+/** For a warning, its reason. For a failure that no read shows, the line that would excuse it. */
+export function excuseOf(alarm: Alarm): string | undefined {
+  const { rule, mismatch } = alarm;
+  if (rule === 'minor-difference' || rule === 'repeated-message')
+    return `Only a warning, since ${excuses[rule === 'minor-difference' ? alarm.excuse : 'name']}. To fail on it, add under "target": compare: ${listOf(mismatch)}`;
+  if (mismatch === undefined || onlyWarns(rule) || rule === 'both-accepted') return undefined;
+  const ways = rule === 'half-done' ? [{ missing: [], extra: alarm.left }, mismatch] : [mismatch];
+  const unread = ways.find((one) => linesIn(one).length > 0 && !linesIn(one).some(isRead));
+  return unread && `No read shows this difference. If it does no harm, add under "target": ignore: ${listOf(unread)}`;
 }

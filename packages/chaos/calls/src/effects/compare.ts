@@ -1,11 +1,16 @@
 import type { CaseDifference } from '@qflow/core';
+import { traitsOf } from '@qflow/protocols';
 import { STATUS, STEP } from './facts.ts';
+import { spelt } from './generated.ts';
 import type { Line } from './masks.ts';
+import { isSent } from './roles.ts';
 
 export interface Mismatch {
   readonly missing: readonly Line[];
   readonly extra: readonly Line[];
 }
+
+export type LinePair = readonly [expected: Line | undefined, found: Line | undefined];
 
 const MOST_DIFFERENCES = 8;
 const MOST_FIELDS = 5;
@@ -40,10 +45,7 @@ export const pathsThatDiffer = (one: Line | undefined, other: Line | undefined):
   );
 
 /** Each missing line with the extra one that stands in its place, if any does. */
-export function pairsIn({
-  missing,
-  extra,
-}: Mismatch): readonly (readonly [expected: Line | undefined, found: Line | undefined])[] {
+export function pairsIn({ missing, extra }: Mismatch): readonly LinePair[] {
   const left = new Set(extra);
   const pairs = missing.map((line) => {
     const [nearest] = [...left]
@@ -55,6 +57,11 @@ export function pairsIn({
   return [...pairs, ...[...left].map((line) => [undefined, line] as const)];
 }
 
+export const mismatchOf = (pairs: readonly LinePair[]): Mismatch => ({
+  missing: pairs.flatMap(([expected]) => expected ?? []),
+  extra: pairs.flatMap(([, found]) => found ?? []),
+});
+
 /** The tables that differ, or else the reads. */
 export function subjectsOf(mismatch: Mismatch): string {
   const all = linesIn(mismatch);
@@ -65,9 +72,9 @@ export function subjectsOf(mismatch: Mismatch): string {
 /** For results: only the fields that differ, and no value of a field with the name of a secret. */
 export function differencesOf(mismatch: Mismatch): readonly CaseDifference[] {
   const all = linesIn(mismatch);
-  // Equal fields follow from the number of rows, where that differs too.
+  // Equal fields follow from the rows, where those differ too.
   const tells = ({ fact }: Line): boolean =>
-    fact.kind !== 'shared' || !all.some((one) => one.fact.kind === 'added' && one.fact.subject === fact.subject);
+    fact.kind !== 'shared' || !all.some((one) => one.fact.kind !== 'shared' && one.fact.subject === fact.subject);
   const [missing, extra] = [mismatch.missing, mismatch.extra].map((lines) =>
     lines.filter(tells).slice(0, 10 * MOST_DIFFERENCES),
   );
@@ -78,7 +85,7 @@ export function differencesOf(mismatch: Mismatch): readonly CaseDifference[] {
       const { store, subject, owner, kind } = (expected ?? found)!.fact;
       const differing = pathsThatDiffer(expected, found);
       const paths = differing.includes(STATUS) ? [STATUS] : differing;
-      const nouns = store?.protocol === 'http' ? ['call', 'no such call'] : words[kind];
+      const nouns = isSent((expected ?? found)!.fact) ? ['call', 'no such call'] : words[kind];
       const textOf = (line: Line | undefined): string =>
         line === undefined ? nouns[1]! : [nouns[0], fieldsText(line, paths)].filter(Boolean).join(': ');
       return {
@@ -93,23 +100,27 @@ const words = {
   added: ['new row', 'no such row'],
   removed: ['deleted', 'not deleted'],
   changed: ['', 'no such change'],
-  shared: ['in the new rows', 'the new rows differ'],
+  shared: ['in the written rows', 'the written rows differ'],
   read: ['', ''],
 } as const;
 
 function fieldsText({ fact, fields }: Line, paths: readonly string[]): string {
   // Labels and plain values tell more than masked ones.
   const rank = (path: string): number =>
-    fields.get(path)?.includes('‹') ? 0 : /^(#|\*|<\w+>|null)$/.test(fields.get(path) ?? '') ? 2 : 1;
+    fields.get(path)?.includes('‹') ? 0 : /^(#|\*|<[^>]+>|null)$/.test(fields.get(path) ?? '') ? 2 : 1;
   const texts = paths
-    .filter((path) => path !== 'returnsId')
-    .sort((one, other) => rank(one) - rank(other))
+    .toSorted((one, other) => rank(one) - rank(other))
     .map((path) => {
       const [name, value] = [path || 'body', fields.get(path)];
       if (value === undefined)
         return `${name} ${{ changed: 'unchanged', shared: 'differs' }[fact.kind as string] ?? 'absent'}`;
-      if (secretField.test(`${fact.store?.protocol === 'redis' ? fact.subject : ''} ${path}`)) return `${name} = ***`;
-      if (value.startsWith(STEP)) return `${name} ${fact.before?.get(path)} → ${fact.fields.get(path)}`;
+      if (
+        secretField.test(
+          `${fact.store !== undefined && traitsOf(fact.store.protocol).usuallyCaches ? fact.subject : ''} ${path}`,
+        )
+      )
+        return `${name} = ***`;
+      if (value.startsWith(STEP)) return spelt(`${name} ${fact.before?.get(path)} → ${fact.fields.get(path)}`, 'exact');
       // A part of a secret would pass the mask of the run.
       return `${name} = ${value.length > LONGEST_VALUE ? `${value.slice(0, LONGEST_VALUE).replace(/[^\s,]*$/, '')}…` : value}`;
     });

@@ -1,22 +1,26 @@
 import type { CallProtocol } from '@qflow/core';
+import { traitsOf } from '@qflow/protocols';
 import { KEYLESS, type RowTraits } from '@qflow/protocols/readers';
 import type { Reply } from '@qflow/systems';
-import type { Change } from '../state/stores.ts';
-import { type Fields, fieldsOf, isEarlier, labelsIn, type NameOf } from './fields.ts';
+import type { Change, ForeignKey } from '../state/stores.ts';
+import { type Fields, fieldsOf, isEarlier, labelsIn, type Names, withLabels } from './fields.ts';
+import { idToken, stepOfTime, uuidsIn, withoutTimes } from './generated.ts';
 
-/** One part of the effect of a run: a row that it left, or the response to a read. */
+/** One part of the effect of a run: a row that it left, or a response. */
 export interface Fact extends RowTraits {
-  /** `shared`: the fields in which added rows are equal. It shows a number that was given out twice, whatever its value. */
+  /** `shared`: the fields in which written rows are equal. It shows a number that was given out twice, whatever its value. */
   readonly kind: 'added' | 'changed' | 'removed' | 'shared' | 'read';
-  /** Absent for a read. */
+  /** Absent for a response. */
   readonly store?: { readonly service: string; readonly protocol: CallProtocol };
   /** A table, or the name of a read. */
   readonly subject: string;
   /** The labels in a row that was there before. They tell the account that pays from the one that is paid. */
   readonly owner: string;
-  /** Of a changed row: those that differ. A number also has its step, under its path with `STEP`. */
+  /** Of a changed row: those that differ. A number or a time also has its step, under its path with `STEP`. */
   readonly fields: Fields;
   readonly before?: Fields;
+  /** Of a read: the tables and keys that it has queried. */
+  readonly touches?: readonly string[];
 }
 
 export const STEP = '±';
@@ -29,16 +33,56 @@ const numberIn = (values: readonly string[] = []): number =>
 
 export const nameOfFact = ({ kind, store, subject }: Fact): string => `${kind} ${store?.service ?? ''} ${subject}`;
 
-export function factsOf(changes: readonly Change[], nameOf: NameOf): readonly Fact[] {
+const nameOfRow = ({ table, after }: Change, { nameOf }: Names): string =>
+  [table, ...new Set(labelsIn(withLabels(after!, nameOf)).toSorted())].join(' ').replace(/[‹›]/g, '');
+
+/** Adds the names of the new rows whose key is a UUID. Of several rows with one UUID, that with the shortest key has made it. */
+export function withNewRows({ nameOf, times }: Names, changes: readonly Change[]): Names {
+  const added = changes
+    .filter(({ before, protocol }) => before === undefined && traitsOf(protocol).hasTransactions)
+    .sort((one, other) => uuidsIn(other.key).length - uuidsIn(one.key).length || other.table.localeCompare(one.table));
+  const rows = added.flatMap((row) => uuidsIn(row.key).map((id) => [id, nameOfRow(row, { nameOf, times })] as const));
+  return { nameOf, times, rows: new Map(rows) };
+}
+
+export function factsOf(
+  changes: readonly Change[],
+  names: Names,
+  foreignKeys: readonly ForeignKey[] = [],
+): readonly Fact[] {
+  const { nameOf } = names;
+  const parents = new Map(
+    foreignKeys.map((key) => {
+      const added = changes.filter(
+        ({ service, table, before }) => service === key.service && table === key.target && !before,
+      );
+      return [
+        key,
+        new Map(added.map((row) => [String(JSON.parse(row.after!)[key.targetColumn]), nameOfRow(row, names)])),
+      ];
+    }),
+  );
+  /** A number that refers to a new row gets the name of that row. */
+  function written(service: string, table: string, row: string): Fields {
+    const fields = new Map(fieldsOf(row, names));
+    for (const key of foreignKeys.filter((one) => one.service === service && one.table === table)) {
+      const id = fields.get(key.column)?.join() ?? '';
+      const parent = parents.get(key)!.get(id);
+      if (parent !== undefined) fields.set(key.column, [idToken(id, parent)]);
+    }
+    return fields;
+  }
   return withKeylessUpdates(changes).flatMap(({ service, protocol, table, key, before, after, ...traits }): Fact[] => {
     // A late job of an earlier case is not the doing of this one.
     if ((before === undefined || after === undefined) && isEarlier(before ?? after!, nameOf)) return [];
     const base = { store: { service, protocol }, subject: table, ...traits };
-    if (before === undefined) return [{ kind: 'added', owner: '', fields: fieldsOf(after, nameOf), ...base }];
-    const old = fieldsOf(before, nameOf);
+    if (before === undefined) return [{ kind: 'added', owner: '', fields: written(service, table, after!), ...base }];
+    const old = fieldsOf(before, names);
     const owner = [...new Set(labelsIn([...old.values()].join()))].sort().join(' ');
     if (after === undefined) return [{ kind: 'removed', owner, fields: new Map(), ...base }];
-    return [{ kind: 'changed', owner, fields: changedFields(old, fieldsOf(after, nameOf)), before: old, ...base }];
+    return [
+      { kind: 'changed', owner, fields: changedFields(old, written(service, table, after)), before: old, ...base },
+    ];
   });
 }
 
@@ -46,9 +90,10 @@ function changedFields(before: Fields, after: Fields): Fields {
   const fields = new Map<string, readonly string[]>();
   for (const path of new Set([...before.keys(), ...after.keys()])) {
     const [old = [], now = []] = [before.get(path), after.get(path)];
-    if (old.join('\0') === now.join('\0')) continue;
+    const minutes = stepOfTime(old.join(), now.join());
+    if (minutes === 0 || old.join('\0') === now.join('\0')) continue;
     fields.set(path, now.length === 0 ? ['(none)'] : now);
-    const step = Number((numberIn(now) - numberIn(old)).toFixed(6));
+    const step = minutes || Number((numberIn(now) - numberIn(old)).toFixed(6));
     if (!Number.isNaN(step) && !isId(path)) fields.set(path + STEP, [String(step)]);
   }
   return fields;
@@ -72,21 +117,37 @@ function withKeylessUpdates(changes: readonly Change[]): readonly Change[] {
   return [...changes.filter(({ key }) => !key.startsWith(KEYLESS)), ...paired];
 }
 
-export function sharedFactsOf(facts: readonly Fact[]): readonly Fact[] {
-  const added = facts.filter(({ kind, store }) => kind === 'added' && store?.protocol !== 'http');
-  return groupsOf(added, nameOfFact).map((rows) => {
-    const fields = [...new Set(rows.flatMap((row) => [...row.fields.keys()]))].flatMap((path) => {
-      const values = rows.map((row) => row.fields.get(path)?.join() ?? '').filter((value) => /\d/.test(value));
+/** The numbers and ids that are equal in several of these facts. */
+export function sharedBy(facts: readonly Fact[]): Fields {
+  const paths = [...new Set(facts.flatMap(({ fields }) => [...fields.keys()]))].filter(
+    (path) => !path.endsWith(STEP) && path !== STATUS,
+  );
+  return new Map(
+    paths.flatMap((path) => {
+      const values = facts
+        .map(({ fields }) => withoutTimes(fields.get(path)?.join() ?? ''))
+        .filter((value) => /[\d⟦]/.test(value));
       const distinct = new Set(values).size;
       return distinct === values.length ? [] : [[path, [distinct === 1 ? 'the same' : `${distinct} values`]] as const];
-    });
-    return { ...rows[0]!, kind: 'shared', fields: new Map(fields) };
-  });
+    }),
+  );
+}
+
+export function sharedFactsOf(facts: readonly Fact[]): readonly Fact[] {
+  const written = facts.filter(
+    ({ kind, store, expires }) => kind !== 'removed' && !expires && traitsOf(store!.protocol).effect === 'stores',
+  );
+  return groupsOf(written, nameOfFact).map((rows) => ({
+    ...rows[0]!,
+    kind: 'shared',
+    owner: '',
+    fields: sharedBy(rows),
+  }));
 }
 
 /** Error pages vary, so only a success has a body. */
-export function factOfRead(subject: string, { status, body }: Pick<Reply, 'status' | 'body'>, nameOf: NameOf): Fact {
-  const content = status >= 200 && status < 300 ? fieldsOf(body, nameOf) : [];
+export function factOfRead(subject: string, { status, body }: Pick<Reply, 'status' | 'body'>, names: Names): Fact {
+  const content = status >= 200 && status < 300 ? fieldsOf(body, names) : [];
   return { kind: 'read', subject, owner: '', fields: new Map([[STATUS, [String(status)]], ...content]) };
 }
 

@@ -1,3 +1,5 @@
+import { type GeneratedNames, spelt, withTokens } from './generated.ts';
+
 /** The leaves of a document by path. The elements of a list share one path. */
 export type Fields = ReadonlyMap<string, readonly string[]>;
 
@@ -5,21 +7,17 @@ export type Fields = ReadonlyMap<string, readonly string[]>;
 export type NameOf = (word: string) => string;
 
 const toolWord = /qc[0-9a-f]{12}(v\d)?/gi;
-const uuid = /[0-9a-f]{8}(-?[0-9a-f]{4}){3}-?[0-9a-f]{12}/gi;
-const date = /\d{4}-\d\d-\d\d([T ][\d:.]+(Z| ?[+-][\d:]+)?)?|\b\d\d:\d\d:\d\d(\.\d+)?/g;
 const DEEPEST = 32;
-/** A number is a time if it lies so near the present, in seconds or a finer unit. */
-const NEAR_SECONDS = 4e7;
 
-const isTime = (digits: string): boolean =>
-  [1, 1e3, 1e6, 1e9].some((unit) => Math.abs(Number(digits) / unit - Date.now() / 1_000) < NEAR_SECONDS);
+/** The names that one run gives to its words, ids and times. */
+export interface Names extends GeneratedNames {
+  readonly nameOf: NameOf;
+}
 
-const normalised = (text: string, nameOf: NameOf): string =>
-  text
-    .replace(toolWord, (word) => `‹${nameOf(word.toLowerCase())}›`)
-    .replace(uuid, '<uuid>')
-    .replace(date, '<time>')
-    .replace(/\b\d{10,19}(\.\d+)?\b/g, (digits) => (isTime(digits) ? '<time>' : digits));
+export const withLabels = (text: string, nameOf: NameOf): string =>
+  text.replace(toolWord, (word) => `‹${nameOf(word.toLowerCase())}›`);
+
+const normalised = (text: string, names: Names): string => withTokens(withLabels(text, names.nameOf), names);
 
 /** The labels of this run in a normalised text. */
 export const labelsIn = (text: string): readonly string[] => text.match(/‹(?!earlier›|other›)[^›]*›/g) ?? [];
@@ -30,20 +28,21 @@ export function isEarlier(text: string, nameOf: NameOf): boolean {
   return names.includes('earlier') && names.every((name) => name === 'earlier' || name === 'other');
 }
 
-/** Flattens a document, also the JSON inside its strings. Times, UUIDs and the tool's words become equal in every run. */
-export function fieldsOf(document: unknown, nameOf: NameOf): Fields {
+/** Flattens a document, also the JSON inside its strings. Times, UUIDs and the tool's words get their names. */
+export function fieldsOf(document: unknown, names: Names): Fields {
+  const { nameOf } = names;
   const fields = new Map<string, string[]>();
   function visit(given: unknown, path: string, depth: number): void {
     const value = typeof given === 'string' ? parsed(given) : given;
     if (typeof value !== 'object' || value === null || depth === DEEPEST) {
       if (!fields.has(path)) fields.set(path, []);
-      fields.get(path)!.push(normalised(String(value), nameOf));
+      fields.get(path)!.push(normalised(String(value), names));
     } else if (Array.isArray(value)) {
       for (const element of value)
         if (!isEarlier(JSON.stringify(element), nameOf)) visit(element, `${path}[]`, depth + 1);
     } else {
       for (const [name, inner] of Object.entries(value).filter(([one]) => !isEarlier(one, nameOf))) {
-        const step = normalised(name, nameOf).replace(/^\d+$|\d{3,}/g, '#');
+        const step = spelt(normalised(name, names), 'erased').replace(/^\d+$|\d{3,}/g, '#');
         visit(inner, path === '' ? step : `${path}.${step}`, depth + 1);
       }
     }

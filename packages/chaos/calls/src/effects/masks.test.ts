@@ -68,7 +68,7 @@ test('a number that two new rows share shows, although its value is masked', () 
   };
 
   expect(differences([invoices(1, 2), invoices(3, 4)], invoices(5, 5))).toEqual([
-    'the new rows differ / in the new rows: number = the same',
+    'the written rows differ / in the written rows: number = the same',
   ]);
 });
 

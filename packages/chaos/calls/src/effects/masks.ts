@@ -1,5 +1,7 @@
 import { type Fact, groupsOf, nameOfFact, STATUS, STEP } from './facts.ts';
 import { labelsIn } from './fields.ts';
+import { spelt } from './generated.ts';
+import { isListed } from './names.ts';
 
 /** A fact without the parts that vary. Two runs have had the same effect if their lines have the same texts. */
 export interface Line {
@@ -9,25 +11,43 @@ export interface Line {
   readonly text: string;
 }
 
-/** Each level hides more of a field's values: nothing, digits, all but labels, also the number of values, everything. */
-const levels: readonly ((values: readonly string[]) => readonly string[])[] = [
-  (values) => values,
-  (values) =>
-    values.map((value) => value.replace(/‹[^›]*›|-?\d+(\.\d+)?/g, (part) => (part.startsWith('‹') ? part : '#'))),
-  (values) => values.map((value) => (value === 'null' ? value : labelsIn(value).toSorted().join(' ') || '*')),
-  (values) => values.flatMap(labelsIn),
-  () => [],
+type Values = readonly string[];
+
+const each =
+  (hide: (value: string) => string) =>
+  (values: Values): Values =>
+    values.map(hide);
+const withoutDigits = (text: string): string =>
+  text.replace(/‹[^›]*›|-?\d+(\.\d+)?/g, (part) => (part.startsWith('‹') ? part : '#'));
+
+/** Each level hides more of a field. A field gets the lowest level at which the fault-free runs agree. */
+const levels: readonly { readonly hides: string; apply(values: Values): Values }[] = [
+  { hides: 'nothing', apply: each((value) => spelt(value, 'exact')) },
+  { hides: 'exact ids and times', apply: each((value) => spelt(value, 'renamed')) },
+  { hides: 'ids and times', apply: each((value) => spelt(value, 'erased')) },
+  { hides: 'digits', apply: each((value) => withoutDigits(spelt(value, 'erased'))) },
+  {
+    hides: 'generated text',
+    apply: each((value) => (value === 'null' ? value : labelsIn(value).toSorted().join(' ') || '*')),
+  },
+  { hides: 'all but the values sent', apply: (values) => values.flatMap(labelsIn) },
+  { hides: 'everything', apply: () => [] },
 ];
 const HIDDEN = levels.length - 1;
 
-/** Fields in which a sound application notes that something went wrong before. */
-const bookkeeping =
-  /(^|[._])(attempts?(_?(made|count))?|retries|retry_?count|tries|deliveries|(last_?)?errors?|(locked|claimed|leased)_?\w+|lease(_\w+)?|worker(_?id)?|next_?(attempt|try|retry)\w*)(\[\].*)?$/i;
+/** One field that varies between fault-free runs. */
+export interface Mask {
+  readonly like: Fact;
+  readonly path: string;
+  readonly level: number;
+  readonly hides: string;
+}
 
 const isRow = ({ kind }: Fact): boolean => kind === 'added' || kind === 'removed';
 const idOf = ({ kind, store, subject }: Fact, path: string): string =>
   `${kind === 'shared'} ${store?.service} ${subject} ${path}`;
-const masked = (level: number, values: readonly string[] = []): string => levels[level]!(values).toSorted().join(', ');
+const masked = (level: number, values: readonly string[] = []): string =>
+  levels[level]!.apply(values).toSorted().join(', ');
 
 /** Learns which fields and tables vary between fault-free runs. */
 export class Masks {
@@ -35,7 +55,7 @@ export class Masks {
   version = 0;
   readonly #ignored: readonly string[];
   readonly #unsteadyFields: RegExp | undefined;
-  readonly #levels = new Map<string, number>();
+  readonly #levels = new Map<string, Mask>();
   readonly #unsteady = new Map<string, Fact>();
 
   /** @param ignored the description's `ignore` */
@@ -47,6 +67,13 @@ export class Masks {
   /** One fact of each table whose number of rows varies, and that is therefore not compared. */
   get unsteady(): readonly Fact[] {
     return [...this.#unsteady.values()];
+  }
+
+  /** A number whose step is compared has lost nothing. */
+  get fields(): readonly Mask[] {
+    return [...this.#levels.values()].filter(
+      ({ like, path }) => like.kind !== 'shared' && !path.endsWith(STEP) && !this.#textOf(like, path).startsWith(STEP),
+    );
   }
 
   /** @param runs the facts of runs that sent the same requests */
@@ -70,7 +97,7 @@ export class Masks {
             .join('\0');
         const level = levels.findIndex((_, one) => new Set(byRun.map((run) => textOf(one, run))).size === 1);
         if (level <= this.#levelOf(sample, path)) continue;
-        this.#levels.set(idOf(sample, path), level);
+        this.#levels.set(idOf(sample, path), { like: sample, path, level, hides: levels[level]!.hides });
         this.version += 1;
       }
     }
@@ -85,7 +112,7 @@ export class Masks {
     return facts.flatMap((fact) => {
       const name = nameOfFact(fact);
       const rows = fact.kind === 'shared' ? nameOfFact({ ...fact, kind: 'added' }) : name;
-      if (this.#unsteady.has(rows) || this.#ignored.includes(fact.subject)) return [];
+      if (this.#unsteady.has(rows) || fact.isOfQueueLibrary || isListed(this.#ignored, fact)) return [];
       const fields = [...fact.fields.keys()]
         .filter((path) => !path.endsWith(STEP))
         .map((path) => [path, this.#textOf(fact, path)] as const)
@@ -97,7 +124,7 @@ export class Masks {
 
   /** A counter is compared by its step, since its value also holds the work of earlier cases. */
   #textOf(fact: Fact, path: string): string {
-    if (this.#isIgnored(fact, path)) return '';
+    if (isListed(this.#ignored, fact, path) || this.#unsteadyFields?.test(path)) return '';
     const [step] = fact.fields.get(path + STEP) ?? [];
     if (step !== undefined && this.#levelOf(fact, path + STEP) === 0) return STEP + step;
     const level = this.#levelOf(fact, path);
@@ -105,16 +132,6 @@ export class Masks {
   }
 
   #levelOf(fact: Fact, path: string): number {
-    return this.#levels.get(idOf(fact, path)) ?? 0;
-  }
-
-  /** A read does not tell the table of a field, so the name of the column decides there. */
-  #isIgnored({ kind, subject }: Fact, path: string): boolean {
-    const whole = `.${subject}.${path.replaceAll('[]', '')}.`;
-    return (
-      bookkeeping.test(path) ||
-      this.#unsteadyFields?.test(path) ||
-      this.#ignored.some((one) => whole.includes(`.${kind === 'read' ? one.split('.').at(-1) : one}.`))
-    );
+    return this.#levels.get(idOf(fact, path))?.level ?? 0;
   }
 }

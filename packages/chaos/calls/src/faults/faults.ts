@@ -3,18 +3,16 @@ import type { Case } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
 import { runCases } from '../cases/run-cases.ts';
 import { Verifier } from '../cases/verifier.ts';
-import { Execution } from '../harness/execution.ts';
 import type { Harness } from '../harness/harness.ts';
 import { subjectsFor } from '../harness/subjects.ts';
+import { findLateWrites } from '../sight/late-writes.ts';
+import { survey } from '../sight/survey.ts';
 import type { Point } from '../trace/point.ts';
 import { type FaultContext, learnModel } from './model.ts';
 import { faultsAt, pointsOfSeries } from './plan.ts';
 import { ReadModel } from './read.ts';
 import { cutIdleConnections, faultSeries, SERIES } from './series.ts';
 import { faultWrite, sendTwice } from './write.ts';
-
-/** A sound retry may raise these once more. */
-export const VERSION_FIELDS = /(^|[._])(version|rev|revision)$/i;
 
 /** A series may open a circuit breaker, and a cut of all connections leaves broken ones in pools, so both come last. */
 const ranks = { repeat: 0, firstOfRead: 1, read: 4, series: 5, idle: 6 };
@@ -27,7 +25,7 @@ export async function runFaults(harness: Harness, operation: ItemOperation): Pro
   const cases: Case[] = [];
   let verifier: Verifier | undefined;
   for (const [place, subject] of subjectsFor(harness.application, operation).entries()) {
-    const plain = await harness.learn({ ...subject, ...(subject.prefix.length > 0 && { isCached: true }) });
+    const plain = await survey(harness, { ...subject, ...(subject.prefix.length > 0 && { isCached: true }) });
     verifier ??= await Verifier.after(harness, plain);
     const model = await learnModel(harness, plain);
     const context = { harness, verifier, model };
@@ -40,13 +38,14 @@ export async function runFaults(harness: Harness, operation: ItemOperation): Pro
     );
   }
   await runCases(harness, [...verifier!.casesOfReferences, ...cases]);
+  await findLateWrites(harness, verifier!.plain);
 }
 
 function casesOfWrite(context: FaultContext): readonly Unchecked[] {
   const { harness, model } = context;
   const { calls } = model.expected();
   const fresh = async () => {
-    const execution = await Execution.begin(harness, model.plain.scenario);
+    const execution = await harness.begin(model.plain.scenario);
     return { words: execution.words, send: () => execution.send(0) };
   };
   return [

@@ -1,7 +1,6 @@
 import { holesIn } from '@qflow/systems';
 import type { Verifier } from '../cases/verifier.ts';
-import { areEqual, compare } from '../effects/compare.ts';
-import { Execution } from '../harness/execution.ts';
+import { compare, pairsIn } from '../effects/compare.ts';
 import { callsOf, type Harness, type Reference } from '../harness/harness.ts';
 import { commonTo, isSame, type Point } from '../trace/point.ts';
 import type { Expected } from './oracle.ts';
@@ -35,11 +34,6 @@ export async function learnModel(harness: Harness, plain: Reference): Promise<Mo
   const [none, twice] = [await harness.reference(scenario, [], 2), await harness.reference(scenario, [0, 0], 2)];
   const linesOf = ({ samples }: Reference) => harness.linesOf(samples[0]!.facts);
   const repeat = twice.samples[0]!.replies[0]!;
-  // A row that even a refused request leaves, such as a visitor's, is no part of the effect.
-  for (const { fact, text } of repeat.kind === 'accepted' ? [] : compare(linesOf(plain), linesOf(twice)).extra) {
-    if (fact.kind === 'added' && !text.includes('‹') && linesOf(plain).some((line) => line.text === text))
-      harness.masks.hideRows(fact);
-  }
   const { isRetried, write } = scenario.requests[0]!.operation;
   const headers = Object.entries({ ...harness.application.requests.headers, ...write.headers });
   return {
@@ -47,13 +41,12 @@ export async function learnModel(harness: Harness, plain: Reference): Promise<Mo
     afterPause: await callsAfterPause(harness, plain),
     isRetried: isRetried || headers.some(([name, value]) => /idempoten/i.test(name) && holesIn(value).length > 0),
     repeatStatus: repeat.status,
-    expected: () => ({
-      calls,
-      whole: linesOf(plain),
-      none: linesOf(none),
-      twice: linesOf(twice),
-      isIdempotent: areEqual(linesOf(plain), linesOf(twice)),
-    }),
+    expected() {
+      const [whole, ofNone, ofTwice] = [linesOf(plain), linesOf(none), linesOf(twice)];
+      const ofRefusal = repeat.kind === 'accepted' ? [] : pairsIn(compare(whole, ofTwice));
+      const grader = harness.graderFor({ after: 'fault', outcomes: [whole, ofNone], ofRefusal });
+      return { calls, whole, none: ofNone, twice: ofTwice, grader, isIdempotent: grader.matches(whole, ofTwice) };
+    },
     async relearn() {
       for (const reference of [plain, none, twice]) await harness.extend(reference, reference === plain ? 3 : 1);
     },
@@ -69,7 +62,7 @@ async function callsAfterPause(harness: Harness, plain: Reference): Promise<read
   );
   if (rare.length === 0) return [];
   await recorder.until(() => false, PAUSE_MS);
-  const execution = await Execution.begin(harness, plain.scenario);
+  const execution = await harness.begin(plain.scenario);
   await execution.send(0);
   await execution.rest();
   return commonTo([recorder.trace, rare]);

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Fact } from '../effects/facts.ts';
+import { Grader } from '../effects/grader.ts';
 import { Masks } from '../effects/masks.ts';
 import { added, calls, read, row } from '../testing/shorthand.ts';
 import { judgeAcknowledged, judgeUnacknowledged } from './oracle.ts';
@@ -7,13 +8,14 @@ import { faultsAt } from './plan.ts';
 
 const linesOf = (facts: readonly Fact[]) => new Masks().linesOf(facts);
 const card = (cents: number) => row('cards', { cents: 100 }, { cents });
-const [line, charge, mail] = [added('lines'), added('POST /charges', { returnsId: true }), added('POST /mails')];
+const [line, charge, mail] = [added('lines'), added('POST /charges'), added('POST /mails')];
 const [before, after] = [read({ cents: 100 }), read({ cents: 40 })];
 const expecting = (...shapes: string[]) => ({
   whole: linesOf([card(40), line, charge, mail, after]),
   none: linesOf([before]),
   twice: linesOf([card(40), line, charge, mail, after]),
   calls: calls(...shapes),
+  grader: new Grader({ after: 'fault', outcomes: [linesOf([card(40), line, charge, mail, after])] }),
 });
 const expected = expecting('write cards', 'write lines', 'POST /charges');
 
@@ -42,22 +44,10 @@ test.each([
     expecting('write cards', 'POST /charges', 'write lines'),
     2,
     [card(40), charge, after],
-    ['half-done-across-systems'],
+    ['half-done'],
   ],
 ])('a failed request that %s', (_, plain, done, facts, rules) => {
   expect(judgeUnacknowledged(linesOf(facts), plain, plain.calls.slice(0, done)).map(({ rule }) => rule)).toEqual(rules);
-});
-
-test('the row of a get-or-create may stay, and one that a repeat adds again may not', () => {
-  const tag = added('tags');
-  const rulesWith = (...twice: Fact[]) => {
-    const plain = { ...expecting('write tags', 'write lines'), whole: linesOf([tag, line]), twice: linesOf(twice) };
-    return judgeUnacknowledged(linesOf([tag]), plain, plain.calls.slice(0, 1)).map(({ rule }) => rule);
-  };
-
-  expect(rulesWith(tag, line, line)).toEqual([]);
-  expect(rulesWith(tag, tag, line, line)).toEqual(['half-done']);
-  expect(rulesWith(tag, line)).toEqual(['half-done']);
 });
 
 test('a durable call gets every fault, and each other call an error', () => {

@@ -1,17 +1,10 @@
-import { type Alarm, compared } from '../cases/alarm.ts';
-import {
-  areEqual,
-  compare,
-  isRead,
-  type Mismatch,
-  pairsIn,
-  pathsThatDiffer,
-  statusOf,
-  storedIn,
-} from '../effects/compare.ts';
+import { traitsOf } from '@qflow/protocols';
+import { type Alarm, compared, minorAlarm, minorIn } from '../cases/alarm.ts';
+import { isRead, linesIn, type Mismatch, pairsIn, pathsThatDiffer, statusOf, storedIn } from '../effects/compare.ts';
 import { STEP } from '../effects/facts.ts';
+import { type Grader, isQueried } from '../effects/grader.ts';
 import type { Line } from '../effects/masks.ts';
-import { isMessage, isWrittenBy } from '../effects/relevance.ts';
+import { isWrittenBy } from '../effects/roles.ts';
 import { ONCE } from '../harness/execution.ts';
 import { isServerError } from '../harness/requester.ts';
 import { isSame, type Point } from '../trace/point.ts';
@@ -24,19 +17,23 @@ export interface Expected {
   /** After the request and its repeat. */
   readonly twice: readonly Line[];
   readonly calls: readonly Point[];
+  readonly grader: Grader;
 }
 
-/** A table that the plain request does not write holds notes about the error, or the work of a timer. */
-export const within = ({ whole }: Expected, found: readonly Line[]): readonly Line[] =>
-  found.filter((line) => isRead(line) || whole.some(({ fact }) => fact.subject === line.fact.subject));
+export const WITHOUT_REQUEST = 'without the request';
+
+const isGrave = ({ rule }: Alarm): boolean => rule !== 'repeated-message';
+const sends = ({ protocol }: Point): boolean => traitsOf(protocol).effect === 'sends';
 
 /** An acknowledged request has its whole effect, once. */
 export function judgeAcknowledged(found: readonly Line[], expected: Expected): readonly Alarm[] {
-  const mismatch = compare(expected.whole, found);
-  const alarms = [...judgeService(mismatch, expected), ...judgeRepeats(mismatch)];
-  if (mismatch.missing.length === 0 || alarms.some(({ rule }) => rule !== 'repeated-message')) return alarms;
+  const { whole, none, grader } = expected;
+  const mismatch = grader.grade(whole, found);
+  const alarms = [...judgeService(mismatch, expected), ...judgeRepeats(mismatch, grader)];
+  if (alarms.some(isGrave)) return alarms;
+  if (mismatch.missing.length === 0) return alarms.length > 0 ? alarms : minorIn(mismatch);
   const missing = storedIn(mismatch.missing);
-  if (missing.length === 0 && storedIn(found).length > 0)
+  if (missing.length === 0 && storedIn(grader.grade(none, found).extra).length > 0)
     return [{ rule: 'stale-read', after: 'success', ...compared(mismatch) }];
   return [{ rule: isLeftToJob(missing, expected) ? 'lost-job' : 'incomplete', ...compared(mismatch) }];
 }
@@ -50,66 +47,81 @@ export function judgeUnacknowledged(
   expected: Expected,
   trace: readonly Point[],
 ): readonly Alarm[] {
-  const { whole, none, calls } = expected;
-  if (areEqual(none, found) || isOnlyPrepared(found, expected)) return [];
-  const mismatch = compare(whole, found);
+  const { whole, none, calls, grader } = expected;
+  const [left, mismatch] = [grader.grade(none, found), grader.grade(whole, found)];
+  if (linesIn(mismatch).length === 0 && mismatch.minor.length === 0) return [];
+  if (linesIn(left).length === 0) return minorIn(left, WITHOUT_REQUEST);
+  if (mismatch.missing.length === 0) return judgeAcknowledged(found, expected);
+  const repeats = judgeRepeats(mismatch, grader).filter(isGrave);
   const outage = judgeService(mismatch, expected);
+  const [stays, missing] = [storedIn(left.extra), storedIn(mismatch.missing)];
   // A half-done change explains a read that fails.
-  const isPartial = storedIn(found).length > 0 && storedIn(mismatch.missing).length > 0;
-  const alarms = [...(isPartial ? [] : outage), ...judgeRepeats(mismatch)];
-  if (mismatch.missing.length === 0 || alarms.some(({ rule }) => rule !== 'repeated-message')) return alarms;
+  const alarms = [...(stays.length > 0 && missing.length > 0 ? [] : outage), ...repeats];
+  if (alarms.length > 0) return alarms;
 
-  const durable = calls.filter(({ isDurable, isOfJob }) => isDurable && !isOfJob);
-  const isDone = (call: Point): boolean => trace.some((one) => one.isDurable && isSame(one, call));
-  const undone = durable.filter((call) => !isDone(call));
-  const missing = storedIn(mismatch.missing);
-  const isVisible = storedIn(whole).length > 0;
+  const progress = progressOf(calls, trace);
   if (
-    isVisible &&
-    storedIn(found).length === 0 &&
-    undone.some(({ protocol }) => protocol === 'postgres' || protocol === 'mysql')
-  ) {
-    return [{ rule: 'stale-read', after: 'failure', ...compared(compare(none, found), 'without the request') }];
-  }
-
-  // Two commits in a row to one store could have been one. A call to another service between commits, or a write that takes the
-  // request back, shows a design of several steps.
-  const [next] = undone;
-  const last = next && durable[durable.indexOf(next) - 1];
-  const hasSteps = durable.slice(1, -1).some(({ protocol }) => protocol === 'http');
-  const isTakenBack = trace.some(
-    (one) =>
-      one.isDurable && !one.isOfJob && one.dependency === next?.dependency && !calls.some((call) => isSame(one, call)),
-  );
-  const isInOneStore = last?.dependency === next?.dependency && next !== undefined && next.protocol !== 'http';
-  const isOfStore = ({ fact }: Line): boolean => fact.store?.service === next?.dependency;
-  const isSplit =
-    found.some(isOfStore) &&
-    missing.some((line) => isOfStore(line) && undone.some((call) => isWrittenBy(line.fact, call)));
-  const isTorn = isInOneStore && !hasSteps && !isTakenBack && (isSplit || !isVisible);
+    stays.length === 0 &&
+    missing.length > 0 &&
+    progress.undone.some(({ protocol }) => traitsOf(protocol).hasTransactions)
+  )
+    return [{ rule: 'stale-read', after: 'failure', ...compared(left, WITHOUT_REQUEST) }];
+  if (
+    linesIn(left).every(
+      (line) => line.fact.kind === 'added' && isQueried(line.fact, found) && !grader.isInsistedOn(line),
+    )
+  )
+    return [minorAlarm('unseen-by-reads', left, WITHOUT_REQUEST)];
+  const isTorn = isTornInOneStore(progress, stays, mismatch);
   return [
     {
       rule: isTorn || outage.length > 0 ? 'half-done' : 'half-done-across-systems',
-      left: compare(none, found).extra,
+      left: left.extra,
       isLeftToJob: isLeftToJob(missing, expected) && !isTorn,
       ...compared(mismatch),
     },
   ];
 }
 
-/**
- * The request has only made the rows of a get-or-create: no read shows them, and a repeat uses them again while it adds every other
- * row anew.
- */
-function isOnlyPrepared(found: readonly Line[], { whole, none, twice }: Expected): boolean {
-  const countIn = (lines: readonly Line[], { name }: Line): number => lines.filter((line) => line.name === name).length;
-  const isReused = (line: Line): boolean => line.fact.kind === 'added' && countIn(twice, line) === countIn(whole, line);
-  const { missing, extra } = compare(storedIn(whole), storedIn(found));
-  const isRestRepeated = missing.length > 0 && missing.every((line) => countIn(twice, line) > countIn(whole, line));
-  return (
-    isRestRepeated && extra.length === 0 && storedIn(found).every(isReused) && areEqual(none, found.filter(isRead))
-  );
+/** The durable calls of a failed request itself. `unusual`: those of its error path. */
+type Progress = Readonly<Record<'usual' | 'undone' | 'unusual', readonly Point[]>>;
+
+function progressOf(calls: readonly Point[], trace: readonly Point[]): Progress {
+  const isOwn = ({ isDurable, isOfJob }: Point): boolean => isDurable && !isOfJob;
+  const usual = calls.filter(isOwn);
+  return {
+    usual,
+    undone: usual.filter((call) => !trace.some((one) => one.isDurable && isSame(one, call))),
+    unusual: trace.filter((one) => isOwn(one) && !calls.some((call) => isSame(one, call))),
+  };
 }
+
+/**
+ * Two commits to one store could have been one, whatever lies between them. Two things show a design of several steps instead:
+ * a write that takes the request back, and a row that says "pending" while another service is called.
+ */
+function isTornInOneStore({ usual, undone, unusual }: Progress, stays: readonly Line[], mismatch: Mismatch): boolean {
+  const missing = storedIn(mismatch.missing);
+  const callsOut = usual.slice(1, -1).some(sends);
+  if (callsOut && pairsIn(mismatch).some(isInterim)) return false;
+  return undone.some((call) => {
+    const isToStore = ({ dependency }: Point): boolean => dependency === call.dependency;
+    const tables = usual.filter(isToStore).flatMap(({ writes }) => writes);
+    const isTakenBack = unusual.some((one) => isToStore(one) && one.writes.some((table) => tables.includes(table)));
+    if (sends(call) || isTakenBack) return false;
+    // Where the store is not read, the calls alone tell.
+    if (stays.length + missing.length === 0)
+      return !callsOut && call === undone[0] && usual.slice(0, usual.indexOf(call)).some(isToStore);
+    return (
+      stays.some(({ fact }) => fact.store?.service === call.dependency) &&
+      missing.some(({ fact }) => isWrittenBy(fact, call))
+    );
+  });
+}
+
+/** A stored value that the finished request does not leave. */
+const isInterim = ([expected, found]: ReturnType<typeof pairsIn>[number]): boolean =>
+  found !== undefined && !isRead(found) && pathsThatDiffer(expected, found).some((path) => found.fields.has(path));
 
 const isLeftToJob = (missing: readonly Line[], { calls }: Expected): boolean =>
   missing.length > 0 && missing.every(({ fact }) => calls.some((call) => call.isOfJob && isWrittenBy(fact, call)));
@@ -118,19 +130,13 @@ function judgeService({ extra }: Mismatch, { none }: Expected): readonly Alarm[]
   const broken = extra.find(
     (line) => isRead(line) && isServerError({ status: statusOf(line) }) && !none.some(({ text }) => text === line.text),
   );
-  if (broken === undefined) return [];
-  return [
-    {
-      rule: 'no-recovery',
-      subject: 'the read',
-      sender: 'read',
-      status: statusOf(broken),
-    },
-  ];
+  return broken === undefined
+    ? []
+    : [{ rule: 'no-recovery', subject: 'the read', sender: 'read', status: statusOf(broken) }];
 }
 
 /** One row more, a counter that has moved further, or a greater count of `once`. */
-export function judgeRepeats(mismatch: Mismatch): readonly Alarm[] {
+export function judgeRepeats(mismatch: Mismatch, { isMessage }: Grader): readonly Alarm[] {
   const sizeOf = (line: Line, path: string): number => {
     const text = line.fields.get(path) ?? '';
     return text.startsWith(STEP) || path === ONCE ? Number(text.replace(STEP, '')) : Number.NaN;
@@ -143,11 +149,5 @@ export function judgeRepeats(mismatch: Mismatch): readonly Alarm[] {
       : [];
   });
   if (repeats.length === 0) return [];
-  return [
-    {
-      rule: repeats.every(({ fact }) => isMessage(fact)) ? 'repeated-message' : 'doubled',
-      repeats,
-      ...compared(mismatch),
-    },
-  ];
+  return [{ rule: repeats.every(isMessage) ? 'repeated-message' : 'doubled', repeats, ...compared(mismatch) }];
 }

@@ -5,7 +5,6 @@ import { compare, linesIn } from '../effects/compare.ts';
 import { factOfRead, STATUS } from '../effects/facts.ts';
 import { labelsIn } from '../effects/fields.ts';
 import type { Line } from '../effects/masks.ts';
-import { Execution } from '../harness/execution.ts';
 import { isServerError, NotServed } from '../harness/requester.ts';
 import { commonTo, hasData, type Point } from '../trace/point.ts';
 import { describeFault, inject, LANES, stepsOfRequest } from './inject.ts';
@@ -33,7 +32,7 @@ export class ReadModel {
       const reply = await send();
       await harness.recorder.rest(0);
       if (isServerError(reply)) continue;
-      this.#samples.push({ fact: factOfRead(SUBJECT, reply, words.nameOf), trace: [...harness.recorder.trace] });
+      this.#samples.push({ fact: factOfRead(SUBJECT, reply, words), trace: [...harness.recorder.trace] });
     }
     harness.masks.learn(this.#samples.map(({ fact }) => [fact]));
     return commonTo(this.#samples.map(({ trace }) => trace)).filter((call) => hasData(call) && !call.isOfJob);
@@ -43,7 +42,7 @@ export class ReadModel {
   async written() {
     const { harness, model } = this.#context;
     const { prefix, requests } = model.plain.scenario;
-    const execution = await Execution.begin(harness, { prefix, requests });
+    const execution = await harness.begin({ prefix, requests });
     const reply = await execution.send(0);
     if (reply.outcome.type !== 'ok') throw new NotServed(reply);
     await execution.rest();
@@ -60,7 +59,7 @@ export class ReadModel {
     await harness.recorder.rest(0);
     const { event, mark } = describeFault(harness, point, fault);
     const steps = stepsOfRequest(harness, reply, words, mark);
-    const judge = (one: Reply) => this.#judge(one, factOfRead(SUBJECT, one, words.nameOf), point);
+    const judge = (one: Reply) => this.#judge(one, factOfRead(SUBJECT, one, words), point);
     const during = judge(reply);
     const alarms =
       during.length > 0

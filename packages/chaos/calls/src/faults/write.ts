@@ -1,17 +1,18 @@
 import type { CaseStep } from '@qflow/core';
+import { traitsOf } from '@qflow/protocols';
 import type { Reply } from '@qflow/systems';
-import { type Alarm, compared } from '../cases/alarm.ts';
+import { type Alarm, compared, minorAlarm, minorIn } from '../cases/alarm.ts';
 import type { Attempt } from '../cases/case.ts';
 import { onlyWarns } from '../cases/rules.ts';
-import { areEqual, compare } from '../effects/compare.ts';
+import { isRead, linesIn, statusOf } from '../effects/compare.ts';
 import type { Fact } from '../effects/facts.ts';
-import { isLease, isQueued, isWrittenBy } from '../effects/relevance.ts';
-import { Execution } from '../harness/execution.ts';
+import { isLease, isQueued, isWrittenBy } from '../effects/roles.ts';
+import type { Execution } from '../harness/execution.ts';
 import { isServerError } from '../harness/requester.ts';
 import type { Point } from '../trace/point.ts';
 import { describeFault, inject, LANES, stepsOfRequest } from './inject.ts';
 import type { FaultContext } from './model.ts';
-import { judgeAcknowledged, judgeRepeats, judgeUnacknowledged, within } from './oracle.ts';
+import { judgeAcknowledged, judgeRepeats, judgeUnacknowledged, WITHOUT_REQUEST } from './oracle.ts';
 import type { CallFault } from './plan.ts';
 
 /** A worker that repeats a call after a pause has mostly done so by then. */
@@ -20,7 +21,7 @@ const BACKOFF_MS = 1_200;
 /** One fault at one call of a write. The client retries where that is safe. */
 export async function faultWrite(context: FaultContext, point: Point, fault: CallFault): Promise<Attempt | null> {
   const { harness, model } = context;
-  const execution = await Execution.begin(harness, model.plain.scenario);
+  const execution = await harness.begin(model.plain.scenario);
   const reply = await inject(harness, point, fault, () => execution.send(0));
   if (reply === null) return null;
   await execution.rest();
@@ -32,17 +33,19 @@ export async function faultWrite(context: FaultContext, point: Point, fault: Cal
   const alarms = await (reply.kind === 'accepted'
     ? afterSuccess(context, execution, point)
     : afterFailure(context, execution, reply, steps));
-  const mayLoseExpiry = point.protocol === 'redis' && alarms.every(({ rule }) => onlyWarns(rule));
-  return attempt([...(mayLoseExpiry ? await endlessKeys(context, execution) : []), ...alarms]);
+  const mayLoseExpiry = traitsOf(point.protocol).usuallyCaches && alarms.every(({ rule }) => onlyWarns(rule));
+  const endless = mayLoseExpiry ? await endlessKeys(context, execution) : [];
+  return attempt(endless.length > 0 ? endless : alarms);
 }
 
 /** Without any fault. A request that clients repeat must count once, and the refusal of any other must leak nothing. */
 export async function sendTwice(context: FaultContext): Promise<Attempt> {
   const { harness, model, verifier } = context;
-  const execution = await Execution.begin(harness, model.plain.scenario);
+  const execution = await harness.begin(model.plain.scenario);
   const steps = [...(await sendAndRest(context, execution)), ...(await sendAndRest(context, execution))];
+  const { whole, grader } = model.expected();
   const alarms = await verifier.untilRight(async () =>
-    model.isRetried ? judgeRepeats(compare(model.expected().whole, (await look(context, execution)).found)) : [],
+    model.isRetried ? judgeRepeats(grader.grade(whole, (await look(context, execution)).found), grader) : [],
   );
   return { event: 'the client sent the request twice, without any fault', alarms, steps, lanes: LANES };
 }
@@ -54,14 +57,14 @@ async function sendAndRest({ harness }: FaultContext, execution: Execution): Pro
   return stepsOfRequest(harness, reply, execution.words);
 }
 
-async function look({ harness, model }: FaultContext, execution: Execution) {
+async function look({ harness }: FaultContext, execution: Execution) {
   const facts = await execution.observe();
-  return { facts, found: within(model.expected(), harness.linesOf(facts)) };
+  return { facts, found: harness.linesOf(facts) };
 }
 
 async function afterSuccess(context: FaultContext, execution: Execution, point: Point): Promise<readonly Alarm[]> {
   const { harness, model, verifier } = context;
-  const jobs = model.expected().calls.filter(({ isOfJob, protocol }) => isOfJob && protocol !== 'redis');
+  const jobs = model.expected().calls.filter(({ isOfJob, protocol }) => isOfJob && !traitsOf(protocol).usuallyCaches);
   const mayBeJob = (fact: Fact): boolean =>
     isQueued(fact) || (fact.kind === 'added' && jobs.some((call) => isWrittenBy(fact, call)));
   const usual = model.plain.samples[0]!.facts.filter(mayBeJob);
@@ -75,7 +78,7 @@ async function afterSuccess(context: FaultContext, execution: Execution, point: 
       ({ rule }) => !(isOptional && rule === 'incomplete'),
     );
     // A job that its queue still holds may run a second time.
-    return wrong.length === 0 && point.isOfJob && facts.some(isUnfinished) ? [waiting] : wrong;
+    return wrong.every(isMinor) && point.isOfJob && facts.some(isUnfinished) ? [waiting] : wrong;
   });
   return alarms.filter((alarm) => alarm !== waiting);
 }
@@ -89,25 +92,25 @@ async function afterFailure(
 ): Promise<readonly Alarm[]> {
   const { harness, model, verifier } = context;
   const expected = model.expected();
+  const { none, whole, grader } = expected;
   const trace = [...harness.recorder.trace];
   let isUntouched = false;
+  async function judge(): Promise<readonly Alarm[]> {
+    const { found } = await look(context, execution);
+    isUntouched = grader.matches(none, found);
+    const isWhole = grader.matches(whole, found);
+    const files = isWhole ? [] : execution.removedFiles();
+    if (files.length > 0) return [{ rule: 'lost-files', subject: 'files', files }];
+    if (reply.kind !== 'refused' || isUntouched || !isWhole) return judgeUnacknowledged(found, expected, trace);
+    return [
+      { rule: 'refused-but-done', status: reply.status, ...compared(grader.grade(none, found), WITHOUT_REQUEST) },
+    ];
+  }
   // A client that retries has no need of a clean state in between.
-  const alarms =
-    model.isRetried && reply.kind !== 'refused'
-      ? []
-      : await verifier.untilRight(async () => {
-          const { found } = await look(context, execution);
-          isUntouched = areEqual(expected.none, found);
-          if (reply.kind !== 'refused' || isUntouched || !areEqual(expected.whole, found))
-            return judgeUnacknowledged(found, expected, trace);
-          return [
-            {
-              rule: 'refused-but-done',
-              status: reply.status,
-              ...compared(compare(expected.none, found), 'without the request'),
-            },
-          ];
-        });
+  const alarms = model.isRetried && reply.kind !== 'refused' ? [] : await verifier.untilRight(judge);
+  const [first] = alarms;
+  if (first?.rule === 'half-done' && (await isHealedByRetry(context, execution, first)))
+    return [minorAlarm('retry', { missing: [], extra: first.left }, WITHOUT_REQUEST)];
   if (alarms.some(({ rule }) => !onlyWarns(rule))) return alarms;
 
   const isSafe = model.isRetried || expected.isIdempotent || isUntouched;
@@ -129,7 +132,25 @@ async function afterFailure(
         ]
       : []),
   ];
-  return warnings.slice(0, 1);
+  return [
+    ...warnings.filter((one) => !isMinor(one)).slice(0, 1),
+    ...(alarms.length > 0 ? alarms : ofRetry).filter(isMinor),
+  ];
+}
+
+const isMinor = ({ rule }: Alarm): boolean => rule === 'minor-difference';
+
+/** Such a leftover is a preparation, like an empty cart. One that breaks a read is not. */
+async function isHealedByRetry(
+  context: FaultContext,
+  execution: Execution,
+  { left, mismatch }: Alarm<'half-done'>,
+): Promise<boolean> {
+  const { whole, grader } = context.model.expected();
+  if (left.some((line) => isRead(line) && isServerError({ status: statusOf(line) }))) return false;
+  if ([...left, ...mismatch.missing].some((line) => grader.isInsistedOn(line))) return false;
+  await sendAndRest(context, execution);
+  return execution.replies[0]!.kind === 'accepted' && grader.matches(whole, (await look(context, execution)).found);
 }
 
 /** Repeats the request until it is acknowledged, or gets the response of a duplicate with its effect in place. */
@@ -147,12 +168,17 @@ async function retry(
     const reply = execution.replies[0]!;
     if (reply.kind === 'silent') return [{ rule: 'hang', subject: 'a retry', sender: 'retry' }];
     const { facts, found } = await look(context, execution);
-    const isDone = [expected.whole, within(expected, expected.twice)].some((lines) => areEqual(lines, found));
-    if (isDone && (reply.kind === 'accepted' || reply.status === model.repeatStatus)) return [];
+    const { grader } = expected;
+    const [mismatch, ofTwice] = [grader.grade(expected.whole, found), grader.grade(expected.twice, found)];
+    const [done] = [mismatch, ofTwice]
+      .filter((one) => linesIn(one).length === 0)
+      .sort((one, other) => one.minor.length - other.minor.length);
+    const isDone = done !== undefined;
+    if (isDone && (reply.kind === 'accepted' || reply.status === model.repeatStatus))
+      return minorIn(done).map((alarm) => ({ ...alarm, when: 'retried' }));
     if (reply.kind === 'accepted') {
       // A request that seemed to have left nothing may have been waiting in a queue.
-      if (!model.isRetried && !expected.isIdempotent && judgeRepeats(compare(expected.whole, found)).length > 0)
-        return [];
+      if (!model.isRetried && !expected.isIdempotent && judgeRepeats(mismatch, grader).length > 0) return [];
       return judgeAcknowledged(found, expected).map((alarm) =>
         alarm.rule === 'incomplete' || alarm.rule === 'lost-job'
           ? {
@@ -162,7 +188,7 @@ async function retry(
           : { ...alarm, when: 'retried' },
       );
     }
-    const evidence = { status: reply.status, ...compared(compare(expected.whole, found)) };
+    const evidence = { status: reply.status, ...compared(mismatch) };
     // A lock that expires only delays the retry.
     const usual = model.plain.samples[0]!.facts.filter(isLease);
     const isLocked = facts.some((fact) => isLease(fact) && !usual.some(({ subject }) => subject === fact.subject));

@@ -1,7 +1,12 @@
+import { existsSync } from 'node:fs';
+import { basename } from 'node:path';
 import { canSend, type ItemOperation, type Reply, type Use, useOf } from '@qflow/systems';
-import { type Fact, factOfRead, factsOf, sharedFactsOf } from '../effects/facts.ts';
+import { type Fact, factOfRead, factsOf, sharedBy, sharedFactsOf, withNewRows } from '../effects/facts.ts';
+import type { Names } from '../effects/fields.ts';
+import { filesIn } from '../state/files.ts';
 import type { Stores } from '../state/stores.ts';
 import type { Recorder } from '../trace/recorder.ts';
+import type { Processes } from './processes.ts';
 import type { Requester } from './requester.ts';
 import type { Words } from './words.ts';
 
@@ -22,12 +27,15 @@ export interface Scenario {
   readonly requests: readonly Request[];
   /** The item is read first, so that caches hold it. */
   readonly isCached?: true;
+  /** The second request has an item of its own, which shares only so many operations of the prefix. */
+  readonly sharedPrefix?: number;
 }
 
 export interface Instruments {
   readonly requester: Requester;
   readonly recorder: Recorder;
   readonly stores: Stores;
+  readonly processes: Processes;
 }
 
 export const LETTERS = ['A', 'B'] as const;
@@ -40,23 +48,44 @@ export class Execution {
   readonly #instruments: Instruments;
   readonly #scenario: Scenario;
   readonly #prefix: readonly Use[];
+  readonly #otherPrefix: readonly Use[];
+  /** The files that the prefix has made. */
+  #files: readonly string[] = [];
+  #names: Names;
   readonly #uses: Use[] = [];
   /** The newest record that can be read before any request has run. */
   readonly #readable: Use | undefined;
 
   /** @throws NotServed */
   static async begin(instruments: Instruments, scenario: Scenario): Promise<Execution> {
-    const { requester, stores, recorder } = instruments;
+    const { requester, stores, recorder, processes } = instruments;
     for (const { operation } of scenario.requests) await requester.profileOf(operation);
     const words = requester.newWords();
-    const execution = new Execution(instruments, scenario, words, await requester.prepare(scenario.prefix, words));
+    const listFiles = () => (scenario.isCached ? filesIn(processes.dataDirectories) : []);
+    const earlier = new Set(listFiles());
+    const prefix = await requester.prepare(scenario.prefix, words);
+    const { sharedPrefix } = scenario;
+    const other =
+      sharedPrefix === undefined
+        ? prefix
+        : await requester.prepare(scenario.prefix, words, prefix.slice(0, sharedPrefix));
+    const execution = new Execution(instruments, scenario, words, prefix, other);
+    execution.#files = listFiles().filter((file) => !earlier.has(file));
     if (scenario.isCached) await execution.#read();
     await recorder.begin();
     await stores.mark();
     return execution;
   }
 
-  private constructor(instruments: Instruments, scenario: Scenario, words: Words, prefix: readonly Use[]) {
+  private constructor(
+    instruments: Instruments,
+    scenario: Scenario,
+    words: Words,
+    prefix: readonly Use[],
+    other: readonly Use[],
+  ) {
+    this.#names = words;
+    this.#otherPrefix = other.filter((use) => !prefix.includes(use));
     this.words = words;
     this.#instruments = instruments;
     this.#scenario = scenario;
@@ -66,7 +95,12 @@ export class Execution {
       const label = scenario.requests.length === 1 ? 'value' : LETTERS[index]!;
       const key = whose === undefined ? words.key(label) : (whose === 'shared' ? first : prefix.at(-1))!.key;
       this.#uses.push(
-        useOf(operation, key, value === 'shared' ? first!.value : words.value(key, label), prefix.at(-1)),
+        useOf(
+          operation,
+          key,
+          value === 'shared' ? first!.value : words.value(key, label),
+          (index === 0 ? prefix : other).at(-1),
+        ),
       );
     }
     this.#readable = [...prefix, this.#uses[0]!].findLast((use) => canSend(use, 'read'));
@@ -97,17 +131,38 @@ export class Execution {
 
   /** The effect so far. The reads come last, since they may fill caches. */
   async observe(): Promise<readonly Fact[]> {
-    const stored = factsOf(await this.#instruments.stores.changes(), this.words.nameOf);
+    const { stores } = this.#instruments;
+    const changes = await stores.changes();
+    this.#names = withNewRows(this.words, changes);
+    const stored = factsOf(changes, this.#names, stores.foreignKeys);
     return [...stored, ...(this.#uses.length > 1 ? sharedFactsOf(stored) : []), ...(await this.#read())];
   }
 
+  /** The bodies of the acknowledged writes, with the ids as the last `observe` has named them. */
+  responses(): readonly Fact[] {
+    const { requests } = this.#scenario;
+    const facts = this.replies.flatMap((reply, index) =>
+      reply?.kind === 'accepted' && !requests[index]!.isRead
+        ? factOfRead(`the response to ${requests[index]!.operation.name} ${LETTERS[index]}`, reply, this.#names)
+        : [],
+    );
+    return facts.length < 2
+      ? facts
+      : [...facts, { kind: 'shared', subject: 'the two responses', owner: '', fields: sharedBy(facts) }];
+  }
+
+  /** The names of the item's files that are gone. */
+  removedFiles(): readonly string[] {
+    return this.#files.filter((file) => !existsSync(file)).map((file) => this.words.labelled(basename(file)));
+  }
+
   async #read(): Promise<readonly Fact[]> {
-    const { requester } = this.#instruments;
-    const { nameOf } = this.words;
+    const { requester, recorder } = this.#instruments;
     const nameFor = (use: Use, index: number): string =>
       this.#uses.length > 1 ? `${use.operation.name} ${LETTERS[index]}` : `the new ${use.operation.name}`;
     const all = [
       ...this.#prefix.map((use) => ({ use, name: use.operation.name })),
+      ...this.#otherPrefix.map((use) => ({ use, name: `the other ${use.operation.name}` })),
       ...this.#uses.flatMap((use, index) =>
         this.#scenario.requests[index]!.isRead ? [] : { use, name: nameFor(use, index) },
       ),
@@ -118,14 +173,22 @@ export class Execution {
       const isInherited =
         subject !== use.operation.name && all.slice(0, place).some((one) => one.use.operation.read === read);
       for (const [server, node] of canSend(use, 'read') && !isInherited ? requester.servers.entries() : []) {
+        const from = recorder.trace.length;
         const reply = await requester.send(use, 'read', server);
-        facts.push(factOfRead(`the read of ${name}${server === 0 ? '' : ` at ${node.name}`}`, reply, nameOf));
+        await recorder.rest(0);
+        const touches = recorder.trace
+          .slice(from)
+          .flatMap((call) => (call.kind === 'read' && !call.isPoll ? call.touches : []));
+        facts.push({
+          touches,
+          ...factOfRead(`the read of ${name}${server === 0 ? '' : ` at ${node.name}`}`, reply, this.#names),
+        });
       }
       const counting = once?.ask === undefined ? 'read' : 'count';
       if (once === undefined || !canSend(use, counting)) continue;
       const { outcome, status } = await requester.send(use, counting);
       const counted = { status: outcome.type === 'ok' ? 200 : status, body: { [ONCE]: outcome.exchange?.count ?? 0 } };
-      facts.push(factOfRead(`the count of ${name}`, counted, nameOf));
+      facts.push(factOfRead(`the count of ${name}`, counted, this.#names));
     }
     return facts;
   }

@@ -1,13 +1,14 @@
 import type { Json } from '@qflow/checkers';
 import { type CaseRun, caseEvents } from '@qflow/core';
 import type { Application, Reply } from '@qflow/systems';
-import { type Fact, STATUS } from '../effects/facts.ts';
+import { type Fact, STATUS, STEP } from '../effects/facts.ts';
+import { Grader, type Grounds } from '../effects/grader.ts';
 import { type Line, Masks } from '../effects/masks.ts';
-import { isSideTable, relevanceIn } from '../effects/relevance.ts';
+import { isWrittenBy } from '../effects/roles.ts';
 import { type OpenStore, Stores } from '../state/stores.ts';
-import { commonTo, hasData, type Point } from '../trace/point.ts';
+import { commonTo, type Point } from '../trace/point.ts';
 import { Recorder } from '../trace/recorder.ts';
-import { NO_PROXY, unscheduledIn } from '../trace/unscheduled.ts';
+import { unscheduledIn } from '../trace/unscheduled.ts';
 import { Execution, type Instruments, type Scenario } from './execution.ts';
 import { Processes } from './processes.ts';
 import { isServerError, NotServed, Requester } from './requester.ts';
@@ -15,6 +16,7 @@ import { isServerError, NotServed, Requester } from './requester.ts';
 /** A run without a fault, in which each request has ended before the next. */
 export interface Sample {
   readonly facts: readonly Fact[];
+  readonly responses: readonly Fact[];
   readonly replies: readonly (Reply | undefined)[];
   /** The calls of each request. */
   readonly traces: readonly (readonly Point[])[];
@@ -46,7 +48,6 @@ export class Harness implements Instruments {
   readonly stores: Stores;
   readonly processes: Processes;
   readonly masks: Masks;
-  #decides: (fact: Fact) => boolean = () => true;
   readonly #told = new Set<string>();
 
   /** @param unsteadyFields paths that this suite never compares */
@@ -71,7 +72,7 @@ export class Harness implements Instruments {
       await this.recorder.listenWhileIdle();
       for (const { what, why } of await unscheduledIn(this.run.cluster)) this.leaveOut(what, why);
       await work(this);
-      for (const { kind, subject } of this.masks.unsteady.filter(this.#decides))
+      for (const { kind, subject } of this.masks.unsteady.filter((fact) => !fact.expires && !fact.isOfQueueLibrary))
         this.leaveOut(
           `the ${kind} rows of ${subject}`,
           'they also come and go without a fault, so they are not compared',
@@ -87,35 +88,32 @@ export class Harness implements Instruments {
     for (const [service, why] of await this.stores.open()) this.leaveOut(`the data of ${service}`, why);
   }
 
-  /** Learns the calls and the effect of one request. @throws where there is nothing to aim at or to compare */
+  /** Learns the calls and the effect of one request. @throws NotServed */
   async learn(scenario: Scenario): Promise<Reference> {
-    const { name } = scenario.requests[0]!.operation;
-    const execution = await Execution.begin(this, scenario);
+    const execution = await this.begin(scenario);
     const reply = await execution.send(0);
     if (reply.kind !== 'accepted') throw new NotServed(reply);
     await execution.rest([0], true);
     await this.#maskEffectsOfReads(execution, reply);
     const plain = await this.reference(scenario, [0], 3);
-    const { facts } = plain.samples[0]!;
-    this.judgeBy(facts);
-    if (!callsOf(plain).some(hasData)) {
-      const causes = (await unscheduledIn(this.run.cluster)).map(
-        ({ what, why }) => `${what} pass unchanged, since ${why}`,
-      );
-      throw new Error(`${name} makes no call that can be held: ${causes.join('; ') || NO_PROXY}`);
-    }
-    if (this.linesOf(facts).length === 0)
-      throw new Error(`${name} has no effect that can be compared; give it a "read"`);
+    await this.#maskSequences(plain);
     return plain;
   }
 
-  /** Chooses the facts that decide, by the effect of a plain run. */
-  judgeBy(effect: readonly Fact[]): void {
-    this.#decides = relevanceIn(this.application.services, effect);
-    for (const { subject } of effect.filter(
-      (fact) => isSideTable(fact) && fact.store?.protocol !== 'redis' && !this.#decides(fact),
-    ))
-      this.leaveOut(subject, 'its name is that of a log, a session, a cache or a lock, so it is not compared');
+  /** @throws NotServed */
+  begin(scenario: Scenario): Promise<Execution> {
+    return Execution.begin(this, scenario);
+  }
+
+  graderFor(grounds: Pick<Grounds, 'after' | 'outcomes' | 'ofRefusal'>): Grader {
+    const { recorder, stores, application } = this;
+    return new Grader({
+      compared: application.requests.compare ?? [],
+      hasDatabase: stores.hasDatabase,
+      isOfRequest: (fact) =>
+        recorder.durableCalls.some((call) => (!call.isOfJob || call.http !== undefined) && isWrittenBy(fact, call)),
+      ...grounds,
+    });
   }
 
   async reference(scenario: Scenario, order: readonly number[], times: number): Promise<Reference> {
@@ -126,12 +124,12 @@ export class Harness implements Instruments {
 
   async extend({ scenario, order, samples }: Reference, times: number): Promise<void> {
     for (let time = 0; time < times; time++) samples.push(await this.#sample(scenario, order));
-    this.masks.learn(samples.map(({ facts }) => facts));
+    this.masks.learn(samples.map(({ facts, responses }) => [...facts, ...responses]));
   }
 
-  /** The facts that decide, under the present masks. */
+  /** The facts under the present masks. */
   linesOf(facts: readonly Fact[]): readonly Line[] {
-    return this.masks.linesOf(facts.filter(this.#decides));
+    return this.masks.linesOf(facts);
   }
 
   record(event: string, value: object): void {
@@ -157,9 +155,25 @@ export class Harness implements Instruments {
     this.masks.learn([await execution.observe(), await execution.observe()]);
   }
 
+  /** A stamp from a sequence looks like a counter, until a request on another item comes between. Its gaps mean nothing. */
+  async #maskSequences({ scenario, samples }: Reference): Promise<void> {
+    const counters = (facts: readonly Fact[]) =>
+      facts.filter(({ fields }) => [...fields.keys()].some((path) => path.endsWith(STEP)));
+    if (scenario.prefix.length === 0 || counters(samples[0]!.facts).length === 0) return;
+    const [late, between] = [await this.begin(scenario), await this.begin(scenario)];
+    for (const execution of [between, late]) {
+      await this.recorder.begin();
+      await this.stores.mark();
+      if ((await execution.send(0)).kind !== 'accepted') return;
+      await execution.rest([0], true);
+    }
+    const [usual, found] = [counters(samples[0]!.facts), counters(await late.observe())];
+    if (usual.length === found.length) this.masks.learn([usual, found]);
+  }
+
   async #sample(scenario: Scenario, order: readonly number[], triesLeft = TRIES): Promise<Sample> {
     await this.processes.revive();
-    const execution = await Execution.begin(this, scenario);
+    const execution = await this.begin(scenario);
     const traces: (readonly Point[])[] = [];
     let first: Reply | undefined;
     for (const index of order) {
@@ -176,6 +190,6 @@ export class Harness implements Instruments {
     if (triesLeft > 1 && statuses.some((status) => isServerError({ status: Number(status) })))
       return this.#sample(scenario, order, triesLeft - 1);
     if (scenario.requests.length === 1 && first !== undefined && first.kind !== 'accepted') throw new NotServed(first);
-    return { facts, traces, replies: execution.replies };
+    return { facts, traces, responses: execution.responses(), replies: execution.replies };
   }
 }

@@ -23,6 +23,11 @@ export class Processes {
     return this.#withRole('worker');
   }
 
+  /** The `{data}` of its processes, where that is on this machine. */
+  get dataDirectories(): readonly string[] {
+    return this.own.flatMap((node) => this.#run.cluster.locate?.(node).dataDirectory ?? []);
+  }
+
   /** Starts the node again after `meanwhile`. */
   async kill(name: string, meanwhile?: () => Promise<unknown>): Promise<void> {
     const { cluster, healing, signal } = this.#run;

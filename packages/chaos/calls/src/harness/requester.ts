@@ -11,6 +11,7 @@ import {
   useOf,
   WITHIN_MS,
 } from '@qflow/systems';
+import { Times } from '../effects/generated.ts';
 import { commonTo, keyOf, type Point } from '../trace/point.ts';
 import type { Recorder } from '../trace/recorder.ts';
 import { Words } from './words.ts';
@@ -56,10 +57,12 @@ export class Requester {
   readonly servers: readonly ClusterNode[];
   /** The time that the application may take to put something right. */
   readonly withinMs: number;
+  firstSentMs = Number.POSITIVE_INFINITY;
   readonly #run: WorkloadRun;
   readonly #application: Application;
   readonly #recorder: Recorder;
   readonly #issued = new Set<string>();
+  readonly #times = new Times();
   readonly #profiles = new Map<ItemOperation, Profile>();
 
   constructor(run: WorkloadRun, application: Application, recorder: Recorder) {
@@ -85,21 +88,34 @@ export class Requester {
     return Math.max(0, ...[...this.#profiles.values()].map(({ quietMs }) => quietMs));
   }
 
+  /** The calls that `rest` waits for. */
+  get usualCalls(): readonly Point[] {
+    return [...this.#profiles.values()].flatMap(({ calls, jobs }) => [
+      ...calls.filter(({ isOfJob, isPoll }) => isPoll || !isOfJob),
+      ...jobs,
+    ]);
+  }
+
   newWords(): Words {
-    return new Words(this.#issued);
+    return new Words(this.#issued, this.#times);
   }
 
   send(use: Use, request: 'write' | 'read' | 'count' = 'write', server = 0): Promise<Reply> {
+    this.firstSentMs = Math.min(this.firstSentMs, this.#recorder.nowMs);
     const to = this.servers[server % this.servers.length]!;
     return sendSingle(this.#application, this.#run, { use, request, to, withinMs: this.timeoutMs });
   }
 
-  /** Takes a fresh item through these operations. @throws NotServed */
-  async prepare(operations: readonly ItemOperation[], words: Words): Promise<readonly Use[]> {
-    const uses: Use[] = [];
-    for (const operation of operations) {
+  /**
+   * Takes a fresh item through these operations.
+   * @param shared the first uses of another item, which this one branches off from
+   * @throws NotServed
+   */
+  async prepare(operations: readonly ItemOperation[], words: Words, shared?: readonly Use[]): Promise<readonly Use[]> {
+    const uses = [...(shared ?? [])];
+    for (const operation of operations.slice(uses.length)) {
       await this.profileOf(operation);
-      const reply = await this.#write(operation, words, uses.at(-1));
+      const reply = await this.#write(operation, words, uses.at(-1), `${shared ? 'other ' : ''}${operation.name}`);
       if (reply.outcome.type !== 'ok') throw new NotServed(reply);
       await this.rest([reply], true);
       if (operation.becomes !== undefined) await this.untilPromised(reply.use);
@@ -192,10 +208,10 @@ export class Requester {
     return { reply, calls: [...recorder.trace], tookMs: respondedMs - sentMs, respondedMs };
   }
 
-  async #write(operation: ItemOperation, words: Words, after: Use | undefined): Promise<Reply> {
-    const key = words.key(operation.name);
+  async #write(operation: ItemOperation, words: Words, after: Use | undefined, label = operation.name): Promise<Reply> {
+    const key = words.key(label);
     await this.#recorder.begin();
-    const reply = await this.send(useOf(operation, key, words.value(key, operation.name), after));
+    const reply = await this.send(useOf(operation, key, words.value(key, label), after));
     this.#recorder.afterResponse();
     return reply;
   }

@@ -1,13 +1,16 @@
 import { newKey, valueFor } from '@qflow/systems';
-import type { NameOf } from '../effects/fields.ts';
+import type { NameOf, Names } from '../effects/fields.ts';
+import type { Times } from '../effects/generated.ts';
 
 /** The keys and values of one run, each with a label that is the same in every run. */
-export class Words {
+export class Words implements Names {
+  readonly times: Times;
   readonly #issued: Set<string>;
   readonly #labels = new Map<string, string>();
 
   /** @param issued the words of all runs so far */
-  constructor(issued: Set<string>) {
+  constructor(issued: Set<string>, times: Times) {
+    this.times = times;
     this.#issued = issued;
   }
 

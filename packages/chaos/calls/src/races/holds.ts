@@ -20,9 +20,17 @@ export function rankOfHold(point: Point, calls: readonly Point[], written: Reado
   const later = calls.slice(calls.indexOf(point) + 1);
   const isBeforeWrite = point.kind === 'read' && later.some(({ isDurable }) => isDurable);
   if (point.touches.some((table) => written.has(table) && tells(table))) return isBeforeWrite ? 0 : 1;
-  if (point.isDurable) return 1;
+  if (point.isDurable || point.mayWrite) return 1;
   // Views, functions and the memory of the process hide the data that a call depends on.
   const data = calls.filter(hasData);
   const firstWrite = data.findIndex(({ kind }) => kind !== 'read');
   return [data[0], data[firstWrite - 1], data.at(-1)].includes(point) ? 2 : null;
+}
+
+/** A single statement is also held before its implicit commit, where the other request writes a table that it touches. */
+export function holdsAt(point: Point, calls: readonly Point[], written: ReadonlySet<string>) {
+  const after = { action: 'hold', rank: rankOfHold(point, calls, written) } as const;
+  const isContested =
+    point.canHoldCommit && point.isDurable && !point.isPoll && point.touches.some((table) => written.has(table));
+  return isContested ? [after, { action: 'hold-commit', rank: 1 } as const] : [after];
 }

@@ -25,6 +25,8 @@ export interface Schedule {
   /** The request that is held after `point`. */
   readonly held: 0 | 1;
   readonly point: Point;
+  /** `hold-commit`: the statement has run, and its implicit commit waits. */
+  readonly action: 'hold' | 'hold-commit';
   /** The calls of each request when it runs first. */
   readonly calls: readonly (readonly Point[])[];
 }
@@ -44,7 +46,7 @@ export async function interleave(
   const { recorder } = harness;
   const { pair, held, point, calls } = schedule;
   const other = held === 0 ? 1 : 0;
-  await recorder.begin(point);
+  await recorder.begin(point, schedule.action);
   const first = execution.send(held);
   if (!(await untilTrapped(harness, point, first))) return null;
   if (pair.requests[other]!.follows) await first;
@@ -61,7 +63,9 @@ export async function interleave(
   recorder.touch();
   await execution.rest();
 
-  const { trace } = recorder;
+  // A statement whose commit was held has ended only now, and is drawn where it ran.
+  const early = schedule.action === 'hold-commit' ? [recorder.trapped!] : [];
+  const trace = recorder.trace.filter((call) => !early.includes(call));
   const lanes = new Map<Point, 0 | 1>(trace.slice(0, releasedAt).map((call, at) => [call, at < heldAt ? held : other]));
   for (const call of trace.slice(releasedAt)) {
     const previous = [...lanes.keys()].findLast(({ connection }) => connection === call.connection);
@@ -81,7 +85,12 @@ export async function interleave(
   const steps: readonly CaseStep[] = [
     requestStep(held, ofHeld, words),
     ...stepsOf(0, heldAt),
-    { lane: held, kind: 'fault', text: point.isOfJob ? `${point.caller} is held` : 'held' },
+    ...callSteps(early, () => held, matters),
+    {
+      lane: held,
+      kind: 'fault',
+      text: `${point.isOfJob ? `${point.caller} is ` : ''}held${early.length > 0 ? ' before its commit' : ''}`,
+    },
     ...(hasResponded ? [heldResponse] : []),
     requestStep(other, ofOther, words),
     ...stepsOf(heldAt, releasedAt),

@@ -1,21 +1,24 @@
 import { expect, test } from 'vitest';
 import type { Fact } from '../effects/facts.ts';
+import { Grader } from '../effects/grader.ts';
 import { Masks } from '../effects/masks.ts';
-import type { Request } from '../harness/execution.ts';
 import { added, calls, read, row } from '../testing/shorthand.ts';
 import { rankOfHold } from './holds.ts';
-import { type Expected, judgeResponses, judgeState } from './oracle.ts';
+import { type Expected, judgeState, judgeStatuses } from './oracle.ts';
 
 const stock = (left: number, shown = left): Fact[] => [row('items', { left: 2 }, { left }), read({ left: shown })];
 const ending = (facts: readonly Fact[], ...statuses: (number | undefined)[]) => ({
   name: 'A, then B',
+  order: statuses.flatMap((status, index) => (status === undefined ? [] : index)),
+  responses: [],
   lines: new Masks().linesOf(facts),
   replies: statuses.map((status) =>
     status === undefined ? undefined : ({ status, kind: status < 300 ? 'accepted' : 'failed' } as const),
   ),
 });
-const expecting = (endings: Expected['endings'], method = 'POST'): Expected => ({
-  requests: [0, 1].map(() => ({ operation: { write: { method } } }) as Request),
+const expecting = (endings: Expected['endings'], kind: 'write' | 'delete' = 'write'): Expected => ({
+  requests: [kind, kind],
+  graderFor: (outcomes) => new Grader({ after: 'race', outcomes }),
   endings: [...endings, ending(stock(1), 200), ending(stock(1), undefined, 200), ending(stock(2))],
   contested: 'items',
   isOfUnpausedJob: () => false,
@@ -27,13 +30,13 @@ const mail = added('POST /mails');
 test.each([
   ['a serial order', both, ending(stock(0), 200, 200), []],
   ['one request alone, with the other refused', both, ending(stock(1), 409, 200), []],
-  ['a note in a table of its own', both, ending([...stock(0), added('conflicts')], 200, 200), []],
+  ['a note in a table of its own', both, ending([...stock(0), added('conflicts')], 200, 200), ['minor-difference']],
   ['a lost update', both, ending(stock(1), 200, 200), ['no-serial-order']],
   ['a stale cache', both, ending(stock(0, 1), 200, 200), ['stale-read']],
   ['a 5xx with sound state', both, ending(stock(1), 500, 200), ['error-in-race']],
   ['two winners with the state of one', one, ending(stock(1), 200, 200), ['both-accepted']],
   ['a refused request that has taken effect', one, ending(stock(0), 409, 200), ['no-serial-order']],
-  ['two deletions', expecting([ending(stock(1), 200, 404)], 'DELETE'), ending(stock(1), 200, 200), []],
+  ['two deletions', expecting([ending(stock(1), 200, 404)], 'delete'), ending(stock(1), 200, 200), []],
   [
     'a second mail',
     expecting([ending([...stock(0), mail], 200, 200)]),
@@ -41,7 +44,7 @@ test.each([
     ['repeated-message'],
   ],
 ])('%s', (_, expected, race, rules) => {
-  expect([...judgeState(race, expected), ...judgeResponses(race, expected)].map(({ rule }) => rule)).toEqual(rules);
+  expect([...judgeState(race, expected), ...judgeStatuses(race, expected)].map(({ rule }) => rule)).toEqual(rules);
 });
 
 test('a transaction is held after the last read and the first write of a contested table', () => {

@@ -1,85 +1,127 @@
 import type { Reply } from '@qflow/systems';
-import { type Alarm, compared } from '../cases/alarm.ts';
-import { areEqual, compare, linesIn, pairsIn, pathsThatDiffer, storedIn } from '../effects/compare.ts';
+import { type Alarm, compared, minorIn } from '../cases/alarm.ts';
+import {
+  areEqual,
+  compare,
+  isRead,
+  linesIn,
+  type Mismatch,
+  pairsIn,
+  pathsThatDiffer,
+  storedIn,
+} from '../effects/compare.ts';
+import { STATUS } from '../effects/facts.ts';
+import { type Graded, type Grader, isQueried } from '../effects/grader.ts';
 import type { Line } from '../effects/masks.ts';
-import { isMessage } from '../effects/relevance.ts';
-import { LETTERS, type Request } from '../harness/execution.ts';
+import { LETTERS } from '../harness/execution.ts';
 import { isServerError } from '../harness/requester.ts';
 
 /** The end of a race, or of a run without one. A request that was not sent has no reply. */
 export interface Ending {
   readonly lines: readonly Line[];
   readonly replies: readonly (Pick<Reply, 'kind' | 'status'> | undefined)[];
+  /** The bodies of the acknowledged writes. */
+  readonly responses: readonly Line[];
 }
 
+/** A run without a race, with a name such as `A, then B`. */
+export type Order = Ending & { readonly name: string; readonly order: readonly number[] };
+
 export interface Expected {
-  readonly requests: readonly Request[];
-  /** Both orders, each request alone, and neither. Each has a name such as `A, then B`. */
-  readonly endings: readonly (Ending & { readonly name: string })[];
+  readonly requests: readonly ('read' | 'write' | 'delete')[];
+  /** Both orders, each request alone, and neither. */
+  readonly endings: readonly Order[];
   /** The tables that both requests write, which name the cause. */
   readonly contested: string;
   /** Whether only a job inside the server writes it. No reference can put such a job off, although that order is sound. */
   isOfUnpausedJob(line: Line): boolean;
+  graderFor(outcomes: readonly (readonly Line[])[]): Grader;
 }
 
 const isAccepted = ({ replies }: Ending, index: number): boolean => replies[index]?.kind === 'accepted';
-const isSerial = ({ replies }: Ending): boolean => replies[0] !== undefined && replies[1] !== undefined;
+const isSerial = ({ order }: Order): boolean => order.length === 2;
 
 /** The state has to be that of a run which has acknowledged every request that the race has. */
-export function judgeState(
-  race: Ending,
-  { requests, endings, contested, isOfUnpausedJob }: Expected,
-): readonly Alarm[] {
-  // A table that no fault-free run writes holds notes about the conflict, or the work of a timer.
-  const known = new Set(endings.flatMap(({ lines }) => lines.map(({ fact }) => fact.subject)));
-  const found = race.lines.filter(({ fact }) => known.has(fact.subject));
-  const permits = (ending: Ending, index: number): boolean => {
-    const { isRead, operation } = requests[index]!;
-    // The item is gone either way, unless the description counts on the refusal.
-    const isSecondDelete =
-      operation.write.method === 'DELETE' &&
-      [404, 410].includes(ending.replies[index]?.status ?? 0) &&
-      ending.replies[index]?.kind !== 'refused';
-    return isRead === true || isSecondDelete || isAccepted(ending, index) || !isAccepted(race, index);
-  };
-  const possible = endings.filter((ending) => permits(ending, 0) && permits(ending, 1));
-  if (possible.some(({ lines }) => areEqual(lines, found))) return [];
-
-  const distanceOf = ({ lines }: Ending): number =>
-    pairsIn(compare(lines, found)).reduce(
-      (sum, pair) =>
-        sum + (storedIn(pair.flatMap((one) => one ?? [])).length > 0 ? 1_000 : 1) + pathsThatDiffer(...pair).length,
-      0,
-    );
-  const nearest = (possible.length > 0 ? possible : endings.filter(isSerial)).toSorted(
-    (one, other) => distanceOf(one) - distanceOf(other),
-  )[0]!;
-  const mismatch = compare(nearest.lines, found);
-  const evidence = { ...compared(mismatch, nearest.name), subject: contested };
+export function judgeState(race: Ending, expected: Expected): readonly Alarm[] {
+  const { endings, contested: subject, isOfUnpausedJob } = expected;
+  const possible = endings.filter((ending) => [0, 1].every((index) => permits(ending, race, index, expected)));
+  const candidates = possible.length > 0 ? possible : endings.filter(isSerial);
+  const grader = expected.graderFor(candidates.map(({ lines }) => lines));
+  const { ending, mismatch } = candidates
+    .map((one) => ({ ending: one, mismatch: grader.grade(one.lines, race.lines) }))
+    .reduce((nearest, next) => (distanceOf(next.mismatch) < distanceOf(nearest.mismatch) ? next : nearest));
+  const evidence = { ...compared(mismatch, ending.name), subject };
   if (possible.length === 0) {
-    const loser = isAccepted(nearest, 0) ? 1 : 0;
-    const [expected, status] = [nearest.replies[loser]!.status, race.replies[loser]!.status];
+    const loser = isAccepted(ending, 0) ? 1 : 0;
+    const statuses = { expected: ending.replies[loser]!.status, status: race.replies[loser]!.status };
     return [
       {
         rule: 'both-accepted',
         loser: LETTERS[loser],
         isOtherAccepted: isAccepted(race, 1 - loser),
-        expected,
-        status,
+        ...statuses,
         ...evidence,
       },
     ];
   }
-  const stored = storedIn(linesIn(mismatch));
-  if (mismatch.missing.length === 0 && mismatch.extra.every(({ fact }) => isMessage(fact)))
+  const differing = linesIn(mismatch);
+  if (differing.length === 0) return [...judgeBodies(race, expected, grader), ...minorIn(mismatch, ending.name)];
+  const stored = storedIn(differing);
+  if (mismatch.missing.length === 0 && mismatch.extra.every(grader.isMessage))
     return [{ rule: 'repeated-message', repeats: mismatch.extra, ...evidence }];
   if (stored.length > 0 && stored.every(isOfUnpausedJob)) return [{ rule: 'late-job', ...evidence }];
-  if (stored.length === 0 && storedIn(found).length > 0) return [{ rule: 'stale-read', after: 'race', ...evidence }];
-  return [{ rule: 'no-serial-order', ...evidence }];
+  const isStale =
+    differing.some(isRead) &&
+    stored.every(
+      (line) => grader.isCopy(line) && (line.fact.expires !== undefined || isQueried(line.fact, race.lines)),
+    ) &&
+    !storedIn(race.lines).every(grader.isCopy);
+  return [isStale ? { rule: 'stale-read', after: 'race', ...evidence } : { rule: 'no-serial-order', ...evidence }];
 }
 
-/** Bodies are not compared: a response that is read after the commit may rightly show the other request. */
-export function judgeResponses(
+function permits(ending: Ending, race: Ending, index: number, { requests }: Expected): boolean {
+  const reply = ending.replies[index];
+  // The item is gone either way, unless the description counts on the refusal.
+  const isSecondDelete =
+    requests[index] === 'delete' && [404, 410].includes(reply?.status ?? 0) && reply?.kind !== 'refused';
+  return requests[index] === 'read' || isSecondDelete || isAccepted(ending, index) || !isAccepted(race, index);
+}
+
+/** A row weighs more than any read, and a read more than any warning. */
+const distanceOf = (mismatch: Mismatch & Partial<Graded>): number =>
+  pairsIn(mismatch).reduce(
+    (sum, pair) => sum + (isRead((pair[0] ?? pair[1])!) ? 1 : 1_000) + pathsThatDiffer(...pair).length,
+    (mismatch.minor?.length ?? 0) / 1_000,
+  );
+
+/**
+ * With sound state, a body mostly differs because it was read after the commit and shows the other request. That is a warning.
+ * But a second request that changes nothing and gets another body has been refused, and two requests cannot both be the first.
+ */
+function judgeBodies(
+  race: Ending,
+  { requests, endings, contested: subject }: Expected,
+  grader: Grader,
+): readonly Alarm[] {
+  const serial = endings.filter((one) => isSerial(one) && isAccepted(one, 0) && isAccepted(one, 1));
+  if (serial.length === 0 || !requests.every((kind, index) => kind === 'write' && isAccepted(race, index))) return [];
+  if (serial.some(({ responses }) => areEqual(responses, race.responses))) return [];
+  const hasRefused = ({ order: [first], lines, responses }: Order): boolean => {
+    const alone = endings.find(({ order }) => order.length === 1 && order[0] === first);
+    if (alone === undefined || !grader.matches(alone.lines, lines)) return false;
+    // 201 and 200 for the same body tell how a record came to be, and refuse nobody.
+    const differsInBody = pairsIn(compare(responses, race.responses)).some((pair) =>
+      pathsThatDiffer(...pair).some((path) => path !== STATUS),
+    );
+    return differsInBody && alone.responses.every(({ text }) => race.responses.some((one) => one.text === text));
+  };
+  const [nearest] = serial
+    .map(({ name, responses }) => compared(compare(responses, race.responses), name))
+    .sort((one, other) => distanceOf(one.mismatch) - distanceOf(other.mismatch));
+  return [{ rule: serial.every(hasRefused) ? 'both-won' : 'response-in-race', ...nearest!, subject }];
+}
+
+export function judgeStatuses(
   { replies }: Pick<Ending, 'replies'>,
   { requests, endings, contested: subject }: Expected,
 ): readonly Alarm[] {
@@ -89,7 +131,7 @@ export function judgeResponses(
     if (reply?.kind === 'silent') return [{ rule: 'hang', subject, sender }];
     if (reply === undefined || usual.includes(reply.status)) return [];
     if (isServerError(reply)) return [{ rule: 'error-in-race', subject, sender, status: reply.status }];
-    const hasVanished = requests[index]!.isRead && reply.status === 404 && usual.every((status) => status < 300);
+    const hasVanished = requests[index] === 'read' && reply.status === 404 && usual.every((status) => status < 300);
     return hasVanished ? [{ rule: 'vanishing-item', subject }] : [];
   });
 }

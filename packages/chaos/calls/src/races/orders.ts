@@ -1,8 +1,8 @@
-import { isWrittenBy } from '../effects/relevance.ts';
-import { Execution, LETTERS } from '../harness/execution.ts';
+import { isWrittenBy } from '../effects/roles.ts';
+import { LETTERS } from '../harness/execution.ts';
 import { callsOf, type Harness, type Reference, type Sample } from '../harness/harness.ts';
 import type { Point } from '../trace/point.ts';
-import type { Expected } from './oracle.ts';
+import type { Expected, Order } from './oracle.ts';
 import type { Pair } from './pairs.ts';
 
 /** The ways in which a pair may end, from runs without a race. */
@@ -34,9 +34,9 @@ export async function learnOrders(harness: Harness, pair: Pair): Promise<Orders>
   const calls = [callsOf(references[0]!, 0), callsOf(references[serial.length - 1]!, 1)];
 
   const isOfWorker = ({ from }: Point): boolean => harness.processes.workers.some(({ name }) => name === from);
-  const deferred: (Sample & { readonly name: string })[] = [];
+  const deferred: (Sample & Pick<Order, 'name' | 'order'>)[] = [];
   for (const order of !isRead && calls.flat().some(isOfWorker) ? serial : [])
-    deferred.push({ ...(await withJobsLast(harness, pair, order)), name: `${nameOf(order)}, then their jobs` });
+    deferred.push({ ...(await withJobsLast(harness, pair, order)), order, name: `${nameOf(order)}, then their jobs` });
 
   const [ofFirst, ofSecond] = calls.map((own) => [...new Set(own.flatMap(({ writes }) => writes))].sort()) as [
     string[],
@@ -46,11 +46,22 @@ export async function learnOrders(harness: Harness, pair: Pair): Promise<Orders>
   return {
     calls,
     expected: () => ({
-      requests: pair.requests,
+      requests: pair.requests.map((one) =>
+        one.isRead ? 'read' : one.operation.write.method === 'DELETE' ? 'delete' : 'write',
+      ),
+      graderFor: (outcomes) => harness.graderFor({ after: 'race', outcomes }),
       endings: [
-        ...references.flatMap(({ order, samples }) => samples.map((sample) => ({ ...sample, name: nameOf(order) }))),
+        ...references.flatMap(({ order, samples }) =>
+          samples.map((sample) => ({ ...sample, order, name: nameOf(order) })),
+        ),
         ...deferred,
-      ].map(({ name, facts, replies }) => ({ name, replies, lines: harness.linesOf(facts) })),
+      ].map(({ name, order, facts, responses, replies }) => ({
+        name,
+        order,
+        replies,
+        responses: harness.linesOf(responses),
+        lines: harness.linesOf(facts),
+      })),
       contested:
         ofFirst.filter((table) => ofSecond.includes(table)).join(', ') || [...ofFirst, ...ofSecond].sort().join(', '),
       isOfUnpausedJob: ({ fact }) => unpaused.some((call) => isWrittenBy(fact, call)),
@@ -63,11 +74,11 @@ export async function learnOrders(harness: Harness, pair: Pair): Promise<Orders>
 
 /** A job may run after both requests. Two jobs may then race by chance, so this run teaches no masks. */
 async function withJobsLast(harness: Harness, pair: Pair, order: readonly number[]): Promise<Sample> {
-  const execution = await Execution.begin(harness, pair);
+  const execution = await harness.begin(pair);
   await harness.processes.withWorkersPaused(async () => {
     for (const index of order) await execution.send(index);
   });
   harness.recorder.touch();
   await execution.rest();
-  return { facts: await execution.observe(), replies: execution.replies, traces: [] };
+  return { facts: await execution.observe(), responses: execution.responses(), replies: execution.replies, traces: [] };
 }

@@ -42,7 +42,13 @@ export function pairsOf(application: Application, subject: Subject, { hasJobs, c
         ...(isNext && hasJobs ? [pair(`its ${other.name}`, { operation: other, follows: true })] : []),
       ];
     });
-  return [...own, ...others];
+  // Two items may meet in a stock or in the next free number: as strangers, or under one parent.
+  const depths = new Set(subject.prefix.length === 0 ? [] : [0, subject.prefix.length - 1]);
+  const apart = [...depths].map((sharedPrefix) => ({
+    ...pair(`${operation.name} on another ${subject.prefix[sharedPrefix]!.name}`, { operation }),
+    sharedPrefix,
+  }));
+  return [...own, ...others, ...apart];
 }
 
 /** The same operation, with each choice of key and value that makes another request of it. */

@@ -1,16 +1,19 @@
 import type { ItemOperation } from '@qflow/systems';
 import type { Attempt, Case } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
+import { onlyWarns } from '../cases/rules.ts';
 import { runCases } from '../cases/run-cases.ts';
 import { Verifier } from '../cases/verifier.ts';
-import { Execution, LETTERS } from '../harness/execution.ts';
+import { LETTERS } from '../harness/execution.ts';
 import type { Harness } from '../harness/harness.ts';
 import { NotServed } from '../harness/requester.ts';
 import { subjectsFor } from '../harness/subjects.ts';
+import { findLateWrites } from '../sight/late-writes.ts';
+import { survey } from '../sight/survey.ts';
 import { brief } from '../trace/point.ts';
-import { rankOfHold } from './holds.ts';
+import { holdsAt } from './holds.ts';
 import { type Interleaving, interleave, type Schedule } from './interleave.ts';
-import { judgeResponses, judgeState } from './oracle.ts';
+import { judgeState, judgeStatuses } from './oracle.ts';
 import { learnOrders, type Orders } from './orders.ts';
 import { type Pair, pairsOf } from './pairs.ts';
 
@@ -28,7 +31,7 @@ export async function runRaces(harness: Harness, operation: ItemOperation): Prom
   const cases: Case[] = [];
   let context: Context | undefined;
   for (const subject of subjectsFor(application, operation)) {
-    const plain = await harness.learn(subject);
+    const plain = await survey(harness, subject);
     context ??= { harness, verifier: await Verifier.after(harness, plain), waits: [] };
     const traits = {
       hasJobs: (await requester.profileOf(operation)).jobs.length > 0,
@@ -39,13 +42,15 @@ export async function runRaces(harness: Harness, operation: ItemOperation): Prom
         cases.push(...casesOf(context, pair, await learnOrders(harness, pair)));
       } catch (thrown) {
         // The operations before the two requests may exclude each other.
-        if (!(thrown instanceof NotServed) || pair.prefix.length === subject.prefix.length) throw thrown;
+        const isUsual = pair.prefix.length === subject.prefix.length && pair.sharedPrefix === undefined;
+        if (!(thrown instanceof NotServed) || isUsual) throw thrown;
         harness.leaveOut(pair.names.join(' against '), thrown.message);
       }
     }
   }
   const { verifier, waits } = context!;
   await runCases(harness, [...verifier.casesOfReferences, ...cases]);
+  await findLateWrites(harness, verifier.plain);
   if (requester.servers.length === 1 && waits.includes('process'))
     harness.leaveOut(
       'races between two servers',
@@ -59,19 +64,20 @@ function casesOf(context: Context, pair: Pair, orders: Orders): readonly Case[] 
   const { isRead, follows } = pair.requests[1]!;
   return (isRead ? ([0, 1] as const) : ([0] as const)).flatMap((held) => {
     const written = new Set(calls[1 - held]!.flatMap(({ writes }) => writes));
-    return calls[held]!.filter(({ isOfJob }) => isOfJob || !follows).map((point): Case => {
-      const rank = rankOfHold(point, calls[held]!, written);
-      const isUsual = pair.names[held] === pair.requests[0]!.operation.name;
-      return {
-        call: `${isUsual ? '' : `(${pair.names[held]}) `}${nameOfCall(point)}`,
-        fault: `with ${pair.names[1 - held]}`,
-        point,
-        rank: rank ?? Number.MAX_VALUE,
-        isEquivalent: rank === null,
-        attempt: context.verifier.checked(() => race(context, { pair, held, point, calls }, orders), false),
-        relearn,
-      };
-    });
+    return calls[held]!.filter(({ isOfJob }) => isOfJob || !follows).flatMap((point) =>
+      holdsAt(point, calls[held]!, written).map(({ action, rank }): Case => {
+        const isUsual = pair.names[held] === pair.requests[0]!.operation.name;
+        return {
+          call: `${isUsual ? '' : `(${pair.names[held]}) `}${nameOfCall(point)}${action === 'hold' ? '' : ', before its commit'}`,
+          fault: `with ${pair.names[1 - held]}`,
+          point,
+          rank: rank ?? Number.MAX_VALUE,
+          isEquivalent: rank === null,
+          attempt: context.verifier.checked(() => race(context, { pair, held, point, action, calls }, orders), false),
+          relearn,
+        };
+      }),
+    );
   });
 }
 
@@ -81,23 +87,30 @@ async function race(
   orders: Orders,
 ): Promise<Attempt | null> {
   const { pair, held, point } = schedule;
-  const execution = await Execution.begin(harness, pair);
+  const execution = await harness.begin(pair);
   const interleaving = await interleave(harness, execution, schedule);
   if (interleaving === null) return null;
   if (!point.isOfJob) waits.push(interleaving.wait);
   const { replies } = execution;
   const expected = orders.expected();
-  const ofResponses = judgeResponses({ replies }, expected);
+  const ofResponses = judgeStatuses({ replies }, expected);
   const ofState = ofResponses.some(({ rule }) => rule === 'hang')
     ? []
     : await verifier.untilRight(async () =>
-        judgeState({ replies, lines: harness.linesOf(await execution.observe()) }, expected),
+        judgeState(
+          {
+            replies,
+            lines: harness.linesOf(await execution.observe()),
+            responses: harness.linesOf(execution.responses()),
+          },
+          expected,
+        ),
       );
   const names = pair.names.map((name, index) => `${LETTERS[index]} (${name})`);
   const { servers } = harness.requester;
   return {
-    event: `${point.isOfJob ? 'the job of ' : ''}${names[held]} was held after "${brief(point)}" while ${names[1 - held]} ran`,
-    alarms: ofState.length > 0 ? ofState : ofResponses,
+    event: `${point.isOfJob ? 'the job of ' : ''}${names[held]} was held ${schedule.action === 'hold' ? 'after' : 'before the commit of'} "${brief(point)}" while ${names[1 - held]} ran`,
+    alarms: ofState.every(({ rule }) => onlyWarns(rule)) ? [...ofResponses, ...ofState] : ofState,
     lanes: pair.names.map(
       (name, index) => `${LETTERS[index]}: ${name}${servers.length > 1 ? ` at ${servers[index]!.name}` : ''}`,
     ),

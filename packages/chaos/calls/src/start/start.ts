@@ -1,11 +1,11 @@
 import type { CaseStep } from '@qflow/core';
 import { useOf } from '@qflow/systems';
-import { type Alarm, compared } from '../cases/alarm.ts';
+import { type Alarm, compared, minorIn } from '../cases/alarm.ts';
 import type { Attempt, Case } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
 import { runCases } from '../cases/run-cases.ts';
 import { callSteps } from '../cases/steps.ts';
-import { compare, linesIn } from '../effects/compare.ts';
+import { linesIn } from '../effects/compare.ts';
 import { type Fact, factsOf } from '../effects/facts.ts';
 import type { Harness } from '../harness/harness.ts';
 import { exchangeOf } from '../harness/requester.ts';
@@ -56,7 +56,6 @@ export async function runStart(harness: Harness): Promise<void> {
     return harness.leaveOut('kills during the start', 'the start writes to no dependency');
   }
   await learn();
-  harness.judgeBy(samples[0]!.facts);
 
   const kills = stages.flatMap((_, place) =>
     commonTo(samples.map(({ ends }) => ends[place]!.trace))
@@ -121,7 +120,7 @@ async function runAll(harness: Harness, stages: readonly Stage[]): Promise<reado
 async function stateOf(harness: Harness): Promise<readonly Fact[]> {
   const { stores } = harness;
   await harness.openStores();
-  const facts = factsOf([...(await stores.changes()), ...(await stores.schema())], () => 'other');
+  const facts = factsOf([...(await stores.changes()), ...(await stores.schema())], harness.requester.newWords());
   await stores.close();
   return facts;
 }
@@ -139,12 +138,13 @@ async function killedStart(context: Context, { place, point, next }: Kill): Prom
   const again = await runAgain(context, place, hasFinished);
   let { error } = again;
   for (const later of stages.slice(place + 1)) error ??= (await runStage(harness, later)).error;
-  const mismatch = compare(harness.linesOf(samples[0]!.facts), harness.linesOf(await stateOf(harness)));
+  const [clean, found] = [harness.linesOf(samples[0]!.facts), harness.linesOf(await stateOf(harness))];
+  const mismatch = harness.graderFor({ after: 'fault', outcomes: [clean, found] }).grade(clean, found);
   const exchange = error === undefined ? await failedExchange(harness) : undefined;
   const isSound = error === undefined && exchange === undefined && linesIn(mismatch).length === 0;
   const rule = hasFinished ? 'single-use-command' : 'broken-start';
   const alarms: readonly Alarm[] = isSound
-    ? []
+    ? minorIn(mismatch)
     : [{ rule, error, exchange, ...compared(mismatch), subject: stage.name }];
   const steps: readonly CaseStep[] = [
     ...callSteps(

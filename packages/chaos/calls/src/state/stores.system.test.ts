@@ -10,6 +10,7 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vit
 import { unless } from '../../../../../tests/support/needs.ts';
 import { factsOf } from '../effects/facts.ts';
 import { Masks } from '../effects/masks.ts';
+import { names } from '../testing/shorthand.ts';
 import { Stores } from './stores.ts';
 
 const sql = {
@@ -99,7 +100,7 @@ describe.each([
       await stores.open();
       await stores.mark();
       execute(text);
-      const lines = new Masks().linesOf(factsOf(await stores.changes(), () => 'other'));
+      const lines = new Masks().linesOf(factsOf(await stores.changes(), names));
       return lines.map(({ fact, fields }) => `${fact.kind} ${fields.get('value') ?? ''}`.trim()).sort();
     }
 

@@ -3,6 +3,7 @@ import { traitsOf, whyUndecoded } from '@qflow/protocols';
 import {
   EXPIRING,
   Mirror,
+  type Reference,
   type RowChange,
   readers,
   recordHttpWrite,
@@ -17,6 +18,8 @@ export interface Change extends RowChange {
   readonly protocol: CallProtocol;
 }
 
+export type ForeignKey = Reference & { readonly service: string };
+
 interface Source {
   readonly service: Service;
   readonly protocol: CallProtocol;
@@ -30,6 +33,11 @@ const openReader: OpenStore = (protocol, options) => readers[protocol]!(options)
 
 /** The stored state of all dependencies that may be read. */
 export class Stores {
+  foreignKeys: readonly ForeignKey[] = [];
+  /** The reason for each store that is not read. */
+  unread: ReadonlyMap<string, string> = new Map();
+  /** Whether the application has a store that is no cache, read or not. */
+  hasDatabase = false;
   readonly #application: Application;
   readonly #cluster: Cluster;
   readonly #open: OpenStore;
@@ -47,12 +55,14 @@ export class Stores {
     const { ignore = [], readState = [] } = requests;
     const traffic = (await this.#cluster.links?.calls?.traffic()) ?? [];
     const unread = new Map<string, string>();
-    for (const service of services.filter(({ name }) => !ignore.includes(name))) {
+    for (const service of services) {
       const { name, nodes, external } = service;
       const protocol =
         traffic.find((link) => nodes.includes(link.to) && link.protocol !== null)?.protocol ??
         service.protocol ??
         'unknown';
+      this.hasDatabase ||= protocol in readers && !traitsOf(protocol).usuallyCaches;
+      if (ignore.includes(name)) continue;
       const source = { service, protocol, mirror: new Mirror() };
       const isOwn = external !== true && hosting.target.attached === undefined;
       // The effect of a service that has a store of its own shows there.
@@ -74,6 +84,10 @@ export class Stores {
         throw unreadable(name, thrown);
       }
     }
+    const keys = await this.#each(async (store, { service }) =>
+      ((await store.references?.()) ?? []).map((key) => ({ service: service.name, ...key })),
+    );
+    [this.foreignKeys, this.unread] = [keys.flat(), unread];
     return unread;
   }
 
@@ -90,6 +104,13 @@ export class Stores {
     return this.#sources.flatMap(({ service, protocol, mirror }) =>
       mirror.changes().map((change) => ({ service: service.name, protocol, ...change })),
     );
+  }
+
+  /** The same, and the next changes count from here. */
+  async take(): Promise<readonly Change[]> {
+    const changes = await this.changes();
+    for (const { mirror } of this.#sources) mirror.forgetChanges();
+    return changes;
   }
 
   async mark(): Promise<void> {

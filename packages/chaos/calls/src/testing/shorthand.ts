@@ -1,10 +1,12 @@
 import { factOfRead, factsOf } from '../effects/facts.ts';
+import { Times } from '../effects/generated.ts';
 import type { Change } from '../state/stores.ts';
 import type { Point } from '../trace/point.ts';
 
 /** Words that end in 0 are of an earlier run; any other has its last digit as its label. */
 export const word = (digit: string): string => `qc00000000000${digit}`;
-export const nameOf = (text: string): string => (text.endsWith('0') ? 'earlier' : text.at(-1)!.toUpperCase());
+const nameOf = (text: string): string => (text.endsWith('0') ? 'earlier' : text.at(-1)!.toUpperCase());
+export const names = { nameOf, times: new Times() };
 
 /** The fact of one row. A table that begins with POST is a call to `pay`. */
 export function row(table: string, before: object | undefined, after: object | undefined) {
@@ -13,13 +15,13 @@ export function row(table: string, before: object | undefined, after: object | u
     : { service: 'db', protocol: 'postgres' };
   return factsOf(
     [{ ...store, table, key: '1', before: JSON.stringify(before), after: JSON.stringify(after) }],
-    nameOf,
+    names,
   )[0]!;
 }
 
 export const added = (table: string, fields: object = {}) => row(table, undefined, fields);
 export const read = (body: object, status = 200) =>
-  factOfRead('the read', { status, body: JSON.stringify(body) }, nameOf);
+  factOfRead('the read', { status, body: JSON.stringify(body) }, names);
 
 /** Calls such as `begin`, `read cards`, `write cards` and `commit` on one connection, and `POST /charges`. */
 export function calls(...shapes: readonly string[]): readonly Point[] {

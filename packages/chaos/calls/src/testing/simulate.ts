@@ -1,5 +1,9 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import type { History, NodeEvent } from '@qflow/checkers';
 import { type CaseFinding, caseEvents, casesIn, valuesOfEvents } from '@qflow/core';
+import { onTestFinished } from 'vitest';
 import { runFaults } from '../faults/faults.ts';
 import { Harness } from '../harness/harness.ts';
 import { runRaces } from '../races/races.ts';
@@ -36,3 +40,9 @@ export const charge = ({ db, id }: Pick<Request, 'db' | 'id'>) =>
 
 /** Repeats a call after any error. */
 export const retried = <Result>(call: () => Promise<Result>): Promise<Result> => call().catch(call);
+
+export function scratchFolder(): string {
+  const folder = mkdtempSync(join(tmpdir(), 'simulated-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  return folder;
+}

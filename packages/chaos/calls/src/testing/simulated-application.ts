@@ -34,6 +34,8 @@ export interface Program {
   readonly keys?: object;
   readonly operation?: object;
   readonly dataDirectory?: string;
+  /** The link to `provider` uses TLS. */
+  readonly isEncrypted?: true;
 }
 
 const usual: Readonly<Record<'card' | 'read', Handler>> = {
@@ -58,6 +60,7 @@ export class SimulatedApplication {
     this.#program = program;
     const { target } = httpSystem({
       start: 'node server.js {port} {db} {kv} {provider}',
+      directory: import.meta.dirname,
       services: { db: 'postgres', kv: 'redis', provider: 'node provider.js {port}' },
       operations: {
         card: { write: 'POST /cards', read: 'GET /cards/{card.id}' },
@@ -70,15 +73,21 @@ export class SimulatedApplication {
   }
 
   runWith(history: Pick<HistoryRecorder, 'nodeEvent'>): CaseRun {
-    const { migrate, invariant, dataDirectory } = this.#program;
+    const { migrate, invariant, dataDirectory, isEncrypted } = this.#program;
     const { services } = this.application;
     const nothing = async (): Promise<void> => undefined;
-    const traffic = Object.entries(links).map(([to, protocol]) => ({ from: 'server', to, protocol, sentBytes: 0 }));
+    const traffic = async () =>
+      Object.entries({ ...links, ...(isEncrypted && { provider: 'tls' }) }).map(([to, protocol]) => ({
+        from: 'server',
+        to,
+        protocol,
+        sentBytes: this.#data.encryptedBytes,
+      }));
     const cluster = {
       clock: this.time,
       services,
       nodes: services.map(({ name }, index) => ({ name, index, service: name })),
-      links: { tap: this.#tap, calls: { traffic: async () => traffic } },
+      links: { tap: this.#tap, calls: { traffic } },
       locate: ({ name }: { name: string }) => ({ url: `store://${name}`, dataDirectory }),
       processes: { state: async () => 'running', kill: async () => this.#kill(), start: nothing },
       undo: nothing,

@@ -14,6 +14,8 @@ export class Data {
   readonly locks = new Map<string, Session>();
   readonly waiting = new Set<Session>();
   readonly sessions = new Set<Session>();
+  /** Sent to `provider`, where its link is encrypted. */
+  encryptedBytes = 0;
   readonly #sequences = new Map<string, number>();
 
   next(sequence: string): number {

@@ -20,6 +20,10 @@ export const keyOf = ({ caller, dependency, shape }: Pick<Point, 'caller' | 'dep
 export const isSame = (one: Point, other: Point): boolean =>
   keyOf(one) === keyOf(other) && one.occurrence === other.occurrence;
 
+/** A statement may name a table without its schema, and in any case. */
+export const isSameTable = (one: string, other: string): boolean =>
+  one.toLowerCase().split('.').at(-1) === other.toLowerCase().split('.').at(-1);
+
 /** Calls that only some runs make, as after a cache miss, cannot be aimed at. */
 export const commonTo = (traces: readonly (readonly Point[])[]): readonly Point[] =>
   (traces.at(-1) ?? []).filter((point) => traces.every((trace) => trace.some((other) => isSame(point, other))));

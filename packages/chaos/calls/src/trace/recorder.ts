@@ -1,5 +1,6 @@
 import type { CallTap, Service, TapReading, TracedCall, Trap, WorkloadRun } from '@qflow/core';
-import { keyOf, type Point } from './point.ts';
+import { ObservedWrites } from './observed-writes.ts';
+import { isSameTable, keyOf, type Point } from './point.ts';
 
 const POLL_MS = 3;
 /** An application that never stops calling is taken as it is after this time. */
@@ -26,6 +27,7 @@ export class Recorder {
   };
   /** The call that the trap of `begin` has caught. */
   trapped: Point | undefined;
+  readonly observed = new ObservedWrites();
   onCall: (call: TracedCall) => void = () => undefined;
 
   readonly #run: WorkloadRun;
@@ -34,6 +36,8 @@ export class Recorder {
   readonly #noise = new Set<string>();
   readonly #periodsMs = new Map<string, number>();
   readonly #occurrences = new Map<string, number>();
+  readonly #durableCalls = new Map<string, Point>();
+  readonly #idleWrites = new Set<string>();
   #activeAtMs = 0;
   #respondedAtNs = Number.POSITIVE_INFINITY;
 
@@ -60,7 +64,18 @@ export class Recorder {
 
   /** Open calls that a request or a job waits for. */
   get pending(): readonly Point[] {
-    return this.reading.open.map((call) => this.#pointOf(call)).filter(({ isPoll }) => !isPoll);
+    return this.reading.open
+      .map((call) => this.#pointOf(call))
+      .filter(({ id, isPoll }) => !isPoll && id !== this.reading.trapped);
+  }
+
+  /** One call of each shape that requests have made so far, and one of each that jobs have. */
+  get durableCalls(): readonly Point[] {
+    return [...this.#durableCalls.values()];
+  }
+
+  isWrittenWhileIdle(table: string): boolean {
+    return [...this.#idleWrites].some((one) => isSameTable(one, table));
   }
 
   /** How long no call has been made or pending. */
@@ -95,6 +110,7 @@ export class Recorder {
       const times = timesOf(point);
       const isEverEmpty = this.trace.some((one) => keyOf(one) === keyOf(point) && one.isEmpty);
       if (point.isEmpty || !isEverEmpty) this.#noise.add(noiseOf(point));
+      for (const table of point.isDurable ? point.writes : []) this.#idleWrites.add(table);
       this.#periodsMs.set(keyOf(point), Math.max(0, ...times.slice(1).map((time, at) => time - times[at]!)));
     }
   }
@@ -107,8 +123,12 @@ export class Recorder {
     this.#occurrences.clear();
     this.#respondedAtNs = Number.POSITIVE_INFINITY;
     this.touch();
-    if (point === undefined) return;
-    const { from, to, shape, occurrence, isPoll } = point;
+    if (point !== undefined) await this.aim(point, action);
+  }
+
+  /** Sets the next trap within a trace. Occurrences count from now. */
+  async aim({ from, to, shape, occurrence, isPoll }: Point, action: Trap['action']): Promise<void> {
+    this.trapped = undefined;
     await this.tap.set({
       from: this.serviceOf(from).nodes,
       to: this.serviceOf(to).nodes,
@@ -186,6 +206,8 @@ export class Recorder {
         (point.isPoll && (call.isEmpty || call.outcome !== 'ok'));
       if (call.id === this.reading.trapped) this.trapped = point;
       else if (isIdle) continue;
+      if (point.isDurable && this.#durableCalls.size < MOST_CALLS)
+        this.#durableCalls.set(`${keyOf(point)} ${point.isOfJob}`, point);
       this.#occurrences.set(keyOf(point), point.occurrence);
       // The response to a blocking pop may overtake that to the push which has woken it.
       const last = this.trace.at(-1);
@@ -193,6 +215,8 @@ export class Recorder {
       if (this.trace.length < MOST_CALLS) this.trace.splice(this.trace.length - (hasWokenLast ? 1 : 0), 0, point);
       this.touch();
     }
+    const held = this.reading.open.find(({ id }) => id === this.reading.trapped);
+    if (held !== undefined) this.trapped = this.#pointOf(held);
     if (this.pending.length > 0) this.touch();
   }
 
@@ -202,7 +226,8 @@ export class Recorder {
     const key = keyOf({ caller, dependency, shape: call.shape });
     const isPoll = call.isBlocking || this.#periodsMs.has(key);
     const isOfJob = isPoll || role === 'worker' || call.startNs > this.#respondedAtNs;
-    return { caller, dependency, isPoll, isOfJob, occurrence: (this.#occurrences.get(key) ?? 0) + 1, ...call };
+    const occurrence = (this.#occurrences.get(key) ?? 0) + 1;
+    return this.observed.correct({ caller, dependency, isPoll, isOfJob, occurrence, ...call }, this.trace);
   }
 }
 

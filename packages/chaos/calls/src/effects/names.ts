@@ -1,0 +1,54 @@
+import { EXPIRING } from '@qflow/protocols/readers';
+import type { Fact } from './facts.ts';
+
+// No behaviour tells a best-effort log line from a lost ledger entry, or a repeated mail from a repeated payment. So whole words
+// of a name may lower a failure to a warning. They never hide a difference.
+
+const anyOf = (words: string): RegExp => new RegExp(`(^| )(${words})( |$)`);
+const endsIn = (words: string): RegExp => new RegExp(`(^| )(${words})$`);
+
+const record = anyOf('audit\\w*|logs?|sessions?|activit(y|ies)|metrics|analytics|stats|idempotency\\w*|caches?|locks?');
+const counter = anyOf('seq|sequences?|next ?id|attempts|rate ?limit\\w*|throttl\\w+');
+const message = anyOf('(e|send)?mail(s|er)?|sms|notif\\w+|push|(web)?hooks?|messages?|events?|search|query');
+const note = endsIn(
+  'attempts?( ?(made|count))?|retries|retry ?count|tries|deliveries|(last)?errors?|version|rev|revision|lease( \\w+)?|' +
+    '(locked|claimed|leased) ?(by|at|until)|worker ?(id)?|next ?(attempt|try|retry)( \\w+)?',
+);
+
+const wordsOf = (name: string): string =>
+  name
+    .replace(/(?<=[a-z])(?=[A-Z])/g, ' ')
+    .toLowerCase()
+    .replace(/[^a-z]+/g, ' ')
+    .trim();
+
+/** The name by which `ignore` and `compare` know the table of a fact. */
+export const tableOf = ({ subject }: Pick<Fact, 'subject'>): string => subject.replace(EXPIRING, '');
+
+/** Counts attempts or gives out ids, so a fault moves it too. */
+export const isNamedCounter = (fact: Fact): boolean =>
+  counter.test(wordsOf(fact.subject)) || /:ids?$/.test(fact.subject);
+
+/** Applications write such a table beside their data, and mostly outside its transaction. */
+export const isNamedRecord = (fact: Fact): boolean =>
+  isNamedCounter(fact) ||
+  record.test(wordsOf(fact.subject)) ||
+  wordsOf(fact.store?.service ?? '')
+    .split(' ')
+    .includes('cache');
+
+/** Most senders deliver such a call at least once, on purpose. */
+export const isNamedMessage = ({ store, subject }: Fact): boolean =>
+  message.test(wordsOf(`${store?.service} ${subject}`));
+
+/** In such a column a sound application notes that it has tried before. */
+export const isNamedNote = (path: string): boolean => note.test(wordsOf(path.replace(/(errors?)\[\].*/, '$1')));
+
+/** Whether a list of `ignore` or `compare` has the fact, or this field of it. A response does not tell the table of a field. */
+export function isListed(list: readonly string[], fact: Fact, path = ''): boolean {
+  const whole = `.${tableOf(fact)}.${path.replaceAll('[]', '')}.`;
+  return list.some(
+    (one) =>
+      one === fact.store?.service || whole.includes(`.${fact.store === undefined ? one.split('.').at(-1) : one}.`),
+  );
+}

@@ -1,0 +1,61 @@
+import { callsOf, type Harness, type Reference } from '../harness/harness.ts';
+import { brief, isSameTable, keyOf, type Point } from '../trace/point.ts';
+import { UNSEEN_EVENT, type Unseen } from './unseen.ts';
+
+/** The silence after the last case in which the late writes of its requests show. */
+const LISTEN_MS = 500;
+/** A write is looked for so long after its request, or for `promises.within` if that is longer. */
+const LATEST_MS = 6_000;
+const REQUESTS = 2;
+
+/**
+ * Finds a write that each request causes after its case has ended. It runs last: the requests of all cases are its first probe, so
+ * an application without such writes is not waited for.
+ */
+export async function findLateWrites(harness: Harness, plain: Reference): Promise<void> {
+  const { recorder, requester, application } = harness;
+  const { ignore = [] } = application.requests;
+  await recorder.begin();
+  recorder.afterResponse();
+  await recorder.until(
+    () => recorder.quietMs > LISTEN_MS && recorder.nowMs > requester.firstSentMs + LATEST_MS,
+    LATEST_MS,
+  );
+  const usual = new Set([...requester.usualCalls, ...callsOf(plain)].map(keyOf));
+  const isIgnored = ({ dependency, shape, writes }: Point): boolean =>
+    ignore.includes(dependency) ||
+    ignore.includes(shape) ||
+    writes.every((table) => ignore.some((one) => isSameTable(one, table)));
+  const suspects = recorder.durableCalls.filter((call) => call.isOfJob && !usual.has(keyOf(call)) && !isIgnored(call));
+  if (suspects.length === 0) return;
+
+  const latestMs = Math.max(LATEST_MS, requester.withinMs);
+  const listen = async (): Promise<readonly Point[]> => {
+    harness.run.onCase(`a wait for "${brief(suspects[0]!)}"`, 0, 0);
+    await recorder.begin();
+    await recorder.until(() => false, latestMs);
+    return recorder.trace;
+  };
+  const executions = [];
+  for (let count = 0; count < REQUESTS; count++) executions.push(await harness.begin(plain.scenario));
+  // The writes of earlier requests end in this time.
+  await listen();
+  const sentMs = recorder.nowMs;
+  for (const execution of executions) await execution.send(0);
+  const tookMs = recorder.nowMs - sentMs;
+  const after = await listen();
+  for (const suspect of suspects) {
+    const [first, second, ...more] = after.filter((call) => call.isDurable && keyOf(call) === keyOf(suspect));
+    // A timer writes once for both requests, or a period apart.
+    const lastMs = ((more.at(-1) ?? second)?.startNs ?? Number.NaN) / 1e6;
+    if (first === undefined || !(lastMs - first.startNs / 1e6 < tookMs + LISTEN_MS)) continue;
+    const unseen: Unseen = {
+      operation: plain.scenario.requests[0]!.operation.name,
+      cause: 'late',
+      call: brief(first),
+      table: first.http === undefined ? first.writes.join(', ') : first.shape,
+      afterMs: first.startNs / 1e6 - sentMs,
+    };
+    return harness.record(UNSEEN_EVENT, unseen);
+  }
+}

@@ -1,0 +1,81 @@
+import { basename } from 'node:path';
+import { whyUndecoded } from '@qflow/protocols';
+import { areEqual } from '../effects/compare.ts';
+import type { Scenario } from '../harness/execution.ts';
+import { callsOf, type Harness, type Reference } from '../harness/harness.ts';
+import { sqliteOf, watchFiles } from '../state/files.ts';
+import { hasData } from '../trace/point.ts';
+import { observeCommits } from './commits.ts';
+import { describeUnseen, UNSEEN_EVENT, type Unseen } from './unseen.ts';
+
+const MOST_FILES = 3;
+
+/**
+ * Learns the calls and the effect of one request, and records each write of it that no case can see.
+ * @throws where there is nothing to aim at
+ */
+export async function survey(harness: Harness, scenario: Scenario): Promise<Reference> {
+  const { observed } = harness.recorder;
+  const { version } = observed;
+  const first = await harness.learn(scenario);
+  const suspected = await unseenIn(harness, first);
+  // Other work may fall into one run by chance.
+  const again = suspected.length === 0 ? [] : await unseenIn(harness, first);
+  const unseen = again.filter((one) => suspected.some(({ cause }) => cause === one.cause));
+  const plain = observed.version === version ? first : await harness.reference(scenario, [0], 3);
+  if (unseen.length > 0 && !callsOf(plain).some(hasData)) throw new Error(describeUnseen(unseen[0]!));
+  for (const one of unseen) harness.record(UNSEEN_EVENT, one);
+  return plain;
+}
+
+async function unseenIn(harness: Harness, plain: Reference): Promise<readonly Unseen[]> {
+  const { name: operation, storesNothing } = plain.scenario.requests[0]!.operation;
+  const { ignore = [] } = harness.application.requests;
+  const { files, databases, undecoded, hasChanges } = await watchRequest(harness, plain.scenario);
+  const unseen = [
+    ...databases.filter((file) => !ignore.includes(file)).map((file): Unseen => ({ operation, cause: 'sqlite', file })),
+    ...undecoded
+      .filter(({ service }) => !ignore.includes(service))
+      .map((link): Unseen => ({ operation, cause: 'undecoded', ...link })),
+    ...(await observeCommits(harness, plain)).map(
+      ({ service, table }): Unseen => ({ operation, cause: 'past-proxies', service, table }),
+    ),
+  ];
+  if (unseen.length > 0 || storesNothing) return unseen;
+  const { unread } = harness.stores;
+  const durable = callsOf(plain).filter(({ isDurable }) => isDurable);
+  const service = durable.find(({ dependency }) => unread.has(dependency))?.dependency;
+  if (hasChanges || (durable.length > 0 && (await showsInReads(harness, plain)))) return [];
+  if (service !== undefined) return [{ operation, cause: 'unread', service, why: unread.get(service)! }];
+  return [{ operation, cause: 'no-change', files: files.slice(0, MOST_FILES) }];
+}
+
+async function showsInReads(harness: Harness, { scenario, samples }: Reference): Promise<boolean> {
+  const none = await harness.reference(scenario, [], 1);
+  const [after, before] = [harness.linesOf(samples[0]!.facts), harness.linesOf(none.samples[0]!.facts)];
+  return after.length > before.length || !areEqual(before, after);
+}
+
+/** Sends the request once, and looks wherever else it may have written. */
+async function watchRequest(harness: Harness, scenario: Scenario) {
+  const { application, processes, recorder, stores, run } = harness;
+  const traffic = async () => (await run.cluster.links?.calls?.traffic()) ?? [];
+  const execution = await harness.begin(scenario);
+  const [inData, inProject] = [watchFiles(processes.dataDirectories), watchFiles([application.hosting.directory])];
+  const before = await traffic();
+  await execution.send(0);
+  await execution.rest([0], true);
+  const undecoded = (await traffic()).flatMap(({ from, to, protocol, sentBytes }) => {
+    const why = protocol === null ? undefined : whyUndecoded(protocol);
+    const isUsed = sentBytes > (before.find((link) => link.from === from && link.to === to)?.sentBytes ?? 0);
+    return why !== undefined && isUsed ? { service: recorder.serviceOf(to).name, why } : [];
+  });
+  const files = inData();
+  return {
+    undecoded,
+    files: files.map((file) => basename(file)),
+    databases: [...files, ...inProject()].flatMap((file) => sqliteOf(file) ?? []).map((file) => basename(file)),
+    // Beside a database, a key that expires is a cache or a rate limit.
+    hasChanges: (await stores.changes()).some(({ expires }) => expires !== 'soon' || !stores.hasDatabase),
+  };
+}
