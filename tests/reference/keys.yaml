@@ -45,13 +45,13 @@ target:
   kubernetes: The workloads on [Kubernetes](../kubernetes.md).
   entry: In containers, the `SERVICE:PORT` that gets the requests.
   write: The request that stores `{value}`.
-  read: The request that shows the stored value.
+  read: The request that shows the stored value. `races` and `calls` need none.
   operations: Several [writes with their reads](../applications.md#operations), by name.
   login: Requests that log in. They run again after a 401.
   setup: Requests that run once after the login, such as one that creates a parent.
   headers: Headers of every request.
   acknowledged: &acknowledged Statuses beside 2xx that acknowledge a write, such as 302.
-  refused: &refused Statuses of a write that are a correct "no". The write did not happen, and counts as served.
+  refused: &refused Statuses, and texts of a body, that are a correct "no" to a write. The write did not happen, and counts as served.
   retried: &retried Clients repeat the write until it is acknowledged. It must take effect once.
   stores: &stores With `false`, the write truly stores nothing, so `races` and `calls` expect no lasting change.
   nothing: &nothing Text in a read's response which means that there is no value.
@@ -101,7 +101,7 @@ target.operations.NAME:
   write: The request that changes something.
   read: The request that shows the change. Default that of the operation which `write` names.
   after: An operation that comes first, although no placeholder names it.
-  headers: Further headers of this operation.
+  headers: Further headers of this operation. Conditional ones, such as `If-Match`, stay off its read.
   acknowledged: *acknowledged
   refused: *refused
   retried: *retried
@@ -117,7 +117,7 @@ target.login: &step
   send: The request of this step.
   as: The name by which placeholders refer to its response.
   headers: Further headers of this step.
-  refused: Statuses from 400 on that count as success, such as the 409 of a second sign-up.
+  refused: Statuses from 400 to 499, or texts of such a response, that count as success, such as the 409 of a second sign-up.
 target.setup: *step
 target.promises:
   within: The longest time from the end of a fault until the system has recovered. Default 10s for an application.

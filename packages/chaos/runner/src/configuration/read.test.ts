@@ -144,7 +144,7 @@ test("reads five lines about a system of one's own", () => {
 
 test.each([
   ['a name', [start, 'raed: GET /{key}', write], 'chaos.yaml:4:3: unknown setting "target.raed"; did you mean "read"?'],
-  ['how it is read', [start, write], 'chaos.yaml:2:3: target.read: must be a request such as "GET /{key}"'],
+  ['how it is read', [start], 'chaos.yaml:2:3: target.read: must be a request such as "GET /{key}"'],
   [
     'a request',
     [start, 'read: get /{key}', write],

@@ -53,8 +53,9 @@ export function itemClient(application: Application, written: Written, sender: S
       if (!conventions.acknowledges(response, value, needed.includes(`${name}.location`))) return null;
       const body = documentOf(response.text);
       const found = needed.map((hole) => {
-        const fields = captured(response, [hole]);
-        return typeof fields === 'string' && isSent(hole) ? { [hole]: item.fields[hole.replace('.', ':')]! } : fields;
+        const fields = captured(response, [hole], conventions.nonBooleans);
+        const isOurs = isSent(hole) && (typeof fields === 'string' || typeof fields[hole] === 'boolean');
+        return isOurs ? { [hole]: item.fields[hole.replace('.', ':')]! } : fields;
       });
       const lacking = found.find((one) => typeof one === 'string');
       // The response to a duplicate may be no more than "done already".

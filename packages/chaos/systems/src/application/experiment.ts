@@ -13,6 +13,8 @@ export const APP_SUITE = 'app';
 /** The default of `promises.within`. */
 export const WITHIN_MS = 10_000;
 const MOST_NODES = 64;
+const NO_READ =
+  'No write has a "read", so a lost one would not show. Add a "read", or run "races" and "calls", which need none.';
 
 type Definition = Pick<Experiment, 'name' | 'question' | 'timeline'> &
   Partial<Pick<Experiment, 'expectation' | 'checks' | 'harmMs'>>;
@@ -55,6 +57,8 @@ export function withItems(written: Experiment, application: Application): Experi
   const checks = [...promisesOf(application), ...others];
   return {
     ...written,
+    ...(!workload.isReadOnly &&
+      application.operations.every(({ read }) => read === undefined) && { notPromised: NO_READ }),
     isOfApplication: true,
     workload: written.isOfApplication ? { ...workload, aroundSignal: atWork(application) } : workload,
     checks: checks.filter(({ name }, place) => checks.findIndex((check) => check.name === name) === place),

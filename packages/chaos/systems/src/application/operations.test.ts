@@ -1,6 +1,7 @@
 import { FINAL_READS, operations as operationsIn } from '@qflow/checkers';
 import { type Cluster, rehearsal } from '@qflow/core';
 import { describe, expect, test } from 'vitest';
+import { experimentsOf } from '../description/experiments-of.ts';
 import { httpSystem } from '../description/target.ts';
 import { type PlainRequest, requestFor } from '../http/request-template.ts';
 import type { Sender } from '../http/sender.ts';
@@ -112,10 +113,38 @@ describe('a shop with cards', () => {
     });
   });
 
+  test('keeps a card whose part is deleted', async () => {
+    const unspend = 'DELETE /cards/{card.id}/spend';
+
+    expect(await runOf({ operations: { ...operations, unspend } }, shop())).toEqual({
+      failures: [],
+      sent: expect.arrayContaining(['unspend']),
+    });
+  });
+
+  test('has to delete a card by a longer path, if the trial saw it vanish', async () => {
+    const close = 'DELETE /cards/{card.id}/DELETE';
+
+    expect(await runOf({ operations: { ...operations, close } }, shop('drops', 'DELETE'))).toMatchObject({
+      failures: [expect.stringContaining('"close" is still there after its deletion')],
+    });
+  });
+
+  test.each(['GET /cards/{card.id}', 'GET /cards/{card.id}/details'])(
+    'is told before any fault that %s outlives the card',
+    async (read) => {
+      const sound = shop();
+      const keeping: Server = (request) => (request.method === 'DELETE' ? [200] : sound(request, false));
+
+      expect(await runOf({ operations: { ...operations, card: { ...operations.card, read } } }, keeping)).toEqual({
+        problem: expect.stringMatching(/^operations.close: .*still there after its deletion.*"becomes"$/),
+      });
+    },
+  );
+
   test.each([
     [{ close: 'DELETE /cards/{card.uid}' }, /^operations.card: .* → 200 {"id":\d+}, which has nothing for {card.uid}$/],
     [{ close: 'DELETE /card/{card.id}' }, /^operations.close: a write was not acknowledged: DELETE \/card\/\d+ → 404/],
-    [{ close: 'DELETE /cards/{card.id}/spend' }, /^operations.close: .*still there after its deletion.*"becomes"$/],
   ])('is told of %j before any fault', async (changed, problem) => {
     expect(await runOf({ operations: { ...operations, ...changed } }, shop())).toEqual({
       problem: expect.stringMatching(problem),
@@ -178,6 +207,53 @@ test('a read that names no item and shows only the last write is refused before 
 
 const card = { write: 'POST /cards {value}', read: 'GET /cards/{card.id}' };
 
+/** During the fault it stores nothing, and responds with this body. */
+function cards(underFault: object): Server {
+  const stored: string[] = [];
+  return ({ method, path, body }, isFaulty) => {
+    if (method === 'GET') return [200, stored[Number(path.split('/')[2]) - 1]];
+    if (method === 'PUT') return [body?.text === '{"was": false}' ? 200 : 400];
+    return [200, isFaulty ? underFault : { id: stored.push(body!.text), frozen: false }];
+  };
+}
+
+test('a 200 with a text under "refused" promises nothing', async () => {
+  const stale = { id: 0, outcome: 'STALE' };
+
+  expect(await runOf({ operations: { card }, refused: [409, 'STALE'] }, cards(stale))).toMatchObject({ failures: [] });
+  expect(await runOf({ operations: { card }, refused: 409 }, cards(stale))).toMatchObject({
+    failures: [expect.stringContaining('is missing')],
+  });
+});
+
+test('a boolean fills a placeholder, but does not stand in for an id', async () => {
+  const operations = { card, freeze: 'PUT /cards/{card.id} {"was": {card.frozen}}' };
+
+  expect(await runOf({ operations }, cards({ id: false, frozen: false }))).toEqual({
+    failures: [],
+    sent: ['card', 'freeze', 'read'],
+  });
+});
+
+test('an operation keeps its conditional headers off its read, and may store nothing', () => {
+  const headers = { 'If-None-Match': '*', 'if-unmodified-since': 'today', 'x-notif-id': '1' };
+  const { target } = httpSystem({ start: 'web {port}', operations: { card: { ...card, headers, stores: false } } });
+  const { write, read, storesNothing } = applicationOf(target)!.application.operations[0]!;
+
+  expect([write.headers, read?.headers, storesNothing]).toEqual([headers, { 'x-notif-id': '1' }, true]);
+});
+
+test.each([{ write: 'POST /' }, { operations: { poke: 'POST /' } }])(
+  '%j passes the trial, and the experiments under load ask for a read',
+  async (description) => {
+    const experiments = experimentsOf(httpSystem({ start: 'web {port}', ...description }), []);
+    const reasons = experiments.filter(({ workload }) => workload.name === 'items').map((one) => one.notPromised);
+
+    expect(await runOf(description, () => [200])).toMatchObject({ failures: [] });
+    expect([...new Set(reasons)]).toEqual([expect.stringContaining('No write has a "read"')]);
+  },
+);
+
 test.each<[object, string]>([
   [{ operations: { card, close: 'DELETE /{cart.id}' } }, 'operations.close.write: {cart.id} stands for nothing here'],
   [
@@ -192,7 +268,13 @@ test.each<[object, string]>([
   ],
   [{ operations: { card }, headers: { token: '{befor.token}' } }, 'headers: {befor.token} stands for nothing here'],
   [{ operations: { card }, read: 'GET /' }, 'read: needs a "write" beside it'],
-  [{ operations: { poke: 'POST /' } }, 'operations: must have one operation with a "read"'],
+  [{ operations: { poke: 'POST /' }, promises: { becomes: { a: 1 } } }, 'promises.becomes: is about the operations'],
+  [{ write: 'POST /', promises: { becomes: { a: 1 } } }, 'write: needs a "read"'],
+  [{ write: 'PUT /{key} {value}', cas: 'PUT /{key}/{expected} {value}' }, 'read: must be a request such as'],
+  [
+    { operations: { card }, ignore: ['stats:#'], compare: ['POST /charges/#', 'stats:#'] },
+    'compare.1: "stats:#" stands under "ignore" too',
+  ],
   [
     { operations: { card: { write: 'POST /cards', read: 'GET /cards' } } },
     'operations.card: has a "read" that cannot tell its item',

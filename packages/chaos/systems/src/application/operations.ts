@@ -21,7 +21,7 @@ export interface ItemOperation extends Pick<WrittenOperation, 'write' | 'becomes
   readonly conventions: Conventions;
   /**
    * What its read has to show after an acknowledgement. The preflight clears it where the read of another operation does not show
-   * this one's value.
+   * this one's value, and where a deletion takes only a part of the item.
    */
   effect: 'stored' | 'gone' | null;
   /** Whether a second write to a key replaces the first. The preflight clears it where the API rejects one. */

@@ -2,8 +2,8 @@ import { FINAL_READS, type Json, operations } from '@qflow/checkers';
 import { type Outcome, REFUSED, rehearsal, serversOf, type WorkloadRun } from '@qflow/core';
 import { holesOf } from '../http/request-template.ts';
 import { blameOf, isLoginRejected, type Preflight, retry } from '../system/preflight.ts';
-import { type Application, newKey, readOf, writeOf } from './application.ts';
-import { expectationsIn, isMet, wrongField } from './expectations.ts';
+import { type Application, newKey, operationNamed, readOf, writeOf } from './application.ts';
+import { type Expectation, expectationsIn, isMet, lastServed, wrongField } from './expectations.ts';
 import { WITHIN_MS } from './experiment.ts';
 import { awaitInvariant, invariant } from './invariant.ts';
 import type { ItemOperation } from './operations.ts';
@@ -98,6 +98,11 @@ async function firstItem(
     );
     if (!shows(last)) operation.effect = null;
   }
+  if (operation.effect === 'gone' && !operation.conventions.isSettled && !namesWholeItem(application, operation)) {
+    // A job may delete the item later, so only the whole wait shows that it stays.
+    const unmet = await firstUnmet(application, run);
+    if (unmet?.promise === 'kept' && lastServed(unmet) !== undefined) operation.effect = null;
+  }
   const problem =
     (await brokenPromise(application, run, preflight.blame)) ??
     (await echoIn(operation, run, key)) ??
@@ -115,20 +120,30 @@ async function firstItem(
   return null;
 }
 
+/** Whether a request goes to the item's own address. An item that outlives such a deletion is a bug, or is only marked. */
+function namesWholeItem(application: Application, { write, read, subject }: ItemOperation): boolean {
+  const bare = (path: string): string => path.replace(/\{([^{}.]+)\.[^{}]+\}/g, '{$1}').replace(/\/$/, '');
+  const collection = bare(operationNamed(application, subject)!.write.path);
+  const addresses = [read!.path, read!.path.split('?')[0]!, `${collection}/{${subject}}`];
+  return write.body === undefined && addresses.map(bare).includes(bare(write.path));
+}
+
 /** A worker may still be starting, so a short bound does not apply yet. */
 const withinMsOf = ({ requests }: Application): number => Math.max(WITHIN_MS, requests.promises?.within ?? 0);
 const deadlineOf = (application: Application, run: WorkloadRun): number =>
   run.cluster.clock.nowNs() + withinMsOf(application) * 1e6;
+
+async function firstUnmet(application: Application, run: WorkloadRun): Promise<Expectation | undefined> {
+  await settle({ ...application, invariant: undefined }, run, deadlineOf(application, run));
+  return expectationsIn(run.history.soFar(), application).find((one) => one.write.outcome === 'ok' && !isMet(one));
+}
 
 async function brokenPromise(
   application: Application,
   run: WorkloadRun,
   blame?: Preflight['blame'],
 ): Promise<string | null> {
-  await settle({ ...application, invariant: undefined }, run, deadlineOf(application, run));
-  const unmet = expectationsIn(run.history.soFar(), application).find(
-    (one) => one.write.outcome === 'ok' && !isMet(one),
-  );
+  const unmet = await firstUnmet(application, run);
   if (unmet === undefined) return null;
   const { promise, write, attempts, problemIn } = unmet;
   blame?.({ key: keyOf(write.f, promise === 'kept' ? 'read' : promise) });

@@ -16,7 +16,7 @@ export interface Use {
 }
 
 export interface Reply {
-  /** `refused`: with a status under that key. `silent`: no response came in time. */
+  /** `refused`: with a status or a text under that key. `silent`: no response came in time. */
   readonly kind: 'accepted' | 'refused' | 'failed' | 'silent';
   /** 0 without a response. */
   readonly status: number;

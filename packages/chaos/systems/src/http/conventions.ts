@@ -2,12 +2,13 @@ import type { Json } from '@qflow/checkers';
 import { acknowledges, currentValuesIn, isComposite, parseBody, reportsAbsence, reportsError } from './envelope.ts';
 import type { Answer } from './exchange.ts';
 import { documentOf, leavesOf, valueAt } from './fields.ts';
+import { isRefusal, type Refusals } from './refusals.ts';
 
 /** The keys of a description that say how to read a response. */
 export interface Stated {
   readonly nothing?: string | undefined;
   readonly valueAt?: string | undefined;
-  readonly refused?: readonly number[] | undefined;
+  readonly refused?: Refusals | undefined;
   readonly acknowledged?: readonly number[] | undefined;
 }
 
@@ -19,6 +20,8 @@ const NOTHING = 'nothing';
  * error. The preflight waives such a sign where it comes with an item that is stored.
  */
 export class Conventions {
+  /** The placeholders that a response has filled with a text or a number. */
+  readonly nonBooleans = new Set<string>();
   readonly #stated: Stated;
   #waived: ReadonlySet<string> = new Set();
   #seen = new Set<string>();
@@ -39,8 +42,8 @@ export class Conventions {
   }
 
   /** Whether the response to a write is a correct "no". */
-  refuses({ status }: Answer): boolean {
-    return this.#stated.refused?.includes(status) === true;
+  refuses(response: Answer): boolean {
+    return isRefusal(response, this.#stated.refused);
   }
 
   /**

@@ -37,11 +37,18 @@ export function inputsOf(html: string): ReadonlyMap<string, string> {
   return inputs;
 }
 
-/** The values of placeholders such as `write.id` in a response, or the first placeholder that it lacks. */
-export function captured(response: Answer, placeholders: readonly string[]): Record<string, string | number> | string {
+/**
+ * The values of placeholders such as `write.id` in a response, or the first placeholder that it lacks.
+ * @param nonBooleans collects the placeholders that have had a text or a number. After that, `"id": false` is a missing id.
+ */
+export function captured(
+  response: Answer,
+  placeholders: readonly string[],
+  nonBooleans = new Set<string>(),
+): Record<string, string | number | boolean> | string {
   const document = documentOf(response.text);
   const inputs = typeof document === 'string' && placeholders.length > 0 ? inputsOf(document) : undefined;
-  const values: Record<string, string | number> = {};
+  const values: Record<string, string | number | boolean> = {};
   for (const placeholder of placeholders) {
     const path = placeholder.slice(placeholder.indexOf('.') + 1);
     const header = path.startsWith('header.')
@@ -51,7 +58,9 @@ export function captured(response: Answer, placeholders: readonly string[]): Rec
       (path === 'location' ? response.location : undefined) ??
       valueAt(document, path) ??
       (path === 'body' ? document : (inputs?.get(path) ?? header));
-    if (value === '' || (typeof value !== 'string' && typeof value !== 'number')) return placeholder;
+    if (value === '' || value === undefined || typeof value === 'object') return placeholder;
+    if (typeof value !== 'boolean') nonBooleans.add(placeholder);
+    else if (nonBooleans.has(placeholder)) return placeholder;
     values[placeholder] = value;
   }
   return values;

@@ -53,7 +53,7 @@ export function operationsOf(keys: OperationKeys): ReadonlyMap<string, WrittenOp
       ...(write === undefined && own.read !== undefined && promises),
       ...own,
       write: { ...own.write, headers },
-      read: own.read && { ...own.read, headers },
+      read: own.read && { ...own.read, headers: headers && withoutConditions(headers) },
     },
   ]);
   return new Map([
@@ -61,6 +61,10 @@ export function operationsOf(keys: OperationKeys): ReadonlyMap<string, WrittenOp
     ...named,
   ]);
 }
+
+/** The condition of a write, such as If-Match or x-goog-if-generation-match, would give its read a 304 or a 412. */
+const withoutConditions = (headers: Readonly<Record<string, string>>): Record<string, string> =>
+  Object.fromEntries(Object.entries(headers).filter(([name]) => !/(^|-)if(-|$)/i.test(name)));
 
 /** The other operations that one names, in the order of their mention. */
 export function parentsOf(name: string, all: ReadonlyMap<string, WrittenOperation>): readonly string[] {

@@ -101,7 +101,7 @@ function* inNames({ login = [], setup = [], operations = {} }: Templates): Gener
 function* inTopLevel(requests: Templates): Generator<Mistake> {
   const { read, write, cas, headers, promises = {}, operations = {} } = requests;
   const hasOperations = Object.keys(operations).length > 0;
-  if (read === undefined && (write !== undefined || !hasOperations))
+  if (read === undefined && !hasOperations && (write === undefined || cas !== undefined))
     return yield ['read', 'must be a request such as "GET /{key}"'];
   if (hasOperations && cas !== undefined)
     yield ['cas', 'is for key-value stores, and cannot be combined with "operations"'];
@@ -120,7 +120,8 @@ function* inTopLevel(requests: Templates): Generator<Mistake> {
         .includes('write');
     if (isNeeded) yield ['write', 'must be a request such as "PUT /{key} {value}", since other keys refer to it'];
   } else {
-    if (!ofWrite.includes('value')) yield ['write', 'must have {value} in it, as in "PUT /{key} {value}"'];
+    if (read !== undefined && !ofWrite.includes('value'))
+      yield ['write', 'must have {value} in it, as in "PUT /{key} {value}"'];
     const sent = [...ofWrite, ...Object.values(headers).flatMap(holesIn)];
     for (const id of ['key', 'uuid']) {
       if ([...ofRead, ...allHolesOf(promises.once?.ask)].includes(id) && !sent.includes(id))
@@ -211,9 +212,12 @@ function* inOperations(requests: Templates): Generator<Mistake> {
         `has a "read" that cannot tell its item: put {value} into "write", or a field such as {${name}.id} into "read"`,
       ];
   }
-  if (all.size > 0 && [...all.values()].every(({ read }) => read === undefined))
-    yield [
-      'operations',
-      'must have one operation with a "read", as in { write: "POST /cards {value}", read: "GET /cards/{card.id}" }',
-    ];
+  if (all.size === 0 || all.has('write') || [...all.values()].some(({ read }) => read !== undefined)) return;
+  for (const promise of ['becomes', 'once'] as const) {
+    if (requests.promises?.[promise] !== undefined)
+      yield [
+        `promises.${promise}`,
+        'is about the operations with a "read", and there is none; move it into an operation',
+      ];
+  }
 }

@@ -14,15 +14,27 @@ export const headersSchema = z.record(
   'must be names with values, as in { authorization: Bearer test }',
 );
 
-function statuses(least: number, most: number, example: string) {
-  const wanted = `must be a status from ${least} to ${most}, or a list of them, as in ${example}; a 5xx is an outage`;
-  const status = z.int(wanted).min(least, wanted).max(most, wanted);
-  return either(
+const oneOrList = <Entry, Written>(entry: z.ZodType<Entry, Written>) =>
+  either(
     Array.isArray,
-    z.array(status),
-    status.transform((one) => [one]),
+    z.array(entry),
+    entry.transform((one) => [one]),
   ).optional();
-}
+
+const statusFrom = (least: number, wanted: string) => z.int(wanted).min(least, wanted).max(499, wanted);
+
+const ofRefusal =
+  'must be a status from 400 to 499, a text of the body, or a list of them, as in [409, STALE]; a 5xx is an outage';
+const refusal = either(
+  (said) => typeof said === 'string',
+  z
+    .string()
+    .max(256, ofRefusal)
+    .transform((text) => (/^4\d\d$/.test(text) ? Number(text) : text))
+    // "503" and "4xx" are meant as statuses, and would never match as texts.
+    .refine((one) => typeof one === 'number' || !/^(\dxx|[\d\s,-])*$/i.test(one), ofRefusal),
+  statusFrom(400, ofRefusal),
+);
 
 /** The keys that say how to read the responses of an operation. The target's hold for each operation without its own. */
 export const responseKeys = {
@@ -31,9 +43,11 @@ export const responseKeys = {
   /** The path of the field that holds the stored value in the response to a read. Absent: any place. */
   valueAt: z.string('must be the path of a field, such as hits or data.text').min(1).optional(),
   /** Statuses that acknowledge a write, beside 2xx. */
-  acknowledged: statuses(200, 499, '[302]'),
-  /** Statuses of a write that are a correct "no": it did not happen, and counts as served. */
-  refused: statuses(400, 499, '[409]'),
+  acknowledged: oneOrList(
+    statusFrom(200, 'must be a status from 200 to 499, or a list of them, as in [302]; a 5xx is an outage'),
+  ),
+  /** Statuses and texts of a response to a write that are a correct "no": it did not happen, and counts as served. */
+  refused: oneOrList(refusal),
   /** Clients repeat the write until it is acknowledged, and sometimes once more. */
   retried: z.boolean('must be true or false').optional(),
   /** False: the write truly stores nothing, so `races` and `calls` expect no lasting change. */

@@ -15,12 +15,12 @@ export interface RequestTemplate {
 export interface Step {
   readonly send: RequestTemplate;
   readonly as?: string | undefined;
-  /** Statuses that do not fail the step, such as that of a second sign-up. */
-  readonly refused?: readonly number[] | undefined;
+  /** Statuses and texts that do not fail the step, such as that of a second sign-up. */
+  readonly refused?: readonly (number | string)[] | undefined;
 }
 
 /** What stands in the placeholders of a template. Null stands for a value that is not there yet. */
-export type Filling = Readonly<Record<string, string | number | null>>;
+export type Filling = Readonly<Record<string, string | number | boolean | null>>;
 
 export interface PlainRequest {
   readonly method: string;

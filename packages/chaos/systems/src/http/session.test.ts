@@ -44,6 +44,18 @@ test('clients share one login until its credentials are rejected, and these beco
   expect([...secrets].sort()).toEqual(['c00kie', 'n3xt', 't0ken']);
 });
 
+test('a boolean of a step is no secret, and a text under "refused" lets a step pass', async () => {
+  const { send, seen, secrets } = await applicationAt(
+    { login: 'POST /session', setup: { send: 'POST /users?admin={login.admin}', refused: 'exists' } },
+    ({ url = '' }, response) =>
+      url.startsWith('/users') ? response.writeHead(400).end('it exists') : response.end('{"id": 1, "admin": false}'),
+  );
+
+  expect(await send()).toMatchObject({ type: 'ok' });
+  expect(seen).toContain('POST /users?admin=false');
+  expect([...secrets]).toEqual([]);
+});
+
 test('a wrong path shows the fields of the response, and none of their values', async () => {
   const { preflight } = await applicationAt(
     { login: 'POST /session', headers: { token: '{login.token}' } },

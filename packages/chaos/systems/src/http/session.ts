@@ -1,6 +1,7 @@
 import { Cookies } from './cookies.ts';
 import type { Answer, Exchange } from './exchange.ts';
 import { captured, documentOf, inputsOf, leavesOf } from './fields.ts';
+import { isRefusal } from './refusals.ts';
 import {
   type Filling,
   fieldsIn,
@@ -74,6 +75,7 @@ export class Session {
   #pending: Promise<Credentials | NotSent> | undefined;
   /** The fields of `before` and of the set-up. */
   #fields: Filling = {};
+  readonly #nonBooleans = new Set<string>();
   #setUp = 0;
   /** A step that took effect and lacks a field. A second attempt would hide that behind "exists already". */
   #mistake: NotSent | undefined;
@@ -161,7 +163,8 @@ export class Session {
         if (place.unfilled !== undefined && step.send.method !== 'GET') this.#mistake = failed;
         return failed;
       }
-      for (const [name, value] of Object.entries(fields)) if (credentialField.test(name)) secrets.add(String(value));
+      for (const [name, value] of Object.entries(fields))
+        if (typeof value !== 'boolean' && credentialField.test(name)) secrets.add(String(value));
       this.#fields = { ...this.#fields, ...fields };
     }
     return credentials;
@@ -170,8 +173,8 @@ export class Session {
   async #logIn(send: SendStep): Promise<NotSent | undefined> {
     const { login, wanted, printed, secrets } = this.#options;
     const keep = (fields: Filling): Filling => {
-      for (const value of Object.values(fields).map(String))
-        if (value.length >= shortestSecret.ofLogin) secrets.add(value);
+      for (const value of Object.values(fields))
+        if (typeof value !== 'boolean' && `${value}`.length >= shortestSecret.ofLogin) secrets.add(`${value}`);
       return fields;
     };
     const output: Answer = { came: 'answer', status: 200, reason: '', text: printed() };
@@ -200,7 +203,7 @@ export class Session {
         if (typeof value === 'string' && TOKEN.test(value)) secrets.add(value);
       }
       const found = [step, ...(step === login.at(-1) ? [{ ...step, as: 'login' }] : [])].map((one) =>
-        fieldsOf(one, response, wanted),
+        fieldsOf(one, response, wanted, this.#nonBooleans),
       );
       const { fields, problem, ...place } = found.find((one) => one.problem !== undefined) ?? found[0]!;
       if (problem !== undefined)
@@ -247,11 +250,12 @@ function fieldsOf(
   { send, as, refused }: Step,
   response: Exchange,
   wanted: readonly string[],
+  nonBooleans?: Set<string>,
 ): { readonly fields: Filling; readonly problem?: string; readonly unfilled?: string } {
   // The path as it is written: its values may be secrets.
-  if (response.came !== 'answer' || (response.status >= 400 && !refused?.includes(response.status)))
+  if (response.came !== 'answer' || (response.status >= 400 && !isRefusal(response, refused)))
     return { fields: {}, problem: transcriptOf(response, requestFor(send, {})) };
-  const fields = captured(response, as === undefined ? [] : fieldsIn(as, wanted));
+  const fields = captured(response, as === undefined ? [] : fieldsIn(as, wanted), nonBooleans);
   return typeof fields === 'string'
     ? {
         fields: {},
