@@ -85,3 +85,13 @@ experiments: [app, races, calls]
     'app/server-stopped',
   ]);
 });
+
+test('a file without a read gets races and calls by default', withPostgres, async () => {
+  const file = `target: { start: 'node server.mjs {port} {db}', services: { db: postgres }, write: POST /notes }`;
+
+  expect((await quick(file, '--dry-run')).match(/^(app|races|calls)\/\S+/gm)).toEqual([
+    'races/write',
+    'calls/write',
+    'calls/start',
+  ]);
+});

@@ -42,6 +42,10 @@ export const operationNamed = (
   wanted: string,
 ): ItemOperation | undefined => operations.find(({ name }) => name === wanted);
 
+/** Whether the application is written, and never read. */
+export const isWriteOnly = ({ operations }: Application): boolean =>
+  operations.length > 0 && operations.every(({ read }) => read === undefined);
+
 /** The first operation that needs no other. */
 export const firstOperation = ({ operations }: Application): ItemOperation | undefined =>
   operations.find(({ chain }) => chain.length === 1);

@@ -1,5 +1,5 @@
 import { type Experiment, suiteOf, type Target } from '@qflow/core';
-import type { Application } from './application.ts';
+import { type Application, isWriteOnly } from './application.ts';
 import { APP_SUITE } from './experiment.ts';
 import { QUICK_EXPERIMENTS, quickNames } from './quick.ts';
 
@@ -24,6 +24,9 @@ export const applicationOf = (target: DescribedTarget): Described | undefined =>
 export function defaultsOf(target: Target, experiments: readonly Experiment[]) {
   const { application, isApplication } = applicationOf(target) ?? {};
   if (application === undefined) return { all: experiments };
+  const withCases = experiments.filter(({ cases, notPromised }) => cases !== undefined && notPromised === undefined);
+  if (isWriteOnly(application) && withCases.length > 0)
+    return { all: withCases.map(({ onlyIfNamed, ...one }): Experiment => one) };
   const isOfHosting = ({ name }: Experiment) => application.hosting.experiments?.some((one) => one.name === name);
   const all = experiments.filter((one) =>
     isApplication ? suiteOf(one) === APP_SUITE : one.isOfApplication !== true || isOfHosting(one),

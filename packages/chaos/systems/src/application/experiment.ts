@@ -1,7 +1,7 @@
 import type { Checker } from '@qflow/checkers';
 import { type Experiment, experiment, register } from '@qflow/core';
 import { answersUnderstood } from '../system/understood.ts';
-import type { Application } from './application.ts';
+import { type Application, isWriteOnly } from './application.ts';
 import { frameworkChecks } from './checks/by-name.ts';
 import { honestErrors } from './checks/honest-errors.ts';
 import { itemCheck } from './checks/items.ts';
@@ -57,8 +57,7 @@ export function withItems(written: Experiment, application: Application): Experi
   const checks = [...promisesOf(application), ...others];
   return {
     ...written,
-    ...(!workload.isReadOnly &&
-      application.operations.every(({ read }) => read === undefined) && { notPromised: NO_READ }),
+    ...(isWriteOnly(application) && { notPromised: NO_READ }),
     isOfApplication: true,
     workload: written.isOfApplication ? { ...workload, aroundSignal: atWork(application) } : workload,
     checks: checks.filter(({ name }, place) => checks.findIndex((check) => check.name === name) === place),
