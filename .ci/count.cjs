@@ -13,8 +13,11 @@ function outcomeOf({ status, failureMessages, meta }) {
   return expectedSkip.test(why) ? { status: 'skipped', why } : { status: 'failed', why: `unexpected skip: ${why}` };
 }
 
-function ofTestFile({ name, status, message, assertionResults }) {
+const durations = [];
+
+function ofTestFile({ name, status, message, assertionResults, startTime, endTime }) {
   const file = relative(process.cwd(), name);
+  durations.push({ file, seconds: (endTime - startTime) / 1_000 });
   const tests = assertionResults.map((test) => ({ name: `${file}: ${test.fullName}`, ...outcomeOf(test) }));
   // A file whose import or hook threw holds no failed test.
   const isBroken = status === 'failed' && !assertionResults.some((test) => test.status === 'failed');
@@ -48,6 +51,12 @@ const outcomes = process.argv.slice(2).flatMap((word) => {
   const [, step] = /^--failed=(.*)$/s.exec(word) ?? [];
   return step === undefined ? outcomesIn(word) : [{ name: step, status: 'failed', why: 'its exit code was not 0' }];
 });
+if (durations.length > 1) {
+  console.log('The slowest files, from their first test to their last:');
+  for (const { file, seconds } of durations.sort((one, other) => other.seconds - one.seconds).slice(0, 10)) {
+    console.log(`${seconds.toFixed(0).padStart(5)} s  ${file}`);
+  }
+}
 const having = (wanted) => outcomes.filter(({ status }) => status === wanted);
 for (const { name, status, why = '' } of [...having('skipped'), ...having('failed')]) {
   console.log(`${status}: ${name}\n    ${why.split('\n').slice(0, 5).join('\n    ').slice(0, 1_000)}`);

@@ -35,6 +35,20 @@ test('an empty report, a missing report and a failed step each count as a failur
   expect(countVerdicts({}, 'missing.json', '--failed=npm run check').stdout).toMatch(/\n0 passed, 3 failed\n$/);
 });
 
+test('the ten slowest files stand before the count', () => {
+  const testResults = Array.from({ length: 12 }, (_, seconds) => ({
+    name: join(cwd, `${seconds}.test.ts`),
+    startTime: 500,
+    endTime: 500 + seconds * 1_000,
+    assertionResults: [{ status: 'passed' }],
+  }));
+  writeFileSync(join(cwd, 'report.json'), JSON.stringify({ testResults }));
+
+  expect(node('.ci/count.cjs', 'report.json').stdout).toMatch(
+    /:\n +11 s +11.test.ts\n(.*\n){8} +2 s +2.test.ts\n12 passed, 0 failed\n$/,
+  );
+});
+
 test('a skip names its reason on a laptop, and fails CI unless it is expected', () => {
   const path = (file: string): string => JSON.stringify(join(root, 'tests/support', file));
   writeFileSync(
