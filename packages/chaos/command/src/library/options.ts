@@ -19,7 +19,7 @@ type Settings = { readonly [Name in keyof ChaosTestConfig]?: ChaosTestConfig[Nam
 /** Any part of `ChaosTestConfig`, and what to run it on. Every default is that of `qflow-chaos run`. */
 export interface ChaosOptions
   extends Settings,
-    Partial<Omit<SuiteOptions & RunnerOptions, 'environment' | 'target' | 'settings' | 'production'>> {
+    Partial<Omit<SuiteOptions & RunnerOptions, 'environment' | 'target' | 'settings' | 'production' | 'source'>> {
   /** Default `qflow`. */
   readonly target?: string | Target | System;
   /** Default `processes`. */

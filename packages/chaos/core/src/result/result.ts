@@ -313,6 +313,8 @@ export const resultSchema = z.strictObject({
     seed: z.number(),
     environment: z.string(),
     target: z.strictObject({ name: z.string(), version: z.string(), digest: z.string().nullable() }),
+    /** The configuration file, module or registered name that describes the target. Absent for Qflow, and up to 0.3.0. */
+    source: z.string().optional(),
     host: z.strictObject({ cores: z.int(), kernel: z.string(), load: z.number(), starvedMs: z.number() }),
     startedAt: z.string(),
     durationMs: z.number(),

@@ -27,6 +27,7 @@ export interface FinishedExperiment {
 /** What the document says of the run as a whole. */
 export interface RunIdentity extends Pick<RunnerOptions, 'environment' | 'target' | 'settings' | 'seed' | 'runId'> {
   readonly version: string;
+  readonly source?: string | undefined;
   readonly strict?: boolean;
   readonly audit?: ChaosTestResults['run']['audit'];
 }
@@ -51,6 +52,7 @@ export function assemble(
       seed: options.seed,
       environment: options.environment.name,
       target: { name: options.target.name, version: options.target.version, digest: options.target.digest ?? null },
+      ...(options.source !== undefined && { source: options.source }),
       host: hostOf(finished),
       startedAt,
       durationMs,

@@ -40,6 +40,8 @@ export interface SuiteOptions extends Omit<RunnerOptions, 'onProgress'> {
   readonly strict?: boolean;
   /** Flags beside seed, environment and settings without which the replay command would run something else. */
   readonly replayFlags?: readonly string[];
+  /** The file or name that describes the target, for the result. */
+  readonly source?: string | undefined;
   /** How many experiments run at once, each on a deployment of its own. Default: one. */
   readonly lanes?: number;
   readonly deployments?: Deployments | undefined;

@@ -58,15 +58,17 @@ export const recordOf = (result: ChaosTestResults): RunRecord => {
 /** The names of systems whose description gives none. */
 const defaultNames = ['own-system', 'command'];
 
-/** Read from the replay command, which the results of every release have. */
-export function sourceOf(targetName: string, replay: string): Pick<RunRecord, 'source'> {
-  const [, file] = / --(?:config|target) (.+?)(?= --|$)/.exec(replay) ?? [];
-  if (file === undefined || !defaultNames.includes(targetName)) return {};
-  return { source: file.replace(/^'(.*)'$/, '$1').replace(/^\.\//, '') };
-}
+type Described = Pick<ChaosTestResults['run'], 'source'> & { readonly target: { readonly name: string } };
+
+export const sourceOf = ({ target, source }: Described): Pick<RunRecord, 'source'> =>
+  source !== undefined && defaultNames.includes(target.name) ? { source: source.replace(/^\.\//, '') } : {};
 
 export const sourceOfRun = (result: ChaosTestResults): Pick<RunRecord, 'source'> =>
-  sourceOf(result.run.target.name, detailsOf(result)[0]?.replay ?? '');
+  sourceOf({ target: result.run.target, source: result.run.source ?? releasedSourceOf(result) });
+
+/** Results up to 0.3.0 name their file only in the replay command. */
+const releasedSourceOf = (result: ChaosTestResults): string | undefined =>
+  / --(?:config|target) (.+?)(?= --|$)/.exec(detailsOf(result)[0]?.replay ?? '')?.[1]?.replace(/^'(.*)'$/, '$1');
 
 export type Conditions = Pick<RunRecord, 'environment' | 'settings' | 'source'> & {
   readonly target: { readonly name: string };

@@ -36,6 +36,8 @@ export interface ChosenTarget {
   readonly quickSet: readonly Experiment[];
   /** Without these, a run would be about another system. */
   readonly replayFlags: readonly string[];
+  /** The configuration file, the module or the registered name that describes it. */
+  readonly source?: string;
   /** Where others made it: with what belongs to it. Null for Qflow. */
   readonly own: OwnSystem | null;
   /** Where a module exports it. */
@@ -67,14 +69,14 @@ export async function chosenTarget(
     const system = isPreset(said)
       ? presetSystem(said, catalogues.registry, placed)
       : (revised ?? (await described(said, base, placed, flags.sidecarImage)));
-    return own(said.name, system, byFile, catalogues);
+    return { ...own(said.name, system, byFile, catalogues), source: config };
   }
 
   if (targets.has(said)) return registeredTarget(said, catalogues);
   if (isModule(said)) {
     const where = isInFile ? `${placed()}: ${said}` : `--target ${said}`;
     const chosen = own(said, await exportedBy(said, base, where), isInFile ? byFile : targetFlags(said), catalogues);
-    return { ...chosen, module: { name: said, path: resolve(base, said) } };
+    return { ...chosen, source: isInFile ? config : said, module: { name: said, path: resolve(base, said) } };
   }
   if (/\.(ya?ml|json)$/.test(said)) {
     throw new Misuse(said, `--target ${said}: that file says what the system is, and more; take --config ${said}`);
@@ -89,7 +91,7 @@ export function registeredTarget(name: string, catalogues: Catalogues): ChosenTa
   const { registry, quickSet } = catalogues;
   const made = registry.target(name);
   const replayFlags = targetFlags(name);
-  if ('target' in made) return own(name, made, replayFlags, catalogues);
+  if ('target' in made) return { ...own(name, made, replayFlags, catalogues), source: name };
   return {
     target: made,
     name,

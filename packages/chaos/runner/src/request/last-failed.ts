@@ -13,8 +13,8 @@ export async function lastFailed(names: readonly string[], flags: RunFlags, io: 
   const other = (['quick', 'seeds', 'shard', 'try'] as const).find((flag) => flags[flag] !== undefined);
   if (other !== undefined) throw refuse(`chooses the experiments itself; leave out --${other}`);
   const request = await resolveRequest(names, flags, io, catalogues);
-  const { target, environment, replayFlags, experiments, known, out = 'results' } = request;
-  const { source } = sourceOf(target.name, ` ${replayFlags.join(' ')}`);
+  const { target, environment, experiments, known, out = 'results' } = request;
+  const { source } = sourceOf(request);
   const records = readHistory(resolve(io.workingDirectory, out), runsCompared)
     .runs.map(({ record }) => record)
     .filter((one) => one.target.name === target.name && one.environment === environment.name)

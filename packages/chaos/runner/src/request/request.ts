@@ -56,6 +56,7 @@ export interface RunRequest extends Exploration {
   readonly target: Target;
   /** Its name in the catalogue. */
   readonly targetName: string;
+  readonly source?: ChosenTarget['source'];
   /** The system with what belongs to it, where others made it; null for Qflow. */
   readonly own: ChosenTarget['own'];
   /** The same request for a revised form of the system that its file describes. */
@@ -222,6 +223,7 @@ export async function resolveRequest(
     ),
     target,
     targetName,
+    source: chosenOne.source,
     own: chosenOne.own,
     ...(typeof (flags.target ?? file.target) === 'object' && {
       withSystem: (one) => resolveRequest(names, { ...flags, seed: `${seed}` }, io, known, one),

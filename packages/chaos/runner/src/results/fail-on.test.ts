@@ -47,6 +47,12 @@ test('the failure of one unnamed system does not excuse that of another', () => 
   expect(after({ ...recordOf(of('cart.yaml')), source: undefined }, of('cart.yaml'))).toBe(0);
 });
 
+test('a record takes the file of an unnamed system from the result, whatever its name', () => {
+  const run = { ...result.run, target: { ...result.run.target, name: 'own-system' }, source: "./Bo's --shop.yaml" };
+
+  expect(recordOf({ ...result, run }).source).toBe("Bo's --shop.yaml");
+});
+
 /** The fixture's run, with every experiment changed alike. */
 function withDetails(changes: object, exitCode: number): ChaosTestResults {
   const text = JSON.stringify(ended(exitCode), (_, value) => (value?.replay ? { ...value, ...changes } : value));

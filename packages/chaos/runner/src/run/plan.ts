@@ -25,8 +25,8 @@ import { type Planned, startLines, stopLine, summaryOf } from './plan-summary.ts
 
 /** What a run would do, for a person to read before it is done. Nothing is started to find out. */
 export async function plan(request: RunRequest, hasDetails = false): Promise<string> {
-  const { experiments, environment, target, settings, seed, replayFlags } = request;
-  const title = targetTitle(target, sourceOf(target.name, ` ${replayFlags.join(' ')}`));
+  const { experiments, environment, target, settings, seed } = request;
+  const title = targetTitle(target, sourceOf(request));
   const runner = new ChaosTestRunner({ ...request, runId: 'dry-run' });
   const parts = [
     `Would run ${experiments.length} ${experiments.length === 1 ? 'experiment' : 'experiments'} with ${title} on ${environment.name}, seed ${seed}. Nothing is started.`,

@@ -135,10 +135,10 @@ const reserve = async (
   };
 
 function headingOf(
-  { request: { target, environment, seed, seeds, shard, replayFlags } }: Admitted,
+  { request: { target, environment, seed, seeds, shard, source } }: Admitted,
   { subject }: Work,
 ): string {
-  const title = targetTitle(target, sourceOf(target.name, ` ${replayFlags.join(' ')}`));
+  const title = targetTitle(target, sourceOf({ target, source }));
   const chance = seeds === null ? `seed ${seed}` : `seeds ${seeds.first} to ${seeds.last}`;
   return `Qflow Chaos ${version()}: ${subject} with ${title} on ${environment.name}, ${chance}${shard ? `, ${nameOf(shard)}` : ''}`;
 }
@@ -251,7 +251,7 @@ function afterFailedTrial(
   { io, request, flags, failOn }: Admitted,
   { runs }: RunHistory,
 ): number {
-  const { mask, environment, target, settings, replayFlags, experiments, quickCandidates = experiments } = request;
+  const { mask, environment, target, settings, experiments, quickCandidates = experiments } = request;
   const { message, logs, isHostStarved, blame } = failure;
   const file = flags.target === undefined ? flags.config : undefined;
   const place = blame && file && blamedPlace(openConfiguration(file, io.workingDirectory), blame);
@@ -263,7 +263,7 @@ function afterFailedTrial(
   io.error(`${mask.text(lines.join('\n'))}\n`);
   if (failOn !== 'regression' || isHostStarved) return 3;
 
-  const source = sourceOf(target.name, ` ${replayFlags.join(' ')}`);
+  const source = sourceOf(request);
   const found = regressionsOfTrial(
     runs.map(({ record }) => record),
     { environment: environment.name, target, settings: { ...settings }, ...source },
