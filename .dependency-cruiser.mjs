@@ -149,7 +149,7 @@ export const floors = {
     ['leftovers', 'results', 'schedules', 'secrets'],
     ['probes', 'telemetry'],
     ['configuration'],
-    ['plugins', 'production'],
+    ['baseline', 'plugins', 'production'],
     ['request'],
     ['reuse', 'shards'],
     ['run'],

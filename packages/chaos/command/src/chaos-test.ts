@@ -13,6 +13,8 @@ export interface ChaosTestOptions {
   /** Default `processes`. */
   readonly environment?: EnvironmentName;
   readonly seed?: number;
+  /** The path of a baseline file. Default: the key `baseline` of the configuration. */
+  readonly baseline?: string;
   /** Where results and logs go. Default: a directory of the run's own under `results/`. */
   readonly out?: string;
 }
@@ -29,7 +31,7 @@ export interface TestContext {
  */
 export function chaosTest(options: ChaosTestOptions): (context?: TestContext) => Promise<void> {
   return async (context) => {
-    const { experiments = [], environment, seed } = options;
+    const { experiments = [], environment, seed, baseline } = options;
     const out = options.out ?? join('results', `test-${new Date().toISOString().replace(/[:.]/g, '-')}-${process.pid}`);
     const said: string[] = [];
     const { run } = await import('./commands/run.ts');
@@ -37,6 +39,7 @@ export function chaosTest(options: ChaosTestOptions): (context?: TestContext) =>
       ...(await targetFlagsOf(options.target)),
       ...(environment === undefined ? {} : { env: environment }),
       ...(seed === undefined ? {} : { seed: String(seed) }),
+      ...(baseline === undefined ? {} : { baseline }),
       out,
     };
     const names = experiments.map((one) => (typeof one === 'string' ? one : one.name));

@@ -19,7 +19,7 @@ import type { ReportFlags } from './commands/report.ts';
 import type { ShrinkFlags } from './commands/shrink.ts';
 import type { TrendFlags } from './commands/trend.ts';
 import { completionScript } from './completion.ts';
-import { addExploreFlags, addRunFlags, failOnHelp, plainSwitch } from './flags.ts';
+import { addExploreFlags, addRunFlags, baselineHelp, updateBaselineHelp, failOnHelp, plainSwitch } from './flags.ts';
 import { groupCommands, help } from './help.ts';
 import type { ServeFlags } from './serve/flags.ts';
 
@@ -201,8 +201,10 @@ function programOf(io: Io, actions: Actions): Command {
     .description('make one result and report from the shards of a run')
     .argument('<sources...>', 'directories that hold shards, or logs of runs with --print-shard; - is standard input')
     .option('--out <directory>', 'write the result to this directory (default: results/<run>)')
-    .option('--report <formats>', 'for experiments, write these beside JSON: html, junit, markdown, csv (html)')
+    .option('--report <formats>', 'for experiments, write these beside JSON: html, junit, markdown, csv, sarif (html)')
     .option('--fail-on <what>', failOnHelp)
+    .option('--baseline <file>', baselineHelp)
+    .option('--update-baseline', updateBaselineHelp)
     .action((sources: string[], flags: MergeFlags) => actions.merge(sources, flags));
 
   program

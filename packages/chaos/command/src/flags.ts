@@ -1,6 +1,8 @@
 import { type Command, Option } from 'commander';
 
 export const failOnHelp = 'what makes the run fail: fail, regression, inconclusive (the default), or warning as well';
+export const baselineHelp = 'a YAML file of known findings; only other findings fail the run';
+export const updateBaselineHelp = 'write the findings into the baseline file, and remove its entries that are fixed';
 
 /** Names of the settings that are switches: `--no-NAME` and `--NAME=false` turn one off. */
 const switches = [
@@ -62,10 +64,12 @@ export function addRunFlags(run: Command): void {
 
   run.optionsGroup('What to do with the result:');
   option('--out <directory>', 'write results, histories and logs to this directory (default: results/<run>)');
-  option('--report <formats>', 'write these beside JSON: html, junit, markdown, csv, with commas between (html)');
+  option('--report <formats>', 'write these beside JSON: html, junit, markdown, csv, sarif, with commas between (html)');
   option('--fail-on <what>', failOnHelp);
+  option('--baseline <file>', baselineHelp);
+  option('--update-baseline', updateBaselineHelp);
   option('--keep <number>', 'afterwards delete all runs but the newest ones (default: keep all)');
-  option('--verbose', 'print each phase and each fault as it happens');
+  option('--verbose', 'print each phase and each fault as it happens, all findings in full, and the tables of cases');
   option('--compress', 'store histories and logs with gzip, as history.jsonl.gz');
   option('--strict', 'exit with 3 instead of 0 when an experiment could not run here');
   option('--json', 'print the result, or the plan of --dry-run, as JSON; all other output goes to standard error');

@@ -189,6 +189,9 @@ export {
   wasInjected,
 } from './result/case.ts';
 export { categoriesOf } from './result/categories-of.ts';
+export { withoutNumber } from './result/causes.ts';
+export { type CodePlace, type Consequence, checkOfFinding, consequences, type Finding, type Frame, findingId } from './result/finding.ts';
+export { type FindingWithEvidence, findingsIn } from './result/findings.ts';
 export type { Progress, Reporter } from './result/reporter.ts';
 export * from './result/result.ts';
 export type { Deployments, Lease } from './run/attempts.ts';
@@ -220,7 +223,7 @@ export type { Halt, SafetyLever } from './safety/lever.ts';
 export { Halted } from './safety/lever.ts';
 export { missingGuard, type Production } from './safety/production.ts';
 export type { SafetyRules } from './safety/rules.ts';
-export { defaultSafetyRules, safetyRulesSchema } from './safety/rules.ts';
+export { defaultSafetyRules, EVERY_CHECK, safetyRulesSchema } from './safety/rules.ts';
 export { parseDuration } from './settings/duration.ts';
 export { flagsOf } from './settings/flags.ts';
 export { Misuse } from './settings/misuse.ts';

@@ -95,3 +95,4 @@ export { endsWithCluster } from './undo/undo-lifetime.ts';
 export { nodesToStart } from './undo/watchdog/reap.ts';
 export { startWatchdog, type Watchdog } from './undo/watchdog/watchdog.ts';
 export { writeWholeFile } from './undo/whole-file.ts';
+export { pathInRepository } from './repository-path.ts';

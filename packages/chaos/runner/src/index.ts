@@ -42,3 +42,6 @@ export { mergeExperiments } from './shards/merge-experiments.ts';
 export { type FoundShard, readShards } from './shards/read.ts';
 export { writeShard } from './shards/write.ts';
 export { listen } from './terminal/interruption.ts';
+export { baselineOf } from './baseline/read.ts';
+export { updateBaseline } from './baseline/update.ts';
+export { acceptRules } from './configuration/accept.ts';

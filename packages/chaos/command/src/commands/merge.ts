@@ -2,7 +2,7 @@ import { dirname, join } from 'node:path';
 import { Misuse } from '@qflow/core';
 import { consoleReporter, recordOf } from '@qflow/report';
 import type { ExperimentsPart, SearchPart, SeedsPart } from '@qflow/runner';
-import { type FoundShard, formatsOf, mergeExperiments, nameOf, readShards, sparedServicesLine } from '@qflow/runner';
+import { baselineOf, updateBaseline, type FoundShard, formatsOf, mergeExperiments, nameOf, readShards, sparedServicesLine } from '@qflow/runner';
 import {
   exitCodeUnder,
   failOnFrom,
@@ -21,6 +21,8 @@ export interface MergeFlags {
   readonly out?: string;
   readonly report?: string;
   readonly failOn?: string;
+  readonly baseline?: string;
+  readonly updateBaseline?: true;
 }
 
 /** Makes one result of the shards of a run. Resolves with the exit code of the whole run. @throws Misuse */
@@ -30,6 +32,9 @@ export async function merge(sources: readonly string[], flags: MergeFlags, io: I
   const shards = await readShards(sources, io);
   if (flags.failOn !== undefined && shards[0]!.part.kind !== 'experiments')
     throw new Misuse('--fail-on', '--fail-on is for single runs; leave it out with the shards of --seeds');
+  const baseline = baselineOf(flags.baseline, flags.updateBaseline === true, io.workingDirectory);
+  if (baseline !== undefined && shards[0]!.part.kind !== 'experiments')
+    throw new Misuse('--baseline', 'merge takes --baseline for single runs; with --seeds, give it to the shards');
   const runId = newRunId();
   const directory = runDirectory(flags.out || join('results', runId), io.workingDirectory);
   if (shards.some((shard) => shard.directory === directory.path)) {
@@ -57,7 +62,7 @@ export async function merge(sources: readonly string[], flags: MergeFlags, io: I
     for (const file of files) directory.write(file);
     return finish([`${part.kind}.json`], exitCode);
   }
-  const result = mergeExperiments(shards as FoundShard<ExperimentsPart>[], runId, directory.path);
+  const result = mergeExperiments(shards as FoundShard<ExperimentsPart>[], runId, directory.path, baseline);
   await consoleReporter({ write: io.out, columns: io.columns, colors: io.colors }).onRunEnd?.(result);
   const before = earlier.runs.filter(
     (run) => !shards.some((shard) => shard.directory && shard.directory === run.directory),
@@ -70,6 +75,7 @@ export async function merge(sources: readonly string[], flags: MergeFlags, io: I
   );
   for (const file of [recordFile(recordOf(result)), ...files]) directory.write(file);
   const note = (line: string): void => io.out(`${line}\n`);
+  if (baseline?.isUpdated) note(updateBaseline(baseline.file, result, io.workingDirectory));
   const spared = sparedServicesLine(result);
   const exitCode = exitCodeUnder(failOn, result, { ...earlier, runs: before }, note);
   // No choice excuses a missing shard.

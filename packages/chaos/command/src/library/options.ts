@@ -29,6 +29,8 @@ export interface ChaosOptions
   readonly plugins?: readonly Plugin[];
   /** Default: a new directory under `results/`. */
   readonly out?: string;
+  /** The path of a baseline file. Only findings that it lacks fail the run. */
+  readonly baseline?: string;
   /** The settings as one object. With it, no `CHAOS_` variable is read. */
   readonly settings?: Settings;
 }
@@ -52,6 +54,7 @@ const checked = z
       metrics: list(),
       alerts: list(),
       seed: z.int(seed).min(0, seed).max(0xffff_ffff, seed),
+      baseline: z.string('must be a path'),
       out: z.string('must be a path'),
     },
     'must be an object, such as { failureRate: 0.1 }',
@@ -100,6 +103,7 @@ export function settingsOf(options: ChaosOptions): ChaosTestConfig {
 
 /** Whether the caller has wired the run by hand, as earlier releases demanded. Such options are used as they are. */
 export const isComplete = (options: ChaosOptions): boolean =>
+  options.baseline === undefined &&
   z
     .object({
       environment: z.object({}),

@@ -1,5 +1,6 @@
 import { randomInt } from 'node:crypto';
 import {
+  defaultSafetyRules,
   Misuse,
   memoryPlace,
   type Plugin,
@@ -9,6 +10,8 @@ import {
   type Target,
 } from '@qflow/core';
 import {
+  acceptRules,
+  baselineOf,
   CALLER,
   type Catalogues,
   catalogues,
@@ -48,8 +51,10 @@ export function resolved(options: ChaosOptions): Resolved {
   const known = { ...builtIn, registry: overridden(registry, { name: 'options.target', targets }) };
   const chosen = registeredTarget(targetName, known);
   const named = [...names, ...experiments.map(nameOf)];
+  const { accept } = acceptRules(baselineOf(options.baseline, false, process.cwd())?.entries ?? []);
   const complete = {
     ...options,
+    ...(accept && { rules: { ...defaultSafetyRules, ...options.rules, accept: [...(options.rules?.accept ?? []), ...accept] } }),
     target: chosen.target,
     environment: registry.environment(nameOf(environment ?? chosen.target.environment ?? 'processes')),
     settings: settingsOf(options),

@@ -10,7 +10,7 @@ import { resolved } from './resolve.ts';
  */
 export async function runLikeCommand(options: ChaosOptions): Promise<ChaosTestResults> {
   const { complete, catalogues, targetName } = resolved(options);
-  const { target, environment, experiments, reporters = [], metrics = [], rules = {}, onProgress, ...others } = options;
+  const { target, environment, experiments, reporters = [], metrics = [], baseline, onProgress, ...others } = options;
   let results: ChaosTestResults | undefined;
   const collector: Reporter = {
     name: 'caller',
@@ -22,13 +22,13 @@ export async function runLikeCommand(options: ChaosOptions): Promise<ChaosTestRe
   const registry = catalogues.registry.with(guarded({ name: 'caller', metrics, reporters: [collector, ...reporters] }));
   const errors: string[] = [];
   const io = quietIo(errors, options.signal);
-  const flags = { target: targetName, env: complete.environment.name, seed: String(complete.seed) };
+  const flags = { target: targetName, env: complete.environment.name, seed: String(complete.seed), ...(baseline !== undefined && { baseline }) };
   const request = await resolveRequest(complete.names, flags, io, { ...catalogues, registry });
   const given = Object.fromEntries(Object.entries(others).filter(([, value]) => value !== undefined));
 
   await runResolved(
     runExperiments,
-    { ...request, ...given, settings: complete.settings, rules: safetyRulesSchema.parse(rules) },
+    { ...request, ...given, settings: complete.settings, rules: safetyRulesSchema.parse(complete.rules ?? {}) },
     flags,
     io,
   );

@@ -28,5 +28,7 @@ export interface CaseRun extends WorkloadRun {
   readonly healing: Pick<Healing, 'scope'>;
   /** The exits so far that no fault has caused. */
   exits(): readonly { readonly event: NodeEvent; readonly how: string }[];
+  /** Whether the user accepts the finding with this id. */
+  accepts?(finding: string): boolean;
   onCase(name: string, position: number, of: number): void;
 }

@@ -1,5 +1,6 @@
 import { type History, isNodeEvent } from '@qflow/checkers';
 import * as z from 'zod';
+import type { CodePlace, Consequence } from './finding.ts';
 
 /** One fault at one call, or one race. */
 export const caseSchema = z.strictObject({
@@ -25,6 +26,10 @@ export type CaseStep = {
   /** The service that a call goes to. */
   readonly to?: string;
   readonly text: string;
+  /** The whole call without literals, where `text` shortens it. */
+  readonly statement?: string;
+  /** It is one of the few calls that explain the finding. */
+  readonly matters?: true;
 };
 
 export type CaseDifference = { readonly subject: string; readonly expected: string; readonly found: string };
@@ -32,7 +37,13 @@ export type CaseDifference = { readonly subject: string; readonly expected: stri
 /** The evidence of a failed check: one cause, shown by the first case that has it. */
 export type CaseFinding = {
   readonly type: 'finding';
-  /** Equal for findings with the same cause, also in other experiments. */
+  /** As `Finding` has them. Absent in results up to 0.3.0. */
+  readonly id?: string;
+  readonly title?: string;
+  readonly consequence?: Consequence;
+  readonly places?: readonly CodePlace[];
+  readonly excuse?: string;
+  /** The broken rule and its subject. Two findings may share it. */
   readonly cause: string;
   /** The ids of its cases. */
   readonly cases: readonly string[];

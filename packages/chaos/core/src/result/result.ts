@@ -2,6 +2,7 @@ import * as z from 'zod';
 import { runConfigurationSchema } from '../experiment/configuration.ts';
 import { obstacleKinds } from '../experiment/obstacle.ts';
 import { caseSchema } from './case.ts';
+import { findingSchema } from './finding.ts';
 import { patternSchema } from './pattern.ts';
 
 /** Everything a run found out, as one JSON document: `result.json`. Reports are functions of it and recompute nothing. */
@@ -193,7 +194,19 @@ export const detailSchema = z.strictObject({
   /** Failed checks that no promise stands behind. They are not among `checks`, and decide nothing. Absent: none. */
   warnings: z.array(checkResultSchema).optional(),
   /** Failed checks that the file accepts, with its reason. They are not among `checks`, and decide nothing. Absent: none. */
-  accepted: z.array(checkResultSchema.extend({ why: z.string() })).optional(),
+  accepted: z
+    .array(
+      checkResultSchema.extend({
+        why: z.string(),
+        /** Present where its entry names this finding, and not the whole check. */
+        finding: z.string().optional(),
+      }),
+    )
+    .optional(),
+  /** Of a failure: its verdict if all its findings were accepted. */
+  withoutFindings: attemptSchema.optional(),
+  /** Only some of its cases gave an answer, so a finding that is absent may still exist. */
+  isPartial: z.literal(true).optional(),
   /** What of the experiment could not be had of this target, though its question was answered without, and why. Absent: nothing. */
   leftOut: z.array(z.strictObject({ what: z.string(), why: z.string() })).optional(),
   /** Of an inconclusive experiment: the system did not start, serve or give its data back, and no starved host explains that. */
@@ -284,12 +297,14 @@ const auditSchema = z.strictObject({
   machine: z.string(),
   /** The revision under test, as the environment states it. */
   build: z.string().optional(),
+  /** The configuration file, from the root of its repository. */
+  config: z.string().optional(),
   production: z.boolean(),
   /** Recovery time objective and recovery point objective. */
   objectives: z.strictObject({ rtoMs: z.number().optional(), rpoMs: z.number().optional() }),
   /** Experiments of the target that were no part of this run. */
   omitted: z.array(z.strictObject({ id: z.string(), reason: z.string() })),
-  /** The entries of `accept`. One that is past its `until` accepts nothing. Absent: none. */
+  /** The entries of `accept` and of the baseline file. One that is past its `until` accepts nothing. Absent: none. */
   accept: z
     .array(
       z.strictObject({
@@ -298,6 +313,12 @@ const auditSchema = z.strictObject({
         in: z.array(z.string()).optional(),
         until: z.string().optional(),
         isExpired: z.literal(true).optional(),
+        /** It accepts only this finding, which these experiments can show. */
+        finding: z.string().optional(),
+        experiments: z.array(z.string()).optional(),
+        title: z.string().optional(),
+        /** The baseline file that has it. */
+        file: z.string().optional(),
       }),
     )
     .optional(),
@@ -331,6 +352,8 @@ export const resultSchema = z.strictObject({
   /** Suites beyond these five, in the order in which they began. Absent: none. */
   suites: z.array(categorySchema).optional(),
   summary: summarySchema,
+  /** By consequence, and the accepted ones last. Absent in results up to 0.3.0. */
+  findings: z.array(findingSchema).optional(),
   analysis: analysisSchema.optional(),
   exitCode: z.int(),
 });

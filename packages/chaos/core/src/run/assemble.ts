@@ -5,6 +5,7 @@ import { resultOf } from '../metrics/catalogue.ts';
 import { betweenFailures, mtbf } from '../metrics/mtbf.ts';
 import { mttr, repairOf } from '../metrics/mttr.ts';
 import { shareOf } from '../metrics/statistics.ts';
+import { findingsIn } from '../result/findings.ts';
 import type {
   ChaosTestCategoryResults,
   ChaosTestResults,
@@ -99,7 +100,9 @@ export function totalsOf(finished: readonly FinishedExperiment[]) {
       ),
     );
 
-  return { ...categories, ...(suites.length === 0 ? {} : { suites }), summary: summaryOf(finished) };
+  const details = [...Object.values(categories), ...suites].flatMap((category) => category.details);
+  const findings = findingsIn(details).map(({ occurrences, ...finding }) => finding);
+  return { ...categories, ...(suites.length === 0 ? {} : { suites }), summary: summaryOf(finished), findings };
 }
 
 function categoryOf(

@@ -3,6 +3,9 @@ import type { Environment } from '../cluster/environment.ts';
 import type { ResidueFinding } from '../cluster/residue.ts';
 import type { Experiment } from '../experiment/experiment.ts';
 import type { ExperimentResult } from '../result/result.ts';
+import { byCause, idOfCause, joined } from '../result/causes.ts';
+import { Interrupted } from './interrupted.ts';
+import { failurePointsOf } from './verdict/failure-points.ts';
 import type { ExperimentPlace, RunPlace } from './place.ts';
 import { ChaosTestRunner, type RunnerOptions } from './runner.ts';
 import type { ExperimentOutcome } from './verdict/experiment-outcome.ts';
@@ -44,11 +47,32 @@ export async function runWithRepeat(experiment: Experiment, options: Options): P
   const second = await attempt(experiment, options, true);
   const fresh = second.outcome.detail;
   const reuse = { after, reused: { verdict, reason }, fresh: { verdict: fresh.verdict, reason: fresh.reason } };
-  // An abort stands in any case, since the circuit breaker and the exit code go by it.
-  if (verdict !== 'fail' || fresh.verdict === 'fail' || fresh.verdict === 'aborted')
-    return withDetail(second, { reuse });
+  if (verdict !== 'fail') return withDetail(second, { reuse });
+  const { residue } = fresh;
+  if (fresh.verdict === 'aborted' || fresh.withoutFindings?.verdict === 'aborted') {
+    // The findings stand. So does a stop for safety, since the circuit breaker and the exit code go by it.
+    const isStopped = fresh.verdict === 'aborted' && !(options.signal?.reason instanceof Interrupted);
+    const stop = isStopped && { ...reuse.fresh, withoutFindings: reuse.fresh };
+    return withDetail(withFindingsOf(second, first), { reuse, residue, ...stop });
+  }
+  if (fresh.verdict === 'fail') return withDetail(withFindingsOf(first, second), { reuse });
   const remark = `only on a deployment reused after ${after.join(', ')}; on a fresh one: ${fresh.verdict}`;
-  return withDetail(first, { reuse, reason: `${reason} (${remark})`, residue: fresh.residue });
+  return withDetail(first, { reuse, reason: `${reason} (${remark})`, residue });
+}
+
+/** Adds the findings of cases that only the other attempt has. The evidence of timed faults needs its own history. */
+function withFindingsOf(other: Attempt, kept: Attempt): Attempt {
+  const { detail } = kept.outcome;
+  if (detail.cases === undefined) return kept;
+  const causes = [...detail.checks, ...other.outcome.detail.checks]
+    .filter(({ verdict }) => verdict === 'fail')
+    .flatMap(byCause);
+  const ids = causes.map((cause) => idOfCause(detail.id, cause));
+  const distinct = causes.filter((_, place) => ids.indexOf(ids[place]!) === place);
+  const named = new Map([...detail.checks, ...distinct].map((check) => [check.name, check]));
+  const checks = [...named].map(([name, check]) => joined(distinct.filter((one) => one.name === name))[0] ?? check);
+  const whole = { ...detail, checks };
+  return { ...kept, outcome: { ...kept.outcome, detail: whole, failurePoints: failurePointsOf(whole) } };
 }
 
 /** The trial injects no fault, so its requests can explain only an experiment that did not get to its own. */

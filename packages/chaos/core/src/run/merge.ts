@@ -1,6 +1,9 @@
 import { categoriesOf } from '../result/categories-of.ts';
 import type { ChaosTestResults, ExperimentResult } from '../result/result.ts';
 import { type FinishedExperiment, totalsOf } from './assemble.ts';
+import type { SafetyRules } from '../safety/rules.ts';
+import { withAcceptedFindings } from './verdict/accepted.ts';
+import { failurePointsOf } from './verdict/failure-points.ts';
 import { exitCodeOf } from './verdict/exit-code.ts';
 import { type Samples, unharmed } from './verdict/experiment-outcome.ts';
 
@@ -19,6 +22,8 @@ interface Part {
 interface WholeRun {
   readonly runId: string;
   readonly strict: boolean;
+  /** Beside the entries that the parts ran with. */
+  readonly accept?: SafetyRules['accept'];
   /** In their order. One that no part holds is inconclusive, for `reason`. */
   readonly experiments: readonly Pick<
     ExperimentResult,
@@ -27,7 +32,7 @@ interface WholeRun {
 }
 
 /** One result from those of one or more parts of a run. The parts ran side by side, so the longest gives the duration. */
-export function mergeResults(parts: readonly Part[], { runId, strict, experiments }: WholeRun): ChaosTestResults {
+export function mergeResults(parts: readonly Part[], { runId, strict, experiments, accept }: WholeRun): ChaosTestResults {
   const first = parts[0]!.result;
   const runs = parts.map(({ result }) => result.run);
   const startedAt = runs.map((run) => run.startedAt).sort()[0]!;
@@ -36,7 +41,8 @@ export function mergeResults(parts: readonly Part[], { runId, strict, experiment
   const finished = experiments.map((planned): FinishedExperiment => {
     const { id, replay } = planned;
     const absent = unharmed({ ...planned, seed: first.run.seed, verdict: 'inconclusive' }, first.run.settings as never);
-    const found = categories.flatMap(({ details }) => details).find((detail) => detail.id === id);
+    const stored = categories.flatMap(({ details }) => details).find((detail) => detail.id === id);
+    const found = stored && withAcceptedFindings(stored, accept);
     const raw = parts.flatMap(({ figures }) => figures).find((figures) => figures.id === id);
     const isOwn = ({ experiment }: { readonly experiment: string }) => experiment === id;
     return {
@@ -47,7 +53,7 @@ export function mergeResults(parts: readonly Part[], { runId, strict, experiment
         detail: found ?? absent.detail,
         samples: raw?.samples ?? absent.samples,
         resilientBehaviors: categories.flatMap(({ resilientBehaviors }) => resilientBehaviors.filter(isOwn)),
-        failurePoints: categories.flatMap(({ failurePoints }) => failurePoints.filter(isOwn)),
+        failurePoints: found === stored ? categories.flatMap(({ failurePoints }) => failurePoints.filter(isOwn)) : failurePointsOf(found!),
         host: null,
       },
     };

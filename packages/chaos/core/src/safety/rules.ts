@@ -3,9 +3,14 @@ import { stopConditionSchema } from '../experiment/stop-condition.ts';
 
 const labels = z.record(z.string().min(1), z.string());
 
+/** As the check of an entry, it accepts every finding: the run is to record them. */
+export const EVERY_CHECK = '*';
+
 /** A known failure. Its check still runs, and decides nothing. */
 const acceptedSchema = z.strictObject({
   check: z.string(),
+  /** Absent: all findings of the check. */
+  finding: z.string().optional(),
   why: z.string(),
   /** Names of experiments and suites. Absent: all. */
   in: z.array(z.string()).optional(),

@@ -23,7 +23,7 @@ export interface ConfigurationFile {
 /** Reads a file; JSON is read as the YAML that it is. @throws Misuse with the line and column at which it is broken */
 export function openConfiguration(file: string, workingDirectory: string, label = '--config'): ConfigurationFile {
   if (!['.yaml', '.yml', '.json'].includes(extname(file).toLowerCase())) {
-    throw new Misuse('--config', `--config ${file}: must be a .yaml, .yml or .json file`);
+    throw new Misuse(label, `${label} ${file}: must be a .yaml, .yml or .json file`);
   }
 
   const lines = new LineCounter();

@@ -28,6 +28,7 @@ export const configurationSchema = z.strictObject({
   compress: z.boolean().optional().describe('Stores histories and logs with gzip. Default: only under "serve".'),
   strict: z.boolean().optional(),
   accept: acceptSchema.optional(),
+  baseline: z.string().min(1).optional().describe('The baseline file: only findings that it lacks fail a run.'),
   secrets: z
     .array(z.string().min(1))
     .optional()

@@ -16,9 +16,12 @@ import {
   type Target,
 } from '@qflow/core';
 import { credentialsIn, credentialsOfVariables, growingMask, type Mask, valuesNamed } from '@qflow/host/secrets';
-import { formats, type ReportFormat } from '@qflow/report';
+import { type AcceptEntry, formats, type ReportFormat } from '@qflow/report';
 import { applicationOf, descriptionOf, type OwnSystem } from '@qflow/systems';
-import { type Acceptance, acceptancesOf, checkNamesOf, withAccepted } from '../configuration/accept.ts';
+import { dirname, isAbsolute, join, resolve } from 'node:path';
+import { pathInRepository } from '@qflow/host';
+import { type Baseline, baselineOf } from '../baseline/read.ts';
+import { acceptancesOf, acceptRules, checkNamesOf, withExperiments } from '../configuration/accept.ts';
 import { openConfiguration } from '../configuration/document.ts';
 import { applicationSuites } from '../configuration/from-init.ts';
 import { fromFile, readConfiguration } from '../configuration/read.ts';
@@ -67,8 +70,11 @@ export interface RunRequest extends Exploration {
   readonly wantsAll: boolean;
   readonly settings: ChaosTestConfig;
   readonly rules: SafetyRules;
-  /** The file's entries, also those that have expired. `rules` has the others. */
-  readonly accept: readonly Acceptance[];
+  /** The entries of `accept` and of the baseline file, also those that have expired. `rules` has the others. */
+  readonly accept: readonly AcceptEntry[];
+  readonly baseline?: Baseline | undefined;
+  /** The configuration file, from the root of its repository. */
+  readonly config?: string | undefined;
   readonly production: Production | undefined;
   readonly objectives: ReturnType<typeof objectivesOf>;
   /** Every experiment of the target, chosen or not. */
@@ -132,7 +138,9 @@ export async function resolveRequest(
   }
   const settings = settingsOf(flags, io.environment, file);
   const accept = acceptancesOf(file.accept);
-  const rules = withAccepted(rulesOf(file.safety), accept);
+  const baseline = baselineOf(baselineFileOf(flags, file), flags.updateBaseline === true, io.workingDirectory);
+  const entries = [...accept, ...(baseline?.entries ?? [])];
+  const rules = { ...rulesOf(file.safety), ...acceptRules(entries, baseline?.isUpdated) };
   const production = productionOf(file, flags, io.workingDirectory, { target, settings, rules });
   const seed = flags.seed === undefined ? (file.seed ?? randomInt(greatestSeed + 1)) : seedOf(flags.seed);
   const inFiles = new Map(
@@ -144,10 +152,11 @@ export async function resolveRequest(
     const loaded = [...inFiles.values()];
     return [...others.filter(({ name }) => !loaded.some((one) => one.name === name)), ...loaded];
   };
+  const listed = (file.experiments ?? []).map((one) => (typeof one === 'string' ? one : one.name));
   const named =
     names.length > 0
       ? [...new Set(names.map((name) => inFiles.get(name)?.name ?? name))]
-      : (file.experiments ?? []).map((one) => (typeof one === 'string' ? one : one.name));
+      : listed;
   /** What a flag or an argument says is not from the file. */
   const told = <Value>(setting: keyof Configuration, isSaidElsewhere: boolean, use: () => Value): Value =>
     fromFile(isSaidElsewhere ? undefined : flags.config, io.workingDirectory, [setting], use);
@@ -193,6 +202,9 @@ export async function resolveRequest(
   if (endsOnFailure && seeds !== null) {
     throw new Misuse('--end-on-failure', '--end-on-failure ends single runs; leave it out with --seeds');
   }
+  if (baseline?.isUpdated && seeds !== null) {
+    throw new Misuse('--update-baseline', '--update-baseline is for single runs; leave it out with --seeds');
+  }
   const configFlag = `--config ${shellWord(flags.config ?? '')}`;
   const how = configuration ?? (draws ? ('drawn' as const) : ('own' as const));
   // A range configures each of its runs on its own.
@@ -232,7 +244,9 @@ export async function resolveRequest(
     wantsAll: named.length === 0,
     settings,
     rules,
-    accept,
+    accept: entries.map((entry) => withExperiments(entry, listed, chosenOne.experiments)),
+    baseline,
+    config: flags.config && pathInRepository(resolve(io.workingDirectory, flags.config), io.workingDirectory),
     production,
     objectives: objectivesOf(file.objectives),
     known: chosenOne.experiments,
@@ -246,8 +260,9 @@ export async function resolveRequest(
       ...chosenOne.replayFlags,
       ...exploration.replayFlags,
       ...(endsOnFailure ? ['--end-on-failure'] : []),
+      ...(flags.baseline === undefined ? [] : [`--baseline ${shellWord(flags.baseline)}`]),
       // Flags say all that a file may say, but for its rules of safety, its accepted failures and its plugins.
-      ...(((file.safety ?? file.accept) === undefined && catalogues.config === undefined) ||
+      ...(((file.safety ?? file.accept ?? file.baseline) === undefined && catalogues.config === undefined) ||
       chosenOne.replayFlags.includes(configFlag)
         ? []
         : [configFlag]),
@@ -261,6 +276,10 @@ export async function resolveRequest(
     ...(out === undefined ? {} : { out }),
   };
 }
+
+/** The key names it from the directory of the configuration. */
+const baselineFileOf = (flags: RunFlags, { baseline }: Configuration): string | undefined =>
+  flags.baseline ?? (baseline === undefined || isAbsolute(baseline) ? baseline : join(dirname(flags.config!), baseline));
 
 /** Adds a warning for each name under `secrets` that has no value: a misspelt one would protect nothing. */
 function maskFor(file: Configuration, target: Target, variables: Io['environment'], warnings: string[]): Mask {

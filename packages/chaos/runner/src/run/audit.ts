@@ -10,6 +10,7 @@ export function auditOf(request: RunRequest, variables: Io['environment']): Chao
     actor: variables.QFLOW_CHAOS_ACTOR || variables.GITHUB_ACTOR || variables.GITLAB_USER_LOGIN || userName(),
     machine: hostname(),
     ...(build ? { build } : {}),
+    ...(request.config !== undefined && { config: request.config }),
     production: request.production !== undefined,
     objectives: request.objectives,
     omitted: omittedFrom(request),

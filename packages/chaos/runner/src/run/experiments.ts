@@ -9,6 +9,7 @@ import {
   type RawFigures,
 } from '@qflow/core';
 import { duration, type ReportFile, recordOf } from '@qflow/report';
+import { updateBaseline } from '../baseline/update.ts';
 import { thisProgram } from '../request/build.ts';
 import { checkJobs } from '../request/jobs.ts';
 import { fileOf } from '../request/one-run.ts';
@@ -86,6 +87,8 @@ async function runSuite(run: Admitted, { options, earlier, note, trial, pool, sp
   for (const { what, remedy } of leftovers) note(`Left behind: ${what} (${remedy})`);
 
   for (const detail of detailsOf(result).filter(({ verdict }) => verdict === 'fail' || verdict === 'aborted')) {
+    // Each finding of a case has its own command.
+    if (detail.cases !== undefined) continue;
     note(`${detail.id} ${environment.name === 'simulation' ? 'replay' : 'again'}: ${detail.replay}`);
   }
   const exitCode = writtenDown(result, earlier, request, directory, io);
@@ -132,6 +135,7 @@ function writtenDown(
     directory.write(recordFile(recordOf(result)));
     for (const file of files) directory.write(file);
     io.out(`Results: ${whereOf(directory.path, files, io.workingDirectory)}\n`);
+    if (request.baseline?.isUpdated) io.out(`${updateBaseline(request.baseline.file, result, io.workingDirectory)}\n`);
     return result.exitCode;
   } catch (thrown) {
     return unwritten(thrown, result.exitCode, io);

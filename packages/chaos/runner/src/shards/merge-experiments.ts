@@ -1,5 +1,7 @@
 import { join, relative } from 'node:path';
 import { type ChaosTestResults, categoriesOf, mergeResults } from '@qflow/core';
+import type { Baseline } from '../baseline/read.ts';
+import { acceptRules } from '../configuration/accept.ts';
 import { nameOf } from '../request/shard.ts';
 import type { ExperimentsPart } from './format.ts';
 import type { FoundShard } from './read.ts';
@@ -9,6 +11,7 @@ export function mergeExperiments(
   shards: readonly FoundShard<ExperimentsPart>[],
   runId: string,
   out: string,
+  baseline?: Baseline,
 ): ChaosTestResults {
   const { count, run, part } = shards[0]!;
   const [sample] = categoriesOf(part.result).flatMap(({ details }) => details);
@@ -17,10 +20,16 @@ export function mergeExperiments(
     reason: `${nameOf({ index: (place % count) + 1, count })} is missing`,
     replay: sample?.replay.replace(sample.id, planned.id) ?? '',
   }));
-  return mergeResults(
+  const merged = mergeResults(
     shards.map((shard) => seenFrom(out, shard)),
-    { runId, strict: run.strict, experiments },
+    { runId, strict: run.strict, experiments, ...acceptRules(baseline?.entries ?? [], baseline?.isUpdated) },
   );
+  const { audit } = merged.run;
+  if (baseline === undefined || audit === undefined) return merged;
+  const others = (audit.accept ?? []).filter(
+    ({ file, finding }) => file === undefined || !baseline.entries.some((entry) => entry.finding === finding),
+  );
+  return { ...merged, run: { ...merged.run, audit: { ...audit, accept: [...others, ...baseline.entries] } } };
 }
 
 /** Histories and logs stay in the shard's directory. */

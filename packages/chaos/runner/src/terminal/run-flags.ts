@@ -40,6 +40,8 @@ export interface RunFlags {
   readonly keep?: string;
   readonly compress?: true;
   readonly failOn?: string;
+  readonly baseline?: string;
+  readonly updateBaseline?: true;
 
   readonly failureRate?: string;
   readonly duration?: string;

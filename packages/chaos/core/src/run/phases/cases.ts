@@ -3,6 +3,7 @@ import { conditionsOf } from '../../safety/conditions.ts';
 import { monitor } from '../../safety/monitor.ts';
 import { Tally } from '../../workloads/tally.ts';
 import type { Stage } from '../stage.ts';
+import { acceptedIn } from '../verdict/accepted.ts';
 import { workloadRunOf } from './application.ts';
 import { heal, whenAborted } from './harm.ts';
 
@@ -36,6 +37,7 @@ export async function runCases(stage: Stage, cases: Cases): Promise<void> {
     selection: stage.schedule.isControlRun ? 'none' : cases.selection,
     healing: stage.healing,
     exits: () => supervisor.unexpectedExits(history.soFar()),
+    accepts: (finding) => acceptedIn(stage).entryFor(finding) !== undefined,
     onCase(name, position, of) {
       progress();
       stage.onProgress({ kind: 'case', id: experiment.name, name, position, of });

@@ -1,11 +1,16 @@
 import { policyOf } from '../../experiment/run-policy.ts';
+import { idOfExit } from '../../result/causes.ts';
 import type { Stage } from '../stage.ts';
 import { acceptedIn } from '../verdict/accepted.ts';
 import { FailedForGood } from '../verdict/failed-for-good.ts';
 
 const POLL_MS = 500;
 
-const acceptsExits = (stage: Stage): boolean => acceptedIn(stage).has(policyOf(stage.experiment).checks.exits);
+function acceptsExits(stage: Stage): boolean {
+  const { experiment, cluster } = stage;
+  const { entryFor } = acceptedIn(stage);
+  return cluster.nodes.some(({ name }) => entryFor(idOfExit(experiment.name, policyOf(experiment).checks.exits, name)));
+}
 
 /** Whether the removal of the faults also starts the nodes that have exited by themselves. */
 export const restartsExited = (stage: Stage): boolean => stage.experiment.allowsExits === true || acceptsExits(stage);

@@ -14,7 +14,8 @@ import { type Outage, observedSpan, outages } from '../../metrics/outages.ts';
 import { patternsOf } from '../../metrics/patterns/catalogue.ts';
 import { seriesOf, seriesParts } from '../../metrics/series.ts';
 import { underFaults } from '../../metrics/under-faults.ts';
-import { caseEvents, casesIn, valuesOfEvents } from '../../result/case.ts';
+import { caseEvents, casesIn, valuesOfEvents, wasInjected } from '../../result/case.ts';
+import { byCause, joined } from '../../result/causes.ts';
 import type {
   CheckResult,
   ExperimentResult,
@@ -88,11 +89,11 @@ export function closing(
     starvation: stage.host.starvation(),
     cut,
   });
-  const { warnings, accepted, ...judgement } = diagnosed(found, history, request.target.extension);
+  const { warnings, accepted, withoutFindings, ...judgement } = diagnosed(found, history, request.target.extension);
   const { logs } = stage;
   const told = (results: readonly CheckResult[]): CheckResult[] =>
     explained(
-      results.map((check) => (logs === undefined ? check : withLogs(check, history, logs))),
+      results.flatMap((check) => logs === undefined ? check : joined(byCause(check).map((cause) => withLogs(cause, history, logs)))),
       [...experiment.checks, ...frameworkChecks(stage.liveness, hitsDependency(stage))],
     );
   const checks = told(judgement.checks);
@@ -105,7 +106,9 @@ export function closing(
 
   const detail: ExperimentOutcome['detail'] = {
     ...identity(request),
-    ...withoutRecovery({ ...judgement, reason: reasonAfter(judgement, checks), checks }, settings),
+    ...withoutRecovery({ ...judgement, reason: reasonAfter(judgement, checks) }, settings),
+    checks,
+    ...(withoutFindings && { withoutFindings: withoutRecovery(withoutFindings, settings) }),
     ...(warnings && { warnings: told(warnings) }),
     ...(accepted && { accepted: told(accepted).map((check, place) => ({ ...check, why: accepted[place]!.why })) }),
     fingerprint: stage.cluster.fingerprint?.() ?? null,
@@ -116,6 +119,7 @@ export function closing(
     faults,
     underFaults: underFaults(history, stage.history.startNs(), faults),
     ...(experiment.cases && { cases: casesIn(history) }),
+    ...(isPartial(stage, history) && { isPartial: true }),
     ...leftOutOf(stage, history),
     ...(stage.liveness === null ? {} : { liveness: stage.liveness }),
     marks: marks.filter((mark) => mark.isReached(history)).map(({ name }) => name),
@@ -207,6 +211,9 @@ function leftOutOf({ experiment, hasLeaders, cluster }: Stage, history: History)
   return all.length === 0 ? {} : { leftOut: all };
 }
 
+const isPartial = ({ experiment: { cases } }: Stage, history: History): boolean =>
+  cases !== undefined && (typeof cases.selection === 'object' || !casesIn(history).every(wasInjected));
+
 const leaderless: LeftOut = {
   what: 'the choice of the leader',
   why: 'no node says who leads; one after the other was hit in its place',
@@ -214,13 +221,12 @@ const leaderless: LeftOut = {
 
 /** Without automatic recovery the second half of an experiment does not take place, and nothing can pass. */
 function withoutRecovery(
-  judgement: Pick<Judgement, 'verdict' | 'reason' | 'checks'>,
+  judgement: Pick<Judgement, 'verdict' | 'reason'>,
   { autoRecovery }: ChaosTestConfig,
 ) {
-  const checks = judgement.checks.map((check) => ({ ...check }));
-  if (autoRecovery || judgement.verdict === 'fail' || judgement.verdict === 'aborted') return { ...judgement, checks };
+  if (autoRecovery || judgement.verdict === 'fail' || judgement.verdict === 'aborted') return judgement;
   const reason = 'autoRecovery is off: the faults were not removed, so recovery and final reads were left out';
-  return { verdict: 'inconclusive' as const, reason, checks };
+  return { verdict: 'inconclusive' as const, reason };
 }
 
 /** What the settings came to for this experiment. */

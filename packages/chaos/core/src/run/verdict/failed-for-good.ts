@@ -1,6 +1,6 @@
-import type { Checker } from '@qflow/checkers';
+import type { Checker, History } from '@qflow/checkers';
 import type { Stage } from '../stage.ts';
-import { acceptedIn } from './accepted.ts';
+import { type Accepted, acceptedIn } from './accepted.ts';
 import { runCheck } from './run-check.ts';
 
 /** A check has failed, and nothing that comes later could change that. */
@@ -30,7 +30,7 @@ export async function watchForFailure(stage: Stage, over: AbortSignal): Promise<
   const counts = ({ isFinalOnceFailed, sizing }: Checker): boolean =>
     isFinalOnceFailed === true && !(sizing === true && configuration?.isTimed === false);
   const accepted = acceptedIn(stage);
-  const decisive = new Set(checks.filter((one) => counts(one) && one.onlyWarns !== true && !accepted.has(one.name)));
+  const decisive = new Set(checks.filter((one) => counts(one) && one.onlyWarns !== true && !accepted.hasWholeCheck(one.name)));
   const failing = new Set<Checker>();
   const msSince = (startNs: number): number => (clock.nowNs() - startNs) / 1e6;
   for (let pauseMs = EVERY_MS; decisive.size > 0; ) {
@@ -42,7 +42,7 @@ export async function watchForFailure(stage: Stage, over: AbortSignal): Promise<
     const startNs = clock.nowNs();
     for (const check of decisive) {
       const lookedNs = clock.nowNs();
-      const isFailing = hasFailed(() => runCheck(check, history.soFar()).verdict);
+      const isFailing = hasFailed(check, history.soFar(), accepted);
       if (isFailing && (check.reads === undefined || failing.has(check))) {
         cut.abort(new FailedForGood(check.name));
         // Nothing is judged any more: what is left to heal comes back sooner without it.
@@ -58,9 +58,11 @@ export async function watchForFailure(stage: Stage, over: AbortSignal): Promise<
 }
 
 /** A check that crashes on half a history has found nothing. */
-function hasFailed(verdict: () => string): boolean {
+function hasFailed(check: Checker, history: History, { split }: Accepted): boolean {
   try {
-    return verdict() === 'fail';
+    const found = runCheck(check, history);
+    if (found.verdict !== 'fail') return false;
+    return split([{ name: check.name, verdict: 'fail', evidence: [...found.evidence] }]).others.length > 0;
   } catch {
     return false;
   }

@@ -1,3 +1,4 @@
+import { findingsOf } from '../../result/case.ts';
 import type { ExperimentResult, FailurePoint } from '../../result/result.ts';
 
 const severityOf: Readonly<Record<FailurePoint['category'], FailurePoint['severity']>> = {
@@ -10,6 +11,8 @@ const severityOf: Readonly<Record<FailurePoint['category'], FailurePoint['severi
   other: 'major',
 };
 
+const ofConsequence = { data: 'critical', crash: 'major', leftover: 'minor', minor: 'minor' } as const;
+
 /** Where a system failed in an experiment, from its failed checks and what was left behind. */
 export function failurePointsOf(
   detail: Pick<ExperimentResult, 'id' | 'checks' | 'residue' | 'faults'>,
@@ -17,7 +20,9 @@ export function failurePointsOf(
   const harmed = [...new Set(detail.faults.flatMap(({ nodes }) => nodes))];
   const failed = detail.checks
     .filter(({ verdict }) => verdict === 'fail')
-    .map(({ name, reason, evidence, category = 'other', severity = severityOf[category] }): FailurePoint => {
+    .map(({ name, reason, evidence, category = 'other', severity: stated }): FailurePoint => {
+      const consequence = findingsOf({ evidence })[0]?.consequence;
+      const severity = stated ?? (consequence === undefined ? severityOf[category] : ofConsequence[consequence]);
       const description = `${name}: ${reason ?? 'no reason was given'}`;
       return { experiment: detail.id, category, severity, components: harmed, description, evidence };
     });

@@ -13,6 +13,7 @@ import type { FaultRecord } from '../../result/result.ts';
 import { StoppedForSafety } from '../../safety/monitor.ts';
 import { Interrupted } from '../interrupted.ts';
 import { NotSteady } from '../stage.ts';
+import { acceptedIn } from './accepted.ts';
 import { type Findings, judge } from './judge.ts';
 
 const holds: Checker = { name: 'holds', check: () => pass() };
@@ -277,10 +278,11 @@ describe('in a drawn world', () => {
 });
 
 describe('a failure that decides nothing', () => {
-  const accepted = new Map([
-    ['broken', 'it is known'],
-    ['silent', 'it is flaky'],
-  ]);
+  const accept = [
+    { check: 'broken', why: 'it is known' },
+    { check: 'silent', why: 'it is flaky' },
+  ];
+  const accepted = acceptedIn({ experiment: { name: 'own/one' }, rules: { accept } });
 
   test('is a warning, and its check stands nowhere while it holds', () => {
     const judgement = verdictOf([holds, { ...broken, onlyWarns: true }, { ...holds, name: 'quiet', onlyWarns: true }]);

@@ -12,6 +12,8 @@ import { StoppedForSafety } from '../../safety/monitor.ts';
 import type { UnexpectedExit } from '../injection/supervisor.ts';
 import { Interrupted } from '../interrupted.ts';
 import { type Failover, type FalseHealth, NotStartedAgain, NotSteady, type RecoveryOutcome } from '../stage.ts';
+import type { Accepted } from './accepted.ts';
+import { withoutNumber } from '../../result/causes.ts';
 import { DiskEvidence } from './disk-verdict.ts';
 import { endlessRunIn } from './endless.ts';
 import { runCheck } from './run-check.ts';
@@ -53,8 +55,7 @@ export interface Findings {
     | 'cases'
   >;
   readonly history: History;
-  /** The user's reason for each accepted check. */
-  readonly accepted?: ReadonlyMap<string, string>;
+  readonly accepted?: Accepted;
   readonly isControlRun: boolean;
   /** Those that were to be injected; what `failureRate` left out is not among them. */
   readonly faults: readonly FaultRecord[];
@@ -79,6 +80,7 @@ export interface Judgement {
   readonly verdict: Exclude<ChaosVerdict, 'not-runnable'>;
   readonly reason: string;
   readonly checks: readonly CheckResult[];
+  readonly withoutFindings?: Pick<Judgement, 'verdict' | 'reason'>;
   /** Failed checks that decide nothing, and are not among `checks`. */
   readonly warnings?: readonly CheckResult[];
   readonly accepted?: readonly (CheckResult & { readonly why: string })[];
@@ -129,20 +131,18 @@ export function judge(findings: Findings): Judgement {
     ...found.filter(({ name }) => name === STARTS_AGAIN),
   ];
 
-  const { accepted: reasons = new Map<string, string>() } = findings;
-  const failed = judged.filter(({ verdict }) => verdict === 'fail');
-  const accepted = failed.filter(({ name }) => reasons.has(name));
-  const warnings = failed.filter(({ name, onlyWarns }) => onlyWarns === true && !reasons.has(name));
-  const deciding = judged
-    .filter((check) => check.onlyWarns !== true && !accepted.includes(check))
-    .map((check) => (reasons.has(check.name) ? { ...check, isSpare: true } : check));
+  const { others, accepted } = findings.accepted?.split(judged) ?? { others: judged, accepted: [] };
+  const warnings = others.filter(({ verdict, onlyWarns }) => verdict === 'fail' && onlyWarns === true);
+  const deciding = others
+    .filter(({ onlyWarns }) => onlyWarns !== true)
+    .map((check) => (findings.accepted?.hasWholeCheck(check.name) ? { ...check, isSpare: true } : check));
+  const unfailed = deciding.filter(({ verdict }) => verdict !== 'fail');
   return {
     ...verdictOf(deciding, findings),
+    ...(unfailed.length < deciding.length && { withoutFindings: verdictOf(unfailed, findings) }),
     checks: deciding.map(resultOf),
     ...(warnings.length > 0 && { warnings: warnings.map(resultOf) }),
-    ...(accepted.length > 0 && {
-      accepted: accepted.map((one) => ({ ...resultOf(one), why: reasons.get(one.name)! })),
-    }),
+    ...(accepted.length > 0 && { accepted: accepted.map((one) => ({ ...resultOf(one), why: one.why })) }),
   };
 }
 
@@ -341,9 +341,12 @@ function judgedExits({ exits = [], experiment }: Findings): readonly Judged[] {
   // Cases judge exits themselves, and name the call that led to each.
   if (experiment.allowsExits === true || experiment.cases !== undefined) return [];
   if (first === undefined) return endsOnExit ? [{ name, isTimed: false, verdict: 'pass', evidence: [] }] : [];
-  const reason = `${first.event.node} exited by itself: ${first.how}`;
-  const evidence = exits.map(({ event }) => ({ ...event }));
-  return [{ name, isTimed: false, isFinal: true, verdict: 'fail', reason, evidence }];
+  return [...new Set(exits.map(({ event }) => withoutNumber(event.node)))].map((service) => {
+    const own = exits.filter(({ event }) => withoutNumber(event.node) === service);
+    const reason = `${own[0]!.event.node} exited by itself: ${own[0]!.how}`;
+    const evidence = own.map(({ event }) => ({ ...event }));
+    return { name, isTimed: false, isFinal: true, verdict: 'fail', reason, evidence };
+  });
 }
 
 /** A starved host excuses a late start, and no other failure. */

@@ -1,0 +1,56 @@
+import * as z from 'zod';
+
+/** The gravest first. `data`: lost, doubled or foreign. `crash`: also a hang or an outage. `leftover`: a stray row, or a count that lags. */
+export const consequences = ['data', 'crash', 'leftover', 'minor'] as const;
+
+export type Consequence = (typeof consequences)[number];
+
+/** A log may name a function without its file, or a line without its function. */
+const frameSchema = z.strictObject({
+  function: z.string().optional(),
+  /** From the root of its repository, or else from the working directory. */
+  file: z.string().optional(),
+  line: z.int().positive().optional(),
+});
+
+const codePlaceSchema = frameSchema.extend({
+  /** The whole statement that is sent there, without literals. Absent: an error was thrown there. */
+  call: z.string().optional(),
+  /** The nearest first. */
+  callers: z.array(frameSchema).optional(),
+});
+
+/** One cause, however many cases and experiments have it. Its evidence stands in the failed checks of these experiments. */
+export const findingSchema = z.strictObject({
+  /** The same with other seeds and on other machines. */
+  id: z.string(),
+  /** Only a `new` finding fails its experiment. */
+  status: z.enum(['new', 'warning', 'accepted']),
+  check: z.string(),
+  consequence: z.enum(consequences),
+  /** Holds no value of a row or a request, whereas `summary` may. */
+  title: z.string(),
+  summary: z.string(),
+  experiments: z.array(z.string()),
+  places: z.array(codePlaceSchema),
+  cure: z.string().optional(),
+  /** The line of the configuration that would excuse it, or the reason why it only warns. */
+  excuse: z.string().optional(),
+  /** The user's reason to accept it. */
+  why: z.string().optional(),
+  again: z.string(),
+});
+
+export type Frame = z.infer<typeof frameSchema>;
+export type CodePlace = z.infer<typeof codePlaceSchema>;
+export type Finding = z.infer<typeof findingSchema>;
+
+/** The name of the check, and FNV-1a of the traits that tell its causes apart. Users store these ids, so neither may change. */
+export function findingId(check: string, traits: readonly string[]): string {
+  let hash = 0x811c9dc5;
+  for (const character of traits.join('\n')) hash = Math.imul(hash ^ character.codePointAt(0)!, 0x01000193);
+  return `${check}-${(hash >>> 0).toString(16).padStart(8, '0')}`;
+}
+
+/** Undefined for a text that is no id. */
+export const checkOfFinding = (id: string): string | undefined => /^(.+)-[0-9a-f]{8}$/.exec(id)?.[1];

@@ -1,0 +1,86 @@
+import { findingsOf } from './case.ts';
+import { byCause, idOfCause } from './causes.ts';
+import { type Consequence, consequences, type Finding } from './finding.ts';
+import type { CheckResult, ExperimentResult } from './result.ts';
+
+/** A finding in one experiment. `check` has only its evidence. */
+export interface Occurrence {
+  readonly detail: ExperimentResult;
+  readonly check: CheckResult & { readonly why?: string; readonly finding?: string | undefined };
+  readonly status: Finding['status'];
+}
+
+export interface FindingWithEvidence extends Finding {
+  /** The first one is shown. */
+  readonly occurrences: readonly [Occurrence, ...Occurrence[]];
+}
+
+type Description = readonly [Consequence, title: string];
+
+const ofCategories: Readonly<Record<NonNullable<CheckResult['category']>, Description>> = {
+  safety: ['data', 'results are wrong'],
+  durability: ['data', 'acknowledged data is missing'],
+  liveness: ['crash', 'the service stops'],
+  recovery: ['crash', 'the system does not recover'],
+  residue: ['leftover', 'something is left behind'],
+  performance: ['minor', 'the system is too slow or too costly'],
+  other: ['crash', 'a check fails'],
+};
+
+/** These checks share their category with others, and mean something else. */
+const ofChecks = new Map<string, Description>([
+  ['drains', ['crash', 'requests are dropped']],
+  ['lives', ['crash', 'a process exits']],
+  ['stays-up', ['crash', 'a node exits']],
+]);
+
+const ofSeverities = { critical: 'data', major: 'crash', minor: 'minor' } as const;
+
+/** The findings of a run by consequence, and the accepted ones last. */
+export function findingsIn(details: readonly ExperimentResult[]): readonly FindingWithEvidence[] {
+  const withStatus = (status: Finding['status'], key: 'checks' | 'warnings' | 'accepted'): readonly Occurrence[] =>
+    details.flatMap((detail) =>
+      (detail[key] ?? [])
+        .filter(({ verdict }) => verdict === 'fail')
+        .flatMap(byCause)
+        .map((check) => ({ detail, check, status })),
+    );
+  const byId = new Map<string, FindingWithEvidence['occurrences']>();
+  const all = [withStatus('new', 'checks'), withStatus('warning', 'warnings'), withStatus('accepted', 'accepted')];
+  for (const one of all.flat()) {
+    const id = idOfCause(one.detail.id, one.check);
+    const earlier = byId.get(id);
+    byId.set(id, earlier === undefined ? [one] : [...earlier, one]);
+  }
+  const rank = ({ status, consequence }: Finding): number =>
+    (status === 'accepted' ? consequences.length : 0) + consequences.indexOf(consequence);
+  return [...byId].map(([id, found]) => findingFrom(id, found)).sort((one, other) => rank(one) - rank(other));
+}
+
+function findingFrom(id: string, occurrences: FindingWithEvidence['occurrences']): FindingWithEvidence {
+  const [{ detail, check, status }] = occurrences;
+  const [ofCase] = findingsOf(check);
+  const [usual, title] = ofChecks.get(check.name) ?? ofCategories[check.category ?? 'other'];
+  const stated = check.severity && ofSeverities[check.severity];
+  const cure = ofCase?.cure ?? check.advice;
+  // One case alone cannot repeat a failure that needs a used deployment.
+  const needsOthers = status === 'new' && !/ --case \w+$/.test(detail.replay);
+  return {
+    id,
+    status,
+    check: check.name,
+    consequence: ofCase?.consequence ?? (status === 'warning' ? 'minor' : (stated ?? usual)),
+    title: ofCase?.title ?? `${title} in ${detail.id}`,
+    summary: check.reason ?? 'no reason was given',
+    experiments: [...new Set(occurrences.map((one) => one.detail.id))],
+    places: [...(ofCase?.places ?? [])],
+    ...(cure !== undefined && { cure }),
+    ...(ofCase?.excuse !== undefined && { excuse: ofCase.excuse }),
+    ...(check.why !== undefined && { why: check.why }),
+    again:
+      ofCase === undefined || needsOthers
+        ? detail.replay
+        : `${detail.replay.replace(/ --case \w+$/, '')} --case ${ofCase.cases[0]}`,
+    occurrences,
+  };
+}
