@@ -3,6 +3,7 @@ Top level:
   target: The system under test, as a [description](#target), the name of a preset, or the path of a module. Default Qflow.
   experiments: Suites, experiments and [your own](#experiments). Names on the command line win.
   environment: The [environment](../concepts.md#environments), as for `--env`.
+  baseline: The [baseline file](../ci.md), from this file's directory. Only findings that it lacks fail a run.
   accept: Known failures, which decide no verdict.
   faults: Your own [faults made of commands](../faults.md#any-tool-is-a-fault), by name.
   plugins: Files and packages that [extend the tool](../extending.md).
@@ -156,7 +157,8 @@ target.kubernetes:
   sidecarImage: As `--sidecar-image`.
   allow: Consent to faults that do not end by themselves.
 accept:
-  check: The [check](checks.md) whose failure is accepted.
+  finding: The id of the one finding that is accepted.
+  check: In place of `finding`. The [check](checks.md) whose findings are all accepted.
   why: The reason, for the report.
   in: Experiments or suites. Default all.
   until: The last day of the entry, in UTC.

@@ -19,7 +19,7 @@ import type { ReportFlags } from './commands/report.ts';
 import type { ShrinkFlags } from './commands/shrink.ts';
 import type { TrendFlags } from './commands/trend.ts';
 import { completionScript } from './completion.ts';
-import { addExploreFlags, addRunFlags, baselineHelp, updateBaselineHelp, failOnHelp, plainSwitch } from './flags.ts';
+import { addExploreFlags, addRunFlags, baselineHelp, failOnHelp, plainSwitch, updateBaselineHelp } from './flags.ts';
 import { groupCommands, help } from './help.ts';
 import type { ServeFlags } from './serve/flags.ts';
 

@@ -64,7 +64,10 @@ export function addRunFlags(run: Command): void {
 
   run.optionsGroup('What to do with the result:');
   option('--out <directory>', 'write results, histories and logs to this directory (default: results/<run>)');
-  option('--report <formats>', 'write these beside JSON: html, junit, markdown, csv, sarif, with commas between (html)');
+  option(
+    '--report <formats>',
+    'write these beside JSON: html, junit, markdown, csv, sarif, with commas between (html)',
+  );
   option('--fail-on <what>', failOnHelp);
   option('--baseline <file>', baselineHelp);
   option('--update-baseline', updateBaselineHelp);

@@ -189,8 +189,16 @@ export {
   wasInjected,
 } from './result/case.ts';
 export { categoriesOf } from './result/categories-of.ts';
-export { withoutNumber } from './result/causes.ts';
-export { type CodePlace, type Consequence, checkOfFinding, consequences, type Finding, type Frame, findingId } from './result/finding.ts';
+export { byCause, withoutNumber } from './result/causes.ts';
+export {
+  type CodePlace,
+  type Consequence,
+  checkOfFinding,
+  consequences,
+  type Finding,
+  type Frame,
+  findingId,
+} from './result/finding.ts';
 export { type FindingWithEvidence, findingsIn } from './result/findings.ts';
 export type { Progress, Reporter } from './result/reporter.ts';
 export * from './result/result.ts';

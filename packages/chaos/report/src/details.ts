@@ -6,7 +6,7 @@ import type {
   MeasuredMetric,
   ResilientBehavior,
 } from '@qflow/core';
-import { categoriesOf } from '@qflow/core';
+import { byCause, categoriesOf } from '@qflow/core';
 import { caseCounts } from './cases/coverage.ts';
 import { counted } from './quantities.ts';
 
@@ -44,7 +44,7 @@ export const isOfApplication = ({ checks, accepted = [] }: ExperimentResult): bo
 export const remarkCounts = (details: readonly ExperimentResult[]): readonly string[] =>
   (
     [
-      [details.flatMap(({ warnings = [] }) => warnings).length, 'warning'],
+      [details.flatMap(({ warnings = [] }) => warnings.flatMap(byCause)).length, 'warning'],
       [details.flatMap(({ accepted = [] }) => accepted).length, 'accepted failure'],
     ] as const
   ).flatMap(([count, noun]) => (count === 0 ? [] : counted(count, noun)));
@@ -104,6 +104,12 @@ export const headlines = [
   { metric: 'availability', title: 'available' },
   { metric: 'latencyP99Harm', title: 'p99' },
 ] as const;
+
+/** Those of the three that any of these experiments has measured. */
+export const headlinesIn = (details: readonly ExperimentResult[]) =>
+  headlines.filter(({ metric }) =>
+    details.some(({ metrics }) => (metrics[metric]?.value ?? metrics[metric]?.atLeast) !== undefined),
+  );
 
 export const headlineOf = (
   detail: ExperimentResult,

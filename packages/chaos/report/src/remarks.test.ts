@@ -5,8 +5,8 @@ import { keyMetrics } from './analysis/key-metrics.ts';
 import { objectivesOf } from './analysis/objectives.ts';
 import { consoleReporter } from './console/console.ts';
 import { summary } from './console/summary.ts';
+import { acceptancesOf, staleAcceptances } from './findings/acceptances.ts';
 import { formats } from './formats/catalogue.ts';
-import { acceptancesOf, staleAcceptances } from './remarks.ts';
 
 const fixture = resultSchema.parse(
   JSON.parse(readFileSync(new URL('../fixtures/result.json', import.meta.url), 'utf8')),

@@ -1,3 +1,6 @@
+export { baselineOf } from './baseline/read.ts';
+export { updateBaseline } from './baseline/update.ts';
+export { acceptRules } from './configuration/accept.ts';
 export { decode, openConfiguration } from './configuration/document.ts';
 export type { Victims, WrittenEntry, WrittenExperiment } from './configuration/experiments.ts';
 export { extending, isInvariant, isListed, type Scope, sizeOf } from './configuration/extending.ts';
@@ -42,6 +45,3 @@ export { mergeExperiments } from './shards/merge-experiments.ts';
 export { type FoundShard, readShards } from './shards/read.ts';
 export { writeShard } from './shards/write.ts';
 export { listen } from './terminal/interruption.ts';
-export { baselineOf } from './baseline/read.ts';
-export { updateBaseline } from './baseline/update.ts';
-export { acceptRules } from './configuration/accept.ts';

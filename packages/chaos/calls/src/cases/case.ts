@@ -1,13 +1,23 @@
-import type { CaseStep } from '@qflow/core';
 import type { Point } from '../trace/point.ts';
 import type { Alarm } from './alarm.ts';
+import type { Step } from './steps.ts';
 
 export interface Attempt {
   /** The fault or the race, as in `server died after "commit [insert orders]"`. */
   readonly event: string;
   readonly alarms: readonly Alarm[];
   readonly lanes: readonly string[];
-  readonly steps: readonly CaseStep[];
+  readonly steps: readonly Step[];
+}
+
+/** A request of a case, as its findings need it. */
+export interface CaseRequest {
+  /** Of its operation, whatever its key and value are. It is part of the ids of findings. */
+  readonly name: string;
+  /** Without a fault. */
+  readonly calls: readonly Point[];
+  /** Sends it alone, with an error at this call. `watched` gets the function that does so, and runs it. */
+  failAt(call: Point, watched: (send: () => Promise<boolean>) => Promise<void>): Promise<void>;
 }
 
 export interface Case {
@@ -15,6 +25,8 @@ export interface Case {
   readonly call: string;
   readonly fault: string;
   readonly point?: Point;
+  /** One for each lane of a race, and otherwise one for both lanes. Absent: the case is the same for every operation. */
+  readonly requests?: readonly CaseRequest[];
   /** Lower ranks find more bugs, and run first. */
   readonly rank: number;
   /** Another case stands for it. */

@@ -1,9 +1,19 @@
 import { type Checker, fail, inconclusive, type NodeEvent, pass } from '@qflow/checkers';
-import { type CaseFinding, caseEvents, casesIn, findingsOf, valuesOfEvents } from '@qflow/core';
+import {
+  type CaseFinding,
+  type Consequence,
+  caseEvents,
+  casesIn,
+  consequences,
+  findingsOf,
+  valuesOfEvents,
+} from '@qflow/core';
 import { type CheckName, checks } from './rules.ts';
 
 /** A finding as the history has it. `time` and `until` bound the log lines that belong to it. */
 export interface RecordedFinding extends CaseFinding {
+  readonly id: string;
+  readonly consequence: Consequence;
   readonly check: CheckName;
   readonly time: number;
   readonly until: number;
@@ -18,7 +28,9 @@ export const checkOf = (name: CheckName): Checker => ({
   check(history) {
     const all = valuesOfEvents<RecordedFinding>(history, caseEvents.finding).filter(({ check }) => check === name);
     // Each further case of a cause records its finding anew.
-    const findings = [...new Map(all.map((one) => [one.cause, one])).values()];
+    const findings = [...new Map(all.map((one) => [one.id, one])).values()].sort(
+      (one, other) => consequences.indexOf(one.consequence) - consequences.indexOf(other.consequence),
+    );
     if (findings.length === 0) return pass();
     return fail(
       findings[0]!.summary,

@@ -45,6 +45,7 @@ async function historyOf(
   await runCases(
     {
       run: run as unknown as CaseRun,
+      application: {} as never,
       masks,
       record: (event, value) => void events.push({ type: 'event', event, value }),
     },

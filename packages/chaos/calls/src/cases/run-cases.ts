@@ -1,19 +1,18 @@
 import { type CaseResult, type CaseSelection, caseEvents } from '@qflow/core';
 import type { Harness } from '../harness/harness.ts';
-import { type Alarm, causeOf } from './alarm.ts';
+import type { Alarm } from './alarm.ts';
 import type { Attempt, Case } from './case.ts';
 import { identitiesOf } from './case-id.ts';
-import type { RecordedFinding } from './checks.ts';
-import { onlyWarns, rules } from './rules.ts';
-import { differencesIn, excuseOf, sentenceOf } from './wording.ts';
+import { Findings, sightingOf } from './findings/findings.ts';
+import { idOf } from './findings/identity.ts';
+import { LOG_LAG_MS } from './findings/locator.ts';
+import { onlyWarns } from './rules.ts';
 
 const QUICK_CASES = 12;
 /** The pauses after which a case tries again to meet its call, while a client reconnects or a circuit breaker closes. */
 const PAUSES_MS = [200, 1_200, 4_000];
-/** A log line has the time at which it was read. This pause keeps those of other cases out of a finding. */
-const LOG_LAG_MS = 150;
 
-type Context = Pick<Harness, 'run' | 'masks' | 'record'>;
+type Context = Pick<Harness, 'run' | 'application' | 'masks' | 'record'>;
 type Planned = Case & { readonly result: CaseResult };
 type Timed = Attempt & { readonly time: number; readonly durationMs: number };
 
@@ -24,13 +23,13 @@ export async function runCases(context: Context, all: readonly Case[]): Promise<
   for (const { result } of planned) context.record(caseEvents.case, result);
   const isQuick = run.selection === 'quick';
   const ranked = planned.toSorted((one, other) => one.rank - other.rank).slice(0, isQuick ? QUICK_CASES : undefined);
-  const findings = new Map<string, RecordedFinding>();
+  const findings = new Findings(context);
   for (const [place, one] of ranked.entries()) {
     run.onCase(one.result.name, place + 1, ranked.length);
-    const result = await runCase(context, one, findings);
-    context.record(caseEvents.case, result);
-    if (isQuick && result.outcome === 'failed') return;
+    const failures = await runCase(context, one, findings);
+    if (isQuick && failures.some((id) => !run.accepts?.(id))) break;
   }
+  await findings.locate();
 }
 
 function named(cases: readonly Case[]): readonly Planned[] {
@@ -51,39 +50,22 @@ function selected(all: readonly Planned[], selection: CaseSelection | undefined)
   throw new Error(`there is no case "${selection.only}"; if the calls have changed, run the experiment without --case`);
 }
 
-async function runCase(context: Context, one: Planned, findings: Map<string, RecordedFinding>): Promise<CaseResult> {
+/** Resolves with the ids of the findings that fail it. */
+async function runCase(context: Context, one: Planned, findings: Findings): Promise<readonly string[]> {
   const first = await reached(context, one);
-  const isKnown = (alarm: Alarm): boolean => findings.has(causeOf(alarm));
-  const counted = first === null || first.alarms.every(isKnown) ? first : await repeated(context, one, first);
-  if (first === null || counted === null) return { ...one.result, outcome: 'not-reached' };
-  const { alarms, event, lanes, steps, time } = counted;
-  if (!alarms.every(isKnown)) await context.run.cluster.clock.sleep(LOG_LAG_MS, context.run.signal);
-  for (const alarm of alarms) {
-    const shown = alarm.rule === 'unrepeated' ? alarm.failure : alarm;
-    const { check, cure } = rules[alarm.rule];
-    const cause = causeOf(alarm);
-    const until = context.run.cluster.clock.nowNs();
-    const finding: RecordedFinding = findings.get(cause) ?? {
-      type: 'finding',
-      cause,
-      cases: [],
-      summary: `${event}: ${sentenceOf(alarm)}`,
-      cure,
-      ...(excuseOf(alarm) && { excuse: excuseOf(alarm)! }),
-      lanes,
-      steps,
-      comparedWith: shown.comparedWith ?? '',
-      differences: differencesIn(alarm),
-      check,
-      time,
-      until,
-      ...(shown.rule === 'crash' && { exit: shown.exit }),
-    };
-    findings.set(cause, { ...finding, cases: [...new Set([...finding.cases, one.result.id])] });
-    context.record(caseEvents.finding, findings.get(cause)!);
+  const isKnown = first === null || first.alarms.every((alarm) => findings.has(idOf(sightingOf(one, first, alarm))));
+  const counted = isKnown ? first : await repeated(context, one, first);
+  if (first === null || counted === null) {
+    context.record(caseEvents.case, { ...one.result, outcome: 'not-reached' });
+    return [];
   }
-  const outcome = alarms.length === 0 ? 'held' : alarms.every(({ rule }) => onlyWarns(rule)) ? 'warned' : 'failed';
-  return { ...one.result, outcome, durationMs: Math.round(first.durationMs) };
+  const sightings = counted.alarms.map((alarm) => sightingOf(one, counted, alarm));
+  for (const sighting of sightings) findings.add(sighting, counted, one.result.id);
+  const failures = sightings.filter(({ alarm }) => !onlyWarns(alarm.rule));
+  const outcome = failures.length > 0 ? 'failed' : sightings.length > 0 ? 'warned' : 'held';
+  context.record(caseEvents.case, { ...one.result, outcome, durationMs: Math.round(first.durationMs) });
+  if (!isKnown) await context.run.cluster.clock.sleep(LOG_LAG_MS, context.run.signal);
+  return failures.map(idOf);
 }
 
 async function reached({ run: { cluster, signal } }: Context, one: Case): Promise<Timed | null> {

@@ -6,9 +6,12 @@ import { brief, type Point } from '../trace/point.ts';
 
 type Lane = CaseStep['lane'];
 
+/** A step with its call. `isTelling`: a long run of calls shows it. */
+export type Step = CaseStep & { readonly call?: Point; readonly isTelling?: boolean };
+
 /** A longer run of calls shows only those that matter. */
 const SHORT_RUN = 6;
-const MOST_SHOWN = 10;
+const MOST_SHOWN = 20;
 
 export const requestStep = (lane: Lane, { outcome }: Reply, words: Words): CaseStep => ({
   lane,
@@ -22,32 +25,40 @@ export const responseStep = (lane: Lane, { outcome }: Reply, words: Words): Case
   text: words.labelled(String(outcome.exchange?.response)),
 });
 
-export function callSteps(
+export const callSteps = (
   calls: readonly Point[],
   laneOf: (call: Point) => Lane,
-  matters: (call: Point) => boolean,
-): readonly CaseStep[] {
-  const telling = calls.filter(
-    (call) => calls.length <= SHORT_RUN || call.isDurable || call.outcome !== 'ok' || matters(call),
-  );
-  const shown = new Set(
-    telling.filter((_, place) => place < MOST_SHOWN / 2 || place >= telling.length - MOST_SHOWN / 2),
-  );
+  tells: (call: Point) => boolean,
+): readonly Step[] =>
+  calls.map((call) => ({
+    lane: laneOf(call),
+    kind: 'call',
+    to: call.dependency,
+    text: `${brief(call)}${remarkOn(call)}${call.isOfJob ? ` (by ${call.caller})` : ''}`,
+    call,
+    isTelling: calls.length <= SHORT_RUN || call.isDurable || call.outcome !== 'ok' || tells(call),
+  }));
+
+/** The steps as a result stores them: a run of calls that tell nothing becomes a count. */
+export function condensed(steps: readonly Step[], decisive: readonly Step[]): readonly CaseStep[] {
+  const telling = steps.filter(({ isTelling }) => isTelling);
+  const shown = new Set([...decisive, ...telling.slice(0, MOST_SHOWN / 2), ...telling.slice(-MOST_SHOWN / 2)]);
+  const isHidden = (step: Step | undefined): boolean => step?.call !== undefined && !shown.has(step);
   let hidden = 0;
-  return calls.flatMap((call, place): CaseStep[] => {
-    const lane = laneOf(call);
-    hidden = shown.has(call) ? 0 : hidden + 1;
-    const next = calls[place + 1];
-    if (hidden > 0 && next !== undefined && !shown.has(next) && laneOf(next) === lane) return [];
-    const count = hidden;
-    hidden = 0;
-    if (count > 1) return [{ lane, kind: 'note', text: `${count} other calls` }];
-    const text = `${brief(call)}${remarkOn(call)}${call.isOfJob ? ` (by ${call.caller})` : ''}`;
-    return [{ lane, kind: 'call', to: call.dependency, text }];
+  return steps.flatMap((whole, place): CaseStep[] => {
+    const { call, isTelling, ...step } = whole;
+    const next = steps[place + 1];
+    const count = isHidden(whole) ? hidden + 1 : 0;
+    hidden = isHidden(next) && next!.lane === step.lane ? count : 0;
+    if (hidden > 0) return [];
+    if (count > 1) return [{ lane: step.lane, kind: 'note', text: `${count} other calls` }];
+    const statement = call !== undefined && brief(call) !== call.shape && { statement: call.shape };
+    return [{ ...step, ...statement, ...(decisive.includes(whole) && { matters: true }) }];
   });
 }
 
-function remarkOn({ outcome, isEmpty, kind, protocol }: Point): string {
+function remarkOn({ outcome, isEmpty, kind, protocol, error }: Point): string {
+  if (error === 'deadlock') return ' (deadlock)';
   if (outcome !== 'ok') return ' (fails)';
   return isEmpty && traitsOf(protocol).effect === 'stores' && (kind === 'read' || kind === 'write')
     ? ' (finds nothing)'

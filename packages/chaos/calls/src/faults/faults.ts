@@ -1,6 +1,7 @@
 import type { ItemOperation } from '@qflow/systems';
 import type { Case } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
+import { caseRequest } from '../cases/request.ts';
 import { runCases } from '../cases/run-cases.ts';
 import { Verifier } from '../cases/verifier.ts';
 import type { Harness } from '../harness/harness.ts';
@@ -41,13 +42,21 @@ export async function runFaults(harness: Harness, operation: ItemOperation): Pro
   await findLateWrites(harness, verifier!.plain);
 }
 
+async function freshWrite({ harness, model }: FaultContext) {
+  const execution = await harness.begin(model.plain.scenario);
+  return { words: execution.words, send: () => execution.send(0) };
+}
+
+const requestOfWrite = (context: FaultContext) =>
+  caseRequest(context, context.model.plain.scenario.requests[0]!, context.model.expected().calls, () =>
+    freshWrite(context),
+  );
+
 function casesOfWrite(context: FaultContext): readonly Unchecked[] {
   const { harness, model } = context;
   const { calls } = model.expected();
-  const fresh = async () => {
-    const execution = await harness.begin(model.plain.scenario);
-    return { words: execution.words, send: () => execution.send(0) };
-  };
+  const fresh = () => freshWrite(context);
+  const requests = [requestOfWrite(context)];
   return [
     ...[...faultsAt(calls), ...faultsAt(model.afterPause)].map((one) => ({
       ...one,
@@ -55,7 +64,7 @@ function casesOfWrite(context: FaultContext): readonly Unchecked[] {
       attempt: () => faultWrite(context, one.point, one.fault),
     })),
     ...[...pointsOfSeries(calls)].flatMap((point) => seriesAt(harness, point, fresh)),
-  ];
+  ].map((one) => ({ ...one, requests }));
 }
 
 async function casesOfRead(context: FaultContext): Promise<readonly Unchecked[]> {
@@ -70,7 +79,9 @@ async function casesOfRead(context: FaultContext): Promise<readonly Unchecked[]>
     ];
   });
   const series = calls.slice(0, 1).flatMap((point) => seriesAt(context.harness, point, () => read.written()));
-  return [...single, ...series].map((one) => ({ ...one, call: `(its read) ${one.call}` }));
+  const { operation } = context.model.plain.scenario.requests[0]!;
+  const requests = [caseRequest(context, { operation, isRead: true }, calls, () => read.written())];
+  return [...single, ...series].map((one) => ({ ...one, requests, call: `(its read) ${one.call}` }));
 }
 
 const seriesAt = (harness: Harness, point: Point, fresh: Parameters<typeof faultSeries>[3]): readonly Unchecked[] =>
@@ -83,6 +94,12 @@ const seriesAt = (harness: Harness, point: Point, fresh: Parameters<typeof fault
   }));
 
 const casesWithoutCall = (context: FaultContext): readonly Unchecked[] => [
-  { call: 'the request, sent twice', fault: 'none', rank: ranks.repeat, attempt: () => sendTwice(context) },
+  {
+    call: 'the request, sent twice',
+    fault: 'none',
+    rank: ranks.repeat,
+    requests: [requestOfWrite(context)],
+    attempt: () => sendTwice(context),
+  },
   { call: 'all idle connections', fault: 'cut', rank: ranks.idle, attempt: () => cutIdleConnections(context.harness) },
 ];

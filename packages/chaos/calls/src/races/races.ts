@@ -1,6 +1,7 @@
 import type { ItemOperation } from '@qflow/systems';
 import type { Attempt, Case } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
+import { caseRequest } from '../cases/request.ts';
 import { onlyWarns } from '../cases/rules.ts';
 import { runCases } from '../cases/run-cases.ts';
 import { Verifier } from '../cases/verifier.ts';
@@ -62,6 +63,13 @@ export async function runRaces(harness: Harness, operation: ItemOperation): Prom
 function casesOf(context: Context, pair: Pair, orders: Orders): readonly Case[] {
   const { calls, relearn } = orders;
   const { isRead, follows } = pair.requests[1]!;
+  const requests = pair.requests.map((request, index) =>
+    caseRequest(context, request, calls[index]!, async () => {
+      const execution = await context.harness.begin(pair);
+      if (request.follows) await execution.send(0);
+      return { send: () => execution.send(index) };
+    }),
+  );
   return (isRead ? ([0, 1] as const) : ([0] as const)).flatMap((held) => {
     const written = new Set(calls[1 - held]!.flatMap(({ writes }) => writes));
     return calls[held]!.filter(({ isOfJob }) => isOfJob || !follows).flatMap((point) =>
@@ -71,6 +79,7 @@ function casesOf(context: Context, pair: Pair, orders: Orders): readonly Case[] 
           call: `${isUsual ? '' : `(${pair.names[held]}) `}${nameOfCall(point)}${action === 'hold' ? '' : ', before its commit'}`,
           fault: `with ${pair.names[1 - held]}`,
           point,
+          requests,
           rank: rank ?? Number.MAX_VALUE,
           isEquivalent: rank === null,
           attempt: context.verifier.checked(() => race(context, { pair, held, point, action, calls }, orders), false),

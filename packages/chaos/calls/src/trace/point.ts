@@ -31,12 +31,20 @@ export const commonTo = (traces: readonly (readonly Point[])[]): readonly Point[
 /** Whether it reads or changes data, and does not merely open or close a transaction. */
 export const hasData = ({ kind, isDurable }: Point): boolean => kind === 'read' || kind === 'write' || isDurable;
 
+/** The lists of a statement, in the order in which they are left out. Its conditions say which rows it means, so they stay. */
+const lists = [
+  /(?<=\bselect (?:distinct )?)(?:(?! from ).){31,}?(?= from )/g,
+  /(?<=^insert into \S+ ?\()[^)]{30,}(?=\))/,
+  /(?<= returning ).{31,}$/,
+  /(?<= set [^,]{1,80}, )(?:(?! where ).){31,}?(?= where |$)/,
+  /(?<= values ?\().{31,}?(?=\)(?: on | returning |$))/,
+];
+
 /** The shape without the long lists of columns that mappers write. */
 export function brief({ shape }: Pick<TracedCall, 'shape'>): string {
-  const short = shape
-    .replace(/^select (.*?) from /, (whole, columns: string) => (columns.length > 30 ? 'select … from ' : whole))
-    .replace(/^(insert into \S+) ?\([^)]{30,}\)/, '$1 (…)');
-  return short.length > LONGEST_SHAPE ? `${short.slice(0, LONGEST_SHAPE)}…` : short;
+  const short = lists.reduce((text, list) => text.replace(list, '…'), shape);
+  const where = short.includes(' where ') ? short.indexOf(' where ') : short.length;
+  return where > LONGEST_SHAPE ? `${short.slice(0, LONGEST_SHAPE)}…${short.slice(where)}` : short;
 }
 
 export const labelOf = (point: Point): string =>

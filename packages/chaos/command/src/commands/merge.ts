@@ -2,7 +2,16 @@ import { dirname, join } from 'node:path';
 import { Misuse } from '@qflow/core';
 import { consoleReporter, recordOf } from '@qflow/report';
 import type { ExperimentsPart, SearchPart, SeedsPart } from '@qflow/runner';
-import { baselineOf, updateBaseline, type FoundShard, formatsOf, mergeExperiments, nameOf, readShards, sparedServicesLine } from '@qflow/runner';
+import {
+  baselineOf,
+  type FoundShard,
+  formatsOf,
+  mergeExperiments,
+  nameOf,
+  readShards,
+  sparedServicesLine,
+  updateBaseline,
+} from '@qflow/runner';
 import {
   exitCodeUnder,
   failOnFrom,

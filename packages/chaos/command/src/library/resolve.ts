@@ -54,7 +54,9 @@ export function resolved(options: ChaosOptions): Resolved {
   const { accept } = acceptRules(baselineOf(options.baseline, false, process.cwd())?.entries ?? []);
   const complete = {
     ...options,
-    ...(accept && { rules: { ...defaultSafetyRules, ...options.rules, accept: [...(options.rules?.accept ?? []), ...accept] } }),
+    ...(accept && {
+      rules: { ...defaultSafetyRules, ...options.rules, accept: [...(options.rules?.accept ?? []), ...accept] },
+    }),
     target: chosen.target,
     environment: registry.environment(nameOf(environment ?? chosen.target.environment ?? 'processes')),
     settings: settingsOf(options),

@@ -22,7 +22,12 @@ export async function runLikeCommand(options: ChaosOptions): Promise<ChaosTestRe
   const registry = catalogues.registry.with(guarded({ name: 'caller', metrics, reporters: [collector, ...reporters] }));
   const errors: string[] = [];
   const io = quietIo(errors, options.signal);
-  const flags = { target: targetName, env: complete.environment.name, seed: String(complete.seed), ...(baseline !== undefined && { baseline }) };
+  const flags = {
+    target: targetName,
+    env: complete.environment.name,
+    seed: String(complete.seed),
+    ...(baseline !== undefined && { baseline }),
+  };
   const request = await resolveRequest(complete.names, flags, io, { ...catalogues, registry });
   const given = Object.fromEntries(Object.entries(others).filter(([, value]) => value !== undefined));
 

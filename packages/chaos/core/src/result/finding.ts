@@ -1,7 +1,10 @@
 import * as z from 'zod';
 
-/** The gravest first. `data`: lost, doubled or foreign. `crash`: also a hang or an outage. `leftover`: a stray row, or a count that lags. */
-export const consequences = ['data', 'crash', 'leftover', 'minor'] as const;
+/**
+ * The gravest first. `data`: lost, doubled or foreign. `crash`: also a hang or an outage. `other`: its check has no category.
+ * `leftover`: a stray row, or a count that lags.
+ */
+export const consequences = ['data', 'crash', 'other', 'leftover', 'minor'] as const;
 
 export type Consequence = (typeof consequences)[number];
 

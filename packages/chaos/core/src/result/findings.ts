@@ -24,7 +24,7 @@ const ofCategories: Readonly<Record<NonNullable<CheckResult['category']>, Descri
   recovery: ['crash', 'the system does not recover'],
   residue: ['leftover', 'something is left behind'],
   performance: ['minor', 'the system is too slow or too costly'],
-  other: ['crash', 'a check fails'],
+  other: ['other', 'an expectation is not met'],
 };
 
 /** These checks share their category with others, and mean something else. */
@@ -33,8 +33,6 @@ const ofChecks = new Map<string, Description>([
   ['lives', ['crash', 'a process exits']],
   ['stays-up', ['crash', 'a node exits']],
 ]);
-
-const ofSeverities = { critical: 'data', major: 'crash', minor: 'minor' } as const;
 
 /** The findings of a run by consequence, and the accepted ones last. */
 export function findingsIn(details: readonly ExperimentResult[]): readonly FindingWithEvidence[] {
@@ -61,7 +59,6 @@ function findingFrom(id: string, occurrences: FindingWithEvidence['occurrences']
   const [{ detail, check, status }] = occurrences;
   const [ofCase] = findingsOf(check);
   const [usual, title] = ofChecks.get(check.name) ?? ofCategories[check.category ?? 'other'];
-  const stated = check.severity && ofSeverities[check.severity];
   const cure = ofCase?.cure ?? check.advice;
   // One case alone cannot repeat a failure that needs a used deployment.
   const needsOthers = status === 'new' && !/ --case \w+$/.test(detail.replay);
@@ -69,7 +66,7 @@ function findingFrom(id: string, occurrences: FindingWithEvidence['occurrences']
     id,
     status,
     check: check.name,
-    consequence: ofCase?.consequence ?? (status === 'warning' ? 'minor' : (stated ?? usual)),
+    consequence: ofCase?.consequence ?? (status === 'warning' || check.severity === 'minor' ? 'minor' : usual),
     title: ofCase?.title ?? `${title} in ${detail.id}`,
     summary: check.reason ?? 'no reason was given',
     experiments: [...new Set(occurrences.map((one) => one.detail.id))],

@@ -2,13 +2,13 @@ import { messageOf } from '../cluster/bounded.ts';
 import type { Environment } from '../cluster/environment.ts';
 import type { ResidueFinding } from '../cluster/residue.ts';
 import type { Experiment } from '../experiment/experiment.ts';
-import type { ExperimentResult } from '../result/result.ts';
 import { byCause, idOfCause, joined } from '../result/causes.ts';
+import type { ExperimentResult } from '../result/result.ts';
 import { Interrupted } from './interrupted.ts';
-import { failurePointsOf } from './verdict/failure-points.ts';
 import type { ExperimentPlace, RunPlace } from './place.ts';
 import { ChaosTestRunner, type RunnerOptions } from './runner.ts';
 import type { ExperimentOutcome } from './verdict/experiment-outcome.ts';
+import { failurePointsOf } from './verdict/failure-points.ts';
 
 /** Deployments that outlive an experiment. */
 export interface Deployments {

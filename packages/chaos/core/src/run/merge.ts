@@ -1,11 +1,11 @@
 import { categoriesOf } from '../result/categories-of.ts';
 import type { ChaosTestResults, ExperimentResult } from '../result/result.ts';
-import { type FinishedExperiment, totalsOf } from './assemble.ts';
 import type { SafetyRules } from '../safety/rules.ts';
+import { type FinishedExperiment, totalsOf } from './assemble.ts';
 import { withAcceptedFindings } from './verdict/accepted.ts';
-import { failurePointsOf } from './verdict/failure-points.ts';
 import { exitCodeOf } from './verdict/exit-code.ts';
 import { type Samples, unharmed } from './verdict/experiment-outcome.ts';
+import { failurePointsOf } from './verdict/failure-points.ts';
 
 /** The raw figures of an experiment, which a summary pools and a result does not hold. */
 export interface RawFigures {
@@ -32,7 +32,10 @@ interface WholeRun {
 }
 
 /** One result from those of one or more parts of a run. The parts ran side by side, so the longest gives the duration. */
-export function mergeResults(parts: readonly Part[], { runId, strict, experiments, accept }: WholeRun): ChaosTestResults {
+export function mergeResults(
+  parts: readonly Part[],
+  { runId, strict, experiments, accept }: WholeRun,
+): ChaosTestResults {
   const first = parts[0]!.result;
   const runs = parts.map(({ result }) => result.run);
   const startedAt = runs.map((run) => run.startedAt).sort()[0]!;
@@ -53,7 +56,10 @@ export function mergeResults(parts: readonly Part[], { runId, strict, experiment
         detail: found ?? absent.detail,
         samples: raw?.samples ?? absent.samples,
         resilientBehaviors: categories.flatMap(({ resilientBehaviors }) => resilientBehaviors.filter(isOwn)),
-        failurePoints: found === stored ? categories.flatMap(({ failurePoints }) => failurePoints.filter(isOwn)) : failurePointsOf(found!),
+        failurePoints:
+          found === stored
+            ? categories.flatMap(({ failurePoints }) => failurePoints.filter(isOwn))
+            : failurePointsOf(found!),
         host: null,
       },
     };

@@ -45,10 +45,10 @@ describe('in a browser', unless(whyNoBrowser), () => {
         'The experiment failed',
         'Network cut 3 times.',
         'n6 answered "v194" for r1 23.4 ms after n7 had confirmed "v198" (1.98 s after the network was cut).',
-        'Critical: wrong results',
-        'MTTR',
+        'Wrong data',
+        'Tested',
       ]) {
-        const box = await page.locator('header').getByText(answer).boundingBox();
+        const box = await page.locator('header').getByText(answer).first().boundingBox();
         expect(box, answer).not.toBeNull();
         expect(box!.y + box!.height, answer).toBeLessThanOrEqual(844);
       }

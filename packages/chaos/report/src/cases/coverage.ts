@@ -2,7 +2,7 @@ import { type CaseResult, type ExperimentResult, wasInjected } from '@qflow/core
 import { counted } from '../quantities.ts';
 
 export const outcomeWords: Readonly<Record<CaseResult['outcome'], string>> = {
-  held: 'held',
+  held: 'passed',
   warned: 'warning',
   failed: 'FAILED',
   'not-reached': 'not reached',
@@ -27,7 +27,3 @@ export function caseCounts(cases: readonly CaseResult[]): string {
   });
   return [counted(cases.filter(wasInjected).length, 'case'), ...others].join(', ');
 }
-
-/** The command that runs one case alone. */
-export const replayOf = ({ replay }: Pick<ExperimentResult, 'replay'>, id: string | undefined): string =>
-  `${replay.replace(/ --case \w+$/, '')} --case ${id}`;

@@ -5,6 +5,8 @@ import { coverageOf, outcomeWords } from './coverage.ts';
 /** Of a log, which has no width of its own. */
 const WIDEST = 136;
 const LEAST_COLUMN = 16;
+const LONGEST_RESPONSE = 32;
+const MOST_DIFFERENCES = 2;
 
 const textOf = ({ kind, to, text }: CaseStep): string =>
   ({ request: `▶ ${text}`, response: `◀ ${text}`, call: `${to}: ${text}`, fault: `** ${text} **`, note: `(${text})` })[
@@ -45,6 +47,34 @@ export function pictureOf(
       ...labelled('found', found),
     ]),
   ];
+}
+
+/** A finding in a few lines: the calls that matter, the statuses, and the first differences. */
+export function outlineOf(
+  { steps, differences, comparedWith, lanes }: CaseFinding,
+  available: number,
+): readonly string[] {
+  const isRace = steps.some(({ kind, lane }) => kind === 'request' && lane === 1);
+  const fault = steps.find(({ kind }) => kind === 'fault');
+  const rows: { readonly lane: number; text: string }[] = [];
+  for (const step of steps.filter(
+    (one) => one.matters || one === fault || one.kind === 'request' || one.kind === 'response',
+  )) {
+    const { kind, lane } = step;
+    const text = kind === 'call' ? textOf(step) : fit(textOf(step), kind === 'response' ? LONGEST_RESPONSE : WIDEST);
+    const last = rows.at(-1);
+    if (last?.lane === lane && (kind === 'fault' || kind === 'response')) last.text += ` ${text}`;
+    else rows.push({ lane, text });
+  }
+  const lines = [
+    ...rows.map(({ lane, text }) => `${isRace ? `${lanes[lane]?.[0]} ` : ''}${text}`),
+    ...differences
+      .slice(0, MOST_DIFFERENCES)
+      .map(({ subject, expected, found }) => `≠ ${subject}: ${found} (${comparedWith}: ${expected})`),
+  ];
+  return lines.flatMap((line) =>
+    wrap(line, Math.max(LEAST_COLUMN, available - 2)).map((part, at) => (at === 0 ? part : `  ${part}`)),
+  );
 }
 
 export function coverageLines(detail: ExperimentResult, available = WIDEST): readonly string[] {

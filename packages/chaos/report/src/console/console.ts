@@ -74,12 +74,15 @@ export function consoleReporter(options: ConsoleOptions): ConsoleReporter {
       const tell = (word: Parameters<typeof paint>[0], line: string): void =>
         note(`${paint(word)(word)} ${columns === undefined ? oneLine(line) : fit(line, columns - 2 - word.length)}`);
       tell(result.verdict, `${result.id}: ${outcomeOf(result)}`);
-      for (const { kind, text } of remarksOf(result)) tell(kind, `${result.id} ${text}`);
+      const accepted = result.accepted?.filter(({ finding }) => finding === undefined && result.cases === undefined);
+      for (const { kind, text } of remarksOf({ ...result, accepted })) tell(kind, `${result.id} ${text}`);
     },
 
     onRunEnd(result) {
       clear();
-      options.write(`\n${summary(result, { width: options.columns(), colors: options.colors })}`);
+      options.write(
+        `\n${summary(result, { width: options.columns(), colors: options.colors, isVerbose: options.lines === 'all' })}`,
+      );
     },
   };
 }

@@ -1,29 +1,26 @@
 import type { CheckResult, ExperimentResult } from '@qflow/core';
 import { isOfApplication } from '../details.ts';
-import { seenIn, storyOf } from '../story/story.ts';
+import { storyOfCheck } from '../story/story.ts';
 import { trailOf } from '../story/trail.ts';
 
-/** What happened, each part with the word that leads it. Every further failed check follows with its own evidence and cure. */
-export function storyLines(detail: ExperimentResult): readonly string[] {
-  const { done, seen, after, breaches } = storyOf(detail);
-  const trails = breaches.map(({ check }) => trailLines(check));
-  const cureOf = (place: number): readonly string[] => {
-    const advice = breaches[place]?.check.advice;
-    return advice !== undefined && (trails[place]!.length > 0 || isOfApplication(detail)) ? [`cure:  ${advice}`] : [];
-  };
-  // Checks that fail on the same item have the same lines.
-  const newAt = (place: number) =>
-    trails.slice(0, place).some((trail) => `${trail}` === `${trails[place]}`) ? [] : trails[place]!;
+/** What happened, each part with the word that leads it. @param check the failed check to tell of, if there is one */
+export function storyLines(detail: ExperimentResult, check?: CheckResult): readonly string[] {
+  const { done, seen, after } = storyOfCheck(detail, check);
+  const trail = check === undefined ? [] : trailLines(check);
+  const hasCure = check?.advice !== undefined && (trail.length > 0 || isOfApplication(detail));
   return [
     `done:  ${done}`,
     `seen:  ${seen}`,
-    ...(trails[0] ?? []),
+    ...trail,
     ...(after === '' ? [] : [`after: ${after}`]),
-    ...cureOf(0),
-    ...breaches.flatMap((breach, place) =>
-      place === 0 ? [] : [`also:  ${breach.check.name}: ${seenIn(breach, detail)}`, ...newAt(place), ...cureOf(place)],
-    ),
+    ...(hasCure ? [`cure:  ${check.advice}`] : []),
   ];
+}
+
+export function reuseLines({ reuse }: ExperimentResult): readonly string[] {
+  if (reuse?.reused === undefined) return [];
+  const after = reuse.after.join(', ') || 'the trial';
+  return [`reuse: ${reuse.reused.verdict} after ${after}; ${reuse.fresh?.verdict} on a fresh deployment`];
 }
 
 export function trailLines(check: CheckResult): readonly string[] {

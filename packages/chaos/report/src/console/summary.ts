@@ -1,14 +1,14 @@
-import { type ChaosTestResults, type ExperimentResult, findingsOf } from '@qflow/core';
+import type { ChaosTestResults, ExperimentResult } from '@qflow/core';
 import picocolors from 'picocolors';
 import { keyMetrics, readingText } from '../analysis/key-metrics.ts';
 import { objectivesOf } from '../analysis/objectives.ts';
-import { findingLines } from '../cases/console.ts';
+import { caseCounts } from '../cases/coverage.ts';
 import { coverageLines } from '../cases/text.ts';
 import {
   behaviorsSeen,
   detailsOf,
   headlineOf,
-  headlines,
+  headlinesIn,
   isOfApplication,
   outcomeOf,
   partsLeftOut,
@@ -16,21 +16,25 @@ import {
   type SeenBehavior,
 } from '../details.ts';
 import { distributionsOf } from '../distributions.ts';
+import { staleAcceptances } from '../findings/acceptances.ts';
+import { findingsOfRun } from '../findings/wording.ts';
 import { sourceOfRun } from '../history/record.ts';
 import { patternsForConsole } from '../patterns/tables.ts';
 import { duration, measured } from '../quantities.ts';
-import { type Remark, remarksOf, staleAcceptances } from '../remarks.ts';
 import { responsesOf } from '../responses.ts';
 import { listed, readable } from '../story/wording.ts';
 import { targetTitle } from '../target-title.ts';
+import { findingLines } from './findings.ts';
 import { paintOf } from './paint.ts';
-import { storyLines, trailLines } from './story.ts';
-import { fit, oneLine, pad, padLeft, widthOf, wrap } from './width.ts';
+import { reuseLines, storyLines } from './story.ts';
+import { fit, oneLine, pad, padLeft, paragraph, widthOf, wrap } from './width.ts';
 
 export interface SummaryOptions {
   /** Columns to keep within; undefined where lines may be as long as they are. */
   readonly width: number | undefined;
   readonly colors: boolean;
+  /** Adds the tables of cases, and tells every finding in full. */
+  readonly isVerbose?: boolean;
 }
 
 const indent = '  ';
@@ -51,7 +55,7 @@ export function summary(result: ChaosTestResults, options: SummaryOptions): stri
     lines.push('', bold('Responses under faults'), ...responses.flatMap((line) => paragraph(line, width)));
   }
 
-  for (const detail of detailsOf(result).filter(({ cases = [] }) => cases.length > 0))
+  for (const detail of detailsOf(result).filter(({ cases = [] }) => options.isVerbose && cases.length > 0))
     lines.push(
       '',
       bold(`Cases of ${detail.id}`),
@@ -78,13 +82,15 @@ export function summary(result: ChaosTestResults, options: SummaryOptions): stri
     }
   }
 
-  for (const remark of detailsOf(result).flatMap(remarksOf)) lines.push('', ...remarkLines(remark, options, width));
   const stale = staleAcceptances(result);
   if (stale.length > 0) lines.push('', bold('Stale entries'), ...stale.flatMap((line) => paragraph(line, width)));
 
   for (const detail of detailsOf(result)) {
-    if (detail.verdict !== 'pass') lines.push('', ...notPassed(detail, result, options, width));
+    const hasFindings = detail.verdict === 'fail' && detail.checks.some(({ verdict }) => verdict === 'fail');
+    if (detail.verdict === 'pass' || (hasFindings && detail.residue.length === 0)) continue;
+    lines.push('', ...notPassed(detail, options, width));
   }
+  lines.push(...findingLines(findingsOfRun(result), { ...options, width }));
 
   // Cases have no load to measure.
   if (detailsOf(result).length === 0 || detailsOf(result).some(({ cases }) => cases === undefined))
@@ -103,13 +109,14 @@ const whereOf = (experiments: readonly string[]): string =>
 function table(result: ChaosTestResults, options: SummaryOptions, width: number): readonly string[] {
   const paint = paintOf(options.colors);
   const { dim } = picocolors.createColors(options.colors);
-  const titles = ['verdict', 'experiment', ...headlines.map(({ title }) => title), 'reason'];
   const details = detailsOf(result);
+  const headlines = headlinesIn(details);
+  const titles = ['verdict', 'experiment', ...headlines.map(({ title }) => title), 'reason'];
   const rows = details.map((detail) => [
     detail.verdict,
     oneLine(detail.id),
     ...headlines.map(({ metric }) => measured(headlineOf(detail, metric))),
-    oneLine(outcomeOf(detail)),
+    oneLine(detail.verdict === 'fail' && detail.cases ? caseCounts(detail.cases) : outcomeOf(detail)),
   ]);
 
   const last = titles.length - 1;
@@ -154,19 +161,15 @@ function fitEnd(text: string, width: number): string {
   return widthOf(text) <= width ? text.trimEnd() : `${[...text].slice(0, Math.max(0, width - 1)).join('')}…`;
 }
 
-/** A failure in three lines; of what stays open, what is missing. The evidence is in the files. */
-function notPassed(
-  detail: ExperimentResult,
-  result: ChaosTestResults,
-  options: SummaryOptions,
-  width: number,
-): readonly string[] {
+/** The part of a verdict that no finding explains: an abort, a leftover, or the missing evidence. */
+function notPassed(detail: ExperimentResult, options: SummaryOptions, width: number): readonly string[] {
   const paint = paintOf(options.colors)(detail.verdict);
   const lines = wrap(`${detail.verdict}: ${detail.id}`, width).map(paint);
   lines.push(...reuseLines(detail).flatMap((line) => paragraph(line, width)));
-  if (detail.checks.flatMap(findingsOf).length > 0 && detail.residue.length === 0)
-    return [...lines, ...findingLines(detail, detailsOf(result), width, (text) => paragraph(text, width))];
-  if (detail.verdict === 'fail' || detail.verdict === 'aborted') {
+  if (detail.verdict === 'fail') {
+    for (const { what, remedy } of detail.residue) lines.push(...paragraph(`left behind: ${what} (${remedy})`, width));
+    if (detail.residue.length === 0) lines.push(...paragraph(readable(detail.reason), width));
+  } else if (detail.verdict === 'aborted') {
     lines.push(...storyLines(detail).flatMap((line) => paragraph(line, width)));
   } else {
     lines.push(...paragraph(readable(detail.reason), width));
@@ -180,25 +183,6 @@ function notPassed(
   if (detail.verdict !== 'not-runnable') lines.push(...paragraph(`again: ${detail.replay}`, width));
   return lines;
 }
-
-function reuseLines({ reuse }: ExperimentResult): readonly string[] {
-  if (reuse?.reused === undefined) return [];
-  const after = reuse.after.join(', ') || 'the trial';
-  return [`reuse: ${reuse.reused.verdict} after ${after}; ${reuse.fresh?.verdict} on a fresh deployment`];
-}
-
-/** A warning comes with one example. An accepted failure is known, and needs none. */
-function remarkLines({ kind, experiment, check, text }: Remark, { colors }: SummaryOptions, width: number): string[] {
-  const cure = check.advice === undefined ? [] : [`cure: ${check.advice}`];
-  const evidence = kind === 'warning' ? [...trailLines(check).slice(0, 1), ...cure] : [];
-  return [
-    ...wrap(`${kind} ${experiment} ${text}`, width).map(paintOf(colors)(kind)),
-    ...evidence.flatMap((line) => paragraph(line, width)),
-  ];
-}
-
-const paragraph = (text: string, width: number): string[] =>
-  wrap(text, width - 2 * indent.length).map((line, at) => `${at === 0 ? indent : indent + indent}${line}`);
 
 /** The tiles of the page, and the objectives that the file sets. */
 function metricLines(result: ChaosTestResults): readonly string[] {

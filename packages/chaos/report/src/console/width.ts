@@ -53,3 +53,7 @@ function pieces(word: string, width: number): readonly string[] {
   }
   return cut;
 }
+
+/** An indented text, whose further lines are indented twice. */
+export const paragraph = (text: string, width: number): string[] =>
+  wrap(text, width - 4).map((line, at) => `${at === 0 ? '  ' : '    '}${line}`);

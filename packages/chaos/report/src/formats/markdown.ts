@@ -1,4 +1,10 @@
-import { type ChaosTestResults, type CheckResult, type ExperimentResult, findingsOf } from '@qflow/core';
+import {
+  type ChaosTestResults,
+  type CheckResult,
+  type ExperimentResult,
+  type FindingWithEvidence,
+  findingsOf,
+} from '@qflow/core';
 import { recommendationsOf } from '../analysis/recommendations.ts';
 import { resilienceScore } from '../analysis/score.ts';
 import { caseCounts } from '../cases/coverage.ts';
@@ -7,19 +13,20 @@ import {
   behaviorsSeen,
   detailsOf,
   headlineOf,
-  headlines,
+  headlinesIn,
   isOfApplication,
   outcomeOf,
   partsLeftOut,
   worstFirst,
 } from '../details.ts';
 import { distributionsOf } from '../distributions.ts';
+import { staleAcceptances } from '../findings/acceptances.ts';
+import { consequenceWords, extentOf, findingCounts, findingsOfRun, placeTexts } from '../findings/wording.ts';
 import { headline } from '../headline.ts';
 import { sourceOfRun } from '../history/record.ts';
 import { withoutControls } from '../markup.ts';
 import { patternsForMarkdown } from '../patterns/tables.ts';
 import { duration, measured } from '../quantities.ts';
-import { type Remark, remarksOf, staleAcceptances } from '../remarks.ts';
 import { responsesOf } from '../responses.ts';
 import { harmInAll } from '../story/harm.ts';
 import { seenIn, storyOf } from '../story/story.ts';
@@ -43,26 +50,28 @@ const signs = { pass: '✅', fail: '❌', aborted: '🛑', inconclusive: '❔', 
 function page(result: ChaosTestResults): string {
   const { run } = result;
   const details = worstFirst(detailsOf(result));
-  const broken = details.filter(({ verdict }) => verdict === 'fail' || verdict === 'aborted');
+  const broken = details.filter(
+    ({ verdict, cases }) => (verdict === 'fail' && cases === undefined) || verdict === 'aborted',
+  );
   const score = resilienceScore(result).value;
   const cases = details.flatMap((detail) => detail.cases ?? []);
   const harm = [...harmInAll(details), ...(cases.length === 0 ? [] : [caseCounts(cases)])];
-  const remarks = details.flatMap(remarksOf);
+  const findings = findingsOfRun(result);
+  const headlines = headlinesIn(details);
 
   return [
     `# ${headline(result)}`,
     '',
     `${text(targetTitle(run.target, sourceOfRun(result)))} on ${text(run.environment)}, seed ${run.seed}, ${duration(run.durationMs)}. Done to it: ${harm.length === 0 ? 'nothing' : text(listed(harm))}.${score === null ? '' : ` Resilience: ${score} of 100.`}`,
     '',
+    ...section(`Findings: ${findingCounts(findings)}`, findings.map(findingItem)),
     ...broken.flatMap(failure),
-    ...section('Warnings', remarks.filter(({ kind }) => kind === 'warning').map(remark)),
-    ...section('Accepted failures', remarks.filter(({ kind }) => kind === 'accepted').map(remark)),
     ...section('Stale entries', staleAcceptances(result).map(text)),
-    `| | experiment | ${headlines.map(({ title }) => title).join(' | ')} | what came of it |`,
-    `| --- | --- | ${headlines.map(() => '---:').join(' | ')} | --- |`,
+    `| | experiment | ${headlines.map(({ title }) => `${title} | `).join('')}what came of it |`,
+    `| --- | --- | ${'---: | '.repeat(headlines.length)}--- |`,
     ...details.map(
       (detail) =>
-        `| ${signs[detail.verdict]} ${detail.verdict} | ${text(detail.id)} | ${headlines.map(({ metric }) => text(measured(headlineOf(detail, metric)))).join(' | ')} | ${text(resultOf(detail))} |`,
+        `| ${signs[detail.verdict]} ${detail.verdict} | ${text(detail.id)} | ${headlines.map(({ metric }) => `${text(measured(headlineOf(detail, metric)))} | `).join('')}${text(resultOf(detail))} |`,
     ),
     '',
     ...patternsForMarkdown(result, text),
@@ -75,7 +84,7 @@ function page(result: ChaosTestResults): string {
         ),
     ),
     ...section(
-      'How it held',
+      'How it coped',
       behaviorsSeen(result).map(
         (each) =>
           `${text(each.behavior)}${each.mechanism === '' ? '' : ` (${text(each.mechanism)})`}: ${each.experiments.map(text).join(', ')}`,
@@ -104,8 +113,28 @@ const resultOf = (detail: ExperimentResult): string =>
 const section = (title: string, entries: readonly string[]): readonly string[] =>
   entries.length === 0 ? [] : [`## ${title}`, '', ...entries.map((entry) => `- ${entry}`), ''];
 
-const remark = ({ experiment, check, text: found }: Remark): string =>
-  [`**${text(experiment)}**, ${text(found)}`, ...trailOf(check).requests.map(code)].join('\n  - ');
+function findingItem(finding: FindingWithEvidence): string {
+  const { id, status, consequence, title, summary, why, cure, excuse, again } = finding;
+  const [{ check }] = finding.occurrences;
+  const [ofCase] = findingsOf(check);
+  const head = [
+    `**${consequenceWords[consequence]}: ${text(title)}** (${status}, ${code(id)}, in ${text(extentOf(finding))})`,
+    text(`${check.name}: ${readable(summary)}${why === undefined ? '' : ` (why: ${why})`}`),
+  ];
+  // The failures of timed faults have their stories below.
+  if (status === 'accepted' || (status === 'new' && ofCase === undefined)) return head.join('\n  - ');
+  const lines = [
+    ...head,
+    ...placeTexts(finding).map((place) => `At ${code(place)}`),
+    ...Object.values(trailOf(check)).flat().map(code),
+    ...[cure, excuse].flatMap((line) => (line === undefined ? [] : text(line))),
+    `Again: ${code(again)}`,
+  ];
+  // Four more spaces keep a line from closing the fence.
+  const picture =
+    ofCase === undefined ? [] : ['', '  ```text', ...pictureOf(ofCase).map((line) => `      ${line}`), '  ```'];
+  return [lines.join('\n  - '), ...picture].join('\n');
+}
 
 /** A failure as a story, what to do about it, and its evidence one click away. */
 function failure(detail: ExperimentResult): readonly string[] {
@@ -131,10 +160,6 @@ function failure(detail: ExperimentResult): readonly string[] {
       ({ what, because }) => `- **To do:** ${text(what)}${breaches.length > 1 ? ` (${text(because)})` : ''}`,
     ),
     '',
-    // Four spaces keep a line from closing the fence.
-    ...detail.checks
-      .flatMap(findingsOf)
-      .flatMap((finding) => ['```text', ...pictureOf(finding).map((line) => `    ${line}`), '```', '']),
     ...breaches.flatMap(({ check }) => evidence(check)),
     `Again: ${code(detail.replay)}`,
     '',

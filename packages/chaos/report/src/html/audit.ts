@@ -1,26 +1,34 @@
 import type { ChaosTestResults, ExperimentResult } from '@qflow/core';
 import { type Assessment, type Objective, objectivesOf } from '../analysis/objectives.ts';
 import { type Gap, untestedIn } from '../analysis/untested.ts';
+import { caseCounts } from '../cases/coverage.ts';
 import { detailsOf } from '../details.ts';
+import { acceptancesOf } from '../findings/acceptances.ts';
 import { headline } from '../headline.ts';
 import type { RunRecord } from '../history/record.ts';
 import { type Markup, markup } from '../markup.ts';
 import { counted, dateOf, duration } from '../quantities.ts';
-import { acceptancesOf, remarksOf } from '../remarks.ts';
+import { remarksOf } from '../remarks.ts';
 import { harmIn } from '../story/harm.ts';
 import { verdictOf } from './marks.ts';
 
 /** The record of a run for an auditor. It is complete on paper, without the rest of the page. */
 export function auditRecord(result: ChaosTestResults, earlier: readonly RunRecord[]): Markup {
-  const objectives = objectivesOf(result);
+  const objectives = objectivesOf(result).filter(
+    ({ limitMs, byExperiment }) => limitMs !== undefined || byExperiment.size > 0,
+  );
   const { never, notNow } = untestedIn(result, earlier);
   const started = detailsOf(result).filter(({ phases }) => phases.length > 0);
   const scope = result.run.audit === undefined ? 'Experiments of this run' : 'Experiments known for this target';
   return markup`<section id="audit" class="card"><h2>Audit record <a href="#audit">Click here, then print, for this record alone</a></h2>
 ${identity(result)}
-<h3>Objectives</h3>
+${
+  objectives.length === 0
+    ? ''
+    : markup`<h3>Objectives</h3>
 ${table(['Measure', 'Objective', 'Worst measured', 'Experiments', 'Result'], objectives.map(objectiveRow))}
-<p><small>Recovery time is the longest outage that clients saw, including the time under the fault. Data loss is the longest time from the first to the last acknowledged write that one fault lost.</small></p>
+<p><small>Recovery time is the longest outage that clients saw, including the time under the fault. Data loss is the longest time from the first to the last acknowledged write that one fault lost.</small></p>`
+}
 <h3>Experiments run</h3>
 ${table(
   ['Experiment', 'Started (UTC)', 'Verified faults', ...objectives.map(({ title }) => title), 'Verdict'],
@@ -79,7 +87,7 @@ const objectiveRow = (objective: Objective): Row => [
 const experimentRow = (detail: ExperimentResult, objectives: readonly Objective[]): Row => [
   detail.id,
   detail.startedAt.slice(11, 19),
-  harmIn(detail).join('; ') || 'none',
+  detail.cases === undefined ? harmIn(detail).join('; ') || 'none' : caseCounts(detail.cases),
   ...objectives.map(({ byExperiment }) => {
     const found = byExperiment.get(detail.id);
     if (found === undefined) return markup`<span class="quiet">not measured</span>`;
@@ -91,18 +99,18 @@ const experimentRow = (detail: ExperimentResult, objectives: readonly Objective[
 ];
 
 function accepted(result: ChaosTestResults): Markup {
-  const rows = acceptancesOf(result).map(({ check, why, in: scope, until, status, experiments }) => [
-    check,
+  const rows = acceptancesOf(result).map(({ check, finding, why, in: scope, until, status, experiments, hides }) => [
+    finding ?? check,
     why,
     scope?.join(', ') ?? 'all experiments',
     until ?? 'no date',
     status === 'not tested'
-      ? 'matched nothing: the check gave no verdict in this run'
-      : `${status}${status === 'expired' ? '' : ` in ${experiments.join(', ')}`}`,
+      ? 'not tested in this run'
+      : `${status}${status === 'expired' ? '' : ` in ${experiments.join(', ')}`}${finding === undefined && hides.length > 0 ? `: ${hides.join(', ')}` : ''}`,
   ]);
   return rows.length === 0
     ? markup``
-    : markup`<h3>Accepted failures</h3>\n${table(['Check', 'Why', 'Scope', 'Until', 'Result'], rows)}\n`;
+    : markup`<h3>Accepted failures</h3>\n${table(['Check or finding', 'Why', 'Scope', 'Until', 'Result'], rows)}\n`;
 }
 
 function warnings(result: ChaosTestResults): Markup {

@@ -1,14 +1,6 @@
-import {
-  type CaseFinding,
-  type CaseResult,
-  type CaseStep,
-  type CheckResult,
-  type ExperimentResult,
-  findingsOf,
-} from '@qflow/core';
-import { caseCounts, coverageOf, outcomeWords, replayOf } from '../cases/coverage.ts';
+import type { CaseFinding, CaseResult, CaseStep, ExperimentResult } from '@qflow/core';
+import { caseCounts, coverageOf, outcomeWords } from '../cases/coverage.ts';
 import { type Markup, markup } from '../markup.ts';
-import { counted } from '../quantities.ts';
 
 const tones: Readonly<Record<CaseResult['outcome'], string>> = {
   held: 'pass',
@@ -18,31 +10,22 @@ const tones: Readonly<Record<CaseResult['outcome'], string>> = {
   skipped: 'untested',
 };
 
-/** Each cause of a failed check: its sequence diagram, and beside it the rows that differ and the cure. */
-export const findings = (check: CheckResult, detail: ExperimentResult): readonly Markup[] =>
-  findingsOf(check).map(
-    (
-      finding,
-      place,
-    ) => markup`${place === 0 ? '' : markup`<p>${finding.summary}</p>`}<div class="finding">${sequence(finding)}
-<div>${differences(finding)}<p><b>Cure</b> ${finding.cure}</p>
-<p class="quiet">Seen in ${counted(finding.cases.length, 'case')}. Again: <code>${replayOf(detail, finding.cases[0])}</code></p></div></div>`,
-  );
-
 /** The lifelines of two callers stand at the sides, and the services that they call in the middle. Text wraps, as it would not in SVG. */
-function sequence({ lanes, steps }: CaseFinding): Markup {
+export function sequence({ lanes, steps }: CaseFinding): Markup {
   if (steps.length === 0) return markup``;
   const hasTwo = steps.some(({ lane }) => lane === 1);
-  const row = ({ lane, kind, to, text }: CaseStep): Markup => {
+  const row = ({ lane, kind, to, text, statement, matters }: CaseStep): Markup => {
     const cell = (own: number): Markup =>
-      own === lane ? markup`<td class="is-${kind}"><span>${text}</span></td>` : markup`<td></td>`;
+      own === lane
+        ? markup`<td class="is-${kind}${matters ? ' matters' : ''}"><span${statement === undefined ? '' : markup` title="${statement}"`}>${text}</span></td>`
+        : markup`<td></td>`;
     return markup`<tr>${cell(0)}<td>${to === undefined ? '' : markup`<b>${to}</b>`}</td>${hasTwo ? cell(1) : ''}</tr>\n`;
   };
   return markup`<table class="sequence" aria-label="Sequence of calls"><tr><th>${lanes[0] ?? ''}</th><th>calls</th>${hasTwo ? markup`<th>${lanes[1] ?? ''}</th>` : ''}</tr>
 ${steps.map(row)}</table>`;
 }
 
-const differences = ({ differences: all, comparedWith }: CaseFinding): Markup =>
+export const differences = ({ differences: all, comparedWith }: CaseFinding): Markup =>
   all.length === 0
     ? markup``
     : markup`<table class="differences"><tr><th>differs</th><th>${comparedWith}</th><th>found</th></tr>
@@ -70,6 +53,6 @@ export const casesStyle = `
 .is-call span { border-bottom: 1px solid var(--lane); font-family: ui-monospace, monospace; }
 .is-call span::after { content: ""; position: absolute; bottom: -5px; border: 4.5px solid transparent; }
 .is-call:first-child span::after { right: -5px; border-left: 8px solid var(--lane); } .is-call:last-child span::after { left: -5px; border-right: 8px solid var(--lane); }
-.is-request span, .is-response span { background: color-mix(in srgb, var(--lane) 12%, var(--card)); } .is-request { font-weight: 600; }
+.is-request span, .is-response span { background: color-mix(in srgb, var(--lane) 12%, var(--card)); } .is-request, .matters { font-weight: 600; }
 .is-fault span { background: color-mix(in srgb, var(--harm) 25%, var(--card)); font-weight: 600; } .coverage td:first-child { min-width: 240px; }
 `;

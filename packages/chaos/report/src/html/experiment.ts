@@ -1,6 +1,6 @@
 import type { CheckResult, ExperimentResult, FaultRecord } from '@qflow/core';
 import { recommendationsOf } from '../analysis/recommendations.ts';
-import { hasBroken, headlineOf, headlines, outcomeOf } from '../details.ts';
+import { hasBroken, headlineOf, type headlinesIn, outcomeOf } from '../details.ts';
 import { distributionsOf } from '../distributions.ts';
 import { type ExperimentTrend, trendParameters } from '../history/trend.ts';
 import { type Markup, markup } from '../markup.ts';
@@ -13,7 +13,7 @@ import { seenIn, storyOf } from '../story/story.ts';
 import { trailOf } from '../story/trail.ts';
 import { capital, readable } from '../story/wording.ts';
 import { anchorOf } from './anchor.ts';
-import { coverage, findings } from './cases.ts';
+import { coverage } from './cases.ts';
 import { filterClasses } from './filter.ts';
 import { boundList, remarkBadge, signOf, verdictOf } from './marks.ts';
 import { seriesParts } from './parts.ts';
@@ -23,8 +23,19 @@ import { timeline } from './timeline.ts';
 
 const runsShown = 12;
 
+/** The columns that any experiment of the run fills. */
+interface Columns {
+  readonly headlines: ReturnType<typeof headlinesIn>;
+  readonly hasTimeline: boolean;
+}
+
 /** A row of the table, which opens to everything known of the experiment. */
-export function experiment(detail: ExperimentResult, trend: ExperimentTrend | undefined, isOpen: boolean): Markup {
+export function experiment(
+  detail: ExperimentResult,
+  trend: ExperimentTrend | undefined,
+  isOpen: boolean,
+  { headlines, hasTimeline }: Columns,
+): Markup {
   const { verdict } = detail;
   const { breaches, ...story } = storyOf(detail);
   const figures = headlines.map(
@@ -33,7 +44,7 @@ export function experiment(detail: ExperimentResult, trend: ExperimentTrend | un
 
   return markup`
 <article id="${anchorOf(detail)}" class="${filterClasses(detail)}"><details${isOpen ? markup` open` : ''}>
-<summary class="row">${verdictOf(verdict)}<h2>${detail.id}</h2>${smallTimeline(detail)}${figures}<span class="gist">${hasBroken(detail) ? story.seen : readable(outcomeOf(detail))}${lastRuns(trend)}</span></summary>
+<summary class="row">${verdictOf(verdict)}<h2>${detail.id}</h2>${hasTimeline ? smallTimeline(detail) : ''}${figures}<span class="gist">${hasBroken(detail) ? story.seen : readable(outcomeOf(detail))}${lastRuns(trend)}</span></summary>
 <div class="detail">
 <p><b>${detail.question}</b> <span class="quiet">Expected: ${detail.expectation}</span></p>
 ${hasBroken(detail) ? told(story) : verdict === 'pass' ? '' : markup`<p>${story.seen}</p>`}
@@ -79,7 +90,7 @@ const breachFound = (breach: Breach, at: number, detail: ExperimentResult): Mark
   const { check, steps } = breach;
   return markup`<section class="breach"><h3>${check.name} <small>${check.meaning ?? ''}</small></h3>
 ${at === 0 ? '' : markup`<p>${seenIn(breach, detail)}</p>`}
-${findings(check, detail)}${trail(check)}${proof(steps, detail.faults)}
+${trail(check)}${proof(steps, detail.faults)}
 ${raw(check)}</section>`;
 };
 
@@ -87,7 +98,7 @@ const remarked = (remark: Remark, detail: ExperimentResult): Markup => {
   const { check, text } = remark;
   return markup`<section class="breach"><h3>${remarkBadge(remark)} ${check.name} <small>${check.meaning ?? ''}</small></h3>
 <p>${text}</p>
-${findings(check, detail)}${trail(check)}${check.advice === undefined || detail.cases ? '' : markup`<p class="quiet">${check.advice}</p>`}
+${trail(check)}${check.advice === undefined || detail.cases ? '' : markup`<p class="quiet">${check.advice}</p>`}
 ${raw(check)}</section>`;
 };
 

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import type { ChaosTestResults } from '@qflow/core';
 import { keyMetrics } from '../analysis/key-metrics.ts';
 import { resilienceScore } from '../analysis/score.ts';
-import { behaviorsSeen, detailsOf, headlines, worstFirst } from '../details.ts';
+import { behaviorsSeen, detailsOf, headlinesIn, worstFirst } from '../details.ts';
 import { headline } from '../headline.ts';
 import { type RunRecord, recordOf } from '../history/record.ts';
 import { trendOf } from '../history/trend.ts';
@@ -24,6 +24,8 @@ const policyOf = (style: string): string =>
 export function page(result: ChaosTestResults, earlier: readonly RunRecord[]): string {
   const trends = trendOf([...earlier, recordOf(result)]);
   const details = worstFirst(detailsOf(result));
+  const headlines = headlinesIn(details);
+  const hasTimeline = details.some(({ cases, phases }) => cases === undefined && phases.length > 0);
   const styles = `${style}${filterStyle(detailsOf(result))}\n`;
   return markup`<!doctype html>
 <html lang="en">
@@ -35,26 +37,31 @@ export function page(result: ChaosTestResults, earlier: readonly RunRecord[]): s
 <style>${new Markup(styles)}</style>
 </head>
 <body>
-<nav class="masthead"><b>Qflow Chaos</b><a href="#experiments">Experiments</a><a href="#audit">Audit record</a><a href="#definitions">Definitions</a></nav>
+<nav class="masthead"><b>Qflow Chaos</b><a href="#experiments">Experiments</a><a href="#audit">Audit record</a>${hasTimeline ? markup`<a href="#definitions">Definitions</a>` : ''}</nav>
 <header>${dashboard(result, earlier)}</header>
 <main>
-<section id="experiments" class="card"><h2>Experiments</h2>
+<section id="experiments" class="card ${hasTimeline ? `figures-${headlines.length}` : 'untimed'}"><h2>Experiments</h2>
 ${filter(details)}
-<div class="row titles"><span>Verdict</span><span>Experiment</span><span class="legend"><span>fault</span> <span>ok</span> <span>failed</span></span>${headlines.map(({ title }) => markup`<span class="number">${title}</span>`)}<span>Result</span></div>
+<div class="row titles"><span>Verdict</span><span>Experiment</span>${hasTimeline ? markup`<span class="legend"><span>fault</span> <span>ok</span> <span>failed</span></span>` : ''}${headlines.map(({ title }) => markup`<span class="number">${title}</span>`)}<span>Result</span></div>
 ${details.map((detail) =>
   experiment(
     detail,
     trends.find(({ id }) => id === detail.id),
-    detail.verdict === 'fail' || details.length === 1,
+    (detail.verdict === 'fail' && detail.cases === undefined) || details.length === 1,
+    { headlines, hasTimeline },
   ),
 )}
 </section>
 ${patternsForHtml(result)}${resilience(result)}
 ${auditRecord(result, earlier)}
 </main>
-<footer id="definitions" class="card"><h2>Definitions</h2>
+${
+  hasTimeline
+    ? markup`<footer id="definitions" class="card"><h2>Definitions</h2>
 <dl>${keyMetrics.map(({ title, definition }) => markup`<dt>${title}</dt><dd>${definition}</dd>\n`)}</dl>
-</footer>
+</footer>`
+    : ''
+}
 </body>
 </html>
 `.text;

@@ -42,7 +42,9 @@ const experiments = `
 .filter label { position: relative; padding: 2px 10px; border: 1px solid var(--rule); border-radius: 12px; }
 .filter input { position: absolute; inset: 0; width: 100%; height: 100%; margin: 0; appearance: none; border-radius: 12px; cursor: pointer; }
 .filter label:has(:checked) { background: var(--ink); color: var(--card); }
-.row { display: grid; grid-template-columns: 112px minmax(0, 1fr) 190px repeat(3, 68px) minmax(0, 1fr); gap: 2px 14px; align-items: center; padding: 6px 4px; }
+.row { display: grid; grid-template-columns: 112px minmax(0, 1fr) 190px var(--figures,) minmax(0, 1fr); gap: 2px 14px; align-items: center; padding: 6px 4px; }
+.figures-1 { --figures: 66px; } .figures-2 { --figures: 66px 66px; } .figures-3 { --figures: 66px 66px 66px; }
+@media (min-width: 681px) { .untimed .row { grid-template-columns: 112px minmax(0, 1fr) minmax(0, 3fr); } }
 .row::-webkit-details-marker { display: none; } summary.row:hover, :target > details > .row { background: var(--well); }
 .row h2 { margin: 0; font-size: 13px; } .row .verdict { justify-self: start; }
 .row h2::before { content: "▸ "; color: var(--quiet); } [open] > .row h2::before { content: "▾ "; }
@@ -77,7 +79,7 @@ const media = `
 .signature { display: none; } #audit td:nth-child(2):last-child { width: 35%; }
 @media (min-width: 1000px) { #audit dl { grid-template-columns: repeat(2, max-content 1fr); } }
 @media (max-width: 1000px) {
-  .row { grid-template-columns: 112px minmax(0, 1fr) 140px repeat(3, 62px); column-gap: 8px; } .legend { font-size: 11px; }
+  .row { grid-template-columns: 112px minmax(0, 1fr) 140px var(--figures,); column-gap: 8px; } .legend { font-size: 11px; }
   .gist { grid-column: 2 / -1; } .titles > :last-child, .pass .gist:not(:has(.runs b)) { display: none; }
 }
 @media screen and (max-width: 680px) {

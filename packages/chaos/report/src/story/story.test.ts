@@ -139,10 +139,11 @@ test('each failed check has its own sentence and cure', () => {
   });
   const checks = [failed('recovers', 'Reconnect.'), failed('invariant', 'Look for a race.')];
 
-  expect(storyLines({ ...staleRead, checks }).slice(-3)).toEqual([
-    'cure:  Reconnect.',
-    'also:  invariant: Invariant broke.',
-    'cure:  Look for a race.',
+  expect(
+    checks.map((check) => storyLines({ ...staleRead, checks }, check).filter((line) => /^(seen|cure)/.test(line))),
+  ).toEqual([
+    ['seen:  Recovers broke.', 'cure:  Reconnect.'],
+    ['seen:  Invariant broke.', 'cure:  Look for a race.'],
   ]);
 });
 

@@ -1,4 +1,4 @@
-import type { ExperimentResult } from '@qflow/core';
+import type { CheckResult, ExperimentResult } from '@qflow/core';
 import { caseCounts } from '../cases/coverage.ts';
 import { afterwards, isExit } from './afterwards.ts';
 import { type Breach, breachesOf } from './breach.ts';
@@ -35,6 +35,12 @@ export function storyOf(detail: ExperimentResult): Story {
     breaches,
   };
 }
+
+/** The story of one failed check; without one, that of the experiment's own reason. */
+export const storyOfCheck = (detail: ExperimentResult, check: CheckResult | undefined): Story => ({
+  ...storyOf({ ...detail, checks: check === undefined ? [] : [check] }),
+  after: storyOf(detail).after,
+});
 
 /** One failed check as a sentence, with its moment among the faults. */
 export function seenIn(breach: Breach, detail: ExperimentResult): string {

@@ -27,7 +27,11 @@ export interface Baseline {
 }
 
 /** The baseline file of a run, if it has one. Only an update may find it missing. @throws Misuse */
-export function baselineOf(file: string | undefined, isUpdated: boolean, workingDirectory: string): Baseline | undefined {
+export function baselineOf(
+  file: string | undefined,
+  isUpdated: boolean,
+  workingDirectory: string,
+): Baseline | undefined {
   if (file === undefined) {
     if (!isUpdated) return undefined;
     throw new Misuse('--update-baseline', '--update-baseline needs a file; add --baseline chaos-baseline.yaml');
@@ -61,6 +65,13 @@ function entriesIn(file: string, workingDirectory: string): readonly AcceptEntry
     if (ids.has(finding))
       throw new Misuse(file, `${placeOf(['findings', place])}: ${finding} stands twice; remove one entry`);
     ids.add(finding);
-    return { check: checkOfFinding(finding)!, finding, why: why || 'in the baseline file', file, ...known, ...expiryOf(until) };
+    return {
+      check: checkOfFinding(finding)!,
+      finding,
+      why: why || 'in the baseline file',
+      file,
+      ...known,
+      ...expiryOf(until),
+    };
   });
 }

@@ -4,11 +4,13 @@ import type { ChaosTestResults } from '@qflow/core';
 import { type AcceptEntry, acceptancesOf, findingsOfRun, untestedOf } from '@qflow/report';
 import { type Document, isSeq, parseDocument, type YAMLMap, type YAMLSeq } from 'yaml';
 import { decode } from '../configuration/document.ts';
+import { Unwritten } from '../results/run-directory.ts';
 import { baselineOf } from './read.ts';
 
-const HEADING = ' Known findings of Qflow Chaos. "--update-baseline" rewrites this list, and keeps each "why" and "until".';
+const HEADING =
+  ' Known findings of Qflow Chaos. "--update-baseline" rewrites this list, and keeps each "why" and "until".';
 
-/** Adds the findings of a run, and removes the entries that it has shown to be fixed. Returns a line that says so. @throws */
+/** Adds the findings of a run, and removes the entries that it has shown to be fixed. Returns a line that says so. @throws Misuse, Unwritten */
 export function updateBaseline(file: string, result: ChaosTestResults, workingDirectory: string): string {
   // The file may have been edited during the run.
   const { entries } = baselineOf(file, true, workingDirectory)!;
@@ -33,7 +35,9 @@ function entriesAfter(entries: readonly AcceptEntry[], result: ChaosTestResults)
     ofConfiguration.some(({ hides, experiments }) => hides.includes(id) && experiments.includes(experiment));
   const found = findingsOfRun(result)
     .filter(({ id, experiments }) => open.has(id) || !experiments.every((name) => isCovered(id, name)))
-    .map(({ id, title, experiments }) => [id, { title, experiments: [...experiments, ...(open.get(id) ?? [])] }] as const);
+    .map(
+      ({ id, title, experiments }) => [id, { title, experiments: [...experiments, ...(open.get(id) ?? [])] }] as const,
+    );
   return new Map([...untested, ...found]);
 }
 
@@ -68,7 +72,8 @@ function replace(path: string, text: string): void {
   try {
     writeFileSync(part, text, { flush: true });
     renameSync(part, path);
-  } finally {
+  } catch (thrown) {
     rmSync(part, { force: true });
+    throw new Unwritten(path, thrown);
   }
 }

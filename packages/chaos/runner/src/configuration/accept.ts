@@ -1,4 +1,13 @@
-import { checkOfFinding, EVERY_CHECK, type Experiment, frameworkChecks, Misuse, type Registry, type SafetyRules, suiteOf } from '@qflow/core';
+import {
+  checkOfFinding,
+  EVERY_CHECK,
+  type Experiment,
+  frameworkChecks,
+  Misuse,
+  type Registry,
+  type SafetyRules,
+  suiteOf,
+} from '@qflow/core';
 import type { AcceptEntry } from '@qflow/report';
 import * as z from 'zod';
 import { suggestion } from '../terminal/nearest.ts';
@@ -11,16 +20,21 @@ const idWanted = 'must be the id of a finding as a run prints it, such as serial
 export const findingField = z.string(idWanted).refine((id) => checkOfFinding(id) !== undefined, idWanted);
 export const untilField = z.iso.date('must be a date such as 2027-03-31');
 
-const entrySchema = z.strictObject(
-  {
-    check: z.string('must be the name of a check, such as drains').min(1).optional(),
-    finding: findingField.optional(),
-    why: z.string('must say why the failure is accepted').trim().min(1, 'must say why the failure is accepted'),
-    in: z.union([z.string(), z.array(z.string()).min(1, inWanted)], inWanted).optional(),
-    until: untilField.optional(),
-  },
-  { error: ({ code }) => (code === 'invalid_type' ? entryWanted : undefined) },
-).refine(({ check, finding }) => (check === undefined) !== (finding === undefined), 'must have either "finding" or "check"');
+const entrySchema = z
+  .strictObject(
+    {
+      check: z.string('must be the name of a check, such as drains').min(1).optional(),
+      finding: findingField.optional(),
+      why: z.string('must say why the failure is accepted').trim().min(1, 'must say why the failure is accepted'),
+      in: z.union([z.string(), z.array(z.string()).min(1, inWanted)], inWanted).optional(),
+      until: untilField.optional(),
+    },
+    { error: ({ code }) => (code === 'invalid_type' ? entryWanted : undefined) },
+  )
+  .refine(
+    ({ check, finding }) => (check === undefined) !== (finding === undefined),
+    'must have either "finding" or "check"',
+  );
 
 export const acceptSchema = z
   .array(entrySchema, entryWanted)
@@ -44,7 +58,11 @@ export const acceptancesOf = (entries: z.input<typeof acceptSchema> = [], now = 
   }));
 
 /** An entry of `accept` does not say where its finding was seen, so it counts as fixed only after all of its scope has run. */
-export function withExperiments(entry: AcceptEntry, listed: readonly string[], all: readonly Experiment[]): AcceptEntry {
+export function withExperiments(
+  entry: AcceptEntry,
+  listed: readonly string[],
+  all: readonly Experiment[],
+): AcceptEntry {
   if (entry.finding === undefined || entry.file !== undefined) return entry;
   const scope = entry.in ?? listed;
   const covered = all.filter((one) => scope.includes(one.name) || scope.includes(suiteOf(one)));
@@ -54,7 +72,9 @@ export function withExperiments(entry: AcceptEntry, listed: readonly string[], a
 /** @param recordsAll the run writes a baseline file, so no finding may fail it or end its search */
 export function acceptRules(entries: readonly AcceptEntry[], recordsAll = false): Pick<SafetyRules, 'accept'> {
   const accept = [
-    ...entries.filter(({ isExpired }) => !isExpired).map(({ until, isExpired, experiments, title, file, ...rule }) => rule),
+    ...entries
+      .filter(({ isExpired }) => !isExpired)
+      .map(({ until, isExpired, experiments, title, file, ...rule }) => rule),
     ...(recordsAll ? [{ check: EVERY_CHECK, why: 'recorded by --update-baseline' }] : []),
   ];
   return accept.length === 0 ? {} : { accept };

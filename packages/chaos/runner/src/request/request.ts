@@ -1,4 +1,5 @@
 import { randomInt } from 'node:crypto';
+import { dirname, isAbsolute, join, resolve } from 'node:path';
 import {
   type AlertChannel,
   type ChaosTestConfig,
@@ -15,11 +16,10 @@ import {
   suiteOf,
   type Target,
 } from '@qflow/core';
+import { pathInRepository } from '@qflow/host';
 import { credentialsIn, credentialsOfVariables, growingMask, type Mask, valuesNamed } from '@qflow/host/secrets';
 import { type AcceptEntry, formats, type ReportFormat } from '@qflow/report';
 import { applicationOf, descriptionOf, type OwnSystem } from '@qflow/systems';
-import { dirname, isAbsolute, join, resolve } from 'node:path';
-import { pathInRepository } from '@qflow/host';
 import { type Baseline, baselineOf } from '../baseline/read.ts';
 import { acceptancesOf, acceptRules, checkNamesOf, withExperiments } from '../configuration/accept.ts';
 import { openConfiguration } from '../configuration/document.ts';
@@ -153,10 +153,7 @@ export async function resolveRequest(
     return [...others.filter(({ name }) => !loaded.some((one) => one.name === name)), ...loaded];
   };
   const listed = (file.experiments ?? []).map((one) => (typeof one === 'string' ? one : one.name));
-  const named =
-    names.length > 0
-      ? [...new Set(names.map((name) => inFiles.get(name)?.name ?? name))]
-      : listed;
+  const named = names.length > 0 ? [...new Set(names.map((name) => inFiles.get(name)?.name ?? name))] : listed;
   /** What a flag or an argument says is not from the file. */
   const told = <Value>(setting: keyof Configuration, isSaidElsewhere: boolean, use: () => Value): Value =>
     fromFile(isSaidElsewhere ? undefined : flags.config, io.workingDirectory, [setting], use);
@@ -279,7 +276,8 @@ export async function resolveRequest(
 
 /** The key names it from the directory of the configuration. */
 const baselineFileOf = (flags: RunFlags, { baseline }: Configuration): string | undefined =>
-  flags.baseline ?? (baseline === undefined || isAbsolute(baseline) ? baseline : join(dirname(flags.config!), baseline));
+  flags.baseline ??
+  (baseline === undefined || isAbsolute(baseline) ? baseline : join(dirname(flags.config!), baseline));
 
 /** Adds a warning for each name under `secrets` that has no value: a misspelt one would protect nothing. */
 function maskFor(file: Configuration, target: Target, variables: Io['environment'], warnings: string[]): Mask {

@@ -15,6 +15,7 @@ export const unfinishedFile = 'unfinished.json';
 export const reportFiles = [
   'report.html',
   'report.md',
+  'report.sarif',
   'junit.xml',
   'experiments.csv',
   'resilient-behaviors.csv',

@@ -93,7 +93,9 @@ export function closing(
   const { logs } = stage;
   const told = (results: readonly CheckResult[]): CheckResult[] =>
     explained(
-      results.flatMap((check) => logs === undefined ? check : joined(byCause(check).map((cause) => withLogs(cause, history, logs)))),
+      results.flatMap((check) =>
+        logs === undefined ? check : joined(byCause(check).map((cause) => withLogs(cause, history, logs))),
+      ),
       [...experiment.checks, ...frameworkChecks(stage.liveness, hitsDependency(stage))],
     );
   const checks = told(judgement.checks);
@@ -220,10 +222,7 @@ const leaderless: LeftOut = {
 };
 
 /** Without automatic recovery the second half of an experiment does not take place, and nothing can pass. */
-function withoutRecovery(
-  judgement: Pick<Judgement, 'verdict' | 'reason'>,
-  { autoRecovery }: ChaosTestConfig,
-) {
+function withoutRecovery(judgement: Pick<Judgement, 'verdict' | 'reason'>, { autoRecovery }: ChaosTestConfig) {
   if (autoRecovery || judgement.verdict === 'fail' || judgement.verdict === 'aborted') return judgement;
   const reason = 'autoRecovery is off: the faults were not removed, so recovery and final reads were left out';
   return { verdict: 'inconclusive' as const, reason };

@@ -30,7 +30,9 @@ export async function watchForFailure(stage: Stage, over: AbortSignal): Promise<
   const counts = ({ isFinalOnceFailed, sizing }: Checker): boolean =>
     isFinalOnceFailed === true && !(sizing === true && configuration?.isTimed === false);
   const accepted = acceptedIn(stage);
-  const decisive = new Set(checks.filter((one) => counts(one) && one.onlyWarns !== true && !accepted.hasWholeCheck(one.name)));
+  const decisive = new Set(
+    checks.filter((one) => counts(one) && one.onlyWarns !== true && !accepted.hasWholeCheck(one.name)),
+  );
   const failing = new Set<Checker>();
   const msSince = (startNs: number): number => (clock.nowNs() - startNs) / 1e6;
   for (let pauseMs = EVERY_MS; decisive.size > 0; ) {

@@ -11,7 +11,7 @@ const severityOf: Readonly<Record<FailurePoint['category'], FailurePoint['severi
   other: 'major',
 };
 
-const ofConsequence = { data: 'critical', crash: 'major', leftover: 'minor', minor: 'minor' } as const;
+const ofConsequence = { data: 'critical', crash: 'major', other: 'major', leftover: 'minor', minor: 'minor' } as const;
 
 /** Where a system failed in an experiment, from its failed checks and what was left behind. */
 export function failurePointsOf(

@@ -6,7 +6,7 @@ import { objectivesOf } from '../../analysis/objectives.ts';
 import { topologyOf } from '../../analysis/topology.ts';
 import { untestedIn } from '../../analysis/untested.ts';
 import { recordOf } from '../../history/record.ts';
-import { failures } from './failures.ts';
+import { findings } from './findings.ts';
 import { layoutOf } from './map-layout.ts';
 import { tiles } from './tiles.ts';
 
@@ -139,7 +139,7 @@ test('a dropped request is no failed recovery', () => {
   const checks = [{ name: 'drains', category: 'recovery' as const, verdict: 'fail' as const, evidence: [] }];
   const result = runOf([{ verdict: 'fail', checks, ...outage(400) }]);
 
-  expect(failures(result, () => '').text).toContain(': requests dropped');
+  expect(findings(result, () => '').text).toContain('requests are dropped');
   expect(objectivesOf(result)[0]).toMatchObject({ text: '400 ms', status: 'met' });
 });
 
@@ -154,15 +154,4 @@ test('the tiles keep added downtime apart from that under faults, and show no sp
 
   expect(text).toContain('<b>1.4 s</b><small>beside 9 s under faults</small>');
   expect(text).toContain('<h2>Degradation</h2>\n<b>none</b>');
-});
-
-test('an item that is missing behind a worker may be stuck, and not lost', () => {
-  const labelWith = (role: string) =>
-    failures(
-      runOf([{ verdict: 'fail', ...kept('fail') }], { services: [{ name: 'a', nodes: ['a'], role, calls: [] }] }),
-      () => '',
-    ).text;
-
-  expect(labelWith('worker')).toContain('data lost or stuck<');
-  expect(labelWith('server')).toContain('data lost<');
 });

@@ -9,8 +9,9 @@ import { counted, dateOf, duration } from '../../quantities.ts';
 import { targetTitle } from '../../target-title.ts';
 import { anchorOf } from '../anchor.ts';
 import { signOf } from '../marks.ts';
-import { failures, remarks } from './failures.ts';
+import { findings } from './findings.ts';
 import { grid } from './grid.ts';
+import { notTested } from './not-tested.ts';
 import { serviceMap } from './service-map.ts';
 import { tiles } from './tiles.ts';
 
@@ -27,9 +28,10 @@ export function dashboard(result: ChaosTestResults, earlier: readonly RunRecord[
 <div class="overview"><div><h1>${signOf(worstFirst(details)[0]?.verdict ?? 'not-runnable')} ${headline(result)}</h1>
 <p class="quiet">${factsOf(result).join(' · ')}</p></div>
 ${counts(details)}</div>
-${failures(result, hrefOf)}${remarks(result, hrefOf)}
+${findings(result, hrefOf)}
+<div class="pictures">${grid('Tested', cells)}${serviceMap(topologyOf(result), hrefOf)}</div>
+${notTested(result)}
 ${details.length > 0 && details.every(({ cases }) => cases !== undefined) ? '' : tiles(recordOf(result), earlier)}
-<div class="pictures">${serviceMap(topologyOf(result), hrefOf)}${grid('Suites', cells)}</div>
 </div>`;
 }
 
@@ -67,5 +69,5 @@ const countedAs: readonly (readonly [ChaosVerdict, string])[] = [
 const counts = (details: readonly { readonly verdict: ChaosVerdict }[]): Markup =>
   markup`<ul class="counts">${countedAs.map(([verdict, word]) => {
     const count = details.filter((detail) => detail.verdict === verdict).length;
-    return markup`<li class="${count === 0 ? 'untested' : verdict}"><b>${count}</b> ${word}</li>`;
+    return count === 0 ? '' : markup`<li class="${verdict}"><b>${count}</b> ${word}</li>`;
   })}</ul>`;

@@ -5,13 +5,13 @@ h1 .sign { display: inline-block; width: 28px; margin-right: 4px; border-radius:
 .counts { display: flex; list-style: none; margin: 0; padding: 0; color: var(--quiet); font-size: 12px; white-space: nowrap; }
 .counts li { padding: 0 16px; border-left: 1px solid var(--rule); }
 .counts li:first-child { border: 0; padding-left: 0; } .counts li:last-child { padding-right: 0; }
-.counts b { display: block; color: var(--tone); font-size: 24px; line-height: 1.15; } .counts .untested b { font-weight: 400; }
+.counts b { display: block; color: var(--tone); font-size: 24px; line-height: 1.15; }
 
-.failures { border-left: 4px solid var(--tone); padding-bottom: 8px; }
-.failures ul { list-style: none; margin: 0; padding: 0; }
-.failures li { display: grid; grid-template-columns: minmax(0, 2fr) minmax(0, 3fr); gap: 2px 16px; padding: 6px 0; border-top: 1px solid var(--rule); }
-.failures li a { font-weight: 600; margin-right: 6px; } .failures p { margin: 0; }
-.failures p, .cells span { display: -webkit-box; -webkit-box-orient: vertical; -webkit-line-clamp: 2; overflow: hidden; }
+.findings { border-left: 4px solid var(--tone); padding-bottom: 8px; } .findings > details { border-top: 1px solid var(--rule); }
+.findings > details > summary { display: grid; grid-template-columns: 200px minmax(0, 1fr); gap: 2px 12px; padding: 6px 0; }
+.findings > details > summary:hover { background: var(--well); } .findings summary small { display: block; }
+.findings > details > summary > :first-child::before { content: "▸ "; color: var(--quiet); } .findings > [open] > summary > :first-child::before { content: "▾ "; }
+.cells span { display: -webkit-box; -webkit-box-orient: vertical; -webkit-line-clamp: 2; overflow: hidden; }
 
 .tiles { display: flex; flex-wrap: wrap; gap: 12px; }
 .tile { display: flex; flex: 1 1 135px; flex-direction: column; margin: 0; padding: 12px 14px; }
@@ -36,14 +36,11 @@ h1 .sign { display: inline-block; width: 28px; margin-right: 4px; border-radius:
 .map .head, .map .sign { fill: var(--tone); text-anchor: middle; } .map .name { font-size: 13px; }
 .map .untested { stroke-dasharray: 4 3; }
 
-@media screen and (max-width: 900px) {
-  .failures li { display: block; } .failures li:first-child p { -webkit-line-clamp: 4; }
-}
 @media (max-width: 900px) {
   .dense .cells { grid-template-columns: repeat(11, 1fr); } .dense .cells a { justify-content: center; min-height: 28px; } .dense .cells span { display: none; }
 }
 @media screen and (max-width: 600px) {
-  .counts { flex: 1; justify-content: space-between; } .counts li { padding: 0; border: 0; }
+  .counts { gap: 14px; } .counts li { padding: 0; border: 0; } .findings > details > summary { grid-template-columns: minmax(0, 1fr); }
   .tiles { gap: 8px; } .suite { display: block; } .suite h3 small { display: inline; }
 }
 `;

@@ -31,10 +31,11 @@ const experimentsOf = ({ experiments }: RunRecord): string =>
 function tile(metric: KeyMetric, readings: readonly Reading[]): Markup {
   const latest = readings.at(-1) ?? unmeasured;
   const text = readingText(metric, latest);
+  if (text === null) return markup``;
   const isViolated = metric.unit === 'violation' && (latest.value ?? 0) > 0;
   return markup`<section class="card tile${isViolated ? ' fail' : ''}" title="${metric.definition}"><h2>${metric.title}</h2>
-<b>${text ?? '–'}</b><small>${text === null ? 'not measured' : metric.basis(latest)}</small>
-${text === null ? '' : markup`<div class="trend">${change(metric, readings.at(-2) ?? unmeasured, latest)}${sparkline(readings)}</div>`}</section>\n`;
+<b>${text}</b><small>${metric.basis(latest)}</small>
+<div class="trend">${change(metric, readings.at(-2) ?? unmeasured, latest)}${sparkline(readings)}</div></section>\n`;
 }
 
 function change(metric: KeyMetric, previous: Reading, latest: Reading): Markup {

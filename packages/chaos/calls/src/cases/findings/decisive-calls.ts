@@ -1,0 +1,31 @@
+import { hasData } from '../../trace/point.ts';
+import type { Step } from '../steps.ts';
+import { damageIn, writesAny } from './damage.ts';
+import { deadlockIn, faultedLane, isRace, type Sighting } from './sighting.ts';
+
+/** The few calls that explain a finding. The first is the likeliest place for its fix. */
+export function decisiveCalls(sighting: Sighting): readonly Step[] {
+  const { steps } = sighting;
+  const damage = damageIn(sighting);
+  const faultAt = Math.max(
+    0,
+    steps.findIndex(({ kind }) => kind === 'fault'),
+  );
+  const [before, after] = [steps.slice(0, faultAt), steps.slice(faultAt)];
+  const lane = faultedLane(sighting);
+  const faulted = before.findLast((step) => step.call !== undefined && step.lane === lane);
+  const writeIn = (part: readonly Step[]): Step | undefined => {
+    const writes = part.filter(({ call }) => call?.kind === 'write' && !call.isEmpty);
+    return writes.find(({ call }) => writesAny(call!, damage)) ?? writes[0];
+  };
+  const found = isRace(sighting)
+    ? [
+        ...deadlockIn(sighting),
+        after.find(({ call }) => call?.outcome === 'error' && hasData(call)),
+        writeIn(after.filter((step) => step.lane === lane)),
+        faulted,
+        writeIn(after.filter((step) => step.lane !== lane)),
+      ]
+    : [faulted, before.findLast((step) => step !== faulted && step.call?.isDurable), writeIn(after)];
+  return [...new Set(found.filter((step) => step !== undefined))];
+}

@@ -1,0 +1,89 @@
+import { caseEvents } from '@qflow/core';
+import type { Harness } from '../../harness/harness.ts';
+import { type Alarm, causeOf } from '../alarm.ts';
+import type { Attempt, Case } from '../case.ts';
+import type { RecordedFinding } from '../checks.ts';
+import { rules } from '../rules.ts';
+import { condensed } from '../steps.ts';
+import { differencesIn, excuseOf, sentenceOf } from '../wording.ts';
+import { decisiveCalls } from './decisive-calls.ts';
+import { diagnose } from './diagnosis.ts';
+import { idOf } from './identity.ts';
+import { LOG_LAG_MS, Locator } from './locator.ts';
+import { isRace, type Sighting } from './sighting.ts';
+
+type Context = Pick<Harness, 'run' | 'application' | 'record'>;
+
+export const sightingOf = (one: Case, { steps }: Attempt, alarm: Alarm): Sighting => ({ ...one, steps, alarm });
+
+/** The findings of one experiment. Each change goes into the history at once, so that an abort loses none. */
+export class Findings {
+  readonly #context: Context;
+  readonly #locator: Locator;
+  readonly #all = new Map<string, { readonly sighting: Sighting; readonly finding: RecordedFinding }>();
+
+  constructor(context: Context) {
+    this.#context = context;
+    this.#locator = new Locator(context);
+  }
+
+  has(id: string): boolean {
+    return this.#all.has(id);
+  }
+
+  /** @param attempt has just ended, and began at `time` */
+  add(sighting: Sighting, attempt: Attempt & { readonly time: number }, caseId: string): void {
+    const id = idOf(sighting);
+    const first = this.#all.get(id) ?? { sighting, finding: this.#described(sighting, attempt) };
+    this.#record(first.sighting, { ...first.finding, cases: [...new Set([...first.finding.cases, caseId])] });
+  }
+
+  /** Adds the places in the code. Its errors change data, so it comes after the last case. */
+  async locate(): Promise<void> {
+    const { cluster, signal } = this.#context.run;
+    if (this.#all.size === 0 || cluster.logs === undefined) return;
+    await cluster.clock.sleep(LOG_LAG_MS, signal);
+    for (const { sighting, finding } of this.#all.values()) {
+      const { rule } = sighting.alarm;
+      const hasOwnError = isRace(sighting) && (rule === 'error-in-race' || rule === 'crash');
+      try {
+        const thrown = hasOwnError ? await this.#locator.errorBetween(finding.time, finding.until) : undefined;
+        // The error of a failed call is thrown in the driver's wrapper, and the call has a better place.
+        const isOfCall = sighting.steps.some(({ call }) => call?.outcome === 'error');
+        const places = [...(isOfCall ? [] : (thrown?.places ?? [])), ...(await this.#locator.placesOf(sighting))];
+        this.#record(sighting, { ...finding, ...diagnose(sighting, thrown?.error), places });
+      } catch {
+        // The finding stands without a place.
+        signal.throwIfAborted();
+      }
+    }
+  }
+
+  #described(sighting: Sighting, { event, lanes, steps, time }: Attempt & { readonly time: number }): RecordedFinding {
+    const { alarm } = sighting;
+    const shown = alarm.rule === 'unrepeated' ? alarm.failure : alarm;
+    const excuse = excuseOf(alarm);
+    return {
+      type: 'finding',
+      id: idOf(sighting),
+      ...diagnose(sighting),
+      cause: causeOf(alarm),
+      cases: [],
+      summary: `${event}: ${sentenceOf(alarm)}`,
+      ...(excuse !== undefined && { excuse }),
+      lanes,
+      steps: condensed(steps, decisiveCalls(sighting)),
+      comparedWith: shown.comparedWith ?? '',
+      differences: differencesIn(alarm),
+      check: rules[alarm.rule].check,
+      time,
+      until: this.#context.run.cluster.clock.nowNs() + LOG_LAG_MS * 1e6,
+      ...(shown.rule === 'crash' && { exit: shown.exit }),
+    };
+  }
+
+  #record(sighting: Sighting, finding: RecordedFinding): void {
+    this.#all.set(finding.id, { sighting, finding });
+    this.#context.record(caseEvents.finding, finding);
+  }
+}

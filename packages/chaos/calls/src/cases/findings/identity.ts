@@ -1,0 +1,58 @@
+import { findingId, withoutNumber } from '@qflow/core';
+import { rules } from '../rules.ts';
+import { damageIn, isLostUpdate, lastWriter, traitOf } from './damage.ts';
+import { deadlockIn, faultedLane, isRace, operationsOf, requestIn, type Sighting } from './sighting.ts';
+
+// Baseline files hold these ids. A trait is the name of an operation, a service, a table or a column, or a status: never the text of a
+// statement, a value, a line of code or the kind of fault.
+
+export const idOf = (sighting: Sighting): string =>
+  findingId(rules[sighting.alarm.rule].check, [sighting.alarm.rule, ...traitsOf(sighting)]);
+
+function traitsOf(sighting: Sighting): readonly string[] {
+  const { alarm, point } = sighting;
+  const operations = operationsOf(sighting);
+  const damage = damageIn(sighting);
+  const dependency = isRace(sighting) ? '' : (point?.dependency ?? '');
+  const table = isRace(sighting) ? '' : (point?.writes[0] ?? point?.touches[0] ?? '');
+  switch (alarm.rule) {
+    case 'unrepeated':
+      return [idOf({ ...sighting, alarm: alarm.failure })];
+    // The status tells two conditions of one operation apart. The damage is all that the second request writes, so it tells nothing.
+    case 'both-accepted':
+      return [...operations, String(alarm.expected)];
+    case 'both-won':
+    case 'refused-but-done':
+      return operations;
+    case 'error-in-race':
+      return [
+        ...operations,
+        deadlockIn(sighting).length > 0 ? 'deadlock' : (requestIn(sighting, Number(alarm.sender === 'B'))?.name ?? ''),
+      ];
+    // A shared step, such as the check of a login, misleads every operation alike.
+    case 'misleading-response':
+      return [String(alarm.status), dependency, table];
+    case 'wrong-read':
+    case 'invariant':
+      return [...operations, dependency, table];
+    case 'broken-start':
+    case 'single-use-command':
+      return [withoutNumber(alarm.subject), dependency, table];
+    case 'crash':
+      return [...operations, withoutNumber(alarm.subject), dependency];
+    case 'endless-key':
+      return [alarm.subject];
+    case 'open-transaction':
+    case 'held-lock':
+      return [...operations, alarm.subject];
+    case 'hang':
+    case 'no-recovery':
+      return [...operations, dependency];
+    case 'stale-read':
+      return [...operations, alarm.after, requestIn(sighting, faultedLane(sighting))?.name ?? ''];
+    default:
+      if (!isRace(sighting)) return [...operations, ...damage.map((one) => traitOf({ ...one, columns: [] }))];
+      // One unguarded update loses the change of every operation that it meets.
+      return [...(isLostUpdate(damage) ? [lastWriter(sighting)!] : operations), ...damage.map(traitOf)];
+  }
+}

@@ -1,0 +1,128 @@
+import type { CodePlace, Frame } from '@qflow/core';
+import { withoutWrapper } from '../../code/callers.ts';
+import { watchFiles } from '../../code/log-files.ts';
+import { Sources } from '../../code/sources.ts';
+import { type Stack, stacksIn } from '../../code/stacks.ts';
+import { frameOfComment } from '../../code/tags.ts';
+import type { Harness } from '../../harness/harness.ts';
+import { hasData, keyOf, type Point } from '../../trace/point.ts';
+import type { CaseRequest } from '../case.ts';
+import type { Step } from '../steps.ts';
+import { decisiveCalls } from './decisive-calls.ts';
+import { isRace, requestIn, type Sighting } from './sighting.ts';
+
+/** A log line has the time at which it was read. This pause keeps the lines of two requests apart. */
+export const LOG_LAG_MS = 150;
+const MOST_CALLERS = 4;
+/** So many distinct statements show which frames they all pass through. */
+const COMPARED_CALLS = 3;
+
+type Context = Pick<Harness, 'run' | 'application'>;
+
+/** Finds the code behind a call: it fails the call once, and reads the stack that the application logs. */
+export class Locator {
+  readonly #context: Context;
+  readonly #startNs: number;
+  readonly #probes = new Map<string, readonly Frame[]>();
+  #sources: Promise<Sources> | undefined;
+
+  /** No fault has been injected yet, so the stacks that are logged by now belong to none. */
+  constructor(context: Context) {
+    this.#context = context;
+    this.#startNs = context.run.cluster.clock.nowNs();
+  }
+
+  /** The error that the application has logged within this time, and its place. */
+  async errorBetween(
+    fromNs: number,
+    toNs: number,
+  ): Promise<{ readonly error: string | undefined; readonly places: readonly CodePlace[] }> {
+    const [stack] = await this.#own(await this.#logged(fromNs, toNs));
+    return { error: stack?.error, places: placeOf(stack?.frames ?? []) };
+  }
+
+  async placesOf(sighting: Sighting): Promise<readonly CodePlace[]> {
+    const places: CodePlace[] = [];
+    for (const step of decisiveCalls(sighting)) {
+      const { shape, comment } = step.call!;
+      const tagged = frameOfComment(comment);
+      const logged = tagged?.line === undefined ? await this.#framesOf(sighting, step) : [];
+      const ofTags = tagged === undefined ? [] : await (await this.#files()).own([tagged]);
+      places.push(...placeOf(logged.length > 0 ? logged : ofTags).map((place) => ({ ...place, call: shape })));
+    }
+    return [...new Map(places.map((place) => [JSON.stringify(place), place])).values()];
+  }
+
+  async #framesOf(sighting: Sighting, step: Step): Promise<readonly Frame[]> {
+    const request = requestIn(sighting, step.lane);
+    const key = keyOf(step.call!);
+    // The trace of a race counts the calls of both requests.
+    const inLane = sighting.steps.filter(
+      ({ call, lane }) => call !== undefined && keyOf(call) === key && lane === step.lane,
+    );
+    const occurrence = isRace(sighting) ? inLane.indexOf(step) + 1 : step.call!.occurrence;
+    const calls = request?.calls.filter((one) => hasData(one) && !one.isPoll) ?? [];
+    const call = calls.find((one) => keyOf(one) === key && one.occurrence === occurrence);
+    if (request === undefined || call === undefined) return [];
+    const frames = await this.#probe(request, call);
+    if (frames.length === 0) return [];
+    const isOther = (one: Point): boolean => one.dependency === call.dependency && keyOf(one) !== key;
+    const others = calls
+      .filter(isOther)
+      .sort((one, other) => Number(other.kind === call.kind) - Number(one.kind === call.kind));
+    const stacks = [];
+    for (const other of others.slice(0, COMPARED_CALLS - 1)) stacks.push(await this.#probe(request, other));
+    return withoutWrapper(frames, stacks);
+  }
+
+  async #probe(request: CaseRequest, call: Point): Promise<readonly Frame[]> {
+    const { cluster, signal } = this.#context.run;
+    const key = `${request.name} ${keyOf(call)} ${call.occurrence}`;
+    if (this.#probes.has(key)) return this.#probes.get(key)!;
+    this.#probes.set(key, []);
+    await request.failAt(call, async (send) => {
+      const gained = await watchFiles((await this.#files()).logs);
+      const fromNs = cluster.clock.nowNs();
+      const isReached = await send();
+      await cluster.clock.sleep(LOG_LAG_MS, signal);
+      if (!isReached) return;
+      const [logged] = await this.#own(await this.#logged(fromNs, Infinity));
+      // Other deployments may write into the same files, so a second stack there leaves both in doubt.
+      const filed = logged === undefined ? await this.#own(stacksIn(await gained())) : [];
+      const stack = logged ?? (new Set(filed.map(textOf)).size === 1 ? filed[0] : undefined);
+      this.#probes.set(key, stack?.frames ?? []);
+    });
+    return this.#probes.get(key)!;
+  }
+
+  async #logged(fromNs: number, toNs: number): Promise<readonly Stack[]> {
+    const { run, application } = this.#context;
+    const callers = application.services.flatMap(({ calls = [], nodes }) => (calls.length > 0 ? nodes : []));
+    const ofNodes = run.cluster.nodes
+      .filter(({ name }) => callers.includes(name))
+      .map(async (node) => {
+        const lines = (await run.cluster.logs?.(node)) ?? [];
+        const between = (from: number, to: number) =>
+          stacksIn(lines.filter(({ timeNs }) => timeNs >= from && timeNs <= to).map(({ text }) => text));
+        const usual = new Set(between(-Infinity, this.#startNs).map(textOf));
+        return between(fromNs, toNs).filter((stack) => !usual.has(textOf(stack)));
+      });
+    return (await Promise.all(ofNodes)).flat();
+  }
+
+  async #own(stacks: readonly Stack[]): Promise<readonly Stack[]> {
+    const own = stacks.map(async ({ error, frames }) => ({ error, frames: await (await this.#files()).own(frames) }));
+    return (await Promise.all(own)).filter(({ frames }) => frames.length > 0);
+  }
+
+  #files(): Promise<Sources> {
+    const { hosting, requests } = this.#context.application;
+    this.#sources ??= Sources.in(hosting.directory, requests.name);
+    return this.#sources;
+  }
+}
+
+const textOf = (stack: Stack): string => JSON.stringify(stack);
+
+const placeOf = ([frame, ...callers]: readonly Frame[]): readonly CodePlace[] =>
+  frame === undefined ? [] : [{ ...frame, callers: callers.slice(0, MOST_CALLERS) }];

@@ -1,0 +1,35 @@
+import type { Alarm, RuleName } from '../alarm.ts';
+import type { Case } from '../case.ts';
+import type { Step } from '../steps.ts';
+
+/** An alarm in the attempt of a case. */
+export interface Sighting<Rule extends RuleName = RuleName> extends Pick<Case, 'point' | 'requests'> {
+  readonly alarm: Alarm<Rule>;
+  readonly steps: readonly Step[];
+}
+
+export const isRace = ({ requests = [] }: Sighting): boolean => requests.length > 1;
+
+export const requestIn = ({ requests = [] }: Sighting, lane: number) => requests[lane] ?? requests[0];
+
+export const operationsOf = ({ requests = [] }: Sighting): readonly string[] =>
+  [...new Set(requests.map(({ name }) => name))].sort();
+
+/** The lane of the request that was held, or that got the fault. */
+export const faultedLane = ({ steps }: Sighting): number => steps.find(({ kind }) => kind === 'fault')?.lane ?? 0;
+
+/** The statement that the database has given up, and the one of the other request that waited meanwhile. */
+export function deadlockIn({ steps }: Sighting): readonly Step[] {
+  const victim = steps.find(({ call }) => call?.error === 'deadlock');
+  if (victim === undefined) return [];
+  const { connection, to, startNs, endNs } = victim.call!;
+  const lengthOf = ({ call }: Step): number => (call!.endNs ?? Infinity) - call!.startNs;
+  const overlapping = steps.filter(
+    ({ call }) =>
+      call?.to === to &&
+      call.connection !== connection &&
+      call.startNs <= endNs! &&
+      (call.endNs ?? Infinity) >= startNs,
+  );
+  return [victim, ...overlapping.sort((one, other) => lengthOf(other) - lengthOf(one)).slice(0, 1)];
+}

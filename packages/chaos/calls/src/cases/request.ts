@@ -1,0 +1,32 @@
+import type { Reply } from '@qflow/systems';
+import type { Request } from '../harness/execution.ts';
+import type { Harness } from '../harness/harness.ts';
+import { untilTrapped } from '../harness/trapped.ts';
+import type { Point } from '../trace/point.ts';
+import type { CaseRequest } from './case.ts';
+import type { Verifier } from './verifier.ts';
+
+/** @param fresh makes an item, and gives the function that sends the request for it */
+export const caseRequest = (
+  { harness, verifier }: { readonly harness: Harness; readonly verifier: Verifier },
+  { operation, isRead }: Pick<Request, 'operation' | 'isRead'>,
+  calls: readonly Point[],
+  fresh: () => Promise<{ send(): Promise<Reply> }>,
+): CaseRequest => ({
+  name: isRead ? `the read of ${operation.subject}` : operation.name,
+  calls,
+  async failAt(call, watched) {
+    // The error may leave a leak or end the process, and the verifier puts that right.
+    await verifier.checked(async () => {
+      const { send } = await fresh();
+      await watched(async () => {
+        await harness.recorder.begin(call, 'error');
+        const request = send();
+        const isReached = await untilTrapped(harness, call, request);
+        await request;
+        return isReached;
+      });
+      return { event: '', alarms: [], lanes: [], steps: [] };
+    }, false)();
+  },
+});

@@ -1,0 +1,96 @@
+import { existsSync } from 'node:fs';
+import { readdir, readFile } from 'node:fs/promises';
+import { isAbsolute, join } from 'node:path';
+import type { Frame } from '@qflow/core';
+import { pathInRepository } from '@qflow/host';
+
+const MOST_ENTRIES = 50_000;
+const packageFolders = /(?:^|\/)(?:node_modules|site-packages|dist-packages|gems|vendor|vendor_ruby|pkg\/mod)\//;
+const runtimes =
+  /^node:|^<|\/lib(64)?\/(python\d|ruby\/)|^\/usr\/(local\/)?(s?bin|share\/(php|nodejs))\/|\/(go[\d.-]*|libexec|x64)\/src\/[a-z]+\//;
+
+/** The files of the application, which tell its own frames from those of libraries. */
+export class Sources {
+  readonly #files: readonly string[];
+  readonly #name: string | undefined;
+  #phpFunctions: Promise<ReadonlyMap<string, readonly Frame[]>> | undefined;
+
+  /** @param name of the application. An installed package of this name is no library. */
+  static async in(directory: string, name?: string): Promise<Sources> {
+    const files: string[] = [];
+    const folders = [directory];
+    for (const folder of folders) {
+      if (files.length + folders.length > MOST_ENTRIES) break;
+      for (const entry of await readdir(folder, { withFileTypes: true }).catch(() => [])) {
+        if (entry.name.startsWith('.') || packageFolders.test(`${entry.name}/`)) continue;
+        if (entry.isDirectory()) folders.push(join(folder, entry.name));
+        if (entry.isFile()) files.push(join(folder, entry.name));
+      }
+    }
+    return new Sources(files, name);
+  }
+
+  private constructor(files: readonly string[], name: string | undefined) {
+    this.#files = files;
+    this.#name = name;
+  }
+
+  /** Rails and Laravel log into files. */
+  get logs(): readonly string[] {
+    return this.#files.filter((file) => file.endsWith('.log'));
+  }
+
+  /** The application's frames, with the paths that they have in its repository. */
+  async own(frames: readonly Frame[]): Promise<readonly Frame[]> {
+    const found = await Promise.all(frames.map((frame) => this.#resolved(frame)));
+    const inPackage = found.some(Boolean) ? [] : frames.filter(({ file = '' }) => this.#isOfOwnPackage(file));
+    return [...found, ...inPackage].flatMap((frame) =>
+      frame === undefined ? [] : { ...frame, file: frame.file && pathInRepository(frame.file, process.cwd()) },
+    );
+  }
+
+  async #resolved(frame: Frame): Promise<Frame | undefined> {
+    const { file } = frame;
+    if (file === undefined) return { ...frame, ...(await this.#definitionOf(frame.function)) };
+    if (this.#files.includes(file)) return frame;
+    if (packageFolders.test(file) || runtimes.test(file)) return undefined;
+    if (isAbsolute(file) && existsSync(file)) return frame;
+    // A container has the same files under another root. A relative path, such as the package of a Java class, has to match whole.
+    const parts = file.split('/').filter((part) => part !== '' && part !== '.');
+    for (let skipped = 0; skipped < (isAbsolute(file) ? parts.length : 1); skipped++) {
+      const tail = `/${parts.slice(skipped).join('/')}`;
+      const [match, other] = this.#files.filter((one) => one.endsWith(tail));
+      if (match !== undefined && other === undefined && skipped <= Math.max(1, parts.length - 2))
+        return { ...frame, file: match };
+    }
+    return isAbsolute(file) ? frame : undefined;
+  }
+
+  #isOfOwnPackage(file: string): boolean {
+    const parts = file.split(packageFolders);
+    return parts.length > 1 && parts.at(-1)!.split('/')[0]!.replace(/^@/, '') === this.#name;
+  }
+
+  /** Only a name that is defined once tells a place. */
+  async #definitionOf(name = ''): Promise<Frame | undefined> {
+    this.#phpFunctions ??= phpFunctionsIn(this.#files.filter((file) => file.endsWith('.php')));
+    const [only, other] = (await this.#phpFunctions).get(name.replace('->', '::')) ?? [];
+    return other === undefined ? only : undefined;
+  }
+}
+
+/** Methods stand under `Class::name`. */
+async function phpFunctionsIn(files: readonly string[]): Promise<ReadonlyMap<string, readonly Frame[]>> {
+  const functions = new Map<string, readonly Frame[]>();
+  for (const file of files) {
+    let owner = '';
+    for (const [place, text] of (await readFile(file, 'utf8').catch(() => '')).split('\n').entries()) {
+      owner = /^\s*(?:abstract |final )?class (\w+)/.exec(text)?.[1] ?? owner;
+      const [, indent, name] = /^(\s*)(?:\w+ )*function &?(\w+) ?\(/.exec(text) ?? [];
+      if (name === undefined) continue;
+      const key = indent && owner ? `${owner}::${name}` : name;
+      functions.set(key, [...(functions.get(key) ?? []), { file, line: place + 1 }]);
+    }
+  }
+  return functions;
+}

@@ -1,0 +1,67 @@
+import type { ChaosTestResults, ExperimentResult } from '@qflow/core';
+import { detailsOf, suiteOf } from '../details.ts';
+import { findingsOfRun } from './wording.ts';
+
+/** An entry of `accept`, or of the baseline file. */
+export type AcceptEntry = NonNullable<NonNullable<ChaosTestResults['run']['audit']>['accept']>[number];
+
+/** An entry, and its use in one run. */
+export interface Acceptance extends AcceptEntry {
+  readonly status: 'matched' | 'matched nothing' | 'fixed' | 'expired' | 'not tested';
+  /** The experiments that had the failure, or else those in which the check gave a verdict. */
+  readonly experiments: string[];
+  /** The ids of the findings that it has accepted. */
+  readonly hides: readonly string[];
+}
+
+/** The experiments of an entry in which this run could have missed its finding. */
+export function untestedOf({ check, experiments = [] }: AcceptEntry, result: ChaosTestResults): readonly string[] {
+  const isTested = (detail: ExperimentResult): boolean =>
+    (detail.withoutFindings ?? detail).verdict === 'pass' &&
+    detail.isPartial !== true &&
+    result.run.settings.failureRate !== 0 &&
+    !detail.checks.some(({ name, verdict }) => name === check && verdict === 'inconclusive') &&
+    !detail.leftOut?.some(({ what }) => what === check) &&
+    // A failure that did not repeat may be this one.
+    ![...(detail.warnings ?? []), ...(detail.accepted ?? [])].some(({ name }) => name === 'same-outcome');
+  return experiments.filter((name) => !detailsOf(result).some((detail) => detail.id === name && isTested(detail)));
+}
+
+export function acceptancesOf(result: ChaosTestResults): readonly Acceptance[] {
+  const findings = findingsOfRun(result);
+  return (result.run.audit?.accept ?? []).map((entry): Acceptance => {
+    const { finding, check, experiments = [] } = entry;
+    const covers = (detail: ExperimentResult): boolean =>
+      entry.in?.some((name) => name === detail.id || name === suiteOf(detail)) ?? true;
+    const matches = findings
+      .filter((one) => (finding === undefined ? one.check === check : one.id === finding))
+      .flatMap(({ id, occurrences }) =>
+        occurrences.filter(({ detail }) => covers(detail)).map(({ detail }) => ({ id, name: detail.id })),
+      );
+    const judged = detailsOf(result)
+      .filter(
+        (detail) =>
+          covers(detail) && detail.checks.some(({ name, verdict }) => name === check && verdict !== 'inconclusive'),
+      )
+      .map(({ id }) => id);
+    const unused = { ...entry, experiments: finding === undefined ? judged : experiments, hides: [] };
+    if (matches.length === 0 && experiments.length > 0 && untestedOf(entry, result).length === 0)
+      return { ...unused, status: 'fixed' };
+    if (entry.isExpired) return { ...unused, status: 'expired' };
+    if (matches.length === 0)
+      return { ...unused, status: finding === undefined && judged.length > 0 ? 'matched nothing' : 'not tested' };
+    const distinct = (key: 'id' | 'name'): string[] => [...new Set(matches.map((one) => one[key]))];
+    return { ...entry, status: 'matched', experiments: distinct('name'), hides: distinct('id') };
+  });
+}
+
+/** A sentence for each entry that has expired, or whose failure the run has looked for and not found. */
+export const staleAcceptances = (result: ChaosTestResults): readonly string[] =>
+  acceptancesOf(result).flatMap(
+    ({ check, finding = check, why, title = why, file = 'accept', until, status, experiments }) => {
+      const entry = `the entry of ${file} for ${finding} (${title})`;
+      if (status === 'expired') return `${entry} expired on ${until}, and accepts nothing`;
+      if (status === 'fixed') return `${entry} is fixed`;
+      return status === 'matched nothing' ? `${entry} matched nothing in ${experiments.join(', ')}` : [];
+    },
+  );

@@ -1,0 +1,47 @@
+import {
+  type ChaosTestResults,
+  type Consequence,
+  type Finding,
+  type FindingWithEvidence,
+  type Frame,
+  findingsIn,
+  findingsOf,
+} from '@qflow/core';
+import { detailsOf } from '../details.ts';
+import { counted } from '../quantities.ts';
+
+/** From the checks, since `findings` has no evidence and older results lack it. */
+export const findingsOfRun = (result: ChaosTestResults): readonly FindingWithEvidence[] =>
+  findingsIn(detailsOf(result));
+
+export const consequenceWords: Readonly<Record<Consequence, string>> = {
+  data: 'Wrong data',
+  crash: 'Crash or outage',
+  other: 'Failed check',
+  leftover: 'Leftover',
+  minor: 'Minor',
+};
+
+export const statusWords = { new: 'fail', warning: 'warning', accepted: 'accepted' } as const;
+
+/** `2 new, 1 warning, 3 accepted`. */
+export const findingCounts = (findings: readonly Finding[]): string =>
+  (['new', 'warning', 'accepted'] as const)
+    .flatMap((status) => {
+      const count = findings.filter((one) => one.status === status).length;
+      return count === 0 ? [] : status === 'warning' ? counted(count, status) : `${count} ${status}`;
+    })
+    .join(', ');
+
+/** `cards.js:12 in spend`. */
+export const frameText = ({ function: name, file, line }: Frame): string =>
+  [file && [file, line].filter(Boolean).join(':'), name].filter(Boolean).join(' in ');
+
+/** The distinct places of a finding. */
+export const placeTexts = ({ places }: Finding): readonly string[] => [...new Set(places.map(frameText))];
+
+/** `3 cases of races/pay, races/refund`. */
+export function extentOf({ occurrences, experiments }: FindingWithEvidence): string {
+  const cases = occurrences.flatMap(({ check }) => findingsOf(check)).flatMap((one) => one.cases);
+  return `${cases.length === 0 ? '' : `${counted(cases.length, 'case')} of `}${experiments.join(', ')}`;
+}

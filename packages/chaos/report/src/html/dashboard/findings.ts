@@ -1,0 +1,49 @@
+import { type ChaosTestResults, type CodePlace, type FindingWithEvidence, findingsOf } from '@qflow/core';
+import { staleAcceptances } from '../../findings/acceptances.ts';
+import {
+  consequenceWords,
+  extentOf,
+  findingCounts,
+  findingsOfRun,
+  frameText,
+  placeTexts,
+} from '../../findings/wording.ts';
+import { type Markup, markup } from '../../markup.ts';
+import { storyOfCheck } from '../../story/story.ts';
+import { trailOf } from '../../story/trail.ts';
+import { capital } from '../../story/wording.ts';
+import type { HrefOf } from '../anchor.ts';
+import { differences, sequence } from '../cases.ts';
+
+const tones = { new: 'fail', warning: 'inconclusive', accepted: 'untested' } as const;
+
+/** A row for each finding, which opens to its evidence. */
+export function findings(result: ChaosTestResults, hrefOf: HrefOf): Markup {
+  const all = findingsOfRun(result);
+  const stale = staleAcceptances(result);
+  if (all.length + stale.length === 0) return markup``;
+  const worst =
+    (['new', 'warning'] as const).find((wanted) => all.some(({ status }) => status === wanted)) ?? 'accepted';
+  return markup`<section class="card findings ${tones[worst]}"><h2>Findings <small>${findingCounts(all)}</small></h2>
+${all.map((one) => row(one, hrefOf, all.length === 1))}${stale.map((line) => markup`<p>${capital(line)}.</p>\n`)}</section>`;
+}
+
+function row(finding: FindingWithEvidence, hrefOf: HrefOf, isAlone: boolean): Markup {
+  const { id, status, consequence, title, summary, places, cure, excuse, why, again } = finding;
+  const [{ detail, check }] = finding.occurrences;
+  const [ofCase] = findingsOf(check);
+  const { done, seen } = storyOfCheck(detail, check);
+  const { requests, logs } = trailOf(check);
+  const labelled = Object.entries({ Cure: cure, Note: excuse, 'Accepted because': why });
+  const gist = ofCase === undefined ? `${seen} ${done}` : (placeTexts(finding)[0] ?? extentOf(finding));
+  return markup`<details${isAlone && ofCase ? markup` open` : ''}><summary><span><span class="verdict ${tones[status]}">${status}</span> ${consequenceWords[consequence]}</span>
+<span><b>${title}</b> <small>${gist}</small></span></summary>
+${ofCase === undefined ? '' : markup`<p>${check.name}: ${summary}</p>`}<div class="finding">${ofCase === undefined ? '' : sequence(ofCase)}
+<div>${ofCase === undefined ? '' : differences(ofCase)}${labelled.map(([label, text]) => (text === undefined ? '' : markup`<p><b>${label}</b> ${text}</p>`))}${places.map(place)}
+${requests.length + logs.length === 0 ? '' : markup`<pre>${[...requests, ...logs].join('\n')}</pre>`}
+<p class="quiet">Finding <code>${id}</code>, in <a href="${hrefOf(detail)}">${extentOf(finding)}</a>. Again: <code>${again}</code></p></div></div></details>
+`;
+}
+
+const place = ({ call, callers = [], ...frame }: CodePlace): Markup =>
+  markup`<details><summary><b>At</b> <code>${frameText(frame)}</code></summary><pre>${[call ?? 'throws the error', ...callers.map((one) => `from ${frameText(one)}`)].join('\n')}</pre></details>`;

@@ -1,0 +1,24 @@
+import { type ChaosTestResults, wasInjected } from '@qflow/core';
+import { untestedIn } from '../../analysis/untested.ts';
+import { detailsOf } from '../../details.ts';
+import { type Markup, markup } from '../../markup.ts';
+import { counted } from '../../quantities.ts';
+
+/** The audit record names them all. */
+const MOST_NAMES = 6;
+
+/** The gaps of a run, each with its reason. The grid beside it shows the experiments that were run. */
+export function notTested(result: ChaosTestResults): Markup {
+  const { never, notNow } = untestedIn(result, []);
+  const partial = detailsOf(result).flatMap(({ id, isPartial, cases = [] }) =>
+    isPartial
+      ? { subjects: [`the rest of ${id}`], reason: `only ${counted(cases.filter(wasInjected).length, 'case')} ran` }
+      : [],
+  );
+  const gaps = [...partial, ...never, ...notNow];
+  if (gaps.length === 0) return markup``;
+  const namesOf = (all: readonly string[]): string =>
+    `${all.slice(0, MOST_NAMES).join(', ')}${all.length > MOST_NAMES ? ` and ${all.length - MOST_NAMES} more` : ''}`;
+  return markup`<section class="card"><h2>Not tested</h2>
+<ul>${gaps.map(({ subjects, reason }) => markup`<li>${namesOf(subjects)} <span class="quiet">– ${reason}</span></li>\n`)}</ul></section>`;
+}
