@@ -1,3 +1,4 @@
+import { rules as all } from './rules.ts';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -281,4 +282,8 @@ describe.each(Object.entries(twins))('%s', (rule, [suite, program, alsoBroken = 
     expect(rules).toEqual([]);
     expect(cases).not.toEqual([]);
   });
+});
+
+test('every rule has its twins', () => {
+expect(Object.keys(twins).sort()).toEqual(Object.keys(all).sort());
 });
