@@ -227,7 +227,7 @@ export default {
         // Each entry of a package.json is an index of its own.
         pathNot: [
           '^packages/$1/src/',
-          '^packages/[^/]+/[^/]+/src/(child/|compliance/|containers/|containers/agent/|processes/toxiproxy/|programs/|leftovers/|qflow/|readers/|results/|schedules/|secrets/|terminal/)?index\\.ts$',
+          '^packages/[^/]+/[^/]+/src/(child/|compliance/|containers/|containers/agent/|processes/toxiproxy/|programs/|leftovers/|qflow/|readers/|results/|schedules/|secrets/|terminal/|testing/)?index\\.ts$',
         ],
       },
     },

@@ -1,10 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { tappedLink } from '@qflow/environments/testing';
 import pg from 'pg';
-import {
-  host,
-  startPostgres,
-  tappedLink,
-} from '../../packages/chaos/environments/dist/deployment/links/calls/testing/servers.js';
+import { host, startPostgres } from '../../packages/chaos/protocols/dist/testing/servers.js';
 import { type Figure, quantile } from './figure.ts';
 
 const queries = 5_000;

@@ -15,14 +15,14 @@ const { links, locate, nodes, clock } = await docker().deploy({
   history: recordHistory(() => undefined),
   tapsCalls: true,
 });
-await links.tap.set({
-  from: ['web-app'],
-  to: ['store'],
-  shape: 'POST /notes',
-  occurrence: 1,
-  skipsEmpty: false,
-  action: 'hold',
-});
+const trap = (action) =>
+  links.tap.set({ from: ['web-app'], to: ['store'], shape: 'POST /notes', occurrence: 1, skipsEmpty: false, action });
+async function trapped() {
+  while ((await links.tap.read()).trapped === null) await clock.sleep(20);
+}
+await trap('hold-request');
 process.send(locate(nodes[0]).url);
-while ((await links.tap.read()).trapped === null) await clock.sleep(20);
+await trapped();
+await trap('hold');
+await trapped();
 process.send('held');

@@ -1,29 +1,26 @@
 // Real servers and their own clients, through the decoders: which calls count as writes?
-import { execFile, execFileSync, spawn } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
-import { chmodSync, existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
-import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { findProgram } from '@qflow/host';
-import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { needs } from '../../../../tests/support/needs.ts';
 import { decode } from './decode.ts';
 import { purposeOfResponse } from './packets.ts';
 import { purposeOfCommand } from './redis/commands.ts';
+import { host, postgresProgram, run, type Server, startPostgres, startRedis } from './testing/servers.ts';
 import { CallLog } from './wire/call-log.ts';
 import type { Purpose } from './wire/response-loss.ts';
 import { type Completed, Session } from './wire/session.ts';
 
-const run = promisify(execFile);
-let place: string;
-beforeAll(() => {
-  place = mkdtempSync('/tmp/purposes-');
-  chmodSync(place, 0o777);
-  return () => rmSync(place, { recursive: true });
-});
+let real: Server;
+const starting = (start: () => Promise<Server>) => async () => {
+  real = await start();
+  return real.stop;
+};
 
-async function proxyTo(socket: string) {
+async function proxy() {
   const seen = { purposes: [] as Purpose[], ofRelay: [] as Purpose[] };
   class Recording extends Session {
     override respond(bytes: Buffer, completed: readonly Completed[]): void {
@@ -33,7 +30,7 @@ async function proxyTo(socket: string) {
     }
   }
   const server = createServer((caller) => {
-    const dependency = connect(socket);
+    const dependency = connect(real.port, host);
     const close = () => void caller.destroy();
     const wire = {
       toDependency: (bytes: Buffer) => void dependency.write(bytes),
@@ -53,30 +50,11 @@ async function proxyTo(socket: string) {
   return { seen, port: (server.address() as { port: number }).port };
 }
 
-async function started(program: string, words: string[], ready: string, user = {}) {
-  const child = spawn(program, words, { cwd: place, ...user });
-  const said: Buffer[] = [];
-  for (const stream of [child.stdout, child.stderr]) stream.on('data', (text) => said.push(text));
-  await vi.waitUntil(() => said.join('').toLowerCase().includes(ready), { timeout: 60_000 });
-  return async () => void (await Promise.all([once(child, 'exit'), child.kill('SIGINT')]));
-}
-
-const versions = '/usr/lib/postgresql';
-const bin = existsSync(versions) ? join(versions, readdirSync(versions)[0]!, 'bin') : '';
-
-describe('PostgreSQL', needs(existsSync(join(bin, 'initdb')), 'PostgreSQL: apt-get install postgresql'), () => {
-  beforeAll(async () => {
-    const user = process.getuid!() === 0 ? { uid: 65_534, gid: 65_534 } : {};
-    await run(join(bin, 'initdb'), ['--no-sync', '-A', 'trust', '-U', 'postgres', 'data'], { cwd: place, ...user });
-    const stop = await started(
-      join(bin, 'postgres'),
-      ['-D', 'data', '-k', place, '-h', '', '-F'],
-      'ready to accept',
-      user,
-    );
-    await run(join(bin, 'psql'), ['-h', place, '-U', 'postgres', '-c', 'CREATE TABLE t (a int, update text)']);
-    return stop;
-  });
+describe('PostgreSQL', needs(existsSync(postgresProgram('initdb')), 'PostgreSQL: apt-get install postgresql'), () => {
+  const psql = (port: number, sql: string) =>
+    run(postgresProgram('psql'), ['-X', `postgres://postgres@${host}:${port}`, '-c', sql]);
+  beforeAll(starting(startPostgres));
+  beforeAll(async () => void (await psql(real.port, 'CREATE TABLE t (a serial, update text)')));
   const insert = 'WITH x AS (INSERT INTO t VALUES (1) RETURNING a) SELECT * FROM x';
 
   // The third column is the relay's verdict, which has only the response.
@@ -91,6 +69,7 @@ describe('PostgreSQL', needs(existsSync(join(bin, 'initdb')), 'PostgreSQL: apt-g
     ['EXPLAIN ANALYZE INSERT INTO t VALUES (1)', 'write', 'read'],
     ['EXPLAIN (COSTS off, ANALYZE) UPDATE t SET a = 1', 'write', 'read'],
     [`PREPARE p AS ${insert}; EXECUTE p`, 'write', 'read'],
+    ["SELECT setval('t_a_seq', 1)", 'write', 'read'],
     ['TRUNCATE t', 'write', 'write'],
     ['BEGIN; INSERT INTO t VALUES (1); COMMIT AND CHAIN', 'write', 'write'],
     ['INSERT INTO t VALUES (1); SELECT 1', 'write', 'write'],
@@ -104,18 +83,17 @@ describe('PostgreSQL', needs(existsSync(join(bin, 'initdb')), 'PostgreSQL: apt-g
     ['BEGIN; INSERT INTO t VALUES (1); ROLLBACK', 'read', 'read'],
     ['INSERT INTO t VALUES (1); SELECT 1/0', 'read', 'read'],
   ])('%s is a %s', async (sql, purpose, ofRelay) => {
-    const { seen, port } = await proxyTo(join(place, '.s.PGSQL.5432'));
-    const psql = run(join(bin, 'psql'), ['-X', `postgres://postgres@127.0.0.1:${port}`, '-c', sql]);
-    await psql.catch(({ stderr }) => expect(stderr).toContain('division by zero'));
+    const { seen, port } = await proxy();
+    await psql(port, sql).catch(({ stderr }) => expect(stderr).toContain('division by zero'));
 
     expect([seen.purposes, seen.ofRelay.at(-1)]).toEqual([['setup', purpose], ofRelay]);
   });
 });
 
 describe('Redis', needs(Boolean(findProgram('redis-server')), 'Redis: apt-get install redis-server'), () => {
-  beforeAll(() => started('redis-server', ['--port', '0', '--unixsocket', 'redis', '--save', ''], 'ready to accept'));
+  beforeAll(starting(startRedis));
   const cli = (...words: string[]) =>
-    execFileSync('redis-cli', ['-s', join(place, 'redis'), ...words], { encoding: 'utf8' });
+    execFileSync('redis-cli', ['-p', String(real.port), ...words], { encoding: 'utf8' });
 
   test('every command that the server flags as read-only is a read, and every one that it flags as a write is one', () => {
     type Entry = [string, number, string[], ...unknown[]];
@@ -143,7 +121,7 @@ describe('Redis', needs(Boolean(findProgram('redis-server')), 'Redis: apt-get in
     ],
     [['MULTI', 'GET k', 'EXEC', 'MULTI', 'SET k 1', 'EXEC'], 'read setup read read setup write'],
   ])('the replies to %j stay paired', async (commands, expected) => {
-    const { seen, port } = await proxyTo(join(place, 'redis'));
+    const { seen, port } = await proxy();
     const encoded = (words: string[]) =>
       `*${words.length}\r\n${words.map((word) => `$${word.length}\r\n${word}\r\n`).join('')}`;
     const client = connect(port, '127.0.0.1');

@@ -2,13 +2,8 @@ import { readFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import { unescape as unescapeUrl } from 'node:querystring';
 import type { Service } from '@qflow/core';
+import { protocolNamed, protocols } from '@qflow/protocols';
 import type { Model, ModelService } from './model.ts';
-
-const stores = [
-  { protocol: 'postgres', port: 5_432, named: /^(postgres|postgis|pgvector|timescaledb)/ },
-  { protocol: 'mysql', port: 3_306, named: /^(mysql|mariadb)/ },
-  { protocol: 'redis', port: 6_379, named: /^(redis|valkey)/ },
-] as const;
 
 /** The protocol of a service and its usual port, by the URL of a caller or else by the image. */
 export function protocolOf(
@@ -16,13 +11,8 @@ export function protocolOf(
   image: string | undefined,
 ): { protocol?: NonNullable<Service['protocol']>; port?: number } {
   if (url?.startsWith('http://')) return { protocol: 'http' };
-  return stores.find(({ named }) => named.test(url ?? image?.split('/').at(-1) ?? '')) ?? {};
-}
-
-interface Login {
-  readonly user?: string | undefined;
-  readonly password?: string | undefined;
-  readonly database?: string | undefined;
+  const store = protocols.find(({ images }) => images?.named.test(url ?? image?.split('/').at(-1) ?? ''));
+  return store === undefined ? {} : { protocol: store.name, port: store.port };
 }
 
 /**
@@ -37,7 +27,7 @@ export function storeUrl(protocol: string, reached: string, service: ModelServic
     database: unescapeUrl(pathname.slice(1)),
   };
   const variable = (...names: readonly string[]) => names.map((name) => variableOf(name, service, model)).find(Boolean);
-  const logins = loginsOf(protocol, ofCaller, variable, service.command ?? []);
+  const logins = protocolNamed(protocol)?.images?.logins({ variable, command: service.command ?? [] }, ofCaller) ?? [];
   const {
     user = '',
     password = '',
@@ -45,31 +35,6 @@ export function storeUrl(protocol: string, reached: string, service: ModelServic
   } = logins.find((one) => one.password) ?? logins.find((one) => one.user) ?? ofCaller;
   const [name, word, path] = [user, password, ofCaller.database || database].map(encodeURIComponent);
   return `${protocol}://${name}:${word}@${host}/${path}`;
-}
-
-function loginsOf(
-  protocol: string,
-  ofCaller: Login,
-  variable: (...names: readonly string[]) => string | undefined,
-  command: readonly string[],
-): readonly Login[] {
-  if (protocol === 'postgres') {
-    const user = variable('POSTGRES_USER', 'POSTGRESQL_USERNAME') ?? 'postgres';
-    const password = variable('POSTGRES_PASSWORD', 'POSTGRESQL_PASSWORD');
-    const own = { user, password, database: variable('POSTGRES_DB', 'POSTGRESQL_DATABASE') ?? user };
-    return password ? [own] : [ofCaller, own];
-  }
-  if (protocol === 'mysql') {
-    const either = (name: string) => variable(`MARIADB_${name}`, `MYSQL_${name}`);
-    const database = either('DATABASE');
-    const root = { user: 'root', password: either('ROOT_PASSWORD'), database };
-    return [root, { user: either('USER'), password: either('PASSWORD'), database }, ofCaller];
-  }
-  const flag = command.indexOf('--requirepass');
-  const [, inScript] = /--requirepass\s+["']?([^\s"']+)/.exec(`${command.join(' ')} ${variable('REDIS_ARGS')}`) ?? [];
-  const required = (flag < 0 ? inScript : command[flag + 1])?.replaceAll('$$', '$');
-  const password = required?.replace(/^\$\{?(\w+)\}?$/, (whole, name) => variable(name) ?? whole);
-  return [{ password }, ofCaller, { password: variable('REDIS_PASSWORD', 'VALKEY_PASSWORD') }];
 }
 
 /** The official images also take `NAME_FILE`, with the path of a secret. */

@@ -1,5 +1,22 @@
+/**
+ * The protocols that proxies decode. `@qflow/protocols` has everything else about them.
+ * `connectsOnDemand`: its usual clients try a new connection for each call, and do not pause by themselves after a failure.
+ */
+const decoded = {
+  http: { connectsOnDemand: true },
+  mysql: { connectsOnDemand: false },
+  postgres: { connectsOnDemand: true },
+  redis: { connectsOnDemand: false },
+};
+
+export type DecodedProtocol = keyof typeof decoded;
+
 /** As told by the first bytes of a connection. `http` is HTTP/1 without TLS. */
-export type CallProtocol = 'http' | 'http2' | 'mysql' | 'postgres' | 'redis' | 'tls' | 'unknown';
+export type CallProtocol = DecodedProtocol | 'http2' | 'tls' | 'unknown';
+
+/** Undefined for a protocol that is not decoded. */
+export const clientsOf = (protocol: CallProtocol | null): { readonly connectsOnDemand: boolean } | undefined =>
+  decoded[protocol as DecodedProtocol];
 
 /** One request to a dependency, as its caller experienced it. It holds nothing of the payload. */
 export type Call = {

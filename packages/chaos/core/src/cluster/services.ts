@@ -1,3 +1,4 @@
+import type { DecodedProtocol } from './calls.ts';
 import { CLIENTS } from './controls.ts';
 import type { ClusterNode } from './node.ts';
 import { type NodeSelection, serviceNamedBy } from './selection.ts';
@@ -18,7 +19,7 @@ export interface Service {
   /** The names of the services that it may call. */
   readonly calls?: readonly string[];
   /** The protocol that its callers speak, where the description tells. */
-  readonly protocol?: 'http' | 'mysql' | 'postgres' | 'redis';
+  readonly protocol?: DecodedProtocol;
   /** A limit of faulty nodes that its operators have set. No experiment may exceed it. */
   readonly budget?: { readonly name: string; readonly nodes: number };
   /** It runs without the framework, so only its links can fail. */

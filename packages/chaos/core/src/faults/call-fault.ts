@@ -85,14 +85,7 @@ function describeProbe({ from, to, status, isComplete }: CallProbe & Pick<CallTr
   return `a probe from ${from} to ${to} got ${response}`;
 }
 
-const protocolNames = {
-  http2: 'HTTP/2',
-  mysql: 'the MySQL protocol',
-  postgres: 'the PostgreSQL protocol',
-  redis: 'the Redis protocol',
-  tls: 'TLS',
-  unknown: 'an unknown protocol',
-};
+const opaqueNames: Partial<Record<string, string>> = { http2: 'HTTP/2', tls: 'TLS', unknown: 'an unknown protocol' };
 
 /** A hit of an earlier injection counts too: a circuit breaker may have been open ever since. */
 async function whyNoCallIsHit(cluster: Cluster, victims: readonly ClusterNode[], { kind }: CallRule) {
@@ -102,7 +95,7 @@ async function whyNoCallIsHit(cluster: Cluster, victims: readonly ClusterNode[],
     if (links.some(({ hitBy }) => hitBy.includes(kind))) return null;
     const used = links.find(({ protocol }) => protocol === 'http') ?? links.find(({ protocol }) => protocol !== null);
     if (kind !== 'response-loss' && used?.protocol && used.protocol !== 'http') {
-      return `${used.from} calls ${used.to} over ${protocolNames[used.protocol]}, and this fault needs HTTP/1 without TLS`;
+      return `${used.from} calls ${used.to} over ${opaqueNames[used.protocol] ?? `the ${used.protocol} protocol`}, and this fault needs HTTP/1 without TLS`;
     }
     if (cluster.clock.nowNs() >= deadlineNs) {
       const missing = kind === 'http-truncation' ? 'no response had a body' : 'no call was hit';

@@ -1,4 +1,5 @@
 import type { LinkTraffic, Service } from '@qflow/core';
+import { traitsOf } from '@qflow/protocols';
 import type { Application } from './application.ts';
 import { APP_SUITE } from './experiment.ts';
 import { byRole } from './suite.ts';
@@ -97,6 +98,6 @@ const joins = (one: Service, other: Service, from: string, to: string): boolean 
 
 /** How likely a service is to hold the application's data. */
 function guessFor({ name, protocol }: Service): number {
-  if (protocol === 'postgres' || protocol === 'mysql' || databaseName.test(name)) return 1;
+  if (traitsOf(protocol ?? 'unknown').hasTransactions || databaseName.test(name)) return 1;
   return cacheName.test(name) ? -1 : 0;
 }

@@ -1,19 +1,15 @@
 import { unescape as decode } from 'node:querystring';
+import { protocols } from '@qflow/protocols';
 
 /** The placeholders that a database has beside its address, as in `{db.user}`. */
 export const DATABASE_PARTS = ['user', 'name', 'jdbc'];
 
-const jdbcDrivers = new Map([
-  ['postgres', 'postgresql'],
-  ['postgresql', 'postgresql'],
-  ['mysql', 'mysql'],
-  ['mariadb', 'mariadb'],
-]);
+const schemes = new Map(protocols.flatMap((one) => Object.entries(one.schemes)));
 
 /** The values of these placeholders, as far as the URL has them. */
 export function databasePartsOf(url: string): ReadonlyMap<string, string> {
   const { protocol, username, host, pathname, search } = new URL(url);
-  const driver = jdbcDrivers.get(protocol.replace(/[+:].*/, ''));
+  const driver = schemes.get(protocol.replace(/[+:].*/, ''))?.jdbc;
   const parts = {
     user: decode(username),
     name: decode(pathname.slice(1)),

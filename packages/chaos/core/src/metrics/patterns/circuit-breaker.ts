@@ -1,3 +1,4 @@
+import { clientsOf } from '../../cluster/calls.ts';
 import { absent, type Finding, notObserved, present, time } from './finding.ts';
 import { gapsIn, hasFailed, isFullLoad, lengthOf, startedIn, type Traffic, usualGapMs, within } from './traffic.ts';
 
@@ -10,8 +11,7 @@ export function circuitBreaker(traffic: Traffic): Finding | null {
   const [window] = traffic.windows;
   // Under silence a full pool stops the calls too, and under 429 Retry-After does.
   if (under !== 'error' && under !== 'down') return null;
-  if (protocol !== 'http' && protocol !== 'postgres')
-    return notObserved('a client that waits to reconnect looks the same');
+  if (!clientsOf(protocol)?.connectsOnDemand) return notObserved('a client that waits to reconnect looks the same');
 
   const usualMs = usualGapMs(baseline, calls);
   const failed = startedIn(window, calls).filter(hasFailed);

@@ -1,4 +1,4 @@
-import type { Call, CallProtocol } from '../../cluster/calls.ts';
+import { type Call, type CallProtocol, clientsOf } from '../../cluster/calls.ts';
 import type { PatternFinding } from '../../result/pattern.ts';
 import type { Span } from '../measured.ts';
 import { quantile } from './finding.ts';
@@ -34,8 +34,7 @@ export const within = <Item extends Span>(span: Span, items: readonly Item[]): r
 
 export const hasFailed = ({ outcome }: TimedCall): boolean => outcome !== 'ok' && outcome !== 'open';
 
-export const isDecoded = ({ protocol }: Traffic): boolean =>
-  ['http', 'mysql', 'postgres', 'redis'].includes(protocol ?? '');
+export const isDecoded = ({ protocol }: Traffic): boolean => clientsOf(protocol) !== undefined;
 
 export function grouped<Item, Key>(items: readonly Item[], keyOf: (item: Item) => Key): ReadonlyMap<Key, Item[]> {
   const groups = new Map<Key, Item[]>();

@@ -1,7 +1,7 @@
 import type { DirectedLink, Trap } from '@qflow/core';
 import type { Tap } from '@qflow/protocols';
 import { activeRules } from './active-rules.ts';
-import { probeCall } from './calls/probe.ts';
+import { probeCall } from './call-probe.ts';
 import type { Link } from './link.ts';
 import type { RuleRequest } from './rule.ts';
 

@@ -1,20 +1,18 @@
 import { isIPv4 } from 'node:net';
 import type { Listening, Service } from '@qflow/core';
+import { protocols } from '@qflow/protocols';
 
 export type Address = Listening['link'];
 
-const schemes: ReadonlyMap<string, { readonly port: number; readonly protocol?: Service['protocol'] }> = new Map([
-  ['http', { port: 80, protocol: 'http' }],
+const schemes = new Map<string, { readonly port: number; readonly protocol?: Service['protocol'] }>([
   ['https', { port: 443 }],
-  ['postgres', { port: 5432, protocol: 'postgres' }],
-  ['postgresql', { port: 5432, protocol: 'postgres' }],
-  ['redis', { port: 6379, protocol: 'redis' }],
   ['rediss', { port: 6379 }],
-  ['mysql', { port: 3306, protocol: 'mysql' }],
-  ['mariadb', { port: 3306, protocol: 'mysql' }],
   ['amqp', { port: 5672 }],
   ['mongodb', { port: 27_017 }],
   ['nats', { port: 4222 }],
+  ...protocols.flatMap(({ name, port, schemes }) =>
+    Object.keys(schemes).map((one) => [one, { port, protocol: name }] as const),
+  ),
 ]);
 
 /** SQLAlchemy appends its driver, as in `postgresql+asyncpg:`. */

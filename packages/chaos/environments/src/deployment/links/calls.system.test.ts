@@ -14,8 +14,8 @@ import {
 import { hostClock } from '@qflow/host';
 import { createRandom } from '@qflow/links';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
-import { linkControl } from '../link-control.ts';
-import { type Links, openLinks } from '../links.ts';
+import { linkControl } from './link-control.ts';
+import { type Links, openLinks } from './links.ts';
 
 const names = ['api', 'vault', 'web'];
 const nodes = { names: ['api'] };

@@ -1,10 +1,9 @@
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { chmodSync, existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { chmodSync, existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { openLinks } from '../../links.ts';
 
 export const host = '127.0.0.1';
 export const run = promisify(execFile);
@@ -68,10 +67,22 @@ export const startMariadb = (): Promise<Server> =>
     ];
   });
 
-/** A process of links in which `web` calls `db`, the server at this port. */
-export async function tappedLink(port: number) {
-  const services = ['web', 'db'].map((name) => ({ name, nodes: [name], tolerance: 0, calls: ['db'] }));
-  const links = await openLinks(['web', 'db'], `tap-${process.pid}`, services, true);
-  await links.lead(1, { host, port });
-  return { links, tap: links.tap!, port: links.address(0, 1).port };
-}
+export const pgbouncer = '/usr/sbin/pgbouncer';
+
+/** All its clients take turns on one session of the server. */
+export const startPgbouncer = (server: Server): Promise<Server> =>
+  start(/process up/, 'SIGKILL', (port, place) => {
+    const lines = [
+      '[databases]',
+      `postgres = host=${host} port=${server.port} user=postgres`,
+      '[pgbouncer]',
+      `listen_addr = ${host}`,
+      `listen_port = ${port}`,
+      'unix_socket_dir =',
+      'auth_type = any',
+      'pool_mode = transaction',
+      'default_pool_size = 1',
+    ];
+    writeFileSync(join(place, 'pooler.ini'), lines.join('\n'));
+    return [`${pgbouncer} pooler.ini`];
+  });

@@ -3,8 +3,8 @@ import { createServer, request } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { CallProbe } from '@qflow/core';
 import { CallLog } from '@qflow/protocols';
-import { openGate } from '../gate.ts';
-import type { Link } from '../link.ts';
+import { openGate } from './gate.ts';
+import type { Link } from './link.ts';
 
 const TIMEOUT_MS = 4_000;
 

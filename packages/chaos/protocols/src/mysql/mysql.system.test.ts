@@ -1,0 +1,106 @@
+import { existsSync } from 'node:fs';
+import { Readable } from 'node:stream';
+import mysql from 'mysql2/promise';
+import { beforeAll, describe, expect, test } from 'vitest';
+import { needs } from '../../../../../tests/support/needs.ts';
+import { calls, ended, lines, link, server, unchanged, withServer } from '../compliance/link.ts';
+import { readerCompliance, sqlEdits } from '../compliance/reader.ts';
+import { insert, ofSql, sqlCompliance } from '../compliance/sql.ts';
+import { tapCompliance } from '../compliance/tap.ts';
+import { MOST_ROWS } from '../state/mirror.ts';
+import { host, mariadbd, run, startMariadb } from '../testing/servers.ts';
+
+describe('MariaDB', needs(existsSync(mariadbd), 'MariaDB: apt-get install mariadb-server'), () => {
+  async function open(port: number, compress = false) {
+    const db = await mysql.createConnection({
+      host,
+      port,
+      user: 'root',
+      database: 'test',
+      multipleStatements: true,
+      compress,
+    });
+    db.on('error', () => {});
+    return {
+      db,
+      add: (key: string) => db.execute('INSERT INTO `notes` VALUES (?)', [key]),
+      count: async (key: string) => ((await db.query('SELECT * FROM notes WHERE name = ?', [key]))[0] as []).length,
+      control: (word: string) => db.query(word),
+      sql: async (text: string, values?: number[]) =>
+        (await (values ? db.execute(text, values) : db.query(text)))[0] as [],
+      kill: () => db.destroy(),
+    };
+  }
+  withServer(startMariadb);
+  tapCompliance(open, ofSql);
+  sqlCompliance(
+    open,
+    `create table seats (n int unique check (n > 0));
+    create function book(seat int) returns int begin insert into seats values (seat); return seat; end`,
+    ['lock tables seats write', 'delete from seats', 'unlock tables', 'select row_count()', 'delete from seats'],
+  );
+  beforeAll(async () => void (await (await open(server.port)).db.query('create table notes (name text)')));
+
+  test('its own client has transactions without BEGIN, which DDL commits', async () => {
+    const script =
+      "set autocommit = 0; insert into notes values ('it\\'s'); commit; delete from notes; create table more (a int)";
+    await unchanged((port) =>
+      run('mariadb', ['--no-defaults', '-h', host, `-P${port}`, '-uroot', 'test', '-e', script]),
+    );
+    expect(await lines()).toEqual([
+      `${insert}: ok open`,
+      'commit [insert notes]: ok durable',
+      'delete from notes: ok open',
+      'create table more (a int): ok durable',
+    ]);
+  });
+
+  test('packets of 16 MB, a local file and several results stay paired', async () => {
+    await unchanged(async (port) => {
+      const { db } = await open(port);
+      await db.execute('select concat(?)', ['x'.repeat(2 ** 24 + 1)]);
+      const infileStreamFactory = () => Readable.from(Array(300).fill(Buffer.from('\x03row\n')));
+      await db.query({ sql: "load data local infile 'rows' into table notes", infileStreamFactory });
+      await db.query('select * from notes; delete from notes');
+    });
+    expect(await lines()).toEqual([
+      'select concat (?): ok',
+      'load data local infile ? into table notes: ok durable',
+      'select * from notes; delete from notes: ok durable',
+    ]);
+  });
+
+  test('a compressed connection passes, and gives no calls', async () => {
+    await unchanged(async (port) => (await open(port, true)).add('a'));
+    expect([ended, await link.links.calls.traffic()]).toMatchObject([[], [{ protocol: 'unknown' }]]);
+  });
+
+  const execute = async (text: string) => (await open(server.port)).db.query(text);
+  const { reader, valuesBy } = readerCompliance({
+    protocol: 'mysql',
+    database: 'test',
+    execute,
+    edits: sqlEdits,
+    flood: [`create table large engine = myisam select seq from seq_0_to_${MOST_ROWS}`, 'drop table large'],
+    sessionState: /^(set|prepare|use|lock)/,
+  });
+
+  test('the reader shows the current rows of a system-versioned table', async () => {
+    await execute(
+      'create table kept (id int primary key, value int) with system versioning; insert into kept values (1, 1)',
+    );
+    expect(await valuesBy('update kept set value = 2')).toEqual(['kept 1>2']);
+  });
+
+  test('the reader counts the named locks that calls have taken, until their release', async () => {
+    const [{ db }, { store }] = [await open(link.port), await reader()];
+    expect(await store.sessionLocks!()).toBe(0);
+    await db.query('select get_lock(?, 1)', ["Zoë's"]);
+    await db.execute('select ?, GET_LOCK(?, ?)', [null, 'x'.repeat(100), 1]);
+    await db.execute("select get_lock(concat('account-', ?), 1)", [7]);
+    for (const call of await calls()) store.onCall!(call);
+    expect(await store.sessionLocks!()).toBe(3);
+    await db.query("do release_lock('account-7')");
+    expect(await store.sessionLocks!()).toBe(2);
+  });
+});
