@@ -38,13 +38,11 @@ export function readerCompliance({ protocol, database, execute, edits, flood, se
     mirror.forgetChanges();
     await execute(text);
     await store.refresh();
-    return mirror
-      .changes()
-      .map(({ key, before, after, ...rest }) => ({
-        ...rest,
-        before: before && JSON.parse(before),
-        after: after && JSON.parse(after),
-      }));
+    return mirror.changes().map(({ key, before, after, ...rest }) => ({
+      ...rest,
+      before: before && JSON.parse(before),
+      after: after && JSON.parse(after),
+    }));
   }
 
   /** Each change of the column `value`, as in "items 10>11". */
