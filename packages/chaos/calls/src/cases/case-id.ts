@@ -15,8 +15,14 @@ export function nameOfCall({ caller, dependency, shape, occurrence }: Point): st
   return `${caller} → ${dependency}: ${clipped}${occurrence > 1 ? ` (no. ${occurrence})` : ''}`;
 }
 
+const digestOf = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 8);
+
+/** Whether the id or the name of a case belongs to this endpoint. */
+export const isCaseOf = (endpoint: string, idOrName: string): boolean =>
+  idOrName.startsWith(`${digestOf(endpoint)}-`) || idOrName.startsWith(`${endpoint}, `);
+
 /** The id, the name and the row of each case of one experiment. */
-export function identitiesOf(cases: readonly Pick<Case, 'call' | 'fault'>[]) {
+export function identitiesOf(cases: readonly Pick<Case, 'call' | 'fault'>[], endpoint?: string) {
   const counts = new Map<string, number>();
   return cases.map(({ fault, call: given }) => {
     // Two long statements may begin alike.
@@ -24,6 +30,7 @@ export function identitiesOf(cases: readonly Pick<Case, 'call' | 'fault'>[]) {
     counts.set(`${fault} ${given}`, count);
     const call = count === 1 ? given : `${given} [${count}]`;
     const name = `${fault}: ${call}`;
-    return { id: createHash('sha256').update(name).digest('hex').slice(0, 8), name, call, fault };
+    if (endpoint === undefined) return { id: digestOf(name), name, call, fault };
+    return { id: `${digestOf(endpoint)}-${digestOf(name)}`, name: `${endpoint}, ${name}`, call, fault, endpoint };
   });
 }

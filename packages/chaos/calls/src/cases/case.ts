@@ -25,6 +25,8 @@ export interface Case {
   readonly call: string;
   readonly fault: string;
   readonly point?: Point;
+  /** It holds the implicit commit of that call, and not its response. */
+  readonly isBeforeCommit?: boolean;
   /** One for each lane of a race, and otherwise one for both lanes. Absent: the case is the same for every operation. */
   readonly requests?: readonly CaseRequest[];
   /** Lower ranks find more bugs, and run first. */

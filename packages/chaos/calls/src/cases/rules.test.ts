@@ -1,10 +1,10 @@
-import { rules as all } from './rules.ts';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { charge, debit, retried, type Suite, scratchFolder, simulate } from '../testing/simulate.ts';
 import type { Handler, Program } from '../testing/simulated-application.ts';
 import type { RuleName } from './alarm.ts';
+import { rules as all } from './rules.ts';
 
 /** A program with a bug, or its sound twin. */
 type Twins = readonly [Suite, (bug: boolean) => Program, alsoBroken?: readonly RuleName[]];
@@ -285,5 +285,5 @@ describe.each(Object.entries(twins))('%s', (rule, [suite, program, alsoBroken = 
 });
 
 test('every rule has its twins', () => {
-expect(Object.keys(twins).sort()).toEqual(Object.keys(all).sort());
+  expect(Object.keys(twins).sort()).toEqual(Object.keys(all).sort());
 });

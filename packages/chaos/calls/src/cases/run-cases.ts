@@ -16,24 +16,38 @@ type Context = Pick<Harness, 'run' | 'application' | 'masks' | 'record'>;
 type Planned = Case & { readonly result: CaseResult };
 type Timed = Attempt & { readonly time: number; readonly durationMs: number };
 
+/** The cases of one endpoint, in an experiment with many. */
+interface Part {
+  readonly endpoint: string;
+  readonly findings: Findings;
+  onResult(result: CaseResult, one: Case): void;
+}
+
 /** Runs the selected cases, the most telling first, and records each outcome and finding. */
-export async function runCases(context: Context, all: readonly Case[]): Promise<void> {
+export async function runCases(context: Context, all: readonly Case[], part?: Part): Promise<void> {
   const { run } = context;
-  const planned = selected(named(all), run.selection);
+  const planned = selected(named(all, part?.endpoint), run.selection);
+  if (typeof run.selection === 'object' && planned.length === 0 && part === undefined)
+    throw new Error(
+      `there is no case "${run.selection.only}"; if the calls have changed, run the experiment without --case`,
+    );
   for (const { result } of planned) context.record(caseEvents.case, result);
   const isQuick = run.selection === 'quick';
   const ranked = planned.toSorted((one, other) => one.rank - other.rank).slice(0, isQuick ? QUICK_CASES : undefined);
-  const findings = new Findings(context);
+  const findings = part?.findings ?? new Findings(context);
   for (const [place, one] of ranked.entries()) {
-    run.onCase(one.result.name, place + 1, ranked.length);
-    const failures = await runCase(context, one, findings);
+    if (part === undefined) run.onCase(one.result.name, place + 1, ranked.length);
+    const failures = await runCase(context, one, findings, (result) => {
+      context.record(caseEvents.case, result);
+      part?.onResult(result, one);
+    });
     if (isQuick && failures.some((id) => !run.accepts?.(id))) break;
   }
   await findings.locate();
 }
 
-function named(cases: readonly Case[]): readonly Planned[] {
-  const identities = identitiesOf(cases);
+function named(cases: readonly Case[], endpoint?: string): readonly Planned[] {
+  const identities = identitiesOf(cases, endpoint);
   return cases.map((one, place) => {
     const { point } = one;
     const link = point && { link: { from: point.caller, to: point.dependency } };
@@ -45,25 +59,28 @@ function selected(all: readonly Planned[], selection: CaseSelection | undefined)
   if (selection === 'none') return [];
   if (typeof selection !== 'object')
     return all.filter(({ isEquivalent }) => selection === 'all' || isEquivalent !== true);
-  const found = all.filter(({ result }) => [result.id, result.name].includes(selection.only));
-  if (found.length > 0) return found;
-  throw new Error(`there is no case "${selection.only}"; if the calls have changed, run the experiment without --case`);
+  return all.filter(({ result }) => [result.id, result.name].includes(selection.only));
 }
 
 /** Resolves with the ids of the findings that fail it. */
-async function runCase(context: Context, one: Planned, findings: Findings): Promise<readonly string[]> {
+async function runCase(
+  context: Context,
+  one: Planned,
+  findings: Findings,
+  end: (result: CaseResult) => void,
+): Promise<readonly string[]> {
   const first = await reached(context, one);
   const isKnown = first === null || first.alarms.every((alarm) => findings.has(idOf(sightingOf(one, first, alarm))));
   const counted = isKnown ? first : await repeated(context, one, first);
   if (first === null || counted === null) {
-    context.record(caseEvents.case, { ...one.result, outcome: 'not-reached' });
+    end({ ...one.result, outcome: 'not-reached' });
     return [];
   }
   const sightings = counted.alarms.map((alarm) => sightingOf(one, counted, alarm));
   for (const sighting of sightings) findings.add(sighting, counted, one.result.id);
   const failures = sightings.filter(({ alarm }) => !onlyWarns(alarm.rule));
   const outcome = failures.length > 0 ? 'failed' : sightings.length > 0 ? 'warned' : 'held';
-  context.record(caseEvents.case, { ...one.result, outcome, durationMs: Math.round(first.durationMs) });
+  end({ ...one.result, outcome, durationMs: Math.round(first.durationMs) });
   if (!isKnown) await context.run.cluster.clock.sleep(LOG_LAG_MS, context.run.signal);
   return failures.map(idOf);
 }

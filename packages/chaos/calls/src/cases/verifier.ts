@@ -1,5 +1,6 @@
 import { runInvariant } from '@qflow/systems';
 import { storedIn } from '../effects/compare.ts';
+import { recordedIn } from '../harness/execution.ts';
 import type { Harness, Reference } from '../harness/harness.ts';
 import { exchangeOf, NotServed } from '../harness/requester.ts';
 import { type Alarm, causeOf, compared } from './alarm.ts';
@@ -146,7 +147,8 @@ export class Verifier {
   async #startAnew(): Promise<void> {
     const { run, stores, processes } = this.#harness;
     const { firstStart } = run.cluster;
-    if (firstStart === undefined) return;
+    // The next rewind gives a recorded request its data anew.
+    if (firstStart === undefined || recordedIn(this.plain.scenario) !== undefined) return;
     await stores.close();
     await firstStart.reset();
     for (let command = 0; command < firstStart.commands; command++) await firstStart.run(command, run.signal);
@@ -164,6 +166,12 @@ export class Verifier {
         withinMs,
         Math.max(2 * this.#slowestRepairMs, 2 * recorder.periodMs(), rules[alarm.rule].mayHeal ? SHORT_WAIT_MS : 0),
       );
+    // A recording has many findings. Without workers, only a pool or a cache heals by itself.
+    const isFinal =
+      recordedIn(this.plain.scenario) !== undefined &&
+      !requester.hasWorkers &&
+      !['no-recovery', 'stale-read', 'lost-job'].includes(alarm.rule);
+    if (isFinal) return application.requests.promises?.within ?? SHORT_WAIT_MS;
     const mayHeal = hasBackground || rules[alarm.rule].mayHeal || application.requests.promises?.within !== undefined;
     return mayHeal ? withinMs : SHORT_WAIT_MS;
   }

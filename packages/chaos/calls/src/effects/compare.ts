@@ -49,7 +49,7 @@ export function pairsIn({ missing, extra }: Mismatch): readonly LinePair[] {
   const left = new Set(extra);
   const pairs = missing.map((line) => {
     const [nearest] = [...left]
-      .filter(({ name, fact }) => name === line.name && fact.owner === line.fact.owner)
+      .filter(({ name, fact }) => name === line.name && fact.owner === line.fact.owner && fact.row === line.fact.row)
       .sort((one, other) => pathsThatDiffer(line, one).length - pathsThatDiffer(line, other).length);
     if (nearest !== undefined) left.delete(nearest);
     return [line, nearest] as const;

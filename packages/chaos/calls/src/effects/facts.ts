@@ -16,6 +16,8 @@ export interface Fact extends RowTraits {
   readonly subject: string;
   /** The labels in a row that was there before. They tell the account that pays from the one that is paid. */
   readonly owner: string;
+  /** The key of such a row, where every run has the same rows. It may be a secret. */
+  readonly row?: string;
   /** Of a changed row: those that differ. A number or a time also has its step, under its path with `STEP`. */
   readonly fields: Fields;
   readonly before?: Fields;
@@ -75,7 +77,8 @@ export function factsOf(
   return withKeylessUpdates(changes).flatMap(({ service, protocol, table, key, before, after, ...traits }): Fact[] => {
     // A late job of an earlier case is not the doing of this one.
     if ((before === undefined || after === undefined) && isEarlier(before ?? after!, nameOf)) return [];
-    const base = { store: { service, protocol }, subject: table, ...traits };
+    const row = names.isRewound && before !== undefined && !key.startsWith(KEYLESS) ? key : '';
+    const base = { store: { service, protocol }, subject: table, row, ...traits };
     if (before === undefined) return [{ kind: 'added', owner: '', fields: written(service, table, after!), ...base }];
     const old = fieldsOf(before, names);
     const owner = [...new Set(labelsIn([...old.values()].join()))].sort().join(' ');
@@ -141,6 +144,7 @@ export function sharedFactsOf(facts: readonly Fact[]): readonly Fact[] {
     ...rows[0]!,
     kind: 'shared',
     owner: '',
+    row: '',
     fields: sharedBy(rows),
   }));
 }

@@ -12,6 +12,8 @@ const DEEPEST = 32;
 /** The names that one run gives to its words, ids and times. */
 export interface Names extends GeneratedNames {
   readonly nameOf: NameOf;
+  /** Every run starts from one checkpoint, so the key of an old row names it. */
+  readonly isRewound?: boolean;
 }
 
 export const withLabels = (text: string, nameOf: NameOf): string =>

@@ -118,7 +118,12 @@ export class Masks {
         .map((path) => [path, this.#textOf(fact, path)] as const)
         .filter(([, text]) => text !== '');
       if (fields.length === 0 && !isRow(fact)) return [];
-      return { fact, name, fields: new Map(fields), text: JSON.stringify([name, fact.owner, fields.toSorted()]) };
+      return {
+        fact,
+        name,
+        fields: new Map(fields),
+        text: JSON.stringify([name, fact.owner, fact.row, fields.toSorted()]),
+      };
     });
   }
 

@@ -26,11 +26,11 @@ const wordsOf = (name: string): string =>
 export const tableOf = ({ subject }: Pick<Fact, 'subject'>): string => subject.replace(EXPIRING, '');
 
 /** Counts attempts or gives out ids, so a fault moves it too. */
-export const isNamedCounter = (fact: Fact): boolean =>
+export const isNamedCounter = (fact: Pick<Fact, 'subject'>): boolean =>
   counter.test(wordsOf(fact.subject)) || /:ids?$/.test(fact.subject);
 
 /** Applications write such a table beside their data, and mostly outside its transaction. */
-export const isNamedRecord = (fact: Fact): boolean =>
+export const isNamedRecord = (fact: Pick<Fact, 'subject' | 'store'>): boolean =>
   isNamedCounter(fact) ||
   record.test(wordsOf(fact.subject)) ||
   wordsOf(fact.store?.service ?? '')

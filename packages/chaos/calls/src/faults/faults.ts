@@ -4,7 +4,7 @@ import { nameOfCall } from '../cases/case-id.ts';
 import { caseRequest } from '../cases/request.ts';
 import { runCases } from '../cases/run-cases.ts';
 import { Verifier } from '../cases/verifier.ts';
-import type { Harness } from '../harness/harness.ts';
+import type { Harness, Reference } from '../harness/harness.ts';
 import { subjectsFor } from '../harness/subjects.ts';
 import { findLateWrites } from '../sight/late-writes.ts';
 import { survey } from '../sight/survey.ts';
@@ -34,12 +34,26 @@ export async function runFaults(harness: Harness, operation: ItemOperation): Pro
       place === 0
         ? [...casesOfWrite(context), ...(await casesOfRead(context)), ...casesWithoutCall(context)]
         : casesOfWrite(context).map((one) => ({ ...one, call: `(${subject.name}) ${one.call}` }));
-    cases.push(
-      ...own.map((one) => ({ relearn: model.relearn, ...one, attempt: context.verifier.checked(one.attempt, true) })),
-    );
+    cases.push(...checked(context, own));
   }
   await runCases(harness, [...verifier!.casesOfReferences, ...cases]);
   await findLateWrites(harness, verifier!.plain);
+}
+
+const checked = ({ model, verifier }: FaultContext, cases: readonly Unchecked[]): readonly Case[] =>
+  cases.map((one) => ({ relearn: model.relearn, ...one, attempt: verifier.checked(one.attempt, true) }));
+
+/** The single faults of a recorded request. A series could open a circuit breaker for the next endpoint. */
+export async function faultsOfRecorded(
+  harness: Harness,
+  verifier: Verifier,
+  plain: Reference,
+): Promise<readonly Case[]> {
+  const context = { harness, verifier, model: await learnModel(harness, plain) };
+  return checked(
+    context,
+    [...casesOfWrite(context), ...casesWithoutCall(context)].filter(({ rank }) => rank < ranks.series),
+  );
 }
 
 async function freshWrite({ harness, model }: FaultContext) {

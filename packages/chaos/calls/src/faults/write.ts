@@ -99,7 +99,7 @@ async function afterFailure(
     const { found } = await look(context, execution);
     isUntouched = grader.matches(none, found);
     const isWhole = grader.matches(whole, found);
-    const files = isWhole ? [] : execution.removedFiles();
+    const files = isWhole ? [] : await execution.removedFiles();
     if (files.length > 0) return [{ rule: 'lost-files', subject: 'files', files }];
     if (reply.kind !== 'refused' || isUntouched || !isWhole) return judgeUnacknowledged(found, expected, trace);
     return [

@@ -7,11 +7,12 @@ import { filesIn } from '../state/files.ts';
 import type { Stores } from '../state/stores.ts';
 import type { Recorder } from '../trace/recorder.ts';
 import type { Processes } from './processes.ts';
+import type { Operation, Recorded } from './recorded.ts';
 import type { Requester } from './requester.ts';
 import type { Words } from './words.ts';
 
 export interface Request {
-  readonly operation: ItemOperation;
+  readonly operation: Operation;
   /** The read of the first request's item, in place of a write. */
   readonly isRead?: true;
   /** `shared`: that of the first request. `existing`: that of the last operation of the prefix. Absent: its own. */
@@ -38,9 +39,11 @@ export interface Instruments {
   readonly processes: Processes;
 }
 
+export const recordedIn = ({ requests }: Scenario): Recorded | undefined => requests[0]!.operation.recorded;
+
 export const LETTERS = ['A', 'B'] as const;
 
-/** One run of a scenario, on a fresh item. Nothing is restored afterwards, so caches in memory stay valid. */
+/** One run of a scenario, on a fresh item or from the checkpoint of its first request. */
 export class Execution {
   readonly words: Words;
   /** The latest to each request. */
@@ -60,6 +63,7 @@ export class Execution {
   static async begin(instruments: Instruments, scenario: Scenario): Promise<Execution> {
     const { requester, stores, recorder, processes } = instruments;
     for (const { operation } of scenario.requests) await requester.profileOf(operation);
+    await recordedIn(scenario)?.rewind();
     const words = requester.newWords();
     const listFiles = () => (scenario.isCached ? filesIn(processes.dataDirectories) : []);
     const earlier = new Set(listFiles());
@@ -133,7 +137,7 @@ export class Execution {
   async observe(): Promise<readonly Fact[]> {
     const { stores } = this.#instruments;
     const changes = await stores.changes();
-    this.#names = withNewRows(this.words, changes);
+    this.#names = { ...withNewRows(this.words, changes), isRewound: recordedIn(this.#scenario) !== undefined };
     const stored = factsOf(changes, this.#names, stores.foreignKeys);
     return [...stored, ...(this.#uses.length > 1 ? sharedFactsOf(stored) : []), ...(await this.#read())];
   }
@@ -152,12 +156,13 @@ export class Execution {
   }
 
   /** The names of the item's files that are gone. */
-  removedFiles(): readonly string[] {
-    return this.#files.filter((file) => !existsSync(file)).map((file) => this.words.labelled(basename(file)));
+  async removedFiles(): Promise<readonly string[]> {
+    const files = (await recordedIn(this.#scenario)?.removedFiles()) ?? this.#files.filter((file) => !existsSync(file));
+    return files.map((file) => this.words.labelled(basename(file)));
   }
 
   async #read(): Promise<readonly Fact[]> {
-    const { requester, recorder } = this.#instruments;
+    const { requester } = this.#instruments;
     const nameFor = (use: Use, index: number): string =>
       this.#uses.length > 1 ? `${use.operation.name} ${LETTERS[index]}` : `the new ${use.operation.name}`;
     const all = [
@@ -173,16 +178,11 @@ export class Execution {
       const isInherited =
         subject !== use.operation.name && all.slice(0, place).some((one) => one.use.operation.read === read);
       for (const [server, node] of canSend(use, 'read') && !isInherited ? requester.servers.entries() : []) {
-        const from = recorder.trace.length;
-        const reply = await requester.send(use, 'read', server);
-        await recorder.rest(0);
-        const touches = recorder.trace
-          .slice(from)
-          .flatMap((call) => (call.kind === 'read' && !call.isPoll ? call.touches : []));
-        facts.push({
-          touches,
-          ...factOfRead(`the read of ${name}${server === 0 ? '' : ` at ${node.name}`}`, reply, this.#names),
-        });
+        facts.push(
+          await this.#factOf(`the read of ${name}${server === 0 ? '' : ` at ${node.name}`}`, () =>
+            requester.send(use, 'read', server),
+          ),
+        );
       }
       const counting = once?.ask === undefined ? 'read' : 'count';
       if (once === undefined || !canSend(use, counting)) continue;
@@ -190,7 +190,23 @@ export class Execution {
       const counted = { status: outcome.type === 'ok' ? 200 : status, body: { [ONCE]: outcome.exchange?.count ?? 0 } };
       facts.push(factOfRead(`the count of ${name}`, counted, this.#names));
     }
+    const recorded = this.#scenario.requests.flatMap(({ operation }) => [...(operation.recorded?.reads ?? [])]);
+    for (const [name, send] of new Map(recorded))
+      facts.push(await this.#factOf(name, () => send(requester.servers[0]!, requester.timeoutMs)));
     return facts;
+  }
+
+  async #factOf(subject: string, read: () => Promise<Pick<Reply, 'status' | 'body'>>): Promise<Fact> {
+    const { recorder } = this.#instruments;
+    const from = recorder.trace.length;
+    recorder.beforeRequest();
+    const reply = await read();
+    await recorder.rest(0);
+    recorder.afterResponse();
+    const touches = recorder.trace
+      .slice(from)
+      .flatMap((call) => (call.kind === 'read' && !call.isPoll ? call.touches : []));
+    return { touches, ...factOfRead(subject, reply, this.#names) };
   }
 }
 

@@ -47,7 +47,7 @@ export class Harness implements Instruments {
   readonly requester: Requester;
   readonly stores: Stores;
   readonly processes: Processes;
-  readonly masks: Masks;
+  masks: Masks;
   readonly #told = new Set<string>();
 
   /** @param unsteadyFields paths that this suite never compares */
@@ -72,15 +72,19 @@ export class Harness implements Instruments {
       await this.recorder.listenWhileIdle();
       for (const { what, why } of await unscheduledIn(this.run.cluster)) this.leaveOut(what, why);
       await work(this);
-      for (const { kind, subject } of this.masks.unsteady.filter((fact) => !fact.expires && !fact.isOfQueueLibrary))
-        this.leaveOut(
-          `the ${kind} rows of ${subject}`,
-          'they also come and go without a fault, so they are not compared',
-        );
+      this.tellUnsteadyRows();
     } finally {
       const { tap } = this.recorder;
       await Promise.allSettled([tap.release('deliver'), tap.disconnect([]), this.stores.close()]);
     }
+  }
+
+  tellUnsteadyRows(): void {
+    for (const { kind, subject } of this.masks.unsteady.filter((fact) => !fact.expires && !fact.isOfQueueLibrary))
+      this.leaveOut(
+        `the ${kind} rows of ${subject}`,
+        'they also come and go without a fault, so they are not compared',
+      );
   }
 
   async openStores(): Promise<void> {

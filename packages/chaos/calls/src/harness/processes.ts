@@ -35,14 +35,26 @@ export class Processes {
     const scope = healing.scope();
     await scope.register({ undo: 'processes.start', node: name });
     if ((await cluster.processes!.state(node)) !== 'gone') await cluster.processes!.kill(node);
-    await meanwhile?.();
-    await scope.now();
+    try {
+      await meanwhile?.();
+    } finally {
+      await scope.now();
+    }
     signal.throwIfAborted();
   }
 
   /** Clears whatever a failed case has left in memory. */
   async restartAll(): Promise<void> {
     for (const { name } of this.own) await this.kill(name);
+  }
+
+  async whileAllAreDown(meanwhile: () => Promise<void>): Promise<void> {
+    await this.own.reduce(
+      (inner, { name }) =>
+        () =>
+          this.kill(name, inner),
+      meanwhile,
+    )();
   }
 
   async withWorkersPaused(meanwhile: () => Promise<void>): Promise<void> {

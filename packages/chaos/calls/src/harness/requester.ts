@@ -14,6 +14,7 @@ import {
 import { Times } from '../effects/generated.ts';
 import { commonTo, keyOf, type Point } from '../trace/point.ts';
 import type { Recorder } from '../trace/recorder.ts';
+import type { Operation } from './recorded.ts';
 import { Words } from './words.ts';
 
 /** Silence on all links that counts as rest: after an operation without jobs, and while the first use of one is watched for them. */
@@ -81,7 +82,19 @@ export class Requester {
   /** Whether anything works while no request runs. */
   get hasBackground(): boolean {
     const hasJobs = [...this.#profiles.values()].some(({ jobs }) => jobs.length > 0);
-    return hasJobs || this.#recorder.periodMs() > 0 || this.#application.services.some(({ role }) => role === 'worker');
+    return hasJobs || this.hasWorkers;
+  }
+
+  /** Whether a worker or a poller may take up the work that a request has left. */
+  get hasWorkers(): boolean {
+    return this.#recorder.periodMs() > 0 || this.#application.services.some(({ role }) => role === 'worker');
+  }
+
+  /** The silence in which the first use of an operation is watched for jobs. */
+  get listensMs(): number {
+    return this.hasBackground
+      ? Math.max(QUIET_MS.atFirstWithWorkers, 1.2 * this.#recorder.periodMs())
+      : QUIET_MS.atFirst;
   }
 
   get longestQuietMs(): number {
@@ -100,9 +113,11 @@ export class Requester {
     return new Words(this.#issued, this.#times);
   }
 
-  send(use: Use, request: 'write' | 'read' | 'count' = 'write', server = 0): Promise<Reply> {
+  async send(use: Use, request: 'write' | 'read' | 'count' = 'write', server = 0): Promise<Reply> {
     this.firstSentMs = Math.min(this.firstSentMs, this.#recorder.nowMs);
     const to = this.servers[server % this.servers.length]!;
+    const { recorded }: Operation = use.operation;
+    if (recorded !== undefined) return { ...(await recorded.send(to, this.timeoutMs)), use };
     return sendSingle(this.#application, this.#run, { use, request, to, withinMs: this.timeoutMs });
   }
 
@@ -168,17 +183,19 @@ export class Requester {
     return profile;
   }
 
-  async #learn(operation: ItemOperation): Promise<Profile> {
+  async #learn(operation: Operation): Promise<Profile> {
     const recorder = this.#recorder;
-    const listensMs = this.hasBackground
-      ? Math.max(QUIET_MS.atFirstWithWorkers, 1.2 * recorder.periodMs())
-      : QUIET_MS.atFirst;
+    const listensMs = operation.recorded?.listensMs ?? this.listensMs;
     const first = await this.#sample(operation, listensMs);
     const isLate = first.reply.kind === 'accepted' && (await this.untilPromised(first.reply.use));
     const lateMs = isLate ? 1.5 * (recorder.nowMs - first.respondedMs) : 0;
     const isJob = ({ isOfJob, isDurable }: Point): boolean => isOfJob && isDurable;
     if (!isLate && !first.calls.some(isJob))
-      return { ...first, jobs: [], quietMs: this.hasBackground ? QUIET_MS.withJobs : QUIET_MS.withoutJobs };
+      return {
+        ...first,
+        jobs: [],
+        quietMs: this.hasBackground && !operation.recorded ? QUIET_MS.withJobs : QUIET_MS.withoutJobs,
+      };
 
     const second = await this.#sample(operation, Math.max(listensMs, lateMs));
     const jobs = commonTo([first.calls, second.calls].slice(isLate ? 1 : 0)).filter(isJob);
@@ -196,10 +213,11 @@ export class Requester {
     };
   }
 
-  async #sample(operation: ItemOperation, listensMs: number) {
+  async #sample(operation: Operation, listensMs: number) {
     const recorder = this.#recorder;
     const words = this.newWords();
     const uses = await this.prepare(ancestorsOf(this.#application, operation), words);
+    await operation.recorded?.rewind();
     const sentMs = recorder.nowMs;
     const reply = await this.#write(operation, words, uses.at(-1));
     if (reply.kind !== 'accepted' && reply.kind !== 'refused') throw new NotServed(reply);

@@ -39,8 +39,10 @@ export async function runRaces(harness: Harness, operation: ItemOperation): Prom
       changesRows: harness.linesOf(plain.samples[0]!.facts).some(({ fact }) => fact.kind === 'changed'),
     };
     for (const pair of pairsOf(application, subject, traits)) {
+      // Another operation is held in its own experiment. A read has none, and is held here.
+      const held = pair.requests[1]!.isRead ? ([0, 1] as const) : ([0] as const);
       try {
-        cases.push(...casesOf(context, pair, await learnOrders(harness, pair)));
+        cases.push(...casesOfPair(context, pair, await learnOrders(harness, pair), held));
       } catch (thrown) {
         // The operations before the two requests may exclude each other.
         const isUsual = pair.prefix.length === subject.prefix.length && pair.sharedPrefix === undefined;
@@ -59,10 +61,10 @@ export async function runRaces(harness: Harness, operation: ItemOperation): Prom
     );
 }
 
-/** Another operation is held in its own experiment. A read has none, and is held here. */
-function casesOf(context: Context, pair: Pair, orders: Orders): readonly Case[] {
+/** @param lanes the requests that are held */
+export function casesOfPair(context: Context, pair: Pair, orders: Orders, lanes: readonly (0 | 1)[]): readonly Case[] {
   const { calls, relearn } = orders;
-  const { isRead, follows } = pair.requests[1]!;
+  const { follows } = pair.requests[1]!;
   const requests = pair.requests.map((request, index) =>
     caseRequest(context, request, calls[index]!, async () => {
       const execution = await context.harness.begin(pair);
@@ -70,7 +72,7 @@ function casesOf(context: Context, pair: Pair, orders: Orders): readonly Case[] 
       return { send: () => execution.send(index) };
     }),
   );
-  return (isRead ? ([0, 1] as const) : ([0] as const)).flatMap((held) => {
+  return lanes.flatMap((held) => {
     const written = new Set(calls[1 - held]!.flatMap(({ writes }) => writes));
     return calls[held]!.filter(({ isOfJob }) => isOfJob || !follows).flatMap((point) =>
       holdsAt(point, calls[held]!, written).map(({ action, rank }): Case => {
@@ -80,6 +82,7 @@ function casesOf(context: Context, pair: Pair, orders: Orders): readonly Case[] 
           fault: `with ${pair.names[1 - held]}`,
           point,
           requests,
+          isBeforeCommit: action === 'hold-commit',
           rank: rank ?? Number.MAX_VALUE,
           isEquivalent: rank === null,
           attempt: context.verifier.checked(() => race(context, { pair, held, point, action, calls }, orders), false),

@@ -1,3 +1,4 @@
+import { recordedIn } from '../harness/execution.ts';
 import { callsOf, type Harness, type Reference } from '../harness/harness.ts';
 import { brief, isSameTable, keyOf, type Point } from '../trace/point.ts';
 import { UNSEEN_EVENT, type Unseen } from './unseen.ts';
@@ -13,6 +14,16 @@ const REQUESTS = 2;
  * an application without such writes is not waited for.
  */
 export async function findLateWrites(harness: Harness, plain: Reference): Promise<void> {
+  const suspects = await lateSuspects(harness, [plain]);
+  const unseen = suspects.length === 0 ? undefined : await lateWriteOf(harness, plain, suspects);
+  if (unseen !== undefined) harness.record(UNSEEN_EVENT, unseen);
+}
+
+export const latestMsOf = ({ application }: Harness): number =>
+  Math.max(LATEST_MS, application.requests.promises?.within ?? 0);
+
+/** The writes in the background that no reference has waited for. */
+export async function lateSuspects(harness: Harness, references: readonly Reference[]): Promise<readonly Point[]> {
   const { recorder, requester, application } = harness;
   const { ignore = [] } = application.requests;
   await recorder.begin();
@@ -21,19 +32,21 @@ export async function findLateWrites(harness: Harness, plain: Reference): Promis
     () => recorder.quietMs > LISTEN_MS && recorder.nowMs > requester.firstSentMs + LATEST_MS,
     LATEST_MS,
   );
-  const usual = new Set([...requester.usualCalls, ...callsOf(plain)].map(keyOf));
+  const usual = new Set([...requester.usualCalls, ...references.flatMap((one) => callsOf(one))].map(keyOf));
   const isIgnored = ({ dependency, shape, writes }: Point): boolean =>
     ignore.includes(dependency) ||
     ignore.includes(shape) ||
     writes.every((table) => ignore.some((one) => isSameTable(one, table)));
-  const suspects = recorder.durableCalls.filter((call) => call.isOfJob && !usual.has(keyOf(call)) && !isIgnored(call));
-  if (suspects.length === 0) return;
+  return recorder.durableCalls.filter((call) => call.isOfJob && !usual.has(keyOf(call)) && !isIgnored(call));
+}
 
-  const latestMs = Math.max(LATEST_MS, requester.withinMs);
+/** Sends two requests into silence, and looks whether each is followed by one of these writes. */
+export async function lateWriteOf(harness: Harness, plain: Reference, suspects: readonly Point[]) {
+  const { recorder } = harness;
   const listen = async (): Promise<readonly Point[]> => {
     harness.run.onCase(`a wait for "${brief(suspects[0]!)}"`, 0, 0);
     await recorder.begin();
-    await recorder.until(() => false, latestMs);
+    await recorder.until(() => false, latestMsOf(harness));
     return recorder.trace;
   };
   const executions = [];
@@ -41,7 +54,10 @@ export async function findLateWrites(harness: Harness, plain: Reference): Promis
   // The writes of earlier requests end in this time.
   await listen();
   const sentMs = recorder.nowMs;
-  for (const execution of executions) await execution.send(0);
+  for (const execution of executions) {
+    await recordedIn(plain.scenario)?.rewind();
+    await execution.send(0);
+  }
   const tookMs = recorder.nowMs - sentMs;
   const after = await listen();
   for (const suspect of suspects) {
@@ -49,13 +65,13 @@ export async function findLateWrites(harness: Harness, plain: Reference): Promis
     // A timer writes once for both requests, or a period apart.
     const lastMs = ((more.at(-1) ?? second)?.startNs ?? Number.NaN) / 1e6;
     if (first === undefined || !(lastMs - first.startNs / 1e6 < tookMs + LISTEN_MS)) continue;
-    const unseen: Unseen = {
+    return {
       operation: plain.scenario.requests[0]!.operation.name,
       cause: 'late',
       call: brief(first),
       table: first.http === undefined ? first.writes.join(', ') : first.shape,
       afterMs: first.startNs / 1e6 - sentMs,
-    };
-    return harness.record(UNSEEN_EVENT, unseen);
+    } as const satisfies Unseen;
   }
+  return undefined;
 }

@@ -14,7 +14,11 @@ const MOST_FILES = 3;
  * Learns the calls and the effect of one request, and records each write of it that no case can see.
  * @throws where there is nothing to aim at
  */
-export async function survey(harness: Harness, scenario: Scenario): Promise<Reference> {
+export async function survey(
+  harness: Harness,
+  scenario: Scenario,
+  onUnseen = (unseen: Unseen): void => harness.record(UNSEEN_EVENT, unseen),
+): Promise<Reference> {
   const { observed } = harness.recorder;
   const { version } = observed;
   const first = await harness.learn(scenario);
@@ -23,8 +27,8 @@ export async function survey(harness: Harness, scenario: Scenario): Promise<Refe
   const again = suspected.length === 0 ? [] : await unseenIn(harness, first);
   const unseen = again.filter((one) => suspected.some(({ cause }) => cause === one.cause));
   const plain = observed.version === version ? first : await harness.reference(scenario, [0], 3);
+  for (const one of unseen) onUnseen(one);
   if (unseen.length > 0 && !callsOf(plain).some(hasData)) throw new Error(describeUnseen(unseen[0]!));
-  for (const one of unseen) harness.record(UNSEEN_EVENT, one);
   return plain;
 }
 

@@ -118,6 +118,13 @@ export class Stores {
     for (const { mirror } of this.#sources) mirror.forgetChanges();
   }
 
+  /** After a rewind, a call to another service with an old idempotency key is a new call. */
+  forgetSent(): void {
+    this.#sources = this.#sources.map((source) =>
+      source.store === undefined ? { ...source, mirror: new Mirror() } : source,
+    );
+  }
+
   /** Whether Redis keys of this shape have been seen with an expiry. */
   usuallyExpires(table: string): boolean {
     return this.#sources.some(({ mirror }) => mirror.tables.includes(table + EXPIRING));

@@ -69,9 +69,13 @@ export class Recorder {
       .filter(({ id, isPoll }) => !isPoll && id !== this.reading.trapped);
   }
 
-  /** One call of each shape that requests have made so far, and one of each that jobs have. */
+  /** The first call of each shape that requests have made, and the first that jobs have. */
   get durableCalls(): readonly Point[] {
     return [...this.#durableCalls.values()];
+  }
+
+  forgetDurableCalls(): void {
+    this.#durableCalls.clear();
   }
 
   isWrittenWhileIdle(table: string): boolean {
@@ -206,8 +210,9 @@ export class Recorder {
         (point.isPoll && (call.isEmpty || call.outcome !== 'ok'));
       if (call.id === this.reading.trapped) this.trapped = point;
       else if (isIdle) continue;
-      if (point.isDurable && this.#durableCalls.size < MOST_CALLS)
-        this.#durableCalls.set(`${keyOf(point)} ${point.isOfJob}`, point);
+      const kind = `${keyOf(point)} ${point.isOfJob}`;
+      if (point.isDurable && !this.#durableCalls.has(kind) && this.#durableCalls.size < MOST_CALLS)
+        this.#durableCalls.set(kind, point);
       this.#occurrences.set(keyOf(point), point.occurrence);
       // The response to a blocking pop may overtake that to the push which has woken it.
       const last = this.trace.at(-1);

@@ -21,6 +21,7 @@ export class Findings {
   readonly #context: Context;
   readonly #locator: Locator;
   readonly #all = new Map<string, { readonly sighting: Sighting; readonly finding: RecordedFinding }>();
+  #located = 0;
 
   constructor(context: Context) {
     this.#context = context;
@@ -41,9 +42,11 @@ export class Findings {
   /** Adds the places in the code. Its errors change data, so it comes after the last case. */
   async locate(): Promise<void> {
     const { cluster, signal } = this.#context.run;
-    if (this.#all.size === 0 || cluster.logs === undefined) return;
+    const fresh = [...this.#all.values()].slice(this.#located);
+    this.#located = this.#all.size;
+    if (fresh.length === 0 || cluster.logs === undefined) return;
     await cluster.clock.sleep(LOG_LAG_MS, signal);
-    for (const { sighting, finding } of this.#all.values()) {
+    for (const { sighting, finding } of fresh) {
       const { rule } = sighting.alarm;
       const hasOwnError = isRace(sighting) && (rule === 'error-in-race' || rule === 'crash');
       try {
