@@ -20,7 +20,7 @@ async function route(db, request) {
   return [201, (await db.query('insert into cards (cents) values (100) returning id')).rows[0]];
 }
 
-const log = (error) => console.error(error.message);
+const log = (error) => console.error(error.stack);
 const pool = new pg.Pool({ connectionString: process.env.DATABASE_URL });
 pool.on('error', log).on('connect', (db) => db.on('error', log));
 await pool.query('create table if not exists cards (id serial primary key, cents int not null)');

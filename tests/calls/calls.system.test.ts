@@ -17,11 +17,13 @@ describe('on PostgreSQL', withPostgres, () => {
     const first = await run('races/spend');
 
     expect(causesOf(first.details), first.said).toEqual(['both-accepted: cards']);
-    expect(first.said).toMatch(/\*\* held \*\* +│\n +│ ▶ POST \/cards\/\d+\/spend/);
-    expect(first.said).toMatch(/A, then B: cents 100 → 40\n +found: +cents 100 → -20/);
+    expect(first.said).toMatch(/\*\* held \*\*\n +B ▶ POST \/cards\/\d+\/spend/);
+    expect(first.said).toContain('cents 100 → -20 (A, then B: cents 100 → 40)');
+    expect(first.said).toContain('cards.js:11 in spend');
 
     const [, id = ''] = /again: .* --case (\w+)/.exec(first.said) ?? [];
-    const again = await run('races/spend', '--case', id);
+    const again = await run('races/spend', '--case', id, '--verbose');
+    expect(again.said).toMatch(/Cases of races\/spend.*\*\* released \*\* +│/s);
     expect(again).toMatchObject({ status: 1, details: [{ cases: [{ id, outcome: 'failed' }] }] });
 
     const browser = await launchBrowser();

@@ -549,3 +549,18 @@ test('a fault that waits for what never comes ends with its run', async () => {
   }
   expect(looked).toBe(before);
 });
+
+test('a signal during the repeat on a fresh deployment leaves the finished failure standing', async () => {
+  const signals = new AbortController();
+  const deployments: SuiteOptions['deployments'] = {
+    async lease(_, room, isRepeat) {
+      if (isRepeat) signals.abort(new Interrupted('SIGTERM'));
+      return { environment: fakeEnvironment(), room, after: isRepeat ? null : ['nodes/other'], end: async () => [] };
+    },
+  };
+  const checks = [{ name: 'never', check: () => fail('it broke', []) }];
+  const { results, detail } = await run({ changes: { checks }, more: { deployments, signal: signals.signal } });
+
+  expect(detail).toMatchObject({ verdict: 'fail', reuse: { fresh: { verdict: 'aborted' } } });
+  expect(results).toMatchObject({ exitCode: 143, findings: [{ check: 'never', status: 'new' }] });
+});

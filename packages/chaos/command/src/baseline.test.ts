@@ -1,0 +1,123 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fail, inconclusive, pass } from '@qflow/checkers';
+import { at, crash, experiment, register, seconds } from '@qflow/core';
+import { CALLER, catalogues, overridden } from '@qflow/runner';
+import type { RunFlags } from '@qflow/runner/terminal';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { merge } from './commands/merge.ts';
+import { run } from './commands/run.ts';
+import { quietIo } from './library/quiet-io.ts';
+import { ChaosTestSuite } from './library/suite.ts';
+
+vi.setConfig({ testTimeout: 120_000 });
+
+const verdicts = { x: fail('the row holds 4711', []), '?': inconclusive('no evidence'), '.': pass() };
+
+/** `{ a: 'x.' }`: in own/a the check c0 fails, and c1 passes. */
+const experimentsOf = (scripts: Readonly<Record<string, string>>) =>
+  Object.entries(scripts).map(([name, script]) =>
+    experiment({
+      name: `own/${name}`,
+      question: 'Is it?',
+      expectation: 'It is.',
+      cluster: { nodes: 4 },
+      workload: register({ ratePerSecond: 10 }),
+      timeline: [at(seconds(0.1), crash({ nodes: 'leader' }), { lastsMs: seconds(0.1) })],
+      recovery: { withinMs: seconds(10) },
+      checks: [...script].map((sign, place) => ({ name: `c${place}`, check: () => verdicts[sign as 'x'] })),
+    }),
+  );
+
+function project() {
+  const folder = mkdtempSync(join(tmpdir(), 'baseline-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const said: string[] = [];
+  const io = { ...quietIo(said), out: (text: string) => void said.push(text), workingDirectory: folder };
+  const baseline = join(folder, 'known.yaml');
+  const known = catalogues();
+  return {
+    io,
+    baseline,
+    said: () => said.splice(0).join(''),
+    read: (name = 'known.yaml') => readFileSync(join(folder, name), 'utf8'),
+    write: (text: string, name = 'known.yaml') => writeFileSync(join(folder, name), text),
+    ran: (scripts: Readonly<Record<string, string>>, flags: RunFlags = { baseline }) =>
+      run(['own'], { env: 'simulation', seed: '1', out: 'out', ...flags }, io, {
+        ...known,
+        registry: overridden(known.registry, { name: CALLER, experiments: experimentsOf(scripts) }),
+      }),
+  };
+}
+
+const update = { baseline: 'known.yaml', updateBaseline: true } as const;
+
+test('only a finding that the baseline file lacks fails, and neither that file nor SARIF holds a value', async () => {
+  const { ran, read, baseline, io } = project();
+
+  expect(await ran({ a: 'x.' }, update)).toBe(0);
+  expect(await ran({ a: 'x.' }, { baseline, seed: '2' })).toBe(0);
+  expect(await ran({ a: 'xx' }, { baseline, report: 'sarif' })).toBe(1);
+  expect(JSON.parse(read('out/result.json')).findings).toMatchObject([
+    { check: 'c1', status: 'new' },
+    { check: 'c0', status: 'accepted' },
+  ]);
+  expect(read() + read('out/report.sarif')).not.toContain('holds 4711');
+
+  const options = { environment: 'simulation', seed: 1, out: join(io.workingDirectory, 'out'), baseline };
+  expect(await new ChaosTestSuite({ ...options, experiments: experimentsOf({ a: 'x' }) }).run()).toMatchObject({
+    exitCode: 0,
+  });
+});
+
+test('an update keeps reasons, dates and comments, and removes only the entries that it has shown to be fixed', async () => {
+  const { ran, read, write, said } = project();
+  await ran({ a: 'xx', b: 'x', c: 'x' }, update);
+  write(read().replaceAll(']\n', ']\n    why: harmless # says Ann\n    until: 2999-01-01\n'));
+
+  expect(await ran({ a: 'x.', b: '?' }, update)).toBe(3);
+  expect(said()).toMatch(/entry of known.yaml for c1-\w+ .* is fixed.*0 added, 3 kept, 1 removed/s);
+  expect(read().match(/why: harmless # says Ann\n +until: 2999-01-01/g)).toHaveLength(3);
+
+  write(read().replaceAll('2999', '2020'));
+  expect(await ran({ a: 'x' })).toBe(1);
+});
+
+test('"accept" takes one finding, and a wide entry lists all that it hides', async () => {
+  const { ran, write, said } = project();
+  const flags = { config: 'chaos.yaml' };
+  write('accept: [{ check: c0, why: known }]', flags.config);
+
+  expect(await ran({ a: 'x', b: 'x' }, flags)).toBe(0);
+  const ids = said().match(/c0-\w{8}/g)!;
+  expect(ids).toHaveLength(2);
+
+  write(`accept: [{ finding: ${ids[0]}, why: known }]`, flags.config);
+  await ran({ a: 'x', b: 'x' }, flags);
+  expect(said()).toContain('1 of 2 passed');
+});
+
+test('merge writes and obeys a baseline file, which makes no pass of an open question', async () => {
+  const { ran, io, baseline, said } = project();
+  for (const shard of ['1', '2']) await ran({ a: 'x', b: 'x?' }, { shard: `${shard}/2`, out: shard });
+
+  expect(await merge(['1', '2'], update, io)).toBe(3);
+  said();
+  expect(await merge(['1', '2'], { baseline }, io)).toBe(3);
+  expect(said()).toContain('1 of 2 passed, 1 inconclusive');
+});
+
+test.each([
+  ['findings:\n  - finding: c0-0123abcd\n<<<<<<< HEAD\n', /^known.yaml:3:1: .*$/],
+  ['findings:\n  - finding: nonsense\n', /^known.yaml:2:14: findings.0.finding: must be the id/],
+  ['findings:\n  - { finding: c0-0123abcd, untill: 1 }', /^known.yaml:2:\d+: .*did you mean "until"/],
+  ['findings:\n  - finding: c0-0123abcd\n  - finding: c0-0123abcd', /^known.yaml:3:5: c0-0123abcd stands twice/],
+  ['target: redis', /^known.yaml:1:1: a baseline file must have a list/],
+])('the damaged file %j gets one line with its place, and is not overwritten', async (text, line) => {
+  const { ran, read, write } = project();
+  write(text);
+
+  await expect(ran({ a: 'x' }, update)).rejects.toThrow(line);
+  expect(read()).toBe(text);
+});
