@@ -3,7 +3,7 @@ Top level:
   target: The system under test, as a [description](#target), the name of a preset, or the path of a module. Default Qflow.
   experiments: Suites, experiments and [your own](#experiments). Names on the command line win.
   environment: The [environment](../concepts.md#environments), as for `--env`.
-  baseline: The [baseline file](../ci.md), from this file's directory. Only findings that it lacks fail a run.
+  baseline: The [baseline file](../ci.md#the-baseline-file), from this file's directory. Only findings that it lacks fail a run.
   accept: Known failures, which decide no verdict.
   faults: Your own [faults made of commands](../faults.md#any-tool-is-a-fault), by name.
   plugins: Files and packages that [extend the tool](../extending.md).

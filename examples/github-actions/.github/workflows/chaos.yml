@@ -17,9 +17,8 @@ jobs:
           path: results/chaos/history
           key: chaos-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: chaos-
-      # Fails when something was lost (1), and when nothing could be shown (3).
-      # With "-- --fail-on regression" known failures pass, and only what got worse fails.
-      - run: npm run chaos
+      # Fails on a finding that the baseline file lacks (1), and when nothing could be shown (3).
+      - run: npm run chaos -- --baseline chaos-baseline.yaml
       - name: Show the result in the summary of the run
         if: always()
         run: cat results/chaos/report.md >> "$GITHUB_STEP_SUMMARY"

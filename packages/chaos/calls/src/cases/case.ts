@@ -29,6 +29,8 @@ export interface Case {
   readonly isBeforeCommit?: boolean;
   /** One for each lane of a race, and otherwise one for both lanes. Absent: the case is the same for every operation. */
   readonly requests?: readonly CaseRequest[];
+  /** Of a race: the calls of each request when it runs after the other. */
+  readonly callsAsSecond?: readonly (readonly Point[])[];
   /** Lower ranks find more bugs, and run first. */
   readonly rank: number;
   /** Another case stands for it. */

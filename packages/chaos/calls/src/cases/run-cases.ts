@@ -103,16 +103,22 @@ async function repeated(context: Context, one: Case, first: Timed): Promise<Time
   await run.cluster.clock.sleep(LOG_LAG_MS, run.signal);
   const isExplained = ({ mismatch }: Alarm): boolean => mismatch !== undefined && masks.version > version;
   const isFailure = ({ rule }: Alarm): boolean => !onlyWarns(rule);
+  const idsIn = (attempt: Timed) => attempt.alarms.map((alarm) => idOf(sightingOf(one, attempt, alarm)));
   const attempts = [first];
+  let confirmed: Timed | null = null;
   for (let count = 0; count < 2; count++) {
     const next = await reached(context, one);
-    if (next === null) return null;
+    if (next === null) return confirmed;
     const earlier = attempts.flatMap(({ alarms }) => alarms);
     const alarms = next.alarms.filter(({ rule }) => earlier.some((alarm) => alarm.rule === rule));
-    if (alarms.some(isFailure) || (alarms.length > 0 && ![...earlier, ...next.alarms].some(isFailure)))
-      return { ...next, alarms };
+    const isRepeated = alarms.some(isFailure) || (alarms.length > 0 && ![...earlier, ...next.alarms].some(isFailure));
+    // A chance difference would give the finding another id, so a third attempt decides where two differ.
+    const isSteady = idsIn({ ...next, alarms }).every((id) => idsIn(first).includes(id));
+    if (isRepeated) confirmed = { ...next, alarms };
+    if (isRepeated && isSteady) return confirmed;
     attempts.push(next);
   }
+  if (confirmed !== null) return confirmed;
   const failureIn = (attempt: Timed) =>
     attempt.alarms.find((alarm) => isFailure(alarm) && !(attempt === first && isExplained(alarm)));
   const failed = attempts.find(failureIn);

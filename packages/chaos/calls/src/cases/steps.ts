@@ -11,7 +11,7 @@ export type Step = CaseStep & { readonly call?: Point; readonly isTelling?: bool
 
 /** A longer run of calls shows only those that matter. */
 const SHORT_RUN = 6;
-const MOST_SHOWN = 20;
+const MOST_SHOWN = 12;
 
 export const requestStep = (lane: Lane, { outcome }: Reply, words: Words): CaseStep => ({
   lane,
@@ -41,7 +41,8 @@ export const callSteps = (
 
 /** The steps as a result stores them: a run of calls that tell nothing becomes a count. */
 export function condensed(steps: readonly Step[], decisive: readonly Step[]): readonly CaseStep[] {
-  const telling = steps.filter(({ isTelling }) => isTelling);
+  const all = steps.filter(({ isTelling }) => isTelling);
+  const telling = all.filter(({ call }) => all.length <= MOST_SHOWN || call!.isDurable || call!.outcome !== 'ok');
   const shown = new Set([...decisive, ...telling.slice(0, MOST_SHOWN / 2), ...telling.slice(-MOST_SHOWN / 2)]);
   const isHidden = (step: Step | undefined): boolean => step?.call !== undefined && !shown.has(step);
   let hidden = 0;

@@ -125,7 +125,7 @@ export class Verifier {
     });
   }
 
-  /** The data of a breach stays, so the command says nothing about the cases after the one that has repeated it. */
+  /** Where the data of a breach stays, the command says nothing about the cases after the one that has repeated it. */
   async #invariant(): Promise<readonly Alarm[]> {
     const { application, run } = this.#harness;
     if (application.invariant === undefined || this.#invariantBreaches > 1) return [];
@@ -151,6 +151,7 @@ export class Verifier {
     if (firstStart === undefined || recordedIn(this.plain.scenario) !== undefined) return;
     await stores.close();
     await firstStart.reset();
+    this.#invariantBreaches = 0;
     for (let command = 0; command < firstStart.commands; command++) await firstStart.run(command, run.signal);
     for (const node of processes.own) await run.cluster.processes!.start(node);
     await this.#harness.openStores();

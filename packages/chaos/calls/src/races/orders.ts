@@ -9,6 +9,8 @@ import type { Pair } from './pairs.ts';
 export interface Orders {
   /** The calls of each request when it runs first. */
   readonly calls: readonly (readonly Point[])[];
+  /** The same when it runs second. */
+  readonly callsAsSecond: readonly (readonly Point[])[];
   expected(): Expected;
   relearn(): Promise<void>;
 }
@@ -45,6 +47,7 @@ export async function learnOrders(harness: Harness, pair: Pair): Promise<Orders>
   const unpaused = calls.flat().filter((call) => call.isOfJob && !isOfWorker(call));
   return {
     calls,
+    callsAsSecond: [callsOf(references[serial.length - 1]!, 0), callsOf(references[0]!, 1)],
     expected: () => ({
       requests: pair.requests.map((one) =>
         one.isRead ? 'read' : one.operation.write.method === 'DELETE' ? 'delete' : 'write',

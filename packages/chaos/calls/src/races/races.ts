@@ -82,6 +82,7 @@ export function casesOfPair(context: Context, pair: Pair, orders: Orders, lanes:
           fault: `with ${pair.names[1 - held]}`,
           point,
           requests,
+          callsAsSecond: orders.callsAsSecond,
           isBeforeCommit: action === 'hold-commit',
           rank: rank ?? Number.MAX_VALUE,
           isEquivalent: rank === null,

@@ -84,7 +84,7 @@ function page(result: ChaosTestResults): string {
         ),
     ),
     ...section(
-      'How it coped',
+      'Resilient behaviours',
       behaviorsSeen(result).map(
         (each) =>
           `${text(each.behavior)}${each.mechanism === '' ? '' : ` (${text(each.mechanism)})`}: ${each.experiments.map(text).join(', ')}`,

@@ -4,11 +4,11 @@ import { type Gap, untestedIn } from '../analysis/untested.ts';
 import { caseCounts } from '../cases/coverage.ts';
 import { detailsOf } from '../details.ts';
 import { acceptancesOf } from '../findings/acceptances.ts';
+import { findingsOfRun } from '../findings/wording.ts';
 import { headline } from '../headline.ts';
 import type { RunRecord } from '../history/record.ts';
 import { type Markup, markup } from '../markup.ts';
 import { counted, dateOf, duration } from '../quantities.ts';
-import { remarksOf } from '../remarks.ts';
 import { harmIn } from '../story/harm.ts';
 import { verdictOf } from './marks.ts';
 
@@ -114,10 +114,10 @@ function accepted(result: ChaosTestResults): Markup {
 }
 
 function warnings(result: ChaosTestResults): Markup {
-  const rows = detailsOf(result)
-    .flatMap(remarksOf)
-    .flatMap(({ kind, experiment, text }) => (kind === 'warning' ? [[experiment, text]] : []));
-  return rows.length === 0 ? markup`` : markup`<h3>Warnings</h3>\n${table(['Experiment', 'Finding'], rows)}\n`;
+  const rows = findingsOfRun(result).flatMap(({ status, check, summary, experiments }) =>
+    status === 'warning' ? [[`${check}: ${summary}`, experiments.join(', ')]] : [],
+  );
+  return rows.length === 0 ? markup`` : markup`<h3>Warnings</h3>\n${table(['Finding', 'Experiments'], rows)}\n`;
 }
 
 const gaps = (all: readonly Gap[]): Markup =>

@@ -69,7 +69,7 @@ ${
 
 function resilience(result: ChaosTestResults): Markup {
   const { value, definition } = resilienceScore(result);
-  if (value === null) return markup``;
+  if (value === null || tightestOf(detailsOf(result)).length + behaviorsSeen(result).length === 0) return markup``;
   return markup`<section class="card"><h2 title="${definition}">Resilience: ${value} of 100</h2>
 ${boundList(tightestOf(detailsOf(result)))}
 <ul>${behaviorsSeen(result).map(({ behavior, mechanism, experiments }) => markup`<li>${behavior}${mechanism === '' ? '' : ` (${mechanism})`} <small title="${experiments.join(', ')}">${counted(experiments.length, 'experiment')}</small></li>\n`)}</ul></section>`;

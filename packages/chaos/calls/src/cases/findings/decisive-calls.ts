@@ -16,7 +16,11 @@ export function decisiveCalls(sighting: Sighting): readonly Step[] {
   const faulted = before.findLast((step) => step.call !== undefined && step.lane === lane);
   const writeIn = (part: readonly Step[]): Step | undefined => {
     const writes = part.filter(({ call }) => call?.kind === 'write' && !call.isEmpty);
-    return writes.find(({ call }) => writesAny(call!, damage)) ?? writes[0];
+    return (
+      writes.find(({ call }) => writesAny(call!, damage)) ??
+      writes.find(({ call }) => call!.writes.some((table) => faulted?.call?.touches.includes(table))) ??
+      writes[0]
+    );
   };
   const found = isRace(sighting)
     ? [

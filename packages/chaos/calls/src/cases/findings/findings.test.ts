@@ -49,3 +49,15 @@ const torn: Handler = async (request) =>
 test('every kind of fault between two commits shows the same finding', async () => {
   expect(await findingsOf('calls', torn)).toMatchObject([{ consequence: 'data', cases: { length: 4 } }]);
 });
+
+test('a breach of the invariant does not end the search for the next', async () => {
+  const spend: Handler = async ({ db, id }) => {
+    for (const table of ['debits', 'credits', 'receipts']) await db.insert(table, { card: id });
+    return 200;
+  };
+  const found = await findingsOf('calls', spend, {
+    invariant: ({ rows }) => [...rows.values()].filter(({ card }) => card !== undefined).length % 3 === 0,
+  });
+
+  expect(found.filter(({ cause }) => cause.startsWith('invariant'))).toHaveLength(2);
+});

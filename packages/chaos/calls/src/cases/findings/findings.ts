@@ -54,7 +54,8 @@ export class Findings {
         // The error of a failed call is thrown in the driver's wrapper, and the call has a better place.
         const isOfCall = sighting.steps.some(({ call }) => call?.outcome === 'error');
         const places = [...(isOfCall ? [] : (thrown?.places ?? [])), ...(await this.#locator.placesOf(sighting))];
-        this.#record(sighting, { ...finding, ...diagnose(sighting, thrown?.error), places });
+        const summary = `${finding.summary}${thrown?.error && rule !== 'crash' && !isOfCall ? `, and the log has an uncaught ${thrown.error}` : ''}`;
+        this.#record(sighting, { ...finding, ...diagnose(sighting, thrown?.error), summary, places });
       } catch {
         // The finding stands without a place.
         signal.throwIfAborted();

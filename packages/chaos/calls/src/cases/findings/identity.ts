@@ -1,6 +1,6 @@
 import { findingId, withoutNumber } from '@qflow/core';
 import { rules } from '../rules.ts';
-import { damageIn, isLostUpdate, lastWriter, traitOf } from './damage.ts';
+import { damageIn, isAmong, isLostUpdate, lastWriter, traitOf } from './damage.ts';
 import { deadlockIn, faultedLane, isRace, operationsOf, requestIn, type Sighting } from './sighting.ts';
 
 // Baseline files hold these ids. A trait is the name of an operation, a service, a table or a column, or a status: never the text of a
@@ -18,9 +18,9 @@ function traitsOf(sighting: Sighting): readonly string[] {
   switch (alarm.rule) {
     case 'unrepeated':
       return [idOf({ ...sighting, alarm: alarm.failure })];
-    // The status tells two conditions of one operation apart. The damage is all that the second request writes, so it tells nothing.
+    // The damage is all that the second request writes, so it tells nothing.
     case 'both-accepted':
-      return [...operations, String(alarm.expected)];
+      return [...operations, String(alarm.expected), ...conditionOf(sighting, Number(alarm.loser === 'B'))];
     case 'both-won':
     case 'refused-but-done':
       return operations;
@@ -32,8 +32,10 @@ function traitsOf(sighting: Sighting): readonly string[] {
     // A shared step, such as the check of a login, misleads every operation alike.
     case 'misleading-response':
       return [String(alarm.status), dependency, table];
-    case 'wrong-read':
+    // The last change that has stayed marks the gap, whichever fault has opened it.
     case 'invariant':
+      return [...operations, ...(isRace(sighting) ? [] : lastChangeIn(sighting))];
+    case 'wrong-read':
       return [...operations, dependency, table];
     case 'broken-start':
     case 'single-use-command':
@@ -55,4 +57,20 @@ function traitsOf(sighting: Sighting): readonly string[] {
       // One unguarded update loses the change of every operation that it meets.
       return [...(isLostUpdate(damage) ? [lastWriter(sighting)!] : operations), ...damage.map(traitOf)];
   }
+}
+
+/** The table and the column by which a request is refused after the other. They tell two conditions of one operation apart. */
+function conditionOf({ requests, callsAsSecond }: Sighting, loser: number): readonly string[] {
+  const written = requests?.[1 - loser]?.calls.flatMap(({ writes }) => writes) ?? [];
+  const isWritten = (table: string): boolean => isAmong(table, written);
+  const last = callsAsSecond?.[loser]?.findLast(
+    ({ touches, kind, isEmpty, isOfJob }) =>
+      !isOfJob && (kind === 'read' || (kind === 'write' && isEmpty)) && touches.some(isWritten),
+  );
+  return [last?.touches.find(isWritten) ?? '', / where (?:\w*\()*(?:\w+\.)*(\w+)/.exec(last?.shape ?? '')?.[1] ?? ''];
+}
+
+function lastChangeIn({ steps }: Sighting): readonly string[] {
+  const beforeFault = steps.slice(0, steps.findIndex(({ kind }) => kind === 'fault') + 1);
+  return beforeFault.findLast(({ call }) => call?.isDurable)?.call?.writes.slice(0, 1) ?? [];
 }

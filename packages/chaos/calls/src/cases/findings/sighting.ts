@@ -3,7 +3,7 @@ import type { Case } from '../case.ts';
 import type { Step } from '../steps.ts';
 
 /** An alarm in the attempt of a case. */
-export interface Sighting<Rule extends RuleName = RuleName> extends Pick<Case, 'point' | 'requests'> {
+export interface Sighting<Rule extends RuleName = RuleName> extends Pick<Case, 'point' | 'requests' | 'callsAsSecond'> {
   readonly alarm: Alarm<Rule>;
   readonly steps: readonly Step[];
 }

@@ -44,7 +44,7 @@ export const titles: Readonly<
   doubled: ['data', ({ who, what }) => `${who} takes effect twice on ${what}`],
   'stuck-retry': ['data', ({ who, what }) => `a retry of ${who} never finishes its work on ${what}`],
   invariant: ['data', ({ race }) => `the invariant breaks in ${race}`],
-  'both-accepted': ['data', ({ race }) => `${race} accepts a request that has to be refused`],
+  'both-accepted': ['data', ({ who }) => `two concurrent requests of ${who} succeed, although only one may`],
   'both-won': ['data', ({ race }) => `${race} tells both clients that they were first`],
   'no-serial-order': ['data', ({ race, what }) => `${race} leaves a wrong state of ${what}`],
   crash: ['crash', ({ failure }) => `a process exits when ${failure}`],

@@ -38,10 +38,10 @@ function row(finding: FindingWithEvidence, hrefOf: HrefOf, isAlone: boolean): Ma
   const gist = ofCase === undefined ? `${seen} ${done}` : (placeTexts(finding)[0] ?? extentOf(finding));
   return markup`<details${isAlone && ofCase ? markup` open` : ''}><summary><span><span class="verdict ${tones[status]}">${status}</span> ${consequenceWords[consequence]}</span>
 <span><b>${title}</b> <small>${gist}</small></span></summary>
-${ofCase === undefined ? '' : markup`<p>${check.name}: ${summary}</p>`}<div class="finding">${ofCase === undefined ? '' : sequence(ofCase)}
+${ofCase === undefined ? '' : markup`<p>${check.name}: ${summary}</p>`}<div class="finding">
 <div>${ofCase === undefined ? '' : differences(ofCase)}${labelled.map(([label, text]) => (text === undefined ? '' : markup`<p><b>${label}</b> ${text}</p>`))}${places.map(place)}
 ${requests.length + logs.length === 0 ? '' : markup`<pre>${[...requests, ...logs].join('\n')}</pre>`}
-<p class="quiet">Finding <code>${id}</code>, in <a href="${hrefOf(detail)}">${extentOf(finding)}</a>. Again: <code>${again}</code></p></div></div></details>
+<p class="quiet">Finding <code>${id}</code>, in <a href="${hrefOf(detail)}">${extentOf(finding)}</a>. Again: <code>${again}</code></p></div>${ofCase === undefined ? '' : sequence(ofCase)}</div></details>
 `;
 }
 

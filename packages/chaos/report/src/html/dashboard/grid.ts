@@ -18,7 +18,7 @@ export function grid(title: string, cells: readonly Cell[]): Markup {
   const rows = [...new Set(cells.map(suiteOf))].map((suite) => {
     const own = cells.filter((one) => suiteOf(one) === suite);
     const passed = own.filter(({ verdict }) => verdict === 'pass').length;
-    return markup`<div class="suite"><h3>${suite} <small>${passed} of ${own.length}</small></h3><div class="cells">${own.map(cell)}</div></div>\n`;
+    return markup`<div class="suite"><h3>${suite} <small>${passed} of ${own.length} passed</small></h3><div class="cells">${own.map(cell)}</div></div>\n`;
   });
   return markup`<section class="card grid${cells.length > MOST_NAMED ? ' dense' : ''}"><h2>${title}</h2>\n${rows}</section>`;
 }

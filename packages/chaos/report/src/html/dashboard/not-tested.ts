@@ -1,6 +1,6 @@
 import { type ChaosTestResults, wasInjected } from '@qflow/core';
 import { untestedIn } from '../../analysis/untested.ts';
-import { detailsOf } from '../../details.ts';
+import { detailsOf, suiteOf } from '../../details.ts';
 import { type Markup, markup } from '../../markup.ts';
 import { counted } from '../../quantities.ts';
 
@@ -17,8 +17,10 @@ export function notTested(result: ChaosTestResults): Markup {
   );
   const gaps = [...partial, ...never, ...notNow];
   if (gaps.length === 0) return markup``;
+  const suites = detailsOf(result).map(suiteOf);
+  const isNear = (id: string): number => Number(suites.includes(suiteOf({ id })));
   const namesOf = (all: readonly string[]): string =>
     `${all.slice(0, MOST_NAMES).join(', ')}${all.length > MOST_NAMES ? ` and ${all.length - MOST_NAMES} more` : ''}`;
   return markup`<section class="card"><h2>Not tested</h2>
-<ul>${gaps.map(({ subjects, reason }) => markup`<li>${namesOf(subjects)} <span class="quiet">– ${reason}</span></li>\n`)}</ul></section>`;
+<ul>${gaps.map(({ subjects, reason }) => markup`<li>${namesOf(subjects.toSorted((one, other) => isNear(other) - isNear(one)))} <span class="quiet">– ${reason}</span></li>\n`)}</ul></section>`;
 }

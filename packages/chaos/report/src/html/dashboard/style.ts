@@ -22,7 +22,7 @@ h1 .sign { display: inline-block; width: 28px; margin-right: 4px; border-radius:
 
 .pictures { display: flex; flex-wrap: wrap; gap: 12px; margin: 12px 0; } .pictures .card { margin: 0; }
 .grid { flex: 5 1 420px; }
-.suite { display: grid; grid-template-columns: 88px 1fr; gap: 2px 8px; margin-top: 6px; }
+.suite { display: grid; grid-template-columns: 104px 1fr; gap: 2px 8px; margin-top: 6px; }
 .suite h3 { margin: 0; font-size: 13px; } .suite h3 small { display: block; }
 .cells { display: grid; grid-template-columns: repeat(auto-fill, minmax(100px, 1fr)); gap: 4px; }
 .cells a { display: flex; gap: 4px; align-items: center; min-height: 40px; padding: 2px 5px; border-radius: 6px; background: var(--tint); color: var(--ink); font-size: 11px; line-height: 1.25; }

@@ -1,0 +1,3 @@
+# Known findings of Qflow Chaos. "--update-baseline" rewrites this list, and keeps each "why" and "until".
+
+findings: []
