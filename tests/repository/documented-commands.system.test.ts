@@ -114,7 +114,8 @@ function inPlaceOf(words: readonly string[]): string[] {
   if (words.join(' ') === 'merge') return ['merge', '--help'];
   if (words[0] === 'proxy') return [...filled, '--port', '0'];
   if (words[0] === 'init') return [...filled, 'another.yaml'];
-  if (words[0] === 'explore') return ['explore', 'nodes/multiple-failures', '--for', '1ms', '--no-shrink'];
+  if (words[0] === 'explore')
+    return ['explore', 'nodes/multiple-failures', '--for', '1ms', '--seed', '1', '--no-shrink'];
   // It runs these words in a process of its own.
   if (words[0] === 'coverage') return ['run', ...filled.slice(1), '--dry-run'];
   if (words.includes('--seeds')) {

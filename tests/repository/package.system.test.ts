@@ -11,7 +11,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { isSupported } from '../../scripts/node-version.cjs';
 import { expectUndoneAfterKill, steps } from '../support/killed-example.ts';
@@ -73,7 +73,10 @@ let installation: string;
 
 beforeAll(() => {
   project = mkdtempSync(join(tmpdir(), 'qflow-package-'));
-  run('npm', ['pack', '--pack-destination', project], root);
+  // CI has packed already.
+  const given = process.env.QFLOW_TEST_PACKAGE;
+  if (given) cpSync(given, join(project, basename(given)));
+  else run('npm', ['pack', '--pack-destination', project], root);
   packed = readdirSync(project);
   writeFileSync(join(project, 'package.json'), JSON.stringify({ private: true, type: 'module' }));
   installation = run('npm', [
