@@ -143,7 +143,7 @@ export const floors = {
   ],
   'chaos/calls': [
     ['code', 'state', 'trace'],
-    ['effects'],
+    ['effects', 'rewind'],
     ['harness'],
     ['sight'],
     ['cases'],
@@ -227,7 +227,7 @@ export default {
         // Each entry of a package.json is an index of its own.
         pathNot: [
           '^packages/$1/src/',
-          '^packages/[^/]+/[^/]+/src/(child/|compliance/|containers/|containers/agent/|processes/toxiproxy/|programs/|leftovers/|qflow/|readers/|results/|schedules/|secrets/|terminal/|testing/)?index\\.ts$',
+          '^packages/[^/]+/[^/]+/src/(child/|compliance/|containers/|containers/agent/|processes/toxiproxy/|programs/|leftovers/|qflow/|readers/|results/|schedules/|secrets/|snapshots/|terminal/|testing/)?index\\.ts$',
         ],
       },
     },
@@ -281,7 +281,7 @@ export default {
       severity: 'error',
       comment: 'every proxy and sidecar loads this entry, so the readers of stores have their own',
       from: { path: '^packages/chaos/protocols/src/index\\.ts$' },
-      to: { path: '^packages/chaos/protocols/src/[^/]+/reader\\.ts$', reachable: true },
+      to: { path: '^packages/chaos/protocols/src/[^/]+/(reader|rewinder)\\.ts$', reachable: true },
     },
     {
       name: 'platforms-are-plugins',

@@ -6,7 +6,11 @@ import { build } from 'esbuild';
 const root = fileURLToPath(new URL('..', import.meta.url));
 
 /** Folder below src/ and dist/ → its package. */
-const agents = { 'containers/agent': 'packages/chaos/environments', 'docker/keeper': 'packages/chaos/compose' };
+const agents = {
+  'containers/agent': 'packages/chaos/environments',
+  'docker/folders': 'packages/chaos/compose',
+  'docker/keeper': 'packages/chaos/compose',
+};
 
 /** The argument names one dist/ for all agents, as the published package has it. */
 const [, , shared] = process.argv;

@@ -43,6 +43,7 @@ export {
   type StartedExtension,
 } from './cluster/extension.ts';
 export type { FirstStart } from './cluster/first-start.ts';
+export type { EntryChange, FolderControl, Folders } from './cluster/folders.ts';
 export { type Harming, harming, type Means, type MeansTable } from './cluster/harming.ts';
 export { clockJumped } from './cluster/harms/clock-jumped.ts';
 export { type ClockSkew, clockSkewed } from './cluster/harms/clock-skewed.ts';

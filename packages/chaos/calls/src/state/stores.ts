@@ -11,7 +11,8 @@ import {
   type StoreOptions,
   StoreTooLarge,
 } from '@qflow/protocols/readers';
-import { type Application, urlOf } from '@qflow/systems';
+import type { Application } from '@qflow/systems';
+import { isStartedByRun, protocolOf, storeUrlOf } from './dependencies.ts';
 
 export interface Change extends RowChange {
   readonly service: string;
@@ -51,20 +52,17 @@ export class Stores {
 
   /** Connects and reads everything, which then counts as added. Resolves with the reason for each store that stays unread. */
   async open(): Promise<ReadonlyMap<string, string>> {
-    const { services, requests, hosting } = this.#application;
+    const { services, requests } = this.#application;
     const { ignore = [], readState = [] } = requests;
     const traffic = (await this.#cluster.links?.calls?.traffic()) ?? [];
     const unread = new Map<string, string>();
     for (const service of services) {
-      const { name, nodes, external } = service;
-      const protocol =
-        traffic.find((link) => nodes.includes(link.to) && link.protocol !== null)?.protocol ??
-        service.protocol ??
-        'unknown';
+      const { name, nodes } = service;
+      const protocol = protocolOf(service, traffic);
       this.hasDatabase ||= protocol in readers && !traitsOf(protocol).usuallyCaches;
       if (ignore.includes(name)) continue;
       const source = { service, protocol, mirror: new Mirror() };
-      const isOwn = external !== true && hosting.target.attached === undefined;
+      const isOwn = isStartedByRun(service, this.#application);
       // The effect of a service that has a store of its own shows there.
       const hasStore = traffic.some((link) => nodes.includes(link.from) && (link.protocol ?? '') in readers);
       if (traitsOf(protocol).effect === 'sends' && !whyUndecoded(protocol) && !hasStore) this.#sources.push(source);
@@ -76,7 +74,12 @@ export class Stores {
       const isIgnored = (table: string): boolean => ignore.some((one) => `.${table}`.endsWith(`.${one}`));
       let store: Store | undefined;
       try {
-        store = await this.#open(protocol, { url: await this.#urlOf(name), mirror: source.mirror, isOwn, isIgnored });
+        store = await this.#open(protocol, {
+          url: await storeUrlOf(name, this.#application, this.#cluster),
+          mirror: source.mirror,
+          isOwn,
+          isIgnored,
+        });
         await store.refresh();
         this.#sources.push({ ...source, store });
       } catch (thrown) {
@@ -168,18 +171,6 @@ export class Stores {
           : [use(source.store, source).catch((thrown) => Promise.reject(unreadable(source.service.name, thrown)))],
       ),
     );
-  }
-
-  /** A server that a command starts has its credentials in the URL that the application gets. */
-  async #urlOf(service: string): Promise<URL> {
-    const { hosting } = this.#application;
-    const url = new URL(
-      await (hosting.storeUrlOf?.(service, this.#cluster) ?? urlOf(this.#application, service, this.#cluster)),
-    );
-    if (url.protocol !== 'http:') return url;
-    const written = new RegExp(`://([^\\s/]*@)?[^\\s/@]*\\{${service}\\.port\\}(/[\\w-]*)?`);
-    const [, login = '', path = ''] = written.exec(Object.values(hosting.env ?? {}).join(' ')) ?? [];
-    return new URL(`store://${login}${url.host}${path}`);
   }
 }
 

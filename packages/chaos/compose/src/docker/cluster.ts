@@ -13,6 +13,7 @@ import { hostClock, identityText, readHost, startSchedulingProbe, untilReady } f
 import { createRandom } from '@qflow/simulation';
 import { openAccess } from './access.ts';
 import { type Container, followContainer } from './container.ts';
+import { openVolumes } from './folders.ts';
 import { stateOf } from './inspection.ts';
 import { lifecycle } from './lifecycle.ts';
 import { projectNetwork } from './network.ts';
@@ -101,6 +102,16 @@ export async function openCluster(site: Site, closing: Closing): Promise<Cluster
     logs: async ({ name }, sinceNs = -Infinity) =>
       (await logs.read(named(name).id)).filter(({ timeNs }) => timeNs >= sinceNs),
     host: readHost(directory, probe, () => []),
+
+    async openFolders(own) {
+      const folders = openVolumes(
+        site,
+        own.map(({ name }) => named(name)),
+        containers,
+      );
+      closing.add('the agent of the volumes', folders.close);
+      return folders;
+    },
 
     client({ index: first }) {
       const endpoints = () => containers.map(access.endpoint);

@@ -11,7 +11,12 @@ export interface Inspection {
   readonly HostConfig: Readonly<
     Record<'Memory' | 'MemorySwap' | 'MemoryReservation' | 'NanoCpus' | 'CpuQuota' | 'CpuPeriod', number>
   >;
-  readonly Mounts: readonly { readonly Type: string; readonly Name?: string; readonly Destination: string }[];
+  readonly Mounts: readonly {
+    readonly Type: string;
+    readonly Name?: string;
+    readonly Destination: string;
+    readonly RW?: boolean;
+  }[];
   readonly State: {
     readonly Status: string;
     readonly Pid: number;

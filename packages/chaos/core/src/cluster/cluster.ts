@@ -4,6 +4,7 @@ import type { Client, PlannedOperation } from './client.ts';
 import type { CommandControl } from './commands.ts';
 import type { DiskControl, HarmControl, LinkControl, ProcessControl } from './controls.ts';
 import type { FirstStart } from './first-start.ts';
+import type { Folders } from './folders.ts';
 import type { ClusterNode } from './node.ts';
 import type { ReleasedObservationFields } from './released-fields.ts';
 import type { ReleasedClusterControls } from './released-members.ts';
@@ -77,6 +78,9 @@ export interface Cluster extends ReleasedClusterControls {
 
   /** A client that asks `node` first. Each has a name of its own, so that its requests are its own. */
   client(node: ClusterNode): Client;
+
+  /** The volumes that the run has created for these nodes, where `locate` gives no folder. */
+  openFolders?(nodes: readonly ClusterNode[]): Promise<Folders>;
 
   /** Where a program on this machine finds the node, for the placeholders of commands. */
   locate?(node: ClusterNode): { readonly url: string | null; readonly dataDirectory?: string };

@@ -6,16 +6,12 @@ const MAX_EXCHANGES = 1_000;
 /** The latest writes to each service. */
 const histories = new WeakMap<Mirror, (Exchange & { readonly shape: string })[]>();
 
-const idIn = (response: string): string | undefined =>
-  /"(?:\w*_)?(?:id|uuid|\w+Id)"\s*:\s*("[^"]*"|\d+)/.exec(response)?.[1];
-
 /**
  * Enters a successful write to an HTTP service as a row, since no store shows it. Writes count once if they share an idempotency
  * key, get the same generated id back, or replace the same resource.
  */
 export function recordHttpWrite(mirror: Mirror, shape: string, serial: number, write: HttpWrite): void {
-  const { method, target, idempotencyKey, request, response } = write;
-  const id = idIn(response);
+  const { method, target, idempotencyKey, request } = write;
   const history = histories.get(mirror) ?? [];
   const exchange = exchangeOf(write, (id) => history.some(({ values }) => [...values.values()].includes(id)));
   histories.set(mirror, [...history.slice(-MAX_EXCHANGES), { shape, ...exchange }]);
@@ -30,5 +26,5 @@ export function recordHttpWrite(mirror: Mirror, shape: string, serial: number, w
     return;
   const key = `${target} ${identity}`;
   if (identity !== '' && mirror.rowsOf(shape).has(key)) return;
-  mirror.set(shape, key, JSON.stringify({ target, body: request, returnsId: id !== undefined }));
+  mirror.set(shape, key, JSON.stringify({ target, body: request }));
 }

@@ -1,7 +1,11 @@
 import type { CallProtocol } from '@qflow/core';
 import { openMysql } from '../mysql/reader.ts';
+import { rewindMysql } from '../mysql/rewinder.ts';
 import { openPostgres } from '../postgres/reader.ts';
+import { rewindPostgres } from '../postgres/rewinder.ts';
 import { openRedis } from '../redis/reader.ts';
+import { rewindRedis } from '../redis/rewinder.ts';
+import type { OpenRewinder } from '../state/rewinder.ts';
 import type { Store, StoreOptions } from '../state/store.ts';
 
 export { recordHttpWrite } from '../http/writes.ts';
@@ -13,4 +17,10 @@ export const readers: Partial<Record<CallProtocol, (options: StoreOptions) => Pr
   postgres: openPostgres,
   mysql: openMysql,
   redis: openRedis,
+};
+
+export const rewinders: Partial<Record<CallProtocol, OpenRewinder>> = {
+  postgres: rewindPostgres,
+  mysql: rewindMysql,
+  redis: rewindRedis,
 };

@@ -3,11 +3,13 @@ export const MOST_BYTES = 256 * 2 ** 20;
 
 export class StoreTooLarge extends Error {
   override readonly name = 'StoreTooLarge';
+  readonly table: string;
 
   constructor(table: string) {
     super(
       `it holds over ${MOST_ROWS} rows or ${MOST_BYTES / 2 ** 20} MB; add large tables such as ${table} to "ignore"`,
     );
+    this.table = table;
   }
 }
 

@@ -1,0 +1,56 @@
+import type { RowChange } from '@qflow/protocols/readers';
+
+const MOST_BYTES = 256 * 2 ** 20;
+const BYTES_PER_CHANGE = 150;
+
+const undone = ({ table, key, before, after }: RowChange): RowChange => ({ table, key, before: after, after: before });
+
+function netOf(changes: readonly RowChange[]): readonly RowChange[] {
+  const net = new Map<string, RowChange>();
+  for (const change of changes) {
+    const id = `${change.table}\0${change.key}`;
+    net.set(id, { ...change, before: (net.get(id) ?? change).before });
+  }
+  return [...net.values()].filter(({ before, after }) => before !== after);
+}
+
+/** The checkpoints of one store or folder, each as its difference from the one before. They count from 0. */
+export class Differences {
+  readonly #steps: (readonly RowChange[])[] = [];
+  /** The live state is this checkpoint with the drift. */
+  #base = 0;
+  #drift: readonly RowChange[] = [];
+  #bytes = 0;
+
+  /** Takes every change of the live state, those of a rewind too. So a rewind that fails halfway confuses nothing. */
+  follow(changes: readonly RowChange[]): void {
+    if (changes.length > 0 && this.#steps.length > 0) this.#drift = netOf([...this.#drift, ...changes]);
+  }
+
+  get isFull(): boolean {
+    return this.#bytes > MOST_BYTES;
+  }
+
+  checkpoint(): void {
+    // The text before a change is shared with an earlier step, or was within the bound of the store.
+    for (const { key, after = '' } of this.#drift) this.#bytes += BYTES_PER_CHANGE + key.length + after.length;
+    this.#base = this.#steps.push(this.#drift) - 1;
+    this.#drift = [];
+  }
+
+  between(from: number, to: number): readonly RowChange[] {
+    return from > to ? this.between(to, from).map(undone) : netOf(this.#steps.slice(from + 1, to + 1).flat());
+  }
+
+  /** The changes that lead from the live state to a checkpoint. */
+  towards(checkpoint: number): readonly RowChange[] {
+    return netOf([...this.#drift.map(undone), ...this.between(this.#base, checkpoint)]);
+  }
+
+  /** The same, and further rewinds to that checkpoint pass no step. No checkpoint may follow. */
+  moveTo(checkpoint: number): readonly RowChange[] {
+    const changes = this.towards(checkpoint);
+    [this.#base, this.#drift] = [checkpoint, changes.map(undone)];
+    return changes;
+  }
+}

@@ -1,0 +1,144 @@
+import { type Cluster, type Folders, type LeftOut, messageOf } from '@qflow/core';
+import { StoreTooLarge } from '@qflow/protocols/readers';
+import type { Application } from '@qflow/systems';
+import { storeUrlOf } from '../state/dependencies.ts';
+import { FolderPart, isFile, openFolders } from './folders.ts';
+import { cannotRewind, type Part } from './part.ts';
+import { isOfApplication, openStore, type StorePart, storesOf } from './stores.ts';
+
+export type Checkpoint = number;
+
+/** A live worker may hold a lock for a moment, or write between the reading and the rewind. */
+const ATTEMPTS = 3;
+
+/** Earlier states of the stores and folders that the run has created. It has connections of its own, so `ignore` hides nothing. */
+export class Timeline {
+  readonly #stores: StorePart[] = [];
+  readonly #folders: readonly FolderPart[];
+  readonly #opened: Folders;
+  readonly #leftOut: readonly LeftOut[];
+  readonly #takenAtMs: number[] = [];
+  #isRecording = true;
+  #last: Promise<unknown> = Promise.resolve();
+
+  /** @throws Error in one line, for a store that it must not or cannot write */
+  static async open(application: Application, cluster: Cluster): Promise<Timeline> {
+    if (application.hosting.target.attached !== undefined)
+      throw cannotRewind('an attached system', 'the run has not created its data; let the run start it');
+    const { stores, leftOut } = await storesOf(application, cluster);
+    const own = application.services.filter(isOfApplication).flatMap(({ nodes }) => nodes);
+    const timeline = new Timeline(
+      await openFolders(
+        cluster,
+        cluster.nodes.filter(({ name }) => own.includes(name)),
+      ),
+      leftOut,
+    );
+    try {
+      for (const { name, protocol } of stores) {
+        const url = await storeUrlOf(name, application, cluster);
+        timeline.#stores.push(await attempt(name, () => openStore(name, protocol, url)));
+      }
+      await timeline.#follow(timeline.#parts);
+      return timeline;
+    } catch (thrown) {
+      await timeline.close();
+      throw thrown;
+    }
+  }
+
+  private constructor(opened: Folders, leftOut: readonly LeftOut[]) {
+    this.#opened = opened;
+    this.#folders = opened.folders.map((control) => new FolderPart(control));
+    this.#leftOut = [...leftOut, ...opened.leftOut];
+  }
+
+  /** It can grow until the first rewind, since a process may open its files late. */
+  get leftOut(): readonly LeftOut[] {
+    return [...this.#leftOut, ...this.#folders.flatMap(({ leftOut }) => leftOut)];
+  }
+
+  /** Only before the first rewind. Each call gives a new number. After an error the earlier checkpoints still serve. */
+  checkpoint(): Promise<Checkpoint> {
+    return this.#inTurn(async () => {
+      if (!this.#isRecording) throw new RangeError('no checkpoint can follow a rewind');
+      const full = this.#parts.find(({ differences }) => differences.isFull);
+      if (full)
+        throw new Error(`the changes of ${full.name} have filled the memory for checkpoints; record fewer tests`);
+      await this.#follow(this.#parts);
+      for (const { differences } of this.#parts) differences.checkpoint();
+      return this.#takenAtMs.push(Date.now()) - 1;
+    });
+  }
+
+  /** From any live state: rows, then caches, then files. Sequences only go on. @throws Error in one line */
+  rewind(to: Checkpoint): Promise<void> {
+    return this.#inTurn(async () => {
+      const takenAtMs = this.#takenAtMs[to];
+      if (takenAtMs === undefined) throw new RangeError(`there is no checkpoint ${to}`);
+      this.#isRecording = false;
+      await this.#follow(this.#parts, (part) => part.restore(part.differences.moveTo(to), takenAtMs));
+    });
+  }
+
+  /** Paths are relative to their root. */
+  filesChanged(from: Checkpoint, to: Checkpoint): readonly string[] {
+    return this.#folders
+      .flatMap((part) => part.withoutBusy(part.differences.between(from, to)))
+      .flatMap(({ key, before, after }) => (isFile(before) || isFile(after) ? key : []));
+  }
+
+  /** The files of that checkpoint that are gone now. */
+  async filesRemovedSince(checkpoint: Checkpoint): Promise<readonly string[]> {
+    await this.#inTurn(() => this.#follow(this.#folders));
+    return this.#folders
+      .flatMap((part) => part.withoutBusy(part.differences.towards(checkpoint)))
+      .flatMap(({ key, before, after }) => (!isFile(before) && isFile(after) ? key : []));
+  }
+
+  /** The last value of each sequence, by its service and name. AUTO_INCREMENT is left out. */
+  sequences(): Promise<ReadonlyMap<string, number>> {
+    return this.#inTurn(async () => {
+      const values = new Map<string, number>();
+      for (const store of this.#stores) {
+        for (const [name, value] of (await store.sequences?.()) ?? []) values.set(`${store.name} ${name}`, value);
+      }
+      return values;
+    });
+  }
+
+  async close(): Promise<void> {
+    await Promise.all([...this.#stores, this.#opened].map((one) => one.close()));
+  }
+
+  get #parts(): readonly Part[] {
+    return [...this.#stores, ...this.#folders];
+  }
+
+  async #follow(parts: readonly Part[], next?: (part: Part) => Promise<void>): Promise<void> {
+    for (const part of parts) {
+      await attempt(part.name, async () => {
+        part.differences.follow(await part.changes(this.#isRecording));
+        await next?.(part);
+      });
+    }
+  }
+
+  /** Two tasks must not share the transaction of one connection. */
+  #inTurn<Result>(task: () => Promise<Result>): Promise<Result> {
+    const result = this.#last.then(task);
+    this.#last = result.catch(() => undefined);
+    return result;
+  }
+}
+
+async function attempt<Result>(name: string, task: () => Promise<Result>, left = ATTEMPTS): Promise<Result> {
+  try {
+    return await task();
+  } catch (thrown) {
+    if (thrown instanceof StoreTooLarge)
+      throw cannotRewind(name, `it is too large to copy; keep less data in ${thrown.table}`);
+    if (left === 1) throw cannotRewind(name, messageOf(thrown));
+    return attempt(name, task, left - 1);
+  }
+}

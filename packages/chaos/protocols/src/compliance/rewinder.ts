@@ -1,0 +1,102 @@
+// The contract of `Rewinder`, on real servers.
+import type { CallProtocol } from '@qflow/core';
+import { expect, onTestFinished, test } from 'vitest';
+import { traitsOf } from '../catalogue.ts';
+import { Mirror, readers, rewinders } from '../readers/index.ts';
+import { host } from '../testing/servers.ts';
+import { link, read } from './link.ts';
+
+/** The commands that make a state, and those that change it. */
+type Story = readonly [before: string, change: string];
+
+interface Subject {
+  readonly protocol: CallProtocol;
+  readonly database: string;
+  /** Runs on a new connection, which stays until the end of the test. */
+  execute(text: string): Promise<unknown>;
+  readonly stories: Readonly<Record<string, Story>>;
+}
+
+export const sqlStories: Subject['stories'] = {
+  'a cascade': [
+    `create table trees (id bigint primary key, age int);
+    create table leaves (id int primary key, tree bigint, foreign key (tree) references trees (id) on delete cascade);
+    insert into trees values (1, 1), (9007199254740992, 1), (9007199254740993, 1); insert into leaves values (1, 1), (2, 9007199254740993)`,
+    'delete from trees where id = 1; update trees set age = 2 where id = 9007199254740993',
+  ],
+  'swapped unique values and a generated column': [
+    `create table ranks (id varchar(9) primary key, twice int generated always as (n * 2) stored, n int unique);
+    insert into ranks (id, n) values ('é,''', 1), ('b', 2)`,
+    'update ranks set n = n + 2; update ranks set n = 5 - n',
+  ],
+  'equal rows without a key': [
+    `create table tags (name text); insert into tags values ('a'), ('a'), ('b'), (null), ('')`,
+    `delete from tags where name <> 'b' or name is null; insert into tags values ('b'), ('B')`,
+  ],
+  'a truncation and a new table': [
+    'create table drafts (id int primary key); insert into drafts values (1)',
+    'truncate drafts; create table if not exists later (n int); insert into later values (1)',
+  ],
+};
+
+/** Returns a function that takes a checkpoint, and resolves with the way back to it. */
+export function rewinderCompliance({ protocol, database, execute, stories }: Subject) {
+  const url = () => new URL(`store://${host}:${link.port}/${database}`);
+
+  async function checkpoint(): Promise<() => Promise<void>> {
+    const mirror = new Mirror();
+    const { refresh, restore, close } = await rewinders[protocol]!(url(), mirror);
+    onTestFinished(close);
+    await refresh();
+    mirror.forgetChanges();
+    const takenAtMs = Date.now();
+    return async () => {
+      await refresh();
+      await restore(
+        mirror.changes().map((change) => ({ ...change, before: change.after, after: change.before })),
+        takenAtMs,
+      );
+    };
+  }
+
+  test.each(Object.entries(stories))('a rewind undoes %s, as a reader sees it', async (_, [before, change]) => {
+    await execute(before);
+    const mirror = new Mirror();
+    const store = await readers[protocol]!({ url: url(), mirror, isOwn: true, isIgnored: () => false });
+    onTestFinished(store.close);
+    const rows = () =>
+      store
+        .refresh()
+        .then(() =>
+          mirror.tables.flatMap((table) => [...mirror.rowsOf(table).values()].map((row) => table + row)).sort(),
+        );
+    const [rewind, original] = [await checkpoint(), await rows()];
+    const changed = await execute(change).then(rows);
+    expect(changed).not.toEqual(original);
+
+    expect(await rewind().then(rows)).toEqual(original);
+    expect(await execute(change).then(rows)).toEqual(changed);
+    expect(await rewind().then(rewind).then(rows)).toEqual(original);
+  });
+
+  if (!traitsOf(protocol).hasTransactions) return checkpoint;
+
+  test('a rewind names a table that has been altered or dropped', async () => {
+    await execute('create table shapes (a int)');
+    const rewind = await checkpoint();
+    await execute('alter table shapes rename column a to b');
+    await expect(rewind()).rejects.toThrow('shapes has been altered');
+    await execute('drop table shapes');
+    await expect(rewind()).rejects.toThrow('shapes has been dropped');
+  });
+
+  test('a rewind gives up behind a lock, and leaves no transaction of its own', async () => {
+    await execute('create table doors (id int primary key)');
+    const rewind = await checkpoint();
+    await execute('insert into doors values (1)');
+    await execute('begin; delete from doors');
+    await expect(rewind()).rejects.toThrow('holds a lock');
+    expect((await read()).inTransaction).toEqual([]);
+  });
+  return checkpoint;
+}

@@ -1,0 +1,131 @@
+import { checkSizes, MOST_ROWS } from '../state/mirror.ts';
+import { LOCK_TIMEOUT_SECONDS } from '../state/rewinder.ts';
+import { KEYLESS, QUERY_TIMEOUT_MS, type StoreOptions } from '../state/store.ts';
+import { type Database, inTransaction } from './databases.ts';
+
+export const OF_USERS = `relnamespace::regnamespace::text !~ '^(pg_|information_schema)'`;
+const TABLES = `select c.oid::regclass::text as relation, relkind as kind, relfilenode as file, reltype::regtype::text as type,
+  (select string_agg(attname || ' ' || atttypid, ',' order by attnum) from pg_attribute
+    where attrelid = c.oid and attnum > 0 and not attisdropped) as definition,
+  (select string_agg('r.' || quote_ident(attname), ',' order by attnum) from pg_index join pg_attribute
+    on attrelid = indrelid and attnum = any(indkey) where indrelid = c.oid and indisprimary) as key,
+  case when relkind = 'p' then (with recursive tree(id) as (select c.oid union select inhrelid from pg_inherits join tree on inhparent = id)
+    select json_agg(json_build_object('id', id, 'relation', id::regclass::text, 'file', pg_relation_filenode(id)) order by id) from tree)
+    else '[]' end as partitions
+  from pg_class c where relkind in ('r', 'p', 'm') and relispopulated and not relispartition and ${OF_USERS} order by 1`;
+/** Changes with each table or column, and is far quicker than their list. */
+const CATALOGUE = `select (select sum(hashtext(xmin::text)) from pg_class where oid >= 16384) || ' ' ||
+  (select sum(hashtext(xmin::text)) from pg_attribute where attrelid >= 16384 and attnum > 0) as stamp`;
+/** The settings end with the transaction. */
+const BEGIN = `begin isolation level repeatable read, read only; set local jit = off; set local max_parallel_workers_per_gather = 0;
+  set local statement_timeout = ${QUERY_TIMEOUT_MS}`;
+
+/** A request mostly deletes rows that the run has made, so these are looked for first. */
+const RECENT_ROWS = 200;
+
+export interface Table {
+  readonly name: string;
+  /** Quoted by the server, as are the columns of `key`. */
+  readonly relation: string;
+  readonly key: string | null;
+  /** The type of its rows, and the names and types of its columns. */
+  readonly type: string;
+  readonly definition: string;
+  /** A plain table, a partitioned one, or a materialized view. */
+  readonly kind: 'r' | 'p' | 'm';
+  readonly partitions: readonly { readonly id: string; readonly relation: string }[];
+}
+
+/** Identifies the row `r`. A refresh moves the rows of a view, so only their content identifies them. */
+export const idOf = ({ key, kind }: Table): string =>
+  `row(${key ?? { r: 'r.ctid', p: 'r.tableoid, r.ctid', m: '(r.*)::text, row_number() over (partition by (r.*)::text)' }[kind]})::text`;
+
+/**
+ * Fetches only the rows of transactions that the last reading could not see. A count that differs then shows a deletion.
+ * @param isExact rows are literals of their type. JSON would not tell its own null from NULL.
+ */
+export function followTables(
+  { client, isDirect, nameOf }: Database,
+  { mirror, isIgnored }: Pick<StoreOptions, 'mirror' | 'isIgnored'>,
+  isExact = false,
+) {
+  let tables: readonly Table[] = [];
+  let horizon: string | null = null;
+  let lastSnapshot: string | undefined;
+  let lastCatalogue: string | undefined;
+  let version = 0;
+  const mirrored = ({ key }: Table, id: string): string => (key === null ? KEYLESS + id : id);
+  const overAll = (select: (table: Table) => string): string =>
+    tables.map((table, place) => `select ${place} as place, ${select(table)}`).join(' union all ');
+
+  /** The server computes only the columns that the outer query uses. */
+  function rowsOf(table: Table): string {
+    const { relation, kind, partitions } = table;
+    const ignored = partitions.filter((one) => isIgnored(nameOf(one.relation))).map(({ id }) => id);
+    return `(select ${idOf(table)} as id, r.xmin as writer, ${isExact ? '' : 'to_json'}(r.*)::text as content, octet_length((r.*)::text) as size
+      from ${kind === 'p' ? `${relation} r where r.tableoid <> all('{${ignored}}')` : `only ${relation} r`}) listed`;
+  }
+
+  async function listTables(): Promise<void> {
+    const [{ stamp }] = (await client.query(CATALOGUE)).rows;
+    if (stamp === lastCatalogue) return;
+    const listed = (await client.query(TABLES)).rows
+      .map((row): Table => ({ ...row, name: nameOf(row.relation) }))
+      .filter(({ name }) => !isIgnored(name));
+    lastCatalogue = stamp;
+    if (JSON.stringify(listed) === JSON.stringify(tables)) return;
+    for (const { name } of tables) mirror.removeWhere(name, () => true);
+    [tables, horizon, version] = [listed, null, version + 1];
+    const sizes = overAll(
+      (table) => `count(*)::int as rows, coalesce(sum(size), 0)::float as bytes
+        from (select size from ${rowsOf(table)} limit ${MOST_ROWS + 1}) sized`,
+    );
+    checkSizes((await client.query(sizes)).rows.map((row) => ({ ...row, name: tables[row.place]!.name })));
+  }
+
+  async function removeDeleted(table: Table, count: number): Promise<void> {
+    const { name } = table;
+    for (const most of [RECENT_ROWS, MOST_ROWS]) {
+      if (mirror.rowsOf(name).size === count) return;
+      const keys = [...mirror.rowsOf(name).keys()].slice(-most).map((key) => key.replace(KEYLESS, ''));
+      const text = `select unnest($1::text[]) as id except select id from ${rowsOf(table)}`;
+      for (const { id } of (await client.query(text, [keys])).rows) mirror.set(name, mirrored(table, id), undefined);
+    }
+  }
+
+  async function readRows(): Promise<void> {
+    const text = overAll(
+      (table) => `count(*)::int as count, txid_snapshot_xmin(txid_current_snapshot()) % 4294967296 as horizon,
+        json_agg(array[id, content])
+          filter (where age(writer) <= (select coalesce(age($1::xid), 2147483647))) as changed from ${rowsOf(table)}`,
+    );
+    // Planning takes most of the time. A pooler would hand a named statement on to its next client.
+    const { rows } = await client.query({ text, values: [horizon], ...(isDirect && { name: `rows ${version}` }) });
+    for (const row of rows) {
+      const table = tables[row.place]!;
+      for (const [id, json] of row.changed ?? []) mirror.set(table.name, mirrored(table, id), json);
+      await removeDeleted(table, row.count);
+    }
+    horizon = rows[0].horizon;
+  }
+
+  return {
+    tables: () => tables,
+    /** Tells whether anything may have changed. */
+    async refresh(): Promise<boolean> {
+      // Every commit of a write changes the snapshot.
+      const [{ snapshot }] = (await client.query('select txid_current_snapshot()::text as snapshot')).rows;
+      if (snapshot === lastSnapshot) return false;
+      await inTransaction(
+        client,
+        isExact ? `${BEGIN}; set local lock_timeout = '${LOCK_TIMEOUT_SECONDS}s'` : BEGIN,
+        async () => {
+          await listTables();
+          if (tables.length > 0) await readRows();
+        },
+      );
+      lastSnapshot = snapshot;
+      return true;
+    },
+  };
+}
