@@ -58,12 +58,14 @@ psycopg.errors.DeadlockDetected: deadlock detected`,
   ],
   [
     'Java',
-    `org.postgresql.util.PSQLException: ERROR: deadlock detected
+    `java.lang.RuntimeException: not paid
+\tat com.shop.Bills.post(Bills.java:30)
+Caused by: org.postgresql.util.PSQLException: ERROR: deadlock detected
 \tat org.postgresql.jdbc.PgStatement.execute(PgStatement.java:434) ~[postgresql-42.7.3.jar:42.7.3]
 \tat jdk.proxy2/jdk.proxy2.$Proxy90.save(Unknown Source)
 \tat com.shop.Bills.pay(Bills.java:12) ~[classes/:na]
 \tat java.base/java.lang.Thread.run(Thread.java:840)`,
-    ['src/main/java/com/shop/Bills.java:12 Bills.pay'],
+    ['src/main/java/com/shop/Bills.java:12 Bills.pay', 'src/main/java/com/shop/Bills.java:30 Bills.post'],
   ],
   [
     'Go',

@@ -52,6 +52,8 @@ const madeBy = / made by (require.*)$/;
 export function stacksIn(log: readonly string[]): readonly Stack[] {
   const lines = log.flatMap(unfolded).map((line) => stripVTControlCharacters(line.slice(-LONGEST_LINE)).trimEnd());
   const stacks: Stack[] = [];
+  // A cause lies nearer to the call than the error that wraps it, so it goes before that one.
+  let wrapperAt = 0;
   for (let at = 0; at < lines.length; at++) {
     const callers = madeBy.exec(lines[at]!)?.[1]?.split(', ');
     if (callers) stacks.push({ frames: callers.reverse().map((name) => ({ function: name })), error: undefined });
@@ -59,7 +61,8 @@ export function stacksIn(log: readonly string[]): readonly Stack[] {
     if (syntax === undefined) continue;
     const start = at;
     while (matches(syntax.frame, lines[at + 1]) || matches(syntax.filler, lines[at + 1])) at += 1;
-    stacks.push(stackOf(syntax, lines, start, at + 1));
+    if (!/^\s*(Caused by|\[cause\]): /.test(lines[start - 1] ?? '')) wrapperAt = stacks.length;
+    stacks.splice(wrapperAt, 0, stackOf(syntax, lines, start, at + 1));
   }
   return stacks;
 }

@@ -60,14 +60,21 @@ export function lastWriter(sighting: Sighting): string | undefined {
   return requestIn(sighting, last?.lane ?? faultedLane(sighting))?.name;
 }
 
+/** The calls of each request that inserts none of the extra rows. Undefined: there is other damage. */
+function bystanders(sighting: Sighting): readonly (readonly Point[])[] | undefined {
+  const damage = damageIn(sighting);
+  if (damage.length === 0 || damage.some(({ kind }) => kind !== 'extra')) return undefined;
+  const inserts = (call: Point): boolean => /\binsert /.test(call.shape) && writesAny(call, damage);
+  return sighting.requests?.map(({ calls }) => calls).filter((calls) => !calls.some(inserts));
+}
+
+/** Both requests of a race have inserted a row that may exist once. */
+export const isDoubled = (sighting: Sighting): boolean => bystanders(sighting)?.length === 0;
+
 /** Rows stay that one request of a race adds, and the other deletes. */
 export function isOrphaned(sighting: Sighting): boolean {
-  const deletes = (calls: readonly Point[]): boolean =>
-    calls.some(({ shape }) => /\bdelete from /.test(shape)) &&
-    !calls.some((call) => /^insert /.test(call.shape) && writesAny(call, damage));
-  const damage = damageIn(sighting);
-  const deleting = sighting.requests?.filter(({ calls }) => deletes(calls)) ?? [];
-  return deleting.length === 1 && damage.length > 0 && damage.every(({ kind }) => kind === 'extra');
+  const [calls = [], other] = bystanders(sighting) ?? [];
+  return other === undefined && calls.some(({ shape }) => /\bdelete /.test(shape));
 }
 
 /** The one wrong column is counted anew from its rows before each write, so the next request puts it right. */

@@ -18,7 +18,7 @@ export function decisiveCalls(sighting: Sighting): readonly Step[] {
     const writes = part.filter(({ call }) => call?.kind === 'write' && !call.isEmpty);
     return (
       writes.find(({ call }) => writesAny(call!, damage)) ??
-      writes.find(({ call }) => call!.writes.some((table) => faulted?.call?.touches.includes(table))) ??
+      writes.findLast(({ call }) => call!.writes.some((table) => faulted?.call?.touches.includes(table))) ??
       writes[0]
     );
   };

@@ -1,7 +1,7 @@
 import type { Consequence } from '@qflow/core';
 import { brief } from '../../trace/point.ts';
 import { onlyWarns, rules } from '../rules.ts';
-import { damageIn, isAmong, isLaggingCount, isLostUpdate, isOrphaned, lastWriter } from './damage.ts';
+import { damageIn, isAmong, isDoubled, isLaggingCount, isLostUpdate, isOrphaned, lastWriter } from './damage.ts';
 import { decisiveCalls } from './decisive-calls.ts';
 import { deadlockIn, type Sighting } from './sighting.ts';
 import { phrasesOf, titles } from './titles.ts';
@@ -71,8 +71,9 @@ function ofRaceDamage(sighting: Sighting): Partial<Diagnosis> {
   const damage = damageIn(sighting);
   if (isLostUpdate(damage)) return { title: `${lastWriter(sighting)} loses a concurrent update of ${what}` };
   if (isOrphaned(sighting)) return { title: `${race} leaves an orphan in ${what}`, consequence: 'leftover' };
+  if (isDoubled(sighting)) return { title: `${lastWriter(sighting)} inserts a duplicate into ${what} in a race` };
   const kinds = [...new Set(damage.map(({ kind }) => kind))].join();
-  if (kinds === 'extra') return { title: `${race} writes ${what} twice` };
+  if (kinds === 'extra') return { title: `${race} writes ${what} once too often` };
   return kinds === 'missing' ? { title: `${race} loses a row of ${what}` } : {};
 }
 

@@ -1,6 +1,6 @@
 import { findingId, withoutNumber } from '@qflow/core';
 import { rules } from '../rules.ts';
-import { damageIn, isAmong, isLostUpdate, lastWriter, traitOf } from './damage.ts';
+import { damageIn, isAmong, isDoubled, isLostUpdate, lastWriter, traitOf } from './damage.ts';
 import { deadlockIn, faultedLane, isRace, operationsOf, requestIn, type Sighting } from './sighting.ts';
 
 // Baseline files hold these ids. A trait is the name of an operation, a service, a table or a column, or a status: never the text of a
@@ -54,8 +54,11 @@ function traitsOf(sighting: Sighting): readonly string[] {
       return [...operations, alarm.after, requestIn(sighting, faultedLane(sighting))?.name ?? ''];
     default:
       if (!isRace(sighting)) return [...operations, ...damage.map((one) => traitOf({ ...one, columns: [] }))];
-      // One unguarded update loses the change of every operation that it meets.
-      return [...(isLostUpdate(damage) ? [lastWriter(sighting)!] : operations), ...damage.map(traitOf)];
+      // One unguarded write does the same damage with every operation that it meets.
+      return [
+        ...(isLostUpdate(damage) || isDoubled(sighting) ? [lastWriter(sighting)!] : operations),
+        ...damage.map(traitOf),
+      ];
   }
 }
 
