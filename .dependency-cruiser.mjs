@@ -142,7 +142,7 @@ export const floors = {
     ['description'],
   ],
   'chaos/calls': [
-    ['code', 'state', 'trace'],
+    ['code', 'recording', 'state', 'trace'],
     ['effects', 'rewind'],
     ['harness'],
     ['sight'],

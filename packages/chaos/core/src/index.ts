@@ -191,6 +191,7 @@ export {
 } from './result/case.ts';
 export { categoriesOf } from './result/categories-of.ts';
 export { byCause, withoutNumber } from './result/causes.ts';
+export type { EndpointResult } from './result/endpoint.ts';
 export {
   type CodePlace,
   type Consequence,

@@ -50,8 +50,12 @@ export interface StartedProgram {
 
 /** Runs programs on the machine of the run, whatever the environment of the cluster. */
 export interface CommandControl {
-  /** Runs a program that changes nothing, to its end. The summary quotes its stderr, and on request its stdout. */
-  query(program: Command, timeoutMs: number, options?: { readonly withStdout?: boolean }): Promise<ProgramExit>;
+  /** Runs a program that needs no undo, to its end or until `signal`. The summary quotes its stderr, and on request its stdout. */
+  query(
+    program: Command,
+    timeoutMs: number,
+    options?: { readonly withStdout?: boolean; readonly signal?: AbortSignal },
+  ): Promise<ProgramExit>;
   /** Starts a program that injects a fault. `undo` stops it first. @throws Error unless `undo` is registered and open */
   start(program: Command, undo: CommandUndo): Promise<StartedProgram>;
 }

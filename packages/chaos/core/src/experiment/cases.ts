@@ -30,5 +30,9 @@ export interface CaseRun extends WorkloadRun {
   exits(): readonly { readonly event: NodeEvent; readonly how: string }[];
   /** Whether the user accepts the finding with this id. */
   accepts?(finding: string): boolean;
+  /** Shows a line to the user at once. */
+  tell?(text: string): void;
+  /** Work that goes past `apply` calls this, or the phase counts as stuck. */
+  heartbeat?(): void;
   onCase(name: string, position: number, of: number): void;
 }

@@ -7,6 +7,8 @@ export const caseSchema = z.strictObject({
   /** Follows from the name. `--case` takes either. */
   id: z.string(),
   name: z.string(),
+  /** Of recorded traffic. */
+  endpoint: z.string().optional(),
   /** Its row and its column in the table of coverage. */
   call: z.string(),
   fault: z.string(),
@@ -57,7 +59,12 @@ export type CaseFinding = {
 };
 
 /** The names of events in the history. A case stands twice: as `skipped` when it is planned, and then with its outcome. */
-export const caseEvents = { case: 'case', finding: 'case-finding', leftOut: 'case-left-out' } as const;
+export const caseEvents = {
+  case: 'case',
+  finding: 'case-finding',
+  leftOut: 'case-left-out',
+  endpoint: 'endpoint',
+} as const;
 
 export const valuesOfEvents = <Value>({ events }: History, name: string): readonly Value[] =>
   events.flatMap((one) => (isNodeEvent(one) && one.event === name ? [one.value as Value] : []));

@@ -1,2 +1,2 @@
-export { credentialsIn, credentialsOfVariables, decoded, valuesNamed } from './credentials.ts';
+export { credentialsIn, credentialsOfVariables, decoded, isCredentialName, valuesNamed } from './credentials.ts';
 export { growingMask, type Mask, maskedError, maskOf } from './mask.ts';

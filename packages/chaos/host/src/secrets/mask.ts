@@ -37,6 +37,7 @@ const ownFields: ReadonlySet<string> = new Set([
   ...['id', 'experiment', 'name', 'fault', 'node', 'nodes', 'components', 'run', 'version', 'artefacts', 'replay'],
   ...['verdict', 'type', 'f', 'key', 'process', 'phase', 'event', 'kind', 'stage', 'category', 'severity', 'by'],
   ...['at', 'startedAt', 'settings', 'configuration', 'unit', 'definition', 'question', 'expectation', 'marks'],
+  'endpoint',
 ]);
 
 /** @param declared values that the user has called secrets: these are masked in the tool's own text too, even if they are words */

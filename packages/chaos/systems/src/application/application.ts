@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import type { Cluster, PlannedOperation, Service } from '@qflow/core';
 import type { Hosting } from '../http/hosting.ts';
 import type { Requests } from '../http/requests.ts';
+import type { Tls } from '../http/tls.ts';
 import { WrongSetting } from '../system/wrong-setting.ts';
 import { type ItemOperation, itemOperationsOf } from './operations.ts';
 
@@ -12,6 +13,9 @@ export interface Application {
   readonly operations: readonly ItemOperation[];
   readonly hosting: Hosting;
   readonly services: readonly Service[];
+  readonly tls?: Tls | undefined;
+  /** Credentials that the run has learned so far. The masker reads them. */
+  readonly secrets?: Set<string>;
   readonly invariant: readonly string[] | undefined;
   /** Requests that keep back the end of their body until the promise resolves, by their key. */
   readonly holds: Map<string, () => Promise<void>>;
@@ -45,6 +49,10 @@ export const operationNamed = (
 /** Whether the application is written, and never read. */
 export const isWriteOnly = ({ operations }: Application): boolean =>
   operations.length > 0 && operations.every(({ read }) => read === undefined);
+
+/** Whether the description has no request of its own. */
+export const hasOnlyTraffic = ({ requests, operations }: Application): boolean =>
+  requests.traffic !== undefined && requests.read === undefined && operations.length === 0;
 
 /** The first operation that needs no other. */
 export const firstOperation = ({ operations }: Application): ItemOperation | undefined =>

@@ -70,20 +70,29 @@ export async function exitOf(application: Application, cluster: Cluster): Promis
   return cluster.commands.query(program, TIMEOUT_MS, { withStdout: true });
 }
 
-/** `{db}` and its parts lead past all faults. `{url}`, `{port}` and `{data}` are the server's. Other braces stay, as in SQL. */
-async function filledIn(text: string, application: Application, cluster: Cluster): Promise<string> {
+/**
+ * `{db}` and its parts lead past all faults. `{url}`, `{port}` and `{data}` are the server's. Other braces stay, as in SQL.
+ * @param proxy the URL that stands for the server's
+ */
+export async function filledIn(
+  text: string,
+  application: Application,
+  cluster: Cluster,
+  proxy?: string,
+): Promise<string> {
   const { services } = application;
   const values = await Promise.all(
     placeholdersIn(text, serviceScope).map(async ({ inner, name, path }) => {
       const named = services.find((service) => service.name === name);
-      const [service, part] = named === undefined ? [services[0]!, inner] : [named, path ?? 'url'];
+      const [service, part] =
+        named === undefined ? [services[0]!, proxy ? inner.replace(/^traffic\./, '') : inner] : [named, path ?? 'url'];
       if (part === 'data') {
         return cluster.locate?.(cluster.nodes.find((node) => node.name === service.nodes[0])!).dataDirectory;
       }
       if (named !== undefined && DATABASE_PARTS.includes(part))
         return databasePartsOf(await urlOf(application, service.name, cluster)).get(part);
       if (!['url', 'address', 'host', 'port'].includes(part)) return undefined;
-      const url = await urlOf(application, service.name, cluster);
+      const url = (service === services[0] && proxy) || (await urlOf(application, service.name, cluster));
       const { host: address, hostname: host, port } = new URL(url);
       return { url, address, host, port }[part];
     }),

@@ -7,9 +7,10 @@ import {
   type Service,
   serversOf,
 } from '@qflow/core';
-import { applicationFrom, isItemKey, newKey, valueFor } from '../application/application.ts';
+import { applicationFrom, hasOnlyTraffic, isItemKey, newKey, valueFor } from '../application/application.ts';
 import type { DescribedTarget } from '../application/described.ts';
 import { firstItems } from '../application/preflight.ts';
+import { readyClient } from '../application/ready-client.ts';
 import { withSingleRequests } from '../application/single-client.ts';
 import { ITEMS } from '../application/workload.ts';
 import { Written } from '../application/written.ts';
@@ -53,7 +54,7 @@ export function hostedSystem(
   const tls = requests.tls && loadTls(requests.tls, directory);
   const observer = new HttpObserver({ ready, leader, headers: headersFor(headers, {}, sources), tls, called, hint });
   const services = target.services ?? [{ name: 'server', nodes: nodes.map((node) => node.name), tolerance: 0 }];
-  const application = applicationFrom(requests, hosting, services);
+  const application = { tls, secrets, ...applicationFrom(requests, hosting, services) };
   const conventions = application.operations[0]?.conventions;
   const isApplication = !isStore(requests, services);
   const stepListeners = new Set<(key: string, text: string) => void>();
@@ -104,6 +105,7 @@ export function hostedSystem(
       },
       client(client) {
         const route = { ...client, servers };
+        if (hasOnlyTraffic(application)) return readyClient(application, sender(options, route));
         const ofItems = withSingleRequests(application, written, sender(options, route));
         return isApplication ? ofItems : byKey(ofItems, named(httpClient(ofStore, route), naming));
       },
@@ -147,7 +149,7 @@ function isStore(requests: Requests, services: readonly Service[]): boolean {
   const ofRead = read === undefined ? [] : holesOf(read);
   return (
     write !== undefined &&
-    (operations ?? retried) === undefined &&
+    (operations ?? retried ?? requests.traffic) === undefined &&
     ofRead.includes('key') &&
     !ofRead.some((hole) => hole === 'value' || sourceOf(hole) === 'write') &&
     !placeholdersOf(requests).includes('uuid') &&

@@ -1,7 +1,7 @@
 import * as z from 'zod';
+import { commandSchema, commandsSchema, processKeys } from '../http/command-schema.ts';
 import { checkRequests, requestsSchema } from '../http/requests.ts';
 import { either } from '../http/schema-parts.ts';
-import { commandSchema, processKeys } from './command-schema.ts';
 import { mistakeInProcesses } from './services/mistakes.ts';
 import { servicesSchema } from './services/schema.ts';
 
@@ -29,11 +29,7 @@ export const writtenSystemSchema = z
     start: commandSchema.optional(),
     ...processKeys,
     /** Run in turn, once in each deployment, after the dependencies are ready. */
-    before: either(
-      (said) => Array.isArray(said) && Array.isArray(said[0]),
-      z.array(commandSchema).max(32),
-      commandSchema.transform((one) => [one]),
-    ).optional(),
+    before: commandsSchema.optional(),
     /** `before` changes only `{data}` and the presets, and a deployment that passed may serve the next experiment. */
     reuse: z.boolean('must be true or false').optional(),
     services: servicesSchema.optional(),

@@ -123,7 +123,7 @@ async function textOf(response: IncomingMessage): Promise<string> {
 }
 
 /** Requests ask for no compression, but some servers compress regardless. */
-function decompressed(body: Buffer, coding: string): Buffer {
+export function decompressed(body: Buffer, coding: string): Buffer {
   const bound = { maxOutputLength: MOST_BYTES };
   if (coding === 'br') return brotliDecompressSync(body, bound);
   // Some servers leave out zlib's header, whose first byte names method 8.

@@ -17,6 +17,7 @@ interface Templates extends OperationKeys {
   readonly headers: Readonly<Record<string, string>>;
   readonly ignore?: readonly string[] | undefined;
   readonly compare?: readonly string[] | undefined;
+  readonly traffic?: unknown;
   readonly before?: unknown;
   readonly invariant?: unknown;
   readonly promises?:
@@ -101,7 +102,7 @@ function* inNames({ login = [], setup = [], operations = {} }: Templates): Gener
 function* inTopLevel(requests: Templates): Generator<Mistake> {
   const { read, write, cas, headers, promises = {}, operations = {} } = requests;
   const hasOperations = Object.keys(operations).length > 0;
-  if (read === undefined && !hasOperations && (write === undefined || cas !== undefined))
+  if (read === undefined && !hasOperations && ((write ?? requests.traffic) === undefined || cas !== undefined))
     return yield ['read', 'must be a request such as "GET /{key}"'];
   if (hasOperations && cas !== undefined)
     yield ['cas', 'is for key-value stores, and cannot be combined with "operations"'];

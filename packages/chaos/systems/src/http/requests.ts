@@ -6,6 +6,7 @@ import { mistakesIn, unknownIn } from './request-rules.ts';
 import { headersSchema, request, responseKeys, stepsSchema } from './request-schemas.ts';
 import { holesOf } from './request-template.ts';
 import { tlsSchema } from './tls.ts';
+import { trafficSchema } from './traffic.ts';
 
 /** A request without placeholders. */
 export const asking = (example: string) =>
@@ -25,11 +26,12 @@ export const requestsSchema = z.object({
     .regex(/^[\w.-]+$/, 'may hold only the letters a to z and A to Z, digits, ".", "_" and "-"')
     .default('own-system'),
   version: z.coerce.string().default('unknown'),
-  /** Needed unless there are `operations`. */
+  /** Needed unless there are `operations` or `traffic`. */
   read: request('GET /{key}').optional(),
   /** Absent, and without `operations`: the system is only read. */
   write: request('PUT /{key} {value}').optional(),
   operations: operationsSchema.optional(),
+  traffic: trafficSchema.optional(),
   /** Sent first, and again after a 401. Other requests take `{login.PATH}` from the last response. */
   login: stepsSchema('POST /session').optional(),
   /** Sent once for each deployment, after the login. */

@@ -38,6 +38,7 @@ export async function runCases(stage: Stage, cases: Cases): Promise<void> {
     healing: stage.healing,
     exits: () => supervisor.unexpectedExits(history.soFar()),
     accepts: (finding) => acceptedIn(stage).entryFor(finding) !== undefined,
+    heartbeat: progress,
     onCase(name, position, of) {
       progress();
       stage.onProgress({ kind: 'case', id: experiment.name, name, position, of });

@@ -77,7 +77,7 @@ export function hostCommands(options: Omit<GuardOptions, 'state'> & Partial<Guar
     },
 
     query: async (program, timeoutMs, options) =>
-      exitWithin(await startProgram(program, { mark: (await guarded()).mark }, options), timeoutMs),
+      exitWithin(await startProgram(program, { mark: (await guarded()).mark }, options), timeoutMs, options?.signal),
 
     async start(program, undo) {
       const [, registration] = [...registrations].findLast(([known]) => isDeepStrictEqual(known, undo)) ?? [];

@@ -46,17 +46,24 @@ export async function startProgram(
   }
 }
 
-/** Waits for the program, and kills it after the timeout. */
-export async function exitWithin({ identity, exited }: RunningProgram, timeoutMs: number): Promise<ProgramExit> {
+/** Waits for the program, and kills it after the timeout. With `stop`, its children do not outlive it either. */
+export async function exitWithin(
+  { identity, exited }: RunningProgram,
+  timeoutMs: number,
+  stop?: AbortSignal,
+): Promise<ProgramExit> {
+  const kill = () => identity !== null && signal(identity, 'SIGKILL');
+  stop?.addEventListener('abort', kill);
+  if (stop?.aborted) kill();
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<null>((resolve) => {
     timer = setTimeout(resolve, timeoutMs, null);
   });
   const exit = await Promise.race([exited, late]);
   clearTimeout(timer);
-  if (exit !== null) return exit;
-  if (identity !== null) signal(identity, 'SIGKILL');
-  return { code: null, summary: `timed out after ${timeoutMs} ms` };
+  stop?.removeEventListener('abort', kill);
+  if (exit === null || stop !== undefined) kill();
+  return exit ?? { code: null, summary: `timed out after ${timeoutMs} ms` };
 }
 
 function exitOf({ exitCode, signal: killedBy }: ProcessExit, stderr: string): ProgramExit {

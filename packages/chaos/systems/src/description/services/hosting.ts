@@ -20,8 +20,8 @@ import type { WrittenService } from './schema.ts';
 import { definitionsOf, SERVER, textsOf, topologyOf } from './topology.ts';
 
 /** A key-value store without services keeps the node names n1, n2 and so on. */
-const isApplication = ({ services, operations, read }: WrittenSystem): boolean =>
-  (services ?? operations) !== undefined ||
+const isApplication = ({ services, operations, traffic, read }: WrittenSystem): boolean =>
+  (services ?? operations ?? traffic) !== undefined ||
   read === undefined ||
   holesOf(read).some((name) => name !== 'key') ||
   holesOf(read).length === 0;
@@ -93,7 +93,7 @@ function whyNotTwo(description: WrittenSystem, environment: string): string | nu
   }
   if (description.leader !== undefined) return '"leader" tells the nodes of one deployment only';
   const isStored = topologyOf(description).some(({ hasData }) => hasData);
-  return isStored || (description.write ?? description.operations) === undefined
+  return isStored || (description.write ?? description.operations ?? description.traffic) === undefined
     ? null
     : 'no service is a preset or uses {data}, so all deployments may share one store';
 }

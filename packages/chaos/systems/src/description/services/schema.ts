@@ -1,9 +1,9 @@
 import * as z from 'zod';
+import { commandSchema, processKeys } from '../../http/command-schema.ts';
 import { asking } from '../../http/requests.ts';
 import { either } from '../../http/schema-parts.ts';
 import { presets } from '../../presets/catalogue.ts';
 import { termsSchema } from '../../system/terms.ts';
-import { commandSchema, processKeys } from '../command-schema.ts';
 import { mistakeInUrl } from './external.ts';
 
 const { startsWithin } = termsSchema.shape;

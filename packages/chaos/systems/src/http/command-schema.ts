@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { either, readBy } from '../http/schema-parts.ts';
-import { wordsOf } from '../http/words.ts';
+import { either, readBy } from './schema-parts.ts';
+import { wordsOf } from './words.ts';
 
 const text = z.string('must be text');
 
@@ -9,6 +9,13 @@ export const commandSchema = either(
   Array.isArray,
   z.array(text).min(1),
   readBy(wordsOf).refine((words) => words.length > 0, 'must name a program'),
+);
+
+/** One command, or a list of commands that run in turn. */
+export const commandsSchema = either(
+  (said) => Array.isArray(said) && Array.isArray(said[0]),
+  z.array(commandSchema).max(32),
+  commandSchema.transform((one) => [one]),
 );
 
 /** YAML reads `PORT: {port}` as a map with nothing under `port`. */

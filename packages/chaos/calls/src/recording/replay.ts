@@ -1,0 +1,29 @@
+import type { CaseRun, ClusterNode } from '@qflow/core';
+import type { Application } from '@qflow/systems';
+import { credentialsOf } from './excerpt.ts';
+import type { HttpRequest, HttpResponse } from './message.ts';
+import { send, type Upstream } from './upstream.ts';
+
+/** A container may get another port when it restarts. Undefined while it is down. */
+export function upstreamOf({ cluster }: CaseRun, { tls }: Application, node: ClusterNode): Upstream | undefined {
+  const url = cluster.locate?.(node).url;
+  return url ? { url, tls } : undefined;
+}
+
+/** Sends the recorded bytes to one server. The history gets none of them. */
+export async function replay(
+  run: CaseRun,
+  application: Application,
+  to: ClusterNode,
+  request: HttpRequest,
+  withinMs: number,
+): Promise<HttpResponse | 'timeout' | 'broken'> {
+  run.signal.throwIfAborted();
+  // The recording teaches the masker only up to a bound.
+  for (const credential of credentialsOf(request)) application.secrets?.add(credential);
+  const upstream = upstreamOf(run, application, to);
+  const response = upstream === undefined ? 'broken' : await send(upstream, request, withinMs, run.signal);
+  run.signal.throwIfAborted();
+  run.heartbeat?.();
+  return response;
+}
