@@ -26,7 +26,7 @@ const senders: Readonly<Record<Sender, string>> = {
 };
 
 const namesOf = (lines: readonly Line[]): string => subjectsOf({ missing: lines, extra: [] });
-const missingIn = ({ missing }: Mismatch): string => namesOf(missing);
+const missingIn = ({ missing, extra }: Mismatch): string => namesOf(missing.length > 0 ? missing : extra);
 const everyRetryGets = (status?: number): string => `every retry gets ${status || 'a broken connection'}`;
 
 function halfDone({ left, mismatch, isLeftToJob }: Alarm<'half-done' | 'half-done-across-systems'>): string {

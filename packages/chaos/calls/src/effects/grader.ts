@@ -29,6 +29,8 @@ export interface Grounds {
   readonly after: 'race' | 'fault';
   /** The lines of the outcomes that the case may have. */
   readonly outcomes: readonly (readonly Line[])[];
+  /** The lines of other runs without a fault. Their tables belong to no error path. */
+  readonly others?: readonly Line[];
   /** The changes that a refused request makes. */
   readonly ofRefusal?: readonly LinePair[];
   /** The description's `compare`. */
@@ -55,12 +57,14 @@ export const isQueried = ({ subject }: Fact, lines: readonly Line[]): boolean =>
 export class Grader {
   readonly #grounds: Grounds;
   readonly #sound: readonly Line[];
+  readonly #known: readonly Line[];
   /** Without other data, a table with the name of a log is the request's data. */
   readonly #hasData: boolean;
 
   constructor(grounds: Grounds) {
     this.#grounds = grounds;
     this.#sound = grounds.outcomes.flat();
+    this.#known = [...this.#sound, ...(grounds.others ?? [])];
     this.#hasData = storedIn(this.#sound).some(
       ({ fact }) => !fact.expires && !this.#isInCache(fact) && !isNamedRecord(fact),
     );
@@ -95,8 +99,7 @@ export class Grader {
   #comesAndGoes(pair: LinePair): boolean {
     const fact = factOf(pair);
     if (this.isInsistedOn((pair[0] ?? pair[1])!)) return false;
-    if (fact.expires !== undefined && pair.includes(undefined))
-      return this.#hasData || this.#grounds.hasDatabase === true;
+    if (fact.expires !== undefined && pair.includes(undefined)) return this.#hasData;
     return !this.#isKnown(fact) && (fact.store === undefined || this.#grounds.isOfRequest?.(fact) === false);
   }
 
@@ -149,7 +152,7 @@ export class Grader {
   }
 
   #isKnown(fact: Fact): boolean {
-    return this.#sound.some((line) => shareTable(line.fact, fact));
+    return this.#known.some((line) => shareTable(line.fact, fact));
   }
 
   #isInCache({ store }: Fact): boolean {

@@ -26,6 +26,7 @@ test.each([
   ['has charged twice', [card(40), line, charge, charge, mail, after], ['doubled']],
   ['has mailed twice', [card(40), line, charge, mail, mail, after], ['repeated-message']],
   ['has mailed twice, and lacks a row', [card(40), charge, mail, mail, after], ['incomplete']],
+  ['has also deleted a row', [card(40), line, charge, mail, row('lines', {}, undefined), after], ['minor-difference']],
   ['does not show', [card(40), line, charge, mail, before], ['stale-read']],
   ['cannot be read', [card(40), line, charge, mail, read({}, 500)], ['no-recovery']],
 ])('an acknowledged request that %s', (_, facts, rules) => {

@@ -31,9 +31,11 @@ export function judgeAcknowledged(found: readonly Line[], expected: Expected): r
   const mismatch = grader.grade(whole, found);
   const alarms = [...judgeService(mismatch, expected), ...judgeRepeats(mismatch, grader)];
   if (alarms.some(isGrave)) return alarms;
-  if (mismatch.missing.length === 0) return alarms.length > 0 ? alarms : minorIn(mismatch);
+  if (mismatch.missing.length === 0 && alarms.length > 0) return alarms;
+  if (mismatch.missing.length === 0 && !mismatch.extra.some((line) => grader.isInsistedOn(line)))
+    return [...(mismatch.extra.length > 0 ? [minorAlarm('error-path', mismatch)] : []), ...minorIn(mismatch)];
   const missing = storedIn(mismatch.missing);
-  if (missing.length === 0 && storedIn(grader.grade(none, found).extra).length > 0)
+  if (missing.length === 0 && mismatch.missing.length > 0 && storedIn(grader.grade(none, found).extra).length > 0)
     return [{ rule: 'stale-read', after: 'success', ...compared(mismatch) }];
   return [{ rule: isLeftToJob(missing, expected) ? 'lost-job' : 'incomplete', ...compared(mismatch) }];
 }

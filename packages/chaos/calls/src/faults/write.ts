@@ -4,7 +4,7 @@ import type { Reply } from '@qflow/systems';
 import { type Alarm, compared, minorAlarm, minorIn } from '../cases/alarm.ts';
 import type { Attempt } from '../cases/case.ts';
 import { onlyWarns } from '../cases/rules.ts';
-import { isRead, linesIn, statusOf } from '../effects/compare.ts';
+import { isRead, linesIn, statusOf, storedIn } from '../effects/compare.ts';
 import type { Fact } from '../effects/facts.ts';
 import { isLease, isQueued, isWrittenBy } from '../effects/roles.ts';
 import type { Execution } from '../harness/execution.ts';
@@ -110,7 +110,7 @@ async function afterFailure(
   const alarms = model.isRetried && reply.kind !== 'refused' ? [] : await verifier.untilRight(judge);
   const [first] = alarms;
   if (first?.rule === 'half-done' && (await isHealedByRetry(context, execution, first)))
-    return [minorAlarm('retry', { missing: [], extra: first.left }, WITHOUT_REQUEST)];
+    return [minorAlarm('retry', { missing: [], extra: storedIn(first.left) }, WITHOUT_REQUEST)];
   if (alarms.some(({ rule }) => !onlyWarns(rule))) return alarms;
 
   const isSafe = model.isRetried || expected.isIdempotent || isUntouched;
@@ -147,7 +147,8 @@ async function isHealedByRetry(
   { left, mismatch }: Alarm<'half-done'>,
 ): Promise<boolean> {
   const { whole, grader } = context.model.expected();
-  if (left.some((line) => isRead(line) && isServerError({ status: statusOf(line) }))) return false;
+  if (storedIn(left).length === 0 || left.some((line) => isRead(line) && isServerError({ status: statusOf(line) })))
+    return false;
   if ([...left, ...mismatch.missing].some((line) => grader.isInsistedOn(line))) return false;
   await sendAndRest(context, execution);
   return execution.replies[0]!.kind === 'accepted' && grader.matches(whole, (await look(context, execution)).found);

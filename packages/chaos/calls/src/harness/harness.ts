@@ -109,7 +109,7 @@ export class Harness implements Instruments {
     return Execution.begin(this, scenario);
   }
 
-  graderFor(grounds: Pick<Grounds, 'after' | 'outcomes' | 'ofRefusal'>): Grader {
+  graderFor(grounds: Grounds): Grader {
     const { recorder, stores, application } = this;
     return new Grader({
       compared: application.requests.compare ?? [],

@@ -32,5 +32,8 @@ export function holdsAt(point: Point, calls: readonly Point[], written: Readonly
   const after = { action: 'hold', rank: rankOfHold(point, calls, written) } as const;
   const isContested =
     point.canHoldCommit && point.isDurable && !point.isPoll && point.touches.some((table) => written.has(table));
-  return isContested ? [after, { action: 'hold-commit', rank: 1 } as const] : [after];
+  // A plain update locks every row that it has judged, so the other request only waits.
+  const isPlain =
+    point.touches.length === 1 && /^(update|delete) /.test(point.shape) && !/\b(select|join)\b/.test(point.shape);
+  return isContested ? [after, { action: 'hold-commit', rank: isPlain ? null : 1 } as const] : [after];
 }

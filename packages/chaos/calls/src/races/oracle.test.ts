@@ -18,7 +18,7 @@ const ending = (facts: readonly Fact[], ...statuses: (number | undefined)[]) => 
 });
 const expecting = (endings: Expected['endings'], kind: 'write' | 'delete' = 'write'): Expected => ({
   requests: [kind, kind],
-  graderFor: (outcomes) => new Grader({ after: 'race', outcomes }),
+  graderFor: (grounds) => new Grader(grounds),
   endings: [...endings, ending(stock(1), 200), ending(stock(1), undefined, 200), ending(stock(2))],
   contested: 'items',
   isOfUnpausedJob: () => false,
@@ -36,6 +36,12 @@ test.each([
   ['a 5xx with sound state', both, ending(stock(1), 500, 200), ['error-in-race']],
   ['two winners with the state of one', one, ending(stock(1), 200, 200), ['both-accepted']],
   ['a refused request that has taken effect', one, ending(stock(0), 409, 200), ['no-serial-order']],
+  [
+    'a row that outlives its parent',
+    expecting([ending(stock(0), 200, 200), ending([added('watchers')], 200)]),
+    ending([...stock(0), added('watchers')], 200, 200),
+    ['no-serial-order'],
+  ],
   ['two deletions', expecting([ending(stock(1), 200, 404)], 'delete'), ending(stock(1), 200, 200), []],
   [
     'a second mail',

@@ -11,7 +11,7 @@ import {
   storedIn,
 } from '../effects/compare.ts';
 import { STATUS } from '../effects/facts.ts';
-import { type Graded, type Grader, isQueried } from '../effects/grader.ts';
+import { type Graded, type Grader, type Grounds, isQueried } from '../effects/grader.ts';
 import type { Line } from '../effects/masks.ts';
 import { LETTERS } from '../harness/execution.ts';
 import { isServerError } from '../harness/requester.ts';
@@ -35,7 +35,7 @@ export interface Expected {
   readonly contested: string;
   /** Whether only a job inside the server writes it. No reference can put such a job off, although that order is sound. */
   isOfUnpausedJob(line: Line): boolean;
-  graderFor(outcomes: readonly (readonly Line[])[]): Grader;
+  graderFor(grounds: Grounds): Grader;
 }
 
 const isAccepted = ({ replies }: Ending, index: number): boolean => replies[index]?.kind === 'accepted';
@@ -46,7 +46,11 @@ export function judgeState(race: Ending, expected: Expected): readonly Alarm[] {
   const { endings, contested: subject, isOfUnpausedJob } = expected;
   const possible = endings.filter((ending) => [0, 1].every((index) => permits(ending, race, index, expected)));
   const candidates = possible.length > 0 ? possible : endings.filter(isSerial);
-  const grader = expected.graderFor(candidates.map(({ lines }) => lines));
+  const grader = expected.graderFor({
+    after: 'race',
+    outcomes: candidates.map(({ lines }) => lines),
+    others: endings.flatMap(({ lines }) => lines),
+  });
   const { ending, mismatch } = candidates
     .map((one) => ({ ending: one, mismatch: grader.grade(one.lines, race.lines) }))
     .reduce((nearest, next) => (distanceOf(next.mismatch) < distanceOf(nearest.mismatch) ? next : nearest));

@@ -52,7 +52,7 @@ export async function learnOrders(harness: Harness, pair: Pair): Promise<Orders>
       requests: pair.requests.map((one) =>
         one.isRead ? 'read' : one.operation.write.method === 'DELETE' ? 'delete' : 'write',
       ),
-      graderFor: (outcomes) => harness.graderFor({ after: 'race', outcomes }),
+      graderFor: (grounds) => harness.graderFor(grounds),
       endings: [
         ...references.flatMap(({ order, samples }) =>
           samples.map((sample) => ({ ...sample, order, name: nameOf(order) })),

@@ -79,7 +79,7 @@ async function watchRequest(harness: Harness, scenario: Scenario) {
     undecoded,
     files: files.map((file) => basename(file)),
     databases: [...files, ...inProject()].flatMap((file) => sqliteOf(file) ?? []).map((file) => basename(file)),
-    // Beside a database, a key that expires is a cache or a rate limit.
+    // Beside a database, a key that expires soon is a lock or a rate limit.
     hasChanges: (await stores.changes()).some(({ expires }) => expires !== 'soon' || !stores.hasDatabase),
   };
 }
