@@ -148,6 +148,7 @@ export const floors = {
     ['sight'],
     ['cases'],
     ['faults', 'races', 'start'],
+    ['traffic'],
   ],
   'chaos/kubernetes': [['environment'], ['description'], ['jobs'], ['commands']],
   'chaos/compose': [['description', 'docker']],

@@ -8,6 +8,7 @@ import { survey } from './sight/survey.ts';
 import { describeUnseen, UNSEEN_EVENT, type Unseen } from './sight/unseen.ts';
 import { labelOf, type Point } from './trace/point.ts';
 import { unscheduledIn } from './trace/unscheduled.ts';
+import { describeTraffic } from './traffic/describe.ts';
 
 const MOST_CALLS = 200;
 
@@ -33,7 +34,10 @@ export async function describeCalls(target: Target, cluster: Cluster, signal: Ab
     onCase: () => undefined,
   };
   const lines: string[] = [];
-  await new Harness(run, application).use(async (harness) => void lines.push(...(await describeOperations(harness))));
+  await new Harness(run, application).use(async (harness) => {
+    lines.push(...(await describeOperations(harness)));
+    if (application.requests.traffic !== undefined) lines.push(...(await describeTraffic(harness)));
+  });
   const unseen = valuesOfEvents<Unseen>(run.history.soFar(), UNSEEN_EVENT).map(
     (one) => `Inconclusive: ${describeUnseen(one)}`,
   );

@@ -8,6 +8,7 @@ import { runRaces } from './races/races.ts';
 import { writesSeen } from './sight/unseen.ts';
 import { FIELDS_OF_ATTEMPT, runStart } from './start/start.ts';
 import { NO_PROXY } from './trace/unscheduled.ts';
+import { runTraffic } from './traffic/traffic.ts';
 
 type Definition = Pick<Experiment, 'name' | 'question' | 'expectation' | 'notPromised'> & {
   readonly cases: Cases;
@@ -27,12 +28,13 @@ const ofRequests: readonly CheckName[] = [
 /** Adds the suites `races` and `calls` to the experiments of an application. They run only by name. */
 export function withCallSuites(experiments: readonly Experiment[], target: Target): readonly Experiment[] {
   const { application, isApplication } = applicationOf(target) ?? {};
-  if (application === undefined || !isApplication || application.operations.length === 0) return experiments;
+  if (application === undefined || !isApplication) return experiments;
   const { operations } = application;
   const definitions = [
     ...operations.map((one) => races(application, one)),
     ...operations.map((one) => faults(application, one)),
-    start(application),
+    ...(operations.length > 0 ? [start(application)] : []),
+    ...(application.requests.traffic === undefined ? [] : [traffic(application)]),
   ];
   const added = definitions.filter(({ name }) => !experiments.some((one) => one.name === name));
   return [...experiments, ...added.map((definition) => experimentOf(application, definition))];
@@ -84,6 +86,22 @@ const faults = (application: Application, operation: ItemOperation): Definition 
     needs,
     victims: 1,
     run: async (run) => new Harness(run, application).use((harness) => runFaults(harness, operation)),
+  },
+});
+
+const traffic = (application: Application): Definition => ({
+  name: 'races/traffic',
+  question: 'Does each write endpoint of the traffic stay right under races and failed calls?',
+  expectation: 'Each request has all of its effect or none, and two end as in some serial order.',
+  checks: ['lives', 'serial-order', 'all-or-nothing', 'at-most-once', 'retry-completes', ...ofRequests],
+  cases: {
+    description: 'record the traffic, and race and fault each write',
+    needs: [...needs, 'processes.pause'],
+    victims: 1,
+    run: async (run) =>
+      new Harness(run, application).use((harness) =>
+        runTraffic(harness, { suites: ['races', 'calls'], isSelected: () => true }),
+      ),
   },
 });
 

@@ -1,0 +1,44 @@
+import { expect, test } from 'vitest';
+import { EndpointNames, isQuery } from './endpoint-names.ts';
+
+function requestOf(line: string, body: object | string = '') {
+  const [method = '', url = ''] = line.split(' ');
+  return { method, url, headers: {}, body: Buffer.from(typeof body === 'string' ? body : JSON.stringify(body)) };
+}
+
+const names = new EndpointNames();
+names.learn(
+  Object.entries({ teams: 'core', audit_log: 'archive', tags: 'members' }).map(([table, name]) => ({
+    service: 'db',
+    protocol: 'postgres',
+    table,
+    key: '1',
+    before: undefined,
+    after: JSON.stringify({ name }),
+  })),
+);
+
+test.each([
+  ['POST /api/v1/orders/17/pay?x=1', '', 'POST /api/v1/orders/*/pay'],
+  ['PUT /api/2.0/oauth2/7d444840-9dc0-11d1-b245-5ffdce74fad2.json', '', 'PUT /api/2.0/oauth2/*.json'],
+  ['POST /teams/core/members/archive', '', 'POST /teams/*/members/archive'],
+  ['POST /posts/3', 'title=a&_method=delete', 'POST /posts/* DELETE'],
+  ['POST /rpc', { jsonrpc: '2.0', method: 'task.close' }, 'POST /rpc task.close'],
+  ['POST /payments', { method: 'card' }, 'POST /payments'],
+  [
+    'POST /graphql',
+    { query: 'mutation Buy($a: In = {n: 1}) { made: createOrder(a: $a) { id } }' },
+    'POST /graphql createOrder',
+  ],
+])('%s %j is %s', (line, body, name) => {
+  expect(names.of(requestOf(line, body), ['teams', 'audit_log'])).toBe(name);
+});
+
+test.each([
+  [{ query: '{ mutation { id } }' }, true],
+  [{ query: 'query A { a } mutation B { b }', operationName: 'A' }, true],
+  [{ query: 'query A { a } mutation B { b }', operationName: 'B' }, false],
+  [{ query: 'red shoes' }, false],
+])('the POST of %j says that it only reads: %s', (body, expected) => {
+  expect(isQuery(requestOf('POST /graphql', body))).toBe(expected);
+});

@@ -1,0 +1,84 @@
+import { isNamedRecord } from '../effects/names.ts';
+import type { HttpRequest } from '../recording/message.ts';
+import type { Change } from '../state/stores.ts';
+import { isSameTable } from '../trace/point.ts';
+
+const LONGEST_VALUE = 100;
+const MOST_VALUES = 200_000;
+
+export function jsonIn(body: Buffer | string): Record<string, unknown> | undefined {
+  try {
+    const value = JSON.parse(String(body));
+    return typeof value === 'object' && value !== null ? value : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** A version such as `v1` or `2.0` is no id, nor is a word such as `oauth2`. */
+const isId = (segment: string): boolean =>
+  !/^v?\d\.\d+$/.test(segment) &&
+  (/^\d+$|\d{3}|\d\D+\d|[@%!$]/.test(segment) ||
+    (segment.length >= 20 && /[A-Z].*[A-Z].*[A-Z].*[A-Z].*[A-Z]/.test(segment)));
+
+function pathOf(url: string, isParameter: (segment: string, place: number) => boolean): string {
+  const segments = url.replace(/^\w+:\/\/[^/]*|[?#;].*/g, '').split('/');
+  const named = segments.map((segment, place) => {
+    const [, stem = segment, format = ''] = /^(.+)(\.(?:json|xml))$/.exec(segment) ?? [];
+    return stem !== '' && isParameter(stem, place) ? `*${format}` : segment;
+  });
+  return named.join('/');
+}
+
+export const withoutIds = (url: string): string => pathOf(url, isId);
+
+/** The kind and the name of a GraphQL operation. An anonymous one has the name of its first field. */
+function graphqlIn({ body }: HttpRequest): { readonly isMutation: boolean; readonly name: string } | undefined {
+  const { query, operationName } = jsonIn(body) ?? {};
+  if (typeof query !== 'string') return undefined;
+  const text = query.replace(/#.*|\([^()]*\)/g, ' ');
+  if (!/^\s*((query|mutation|subscription|fragment)\b[^{]*)?\{/.test(text)) return undefined;
+  const mutations = [...text.matchAll(/(?:^|\})\s*mutation\b\s*(\w*)[^{]*\{\s*(?:\w+\s*:\s*)?(\w*)/g)];
+  const [, name, field] = mutations.find(([, one]) => !operationName || one === operationName) ?? [];
+  return { isMutation: name !== undefined, name: field || name || String(operationName ?? 'query') };
+}
+
+/** Whether the request says that it only reads. */
+export const isQuery = (request: HttpRequest): boolean =>
+  ['GET', 'HEAD', 'OPTIONS'].includes(request.method) || graphqlIn(request)?.isMutation === false;
+
+/** GraphQL and RPC have one path for all operations, and a form may name another method than POST. */
+function operationIn(request: HttpRequest): string {
+  const { jsonrpc, method, operationName } = jsonIn(request.body) ?? {};
+  const ofForm = /(?:^|&)_method=(\w+)/.exec(request.body.toString('latin1', 0, 4_096))?.[1]?.toUpperCase();
+  const name = graphqlIn(request)?.name ?? operationName ?? (jsonrpc === undefined ? ofForm : method);
+  return typeof name === 'string' && /^[\w./-]{1,80}$/.test(name) ? ` ${name}` : '';
+}
+
+/** Names endpoints. A segment of a path is a parameter if it is an id, or a value that the traffic has stored in a queried table. */
+export class EndpointNames {
+  readonly #tablesOfValues = new Map<string, Set<string>>();
+
+  learn(changes: readonly Change[]): void {
+    for (const { table, before, after } of changes) {
+      for (const value of Object.values(jsonIn(after ?? before!) ?? {})) {
+        if (typeof value !== 'string' || value.length > LONGEST_VALUE || this.#tablesOfValues.size >= MOST_VALUES)
+          continue;
+        this.#tablesOfValues.set(value, (this.#tablesOfValues.get(value) ?? new Set<string>()).add(table));
+      }
+    }
+  }
+
+  /** @param documented its route in the API's own description */
+  of(request: HttpRequest, touches: readonly string[], documented?: string): string {
+    const isTouched = (table: string): boolean => touches.some((one) => isSameTable(one, table));
+    // A log or a list of events stores the names of resources and actions too.
+    const isStored = (segment: string): boolean =>
+      !isTouched(segment) &&
+      [...(this.#tablesOfValues.get(segment) ?? [])].some(
+        (table) => isTouched(table) && !isNamedRecord({ subject: table }),
+      );
+    const path = pathOf(request.url, (segment, place) => isId(segment) || (place > 1 && isStored(segment)));
+    return `${documented ?? `${request.method} ${path}`}${operationIn(request)}`;
+  }
+}

@@ -1,0 +1,105 @@
+import type { Case } from '../cases/case.ts';
+import { Verifier } from '../cases/verifier.ts';
+import { faultsOfRecorded } from '../faults/faults.ts';
+import { callsOf, type Harness, type Reference } from '../harness/harness.ts';
+import { NotServed } from '../harness/requester.ts';
+import { learnOrders } from '../races/orders.ts';
+import type { Pair } from '../races/pairs.ts';
+import { casesOfPair } from '../races/races.ts';
+import type { Timeline } from '../rewind/timeline.ts';
+import { survey } from '../sight/survey.ts';
+import { hasData } from '../trace/point.ts';
+import { chooseFaults, chooseHolds, chooseKills } from './choice.ts';
+import { controlReplays } from './controls.ts';
+import { type Endpoint, isSuccess } from './endpoints.ts';
+import type { Meeting } from './meetings.ts';
+import type { Replayer } from './replayer.ts';
+import { type Obstacle, Untested } from './untested.ts';
+
+export type Suite = 'races' | 'calls';
+
+export interface Recording {
+  readonly harness: Harness;
+  readonly timeline: Timeline;
+  readonly replayer: Replayer;
+}
+
+export interface Plan {
+  readonly plain: Reference;
+  readonly cases: readonly Case[];
+  /** A restart may end the recorded logins, so these run after the cases of all endpoints. */
+  readonly kills: readonly Case[];
+}
+
+/** The reason why no recorded request of an endpoint can stand for it. */
+export function obstacleIn({ exchanges }: Endpoint): Obstacle {
+  const successes = exchanges.filter(isSuccess);
+  if (successes.length > 0) return { cause: successes.some((one) => one.hasChangedFiles) ? 'only-files' : 'no-change' };
+  const responses = exchanges.map(({ response }) => response);
+  const cause = responses.find((one) => one === 'stream' || one === 'too-large');
+  if (cause !== undefined) return { cause };
+  return {
+    cause: 'never-succeeded',
+    statuses: [...new Set(responses.flatMap((one) => (typeof one === 'string' ? [] : one.status)))],
+  };
+}
+
+/** Runs the controls and the references of an endpoint, and gives its cases. @throws Untested, NotServed */
+export async function planEndpoint(
+  recording: Recording,
+  endpoint: Endpoint,
+  meetings: readonly (readonly Meeting[])[],
+  suites: readonly Suite[],
+): Promise<Plan> {
+  const { harness, timeline, replayer } = recording;
+  const { name, sample } = endpoint;
+  if (sample === undefined) throw new Untested(obstacleIn(endpoint));
+  const request = { operation: replayer.operationOf(sample) };
+  const scenario = { prefix: [], requests: [request] };
+  await controlReplays(harness, timeline, scenario, sample);
+  const plain = await survey(harness, scenario, (unseen) => {
+    throw new Untested({ cause: 'unseen', unseen });
+  });
+  if (!callsOf(plain).some(hasData)) throw new Untested({ cause: 'no-call' });
+  const verifier = await Verifier.after(harness, plain);
+
+  const cases = [...verifier.casesOfReferences];
+  async function race(pair: Pair, held: readonly (0 | 1)[]): Promise<void> {
+    cases.push(
+      ...chooseHolds(casesOfPair({ harness, verifier, waits: [] }, pair, await learnOrders(harness, pair), held)),
+    );
+  }
+  if (suites.includes('races')) {
+    await race({ names: [name, 'its duplicate'], prefix: [], requests: [request, request] }, [0]);
+    for (const candidates of meetings) {
+      const pair = await firstThatReplays(recording, candidates);
+      if (pair !== undefined) await race(pair, [0, 1]);
+    }
+  }
+  const faults = suites.includes('calls') ? await faultsOfRecorded(harness, verifier, plain) : [];
+  cases.push(...chooseFaults(faults.filter(({ fault }) => fault !== 'killed')));
+  const kills = chooseKills(faults.filter(({ fault }) => fault === 'killed'));
+  return harness.application.requests.restarts === false
+    ? { plain, cases: [...cases, ...kills], kills: [] }
+    : { plain, cases, kills };
+}
+
+/** The second request has to succeed, and to change something, without the first. */
+async function firstThatReplays(
+  { harness, replayer }: Recording,
+  candidates: readonly Meeting[],
+): Promise<Pair | undefined> {
+  for (const { first, second } of candidates) {
+    const [one, other] = [replayer.operationOf(first), replayer.operationOf(second, first)];
+    try {
+      if (!(await harness.requester.profileOf(other)).calls.some(({ isDurable }) => isDurable)) continue;
+      await harness.requester.profileOf(one);
+    } catch (thrown) {
+      if (thrown instanceof NotServed) continue;
+      throw thrown;
+    }
+    const names = [one.name, one.name === other.name ? `another ${other.name}` : other.name] as const;
+    return { names, prefix: [], requests: [{ operation: one }, { operation: other }] };
+  }
+  return undefined;
+}

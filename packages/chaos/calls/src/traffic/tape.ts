@@ -1,0 +1,127 @@
+import { traitsOf } from '@qflow/protocols';
+import { reportsError } from '@qflow/systems';
+import { groupsOf } from '../effects/facts.ts';
+import type { Harness } from '../harness/harness.ts';
+import type { HttpRequest, HttpResponse } from '../recording/message.ts';
+import { recordTraffic } from '../recording/record.ts';
+import { documentedRouteOf } from '../recording/routes.ts';
+import type { Checkpoint, Timeline } from '../rewind/timeline.ts';
+import type { Change } from '../state/stores.ts';
+import type { Point } from '../trace/point.ts';
+import { EndpointNames, isQuery, jsonIn, withoutIds } from './endpoint-names.ts';
+
+/** Rows that one request keeps for the choice of pairs. */
+const MOST_CHANGES = 200;
+/** Silence that counts as rest: after a request without jobs, and at least after one with jobs. */
+const QUIET_MS = { withoutJobs: 8, withJobs: 100 };
+
+/** The parts of a response that tell an acknowledgement from a refusal. */
+export interface Verdict {
+  readonly status: number;
+  /** The path of a redirect, without its ids. */
+  readonly location: string;
+  readonly reportsError: boolean;
+}
+
+/** One recorded request, and its effect. */
+export interface Exchange {
+  readonly place: number;
+  readonly endpoint: string;
+  readonly request: HttpRequest;
+  readonly response: Verdict | 'stream' | 'too-large' | 'broken';
+  readonly isRead: boolean;
+  readonly tookMs: number;
+  readonly before: Checkpoint;
+  readonly changes: readonly Change[];
+  readonly hasChangedFiles: boolean;
+  /** Tables, as its own calls name them. */
+  readonly touches: readonly string[];
+  readonly writes: readonly string[];
+  readonly commits: number;
+  /** The shapes of its calls to other services that have succeeded. */
+  readonly sent: readonly string[];
+  readonly hasJobs: boolean;
+}
+
+export const verdictOf = ({ status, headers, body }: HttpResponse): Verdict => ({
+  status,
+  location: status >= 300 ? withoutIds(headers.location ?? '') : '',
+  reportsError: reportsError(jsonIn(body) ?? {}),
+});
+
+/** Runs the traffic, one request at a time, with a checkpoint before each write. The recording stays in memory. */
+export async function recordTape(harness: Harness, timeline: Timeline): Promise<readonly Exchange[]> {
+  const { run, application, recorder, requester, stores } = harness;
+  const tape: Exchange[] = [];
+  const names = new EndpointNames();
+  const quietsMs = new Map<string, number>();
+  let before = await timeline.checkpoint();
+
+  /** A checkpoint inside a job would lose that job. The first success of an endpoint shows how long its jobs stay silent. */
+  async function rest(endpoint: string): Promise<void> {
+    const respondedMs = recorder.nowMs;
+    if (!requester.hasBackground || !recorder.trace.some(({ isDurable }) => isDurable))
+      return recorder.rest(QUIET_MS.withoutJobs);
+    await recorder.rest(quietsMs.get(endpoint) ?? requester.listensMs);
+    const ends = recorder.trace.flatMap(({ isOfJob, endNs }) => (isOfJob ? endNs! / 1e6 : []));
+    const gapsMs = ends.map((endMs, at) => Math.max(QUIET_MS.withJobs, 2 * (endMs - (ends[at - 1] ?? respondedMs))));
+    const periodMs = 1.2 * recorder.periodMs(recorder.trace.filter(({ isBlocking }) => !isBlocking));
+    quietsMs.set(endpoint, Math.max(quietsMs.get(endpoint) ?? QUIET_MS.withoutJobs, periodMs, ...gapsMs));
+  }
+
+  const isBusy = () => recorder.until(() => recorder.quietMs < QUIET_MS.withJobs, 0);
+  await recordTraffic(
+    run,
+    application,
+    async (request, forward) => {
+      const mayWrite = !isQuery(request);
+      await recorder.begin();
+      if (mayWrite) [before] = await Promise.all([timeline.checkpoint(), stores.mark()]);
+      const sentMs = recorder.nowMs;
+      const response = await forward();
+      const tookMs = recorder.nowMs - sentMs;
+      recorder.afterResponse();
+      await recorder.rest(0);
+      const calls = summaryOf(recorder.trace.filter(({ isOfJob }) => !isOfJob));
+      // Such a read is a script, a style or a picture, and shows no state.
+      if (
+        !mayWrite &&
+        (typeof response === 'string' || (calls.touches.length === 0 && jsonIn(response.body) === undefined))
+      )
+        return;
+      if (mayWrite) names.learn(await stores.changes());
+      const endpoint = names.of(request, calls.touches, documentedRouteOf(application, request));
+      if (mayWrite) await rest(endpoint);
+      const changes = mayWrite ? await stores.changes() : [];
+      const hasChangedFiles = mayWrite && timeline.filesChanged(before, await timeline.checkpoint()).length > 0;
+      tape.push({
+        place: tape.length,
+        endpoint,
+        request,
+        response: typeof response === 'string' ? response : verdictOf(response),
+        isRead: !mayWrite,
+        tookMs,
+        before,
+        changes: groupsOf(changes, ({ table }) => table).flatMap((rows, _, { length }) =>
+          rows.slice(0, Math.ceil(MOST_CHANGES / length)),
+        ),
+        hasChangedFiles,
+        hasJobs: recorder.trace.some(({ isOfJob, isDurable }) => isOfJob && isDurable),
+        ...calls,
+      });
+      run.onCase(`recording: ${tape.length} requests`, 0, 0);
+    },
+    isBusy,
+  );
+  return tape;
+}
+
+function summaryOf(calls: readonly Point[]): Pick<Exchange, 'touches' | 'writes' | 'commits' | 'sent'> {
+  const durable = calls.filter(({ isDurable }) => isDurable);
+  return {
+    touches: [...new Set(calls.flatMap(({ touches }) => touches))],
+    writes: [...new Set(calls.flatMap(({ writes }) => writes))],
+    commits: durable.length,
+    sent: durable.flatMap(({ protocol, shape }) => (traitsOf(protocol).effect === 'sends' ? shape : [])),
+  };
+}
