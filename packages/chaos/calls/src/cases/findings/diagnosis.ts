@@ -45,7 +45,7 @@ function particular(sighting: Sighting, uncaught: string | undefined): Partial<D
     alarm.left.length > 0 &&
     alarm.left.every(({ fact }) => fact.kind === 'added' && fact.store?.protocol !== 'http');
   // A row whose counterpart is the change of another row, such as an order without its debit, is more than a leftover.
-  return isStray && damageIn(sighting).every(({ kind }) => kind !== 'changed') ? { consequence: 'leftover' } : {};
+  return isStray && damageIn(sighting).every(({ kind }) => kind === 'missing') ? { consequence: 'leftover' } : {};
 }
 
 function ofServerError(sighting: Sighting, uncaught: string | undefined): Partial<Diagnosis> {
