@@ -38,6 +38,7 @@ export class Recorder {
   readonly #occurrences = new Map<string, number>();
   readonly #durableCalls = new Map<string, Point>();
   readonly #idleWrites = new Set<string>();
+  #hasTrap = false;
   #activeAtMs = 0;
   #respondedAtNs = Number.POSITIVE_INFINITY;
 
@@ -124,6 +125,7 @@ export class Recorder {
     await this.#read();
     this.trace = [];
     this.trapped = undefined;
+    this.#hasTrap = false;
     this.#occurrences.clear();
     this.#respondedAtNs = Number.POSITIVE_INFINITY;
     this.touch();
@@ -133,6 +135,7 @@ export class Recorder {
   /** Sets the next trap within a trace. Occurrences count from now. */
   async aim({ from, to, shape, occurrence, isPoll }: Point, action: Trap['action']): Promise<void> {
     this.trapped = undefined;
+    this.#hasTrap = true;
     await this.tap.set({
       from: this.serviceOf(from).nodes,
       to: this.serviceOf(to).nodes,
@@ -211,7 +214,9 @@ export class Recorder {
       if (call.id === this.reading.trapped) this.trapped = point;
       else if (isIdle) continue;
       const kind = `${keyOf(point)} ${point.isOfJob}`;
-      if (point.isDurable && !this.#durableCalls.has(kind) && this.#durableCalls.size < MOST_CALLS)
+      // The repairs of a job after a fault are no usual work, but a refund is an effect.
+      const counts = point.isDurable && !(point.isOfJob && this.#hasTrap && point.http === undefined);
+      if (counts && !this.#durableCalls.has(kind) && this.#durableCalls.size < MOST_CALLS)
         this.#durableCalls.set(kind, point);
       this.#occurrences.set(keyOf(point), point.occurrence);
       // The response to a blocking pop may overtake that to the push which has woken it.

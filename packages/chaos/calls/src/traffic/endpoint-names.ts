@@ -32,7 +32,13 @@ function pathOf(url: string, isParameter: (segment: string, place: number) => bo
 
 export const withoutIds = (url: string): string => pathOf(url, isId);
 
-/** The kind and the name of a GraphQL operation. An anonymous one has the name of its first field. */
+/** Whether two names differ only where the first has a parameter. */
+export function covers(general: string, name: string): boolean {
+  const [wanted, parts] = [general.split(/[/ ]/), name.split(/[/ ]/)];
+  return wanted.length === parts.length && wanted.every((part, place) => part === '*' || part === parts[place]);
+}
+
+/** The kind and the name of a GraphQL operation. A mutation has the name of its first field. */
 function graphqlIn({ body }: HttpRequest): { readonly isMutation: boolean; readonly name: string } | undefined {
   const { query, operationName } = jsonIn(body) ?? {};
   if (typeof query !== 'string') return undefined;

@@ -48,8 +48,10 @@ export class Replayer {
     const { method, headers } = exchange.request;
     const usual = traffic.isWrite(exchange) ? exchange.response : (sample?.response ?? SUCCESS);
     const hasJobs = sample === undefined || exchanges.some((one) => one.hasJobs);
+    // Forms and RPC delete by POST.
+    const deletes = /delete|remove|destroy/i.test(name) && exchange.changes.some(({ after }) => after === undefined);
     return {
-      ...plainOperation(name, method),
+      ...plainOperation(name, deletes ? 'DELETE' : method),
       isRetried: Object.keys(headers).some((header) => header.includes('idempoten')),
       recorded: {
         rewind: () => this.#rewind(before),

@@ -8,7 +8,7 @@ import { documentedRouteOf } from '../recording/routes.ts';
 import type { Checkpoint, Timeline } from '../rewind/timeline.ts';
 import type { Change } from '../state/stores.ts';
 import type { Point } from '../trace/point.ts';
-import { EndpointNames, isQuery, jsonIn, withoutIds } from './endpoint-names.ts';
+import { covers, EndpointNames, isQuery, jsonIn, withoutIds } from './endpoint-names.ts';
 
 /** Rows that one request keeps for the choice of pairs. */
 const MOST_CHANGES = 200;
@@ -113,7 +113,25 @@ export async function recordTape(harness: Harness, timeline: Timeline): Promise<
     },
     isBusy,
   );
-  return tape;
+  return withJoinedNames(tape);
+}
+
+/** A value that was never stored, as in a refused request, is a parameter too where another request has one in its place. */
+function withJoinedNames(tape: readonly Exchange[]): readonly Exchange[] {
+  const groups = groupsOf(
+    tape.filter(({ isRead }) => !isRead),
+    ({ endpoint }) => endpoint,
+  );
+  const callsOf = ({ touches, writes }: Exchange): string => `${touches} ${writes}`;
+  const names = new Map<string, string>();
+  for (const own of groups) {
+    const isAlike = (others: readonly Exchange[]): boolean =>
+      own.every((one) => one.commits === 0 || others.some((other) => callsOf(other) === callsOf(one)));
+    let { endpoint: name } = own[0]!;
+    for (const others of groups) if (covers(others[0]!.endpoint, name) && isAlike(others)) name = others[0]!.endpoint;
+    names.set(own[0]!.endpoint, name);
+  }
+  return tape.map((one) => ({ ...one, endpoint: names.get(one.endpoint) ?? one.endpoint }));
 }
 
 function summaryOf(calls: readonly Point[]): Pick<Exchange, 'touches' | 'writes' | 'commits' | 'sent'> {
