@@ -13,6 +13,8 @@ const runtimes =
 export class Sources {
   readonly #files: readonly string[];
   readonly #name: string | undefined;
+  /** The files of own frames, by their paths in the repository. */
+  readonly #paths = new Map<string, string>();
   #phpFunctions: Promise<ReadonlyMap<string, readonly Frame[]>> | undefined;
 
   /** @param name of the application. An installed package of this name is no library. */
@@ -45,8 +47,26 @@ export class Sources {
     const found = await Promise.all(frames.map((frame) => this.#resolved(frame)));
     const inPackage = found.some(Boolean) ? [] : frames.filter(({ file = '' }) => this.#isOfOwnPackage(file));
     return [...found, ...inPackage].flatMap((frame) =>
-      frame === undefined ? [] : { ...frame, file: frame.file && pathInRepository(frame.file, process.cwd()) },
+      frame === undefined ? [] : { ...frame, file: frame.file && this.#shown(frame.file) },
     );
+  }
+
+  /** Own frames from the innermost one that spells out SQL on one of these tables. Undefined: none does, as with a mapper. */
+  async fromStatement(frames: readonly Frame[], tables: readonly string[]): Promise<readonly Frame[] | undefined> {
+    for (const [depth, { file = '', line = 1 }] of frames.entries()) {
+      const lines = (await readFile(this.#paths.get(file) ?? '', 'utf8').catch(() => '')).split('\n');
+      const [text = '', next = ''] = lines.slice(line - 1);
+      const call = text.trimEnd().endsWith('(') ? text + next : text;
+      const names = [...call.toLowerCase().matchAll(/\b(?:from|into|update) ["`]?(\w+)/g)];
+      if (names.some(([, name]) => tables.includes(name!))) return frames.slice(depth);
+    }
+    return undefined;
+  }
+
+  #shown(file: string): string {
+    const path = pathInRepository(file, process.cwd());
+    this.#paths.set(path, file);
+    return path;
   }
 
   async #resolved(frame: Frame): Promise<Frame | undefined> {

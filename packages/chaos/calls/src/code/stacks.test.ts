@@ -121,3 +121,13 @@ test.each([
 ])('the comment %s names %j', (comment, frame) => {
   expect(frameOfComment(comment)).toEqual(frame);
 });
+
+test('the line that spells out a statement is its place, and not the wrapper that sends it', async () => {
+  const file = join(scratchFolder(), 'web.js');
+  writeFileSync(file, "const row = (sql) => db.query(sql);\nawait row(\n  'INSERT INTO bills default values');");
+  const sources = await Sources.in(dirname(file));
+  const frames = await sources.own([1, 2].map((line) => ({ file, line })));
+
+  expect(await sources.fromStatement(frames, ['bills'])).toEqual([{ file, line: 2 }]);
+  expect(await sources.fromStatement(frames, ['cards'])).toBeUndefined();
+});

@@ -4,7 +4,10 @@ import { brief } from './point.ts';
 const columns = Array.from({ length: 12 }, (_, place) => `column_${place}`);
 const where = `where ${columns.map((name) => `${name} = ?`).join(' and ')}`;
 
+const nested = 'with due as (delete from jobs returning card) update cards set cents = ? where id = ?';
+
 test.each([
+  [nested, nested],
   [`select ${columns.join(', ')} from cards ${where} for update`, `select … from cards ${where} for update`],
   [`update cards set ${columns.join(' = ?, ')} = ? ${where}`, `update cards set column_0 = ?, … ${where}`],
   [

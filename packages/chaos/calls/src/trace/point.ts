@@ -35,7 +35,7 @@ export const hasData = ({ kind, isDurable }: Point): boolean => kind === 'read' 
 const lists = [
   /(?<=\bselect (?:distinct )?)(?:(?! from ).){31,}?(?= from )/g,
   /(?<=^insert into \S+ ?\()[^)]{30,}(?=\))/,
-  /(?<= returning ).{31,}$/,
+  /(?<= returning )[^()]{31,}$/,
   /(?<= set [^,]{1,80}, )(?:(?! where ).){31,}?(?= where |$)/,
   /(?<= values ?\().{31,}?(?=\)(?: on | returning |$))/,
 ];

@@ -61,7 +61,7 @@ function findingFrom(id: string, occurrences: FindingWithEvidence['occurrences']
   const [usual, title] = ofChecks.get(check.name) ?? ofCategories[check.category ?? 'other'];
   const cure = ofCase?.cure ?? check.advice;
   // One case alone cannot repeat a failure that needs a used deployment.
-  const needsOthers = status === 'new' && !/ --case \w+$/.test(detail.replay);
+  const needsOthers = status === 'new' && !/ --case [\w-]+$/.test(detail.replay);
   return {
     id,
     status,
@@ -77,7 +77,7 @@ function findingFrom(id: string, occurrences: FindingWithEvidence['occurrences']
     again:
       ofCase === undefined || needsOthers
         ? detail.replay
-        : `${detail.replay.replace(/ --case \w+$/, '')} --case ${ofCase.cases[0]}`,
+        : `${detail.replay.replace(/ --case [\w-]+$/, '')} --case ${ofCase.cases[0]}`,
     occurrences,
   };
 }

@@ -66,6 +66,8 @@ export class Locator {
     if (request === undefined || call === undefined) return [];
     const frames = await this.#probe(request, call);
     if (frames.length === 0) return [];
+    const spelled = await (await this.#files()).fromStatement(frames, call.touches);
+    if (spelled !== undefined) return spelled;
     const isOther = (one: Point): boolean => one.dependency === call.dependency && keyOf(one) !== key;
     const others = calls
       .filter(isOther)

@@ -20,6 +20,7 @@ export function phrasesOf(sighting: Sighting) {
   const race = `a race of ${who}${operations.length === 1 ? ' with itself' : ''}`;
   return {
     who,
+    both: operations.length === 1 ? `two concurrent requests of ${who}` : `in a race, both ${who}`,
     /** The operation alone where there is no race. */
     race: isRace(sighting) ? race : who,
     what: `${distinct.slice(0, MOST_NAMES).join(', ') || 'the item'}${more}`,
@@ -44,7 +45,7 @@ export const titles: Readonly<
   doubled: ['data', ({ who, what }) => `${who} takes effect twice on ${what}`],
   'stuck-retry': ['data', ({ who, what }) => `a retry of ${who} never finishes its work on ${what}`],
   invariant: ['data', ({ race }) => `the invariant breaks in ${race}`],
-  'both-accepted': ['data', ({ who }) => `two concurrent requests of ${who} succeed, although only one may`],
+  'both-accepted': ['data', ({ both }) => `${both} succeed, although only one may`],
   'both-won': ['data', ({ race }) => `${race} tells both clients that they were first`],
   'no-serial-order': ['data', ({ race, what }) => `${race} leaves a wrong state of ${what}`],
   crash: ['crash', ({ failure }) => `a process exits when ${failure}`],
