@@ -1,4 +1,5 @@
 import type { CaseDifference } from '@qflow/core';
+import { isSecretField, maskedDocument, secrecyOf } from '@qflow/host/secrets';
 import { traitsOf } from '@qflow/protocols';
 import { STATUS, STEP } from './facts.ts';
 import { spelt } from './generated.ts';
@@ -15,7 +16,6 @@ export type LinePair = readonly [expected: Line | undefined, found: Line | undef
 const MOST_DIFFERENCES = 8;
 const MOST_FIELDS = 5;
 const LONGEST_VALUE = 60;
-const secretField = /passw|secret|token|credential|salt|hash|cookie|session|(api|private|access)_?key|authorization/i;
 
 export const isRead = ({ fact }: Line): boolean => fact.kind === 'read';
 export const storedIn = (lines: readonly Line[]): readonly Line[] => lines.filter((line) => !isRead(line));
@@ -104,6 +104,13 @@ const words = {
   read: ['', ''],
 } as const;
 
+/** The key of a cache names its value, as a column does. */
+function isSecret({ store, subject }: Line['fact'], path: string, value: string): boolean {
+  const isCached = store !== undefined && traitsOf(store.protocol).usuallyCaches;
+  if (isCached && secrecyOf(subject) !== 'none') return true;
+  return path.split('.').some((name) => (name === 'key' ? isSecretField(name, value) : secrecyOf(name) !== 'none'));
+}
+
 function fieldsText({ fact, fields }: Line, paths: readonly string[]): string {
   // Labels and plain values tell more than masked ones.
   const rank = (path: string): number =>
@@ -114,15 +121,11 @@ function fieldsText({ fact, fields }: Line, paths: readonly string[]): string {
       const [name, value] = [path || 'body', fields.get(path)];
       if (value === undefined)
         return `${name} ${{ changed: 'unchanged', shared: 'differs' }[fact.kind as string] ?? 'absent'}`;
-      if (
-        secretField.test(
-          `${fact.store !== undefined && traitsOf(fact.store.protocol).usuallyCaches ? fact.subject : ''} ${path}`,
-        )
-      )
-        return `${name} = ***`;
+      if (isSecret(fact, path, value)) return `${name} = ***`;
       if (value.startsWith(STEP)) return spelt(`${name} ${fact.before?.get(path)} → ${fact.fields.get(path)}`, 'exact');
+      const shown = maskedDocument(value);
       // A part of a secret would pass the mask of the run.
-      return `${name} = ${value.length > LONGEST_VALUE ? `${value.slice(0, LONGEST_VALUE).replace(/[^\s,]*$/, '')}…` : value}`;
+      return `${name} = ${shown.length > LONGEST_VALUE ? `${shown.slice(0, LONGEST_VALUE).replace(/[^\s,]*$/, '')}…` : shown}`;
     });
   return [...texts.slice(0, MOST_FIELDS), ...(texts.length > MOST_FIELDS ? ['…'] : [])].join('; ');
 }

@@ -79,8 +79,9 @@ test('"ignore" takes tables and columns, also in reads', () => {
   expect(differences([seen(1)], [...seen(2), added('visits')], ['visits', 'posts.views'])).toEqual([]);
 });
 
-test('a difference holds no value of a secret column', () => {
-  expect(differences([[]], [added('users', { password_hash: 'hunter' })])).toEqual([
-    'no such row / new row: password_hash = ***',
-  ]);
-});
+test.each(['password_hash', 'pwd', 'signing_key', 'session'])(
+  'a difference holds no value of the column %s',
+  (name) => {
+    expect(differences([[]], [added('users', { [name]: 'hunter' })])).toEqual([`no such row / new row: ${name} = ***`]);
+  },
+);

@@ -1,14 +1,4 @@
-/** Names of headers, query parameters, flags, variables and fields that hold a credential. */
-export const isCredentialName = (name: string): boolean => {
-  const words = name
-    .replace(/([a-z])([A-Z])/g, '$1-$2')
-    .toLowerCase()
-    .replace(/([-_.](base64|b64|hex|pem|old|new|\d+))+$/, '');
-  if (/[-_.](file|path|dir|sock|url|type|mode|ttl|timeout)$/.test(words)) return false;
-  return /token|secret|passw|passphrase|credential|authorization|cookie|signature|(api|access|private)[-_.]?key|requirepass|masterauth|(^|[-_.])(key|auth|pass|pw|sig|jwt|salt|pepper)$|[-_.](pwd|keys)$/.test(
-    words,
-  );
-};
+import { isCredentialName, secrecyOf } from './names.ts';
 
 /** Headers that say how to read a message, never who sent it. */
 const plainHeader = /^(accept(-.*)?|content-.*|user-agent|host|origin|cache-control|connection)$/i;
@@ -109,14 +99,33 @@ function inText(text: string): readonly string[] {
     ...each(headerLine, ([, name = '', value = '']) => (isCredentialName(name) ? inHeader(name, value) : [])),
     ...each(queryValue, ([, value = '']) => (looksGenerated(value) ? [value] : [])),
     ...each(userInfo, ([, user = '', password]) => [
-      password || user,
+      // A token may stand in place of the user.
+      ...(password ? [password] : isWord(user) ? [] : [user]),
       Buffer.from(decoded(`${user}:${password ?? ''}`)).toString('base64'),
     ]),
   ];
 }
 
-const named = (name: string, value: string, withContext: string): readonly string[] =>
-  isCredentialName(name) && !isSetting(value) ? [value, withContext] : [];
+function named(name: string, value: string, withContext: string): readonly string[] {
+  if (isSetting(value) || !(name === 'key' ? looksGenerated(value) : isCredentialName(name))) return [];
+  return isCredential(name, value) ? [value, withContext] : [withContext];
+}
+
+/** Whether to mask a value wherever it stands. A plain word would spoil other text, so its name must leave no doubt. */
+export function isCredential(name: string, value: string): boolean {
+  const isPlain = isWord(value) && /^([A-Za-z-]*|\d*)$/.test(value);
+  return secrecyOf(name) === 'certain' || (secrecyOf(name) !== 'none' && !isPlain);
+}
+
+/** The keys of a workload are shorter. */
+const SHORTEST_KEY = 24;
+
+/** Whether to hide a value beside its name. Under a doubtful name, the value decides. */
+export function isSecretField(name: string, value: string): boolean {
+  const secrecy = /^keys?$/i.test(name) ? (value.length < SHORTEST_KEY ? 'none' : 'possible') : secrecyOf(name);
+  if (secrecy === 'possible') return looksGenerated(value) && !/^\d{4}-\d\d-\d\d/.test(value);
+  return secrecy !== 'none' && value !== '';
+}
 
 /** A placeholder, a switch, another flag or the file of a key: no credential itself, whatever its name. */
 const isSetting = (value: string): boolean =>

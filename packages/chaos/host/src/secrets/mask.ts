@@ -1,4 +1,6 @@
-import { decoded, isCredentialName, isWord, looksGenerated } from './credentials.ts';
+import { decoded, isSecretField, isWord, looksGenerated } from './credentials.ts';
+import { MASKED } from './document.ts';
+import { isCredentialName } from './names.ts';
 
 /** Replaces credentials by `***`. Masking happens on the way out: checks always judge the unmasked history. */
 export interface Mask {
@@ -10,34 +12,32 @@ export interface Mask {
   data<Value>(value: Value): Value;
 }
 
-const MASKED = '***';
 /** Shorter credentials are masked only together with their context, as in `token=1`. */
 const MIN_LENGTH = 4;
 /** An excerpt that ends within a credential is recognised by so many of its first characters. */
 const MIN_PREFIX = 6;
 
 /** Credentials that no configuration names, recognised by their syntax. The first group stays. */
-const patterns = [
-  /(:\/\/[^\s/:@"'\\]*:)[^\s/"'\\]+(?=@)/g,
-  /([?&](?:[\w-]{0,30}(?:token|secret|password|signature|api[-_]?key)|auth|sig)=)[^\s&"'\\{<]+/gi,
-  /(\b(?:Bearer|Basic) )(?=[\w.~+/-]*[\d=])[\w.~+/=-]{8,}/g,
-];
+const patterns = [/(:\/\/[^\s/:@"'\\]*:)[^\s/"'\\]+(?=@)/g, /(\b(?:Bearer|Basic) )(?=[\w.~+/-]*[\d=])[\w.~+/=-]{8,}/g];
+
+const queryField = /([?&]([\w.%[\]-]{1,64})=)([^\s&"'\\{<]+)/g;
+const maskedQueryField = (whole: string, start: string, name: string, value: string): string =>
+  isCredentialName(decoded(name)) && isSecretField(decoded(name), value) ? start + MASKED : whole;
 
 /** A setting as programs log it: `NAME=value`, `"name": "value"` or `name: 'value'`. The program may have read it from anywhere. */
 const setting = /(?<![\w.-])([\w.-]{2,64})(=["']?|\\?["']?: ?\\?["'])([^\s"'\\&;,]{8,})/g;
 
 /** The keys of a workload and fencing tokens have such names too, but are short, numbers or plain words. */
 const maskedSetting = (whole: string, name: string, sign: string, value: string): string =>
-  name !== 'key' && isCredentialName(name) && looksGenerated(value) && /[A-Za-z]/.test(value)
-    ? name + sign + MASKED
-    : whole;
+  isCredentialName(name) && looksGenerated(value) && /[A-Za-z]/.test(value) ? name + sign + MASKED : whole;
 
 /** Fields that programs look up, compare or run, and text that an experiment's author wrote. */
 const ownFields: ReadonlySet<string> = new Set([
   ...['id', 'experiment', 'name', 'fault', 'node', 'nodes', 'components', 'run', 'version', 'artefacts', 'replay'],
   ...['verdict', 'type', 'f', 'key', 'process', 'phase', 'event', 'kind', 'stage', 'category', 'severity', 'by'],
   ...['at', 'startedAt', 'settings', 'configuration', 'unit', 'definition', 'question', 'expectation', 'marks'],
-  'endpoint',
+  ...['endpoint', 'check', 'status', 'outcome', 'consequence', 'experiments', 'finding', 'cases', 'again', 'places'],
+  ...['title', 'meaning', 'advice', 'cure', 'excuse', 'comparedWith'],
 ]);
 
 /** @param declared values that the user has called secrets: these are masked in the tool's own text too, even if they are words */
@@ -100,8 +100,9 @@ function spellings(credential: string): readonly string[] {
 
 /** The name in front of a credential, with its sign. It stays, so that a reader can tell which credential was there. */
 function labelOf(credential: string): string {
-  const [label = '', name = ''] = /^([A-Za-z_.-][\w.-]*)[ =](?=[^=])/.exec(credential) ?? [];
-  return /^(Bearer|Basic)$/.test(name) || isCredentialName(name) ? label : '';
+  const [label = '', name = ''] =
+    /^([A-Za-z_.-][\w.-]*)[ =](?=[^=])/.exec(credential) ?? /^\\?"([\w.-]+)\\?"\s*:\s*\\?"/.exec(credential) ?? [];
+  return /^(Bearer|Basic|key)$/.test(name) || isCredentialName(name) ? label : '';
 }
 
 const REMEMBERED = { texts: 1_024, length: 24 };
@@ -120,12 +121,19 @@ function remembering(mask: (text: string) => string): (text: string) => string {
 function replacing(credentials: readonly string[]): (text: string) => string {
   const sources = credentials.map((one) => {
     const literal = one.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
-    return one.length < 8 ? `(?<![A-Za-z0-9])${literal}(?![A-Za-z0-9])` : literal;
+    if (!isWord(one)) return literal;
+    // A word is no credential as part of a longer word, as the name of a field, or as the scheme of a URL.
+    return `(?<![A-Za-z0-9](?<!\\\\[nrt]|%[\\dA-F]{2}))${literal}(?![A-Za-z0-9]|\\\\?": ?\\\\?"|://)`;
   });
   const known = new RegExp(sources.join('|') || '(?!)', 'g');
-  const masked = (found: string): string => labelOf(found) + MASKED;
+  const masked = (found: string): string => {
+    const label = labelOf(found);
+    return label + MASKED + (/\\?"$/.exec(label)?.[0] ?? '');
+  };
   return (text) =>
-    patterns.reduce((rest, pattern) => rest.replace(pattern, `$1${MASKED}`), text.replace(known, masked));
+    patterns
+      .reduce((rest, pattern) => rest.replace(pattern, `$1${MASKED}`), text.replace(known, masked))
+      .replace(queryField, maskedQueryField);
 }
 
 /** Masks the start of a credential at the end of an excerpt, which was cut before any masking. */

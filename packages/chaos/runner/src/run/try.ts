@@ -39,7 +39,7 @@ export const tryOnly: Mode = async (invocation) => {
   // The lines wait for the end, since a response may hold a secret that the mask learns only from it.
   const print = (): void => {
     const width = Math.max(...lines.map(([label]) => label.length));
-    for (const [label, text] of lines.splice(0)) io.out(`  ${label.padEnd(width)}  ${text}\n`);
+    for (const [label, text] of lines.splice(0)) io.out(`  ${label.padEnd(width)}  ${request.mask.text(text)}\n`);
     for (const line of calls) io.out(`${line}\n`);
   };
   return ifAdmitted(invocation, (run) =>

@@ -166,3 +166,36 @@ test('a declared secret is masked everywhere, even if it is a word', () => {
 
   expect(maskOf([], declared).ownText('correct-horse 4711 battery')).toBe('*** *** ***');
 });
+
+test.each([
+  [{ write: 'POST / {"key": "leaves"}' }, 'no serial order leaves this state: {"key": "leaves"}'],
+  [{ write: 'POST /?key=leaves {"project_key": "state"}' }, 'no serial order leaves this state'],
+  [{ env: { DB: 'postgres://postgres@db/app' } }, 'postgres has stopped'],
+  [{ env: { PGPASSWORD: 'postgres' } }, 'storage/postgresql/pool.py cannot reach postgres://db'],
+])('%j does not damage "%s"', (configuration, text) => {
+  expect(maskFor(configuration).text(text)).toBe(text);
+});
+
+test.each([secret, 'password', 'x'])('a body with the password "%s" keeps its form', (password) => {
+  const login = `POST /login {"password": "${password}"}`;
+  const { text, ownText } = maskFor({ login });
+  const masked = 'POST /login {"password": "***"}';
+
+  expect([ownText(login), text(text(login)), JSON.parse(text(JSON.stringify(login)))]).toEqual([
+    masked,
+    masked,
+    masked,
+  ]);
+});
+
+test('a password that is a word changes no title, place or command of a finding', () => {
+  const finding = {
+    consequence: 'data',
+    title: 'acknowledged data is missing',
+    places: [{ file: 'src/data/orders.py' }],
+    experiments: ['races/data'],
+    again: 'qflow-chaos run races/data',
+  };
+
+  expect(maskOf(['data']).data(finding)).toEqual(finding);
+});

@@ -1,5 +1,6 @@
 import type { Json } from '@qflow/checkers';
 import { MISMATCH, type Outcome, REFUSED } from '@qflow/core';
+import { maskedDocument } from '@qflow/host/secrets';
 import { notUnderstood } from '../system/understood.ts';
 import { Conventions } from './conventions.ts';
 import { parseBody, reportsError, reportsMismatch } from './envelope.ts';
@@ -7,6 +8,8 @@ import type { Answer, Exchange } from './exchange.ts';
 import type { PlainRequest } from './request-template.ts';
 
 const EXCERPT_LENGTH = 200;
+/** Leaves room for a long token, which masking shortens. */
+const MASKED_LENGTH = 1_000;
 
 interface Meaning {
   /** Whether a write has surely had no effect. */
@@ -121,16 +124,20 @@ export const transcriptOf = (answer: Exchange, { method, path }: PlainRequest): 
   `${method} ${path} ${answer.came === 'answer' ? `was answered with ${summaryOf(answer)}` : `failed: ${answer.why}`}`;
 
 function summaryOf({ status, reason, location, text }: Answer): string {
-  const body = excerpt(text);
+  const body = excerpt(text, status >= 400);
   return `${`${status} ${reason}`.trim()}${location === undefined ? '' : ` to ${location}`}${body && ` and "${body}"`}`;
 }
 
 /** A response as the history of an application records it. */
 export const briefOf = ({ status, location, text }: Answer): string =>
-  `${status}${location === undefined ? '' : ` (location: ${location})`} ${excerpt(text)}`.trim();
+  `${status}${location === undefined ? '' : ` (location: ${location})`} ${excerpt(text, status >= 400)}`.trim();
 
-export function excerpt(text: string): string {
+/** The start of a body in one line, without the values of secret fields. */
+export function excerpt(text: string, isRefusal = false): string {
   const prose = /^\s*<(!doctype|html)/i.test(text) ? text.replace(/<[^<>]*>|&nbsp;/g, ' ') : text;
   const plain = prose.replace(/[\s\p{Cc}]+/gu, ' ').trim();
-  return plain.length > EXCERPT_LENGTH ? `${plain.slice(0, EXCERPT_LENGTH)}…` : plain;
+  const masked = maskedDocument(plain.slice(0, MASKED_LENGTH), isRefusal);
+  return masked.length > EXCERPT_LENGTH || plain.length > MASKED_LENGTH
+    ? `${masked.slice(0, EXCERPT_LENGTH)}…`
+    : masked;
 }

@@ -1,3 +1,4 @@
+import { isCredential } from '@qflow/host/secrets';
 import { Cookies } from './cookies.ts';
 import type { Answer, Exchange } from './exchange.ts';
 import { captured, documentOf, inputsOf, leavesOf } from './fields.ts';
@@ -60,7 +61,6 @@ export interface SessionOptions {
 
 /** One long word with letters and digits that is no date. */
 const TOKEN = /^(?!\d{4}-\d\d-\d\d)(?=.*\d)(?=.*[A-Za-z])\S{12,4096}$/;
-const credentialField = /token|secret|password|key|sha1|dsn/i;
 /** A mask for a shorter value, such as an id or a language, would spoil other text. */
 const shortestSecret = { ofLogin: 4, ofCookie: 8 };
 /** A server may renew a cookie with each response. */
@@ -164,7 +164,7 @@ export class Session {
         return failed;
       }
       for (const [name, value] of Object.entries(fields))
-        if (typeof value !== 'boolean' && credentialField.test(name)) secrets.add(String(value));
+        if (typeof value !== 'boolean' && isCredential(name, String(value))) secrets.add(String(value));
       this.#fields = { ...this.#fields, ...fields };
     }
     return credentials;

@@ -1,0 +1,47 @@
+import { decoded, isSecretField } from './credentials.ts';
+import { secrecyOf } from './names.ts';
+
+export const MASKED = '***';
+
+/** A string that may lack its end, with the colon that makes it a name; a number; or a bracket. */
+const jsonToken = /"((?:[^"\\]|\\.)*)("?)(\s*:)?|-?\d[\d.]*|[[\]{}]/gs;
+/** Each has three groups: the text before the value, the name within that text, and the value. */
+const fieldForms = [
+  // A form, a query, or a setting in prose.
+  /(?<![^\s?&#;])(([\w.%[\]-]{1,64})=)([^\s&#"'\\]+)/g,
+  // An argument in GraphQL, an attribute, or JSON within a string.
+  /(?<![\w-])(([\w-]{1,64})(?:\\?["'])? ?[:=] ?\\?["'])((?:[^"'\\]|\\[^"])+)/g,
+  // An element of XML.
+  /(<([\w:-]{1,64})>)([^<]+)(?=<\/|$)/g,
+];
+const sentence = /^\p{L}[\p{L}']*( [\p{L}\d'(),]+)+[.!]?$|^(required|invalid|missing)$/iu;
+
+/**
+ * A body with `***` for the value of each secret field. All else stays as it was written, and the body may be cut short.
+ * @param isRefusal a refusal lists its complaints by field, as in `{"password": "is too short"}`, and these stay
+ */
+export function maskedDocument(body: string, isRefusal = false): string {
+  const hides = (name: string, value: string): boolean =>
+    isSecretField(name, value) && !(isRefusal && sentence.test(value));
+  const inText = (text: string): string =>
+    fieldForms.reduce(
+      (rest, form) =>
+        rest.replace(form, (whole, start, name, value) => (hides(decoded(name), value) ? start + MASKED : whole)),
+      text,
+    );
+  if (!/^\s*(\[|\{\s*")/.test(body)) return inText(body);
+
+  // The names of the open objects and lists. Everything within a secret field is secret.
+  const around: string[] = [];
+  let name = '';
+  return body.replace(jsonToken, (token, text?: string, end = '', colon?: string) => {
+    const outer = around.at(-1) ?? '';
+    if (colon !== undefined) name = secrecyOf(outer) === 'certain' ? outer : text!;
+    else if (text !== undefined) return `"${hides(name, text) ? MASKED : inText(text)}${end}`;
+    else if ('[{'.includes(token)) around.push(name);
+    else if (']}'.includes(token)) name = around.pop() ?? '';
+    // A short number under such a name counts something, as in `"tokens": 12`.
+    else if (token.length > 3 && hides(name, token)) return `"${MASKED}"`;
+    return token;
+  });
+}
