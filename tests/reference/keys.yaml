@@ -64,6 +64,7 @@ target:
   ignore: Services, tables, columns, keys and HTTP calls that `races` and `calls` do not compare.
   compare: Services, tables, columns, keys and HTTP calls whose differences fail, although their name suggests a log or a message.
   restarts: With `false`, `calls` cuts the connections of a caller instead of killing it.
+  traffic: A command whose [requests are recorded](../traffic.md) for `races` and `calls`, or `manual`.
   readState: Services that the run has not started, and whose data `races` and `calls` may read.
   cas: A store's request that sets `{value}` only where `{expected}` is.
   mismatch: Text in the response to `cas` which means that another value was there.
@@ -134,6 +135,16 @@ target.promises:
   ordered: Messages keep their order.
   fencing: The resource behind a lock refuses old tokens.
 target.promises.once: *counted
+target.traffic:
+  run: The command, several on a line each, or `manual`. `{url}` is the recording proxy.
+  env: The command's variables. It inherits only `PATH`, `HOME`, `TMPDIR` and `LANG`.
+  envFile: Files with further variables.
+  port: The port of the proxy, for tests that have one built in.
+  skip: Endpoints that get no cases. `*` stands for any text.
+  restartOnRewind: Restart the application at each rewind, since it keeps rows in memory.
+  openapi: A file, or `{url}/PATH`. It names the endpoints, and shows those that the traffic never reached.
+  repeatCallsTo: Services with a `url` whose calls the cases may repeat.
+  idleTimeout: A command that sends no request for so long is ended. The default is 2 minutes.
 target.tls:
   ca: The file of the certificate authority.
   cert: The file of the client's certificate, for mutual TLS.

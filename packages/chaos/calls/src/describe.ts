@@ -1,9 +1,10 @@
-import { type CaseRun, type Cluster, rehearsal, type Target, valuesOfEvents } from '@qflow/core';
+import { type CaseRun, type Cluster, endpointsIn, rehearsal, type Target, valuesOfEvents } from '@qflow/core';
 import { applicationOf, items } from '@qflow/systems';
 import { describeMasks } from './describe-masks.ts';
 import type { Fact } from './effects/facts.ts';
 import { Harness } from './harness/harness.ts';
 import { subjectsFor } from './harness/subjects.ts';
+import { WARNING_EVENT } from './recording/record.ts';
 import { survey } from './sight/survey.ts';
 import { describeUnseen, UNSEEN_EVENT, type Unseen } from './sight/unseen.ts';
 import { labelOf, type Point } from './trace/point.ts';
@@ -13,7 +14,12 @@ import { describeTraffic } from './traffic/describe.ts';
 const MOST_CALLS = 200;
 
 /** The calls of each operation and the masks, as lines for `--try`. None where no proxy sees them. */
-export async function describeCalls(target: Target, cluster: Cluster, signal: AbortSignal): Promise<readonly string[]> {
+export async function describeCalls(
+  target: Target,
+  cluster: Cluster,
+  signal: AbortSignal,
+  tell = (_: string): void => undefined,
+): Promise<readonly string[]> {
   const { application, isApplication } = applicationOf(target) ?? {};
   if (
     application === undefined ||
@@ -31,18 +37,28 @@ export async function describeCalls(target: Target, cluster: Cluster, signal: Ab
       },
     },
     exits: () => [],
+    tell,
     onCase: () => undefined,
   };
   const lines: string[] = [];
   await new Harness(run, application).use(async (harness) => {
-    lines.push(...(await describeOperations(harness)));
-    if (application.requests.traffic !== undefined) lines.push(...(await describeTraffic(harness)));
+    if (application.operations.length > 0) lines.push(...(await describeOperations(harness)));
+    if (application.requests.traffic !== undefined)
+      lines.push(...(await describeTraffic(harness)), ...gapsOfRecording(run));
   });
   const unseen = valuesOfEvents<Unseen>(run.history.soFar(), UNSEEN_EVENT).map(
     (one) => `Inconclusive: ${describeUnseen(one)}`,
   );
   const unscheduled = (await unscheduledIn(cluster)).map(({ what, why }) => `Not shown are ${what}: ${why}`);
   return [...lines, ...new Set(unseen), ...unscheduled].map((line) => line.replace(/\p{Cc}/gu, ' '));
+}
+
+function gapsOfRecording({ history }: CaseRun): readonly string[] {
+  const unreached = endpointsIn(history.soFar()).map(({ name }) => `  ${name}`);
+  return [
+    ...(unreached.length === 0 ? [] : [`Never reached by the traffic: ${unreached.length}`, ...unreached]),
+    ...valuesOfEvents<string>(history.soFar(), WARNING_EVENT).map((text) => `Warning: ${text}`),
+  ];
 }
 
 async function describeOperations(harness: Harness): Promise<readonly string[]> {

@@ -1,2 +1,2 @@
 export { describeCalls } from './describe.ts';
-export { quickCaseNames, withCallSuites } from './suites.ts';
+export { quickCaseNames, trafficExperiment, withCallSuites } from './suites.ts';

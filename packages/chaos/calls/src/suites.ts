@@ -5,9 +5,12 @@ import type { CheckName } from './cases/rules.ts';
 import { runFaults } from './faults/faults.ts';
 import { Harness } from './harness/harness.ts';
 import { runRaces } from './races/races.ts';
+import { isOfApplication } from './rewind/stores.ts';
 import { writesSeen } from './sight/unseen.ts';
 import { FIELDS_OF_ATTEMPT, runStart } from './start/start.ts';
 import { NO_PROXY } from './trace/unscheduled.ts';
+import { endpointsTested, wholeTraffic } from './traffic/checks.ts';
+import { optionsFor, type TrafficSelection } from './traffic/selection.ts';
 import { runTraffic } from './traffic/traffic.ts';
 
 type Definition = Pick<Experiment, 'name' | 'question' | 'expectation' | 'notPromised'> & {
@@ -24,6 +27,19 @@ const ofRequests: readonly CheckName[] = [
   'across-systems',
   'clean-responses',
 ];
+const ofSuites = {
+  races: {
+    when: 'another request runs between two of its calls',
+    expectation:
+      'Responses, reads and stored data are those of some serial order, or of one request with the other refused.',
+    checks: ['serial-order'],
+  },
+  calls: {
+    when: 'any one of its calls fails',
+    expectation: 'The request has all of its effect or none, nothing happens twice, and nothing stays locked.',
+    checks: ['all-or-nothing', 'at-most-once', 'retry-completes'],
+  },
+} as const;
 
 /** Adds the suites `races` and `calls` to the experiments of an application. They run only by name. */
 export function withCallSuites(experiments: readonly Experiment[], target: Target): readonly Experiment[] {
@@ -34,10 +50,13 @@ export function withCallSuites(experiments: readonly Experiment[], target: Targe
     ...operations.map((one) => races(application, one)),
     ...operations.map((one) => faults(application, one)),
     ...(operations.length > 0 ? [start(application)] : []),
-    ...(application.requests.traffic === undefined ? [] : [traffic(application)]),
   ];
-  const added = definitions.filter(({ name }) => !experiments.some((one) => one.name === name));
-  return [...experiments, ...added.map((definition) => experimentOf(application, definition))];
+  const suites = application.requests.traffic === undefined ? [] : (['races', 'calls'] as const);
+  const added = [
+    ...definitions.map((one) => experimentOf(application, one)),
+    ...suites.map((suite) => trafficExperiment(application, { suites: [suite] })),
+  ];
+  return [...experiments, ...added.filter(({ name }) => !experiments.some((one) => one.name === name))];
 }
 
 /** For `--quick`: the races and the faults of the operation that most likely has a condition to check. */
@@ -54,20 +73,20 @@ export function quickCaseNames(target: Target, runnable: readonly string[]): rea
   );
 }
 
-/** The names of experiments have fewer characters than those of operations, and `start` is taken. */
-function slugOf({ operations }: Application, operation: ItemOperation): string {
+/** The names of experiments have fewer characters than those of operations, and some are taken. */
+function slugOf({ operations, requests }: Application, operation: ItemOperation): string {
   const slugs = operations.map(({ name }) => name.replace(/(?<=[a-z\d])(?=[A-Z])|_/g, '-').toLowerCase());
   const place = operations.indexOf(operation);
   const slug = slugs[place]!;
-  return slug === 'start' || slugs.indexOf(slug) < place ? `${slug}-${place + 1}` : slug;
+  const isTaken = slug === 'start' || (slug === 'traffic' && requests.traffic !== undefined);
+  return isTaken || slugs.indexOf(slug) < place ? `${slug}-${place + 1}` : slug;
 }
 
 const races = (application: Application, operation: ItemOperation): Definition => ({
   name: `races/${slugOf(application, operation)}`,
-  question: `Does ${operation.name} stay right when another request runs between two of its calls?`,
-  expectation:
-    'Responses, reads and stored data are those of some serial order, or of one request with the other refused.',
-  checks: ['lives', 'serial-order', ...ofRequests],
+  question: `Does ${operation.name} stay right when ${ofSuites.races.when}?`,
+  expectation: ofSuites.races.expectation,
+  checks: ['lives', ...ofSuites.races.checks, ...ofRequests],
   cases: {
     description: `hold ${operation.name} after each call, and run another request`,
     needs: [...needs, 'processes.pause'],
@@ -78,9 +97,9 @@ const races = (application: Application, operation: ItemOperation): Definition =
 
 const faults = (application: Application, operation: ItemOperation): Definition => ({
   name: `calls/${slugOf(application, operation)}`,
-  question: `Does ${operation.name} stay right when any one of its calls fails?`,
-  expectation: 'The request has all of its effect or none, nothing happens twice, and nothing stays locked.',
-  checks: ['lives', 'all-or-nothing', 'at-most-once', 'retry-completes', ...ofRequests],
+  question: `Does ${operation.name} stay right when ${ofSuites.calls.when}?`,
+  expectation: ofSuites.calls.expectation,
+  checks: ['lives', ...ofSuites.calls.checks, ...ofRequests],
   cases: {
     description: `cut each call of ${operation.name}, fail it, lose its response, and kill its caller`,
     needs,
@@ -89,21 +108,31 @@ const faults = (application: Application, operation: ItemOperation): Definition 
   },
 });
 
-const traffic = (application: Application): Definition => ({
-  name: 'races/traffic',
-  question: 'Does each write endpoint of the traffic stay right under races and failed calls?',
-  expectation: 'Each request has all of its effect or none, and two end as in some serial order.',
-  checks: ['lives', 'serial-order', 'all-or-nothing', 'at-most-once', 'retry-completes', ...ofRequests],
-  cases: {
-    description: 'record the traffic, and race and fault each write',
-    needs: [...needs, 'processes.pause'],
-    victims: 1,
-    run: async (run) =>
-      new Harness(run, application).use((harness) =>
-        runTraffic(harness, { suites: ['races', 'calls'], isSelected: () => true }),
-      ),
-  },
-});
+/** Records once, also for both suites. `namesBehind` reads its name. */
+export function trafficExperiment(application: Application, selection: TrafficSelection): Experiment {
+  const { suites, part: { index = 0, count = 1 } = {}, isQuick = false, endsAtMs } = selection;
+  const hasRaces = suites.includes('races');
+  const { run: commands } = application.requests.traffic!;
+  const source = commands === 'manual' ? 'manual requests' : commands.map((words) => `"${words.join(' ')}"`).join(', ');
+  const definition: Definition = {
+    name: `${suites[0]}/traffic`,
+    question: `Does each write endpoint stay right when ${suites.map((suite) => ofSuites[suite].when).join(', and when ')}?`,
+    expectation: suites.map((suite) => ofSuites[suite].expectation).join(' '),
+    checks: ['lives', ...suites.flatMap((suite) => ofSuites[suite].checks), ...ofRequests],
+    cases: {
+      description: `record ${source}; for each case, rewind the stores and replay a write`,
+      needs: hasRaces ? [...needs, 'processes.pause'] : needs,
+      victims: application.services.filter(isOfApplication).flatMap(({ nodes }) => nodes).length,
+      rewinds: true,
+      isPartial: isQuick || endsAtMs !== undefined,
+      run: async (run) => new Harness(run, application).use((harness) => runTraffic(harness, optionsFor(selection))),
+    },
+  };
+  return {
+    ...experimentOf(application, definition, [wholeTraffic, endpointsTested(selection)]),
+    name: `${suites.join('+')}/traffic${count > 1 ? `@${index + 1}-of-${count}` : ''}`,
+  };
+}
 
 function start(application: Application): Definition {
   const external = application.services.find((service) => service.external);
@@ -122,7 +151,11 @@ function start(application: Application): Definition {
   };
 }
 
-function experimentOf(application: Application, { checks, ...definition }: Definition): Experiment {
+function experimentOf(
+  application: Application,
+  { checks, ...definition }: Definition,
+  ofCoverage = [writesSeen, callsReached],
+): Experiment {
   const { name, question } = definition;
   const { services, hosting, invariant } = application;
   const names = [
@@ -140,6 +173,6 @@ function experimentOf(application: Application, { checks, ...definition }: Defin
     onlyIfNamed: true,
     workload: items(application),
     stopConditions: defaultStopConditions.filter(({ stop }) => stop.startsWith('host-')),
-    checks: [...names.map(checkOf), writesSeen, callsReached],
+    checks: [...names.map(checkOf), ...ofCoverage],
   };
 }

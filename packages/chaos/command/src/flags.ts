@@ -35,6 +35,11 @@ export function addRunFlags(run: Command): void {
   addShardFlags(run);
   option('--jobs <number>', 'how many experiments run at once (1), or simulated runs of a range (one a core)');
   option('--case <id>', 'run one case of an experiment of races or calls');
+  run.option(
+    '--endpoint <pattern>',
+    "test these endpoints of the traffic, such as 'POST /orders*'; may be repeated",
+    (pattern, earlier: readonly string[] = []) => [...earlier, pattern],
+  );
   option('--all-cases', 'with races and calls: also run the cases that are equivalent to others');
 
   option('--recover', 'first undo what earlier runs left on this machine, instead of refusing to start');

@@ -191,7 +191,8 @@ export {
 } from './result/case.ts';
 export { categoriesOf } from './result/categories-of.ts';
 export { byCause, withoutNumber } from './result/causes.ts';
-export type { EndpointResult } from './result/endpoint.ts';
+export { ENDPOINTS_TESTED, type EndpointResult, endpointsIn, endpointsOf, hasVerdict } from './result/endpoint.ts';
+export { isInScope, namesBehind } from './result/experiment-id.ts';
 export {
   type CodePlace,
   type Consequence,

@@ -1,6 +1,8 @@
+export { endpointsOfFindings } from './cases/endpoints.ts';
 export type { ConsoleOptions, ConsoleReporter } from './console/console.ts';
 export { consoleReporter } from './console/console.ts';
 export { idle, logLine, next, type Status } from './console/status.ts';
+export { detailsOf } from './details.ts';
 export { type AcceptEntry, acceptancesOf, untestedOf } from './findings/acceptances.ts';
 export { findingsOfRun } from './findings/wording.ts';
 export { formats } from './formats/catalogue.ts';

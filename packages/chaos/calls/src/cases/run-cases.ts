@@ -77,7 +77,7 @@ async function runCase(
     return [];
   }
   const sightings = counted.alarms.map((alarm) => sightingOf(one, counted, alarm));
-  for (const sighting of sightings) findings.add(sighting, counted, one.result.id);
+  for (const sighting of sightings) findings.add(sighting, counted, one.result.id, one.result.endpoint);
   const failures = sightings.filter(({ alarm }) => !onlyWarns(alarm.rule));
   const outcome = failures.length > 0 ? 'failed' : sightings.length > 0 ? 'warned' : 'held';
   end({ ...one.result, outcome, durationMs: Math.round(first.durationMs) });

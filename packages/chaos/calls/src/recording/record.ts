@@ -1,104 +1,135 @@
-import { type CaseRun, type ProgramExit, serversOf } from '@qflow/core';
+import type { Json } from '@qflow/checkers';
+import { type CaseRun, caseEvents, type ProgramExit, serversOf } from '@qflow/core';
 import type { Application } from '@qflow/systems';
-import { credentialsOf } from './excerpt.ts';
-import type { HttpRequest, HttpResponse, OnRequest } from './message.ts';
+import type { OnRequest } from './message.ts';
 import { RecordingProxy } from './proxy.ts';
 import { upstreamOf } from './replay.ts';
-import { loadRoutes } from './routes.ts';
+import { documentedWrites, loadRoutes, matchesEndpoint } from './routes.ts';
 import { awaitUser, DONE_PATH, runCommands } from './source.ts';
+import { Tally } from './tally.ts';
 
 export const WARNING_EVENT = 'recording-warning';
 const IDLE_MS = 120_000;
 const TICK_MS = 100;
-/** Each credential slows the masker down. */
-const MOST = { requests: 100_000, bytes: 256 * 2 ** 20, credentials: 2_000 };
+const BOUNDS = { requests: 100_000, bytes: 256 * 2 ** 20, ms: Number.POSITIVE_INFINITY };
 
 /** The reason why a recording ended before its command. */
-type Stop = 'idle' | 'full' | 'done' | { readonly thrown: unknown };
+type Stop = 'idle' | 'full' | 'late' | 'done' | { readonly thrown: unknown };
 
-/** Runs the traffic through a proxy, and gives `onRequest` one request at a time. @throws Error where none arrives */
-export async function recordTraffic(
-  run: CaseRun,
-  application: Application,
-  onRequest: OnRequest,
-  isBusy: () => Promise<boolean>,
-  most = MOST,
-): Promise<void> {
-  const { run: commands, port, idleTimeout = IDLE_MS } = application.requests.traffic!;
-  const server = serversOf(run.cluster)[0]!;
-  const proxy = new RecordingProxy(() => upstreamOf(run, application, server));
-  await loadRoutes(run, application);
-  await proxy.listen(port);
+/** Runs the traffic through a proxy. The proxy serves on until `close`, since the application may call its own public address. */
+export class TrafficRecorder {
+  readonly #run: CaseRun;
+  readonly #application: Application;
+  readonly #bounds: typeof BOUNDS;
+  readonly #proxy: RecordingProxy;
+  readonly #tally: Tally;
+  readonly #stopping = new AbortController();
 
-  const stopping = new AbortController();
-  const stop = (reason: Stop): void => stopping.abort(reason);
-  const signal = AbortSignal.any([run.signal, stopping.signal]);
-  const seen = { requests: 0, bytes: 0, lastMs: performance.now() };
-  const credentials = new Set<string>();
-  const learn = (message: HttpRequest | HttpResponse | string): void => {
-    if (typeof message === 'string' || credentials.size >= most.credentials) return;
-    for (const one of credentialsOf(message)) credentials.add(one);
-  };
-  proxy.record({
-    isBusy,
-    onError: (thrown) => stop({ thrown }),
-    intercept({ method, url }) {
-      if (commands !== 'manual' || method !== 'POST' || url !== DONE_PATH) return undefined;
-      stop('done');
-      return 'The recording has ended.\n';
-    },
-    async onRequest(request, forward) {
-      if (signal.aborted) return;
-      seen.requests += 1;
-      seen.bytes += request.url.length + JSON.stringify(request.headers).length + request.body.length;
-      seen.lastMs = performance.now();
-      learn(request);
-      await onRequest(request, async () => {
-        const response = await forward();
-        learn(response);
-        return response;
-      });
-      seen.lastMs = performance.now();
-      if (seen.requests >= most.requests || seen.bytes >= most.bytes) stop('full');
-    },
-  });
-  const ticking = setInterval(() => {
-    run.heartbeat?.();
-    if (commands !== 'manual' && performance.now() - seen.lastMs > idleTimeout) stop('idle');
-  }, TICK_MS);
-
-  let exit: ProgramExit | undefined;
-  try {
-    exit = await (commands === 'manual'
-      ? awaitUser(run, proxy.url, signal)
-      : runCommands(run, application, commands, proxy.url, signal));
-  } finally {
-    clearInterval(ticking);
-    for (const one of credentials) application.secrets?.add(one);
-    if (!run.signal.aborted) await proxy.endRecording();
-    await proxy.close();
+  constructor(run: CaseRun, application: Application, bounds: Partial<typeof BOUNDS> = {}) {
+    this.#run = run;
+    this.#application = application;
+    this.#bounds = { ...BOUNDS, ...bounds };
+    this.#proxy = new RecordingProxy(() => upstreamOf(run, application, serversOf(run.cluster)[0]!));
+    this.#tally = new Tally(application);
   }
-  run.signal.throwIfAborted();
-  const reason = stopping.signal.reason as Stop | undefined;
-  if (typeof reason === 'object') throw reason.thrown;
 
-  const hang = `the command of "traffic" sent no request for ${idleTimeout / 1_000} s, and ${exit?.summary}. Turn its watch mode off, or raise "traffic.idleTimeout"`;
-  if (seen.requests === 0) throw new Error(reason === 'idle' ? hang : whyEmpty(exit));
-  const warn = (value: string): void =>
-    run.history.nodeEvent({
-      node: server.name,
-      event: WARNING_EVENT,
-      value,
-      honest: true,
-      time: run.cluster.clock.nowNs(),
+  /** Gives `onRequest` one request at a time. @throws Error where none arrives */
+  async record(onRequest: OnRequest, isBusy: () => Promise<boolean>): Promise<void> {
+    const [run, application, proxy] = [this.#run, this.#application, this.#proxy];
+    const { run: commands, port = application.hosting.trafficPortOf?.(run.cluster) } = this.#traffic;
+    await loadRoutes(run, application);
+    await proxy.listen(port);
+    const signal = AbortSignal.any([run.signal, this.#stopping.signal]);
+    proxy.record({
+      isBusy,
+      onRequest: async (request, forward) => (signal.aborted ? undefined : this.#counted(onRequest)(request, forward)),
+      onError: (thrown) => this.#stop({ thrown }),
+      intercept: ({ method, url }) => {
+        if (commands !== 'manual' || method !== 'POST' || url !== DONE_PATH) return undefined;
+        this.#stop('done');
+        return 'The recording has ended.\n';
+      },
     });
-  if (reason === 'idle') warn(hang);
-  else if (reason === 'full')
-    warn(
-      `the recording ended at its bound of ${most.requests} requests or ${most.bytes / 2 ** 20} MB, so later endpoints are missing. Record a part of the tests in each run`,
-    );
-  else if (exit !== undefined && exit.code !== 0)
-    warn(`endpoints may be missing, since the command of "traffic" ${exit.summary}`);
+    const watching = this.#watch();
+    try {
+      const exit = await (commands === 'manual'
+        ? awaitUser(run, proxy.url, signal)
+        : runCommands(run, application, commands, proxy.url, signal));
+      run.signal.throwIfAborted();
+      clearInterval(watching);
+      await proxy.endRecording();
+      this.#tally.teachMasker();
+      this.#conclude(exit);
+    } finally {
+      clearInterval(watching);
+      this.#tally.teachMasker();
+    }
+  }
+
+  close(): Promise<void> {
+    return this.#proxy.close();
+  }
+
+  get #traffic() {
+    const traffic = this.#application.requests.traffic!;
+    return { ...traffic, idleTimeout: traffic.idleTimeout ?? IDLE_MS };
+  }
+
+  #stop(reason: Stop): void {
+    this.#stopping.abort(reason);
+  }
+
+  #counted(onRequest: OnRequest): OnRequest {
+    const tally = this.#tally;
+    return async (request, forward) => {
+      tally.add(request);
+      await onRequest(request, async () => tally.see(await forward()));
+      if (tally.requests >= this.#bounds.requests || tally.bytes >= this.#bounds.bytes) this.#stop('full');
+    };
+  }
+
+  #watch(): NodeJS.Timeout {
+    const startMs = performance.now();
+    return setInterval(() => {
+      const [nowMs, { lastMs, requests }] = [performance.now(), this.#tally];
+      this.#run.heartbeat?.();
+      if (this.#traffic.run === 'manual') return;
+      if (nowMs - Math.max(startMs, lastMs) > this.#traffic.idleTimeout) this.#stop('idle');
+      if (nowMs - startMs > this.#bounds.ms && requests > 0) this.#stop('late');
+    }, TICK_MS);
+  }
+
+  #conclude(exit: ProgramExit | undefined): void {
+    const reason = this.#stopping.signal.reason as Stop | undefined;
+    if (typeof reason === 'object') throw reason.thrown;
+    const { requests, routes } = this.#tally;
+    const warning = this.#warningFor(reason, exit);
+    if (requests === 0) throw new Error(reason === 'idle' ? warning : whyEmpty(exit));
+    if (warning !== undefined) this.#note(WARNING_EVENT, warning);
+    if (this.#proxy.webSockets > 0)
+      this.#note(caseEvents.leftOut, { what: 'the messages of WebSockets', why: 'they pass, and are not recorded' });
+    if (reason === 'late')
+      this.#note(caseEvents.leftOut, { what: `the traffic after request ${requests}`, why: 'the time was over' });
+    if (reason === 'late' || reason === 'full') return;
+    for (const name of documentedWrites(this.#application))
+      if (!routes.has(name) && !matchesEndpoint(this.#traffic.skip, name))
+        this.#note(caseEvents.endpoint, { name, requests: 0, cases: 0, outcome: 'skipped', cause: 'no-traffic' });
+  }
+
+  #warningFor(reason: Stop | undefined, exit: ProgramExit | undefined): string | undefined {
+    const { requests, bytes } = this.#bounds;
+    if (reason === 'idle')
+      return `the command of "traffic" sent no request for ${this.#traffic.idleTimeout / 1_000} s, and ${exit?.summary}. Turn its watch mode off, or raise "traffic.idleTimeout"`;
+    if (reason === 'full')
+      return `the recording ended at its bound of ${requests} requests or ${bytes / 2 ** 20} MB, so later endpoints are missing. Record a part of the tests in each run`;
+    const hasFailed = reason === undefined && exit !== undefined && exit.code !== 0;
+    return hasFailed ? `endpoints may be missing, since the command of "traffic" ${exit.summary}` : undefined;
+  }
+
+  #note(event: string, value: Json): void {
+    const { history, cluster } = this.#run;
+    history.nodeEvent({ node: serversOf(cluster)[0]!.name, event, value, honest: true, time: cluster.clock.nowNs() });
+  }
 }
 
 function whyEmpty(exit: ProgramExit | undefined): string {

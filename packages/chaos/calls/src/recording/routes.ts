@@ -20,18 +20,21 @@ const loaded = new WeakMap<Application, readonly Route[]>();
 const parameter = /\{[^{}]*\}/g;
 const literal = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
 
-/** `*` stands for any text. `{id}` stands for a parameter, however the endpoint's name spells it. */
+/** `*` stands for any text, and `{id}` for one parameter. `POST /graphql` also has the operations of that path. */
 export function matchesEndpoint(patterns: readonly string[], name: string): boolean {
   const plain = name.replace(parameter, '*');
   return patterns.some((pattern) => {
     const parts = pattern.split(/\*+/).map((part) => literal(part.replace(parameter, '*')));
-    return new RegExp(`^${parts.join('.*')}$`).test(plain);
+    return new RegExp(`^${parts.join('.*')}( .+)?$`).test(plain);
   });
 }
 
 /** The route of `traffic.openapi` that has this request. */
 export const documentedRouteOf = (application: Application, { method, url }: HttpRequest): string | undefined =>
   loaded.get(application)?.find(({ pattern }) => pattern.test(`${method} ${url.split('?')[0]}`))?.name;
+
+export const documentedWrites = (application: Application): readonly string[] =>
+  (loaded.get(application) ?? []).map(({ name }) => name).filter((name) => !name.startsWith('GET '));
 
 export async function loadRoutes(run: CaseRun, application: Application): Promise<void> {
   const { openapi } = application.requests.traffic!;

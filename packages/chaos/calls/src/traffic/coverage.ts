@@ -6,8 +6,10 @@ import { explain, type Obstacle } from './untested.ts';
 export class Coverage {
   readonly #harness: Pick<Harness, 'record'>;
   readonly #results = new Map<string, EndpointResult>();
+  readonly #isKnown: (endpoint: string) => boolean;
 
-  constructor(harness: Pick<Harness, 'record'>) {
+  constructor(harness: Pick<Harness, 'record'>, isKnown = (_: string) => false) {
+    this.#isKnown = isKnown;
     this.#harness = harness;
   }
 
@@ -33,7 +35,12 @@ export class Coverage {
     const verdict =
       typeof end === 'string'
         ? { outcome: end }
-        : ({ outcome: 'untested', cause: end.cause, ...explain(end) } as const);
+        : ({
+            outcome: 'untested',
+            cause: end.cause,
+            ...explain(end),
+            ...(this.#isKnown(name) && { isKnown: true as const }),
+          } as const);
     this.#record(isSettled ? known : { name, requests, cases, ...verdict });
   }
 

@@ -3,7 +3,7 @@ import { reportsError } from '@qflow/systems';
 import { groupsOf } from '../effects/facts.ts';
 import type { Harness } from '../harness/harness.ts';
 import type { HttpRequest, HttpResponse } from '../recording/message.ts';
-import { recordTraffic } from '../recording/record.ts';
+import type { TrafficRecorder } from '../recording/record.ts';
 import { documentedRouteOf } from '../recording/routes.ts';
 import type { Checkpoint, Timeline } from '../rewind/timeline.ts';
 import type { Change } from '../state/stores.ts';
@@ -50,7 +50,11 @@ export const verdictOf = ({ status, headers, body }: HttpResponse): Verdict => (
 });
 
 /** Runs the traffic, one request at a time, with a checkpoint before each write. The recording stays in memory. */
-export async function recordTape(harness: Harness, timeline: Timeline): Promise<readonly Exchange[]> {
+export async function recordTape(
+  harness: Harness,
+  timeline: Timeline,
+  source: TrafficRecorder,
+): Promise<readonly Exchange[]> {
   const { run, application, recorder, requester, stores } = harness;
   const tape: Exchange[] = [];
   const names = new EndpointNames();
@@ -70,49 +74,44 @@ export async function recordTape(harness: Harness, timeline: Timeline): Promise<
   }
 
   const isBusy = () => recorder.until(() => recorder.quietMs < QUIET_MS.withJobs, 0);
-  await recordTraffic(
-    run,
-    application,
-    async (request, forward) => {
-      const mayWrite = !isQuery(request);
-      await recorder.begin();
-      if (mayWrite) [before] = await Promise.all([timeline.checkpoint(), stores.mark()]);
-      const sentMs = recorder.nowMs;
-      const response = await forward();
-      const tookMs = recorder.nowMs - sentMs;
-      recorder.afterResponse();
-      await recorder.rest(0);
-      const calls = summaryOf(recorder.trace.filter(({ isOfJob }) => !isOfJob));
-      // Such a read is a script, a style or a picture, and shows no state.
-      if (
-        !mayWrite &&
-        (typeof response === 'string' || (calls.touches.length === 0 && jsonIn(response.body) === undefined))
-      )
-        return;
-      if (mayWrite) names.learn(await stores.changes());
-      const endpoint = names.of(request, calls.touches, documentedRouteOf(application, request));
-      if (mayWrite) await rest(endpoint);
-      const changes = mayWrite ? await stores.changes() : [];
-      const hasChangedFiles = mayWrite && timeline.filesChanged(before, await timeline.checkpoint()).length > 0;
-      tape.push({
-        place: tape.length,
-        endpoint,
-        request,
-        response: typeof response === 'string' ? response : verdictOf(response),
-        isRead: !mayWrite,
-        tookMs,
-        before,
-        changes: groupsOf(changes, ({ table }) => table).flatMap((rows, _, { length }) =>
-          rows.slice(0, Math.ceil(MOST_CHANGES / length)),
-        ),
-        hasChangedFiles,
-        hasJobs: recorder.trace.some(({ isOfJob, isDurable }) => isOfJob && isDurable),
-        ...calls,
-      });
-      run.onCase(`recording: ${tape.length} requests`, 0, 0);
-    },
-    isBusy,
-  );
+  await source.record(async (request, forward) => {
+    const mayWrite = !isQuery(request);
+    await recorder.begin();
+    if (mayWrite) [before] = await Promise.all([timeline.checkpoint(), stores.mark()]);
+    const sentMs = recorder.nowMs;
+    const response = await forward();
+    const tookMs = recorder.nowMs - sentMs;
+    recorder.afterResponse();
+    await recorder.rest(0);
+    const calls = summaryOf(recorder.trace.filter(({ isOfJob }) => !isOfJob));
+    // Such a read is a script, a style or a picture, and shows no state.
+    if (
+      !mayWrite &&
+      (typeof response === 'string' || (calls.touches.length === 0 && jsonIn(response.body) === undefined))
+    )
+      return;
+    if (mayWrite) names.learn(await stores.changes());
+    const endpoint = names.of(request, calls.touches, documentedRouteOf(application, request));
+    if (mayWrite) await rest(endpoint);
+    const changes = mayWrite ? await stores.changes() : [];
+    const hasChangedFiles = mayWrite && timeline.filesChanged(before, await timeline.checkpoint()).length > 0;
+    tape.push({
+      place: tape.length,
+      endpoint,
+      request,
+      response: typeof response === 'string' ? response : verdictOf(response),
+      isRead: !mayWrite,
+      tookMs,
+      before,
+      changes: groupsOf(changes, ({ table }) => table).flatMap((rows, _, { length }) =>
+        rows.slice(0, Math.ceil(MOST_CHANGES / length)),
+      ),
+      hasChangedFiles,
+      hasJobs: recorder.trace.some(({ isOfJob, isDurable }) => isOfJob && isDurable),
+      ...calls,
+    });
+    run.onCase(`recording: ${tape.length} requests`, 0, 0);
+  }, isBusy);
   return withJoinedNames(tape);
 }
 

@@ -5,6 +5,7 @@ import { runCases } from '../cases/run-cases.ts';
 import { Masks } from '../effects/masks.ts';
 import type { Harness } from '../harness/harness.ts';
 import { NotServed } from '../harness/requester.ts';
+import { TrafficRecorder } from '../recording/record.ts';
 import { matchesEndpoint } from '../recording/routes.ts';
 import { Timeline } from '../rewind/timeline.ts';
 import { lateSuspects, latestMsOf, lateWriteOf } from '../sight/late-writes.ts';
@@ -24,32 +25,42 @@ const MOST_LATE_PROBES = 4;
 export interface TrafficOptions {
   readonly suites: readonly Suite[];
   isSelected(endpoint: string): boolean;
-  /** After this time no further endpoint begins. */
-  readonly budgetMs?: number | undefined;
+  /** Whether the baseline file allows the endpoint to be untested. */
+  isKnown?(endpoint: string): boolean;
+  /** After this time the recording ends. */
+  readonly recordsMs?: number;
+  /** Called when the recording has ended. After so long no further endpoint begins. */
+  budgetMs(): number;
 }
 
 /** Records the traffic, and keeps its checkpoints while `use` runs. */
 export async function withRecording<Result>(
   harness: Harness,
   use: (recording: Recording, traffic: Traffic) => Promise<Result>,
+  recordsMs = Number.POSITIVE_INFINITY,
 ): Promise<Result> {
   const timeline = await Timeline.open(harness.application, harness.run.cluster);
+  const source = new TrafficRecorder(harness.run, harness.application, { ms: recordsMs });
   try {
     await harness.openStores();
-    const traffic = new Traffic(await recordTape(harness, timeline));
+    const traffic = new Traffic(await recordTape(harness, timeline, source));
     for (const { what, why } of timeline.leftOut) harness.leaveOut(what, why);
     if (traffic.endpoints.length === 0)
       throw new Error('the traffic has only reads; "traffic" needs tests that also write');
     return await use({ harness, timeline, replayer: new Replayer(harness, timeline, traffic) }, traffic);
   } finally {
-    await timeline.close();
+    await Promise.all([source.close(), timeline.close()]);
   }
 }
 
 /** Tests each write endpoint of the traffic. */
 export async function runTraffic(harness: Harness, options: TrafficOptions): Promise<void> {
-  const endMs = harness.recorder.nowMs + (options.budgetMs ?? Number.POSITIVE_INFINITY);
-  await withRecording(harness, (recording, traffic) => new TrafficRun(recording, traffic, options, endMs).run());
+  const endMs = () => harness.recorder.nowMs + options.budgetMs();
+  await withRecording(
+    harness,
+    (recording, traffic) => new TrafficRun(recording, traffic, options, endMs()).run(),
+    options.recordsMs,
+  );
 }
 
 type Tested = Plan & { readonly name: string; readonly masks: Masks; readonly fromMs: number; readonly toMs: number };
@@ -71,7 +82,7 @@ class TrafficRun {
     this.#traffic = traffic;
     this.#options = options;
     this.#endMs = endMs;
-    this.#coverage = new Coverage(recording.harness);
+    this.#coverage = new Coverage(recording.harness, options.isKnown);
     this.#findings = new Findings(recording.harness);
   }
 
@@ -86,6 +97,7 @@ class TrafficRun {
       run.onCase(endpoint.name, place + 1, chosen.length);
       const due = meetings.filter((candidates) => this.#isDue(candidates, endpoint, chosen.slice(place + 1)));
       await this.#guarded(endpoint.name, () => this.#test(endpoint, due));
+      run.tell?.(`[${place + 1}/${chosen.length}] ${this.#coverage.outcomeOf(endpoint.name)}: ${endpoint.name}`);
     }
     await this.#findLateWrites();
     await this.#kill();

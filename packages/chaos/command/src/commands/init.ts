@@ -5,8 +5,10 @@ import { installedSchema, marksIn, schemaFileName, schemaText } from '@qflow/run
 import type { Io } from '@qflow/runner/terminal';
 import { shellWord } from '@qflow/runner/terminal';
 import { hostingOf } from '../init/hosting.ts';
+import { Project } from '../init/project.ts';
 import { oneLine } from '../init/proposal.ts';
 import { exampleRequests, render } from '../init/render.ts';
+import { trafficOf } from '../init/traffic.ts';
 
 export interface InitFlags {
   readonly openapi?: string;
@@ -33,7 +35,7 @@ export async function init(
       ? exampleRequests
       : await (await import('../init/openapi/requests.ts')).requestsOf(openapi, project, resources),
   ];
-  const text = forEditors + render(proposals);
+  const text = forEditors + render(proposals, trafficOf(new Project(project)));
   try {
     writeFileSync(path, text, { flag: 'wx' });
   } catch (thrown) {

@@ -41,7 +41,7 @@ async function runNamed(
   }
   const request = await requestFor(
     failed?.names ?? names,
-    failed ? { ...flags, seed: failed.seed } : flags,
+    failed ? { ...flags, seed: failed.seed, ...(failed.endpoint && { endpoint: failed.endpoint }) } : flags,
     io,
     catalogues,
   );

@@ -21,12 +21,13 @@ const hints = {
   promises: '{ becomes: { state: done } }     # fields that each item has in the end',
 };
 
-export function render(proposals: readonly Proposal[]): string {
+export function render(proposals: readonly Proposal[], traffic = 'manual'): string {
   const unused = Object.entries(hints).filter(([key]) => proposals.every(({ keys }) => isEmpty(keys[key])));
   const parts = [
     ...proposals.map(({ keys }) =>
       new Document(nodeOf(keys)).toString({ singleQuote: true, lineWidth: 0, flowCollectionPadding: false }),
     ),
+    `# Recorded requests test every write endpoint, and need no "write" or "read"; see docs/testing/traffic.md.\n# traffic: ${traffic}\n`,
     unused.map(([key, hint]) => `# ${key}: ${hint}\n`).join(''),
   ];
   return `# qflow-chaos run --config FILE starts this application, injects faults, and checks its promises.

@@ -14,6 +14,10 @@ export interface Cases {
   readonly needs: readonly Capability[];
   /** The most nodes that it stops at once. */
   readonly victims: number;
+  /** It records traffic, and rewinds the stores. So it needs an unused deployment, and leaves none for others. */
+  readonly rewinds?: true;
+  /** Whether it may leave cases out without planning them. Absent: the planned cases tell. */
+  readonly isPartial?: boolean;
   /** Absent: one case for each set of equivalent ones. */
   readonly selection?: CaseSelection | undefined;
   /** Records the events that `casesIn` and the experiment's checks read. An error makes the experiment inconclusive. */

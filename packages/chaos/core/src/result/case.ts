@@ -49,6 +49,8 @@ export type CaseFinding = {
   readonly cause: string;
   /** The ids of its cases. */
   readonly cases: readonly string[];
+  /** Of recorded traffic: those whose requests its cases send. */
+  readonly endpoints?: readonly string[];
   readonly summary: string;
   readonly cure: string;
   readonly lanes: readonly string[];

@@ -1,4 +1,5 @@
 import { findingsOf } from './case.ts';
+import { namesBehind } from './experiment-id.ts';
 import { findingId } from './finding.ts';
 import type { CheckResult } from './result.ts';
 
@@ -31,5 +32,7 @@ export const idOfExit = (experiment: string, check: string, node: string): strin
 export function idOfCause(experiment: string, { name, evidence }: Pick<CheckResult, 'name' | 'evidence'>): string {
   const [ofCase] = findingsOf({ evidence });
   if (ofCase !== undefined) return ofCase.id ?? findingId(name, [ofCase.cause]);
-  return isExit(evidence[0]) ? idOfExit(experiment, name, Object(evidence[0]).node) : findingId(name, [experiment]);
+  return isExit(evidence[0])
+    ? idOfExit(experiment, name, Object(evidence[0]).node)
+    : findingId(name, namesBehind(experiment));
 }

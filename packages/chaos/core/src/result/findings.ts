@@ -30,6 +30,7 @@ const ofCategories: Readonly<Record<NonNullable<CheckResult['category']>, Descri
 /** These checks share their category with others, and mean something else. */
 const ofChecks = new Map<string, Description>([
   ['drains', ['crash', 'requests are dropped']],
+  ['whole-traffic', ['minor', 'the recording is incomplete']],
   ['lives', ['crash', 'a process exits']],
   ['stays-up', ['crash', 'a node exits']],
 ]);

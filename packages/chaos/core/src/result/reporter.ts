@@ -16,6 +16,10 @@ export type Progress =
       readonly name: string;
       readonly position: number;
       readonly of: number;
+      /** `position` counts these in place of cases. */
+      readonly unit?: 'endpoint';
+      /** A line to show at once. The position stays as it was. */
+      readonly note?: string;
     }
   /** The experiment did not pass on a used deployment, and runs again on a fresh one. */
   | { readonly kind: 'repeat'; readonly id: string; readonly verdict: string; readonly reason: string }

@@ -2,6 +2,7 @@ import * as z from 'zod';
 import { runConfigurationSchema } from '../experiment/configuration.ts';
 import { obstacleKinds } from '../experiment/obstacle.ts';
 import { caseSchema } from './case.ts';
+import { endpointSchema } from './endpoint.ts';
 import { findingSchema } from './finding.ts';
 import { patternSchema } from './pattern.ts';
 
@@ -205,6 +206,8 @@ export const detailSchema = z.strictObject({
     .optional(),
   /** Of a failure: its verdict if all its findings were accepted. */
   withoutFindings: attemptSchema.optional(),
+  /** Of recorded traffic. */
+  endpoints: z.array(endpointSchema).optional(),
   /** Only some of its cases gave an answer, so a finding that is absent may still exist. */
   isPartial: z.literal(true).optional(),
   /** What of the experiment could not be had of this target, though its question was answered without, and why. Absent: nothing. */
@@ -316,6 +319,7 @@ const auditSchema = z.strictObject({
         /** It accepts only this finding, which these experiments can show. */
         finding: z.string().optional(),
         experiments: z.array(z.string()).optional(),
+        endpoints: z.array(z.string()).optional(),
         title: z.string().optional(),
         /** The baseline file that has it. */
         file: z.string().optional(),
@@ -354,6 +358,8 @@ export const resultSchema = z.strictObject({
   summary: summarySchema,
   /** By consequence, and the accepted ones last. Absent in results up to 0.3.0. */
   findings: z.array(findingSchema).optional(),
+  /** The write endpoints of recorded traffic, the worst first. */
+  endpoints: z.array(endpointSchema).optional(),
   analysis: analysisSchema.optional(),
   exitCode: z.int(),
 });

@@ -5,6 +5,7 @@ import { resultOf } from '../metrics/catalogue.ts';
 import { betweenFailures, mtbf } from '../metrics/mtbf.ts';
 import { mttr, repairOf } from '../metrics/mttr.ts';
 import { shareOf } from '../metrics/statistics.ts';
+import { endpointsOf, hasTestedNothing } from '../result/endpoint.ts';
 import { findingsIn } from '../result/findings.ts';
 import type {
   ChaosTestCategoryResults,
@@ -63,12 +64,18 @@ export function assemble(
     },
     ...totalsOf(finished),
     exitCode: exitCodeOf({
-      verdicts: finished.map(({ result }) => result.verdict),
+      verdicts: verdictsOf(finished),
       hasResidue: finished.some(({ result }) => result.residue.length > 0),
       interruption,
       strict: options.strict ?? false,
     }),
   };
+}
+
+export function verdictsOf(finished: readonly FinishedExperiment[]): readonly ChaosVerdict[] {
+  const details = finished.map(({ result }) => result);
+  const verdicts = details.map(({ verdict }) => verdict);
+  return hasTestedNothing(details) ? [...verdicts, 'inconclusive'] : verdicts;
 }
 
 const serviceRecord = ({ name, nodes, role = 'server', calls = [], protocol, external }: Service) => ({
@@ -102,7 +109,14 @@ export function totalsOf(finished: readonly FinishedExperiment[]) {
 
   const details = [...Object.values(categories), ...suites].flatMap((category) => category.details);
   const findings = findingsIn(details).map(({ occurrences, ...finding }) => finding);
-  return { ...categories, ...(suites.length === 0 ? {} : { suites }), summary: summaryOf(finished), findings };
+  const endpoints = endpointsOf(details);
+  return {
+    ...categories,
+    ...(suites.length === 0 ? {} : { suites }),
+    summary: summaryOf(finished),
+    findings,
+    ...(endpoints.length > 0 && { endpoints }),
+  };
 }
 
 function categoryOf(

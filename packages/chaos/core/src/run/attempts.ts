@@ -37,7 +37,7 @@ type Options = RunnerOptions & { readonly place: RunPlace; readonly deployments?
 /** Runs an experiment, and repeats it on a fresh deployment where a used one may be the reason why it did not pass. */
 export async function runWithRepeat(experiment: Experiment, options: Options): Promise<Attempt> {
   const first = await attempt(experiment, options, false);
-  if (first.after === null) return first;
+  if (first.after === null || experiment.cases?.rewinds) return first;
   const after = [...first.after];
   if (!deservesRepeat(first) || options.signal?.aborted)
     return after.length === 0 ? first : withDetail(first, { reuse: { after } });

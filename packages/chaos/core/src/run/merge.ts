@@ -1,7 +1,7 @@
 import { categoriesOf } from '../result/categories-of.ts';
 import type { ChaosTestResults, ExperimentResult } from '../result/result.ts';
 import type { SafetyRules } from '../safety/rules.ts';
-import { type FinishedExperiment, totalsOf } from './assemble.ts';
+import { type FinishedExperiment, totalsOf, verdictsOf } from './assemble.ts';
 import { withAcceptedFindings } from './verdict/accepted.ts';
 import { exitCodeOf } from './verdict/exit-code.ts';
 import { type Samples, unharmed } from './verdict/experiment-outcome.ts';
@@ -71,7 +71,7 @@ export function mergeResults(
     run: { ...first.run, id: runId, host, startedAt, durationMs: Math.max(...runs.map((run) => run.durationMs)) },
     ...totalsOf(finished),
     exitCode: exitCodeOf({
-      verdicts: finished.map(({ result }) => result.verdict),
+      verdicts: verdictsOf(finished),
       hasResidue: finished.some(({ result }) => result.residue.length > 0),
       interruption: null,
       strict,

@@ -4,6 +4,7 @@ import { suiteOf } from '../experiment/define.ts';
 import type { Experiment } from '../experiment/experiment.ts';
 import { rateOf } from '../experiment/terms.ts';
 import { findingsOf } from '../result/case.ts';
+import { namesBehind } from '../result/experiment-id.ts';
 import type { Progress, Reporter } from '../result/reporter.ts';
 import type { ChaosTestResults, ExperimentResult } from '../result/result.ts';
 import { type AlertChannel, alertsOf } from '../safety/alert.ts';
@@ -199,7 +200,7 @@ export class ChaosTestSuite {
     if (verdict === 'fail' && reuse !== undefined && reuse.fresh?.verdict !== 'fail')
       return `qflow-chaos run ${[...reuse.after, name, ...flags].join(' ')}`;
     const failedCase = checks.flatMap(findingsOf)[0]?.cases[0];
-    return `qflow-chaos run ${name} ${flags.join(' ')}${failedCase === undefined ? '' : ` --case ${failedCase}`}`;
+    return `qflow-chaos run ${namesBehind(name).join(' ')} ${flags.join(' ')}${failedCase === undefined ? '' : ` --case ${failedCase}`}`;
   }
 
   #interruption(): Interrupted['signal'] | null {

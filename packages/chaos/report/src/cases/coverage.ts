@@ -10,7 +10,7 @@ export const outcomeWords: Readonly<Record<CaseResult['outcome'], string>> = {
 };
 
 /** The cases of an experiment as a table of calls by faults. A cell without a case is equivalent to another, or impossible. */
-export function coverageOf({ cases = [] }: ExperimentResult) {
+export function coverageOf({ cases = [] }: Pick<ExperimentResult, 'cases'>) {
   const faults = [...new Set(cases.map(({ fault }) => fault))];
   const rows = [...new Set(cases.map(({ call }) => call))].map((call) => ({
     call,

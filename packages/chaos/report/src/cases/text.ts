@@ -77,7 +77,7 @@ export function outlineOf(
   );
 }
 
-export function coverageLines(detail: ExperimentResult, available = WIDEST): readonly string[] {
+export function coverageLines(detail: Pick<ExperimentResult, 'cases'>, available = WIDEST): readonly string[] {
   const { faults, rows } = coverageOf(detail);
   const table = [
     ['call', ...faults],

@@ -31,9 +31,10 @@ export function next(status: Status, progress: Progress): Status {
       return { ...status, faults: progress.stage === 'healed' ? others : [...others, progress.description] };
     }
     case 'case':
+      if (progress.note !== undefined) return status;
       return {
         ...status,
-        phase: progress.of === 0 ? '' : `case ${progress.position} of ${progress.of}`,
+        phase: progress.of === 0 ? '' : `${progress.unit ?? 'case'} ${progress.position} of ${progress.of}`,
         faults: [progress.name],
       };
     case 'load':
@@ -53,7 +54,8 @@ export function next(status: Status, progress: Progress): Status {
 }
 
 /** What people have to read even where only the status is shown. */
-export const isNews = ({ kind }: Progress): boolean => ['cut', 'harm-removed', 'alert', 'repeat'].includes(kind);
+export const isNews = (progress: Progress): boolean =>
+  'note' in progress || ['cut', 'harm-removed', 'alert', 'repeat'].includes(progress.kind);
 
 /** One line that fits a terminal of `width` columns. */
 export function statusLine(status: Status, width: number): string {
@@ -95,6 +97,7 @@ export function logLine(progress: Progress): string | null {
       return oneLine(progress.failed === null ? `${what}: sent` : `${what} could not be sent: ${progress.failed}`);
     }
     case 'case':
+      return progress.note === undefined ? null : oneLine(progress.note);
     case 'load':
       return null;
   }

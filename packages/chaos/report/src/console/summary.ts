@@ -3,6 +3,7 @@ import picocolors from 'picocolors';
 import { keyMetrics, readingText } from '../analysis/key-metrics.ts';
 import { objectivesOf } from '../analysis/objectives.ts';
 import { caseCounts } from '../cases/coverage.ts';
+import { caseTablesOf, endpointCounts, endpointGaps } from '../cases/endpoints.ts';
 import { coverageLines } from '../cases/text.ts';
 import {
   behaviorsSeen,
@@ -40,6 +41,8 @@ export interface SummaryOptions {
 const indent = '  ';
 /** Columns in which a reason can still be read. */
 const leastReason = 24;
+/** For each cause. */
+const MOST_ENDPOINTS = 6;
 
 /** What came of a run, for a person at a terminal. */
 export function summary(result: ChaosTestResults, options: SummaryOptions): string {
@@ -55,11 +58,11 @@ export function summary(result: ChaosTestResults, options: SummaryOptions): stri
     lines.push('', bold('Responses under faults'), ...responses.flatMap((line) => paragraph(line, width)));
   }
 
-  for (const detail of detailsOf(result).filter(({ cases = [] }) => options.isVerbose && cases.length > 0))
+  for (const cases of options.isVerbose ? detailsOf(result).flatMap(caseTablesOf) : [])
     lines.push(
       '',
-      bold(`Cases of ${detail.id}`),
-      ...coverageLines(detail, width - indent.length).map((line) => indent + line),
+      bold(`Cases of ${oneLine(cases.title)}`),
+      ...coverageLines(cases, width - indent.length).map((line) => indent + line),
     );
 
   const behaviors = behaviorsSeen(result);
@@ -91,6 +94,15 @@ export function summary(result: ChaosTestResults, options: SummaryOptions): stri
     lines.push('', ...notPassed(detail, options, width));
   }
   lines.push(...findingLines(findingsOfRun(result), { ...options, width }));
+
+  if (result.endpoints !== undefined) {
+    lines.push('', ...wrap(endpointCounts(result.endpoints), width).map(bold));
+    for (const gap of endpointGaps(result.endpoints, options.isVerbose ? Infinity : MOST_ENDPOINTS))
+      lines.push(
+        indent + gap.title,
+        ...gap.lines.flatMap((line) => paragraph(line, width - indent.length)).map((line) => indent + line),
+      );
+  }
 
   // Cases have no load to measure.
   if (detailsOf(result).length === 0 || detailsOf(result).some(({ cases }) => cases === undefined))

@@ -1,5 +1,6 @@
-import type { ChaosTestResults, ExperimentResult } from '@qflow/core';
-import { detailsOf, suiteOf } from '../details.ts';
+import { type ChaosTestResults, type ExperimentResult, endpointsOf, isInScope, namesBehind } from '@qflow/core';
+import { fullyTested } from '../cases/endpoints.ts';
+import { detailsOf } from '../details.ts';
 import { findingsOfRun } from './wording.ts';
 
 /** An entry of `accept`, or of the baseline file. */
@@ -15,7 +16,10 @@ export interface Acceptance extends AcceptEntry {
 }
 
 /** The experiments of an entry in which this run could have missed its finding. */
-export function untestedOf({ check, experiments = [] }: AcceptEntry, result: ChaosTestResults): readonly string[] {
+export function untestedOf(
+  { check, experiments = [], endpoints }: AcceptEntry,
+  result: ChaosTestResults,
+): readonly string[] {
   const isTested = (detail: ExperimentResult): boolean =>
     (detail.withoutFindings ?? detail).verdict === 'pass' &&
     detail.isPartial !== true &&
@@ -23,16 +27,22 @@ export function untestedOf({ check, experiments = [] }: AcceptEntry, result: Cha
     !detail.checks.some(({ name, verdict }) => name === check && verdict === 'inconclusive') &&
     !detail.leftOut?.some(({ what }) => what === check) &&
     // A failure that did not repeat may be this one.
-    ![...(detail.warnings ?? []), ...(detail.accepted ?? [])].some(({ name }) => name === 'same-outcome');
-  return experiments.filter((name) => !detailsOf(result).some((detail) => detail.id === name && isTested(detail)));
+    (detail.endpoints !== undefined ||
+      ![...(detail.warnings ?? []), ...(detail.accepted ?? [])].some(({ name }) => name === 'same-outcome'));
+  return experiments.filter((name) => {
+    const parts = detailsOf(result).filter(({ id }) => namesBehind(id).includes(name));
+    if (parts.every((part) => part.endpoints === undefined)) return !parts.some(isTested);
+    const tested = parts.filter(isTested).flatMap(fullyTested);
+    const needed = endpoints ?? endpointsOf(parts).flatMap((one) => (one.requests > 0 ? one.name : []));
+    return tested.length === 0 || !needed.every((one) => tested.includes(one));
+  });
 }
 
 export function acceptancesOf(result: ChaosTestResults): readonly Acceptance[] {
   const findings = findingsOfRun(result);
   return (result.run.audit?.accept ?? []).map((entry): Acceptance => {
     const { finding, check, experiments = [] } = entry;
-    const covers = (detail: ExperimentResult): boolean =>
-      entry.in?.some((name) => name === detail.id || name === suiteOf(detail)) ?? true;
+    const covers = (detail: ExperimentResult): boolean => entry.in === undefined || isInScope(detail.id, entry.in);
     const matches = findings
       .filter((one) => (finding === undefined ? one.check === check : one.id === finding))
       .flatMap(({ id, occurrences }) =>

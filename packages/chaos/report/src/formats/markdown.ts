@@ -1,6 +1,7 @@
 import {
   type ChaosTestResults,
   type CheckResult,
+  type EndpointResult,
   type ExperimentResult,
   type FindingWithEvidence,
   findingsOf,
@@ -8,6 +9,7 @@ import {
 import { recommendationsOf } from '../analysis/recommendations.ts';
 import { resilienceScore } from '../analysis/score.ts';
 import { caseCounts } from '../cases/coverage.ts';
+import { endpointCounts, endpointWord } from '../cases/endpoints.ts';
 import { pictureOf } from '../cases/text.ts';
 import {
   behaviorsSeen,
@@ -48,7 +50,7 @@ const longestLine = 500;
 const signs = { pass: '✅', fail: '❌', aborted: '🛑', inconclusive: '❔', 'not-runnable': '➖' } as const;
 
 function page(result: ChaosTestResults): string {
-  const { run } = result;
+  const { run, endpoints = [] } = result;
   const details = worstFirst(detailsOf(result));
   const broken = details.filter(
     ({ verdict, cases }) => (verdict === 'fail' && cases === undefined) || verdict === 'aborted',
@@ -66,6 +68,7 @@ function page(result: ChaosTestResults): string {
     '',
     ...section(`Findings: ${findingCounts(findings)}`, findings.map(findingItem)),
     ...broken.flatMap(failure),
+    ...section(endpointCounts(endpoints), endpoints.map(endpointItem)),
     ...section('Stale entries', staleAcceptances(result).map(text)),
     `| | experiment | ${headlines.map(({ title }) => `${title} | `).join('')}what came of it |`,
     `| --- | --- | ${'---: | '.repeat(headlines.length)}--- |`,
@@ -112,6 +115,9 @@ const resultOf = (detail: ExperimentResult): string =>
 
 const section = (title: string, entries: readonly string[]): readonly string[] =>
   entries.length === 0 ? [] : [`## ${title}`, '', ...entries.map((entry) => `- ${entry}`), ''];
+
+const endpointItem = (one: EndpointResult): string =>
+  `${code(one.name)}: ${endpointWord(one)}${one.why === undefined ? '' : text(`: ${one.why}. ${one.fix}`)}`;
 
 function findingItem(finding: FindingWithEvidence): string {
   const { id, status, consequence, title, summary, why, cure, excuse, again } = finding;

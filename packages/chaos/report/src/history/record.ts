@@ -1,6 +1,7 @@
 import { type ChaosTestResults, verdictSchema } from '@qflow/core';
 import * as z from 'zod';
 import { keyMetrics, readingSchema } from '../analysis/key-metrics.ts';
+import { endpointVerdicts } from '../cases/endpoints.ts';
 import { detailsOf, headlineOf, headlines } from '../details.ts';
 
 /** What later runs know of a run: small, so that a thousand of them are read at once. Fields may be added, none is taken away. */
@@ -28,6 +29,8 @@ export const recordSchema = z.object({
       reason: z.string(),
       isCausedBySystem: z.literal(true).optional(),
       seed: z.number(),
+      /** Of recorded traffic: the endpoints with a new finding, and those that have run all their cases without one. */
+      endpoints: z.record(z.string(), verdictSchema).optional(),
       /** The headline figures by their names in `metrics` of the result; null where there is no value. */
       figures: z.record(z.string(), z.number().nullable()),
     }),
@@ -50,6 +53,7 @@ export const recordOf = (result: ChaosTestResults): RunRecord => {
       reason: detail.reason,
       ...(detail.isCausedBySystem ? { isCausedBySystem: true as const } : {}),
       seed: detail.seed,
+      ...(detail.endpoints && { endpoints: endpointVerdicts(detail) }),
       figures: Object.fromEntries(headlines.map(({ metric }) => [metric, headlineOf(detail, metric)?.value ?? null])),
     })),
   };

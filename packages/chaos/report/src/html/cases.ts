@@ -1,5 +1,6 @@
 import type { CaseFinding, CaseResult, CaseStep, ExperimentResult } from '@qflow/core';
 import { caseCounts, coverageOf, outcomeWords } from '../cases/coverage.ts';
+import { caseTablesOf } from '../cases/endpoints.ts';
 import { type Markup, markup } from '../markup.ts';
 
 const tones: Readonly<Record<CaseResult['outcome'], string>> = {
@@ -32,12 +33,21 @@ export const differences = ({ differences: all, comparedWith }: CaseFinding): Ma
 ${all.map(({ subject, expected, found }) => markup`<tr><td>${subject}</td><td>${expected}</td><td class="missed">${found}</td></tr>\n`)}</table>`;
 
 export function coverage(detail: ExperimentResult): Markup {
-  const { faults, rows } = coverageOf(detail);
-  if (rows.length === 0) return markup``;
+  const tables = caseTablesOf(detail).map(({ title, cases }) =>
+    detail.endpoints === undefined
+      ? tableOf(cases)
+      : markup`<details><summary><code>${title}</code> <span class="quiet">${caseCounts(cases)}</span></summary>${tableOf(cases)}</details>\n`,
+  );
+  if (tables.length === 0) return markup``;
+  return markup`<h3>Coverage <small>${caseCounts(detail.cases!)}. A dot: another case stands for this one, or it cannot happen.</small></h3>
+${tables}`;
+}
+
+function tableOf(cases: CaseResult[]): Markup {
+  const { faults, rows } = coverageOf({ cases });
   const cell = (one: CaseResult | undefined): Markup =>
     markup`<td>${one === undefined ? '·' : markup`<span class="verdict ${tones[one.outcome]}" title="--case ${one.id}">${outcomeWords[one.outcome].toLowerCase()}</span>`}</td>`;
-  return markup`<h3>Coverage <small>${caseCounts(detail.cases!)}. A dot: another case stands for this one, or it cannot happen.</small></h3>
-<div class="scrolls"><table class="coverage"><tr><th>call</th>${faults.map((fault) => markup`<th>${fault}</th>`)}</tr>
+  return markup`<div class="scrolls"><table class="coverage"><tr><th>call</th>${faults.map((fault) => markup`<th>${fault}</th>`)}</tr>
 ${rows.map(({ call, cells }) => markup`<tr><td><code>${call}</code></td>${cells.map(cell)}</tr>\n`)}</table></div>`;
 }
 

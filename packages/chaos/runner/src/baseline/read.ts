@@ -12,11 +12,20 @@ const entrySchema = z.strictObject({
   title: z.string().optional(),
   /** Those that have shown it. The entry also accepts it in others. */
   experiments: z.array(z.string()).optional(),
+  endpoints: z.array(z.string()).optional(),
   why: z.string().nullish(),
   until: untilField.optional(),
 });
 
-const fileSchema = z.strictObject({ findings: z.array(entrySchema) });
+const untestedSchema = z.strictObject({
+  endpoint: z.string(),
+  cause: z.string().optional(),
+  why: z.string().nullish(),
+});
+
+const fileSchema = z.strictObject({ findings: z.array(entrySchema), untested: z.array(untestedSchema).nullish() });
+
+const EMPTY = { entries: [], untested: [] };
 
 export interface Baseline {
   /** From the working directory. */
@@ -24,6 +33,8 @@ export interface Baseline {
   /** The run writes its findings into it. */
   readonly isUpdated: boolean;
   readonly entries: readonly AcceptEntry[];
+  /** The endpoints of the traffic that are known to get no verdict. */
+  readonly untested: readonly string[];
 }
 
 /** The baseline file of a run, if it has one. Only an update may find it missing. @throws Misuse */
@@ -41,7 +52,7 @@ export function baselineOf(
   const path = resolve(workingDirectory, file);
   if (isUpdated && !isWritable(dirname(path))) throw refusal('its directory is missing or read-only');
   if (!isUpdated && !existsSync(path)) throw refusal('there is no such file; --update-baseline writes it');
-  return { file, isUpdated, entries: existsSync(path) ? entriesIn(file, workingDirectory) : [] };
+  return { file, isUpdated, ...(existsSync(path) ? entriesIn(file, workingDirectory) : EMPTY) };
 }
 
 function isWritable(directory: string): boolean {
@@ -53,15 +64,16 @@ function isWritable(directory: string): boolean {
   }
 }
 
-function entriesIn(file: string, workingDirectory: string): readonly AcceptEntry[] {
+function entriesIn(file: string, workingDirectory: string): Pick<Baseline, 'entries' | 'untested'> {
   const { said, isEmpty, placeOf } = openConfiguration(file, workingDirectory, 'baseline file');
-  if (isEmpty) return [];
+  if (isEmpty) return EMPTY;
   if (!Array.isArray(Object(said).findings))
     throw new Misuse(file, `${placeOf(['findings'])}: a baseline file must have a list under "findings"`);
   const wrong = wrongIn(fileSchema, said, []);
   if (wrong !== undefined) throw new Misuse(file, `${placeOf(wrong.path, wrong.isKey)}: ${wrong.message}`);
   const ids = new Set<string>();
-  return fileSchema.parse(said).findings.map(({ finding, why, until, ...known }, place) => {
+  const { findings, untested } = fileSchema.parse(said);
+  const entries = findings.map(({ finding, why, until, ...known }, place) => {
     if (ids.has(finding))
       throw new Misuse(file, `${placeOf(['findings', place])}: ${finding} stands twice; remove one entry`);
     ids.add(finding);
@@ -74,4 +86,5 @@ function entriesIn(file: string, workingDirectory: string): readonly AcceptEntry
       ...expiryOf(until),
     };
   });
+  return { entries, untested: untested?.map(({ endpoint }) => endpoint) ?? [] };
 }

@@ -4,6 +4,7 @@ import {
   type Experiment,
   frameworkChecks,
   Misuse,
+  namesBehind,
   type Registry,
   type SafetyRules,
   suiteOf,
@@ -53,7 +54,7 @@ export const acceptancesOf = (entries: z.input<typeof acceptSchema> = [], now = 
     check: Object.hasOwn(aliases, check) ? aliases[check]! : check,
     ...(finding !== undefined && { finding }),
     why,
-    ...(names !== undefined && { in: [names].flat() }),
+    ...(names !== undefined && { in: [names].flat().flatMap(namesBehind) }),
     ...expiryOf(until, now),
   }));
 
@@ -74,7 +75,7 @@ export function acceptRules(entries: readonly AcceptEntry[], recordsAll = false)
   const accept = [
     ...entries
       .filter(({ isExpired }) => !isExpired)
-      .map(({ until, isExpired, experiments, title, file, ...rule }) => rule),
+      .map(({ until, isExpired, experiments, endpoints, title, file, ...rule }) => rule),
     ...(recordsAll ? [{ check: EVERY_CHECK, why: 'recorded by --update-baseline' }] : []),
   ];
   return accept.length === 0 ? {} : { accept };

@@ -2,7 +2,7 @@ import { findProgram } from '@qflow/host';
 import { wordsOf } from '@qflow/systems';
 import { mapPrograms, type Remarks } from './compose-forms.ts';
 import type { Path } from './document.ts';
-import { type Fields, isCommandAt, isFields } from './fields.ts';
+import { areCommandsAt, type Fields, isCommandAt, isFields } from './fields.ts';
 
 /** A line ends outside of quotes, and not after a backslash. A comment runs to the end of its line, whatever quotes it has. */
 const line = /^[ \t]*#.*|(?:"[^"]*"|'[^']*'|\\\r?\n|[^\n])+/gm;
@@ -11,7 +11,7 @@ const line = /^[ \t]*#.*|(?:"[^"]*"|'[^']*'|\\\r?\n|[^\n])+/gm;
 const wrapper = /^(env|sudo|nice|nohup|exec|time|timeout|npx|setsid|runuser|dotenv)( +(-\S*|\S+=\S*|\d\S*))* *$/;
 
 /**
- * Makes a list of commands of a `before` whose lines begin with programs. Every other command is a single one, and a second
+ * Makes a list of commands of a `before` or a `traffic` whose lines begin with programs. Every other command is a single one, and a second
  * program in it would only be an argument of the first.
  */
 export function withCommandLines(file: Fields, directory: string, path: string | undefined, remarks: Remarks): Fields {
@@ -21,7 +21,9 @@ export function withCommandLines(file: Fields, directory: string, path: string |
   function read(command: unknown, place: Path): unknown {
     const [first] = Array.isArray(command) ? command : [];
     if (typeof first === 'string' && /\s/.test(first) && !isProgram(first) && beginsWithProgram(first)) {
-      const remedy = place.at(-1) === 'before' ? '; for several commands write "before: |", and one on each line' : '';
+      const remedy = areCommandsAt(place)
+        ? `; for several commands write "${place.at(-1)}: |", and one on each line`
+        : '';
       remarks.refuse(place, `a list holds the words of one command, as in [node, server.js]${remedy}`);
     }
     if (typeof command !== 'string' || !command.trim().includes('\n')) return command;
@@ -30,7 +32,7 @@ export function withCommandLines(file: Fields, directory: string, path: string |
     for (const text of (command.match(line) ?? []).filter((one) => !/^\s*(#|$)/.test(one))) {
       const last = commands.at(-1);
       const isArgument = last !== undefined && (/^[\s{'"$-]/.test(text) || wrapper.test(last));
-      if (last === undefined || (!isArgument && place.at(-1) === 'before' && beginsWithProgram(text))) {
+      if (last === undefined || (!isArgument && areCommandsAt(place) && beginsWithProgram(text))) {
         commands.push(text);
         continue;
       }

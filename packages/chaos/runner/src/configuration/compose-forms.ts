@@ -23,7 +23,8 @@ export function mapPrograms(file: Fields, change: (program: Fields, path: Path) 
   // The keys of a preset are its plugin's own.
   if (!isFields(target) || 'preset' in target) return changed;
   const services = 'services' in target && { services: each(target.services, ['target', 'services']) };
-  return { ...changed, target: change({ ...target, ...services }, ['target']) };
+  const traffic = isFields(target.traffic) && { traffic: change(target.traffic, ['target', 'traffic']) };
+  return { ...changed, target: change({ ...target, ...services, ...traffic }, ['target']) };
 }
 
 /** Leaves out `x-` keys, which hold anchors, and makes a map of an `env` that is a list. */

@@ -2,7 +2,7 @@ import { Misuse } from '@qflow/core';
 import { placeholders, wordsOf } from '@qflow/systems';
 import type { Io } from '../terminal/io.ts';
 import type { ConfigurationFile, Path } from './document.ts';
-import { type Fields, isCommandAt, isFields, MAX_DEPTH } from './fields.ts';
+import { areCommandsAt, type Fields, isCommandAt, isFields, MAX_DEPTH } from './fields.ts';
 
 /** `${NAME}`, `${NAME:-default}`, and the same with a second dollar, which escapes them. */
 const reference = /\$(\$?)\{([A-Za-z_]\w*)(?::-([^{}]*))?\}/g;
@@ -69,7 +69,18 @@ export function withVariables(
   }
 
   /** Programs inherit almost no variables: a script gets those that it names, and expands them itself. */
-  function forScripts({ start, before, services, upgrade, inject, verify, undo, invariant, promises }: Fields): Fields {
+  function forScripts({
+    start,
+    run,
+    before = run,
+    services,
+    upgrade,
+    inject,
+    verify,
+    undo,
+    invariant,
+    promises,
+  }: Fields): Fields {
     const others = Object.values(isFields(services) ? services : {}).map((one) => (isFields(one) ? one.start : one));
     const scripts = [
       start,
@@ -91,7 +102,7 @@ export function withVariables(
   function inValue(value: unknown, path: Path, env: Fields): unknown {
     if (path.length > MAX_DEPTH) return value;
     const isText = path.some((key) => textKeys.has(key));
-    const isCommand = isCommandAt(path) ? !isSeveral(value) : path.at(-2) === 'before' && Array.isArray(value);
+    const isCommand = isCommandAt(path) ? !isSeveral(value) : areCommandsAt(path.slice(0, -1)) && Array.isArray(value);
     if (isCommand && !isText && !isFields(value)) return inCommand(value, path, env);
     if (typeof value === 'string') {
       const text = inText(value, path, path.at(-2) === 'env' ? env : undefined);
@@ -99,11 +110,16 @@ export function withVariables(
     }
     if (Array.isArray(value)) return value.map((part, at) => inValue(part, [...path, at], env));
     if (!isFields(value)) return value;
-    const scope = isFields(value.env) ? { ...env, ...value.env } : env;
+    // The command of the traffic does not get the server's variables.
+    const outer = path.join('.') === 'target.traffic' ? {} : env;
+    const scope = isFields(value.env) ? { ...outer, ...value.env } : outer;
     const fields = Object.fromEntries(
       Object.entries(value).map(([key, part]) => [key, inValue(part, [...path, key], scope)]),
     );
-    const passed = path.join('.') === 'target' || (path[0] === 'faults' && path.length === 2) ? forScripts(value) : {};
+    const passed =
+      ['target', 'target.traffic'].includes(path.join('.')) || (path[0] === 'faults' && path.length === 2)
+        ? forScripts(value)
+        : {};
     const { env: own = {} } = fields;
     return Object.keys(passed).length > 0 && isFields(own) ? { ...fields, env: { ...passed, ...own } } : fields;
   }

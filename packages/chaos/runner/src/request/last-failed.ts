@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { Misuse } from '@qflow/core';
+import { Misuse, namesBehind } from '@qflow/core';
 import { sourceOf } from '@qflow/report';
 import type { Catalogues } from '../plugins/catalogues.ts';
 import { readHistory, runsCompared } from '../results/read.ts';
@@ -7,10 +7,10 @@ import type { Io } from '../terminal/io.ts';
 import type { RunFlags } from '../terminal/run-flags.ts';
 import { resolveRequest } from './request.ts';
 
-/** The experiments of this system that have failed and not passed since, and the seed of the last failure. @throws Misuse */
+/** The experiments and endpoints of this system that have failed and not passed since, and the seed of the last failure. @throws Misuse */
 export async function lastFailed(names: readonly string[], flags: RunFlags, io: Io, catalogues: Catalogues) {
   const refuse = (why: string) => new Misuse('--last-failed', `--last-failed ${why}`);
-  const other = (['quick', 'seeds', 'shard', 'try'] as const).find((flag) => flags[flag] !== undefined);
+  const other = (['quick', 'seeds', 'shard', 'try', 'endpoint'] as const).find((flag) => flags[flag] !== undefined);
   if (other !== undefined) throw refuse(`chooses the experiments itself; leave out --${other}`);
   const request = await resolveRequest(names, flags, io, catalogues);
   const { target, environment, experiments, known, out = 'results' } = request;
@@ -21,11 +21,23 @@ export async function lastFailed(names: readonly string[], flags: RunFlags, io: 
     .filter((one) => (one.source ?? source) === source);
   if (records.length === 0) throw refuse(`finds no run of this system on ${environment.name} in ${out}; run it first`);
 
-  const wanted = (names.length > 0 ? experiments : [...known, ...experiments]).map(({ name }) => name);
-  const seeds = new Map<string, number>();
-  for (const { id, verdict, seed } of records.flatMap((record) => record.experiments)) {
-    if (verdict === 'pass' || verdict === 'fail') seeds.delete(id);
-    if (verdict === 'fail' && wanted.includes(id)) seeds.set(id, seed);
+  const wanted = (names.length > 0 ? experiments : [...known, ...experiments]).flatMap(({ name }) => namesBehind(name));
+  const open = new Map<string, { readonly name: string; readonly endpoint: string; readonly seed: number }>();
+  for (const { id, verdict, seed, endpoints } of records.flatMap((record) => record.experiments)) {
+    for (const name of namesBehind(id).filter((one) => wanted.includes(one))) {
+      for (const [endpoint, outcome] of Object.entries(endpoints ?? { '': verdict })) {
+        if (outcome === 'pass' || outcome === 'fail') open.delete(`${name} ${endpoint}`);
+        if (outcome === 'fail') open.set(`${name} ${endpoint}`, { name, endpoint, seed });
+      }
+    }
   }
-  return seeds.size === 0 ? null : { names: [...seeds.keys()], seed: flags.seed ?? `${[...seeds.values()].at(-1)}` };
+  const failures = [...open.values()];
+  if (failures.length === 0) return null;
+  // In a pattern, `*` would also match longer paths.
+  const patterns = failures.flatMap(({ endpoint }) => endpoint.replaceAll('*', '{id}') || []);
+  return {
+    names: [...new Set(failures.map(({ name }) => name))],
+    seed: flags.seed ?? `${failures.at(-1)!.seed}`,
+    ...(patterns.length > 0 && { endpoint: patterns }),
+  };
 }

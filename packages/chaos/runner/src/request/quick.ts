@@ -24,9 +24,10 @@ function quickSetOf(
   count = QUICK_EXPERIMENTS,
 ): readonly Experiment[] {
   const { application, isApplication } = applicationOf(target) ?? {};
-  const names = quickCandidates.map(({ name }) => name);
+  const ofTraffic = quickCandidates.filter(({ cases }) => cases?.rewinds);
+  const names = quickCandidates.filter((one) => !ofTraffic.includes(one)).map(({ name }) => name);
   const ranked = application !== undefined && isApplication ? quickNames(application, names, traffic) : [];
-  const named = (name: string): Experiment => quickCandidates[names.indexOf(name)]!;
+  const named = (name: string): Experiment => quickCandidates.find((one) => one.name === name)!;
   const first = [...new Set([...quickCaseNames(target, names), ...ranked, ...names])].slice(0, count);
   const hitsApplication = (name: string): boolean =>
     named(name)
@@ -34,7 +35,7 @@ function quickSetOf(
       .some(({ role, isBackend }) => role === 'server' || isBackend);
   // Races, calls and two stores would leave no place for the application itself.
   const displaced = ranked.slice(0, count).find(hitsApplication);
-  return [...new Set([...first, ...(displaced === undefined ? [] : [displaced])])].map(named);
+  return [...ofTraffic, ...[...new Set([...first, ...(displaced === undefined ? [] : [displaced])])].map(named)];
 }
 
 /** The quick set after the trial. Without traffic the trial had no control of the links, so their faults are replaced too. */

@@ -8,6 +8,7 @@ import {
   type Environment,
   type Experiment,
   Misuse,
+  namesBehind,
   type Probe,
   type Production,
   parseDuration,
@@ -37,6 +38,7 @@ import type { RunFlags } from '../terminal/run-flags.ts';
 import { shellWord } from '../terminal/shell-word.ts';
 import { withSelectedCases } from './cases.ts';
 import { type ChosenTarget, chosenTarget } from './chosen-target.ts';
+import { withSelectedEndpoints } from './endpoints.ts';
 import { experimentInFile, isExperimentFile, withExtending } from './experiment-files.ts';
 import { type Exploration, explorationOf, runsInSimulation } from './exploration.ts';
 import { configuredFor } from './one-run.ts';
@@ -153,7 +155,8 @@ export async function resolveRequest(
     return [...others.filter(({ name }) => !loaded.some((one) => one.name === name)), ...loaded];
   };
   const listed = (file.experiments ?? []).map((one) => (typeof one === 'string' ? one : one.name));
-  const named = names.length > 0 ? [...new Set(names.map((name) => inFiles.get(name)?.name ?? name))] : listed;
+  const named =
+    names.length > 0 ? [...new Set(names.flatMap((name) => inFiles.get(name)?.name ?? namesBehind(name)))] : listed;
   /** What a flag or an argument says is not from the file. */
   const told = <Value>(setting: keyof Configuration, isSaidElsewhere: boolean, use: () => Value): Value =>
     fromFile(isSaidElsewhere ? undefined : flags.config, io.workingDirectory, [setting], use);
@@ -166,11 +169,13 @@ export async function resolveRequest(
   }
   const isApplication = applicationOf(target)?.isApplication === true;
   const hasQuickSet = flags.quick === true && named.length === 0 && !isApplication;
+  const isOnlyRecorded = chosenOne.defaults?.every(({ cases }) => cases?.rewinds);
   const offered = named.filter(
     (name) =>
       !applicationSuites.includes(name) ||
       chosenOne.experiments.some(
-        (one) => suiteOf(one) === name && (one.cases === undefined || one.notPromised === undefined),
+        (one) =>
+          suiteOf(one) === name && ((one.cases === undefined && !isOnlyRecorded) || one.notPromised === undefined),
       ),
   );
   const experiments = hasQuickSet
@@ -204,10 +209,13 @@ export async function resolveRequest(
   }
   const configFlag = `--config ${shellWord(flags.config ?? '')}`;
   const how = configuration ?? (draws ? ('drawn' as const) : ('own' as const));
+  const shard = shardOf(flags, file.seed, io);
   // A range configures each of its runs on its own.
   const configuredOnes = withSelectedCases(
     seeds === null && !exploration.isRealSearch
-      ? experiments.map((own) => configuredFor({ configuration: how, settings, seed }, own, target, registry))
+      ? withSelectedEndpoints(experiments, flags, { ...exploration, target, shard, baseline }).map((own) =>
+          configuredFor({ configuration: how, settings, seed }, own, target, registry),
+        )
       : experiments,
     flags,
   );
@@ -215,7 +223,7 @@ export async function resolveRequest(
   const usualFirst = configuredOnes.toSorted((one, other) => isUsual(other) - isUsual(one));
   return {
     ...exploration,
-    shard: shardOf(flags, file.seed, io),
+    shard,
     catalogues,
     experiments: exploration.budgetMs === null ? configuredOnes : usualFirst,
     ...(flags.quick === true && !hasQuickSet ? { quickCandidates: usualFirst } : {}),

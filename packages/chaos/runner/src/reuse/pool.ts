@@ -51,9 +51,16 @@ export class Pool implements Deployments {
 
   async lease(experiment: Experiment, room: ExperimentPlace, needsFresh: boolean): Promise<Lease | undefined> {
     const request = this.#request;
+    // The tests of a project may expect empty stores.
+    const isUnused = (served: readonly string[]) =>
+      served.length === 0 && applicationOf(request.target)?.application.operations.length === 0;
     const used = await this.#take(
-      ({ isSound, use }) =>
-        !needsFresh && isSound && areAlike(use, useBy(experiment), request) && mayShare(experiment, request),
+      ({ isSound, use, served }) =>
+        !needsFresh &&
+        isSound &&
+        (!experiment.cases?.rewinds || isUnused(served)) &&
+        areAlike(use, useBy(experiment), request) &&
+        mayShare(experiment, request),
     );
     const mayKeep = isKeptAfter(experiment, request);
     const deployment = used ?? (mayKeep ? this.open(experiment) : undefined);
@@ -182,5 +189,6 @@ export function useByTrial(first: Experiment, { target }: Pick<Shared, 'target'>
 export const isKeptAfter = (experiment: Experiment, request: Shared): boolean =>
   applicationOf(request.target)?.application.hosting.deployments?.areReused === true &&
   request.settings.autoRecovery &&
+  !experiment.cases?.rewinds &&
   experiment.cases?.needs.includes(FIRST_START) !== true &&
   mayShare(experiment, request);

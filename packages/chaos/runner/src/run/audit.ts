@@ -1,5 +1,5 @@
 import { hostname, userInfo } from 'node:os';
-import { type ChaosTestResults, type Experiment, fitted, fittedToRun } from '@qflow/core';
+import { type ChaosTestResults, type Experiment, fitted, fittedToRun, namesBehind } from '@qflow/core';
 import type { RunRequest } from '../request/request.ts';
 import type { Io } from '../terminal/io.ts';
 
@@ -32,7 +32,7 @@ function userName(): string {
 }
 
 function omittedFrom(request: RunRequest) {
-  const chosen = new Set(request.experiments.map(({ name }) => name));
+  const chosen = new Set(request.experiments.flatMap(({ name }) => namesBehind(name)));
   return request.known
     .filter(({ name }) => !chosen.has(name))
     .map((experiment) => ({ id: experiment.name, reason: whyOmitted(experiment, request) }));

@@ -65,7 +65,9 @@ async function runSuite(run: Admitted, { options, earlier, note, trial, pool, sp
   const { request, directory, root, keep, failOn, obstacles = [], io } = run;
   const { environment, mask, budgetMs, jobs } = request;
   const { admits, leftOut } = budgetOf(() => (budgetMs ?? Infinity) - spentMs(), request, trial);
-  if (run.flags.quick && budgetMs === null && environment.name !== 'simulation') {
+  // Nobody knows how long the command of the traffic takes.
+  const isForeseen = !options.catalogue.some(({ cases }) => cases?.rewinds);
+  if (run.flags.quick && isForeseen && budgetMs === null && environment.name !== 'simulation') {
     const aboutMs = Math.ceil(forecastMs(options.catalogue, request, trial) / 5_000) * 5_000;
     note(`Expected: about ${duration(aboutMs)} from here, if all pass`);
   }

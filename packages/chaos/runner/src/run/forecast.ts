@@ -45,7 +45,11 @@ export function budgetOf(leftMs: () => number, request: Request, trial: Times) {
   const leftOut: string[] = [];
   let previous: Experiment | undefined;
   function admits(experiment: Experiment): boolean {
-    const fits = previous === undefined || expectedMs(experiment, previous, request, trial) <= leftMs();
+    // Traffic keeps to the time by itself.
+    const fits =
+      previous === undefined ||
+      experiment.cases?.rewinds ||
+      expectedMs(experiment, previous, request, trial) <= leftMs();
     if (fits) previous = experiment;
     else leftOut.push(experiment.name);
     return fits;

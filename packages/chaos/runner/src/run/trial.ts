@@ -133,7 +133,7 @@ async function trial(
         ...options,
         startMs,
       });
-      await options.inspect?.(cluster, signal);
+      await options.inspect?.({ ...cluster, commands }, signal);
       isKept = kept !== undefined;
       if (kept) pool?.keep(kept);
       return { ...found, startsMs };

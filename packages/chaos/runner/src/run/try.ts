@@ -1,5 +1,5 @@
 import { describeCalls } from '@qflow/calls';
-import { type Client, type Cluster, Misuse, type Outcome, type PlannedOperation } from '@qflow/core';
+import { type Client, type Cluster, Misuse, messageOf, type Outcome, type PlannedOperation } from '@qflow/core';
 import { applicationOf } from '@qflow/systems';
 import { ifAdmitted } from './admission.ts';
 import type { Mode } from './mode.ts';
@@ -33,8 +33,14 @@ export const tryOnly: Mode = async (invocation) => {
     close: () => client.close(),
   });
   let calls: readonly string[] = [];
+  let problem: string | undefined;
   const inspect = async (cluster: Cluster, signal: AbortSignal): Promise<void> => {
-    calls = await describeCalls(request.target, cluster, signal);
+    try {
+      calls = await describeCalls(request.target, cluster, signal, (line) => io.out(`\n${line}\n`));
+    } catch (thrown) {
+      signal.throwIfAborted();
+      problem = messageOf(thrown);
+    }
   };
   // The lines wait for the end, since a response may hold a secret that the mask learns only from it.
   const print = (): void => {
@@ -48,8 +54,9 @@ export const tryOnly: Mode = async (invocation) => {
       experiments: [],
       trial: { watched, inspect, onEnd: print },
       async perform({ note }) {
-        note('The description works. No fault was injected.');
-        return 0;
+        if (problem === undefined) note('The description works. No fault was injected.');
+        else io.error(`qflow-chaos: ${request.mask.text(problem)}\n`);
+        return problem === undefined ? 0 : 3;
       },
     }),
   );

@@ -1,6 +1,7 @@
 import { join, relative } from 'node:path';
-import { type ChaosTestResults, categoriesOf, mergeResults } from '@qflow/core';
+import { type ChaosTestResults, categoriesOf, mergeResults, namesBehind } from '@qflow/core';
 import type { Baseline } from '../baseline/read.ts';
+import { withKnownUntested } from '../baseline/untested.ts';
 import { acceptRules } from '../configuration/accept.ts';
 import { nameOf } from '../request/shard.ts';
 import type { ExperimentsPart } from './format.ts';
@@ -18,10 +19,13 @@ export function mergeExperiments(
   const experiments = part.planned.map((planned, place) => ({
     ...planned,
     reason: `${nameOf({ index: (place % count) + 1, count })} is missing`,
-    replay: sample?.replay.replace(sample.id, planned.id) ?? '',
+    replay:
+      sample?.replay
+        .replace(namesBehind(sample.id).join(' '), namesBehind(planned.id).join(' '))
+        .replace(/ --case \S+$/, '') ?? '',
   }));
   const merged = mergeResults(
-    shards.map((shard) => seenFrom(out, shard)),
+    shards.map((shard) => seenFrom(out, shard, baseline)),
     { runId, strict: run.strict, experiments, ...acceptRules(baseline?.entries ?? [], baseline?.isUpdated) },
   );
   const { audit } = merged.run;
@@ -33,9 +37,10 @@ export function mergeExperiments(
 }
 
 /** Histories and logs stay in the shard's directory. */
-function seenFrom(out: string, { part, directory }: FoundShard<ExperimentsPart>): ExperimentsPart {
+function seenFrom(out: string, { part, directory }: FoundShard<ExperimentsPart>, baseline?: Baseline): ExperimentsPart {
   const result = structuredClone(part.result);
   for (const detail of categoriesOf(result).flatMap(({ details }) => details)) {
+    Object.assign(detail, withKnownUntested(detail, baseline));
     const paths = Object.entries(detail.artefacts);
     detail.artefacts = directory
       ? Object.fromEntries(paths.map(([name, path]) => [name, relative(out, join(directory, path))]))

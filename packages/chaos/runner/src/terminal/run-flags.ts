@@ -34,6 +34,7 @@ export interface RunFlags {
   readonly dryRun?: true;
   readonly try?: true;
   readonly case?: string;
+  readonly endpoint?: readonly string[];
   readonly allCases?: true;
   readonly details?: true;
   readonly recover?: true;

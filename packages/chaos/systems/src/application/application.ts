@@ -5,6 +5,7 @@ import type { Requests } from '../http/requests.ts';
 import type { Tls } from '../http/tls.ts';
 import { WrongSetting } from '../system/wrong-setting.ts';
 import { type ItemOperation, itemOperationsOf } from './operations.ts';
+import { checkTraffic } from './traffic-rules.ts';
 
 /** A description as the workload, the client and the checks of an application share it. */
 export interface Application {
@@ -38,6 +39,7 @@ export function applicationFrom(requests: Requests, hosting: Hosting, services: 
     if (name === undefined || names.includes(name)) continue;
     throw new WrongSetting(key.split('.'), `there is no service "${name}"; known are ${names.join(', ')}`);
   }
+  checkTraffic(requests, hosting, services);
   return { requests, operations: itemOperationsOf(requests), hosting, services, invariant, holds: new Map() };
 }
 

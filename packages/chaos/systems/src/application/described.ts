@@ -1,5 +1,5 @@
 import { type Experiment, suiteOf, type Target } from '@qflow/core';
-import { type Application, isWriteOnly } from './application.ts';
+import { type Application, hasOnlyTraffic, isWriteOnly } from './application.ts';
 import { APP_SUITE } from './experiment.ts';
 import { QUICK_EXPERIMENTS, quickNames } from './quick.ts';
 
@@ -24,13 +24,17 @@ export const applicationOf = (target: DescribedTarget): Described | undefined =>
 export function defaultsOf(target: Target, experiments: readonly Experiment[]) {
   const { application, isApplication } = applicationOf(target) ?? {};
   if (application === undefined) return { all: experiments };
+  const byDefault = ({ onlyIfNamed, ...one }: Experiment): Experiment => one;
+  const ofTraffic = experiments.filter(({ cases }) => cases?.rewinds).map(byDefault);
+  if (hasOnlyTraffic(application)) return { all: ofTraffic };
   const withCases = experiments.filter(({ cases, notPromised }) => cases !== undefined && notPromised === undefined);
-  if (isWriteOnly(application) && withCases.length > 0)
-    return { all: withCases.map(({ onlyIfNamed, ...one }): Experiment => one) };
+  if (isWriteOnly(application) && withCases.length > 0) return { all: withCases.map(byDefault) };
   const isOfHosting = ({ name }: Experiment) => application.hosting.experiments?.some((one) => one.name === name);
   const all = experiments.filter((one) =>
     isApplication ? suiteOf(one) === APP_SUITE : one.isOfApplication !== true || isOfHosting(one),
   );
   const names = all.filter(({ onlyIfNamed }) => !onlyIfNamed).map(({ name }) => name);
-  return isApplication ? { all, quick: quickNames(application, names).slice(0, QUICK_EXPERIMENTS) } : { all };
+  return isApplication
+    ? { all: [...all, ...ofTraffic], quick: quickNames(application, names).slice(0, QUICK_EXPERIMENTS) }
+    : { all };
 }

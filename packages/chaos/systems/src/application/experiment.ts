@@ -1,7 +1,7 @@
 import type { Checker } from '@qflow/checkers';
 import { type Experiment, experiment, register } from '@qflow/core';
 import { answersUnderstood } from '../system/understood.ts';
-import { type Application, isWriteOnly } from './application.ts';
+import { type Application, hasOnlyTraffic, isWriteOnly } from './application.ts';
 import { frameworkChecks } from './checks/by-name.ts';
 import { honestErrors } from './checks/honest-errors.ts';
 import { itemCheck } from './checks/items.ts';
@@ -15,6 +15,7 @@ export const WITHIN_MS = 10_000;
 const MOST_NODES = 64;
 const NO_READ =
   'No write has a "read", so a lost one would not show. Add a "read", or run "races" and "calls", which need none.';
+const NO_REQUEST = 'A load needs "operations" or a "read". Recorded traffic serves only "races" and "calls".';
 
 type Definition = Pick<Experiment, 'name' | 'question' | 'timeline'> &
   Partial<Pick<Experiment, 'expectation' | 'checks' | 'harmMs'>>;
@@ -58,6 +59,7 @@ export function withItems(written: Experiment, application: Application): Experi
   return {
     ...written,
     ...(isWriteOnly(application) && { notPromised: NO_READ }),
+    ...(hasOnlyTraffic(application) && { notPromised: NO_REQUEST }),
     isOfApplication: true,
     workload: written.isOfApplication ? { ...workload, aroundSignal: atWork(application) } : workload,
     checks: checks.filter(({ name }, place) => checks.findIndex((check) => check.name === name) === place),

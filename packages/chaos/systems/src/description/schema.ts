@@ -2,6 +2,7 @@ import * as z from 'zod';
 import { commandSchema, commandsSchema, processKeys } from '../http/command-schema.ts';
 import { checkRequests, requestsSchema } from '../http/requests.ts';
 import { either } from '../http/schema-parts.ts';
+import { keepsData } from './services/external.ts';
 import { mistakeInProcesses } from './services/mistakes.ts';
 import { servicesSchema } from './services/schema.ts';
 
@@ -62,6 +63,16 @@ export const writtenSystemSchema = z
     // A key that failed to parse has no value to look into.
     const mistake = context.issues.length === 0 ? mistakeInProcesses(description) : undefined;
     if (mistake !== undefined) return context.addIssue({ code: 'custom', ...mistake });
+    if (description.traffic !== undefined && context.issues.length === 0) {
+      const [store] =
+        Object.entries(description.services ?? {}).find(([, one]) => 'url' in one && keepsData(one.url)) ?? [];
+      if (store !== undefined)
+        return refuse(
+          'traffic',
+          `overwrites stored data, and the run has not created ${store}; replace its "url" by a preset, such as postgres`,
+        );
+      if (upgrade !== undefined) return refuse('upgrade', 'cannot be combined with "traffic"; remove one of them');
+    }
     if (downgrade !== undefined && upgrade === undefined)
       refuse('downgrade', 'says whether nodes change back after "upgrade", which is not there');
     if (Array.isArray(nodes)) {

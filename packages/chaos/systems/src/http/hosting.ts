@@ -16,6 +16,8 @@ export interface Hosting {
   urlOf?(service: string, cluster: Cluster): string | Promise<string>;
   /** The same with the credentials of a store, as in `postgresql://user:password@host:port/name`. Default: those in `env`. */
   storeUrlOf?(service: string, cluster: Cluster): string | Promise<string>;
+  /** The port that this deployment was told as `{traffic.url}`. */
+  trafficPortOf?(cluster: Cluster): number | undefined;
   /** Present where roles are guessed: the hosting as the connections of a trial show it, and a line for each change. Null: none. */
   revised?(
     connections: readonly DirectedLink[],

@@ -56,7 +56,7 @@ export async function placesFor(
 const claimed: number[] = [];
 const MOST_CLAIMED = 1_024;
 
-async function unclaimedPorts(count: number): Promise<number> {
+export async function unclaimedPorts(count: number): Promise<number> {
   const first = await freePorts(count);
   if (claimed.some((port) => port >= first && port < first + count)) return unclaimedPorts(count);
   claimed.push(...Array.from({ length: count }, (_, place) => first + place));

@@ -3,14 +3,14 @@ import type { Harness } from '../../harness/harness.ts';
 import { type Alarm, causeOf } from '../alarm.ts';
 import type { Attempt, Case } from '../case.ts';
 import type { RecordedFinding } from '../checks.ts';
-import { rules } from '../rules.ts';
+import { onlyWarns, rules } from '../rules.ts';
 import { condensed } from '../steps.ts';
 import { differencesIn, excuseOf, sentenceOf } from '../wording.ts';
 import { decisiveCalls } from './decisive-calls.ts';
 import { diagnose } from './diagnosis.ts';
 import { idOf } from './identity.ts';
 import { LOG_LAG_MS, Locator } from './locator.ts';
-import { isRace, type Sighting } from './sighting.ts';
+import { isRace, operationsOf, type Sighting } from './sighting.ts';
 
 type Context = Pick<Harness, 'run' | 'application' | 'record'>;
 
@@ -33,10 +33,19 @@ export class Findings {
   }
 
   /** @param attempt has just ended, and began at `time` */
-  add(sighting: Sighting, attempt: Attempt & { readonly time: number }, caseId: string): void {
+  add(sighting: Sighting, attempt: Attempt & { readonly time: number }, caseId: string, endpoint?: string): void {
     const id = idOf(sighting);
     const first = this.#all.get(id) ?? { sighting, finding: this.#described(sighting, attempt) };
-    this.#record(first.sighting, { ...first.finding, cases: [...new Set([...first.finding.cases, caseId])] });
+    const { run } = this.#context;
+    const { cases, endpoints = [], title } = first.finding;
+    // The summary of recorded traffic may be an hour away.
+    if (endpoint !== undefined && !this.has(id) && !run.accepts?.(id))
+      run.tell?.(`${onlyWarns(sighting.alarm.rule) ? 'Warning' : 'Found'}: ${title} (--case ${caseId})`);
+    this.#record(first.sighting, {
+      ...first.finding,
+      cases: [...new Set([...cases, caseId])],
+      ...(endpoint !== undefined && { endpoints: [...new Set([...endpoints, endpoint, ...operationsOf(sighting)])] }),
+    });
   }
 
   /** Adds the places in the code. Its errors change data, so it comes after the last case. */

@@ -38,10 +38,18 @@ export async function runCases(stage: Stage, cases: Cases): Promise<void> {
     healing: stage.healing,
     exits: () => supervisor.unexpectedExits(history.soFar()),
     accepts: (finding) => acceptedIn(stage).entryFor(finding) !== undefined,
+    tell: (note) => stage.onProgress({ kind: 'case', id: experiment.name, name: '', position: 0, of: 0, note }),
     heartbeat: progress,
     onCase(name, position, of) {
       progress();
-      stage.onProgress({ kind: 'case', id: experiment.name, name, position, of });
+      stage.onProgress({
+        kind: 'case',
+        id: experiment.name,
+        name,
+        position,
+        of,
+        ...(cases.rewinds && { unit: 'endpoint' }),
+      });
     },
   });
   stage.injecting = running.catch(() => undefined);

@@ -1,6 +1,6 @@
-import { suiteOf } from '../../experiment/define.ts';
 import type { Experiment } from '../../experiment/experiment.ts';
 import { byCause, idOfCause, joined } from '../../result/causes.ts';
+import { isInScope } from '../../result/experiment-id.ts';
 import { checkOfFinding } from '../../result/finding.ts';
 import type { CheckResult, ExperimentResult } from '../../result/result.ts';
 import { EVERY_CHECK, type SafetyRules } from '../../safety/rules.ts';
@@ -23,7 +23,7 @@ export function acceptedIn(given: {
 }): Accepted {
   const { experiment, rules } = given;
   const entries = (rules.accept ?? []).filter(
-    (entry) => entry.in?.some((name) => [experiment.name, suiteOf(experiment)].includes(name)) ?? true,
+    (entry) => entry.in === undefined || isInScope(experiment.name, entry.in),
   );
   const wide = (name?: string) => entries.findLast(({ check, finding }) => check === name && finding === undefined);
   const entryFor = (id: string) =>

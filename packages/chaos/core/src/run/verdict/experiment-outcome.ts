@@ -16,6 +16,7 @@ import { seriesOf, seriesParts } from '../../metrics/series.ts';
 import { underFaults } from '../../metrics/under-faults.ts';
 import { caseEvents, casesIn, valuesOfEvents, wasInjected } from '../../result/case.ts';
 import { byCause, joined } from '../../result/causes.ts';
+import { endpointsIn } from '../../result/endpoint.ts';
 import type {
   CheckResult,
   ExperimentResult,
@@ -121,6 +122,7 @@ export function closing(
     faults,
     underFaults: underFaults(history, stage.history.startNs(), faults),
     ...(experiment.cases && { cases: casesIn(history) }),
+    ...(experiment.cases?.rewinds && { endpoints: endpointsIn(history) }),
     ...(isPartial(stage, history) && { isPartial: true }),
     ...leftOutOf(stage, history),
     ...(stage.liveness === null ? {} : { liveness: stage.liveness }),
@@ -214,7 +216,8 @@ function leftOutOf({ experiment, hasLeaders, cluster }: Stage, history: History)
 }
 
 const isPartial = ({ experiment: { cases } }: Stage, history: History): boolean =>
-  cases !== undefined && (typeof cases.selection === 'object' || !casesIn(history).every(wasInjected));
+  cases !== undefined &&
+  (typeof cases.selection === 'object' || (cases.isPartial ?? !casesIn(history).every(wasInjected)));
 
 const leaderless: LeftOut = {
   what: 'the choice of the leader',

@@ -9,6 +9,7 @@ import { counted, dateOf, duration } from '../../quantities.ts';
 import { targetTitle } from '../../target-title.ts';
 import { anchorOf } from '../anchor.ts';
 import { signOf } from '../marks.ts';
+import { endpointsCard } from './endpoints.ts';
 import { findings } from './findings.ts';
 import { grid } from './grid.ts';
 import { notTested } from './not-tested.ts';
@@ -28,7 +29,7 @@ export function dashboard(result: ChaosTestResults, earlier: readonly RunRecord[
 <div class="overview"><div><h1>${signOf(worstFirst(details)[0]?.verdict ?? 'not-runnable')} ${headline(result)}</h1>
 <p class="quiet">${factsOf(result).join(' · ')}</p></div>
 ${counts(details)}</div>
-${findings(result, hrefOf)}
+${findings(result, hrefOf)}${endpointsCard(result)}
 <div class="pictures">${grid('Tested', cells)}${serviceMap(topologyOf(result), hrefOf)}</div>
 ${notTested(result)}
 ${details.length > 0 && details.every(({ cases }) => cases !== undefined) ? '' : tiles(recordOf(result), earlier)}

@@ -20,6 +20,10 @@ const schemeOf = (url: string) => schemes.get(new URL(url).protocol.replace(/(\+
 
 export const protocolOf = (url: string): Service['protocol'] => schemeOf(url)?.protocol;
 
+/** Databases, caches and brokers. */
+export const keepsData = (url: string): boolean =>
+  !/^https?:/i.test(url) && schemeOf(url.replace('+srv', '')) !== undefined;
+
 export function addressOf(url: string): Address {
   const { hostname, port } = new URL(url);
   return { host: hostname.replace(/^\[|\]$/g, ''), port: Number(port || schemeOf(url)?.port) };

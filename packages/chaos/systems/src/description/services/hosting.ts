@@ -8,7 +8,7 @@ import { tellsPeers } from '../../http/placeholders.ts';
 import { holesOf } from '../../http/request-template.ts';
 import { presets } from '../../presets/catalogue.ts';
 import { ownLabels } from '../../system/labels.ts';
-import { type NodePlace, placesFor } from '../../system/place.ts';
+import { type NodePlace, placesFor, unclaimedPorts } from '../../system/place.ts';
 import { type NeededProgram, whyMissing } from '../../system/program.ts';
 import { WrongSetting } from '../../system/wrong-setting.ts';
 import type { WrittenSystem } from '../schema.ts';
@@ -46,6 +46,8 @@ export function servicesHosting(written: WrittenSystem, directory: string): Host
   const program = programsOf(description, directory).find((needed) => whyMissing(needed) !== null);
   let places: readonly NodePlace[] = [];
   let copy: Deployment['copy'];
+  /** By the folder of the first server. */
+  const trafficPorts = new Map<string | undefined, number | undefined>();
 
   return {
     directory,
@@ -53,6 +55,7 @@ export function servicesHosting(written: WrittenSystem, directory: string): Host
       areReused: description.reuse === true,
       whyNotTwo: (environment) => whyNotTwo(description, environment),
     },
+    trafficPortOf: (cluster) => trafficPorts.get(cluster.locate?.(cluster.nodes[0]!).dataDirectory),
     called: () => calledAt(places.slice(0, servers.nodes.length)),
     ...(program === undefined ? {} : { program }),
     target: {
@@ -77,7 +80,12 @@ export function servicesHosting(written: WrittenSystem, directory: string): Host
         const own = await placesFor({ ...request, services }, dataOf, ports);
         const { runId = '' } = request;
         if (description.reuse === true && copy?.runId !== runId) copy = { runId };
-        const prepared = await prepareServices({ description, services, directory, places: own, copy }, request);
+        const trafficPort = description.traffic && (description.traffic.port ?? (await unclaimedPorts(1)));
+        trafficPorts.set(own[0]!.data, trafficPort);
+        const prepared = await prepareServices(
+          { description, services, directory, places: own, copy, trafficPort },
+          request,
+        );
         places = own;
         return prepared;
       },
@@ -91,6 +99,8 @@ function whyNotTwo(description: WrittenSystem, environment: string): string | nu
     if ('start' in service && service.port !== undefined && environment !== 'namespaces')
       return `${name} has the fixed port ${service.port}`;
   }
+  if (description.traffic?.port !== undefined) return `"traffic" has the fixed port ${description.traffic.port}`;
+  if (description.traffic?.run === 'manual') return 'manual traffic is recorded only once';
   if (description.leader !== undefined) return '"leader" tells the nodes of one deployment only';
   const isStored = topologyOf(description).some(({ hasData }) => hasData);
   return isStored || (description.write ?? description.operations ?? description.traffic) === undefined

@@ -28,6 +28,7 @@ export interface Deployment {
   /** The target's working directory. */
   readonly directory: string;
   readonly places: readonly NodePlace[];
+  readonly trafficPort?: number | undefined;
   /** With `reuse`, all deployments of a run share this. Null: the data has proved not to be copyable. */
   readonly copy?: { readonly runId: string; migrated?: Migrated | null } | undefined;
 }
@@ -51,14 +52,14 @@ export async function prepareServices(
   { run, linkAddress }: PrepareRequest,
 ): Promise<PreparedTarget> {
   if (run === undefined || linkAddress === undefined) throw new Error('Services need --env processes or namespaces');
-  const { description, services, directory, copy } = deployment;
+  const { description, services, directory, copy, trafficPort } = deployment;
   const nodes = nodesOf(deployment);
   const nodeOf = (service: string) => nodes.find(({ place }) => place.service === service);
   const filler =
     (place: NodePlace, urlOf: (callee: ServiceNode) => string): Fill =>
     (text) =>
       withServices(
-        filledIn(text, place),
+        filledIn(trafficPort ? text.replaceAll('{traffic.url}', `http://127.0.0.1:${trafficPort}`) : text, place),
         (name) => nodeOf(name) && urlOf(nodeOf(name)!),
         (name) => nodeOf(name)?.place.data,
       );
