@@ -99,7 +99,7 @@ async function reached({ run: { cluster, signal } }: Context, one: Case): Promis
 async function repeated(context: Context, one: Case, first: Timed): Promise<Timed | null> {
   const { masks, run } = context;
   const { version } = masks;
-  await one.relearn();
+  if (first.alarms.some(({ rule, mismatch }) => mismatch !== undefined || !onlyWarns(rule))) await one.relearn();
   await run.cluster.clock.sleep(LOG_LAG_MS, run.signal);
   const isExplained = ({ mismatch }: Alarm): boolean => mismatch !== undefined && masks.version > version;
   const isFailure = ({ rule }: Alarm): boolean => !onlyWarns(rule);

@@ -115,7 +115,7 @@ export class Verifier {
         const whole = harness.linesOf(samples[0]!.facts);
         const mismatch = harness
           .graderFor({ after: 'fault', outcomes: [whole] })
-          .grade(whole, harness.linesOf(await execution.observe()));
+          .grade(whole, harness.linesOf(await execution.observeStores()));
         if (storedIn(mismatch.missing).length === 0) return [];
         return [{ rule: 'no-recovery', ...compared(mismatch), subject, sender: 'plain' }];
       } catch (thrown) {

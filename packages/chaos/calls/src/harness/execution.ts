@@ -135,11 +135,15 @@ export class Execution {
 
   /** The effect so far. The reads come last, since they may fill caches. */
   async observe(): Promise<readonly Fact[]> {
+    return [...(await this.observeStores()), ...(await this.#read())];
+  }
+
+  async observeStores(): Promise<readonly Fact[]> {
     const { stores } = this.#instruments;
     const changes = await stores.changes();
     this.#names = { ...withNewRows(this.words, changes), isRewound: recordedIn(this.#scenario) !== undefined };
     const stored = factsOf(changes, this.#names, stores.foreignKeys);
-    return [...stored, ...(this.#uses.length > 1 ? sharedFactsOf(stored) : []), ...(await this.#read())];
+    return [...stored, ...(this.#uses.length > 1 ? sharedFactsOf(stored) : [])];
   }
 
   /** The bodies of the acknowledged writes, with the ids as the last `observe` has named them. */

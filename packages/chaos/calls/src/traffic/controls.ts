@@ -5,9 +5,9 @@ import { isListed } from '../effects/names.ts';
 import { isSent } from '../effects/roles.ts';
 import type { Scenario } from '../harness/execution.ts';
 import type { Harness, Reference } from '../harness/harness.ts';
-import type { Timeline } from '../rewind/timeline.ts';
 import { isSameTable } from '../trace/point.ts';
 import type { Write } from './endpoints.ts';
+import type { Recording } from './replayer.ts';
 import { Untested } from './untested.ts';
 
 // A server may keep state that no rewind reaches. Its cases would then compare nothing and pass, so these controls come first.
@@ -16,8 +16,7 @@ const REPLAYS = 3;
 
 /** Replays give the recorded status, tables and numbers, and a rewind takes them out of the reads again. @throws Untested */
 export async function controlReplays(
-  harness: Harness,
-  timeline: Timeline,
+  { harness, timeline, tablesOfJobs }: Recording,
   scenario: Scenario,
   write: Write,
 ): Promise<void> {
@@ -51,7 +50,10 @@ export async function controlReplays(
   const lacking = recorded.filter(
     ({ name }) => runs.filter(({ facts }) => facts.some((fact) => nameOfFact(fact) === name)).length < REPLAYS - 1,
   );
-  if (lacking.length > 0)
+  const isOfJobs =
+    lacking.length < recorded.length &&
+    lacking.every(({ fact }) => tablesOfJobs.some((one) => isSameTable(one, fact.subject)));
+  if (lacking.length > 0 && !isOfJobs)
     throw new Untested({ cause: 'rows-differ', subject: subjectsOf({ missing: lacking, extra: [] }) });
 
   for (const fact of runs[0]!.facts.filter((one) => one.store !== undefined && !one.isOfQueueLibrary && !isSent(one))) {
@@ -98,7 +100,7 @@ export async function controlAfterCases(harness: Harness, { scenario, samples }:
   const execution = await harness.begin(scenario);
   const { kind, outcome } = await execution.send(0);
   await execution.rest([0], true);
-  const found = await execution.observe();
+  const found = await execution.observeStores();
   const lacks = storedIn(harness.linesOf(samples[0]!.facts)).some(
     ({ name, fact }) => !fact.expires && !found.some((one) => nameOfFact(one) === name),
   );

@@ -32,6 +32,9 @@ function pathOf(url: string, isParameter: (segment: string, place: number) => bo
 
 export const withoutIds = (url: string): string => pathOf(url, isId);
 
+/** Forms and RPC delete by POST. */
+export const isDeletion = (endpoint: string): boolean => /^DELETE |\b(delete|remove|destroy)(?![ds]\b)/i.test(endpoint);
+
 /** Whether two names differ only where the first has a parameter. */
 export function covers(general: string, name: string): boolean {
   const [wanted, parts] = [general.split(/[/ ]/), name.split(/[/ ]/)];
@@ -84,7 +87,10 @@ export class EndpointNames {
       [...(this.#tablesOfValues.get(segment) ?? [])].some(
         (table) => isTouched(table) && !isNamedRecord({ subject: table }),
       );
-    const path = pathOf(request.url, (segment, place) => isId(segment) || (place > 1 && isStored(segment)));
+    const path = pathOf(
+      request.url,
+      (segment, place) => isId(segment) || (place > (/^v\d/.test(segment) ? 2 : 1) && isStored(segment)),
+    );
     return `${documented ?? `${request.method} ${path}`}${operationIn(request)}`;
   }
 }

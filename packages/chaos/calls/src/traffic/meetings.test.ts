@@ -42,6 +42,11 @@ const trafficOf = (...lines: readonly string[]) =>
   );
 
 test.each([
+  [
+    'a child, and a deletion that only marks its parent',
+    ['POST /a 200 ?teams +members:5:1', 'DELETE /b 200 ~teams:1'],
+    ['0 1 parent and child'],
+  ],
   ['two changes of one row', ['PUT /a 200 ~teams:1', 'PUT /b 200 ~teams:1'], ['0 1 same row']],
   ['changes of two rows', ['PUT /a 200 ~teams:1', 'PUT /b 200 ~teams:2'], []],
   ['a change of a row that the first request makes', ['POST /a 200 +teams:1', 'PUT /b 200 ~teams:1'], []],

@@ -1,7 +1,7 @@
 import { isNamedRecord } from '../effects/names.ts';
 import type { Change, ForeignKey } from '../state/stores.ts';
 import { isSameTable } from '../trace/point.ts';
-import { jsonIn } from './endpoint-names.ts';
+import { isDeletion, jsonIn } from './endpoint-names.ts';
 import type { Traffic, Write } from './endpoints.ts';
 import type { Exchange } from './tape.ts';
 
@@ -109,9 +109,10 @@ function refusalsIn({ tape }: Traffic, writes: readonly Write[]): readonly (read
 const hasTouched = ({ touches }: Exchange, { table }: Change): boolean =>
   touches.some((one) => isSameTable(one, table));
 
-/** It deletes the parent, or marks it while it looks after its children. */
+/** It deletes the parent, marks it as deleted, or changes it together with its children. */
 const takesAway = (remover: Exchange, parent: Change, child: Change): boolean =>
   parent.after === undefined ||
+  isDeletion(remover.endpoint) ||
   (remover.writes.some((table) => isSameTable(table, child.table)) &&
     !remover.changes.some(({ table, before }) => table === child.table && before === undefined));
 

@@ -1,28 +1,21 @@
 import type { Case } from '../cases/case.ts';
 import { Verifier } from '../cases/verifier.ts';
 import { faultsOfRecorded } from '../faults/faults.ts';
-import { callsOf, type Harness, type Reference } from '../harness/harness.ts';
+import { callsOf, type Reference } from '../harness/harness.ts';
 import { NotServed } from '../harness/requester.ts';
 import { learnOrders } from '../races/orders.ts';
 import type { Pair } from '../races/pairs.ts';
 import { casesOfPair } from '../races/races.ts';
-import type { Timeline } from '../rewind/timeline.ts';
 import { survey } from '../sight/survey.ts';
 import { hasData } from '../trace/point.ts';
 import { chooseFaults, chooseHolds, chooseKills } from './choice.ts';
 import { controlReplays } from './controls.ts';
 import { type Endpoint, isSuccess } from './endpoints.ts';
 import type { Meeting } from './meetings.ts';
-import type { Replayer } from './replayer.ts';
+import type { Recording } from './replayer.ts';
 import { type Obstacle, Untested } from './untested.ts';
 
 export type Suite = 'races' | 'calls';
-
-export interface Recording {
-  readonly harness: Harness;
-  readonly timeline: Timeline;
-  readonly replayer: Replayer;
-}
 
 export interface Plan {
   readonly plain: Reference;
@@ -51,12 +44,12 @@ export async function planEndpoint(
   meetings: readonly (readonly Meeting[])[],
   suites: readonly Suite[],
 ): Promise<Plan> {
-  const { harness, timeline, replayer } = recording;
+  const { harness, replayer } = recording;
   const { name, sample } = endpoint;
   if (sample === undefined) throw new Untested(obstacleIn(endpoint));
   const request = { operation: replayer.operationOf(sample) };
   const scenario = { prefix: [], requests: [request] };
-  await controlReplays(harness, timeline, scenario, sample);
+  await controlReplays(recording, scenario, sample);
   const plain = await survey(harness, scenario, (unseen) => {
     throw new Untested({ cause: 'unseen', unseen });
   });

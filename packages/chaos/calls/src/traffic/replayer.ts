@@ -5,7 +5,7 @@ import type { Operation, SendRecorded } from '../harness/recorded.ts';
 import { excerptOf } from '../recording/excerpt.ts';
 import { replay } from '../recording/replay.ts';
 import type { Checkpoint, Timeline } from '../rewind/timeline.ts';
-import { jsonIn } from './endpoint-names.ts';
+import { isDeletion, jsonIn } from './endpoint-names.ts';
 import type { Traffic } from './endpoints.ts';
 import { type Exchange, type Verdict, verdictOf } from './tape.ts';
 
@@ -21,6 +21,14 @@ const acknowledges = (usual: Verdict, { status, location, reportsError }: Verdic
 
 /** The last part of a path may be a generated name. */
 const parentOf = (path: string): string => path.replace(/(?<=.\/)[^/]+\/?$/, '*');
+
+export interface Recording {
+  readonly harness: Harness;
+  readonly timeline: Timeline;
+  readonly replayer: Replayer;
+  /** Written in the background while the traffic ran. */
+  readonly tablesOfJobs: readonly string[];
+}
 
 /** Turns recorded requests into operations. */
 export class Replayer {
@@ -48,10 +56,8 @@ export class Replayer {
     const { method, headers } = exchange.request;
     const usual = traffic.isWrite(exchange) ? exchange.response : (sample?.response ?? SUCCESS);
     const hasJobs = sample === undefined || exchanges.some((one) => one.hasJobs);
-    // Forms and RPC delete by POST.
-    const deletes = /delete|remove|destroy/i.test(name) && exchange.changes.some(({ after }) => after === undefined);
     return {
-      ...plainOperation(name, deletes ? 'DELETE' : method),
+      ...plainOperation(name, isDeletion(name) ? 'DELETE' : method),
       isRetried: Object.keys(headers).some((header) => header.includes('idempoten')),
       recorded: {
         rewind: () => this.#rewind(before),

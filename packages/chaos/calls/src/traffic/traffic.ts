@@ -14,8 +14,8 @@ import { controlAfterCases } from './controls.ts';
 import { Coverage } from './coverage.ts';
 import { type Endpoint, Traffic } from './endpoints.ts';
 import { type Meeting, meetingsIn } from './meetings.ts';
-import { type Plan, planEndpoint, type Recording, type Suite } from './plan.ts';
-import { Replayer } from './replayer.ts';
+import { type Plan, planEndpoint, type Suite } from './plan.ts';
+import { type Recording, Replayer } from './replayer.ts';
 import { recordTape } from './tape.ts';
 import { type Obstacle, Untested } from './untested.ts';
 
@@ -47,7 +47,8 @@ export async function withRecording<Result>(
     for (const { what, why } of timeline.leftOut) harness.leaveOut(what, why);
     if (traffic.endpoints.length === 0)
       throw new Error('the traffic has only reads; "traffic" needs tests that also write');
-    return await use({ harness, timeline, replayer: new Replayer(harness, timeline, traffic) }, traffic);
+    const tablesOfJobs = harness.recorder.durableCalls.flatMap(({ isOfJob, writes }) => (isOfJob ? writes : []));
+    return await use({ harness, timeline, tablesOfJobs, replayer: new Replayer(harness, timeline, traffic) }, traffic);
   } finally {
     await Promise.all([source.close(), timeline.close()]);
   }

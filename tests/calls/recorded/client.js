@@ -1,0 +1,3 @@
+// Stands for a team's tests: node client.js URL METHOD:PATH...
+const [base, ...requests] = process.argv.slice(2);
+for (const [method, path] of requests.map((one) => one.split(':'))) await (await fetch(base + path, { method })).text();
