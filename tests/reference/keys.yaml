@@ -34,6 +34,7 @@ target:
   services: Databases, queues, APIs and workers, by name. Each is a preset, a command or a [map](#targetservicesname).
   env: &env Environment variables. Commands inherit only `PATH`, `HOME`, `TMPDIR` and `LANG`.
   envFile: &envFile Files of `NAME=value` lines. `env` wins.
+  keepBraces: &keepBraces Names under `env` whose unknown braces arrive as typed, as those of `envFile` do.
   files: &files Templates that are filled into `{data}`, by the name of the resulting file.
   directory: &directory The working directory of commands. Default the folder of this file.
   port: &port The port of a program that always takes the same one.
@@ -91,6 +92,7 @@ target.services.NAME:
   allowRemoteWrites: Consent to write to a `url` beyond loopback.
   env: *env
   envFile: *envFile
+  keepBraces: *keepBraces
   files: *files
   directory: *directory
   port: *port
@@ -212,6 +214,7 @@ faults.NAME:
   safe: Declares that the commands destroy no data, which production requires.
   env: *env
   envFile: *envFile
+  keepBraces: *keepBraces
   directory: *directory
 safety:
   requiredLabels: Only nodes with these labels get faults.

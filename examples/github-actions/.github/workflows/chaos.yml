@@ -31,4 +31,10 @@ jobs:
         if: always()
         with:
           name: chaos
-          path: results/chaos
+          # Reports, histories and logs are masked. The data folders of nodes are not, so they stay here.
+          path: |
+            results/chaos/*.*
+            results/chaos/**/history.jsonl
+            results/chaos/**/run.json
+            results/chaos/**/deployment/logs
+            results/chaos/trial/logs

@@ -248,6 +248,12 @@ test('lists the experiments with their questions', async () => {
   );
 });
 
+test('a dry run counts only the experiments that can run', async () => {
+  const { out } = await ran('run nodes/leader-failure resources/descriptor-exhaustion --env simulation --dry-run');
+
+  expect(out).toContain('Would run 1 of 2 experiments');
+});
+
 test('a dry run tells harm, victims, limits and needs, and starts and makes nothing', async () => {
   const { exitCode, out } = await ran('run nodes/leader-failure --dry-run --duration 4.5 --seed 7');
 

@@ -4,6 +4,7 @@ import { chmodSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { gunzipSync } from 'node:zlib';
 import { linearizable, parseHistory } from '@qflow/checkers';
 import { resultSchema } from '@qflow/core';
 import { readUndoJournal } from '@qflow/host';
@@ -141,6 +142,46 @@ describe('release fa8c74e2', () => {
     const search =
       'explore --config program/forgets.yaml --corpus stored/corpus.json --runs 1 --faults crash --no-shrink --seed 1';
     expect((await command(search)).output).toContain('corpus of 1 earlier run');
+  });
+});
+
+describe('release 0f2b8094', () => {
+  const run = 'stored/20261231-065309-58453d';
+
+  test('its result is read whole, each report tells its race, and its history is parsed', () => {
+    const { files } = unpack('0f2b8094');
+    const stored = JSON.parse(readFileSync(files(/result\.json$/)[0]!, 'utf8'));
+    const history = gunzipSync(readFileSync(files(/history\.jsonl\.gz$/)[0]!)).toString();
+
+    const result = resultSchema.parse(stored);
+
+    expect(result).toMatchObject(stored);
+    for (const format of formats)
+      expect(JSON.stringify(format.render(result)), format.name).toContain('one after the other B gets 402');
+    expect(parseHistory(history).events).toHaveLength(history.trimEnd().split('\n').length);
+  });
+
+  test('its run is listed, and --last-failed finds its failure', async () => {
+    const { command } = unpack('0f2b8094');
+
+    const runs = JSON.parse((await command('history stored --json')).output);
+    const { output } = await command(`run program/chaos.yaml --last-failed --out ${run} --dry-run`);
+
+    expect(runs).toMatchObject([{ experiments: ['pass', 'fail', 'pass'].map((verdict) => ({ verdict })) }]);
+    expect(output).toMatch(/Would run 1 experiment with wallets.*races\/pay/s);
+  });
+
+  test('its configuration runs, and the id of its failed case still names that case', {
+    timeout: 120_000,
+  }, async () => {
+    const { command, directory } = unpack('0f2b8094');
+
+    const { code, output } = await command('run races/pay --config program/chaos.yaml --case 188194c0 --out out');
+
+    expect(code, output).toBe(1);
+    expect(JSON.parse(readFileSync(join(directory, 'out/result.json'), 'utf8'))).toMatchObject({
+      suites: [{ details: [{ cases: [{ id: '188194c0', outcome: 'failed' }] }] }],
+    });
   });
 });
 

@@ -158,3 +158,17 @@ test('a URL leads to no other host, and to no file', async () => {
   await expect(initialized({}, { openapi: `${url}/loop` })).rejects.toThrow('responds with 302');
   expect(other.requests).toEqual([]);
 });
+
+test.each([
+  [recordOf({ net: { ...text, example: '19.90' } }), { net: '19.90' }],
+  [recordOf({ code: { ...text, examples: ['EUR'] } }), { code: 'EUR' }],
+  [{ ...recordOf({ value: text }), example: { value: '5 CHF' } }, { value: '5 CHF' }],
+  [recordOf({ unitPrice: text, currency_code: text }), { unitPrice: '1', currency_code: 'USD' }],
+])('sends no word as a price or a currency, and asks for a free text (%#)', async (record, body) => {
+  const paths = { '/prices': { post: routeOf(record) }, '/prices/{id}': { get: {} } };
+
+  const { target, text: file } = await from({ swagger: '2.0', paths });
+
+  expect(bodyOf(target.operations.price.write)).toEqual(body);
+  expect(file).toContain('put {value} into a field that the read shows');
+});

@@ -58,7 +58,7 @@ export async function serve(flags: ServeFlags, io: Io): Promise<number> {
   const stopListening = io.onSignal(() => stop.abort());
   try {
     const url = await listen(server, port, flags.host);
-    say(`Serving ${setup.target} at ${url}\nResults: ${results}`);
+    say(`Serving ${setup.title ?? setup.target} at ${url}\nResults: ${results}`);
     if (io.environment.QFLOW_CHAOS_TOKEN === undefined)
       say(`Token: ${access.token}\nPage: ${url}/#token=${access.token}`);
     if (!isLoopback(inUrl(flags.host))) host.warn('the token travels in plain HTTP; put a proxy with TLS in front');

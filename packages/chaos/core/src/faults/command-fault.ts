@@ -24,6 +24,8 @@ export interface CommandFaultOptions {
   readonly undo: readonly string[] | 'SIGTERM';
   readonly directory?: string;
   readonly environment?: Readonly<Record<string, string>>;
+  /** Variables of `environment` whose unknown braces are no mistake. */
+  readonly keepBraces?: readonly string[];
   /** For the fault to take effect, for `undo` to return, and for the effect to end. Default 10 s, at most 60 s. */
   readonly timeoutMs?: number;
   /** The commands cannot destroy stored data, so they may run in production. */
@@ -90,13 +92,17 @@ export function commandFault(options: CommandFaultOptions): Fault {
   };
 }
 
-function whyInvalid({ inject, verify, undo, environment = {} }: CommandFaultOptions, timeoutMs: number): string | null {
+function whyInvalid(
+  { inject, verify, undo, environment = {}, keepBraces }: CommandFaultOptions,
+  timeoutMs: number,
+): string | null {
   const commands = { inject, verify, ...(undo === 'SIGTERM' ? {} : { undo }) };
   const [bad] = Object.entries(commands).find(([, words]) => !Array.isArray(words) || !words[0]) ?? [];
   if (bad !== undefined) return `${bad} must be a list of a program and its arguments`;
   if (!(timeoutMs > 0 && timeoutMs <= MAX_COMMAND_TIMEOUT_MS))
     return `timeoutMs must be from 1 to ${MAX_COMMAND_TIMEOUT_MS}`;
-  return whyNotFillable([...Object.values(commands).flat(), ...Object.values(environment)].join(' '));
+  const values = Object.entries(environment).flatMap(([name, value]) => (keepBraces?.includes(name) ? [] : value));
+  return whyNotFillable([...Object.values(commands).flat(), ...values].join(' '));
 }
 
 function controlOf({ commands, fingerprint }: Cluster): CommandControl {

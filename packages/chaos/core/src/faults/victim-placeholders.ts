@@ -37,7 +37,8 @@ export function whyNotFillable(text: string): string | null {
 /** @throws Error when a value is unknown: an empty `{data}` would aim a command at the root directory */
 export const filledFor = (text: string, cluster: Cluster, node: ClusterNode): string =>
   fillPlaceholders(text, scope, ({ whole: placeholder }) => {
-    const value = lookups[placeholder]?.(cluster, node) ?? '';
+    if (lookups[placeholder] === undefined) return undefined;
+    const value = lookups[placeholder](cluster, node) ?? '';
     if (value === '') throw new Error(`${placeholder} of ${node.name} is not known in this run`);
     return value;
   });

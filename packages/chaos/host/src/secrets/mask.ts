@@ -20,7 +20,7 @@ const MIN_PREFIX = 6;
 /** Credentials that no configuration names, recognised by their syntax. The first group stays. */
 const patterns = [/(:\/\/[^\s/:@"'\\]*:)[^\s/"'\\]+(?=@)/g, /(\b(?:Bearer|Basic) )(?=[\w.~+/-]*[\d=])[\w.~+/=-]{8,}/g];
 
-const queryField = /([?&]([\w.%[\]-]{1,64})=)([^\s&"'\\{<]+)/g;
+const queryField = /([?&]([\w.%[\]-]{1,64})=)([^\s&"'\\{<]+)(?<![;,:)])/g;
 const maskedQueryField = (whole: string, start: string, name: string, value: string): string =>
   isCredentialName(decoded(name)) && isSecretField(decoded(name), value) ? start + MASKED : whole;
 

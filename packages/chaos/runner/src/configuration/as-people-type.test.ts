@@ -36,7 +36,7 @@ services: { env: { start: [node, worker.js, 1.10], port: 8081 } }`;
     headers: { 'x-version': '2.50' },
     env: { V: '1.10', ZIP: '01234', BIG: '123456789012345678', M: '1e3', ON: 'True', HEX: '0x1F', PORT: '8080' },
     services: { env: { start: ['node', 'worker.js', '1.10'], port: 8081 } },
-    warnings: [],
+    warnings: [expect.stringContaining("target.env.ON: True is passed as typed, and 0.2.0 passed true; write 'True'")],
   });
 });
 
@@ -85,6 +85,48 @@ services:
     services: { worker: { env: { A: '1.10', C: 'own', D: '01' } } },
     warnings: [],
   });
+});
+
+test('a boolean in quotes or in lower case gets no warning, and neither does a switch of the tool', () => {
+  expect(read(started("env: { A: 'True', B: false }\nrestarts: False")).warnings).toEqual([]);
+});
+
+function readVariables(text: string, lines = '', top = '') {
+  writeFileSync(join(directory, 'a.env'), text);
+  return read(started(`envFile: a.env\n${lines}`, top));
+}
+
+test.each([
+  ['A=left#right', 'left#right'],
+  ['A=#ff8800', '#ff8800'],
+  ['A=http://127.0.0.1/app#/home # a comment', 'http://127.0.0.1/app#/home'],
+  ['A= # a comment', ''],
+  ["A = 'a # b\\n'# c", 'a # b\\n'],
+  ['A="one\nB=two\\nthree"', 'one\nB=two\nthree'],
+  ['A="{"a": 1}"', '{"a": 1}'],
+  ['A=first\nA: last', 'last'],
+  ['A={name}: {message}', '{name}: {message}'],
+])('the line %j of an envFile holds %j', (text, A) => {
+  const { env, warnings } = readVariables(text);
+
+  expect([env, warnings]).toEqual([{ A }, []]);
+});
+
+test('unknown braces pass in the envFile of a service and of a fault, and not in "env"', () => {
+  const service = 'services: { worker: { start: node worker.js, envFile: a.env } }';
+  const fault = 'faults: { hot: { inject: a, verify: b, undo: c, envFile: a.env } }';
+
+  expect(readVariables('A={message}', service, fault).warnings).toEqual([]);
+  expect(() => readVariables('A={message}', "env: { A: '{prot}' }")).toThrow(/c\.yaml:6:\d+: .*stands for nothing/);
+});
+
+test('messages name the envFile and its line', () => {
+  expect(readVariables('A="1\n2"\n\nB ${A}\nC=${A}\nD="open').warnings).toEqual([
+    'Warning: a.env:4: this line is left out; write NAME=value',
+    'Warning: a.env:6: D keeps its quote, since none ends the value',
+    'Warning: a.env:5: C is passed as typed, with its ${…}; set it under "env"',
+  ]);
+  expect(() => readVariables('\nA={db.prot}', 'services: { db: redis }')).toThrow('a.env:2: target.env.A: {db.prot}');
 });
 
 test.each([

@@ -1,7 +1,4 @@
-import { readFileSync } from 'node:fs';
-import { resolve } from 'node:path';
-import { parse } from 'dotenv';
-import { decode, type Path } from './document.ts';
+import type { Path } from './document.ts';
 import { type Fields, isFields } from './fields.ts';
 
 /** Says something about a place in the file. */
@@ -46,30 +43,3 @@ export function withoutComposeForms(file: Fields, { refuse }: Remarks): Fields {
 
 const withoutExtensions = (fields: Fields): Fields =>
   Object.fromEntries(Object.entries(fields).filter(([key]) => !key.startsWith('x-')));
-
-/** Adds the variables of each `envFile` to the `env` beside it, which wins. Their values are taken literally. */
-export function withEnvFiles(file: Fields, directory: string, { warn, refuse }: Remarks): Fields {
-  return mapPrograms(file, (program, path) => {
-    const key = ['envFile', 'env_file'].find((one) => one in program);
-    if (key === undefined || (program.env !== undefined && !isFields(program.env))) return program;
-    const { [key]: files, ...others } = program;
-    const place = [...path, key];
-    const variables = [files].flat().flatMap((name) => {
-      if (typeof name !== 'string') return refuse(place, 'must be the path of a file, or a list of paths');
-      try {
-        return Object.entries(parse(decode(readFileSync(resolve(directory, name)))));
-      } catch (thrown) {
-        return refuse(
-          place,
-          `${name} cannot be read (${(thrown as NodeJS.ErrnoException).code}); paths start at this file`,
-        );
-      }
-    });
-    const env = { ...Object.fromEntries(variables), ...program.env };
-    for (const [name, value] of variables) {
-      if (env[name] === value && /\$\{\w+/.test(value))
-        warn(place, `${name} is passed as typed, with its \${…}; set it under "env"`);
-    }
-    return { ...others, env };
-  });
-}

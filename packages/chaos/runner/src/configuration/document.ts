@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { extname, resolve } from 'node:path';
 import { Misuse } from '@qflow/core';
 import { type Document, isMap, isScalar, LineCounter, parseDocument, type YAMLParseError } from 'yaml';
-import { withTextAsTyped } from './as-typed.ts';
+import { oddBooleansIn, withTextAsTyped } from './as-typed.ts';
 import { marksIn } from './from-init.ts';
 
 /** Names and places in lists, from the whole file inwards. */
@@ -12,6 +12,7 @@ export type Path = readonly (string | number)[];
 /** A configuration file as it was read. */
 export interface ConfigurationFile {
   readonly said: unknown;
+  readonly oddBooleans: readonly Path[];
   /** It has nothing but comments and spaces. */
   readonly isEmpty: boolean;
   /** The guesses of `init` that still have their comment, with their places. */
@@ -36,8 +37,10 @@ export function openConfiguration(file: string, workingDirectory: string, label 
   };
   const broken = document.errors[0];
   if (broken !== undefined) throw new Misuse(file, `${place(broken.pos[0])}: ${inWords(broken, text)}`);
+  const said = toValue(document, file, text);
   return {
-    said: toValue(document, file, text),
+    said,
+    oddBooleans: oddBooleansIn(document.toJS(), said),
     isEmpty: document.contents === null || (isScalar(document.contents) && document.contents.value === null),
     marks: marksIn(file, text),
     placeOf: (path, isKey = false) => place(offsetOf(document, { path, isKey })),

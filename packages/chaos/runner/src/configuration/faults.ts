@@ -49,16 +49,24 @@ const faultSchema = z.strictObject({
     .optional()
     .describe('For the fault to take effect, for "undo" to return, and for the effect to end. Default: 10s.'),
   env: z
-    .record(z.string().min(1), scalar.superRefine(refusing((value) => whyNotFillable(String(value)))))
+    .record(z.string().min(1), scalar)
     .optional()
     .describe('Variables of the commands. They inherit only PATH, HOME, TMPDIR and LANG.'),
+  keepBraces: z.array(z.string()).optional(),
   safe: z.boolean().optional().describe('The commands cannot destroy stored data, so they may run in production.'),
   directory: z.string().min(1).optional().describe('Where the commands run. Default: the folder of this file.'),
 });
 
+const checkedFaultSchema = faultSchema.superRefine(({ env = {}, keepBraces }, context) => {
+  for (const [name, value] of Object.entries(env)) {
+    const message = keepBraces?.includes(name) ? null : whyNotFillable(String(value));
+    if (message !== null) context.addIssue({ code: 'custom', path: ['env', name], message });
+  }
+});
+
 /** The `faults:` of a configuration file. */
 export const faultsSchema = z
-  .record(z.string().regex(/^[a-z][a-z0-9-]*$/), faultSchema, {
+  .record(z.string().regex(/^[a-z][a-z0-9-]*$/), checkedFaultSchema, {
     error: ({ code }) => (code === 'invalid_key' ? 'must be a name in lower case, such as hot-cpu' : undefined),
   })
   .describe('Faults made of commands, by name.');
@@ -67,13 +75,14 @@ export type WrittenFault = z.input<typeof faultSchema>;
 
 /** @param base the folder of the file */
 export function faultFactory(name: string, written: WrittenFault, base: string) {
-  const { inject, verify, undo, timeout, env = {}, directory = '.', safe = false } = written;
+  const { inject, verify, undo, timeout, env = {}, keepBraces = [], directory = '.', safe = false } = written;
   return ({ kind, nodes, ...others }: { readonly kind: string; readonly nodes: NodeSelection }): Fault => {
     if (Object.keys(others).length > 0) throw new Error('it takes no options');
     return commandFault({
       name,
       nodes,
       safe,
+      keepBraces,
       inject: wordsIn(inject),
       verify: wordsIn(verify),
       undo: undo === 'SIGTERM' ? undo : wordsIn(undo),

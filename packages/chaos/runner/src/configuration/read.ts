@@ -6,8 +6,9 @@ import type { Io } from '../terminal/io.ts';
 import { suggestion } from '../terminal/nearest.ts';
 import { allowedAt, namesAt } from './allowed.ts';
 import { withCommandLines } from './command-lines.ts';
-import { type Remarks, withEnvFiles, withoutComposeForms } from './compose-forms.ts';
+import { type Remarks, withoutComposeForms } from './compose-forms.ts';
 import { type ConfigurationFile, openConfiguration, type Path } from './document.ts';
+import { withEnvFiles } from './env-files.ts';
 import { type Fields, isFields } from './fields.ts';
 import { guardedFile } from './guarded-file.ts';
 import { hostingKindOf, hostingKinds } from './hostings.ts';
@@ -23,24 +24,26 @@ export function readConfiguration(
   warn: (line: string) => void = () => undefined,
 ): Configuration {
   const opened = openConfiguration(file, workingDirectory);
-  const said = inPlainForm(opened, dirname(resolve(workingDirectory, file)), variables, warn) as Configuration;
+  const plain = inPlainForm(opened, dirname(resolve(workingDirectory, file)), variables, warn);
+  const said = plain.said as Configuration;
   const refused =
     wrongIn(configurationSchema, said, []) ??
     (typeof said.target === 'object' ? wrongIn(schemaOf(said.target), said.target, ['target']) : undefined);
   // What was read, not what was parsed: parsing fills in defaults, which stand under the variables.
   if (refused === undefined) return guardedFile(said, file, workingDirectory);
   const message = maskOf(credentialsIn(said)).ownText(refused.message);
-  throw new Misuse(file, `${opened.placeOf(refused.path, refused.isKey)}: ${message}`);
+  const place = plain.places?.get(refused.path.join('.')) ?? opened.placeOf(refused.path, refused.isKey);
+  throw new Misuse(file, `${place}: ${message}`);
 }
 
 /** The file with its variables and other files filled in, and with each setting in the one form that the schema knows. */
 function inPlainForm(
-  { said, placeOf }: ConfigurationFile,
+  { said, placeOf, oddBooleans }: ConfigurationFile,
   directory: string,
   variables: Io['environment'],
   warn: (line: string) => void,
-): unknown {
-  if (!isFields(said)) return said;
+): { readonly said: unknown; readonly places?: ReadonlyMap<string, string> } {
+  if (!isFields(said)) return { said };
   const at = (path: Path, text: string): string => `${placeOf(path)}: ${path.join('.')}: ${text}`;
   const remarks: Remarks = {
     warn: (path, text) => warn(`Warning: ${at(path, text)}`),
@@ -48,8 +51,16 @@ function inPlainForm(
       throw new Misuse('--config', at(path, text));
     },
   };
+  for (const path of oddBooleans) {
+    const text = String(valueAt(said, path));
+    remarks.warn(
+      path,
+      `${text} is passed as typed, and 0.2.0 passed ${text.toLowerCase()}; write '${text}' or ${text.toLowerCase()}`,
+    );
+  }
   const plain = withCommandLines(withoutComposeForms(said, remarks), directory, variables.PATH, remarks);
-  return withEnvFiles(withVariables({ said: plain, placeOf }, variables, warn) as Fields, directory, remarks);
+  const filled = withVariables({ said: plain, placeOf }, variables, warn) as Fields;
+  return withEnvFiles(filled, directory, remarks.refuse, (place, text) => warn(`Warning: ${place}: ${text}`));
 }
 
 const schemaOf = (target: object): z.ZodType =>

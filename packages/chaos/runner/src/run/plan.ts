@@ -28,8 +28,18 @@ export async function plan(request: RunRequest, hasDetails = false): Promise<str
   const { experiments, environment, target, settings, seed } = request;
   const title = targetTitle(target, sourceOf(request));
   const runner = new ChaosTestRunner({ ...request, runId: 'dry-run' });
+  const planned: Planned[] = [];
+  for (const experiment of experiments) {
+    const found = fitted(experiment, request);
+    planned.push({
+      experiment: typeof found === 'string' ? experiment : found,
+      obstacle: await runner.obstacle(experiment),
+    });
+  }
+  const runnable = planned.filter(({ obstacle }) => obstacle === null).length;
+  const count = runnable < planned.length ? `${runnable} of ${planned.length}` : runnable;
   const parts = [
-    `Would run ${experiments.length} ${experiments.length === 1 ? 'experiment' : 'experiments'} with ${title} on ${environment.name}, seed ${seed}. Nothing is started.`,
+    `Would run ${count} ${experiments.length === 1 ? 'experiment' : 'experiments'} with ${title} on ${environment.name}, seed ${seed}. Nothing is started.`,
     `Settings: ${Object.entries(settings)
       .map(([name, value]) => `${name} ${value}`)
       .join(', ')}`,
@@ -40,14 +50,6 @@ export async function plan(request: RunRequest, hasDetails = false): Promise<str
     ...(environment.notes?.(target) ?? []),
     '',
   ];
-  const planned: Planned[] = [];
-  for (const experiment of experiments) {
-    const found = fitted(experiment, request);
-    planned.push({
-      experiment: typeof found === 'string' ? experiment : found,
-      obstacle: await runner.obstacle(experiment),
-    });
-  }
   if (planned.length > 1 && !hasDetails) parts.push(...summaryOf(planned, request), '');
   else
     parts.push(

@@ -72,8 +72,8 @@ test('masks a credential that is encoded, or cut off by an excerpt', () => {
 });
 
 test('masks unknown credentials by their syntax, and no key of the workload', () => {
-  expect(maskOf([]).text('pg://ada:p@ss@db/?key=k1&access_token=x with Bearer abcdefg1')).toBe(
-    'pg://ada:***@db/?key=k1&access_token=*** with Bearer ***',
+  expect(maskOf([]).text('pg://ada:p@ss@db/?key=k1&access_token=x; with Bearer abcdefg1')).toBe(
+    'pg://ada:***@db/?key=k1&access_token=***; with Bearer ***',
   );
 });
 

@@ -24,7 +24,7 @@ export function pageRoutes(service: Service): readonly Route[] {
       handle() {
         const [run] = store.unfinished;
         const parts = {
-          target: markup`${setup.target} on ${setup.environment}`.text,
+          target: markup`${setup.title ?? setup.target} on ${setup.environment}`.text,
           state: stateBadge(service).text,
           notices: notices(service).text,
           live: run?.status === 'running' ? live.draw(run, setup).text : '',

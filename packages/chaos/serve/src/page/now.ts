@@ -47,7 +47,7 @@ export function notices({ store, setup, archive }: Service): Markup {
 
 const button = (path: string, label: string): Markup => markup`<button data-post="${path}">${label}</button>`;
 
-export function startForm({ setup: { experiments, target } }: Service): Markup {
+export function startForm({ setup: { experiments, target, title = target } }: Service): Markup {
   const checked = experiments.length === 1 ? 'checked' : '';
   const choices = experiments.map(
     ({
@@ -57,7 +57,7 @@ export function startForm({ setup: { experiments, target } }: Service): Markup {
 <span><b>${name}</b><small>${question}</small></span></label>`,
   );
   return markup`<h2>Experiments</h2><div class="choices">${choices}</div>
-<div class="actions"><small>A run injects faults into ${target}.</small>
+<div class="actions"><small>A run injects faults into ${title}.</small>
 <button type="button" data-select-all>Select all</button><button id="go" class="primary">Start run</button></div>`;
 }
 

@@ -1,4 +1,5 @@
 import { Misuse } from '@qflow/core';
+import { sourceOf } from '@qflow/report';
 import type { Catalogues, Configuration, Retention } from '@qflow/runner';
 import { fitting, fromFile, readConfiguration, resolveRequest } from '@qflow/runner';
 import { type Schedule, scheduleSchema } from '@qflow/runner/schedules';
@@ -9,6 +10,8 @@ import { selectExperiments } from './select.ts';
 /** The server's view of its configuration file, as plain data. */
 export interface Setup {
   readonly target: string;
+  /** For people: the file, where the target has no name. */
+  readonly title?: string | undefined;
   readonly environment: string;
   readonly experiments: readonly { readonly name: string; readonly question: string }[];
   readonly schedules: readonly Schedule[];
@@ -36,6 +39,7 @@ export async function readSetup(
   );
   return {
     target: request.target.name,
+    title: sourceOf(request).source,
     environment: request.environment.name,
     experiments: experiments.map(({ name, question }) => ({ name, question })),
     schedules,

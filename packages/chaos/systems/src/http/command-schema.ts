@@ -36,6 +36,8 @@ export const processKeys = {
   /** The working directory. */
   directory: z.string().min(1).optional(),
   env: z.record(z.string().min(1), variable, "must be names with values, as in { PORT: '{port}' }").default({}),
+  /** Variables of `env` whose unknown braces are no mistake. */
+  keepBraces: z.array(z.string()).optional(),
   /** Templates, by the name that each gets in `{data}`. */
   files: z
     .record(

@@ -1,7 +1,16 @@
 import type { Resource } from './resources.ts';
 import type { Route } from './routes.ts';
 import { uniqueTextFor } from './scalars.ts';
-import { bare, type FieldPath, isScalar, propertiesOf, type Schema, schemaOf, unwrapped } from './schema.ts';
+import {
+  bare,
+  type FieldPath,
+  isScalar,
+  propertiesOf,
+  propertyOf,
+  type Schema,
+  schemaOf,
+  unwrapped,
+} from './schema.ts';
 import { type Template, VALUE } from './text.ts';
 
 const prose = /(title|name|text|content|body|description|message|subject|summary|notes?|label|comment|value)$/i;
@@ -34,8 +43,8 @@ export function valueFieldOf(
   const candidates = propertiesOf(record)
     .filter(([name, one]) => !one.readOnly && !one.writeOnly && isShown(name) && !isExcluded(name) && !coded.test(name))
     .sort(([one], [other]) => rankOf(other) - rankOf(one));
-  for (const [name, schema] of candidates) {
-    const text = uniqueTextFor(name, schema);
+  for (const [name] of candidates) {
+    const text = uniqueTextFor(name, propertyOf(record, name));
     if (text !== undefined) return [[...path, name], text];
   }
   const isFreeForm = record.additionalProperties ?? Object.keys(record.properties).length === 0;

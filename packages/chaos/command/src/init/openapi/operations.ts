@@ -4,7 +4,7 @@ import { type Id, idsOf } from './identity.ts';
 import { type Filling, type Request, requestOf } from './request.ts';
 import type { Resource } from './resources.ts';
 import { parameterPattern, type Route, shapeOf } from './routes.ts';
-import { scalarFor, uniqueTextFor } from './scalars.ts';
+import { hasCodedExample, scalarFor, uniqueTextFor } from './scalars.ts';
 import { bare, type FieldPath, isScalar, propertiesOf, type Schema, schemaOf, unwrapped } from './schema.ts';
 import { fieldOf, inUrl } from './text.ts';
 
@@ -102,7 +102,9 @@ export class Operations {
       if (reference !== undefined) return reference;
       if (/(_id|[a-z]I[dD])s?$/.test(name)) notes.push(`give an existing ${name}`);
       if (name === 'id' && schema.type === 'integer') notes.push('each item needs an id of its own');
-      return naming.test(name) && route.method !== 'GET' ? uniqueTextFor(name, schema) : undefined;
+      if (!naming.test(name) || route.method === 'GET') return undefined;
+      if (schema.type === 'string' && hasCodedExample(schema)) notes.push(`check that items may share their ${name}`);
+      return uniqueTextFor(name, schema);
     };
     const request = requestOf(route, { ...filling, ids, valueFor });
     notes.push(...request.notes);

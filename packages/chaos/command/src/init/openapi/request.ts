@@ -1,7 +1,7 @@
-import { fieldsOf, listOf } from '../parse.ts';
+import { listOf } from '../parse.ts';
 import { FORM, JSON_TYPE, parameterPattern, type Route } from './routes.ts';
 import { scalarFor } from './scalars.ts';
-import { type FieldPath, isScalar, propertiesOf, type Schema, schemaFrom, schemaOf } from './schema.ts';
+import { type FieldPath, isScalar, propertiesOf, propertyOf, type Schema, schemaFrom, schemaOf } from './schema.ts';
 import { asForm, asJson, asPath, inHeader, inUrl, isPlainName, Template } from './text.ts';
 
 const MOST_FIELDS = 200;
@@ -51,13 +51,10 @@ export function requestOf(route: Route, { ids, fields = [], valueFor }: Filling)
     }
     const required = propertiesOf(schema).filter(([name, one]) => schema.required.includes(name) && !one.readOnly);
     const names = new Set([...required.map(([name]) => name), ...below.map(([to]) => to[path.length]!)]);
-    const examples = fieldsOf(schema.example ?? listOf(schema.examples)[0]);
     return Object.fromEntries(
-      [...names].slice(0, MOST_FIELDS).map((name) => {
-        const one = schemaOf(schema.properties[name]);
-        const example = Object.hasOwn(examples, name) ? examples[name] : one.example;
-        return [name, sample({ ...one, example }, [...path, name], isInBody)];
-      }),
+      [...names]
+        .slice(0, MOST_FIELDS)
+        .map((name) => [name, sample(propertyOf(schema, name), [...path, name], isInBody)]),
     );
   }
 

@@ -20,14 +20,31 @@ const formats = new Map([
   ['byte', 'dGVzdA=='],
   ['password', PASSWORD],
   ['color', '#00aabb'],
+  ['currency', 'USD'],
 ]);
+
+const numeric = /(^|_)(price|amount|total|cost|fee|balance|quantity)$/;
 
 /** Many documents show a format only in the name of the field. */
 function formatOf(name: string, { format }: Schema): string {
   const words = name.replace(/(?<=[a-z])(?=[A-Z])/g, '_').toLowerCase();
-  const [, last = ''] = /(?:^|_)(email|ur[li]|date|color|uuid)$/.exec(words) ?? [];
-  return (format !== 'string' && stringOf(format)) || (/password/.test(words) ? 'password' : last);
+  const [, last = ''] =
+    /(?:^|_)(email|ur[li]|date|color|uuid|currency)$/.exec(words.replace('currency_code', 'currency')) ?? [];
+  const named = /password/.test(words) ? 'password' : numeric.test(words) ? 'decimal' : last;
+  return (format !== 'string' && stringOf(format)) || named;
 }
+
+const currencies: ReadonlySet<string> = new Set(Intl.supportedValuesOf('currency'));
+
+/** An example that is a number, an amount, a date or a currency shows rules that the schema does not state. */
+const isCoded = (example: unknown): boolean =>
+  String(example)
+    .split(' ')
+    .every((word) => currencies.has(word) || /^[-+\p{Sc}]?\d[\d.,:/TZ+-]*[%\p{Sc}]?$|^\p{Sc}$/u.test(word));
+
+const examplesOf = (schema: Schema): readonly unknown[] => [schema.example, listOf(schema.examples)[0], schema.default];
+
+export const hasCodedExample = (schema: Schema): boolean => examplesOf(schema).some(isCoded);
 
 const numberOf = (value: unknown, otherwise: number): number => (typeof value === 'number' ? value : otherwise);
 
@@ -51,6 +68,7 @@ const fits = (text: string, { minLength, maxLength, pattern }: Schema): boolean 
 /** A text with `{value}` that the field takes, if there is one. */
 export function uniqueTextFor(name: string, schema: Schema): Template | undefined {
   if (schema.type !== 'string' || schema.enum !== undefined || schema.const !== undefined) return undefined;
+  if (hasCodedExample(schema)) return undefined;
   const format = formatOf(name, schema);
   const padding = 'x'.repeat(Math.max(0, Math.min(numberOf(schema.minLength, 0), LONGEST_TEXT) - LIKE_VALUE.length));
   const text =
@@ -68,7 +86,7 @@ export function scalarFor(name: string, schema: Schema): unknown {
   // An application may call or mail the address of an example.
   const address = /^(email|ur[li])$/.test(format) ? uniqueTextFor(name, schema) : undefined;
   if (address !== undefined) return address;
-  const given = [schema.const, schema.example, listOf(schema.examples)[0], schema.default, ...listOf(schema.enum)].find(
+  const given = [schema.const, ...examplesOf(schema), ...listOf(schema.enum)].find(
     (one) => one !== undefined && typeof one !== 'object' && one !== '' && String(one).length <= LONGEST_TEXT,
   );
   if (given !== undefined) return schema.type === 'string' ? String(given) : given;

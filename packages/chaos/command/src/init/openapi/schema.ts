@@ -56,3 +56,10 @@ export function unwrapped(schema: Schema, noun: string, path: FieldPath = []): {
 
 /** Makes `pet_type`, `petType` and `pet-type` equal. */
 export const bare = (name: string): string => name.toLowerCase().replace(/[^a-z\d]/g, '');
+
+/** The schema of a field, with its part of the record's example. */
+export function propertyOf(record: Schema, name: string): Schema {
+  const examples = fieldsOf(record.example ?? listOf(record.examples)[0]);
+  const own = schemaOf(record.properties[name]);
+  return Object.hasOwn(examples, name) ? { ...own, example: examples[name] } : own;
+}

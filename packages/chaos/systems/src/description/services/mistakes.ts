@@ -63,7 +63,7 @@ function inPlaceholders(description: Processes): readonly Mistake[] {
       'start' in one ? placedTexts(['services', name], one) : [],
     ),
   ];
-  return texts.flatMap(({ path, text }) => {
+  return texts.flatMap(({ path, text, keepsBraces }) => {
     const references = services === undefined ? [] : referencesIn(text);
     const hasKnownForm = ({ path: part }: (typeof references)[number]) =>
       [undefined, 'host', 'port', 'jdbc'].includes(part);
@@ -75,8 +75,7 @@ function inPlaceholders(description: Processes): readonly Mistake[] {
       const parts = partsOf(services?.[name]).map((part) => `{${name}.${part}}`);
       return { path, message: `${whole} stands for nothing; this service has {${name}} ${parts.join(' ')}` };
     }
-    // Other braces in a template belong to its own language.
-    if (path.at(-2) === 'files') return [];
+    if (keepsBraces) return [];
     const strangers = references.filter((one) => !names.includes(one.name) && hasKnownForm(one));
     const unknown = [...unknownIn(text), ...strangers.map(({ whole }) => whole)].find(
       (whole) => !known.includes(whole),
@@ -87,18 +86,30 @@ function inPlaceholders(description: Processes): readonly Mistake[] {
   });
 }
 
+interface PlacedText {
+  readonly path: Path;
+  readonly text: string;
+  /** Its unknown braces belong to a language of the program's. */
+  readonly keepsBraces?: boolean | undefined;
+}
+
 const placedTexts = (
   path: Path,
-  keys: Partial<Pick<Processes, 'start' | 'upgrade' | 'before' | 'env' | 'templates'>>,
-) => [
+  keys: Partial<Pick<Processes, 'start' | 'upgrade' | 'before' | 'env' | 'keepBraces' | 'templates'>>,
+): readonly PlacedText[] => [
   ...(['start', 'upgrade', 'before'] as const).map((key) => ({
     path: [...path, key],
     text: keys[key]?.flat().join(' ') ?? '',
   })),
-  ...Object.entries(keys.env ?? {}).map(([name, text]) => ({ path: [...path, 'env', name], text })),
+  ...Object.entries(keys.env ?? {}).map(([name, text]) => ({
+    path: [...path, 'env', name],
+    text,
+    keepsBraces: keys.keepBraces?.includes(name),
+  })),
   ...Object.entries(keys.templates ?? {}).map(([name, text]) => ({
     path: [...path, 'files', name],
     text: withoutForeignBraces(text),
+    keepsBraces: true,
   })),
 ];
 
