@@ -6,10 +6,10 @@ import { expect, onTestFinished, test } from 'vitest';
 import { describeSchedule } from '../schedules/describe.ts';
 import { readSetup } from './setup.ts';
 
-function setupOf(schedule: string) {
+function setupOf(schedule: string, head = 'experiments: [nodes/leader-failure, network/split-brain]') {
   const workingDirectory = mkdtempSync(join(tmpdir(), 'setup-'));
   onTestFinished(() => rmSync(workingDirectory, { recursive: true }));
-  const text = `experiments: [nodes/leader-failure, network/split-brain]\nschedules: [{ name: a, ${schedule} }]`;
+  const text = `${head}\nschedules: [{ name: a, ${schedule} }]`;
   writeFileSync(join(workingDirectory, 'chaos.yaml'), text);
   return readSetup('chaos.yaml', { workingDirectory, environment: {} }, catalogues());
 }
@@ -25,6 +25,12 @@ test('a suite stands only for the experiments of the file, and a dry run has ten
     10,
     'Wed 2030-01-02 09:00:00 +05:30  (2030-01-02T03:30:00Z)',
   ]);
+});
+
+test('a target without a name is shown as its file, and keeps its name in the API', async () => {
+  const setup = await setupOf('cron: 0 9 * * *', "target: { start: 'node web.js {port}', read: GET / }");
+
+  expect(setup).toMatchObject({ title: 'chaos.yaml', target: 'own-system' });
 });
 
 test.each([

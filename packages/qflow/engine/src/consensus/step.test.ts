@@ -8,8 +8,11 @@ import type { Certificate, VoteKind } from './certificate.ts';
 import { hex, noDigest } from './digest.ts';
 import type { Effect, Input } from './effects.ts';
 import { apply } from './execute.ts';
+import { leaderOf } from './leader-schedule.ts';
 import type { Message } from './messages.ts';
+import { ownStatus } from './on-status.ts';
 import { greatestSettling } from './on-timeout.ts';
+import { recover } from './recover.ts';
 import { type SealedBlock, seal } from './sealed-block.ts';
 import { type Core, createCore } from './state.ts';
 import { Statements, statementBytes } from './statement.ts';
@@ -33,7 +36,7 @@ class Bench {
     limits: { ...defaultLimits, requestsPerBlock: 3, requestBytes: 20 },
   };
 
-  constructor(connected = [1, 2, 3], hasVoters = false) {
+  constructor(connected = [1, 2, 3], hasVoters = false, hasLostLog = false) {
     const { crypto: shared } = this.#world.node(0);
     const crypto = hasVoters ? withVoters(shared) : shared;
     const application = countingApplication(crypto.hash);
@@ -47,6 +50,9 @@ class Bench {
       isAwaited: () => true,
       question: createRandom(1).between(2, 1_000),
     });
+    if (hasLostLog) {
+      recover(this.core, { complete: false, records: [] }, () => {});
+    }
     this.take({ type: 'start' });
     for (const peer of connected) {
       this.take({ type: 'connected', peer });
@@ -521,5 +527,49 @@ describe('a node whose requests are all final', () => {
     expect(bench.core.resendTimer).toBe(true);
     tick(bench);
     expect(asked(tick(bench))).toEqual([1, 2, 3]);
+  });
+});
+
+describe('a node that lost its log', () => {
+  const LAST_VIEW = 9;
+
+  /** A peer says which view it is in, by default in answer to the question of this incarnation. */
+  type Report = readonly [peer: number, view: number, isStale?: boolean];
+
+  /** The peers finalize one view after the other. Returns the view whose finality lets the node vote again. */
+  function votesAgainAfter(reports: readonly Report[]): number | null {
+    const bench = new Bench([1, 2, 3], false, true);
+    const own = ownStatus(bench.core, bench.core.question, 0);
+    const effects = reports.flatMap(([peer, view, isStale]) => {
+      const nullified = bench.certificate('nullify', view - 1);
+      return bench.hear(peer, { ...own, question: 0, answers: own.question + (isStale ? 1 : 0), nullified });
+    });
+    for (let view = 1; view <= LAST_VIEW; view += 1) {
+      const block = bench.block(view, leaderOf(bench.core.schedule, view), [`${view}`]);
+      bench.core.chain.add(block);
+      const certify = (kind: VoteKind) =>
+        bench.hear(1, { type: 'certificates', certificates: [bench.certificate(kind, view, block.digest)] });
+      effects.push(...certify('notarize'));
+      expect(votesIn(effects)).toEqual([]);
+      effects.push(...certify('finalize'));
+      expect(bench.core.head.sealed.header.view).toBe(view);
+      if (tracesOf(effects, 'voting').length > 0) {
+        return view;
+      }
+    }
+    return null;
+  }
+
+  // With a peer in view 5, this node may have been in view 6.
+  test.each([1, 2, 3])('votes again once view 7 is final, if peer %i is in view 5 and the others lag', (ahead) => {
+    expect(votesAgainAfter([1, 2, 3].map((peer) => [peer, peer === ahead ? 5 : 2]))).toBe(7);
+  });
+
+  test('does not vote again on the word of less than a quorum, however often they answer', () => {
+    expect(votesAgainAfter([1, 2, 1, 2].map((peer) => [peer, 2]))).toBeNull();
+  });
+
+  test('counts no answer to the question of an earlier incarnation', () => {
+    expect(votesAgainAfter([1, 2, 3].map((peer) => [peer, 2, peer === 3]))).toBeNull();
   });
 });

@@ -70,6 +70,11 @@ class Wire {
       socket.resetAndDestroy();
     }
   }
+  end(): void {
+    for (const socket of this.#sockets) {
+      socket.end();
+    }
+  }
   close(): void {
     this.break();
     this.#server.close();
@@ -204,6 +209,19 @@ describe('links over libp2p', () => {
     wire.isSilent = false;
     wire.break();
     await until(() => networks[0]!.connected().length === 2 && networks[1]!.connected().length === 2);
+  });
+
+  test.each(['break', 'end'] as const)('are dropped on both sides when their connections %s', async (how) => {
+    // A ping, a message or a new connection would also remove a dead link, so none of them comes.
+    const { networks, wires, heard } = await connectedMesh({ pingIntervalMs: 600_000, pingTimeoutMs: 600_000 });
+    const wire = wires.get('12')!;
+    await Promise.all(networks.map((network) => network.flushed(20_000)));
+    wire.isSilent = true;
+
+    wire[how]();
+
+    await until(() => heard[1]!.includes('-2') && heard[2]!.includes('-1'));
+    expect(networks.map((network) => network.connected())).toEqual([[1, 2], [0], [0]]);
   });
 
   test('come back after a reset', async () => {
