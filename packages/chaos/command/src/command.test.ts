@@ -248,12 +248,6 @@ test('lists the experiments with their questions', async () => {
   );
 });
 
-test('a dry run counts only the experiments that can run', async () => {
-  const { out } = await ran('run nodes/leader-failure resources/descriptor-exhaustion --env simulation --dry-run');
-
-  expect(out).toContain('Would run 1 of 2 experiments');
-});
-
 test('a dry run tells harm, victims, limits and needs, and starts and makes nothing', async () => {
   const { exitCode, out } = await ran('run nodes/leader-failure --dry-run --duration 4.5 --seed 7');
 
@@ -281,6 +275,7 @@ test('the last line says how many experiments did not run, and why', async () =>
 test('a dry run says what would not run, and why', async () => {
   const { out } = await ran('run nodes/leader-failure --dry-run --blast-radius 0.05');
 
+  expect(out).toContain('Would run 0 of 1 experiment ');
   expect(out).toContain('not runnable: "nodes/leader-failure" affects 1 of 4 nodes at once');
   expect(out).toContain('--blast-radius 0.25');
 });

@@ -156,7 +156,8 @@ describe('release 0f2b8094', () => {
     const result = resultSchema.parse(stored);
 
     expect(result).toMatchObject(stored);
-    for (const format of formats)
+    // SARIF quotes no response.
+    for (const format of formats.filter(({ name }) => name !== 'sarif'))
       expect(JSON.stringify(format.render(result)), format.name).toContain('one after the other B gets 402');
     expect(parseHistory(history).events).toHaveLength(history.trimEnd().split('\n').length);
   });

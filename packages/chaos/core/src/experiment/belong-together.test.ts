@@ -15,6 +15,17 @@ test.each([
   expect(belongTogether(earlier, later)).toBe(together);
 });
 
+test('faults of different names do not come together where they set the same level', () => {
+  const earlier = at(0, littleMemory({ nodes: { role: 'any', count: 1 }, megabytes: 32 }), {
+    label: 'it',
+    lastsMs: 500,
+  });
+  const later = { ...littleMemory({ nodes: { sameAs: 'it' }, megabytes: 12 }), name: 'squeeze' };
+
+  expect(belongTogether(earlier, at(100, later))).toBe(false);
+  expect(belongTogether(earlier, at(100, { ...later, needs: ['resources.cpu'] }))).toBe(true);
+});
+
 const follows = ({ fault: { nodes } }: TimelineEntry, { label }: TimelineEntry): boolean =>
   typeof nodes === 'object' && 'sameAs' in nodes && nodes.sameAs === label;
 
