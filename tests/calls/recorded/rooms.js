@@ -1,5 +1,4 @@
 // A room takes two guests, and only an empty one can close. With BUG=1 no request locks the room before it counts.
-// With BUG=memory the server keeps the guests in memory too, where no rewind reaches them.
 import express from 'express';
 import mysql from 'mysql2/promise';
 
@@ -7,7 +6,6 @@ const { BUG, DATABASE_URL, PORT } = process.env;
 const pool = mysql.createPool(DATABASE_URL);
 await pool.query('create table if not exists rooms (id serial primary key, closed bool default false)');
 await pool.query('create table if not exists guests (room int, name varchar(20), primary key (room, name))');
-const known = new Set();
 
 const inRoom =
   (work) =>
@@ -30,7 +28,6 @@ const inRoom =
   };
 
 function join(db, room, guests, name) {
-  if (BUG === 'memory' && known.size === known.add(name).size) return true;
   return !room.closed && guests.length < 2 && db.query('insert ignore into guests values (?, ?)', [room.id, name]);
 }
 

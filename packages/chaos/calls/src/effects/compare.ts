@@ -74,7 +74,8 @@ export function differencesOf(mismatch: Mismatch): readonly CaseDifference[] {
   const all = linesIn(mismatch);
   // Equal fields follow from the rows, where those differ too.
   const tells = ({ fact }: Line): boolean =>
-    fact.kind !== 'shared' || !all.some((one) => one.fact.kind !== 'shared' && one.fact.subject === fact.subject);
+    fact.kind !== 'shared' ||
+    !all.some((one) => one.fact.kind !== 'shared' && (one.fact.subject === fact.subject || !fact.store));
   const [missing, extra] = [mismatch.missing, mismatch.extra].map((lines) =>
     lines.filter(tells).slice(0, 10 * MOST_DIFFERENCES),
   );

@@ -37,6 +37,8 @@ export interface Instruments {
   readonly recorder: Recorder;
   readonly stores: Stores;
   readonly processes: Processes;
+  /** Without a cache, recorded reads only grade a difference of the stores. So they wait until a case has one. */
+  readonly sparesReads: boolean;
 }
 
 export const recordedIn = ({ requests }: Scenario): Recorded | undefined => requests[0]!.operation.recorded;
@@ -194,6 +196,7 @@ export class Execution {
       const counted = { status: outcome.type === 'ok' ? 200 : status, body: { [ONCE]: outcome.exchange?.count ?? 0 } };
       facts.push(factOfRead(`the count of ${name}`, counted, this.#names));
     }
+    if (this.#instruments.sparesReads) return facts;
     const recorded = this.#scenario.requests.flatMap(({ operation }) => [...(operation.recorded?.reads ?? [])]);
     for (const [name, send] of new Map(recorded))
       facts.push(await this.#factOf(name, () => send(requester.servers[0]!, requester.timeoutMs)));

@@ -16,6 +16,7 @@ import { isServerError, NotServed, Requester } from './requester.ts';
 /** A run without a fault, in which each request has ended before the next. */
 export interface Sample {
   readonly facts: readonly Fact[];
+  readonly lacksReads?: boolean;
   readonly responses: readonly Fact[];
   readonly replies: readonly (Reply | undefined)[];
   /** The calls of each request. */
@@ -48,6 +49,7 @@ export class Harness implements Instruments {
   readonly stores: Stores;
   readonly processes: Processes;
   masks: Masks;
+  sparesReads = false;
   readonly #told = new Set<string>();
 
   /** @param unsteadyFields paths that this suite never compares */
@@ -94,11 +96,7 @@ export class Harness implements Instruments {
 
   /** Learns the calls and the effect of one request. @throws NotServed */
   async learn(scenario: Scenario): Promise<Reference> {
-    const execution = await this.begin(scenario);
-    const reply = await execution.send(0);
-    if (reply.kind !== 'accepted') throw new NotServed(reply);
-    await execution.rest([0], true);
-    await this.#maskEffectsOfReads(execution, reply);
+    if (!this.sparesReads) await this.#maskEffectsOfReads(scenario);
     const plain = await this.reference(scenario, [0], 3);
     await this.#maskSequences(plain);
     return plain;
@@ -127,8 +125,19 @@ export class Harness implements Instruments {
   }
 
   async extend({ scenario, order, samples }: Reference, times: number): Promise<void> {
-    for (let time = 0; time < times; time++) samples.push(await this.#sample(scenario, order));
+    const replaced = samples[0]?.lacksReads ? samples.length : 0;
+    if (replaced > 0) await this.#beginReads(scenario);
+    for (let time = 0; time < Math.max(times, replaced); time++) samples.push(await this.#sample(scenario, order));
     this.masks.learn(samples.map(({ facts, responses }) => [...facts, ...responses]));
+    samples.splice(0, replaced);
+  }
+
+  async #beginReads(scenario: Scenario): Promise<void> {
+    if (!this.sparesReads) return;
+    this.sparesReads = false;
+    await this.#maskEffectsOfReads(scenario);
+    // The reads may excuse the difference, as a new mask would.
+    this.masks.version += 1;
   }
 
   /** The facts under the present masks. */
@@ -153,7 +162,12 @@ export class Harness implements Instruments {
   }
 
   /** A case reads more often than a reference, so the changes that reads make, such as a count of views, are masked. */
-  async #maskEffectsOfReads(execution: Execution, { use }: Reply): Promise<void> {
+  async #maskEffectsOfReads(scenario: Scenario): Promise<void> {
+    const execution = await this.begin(scenario);
+    const reply = await execution.send(0);
+    if (reply.kind !== 'accepted') throw new NotServed(reply);
+    await execution.rest([0], true);
+    const { use } = reply;
     if (use.operation.becomes !== undefined) await this.requester.untilPromised(use);
     await this.stores.mark();
     this.masks.learn([await execution.observe(), await execution.observe()]);
@@ -194,6 +208,12 @@ export class Harness implements Instruments {
     if (triesLeft > 1 && statuses.some((status) => isServerError({ status: Number(status) })))
       return this.#sample(scenario, order, triesLeft - 1);
     if (scenario.requests.length === 1 && first !== undefined && first.kind !== 'accepted') throw new NotServed(first);
-    return { facts, traces, responses: execution.responses(), replies: execution.replies };
+    return {
+      facts,
+      traces,
+      lacksReads: this.sparesReads,
+      responses: execution.responses(),
+      replies: execution.replies,
+    };
   }
 }

@@ -101,6 +101,10 @@ export class Stores {
     if (source !== undefined && http !== undefined && isDurable) recordHttpWrite(source.mirror, shape, id, http);
   }
 
+  get hasCache(): boolean {
+    return this.#sources.some(({ protocol }) => traitsOf(protocol).usuallyCaches);
+  }
+
   /** The net changes since `mark`. */
   async changes(): Promise<readonly Change[]> {
     await this.#each((store) => store.refresh());

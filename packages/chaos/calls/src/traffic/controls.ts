@@ -36,7 +36,10 @@ export async function controlReplays(
     const keys = (await harness.stores.changes()).flatMap(({ key, before: old }) =>
       old === undefined ? (key.match(/\d+/g) ?? []) : [],
     );
-    const [facts, to] = [await execution.observe(), await timeline.sequences()];
+    const [facts, to] = [
+      await (count < REPLAYS - 1 ? execution.observeStores() : execution.observe()),
+      await timeline.sequences(),
+    ];
     const isDrawn = (value: number): boolean =>
       keys.includes(String(value)) || [...to].some(([name, last]) => value <= last && value > (from.get(name) ?? 0));
     runs.push({ facts, isDrawn });

@@ -49,7 +49,9 @@ export async function planEndpoint(
   if (sample === undefined) throw new Untested(obstacleIn(endpoint));
   const request = { operation: replayer.operationOf(sample) };
   const scenario = { prefix: [], requests: [request] };
+  harness.sparesReads = false;
   await controlReplays(recording, scenario, sample);
+  harness.sparesReads = !harness.stores.hasCache;
   const plain = await survey(harness, scenario, (unseen) => {
     throw new Untested({ cause: 'unseen', unseen });
   });

@@ -212,6 +212,7 @@ class TrafficRun {
       if (this.#isLate) return harness.leaveOut(`the kills of ${due.length - place} endpoints`, 'the time was over');
       harness.run.onCase(`kills in ${name}`, place + 1, due.length);
       harness.masks = masks;
+      harness.sparesReads = plain.samples[0]!.lacksReads === true;
       if ((await this.#obstacleTo(() => controlAfterCases(harness, plain))) === undefined)
         await this.#guarded(name, () => this.#runCases(name, kills).then(() => this.#coverage.end(name, 'passed')));
       else

@@ -1,0 +1,7 @@
+target:
+  start: node memory.js
+  services: { db: postgres }
+  env: { PORT: "{port}", DATABASE_URL: "{db}" }
+  traffic:
+    run: node client.js {url} POST:/cached GET:/cached POST:/plain POST:/once POST:/skipped POST:/numbered POST:/limited
+    restartOnRewind: ${RESTART:-false}
