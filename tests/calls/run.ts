@@ -59,6 +59,9 @@ export function project(file: object | string, variables: Record<string, string>
     return {
       ...ended,
       out,
+      endpoints: Object.fromEntries(
+        result?.endpoints?.map(({ name, outcome, cause }) => [name, cause ?? outcome]) ?? [],
+      ),
       details: result === undefined ? [] : categoriesOf(result).flatMap(({ details }) => details),
     };
   }

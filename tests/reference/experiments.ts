@@ -32,7 +32,7 @@ export function experimentsPage(): string {
     'These run only when they are named: see [disks](../faults.md#power-failures-and-disk-faults).',
     table(['experiment', 'question', 'expectation'], withStorageSuite([], qflow()).map(asked)),
     '## For systems of your own',
-    '[Your own system](../stores.md) also gets these. [Applications](../applications.md#experiments) get the suite `app`.',
+    '[Your own system](../stores.md) also gets these. [Applications](../applications.md#experiments) get the suite `app`, and [recorded traffic](../traffic.md) gets `races/traffic` and `calls/traffic`.',
     table(['experiment', 'question', 'expectation'], [writesAndNodes, writesAndLinks, upgrade()].map(asked)),
   );
 }

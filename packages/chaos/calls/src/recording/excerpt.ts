@@ -1,18 +1,14 @@
-import { credentialsIn, decoded, isCredentialName, maskOf } from '@qflow/host/secrets';
+import { credentialsIn, isCredentialName, isSecretField, maskedDocument, maskOf } from '@qflow/host/secrets';
 import type { HttpRequest, HttpResponse } from './message.ts';
 
 type Message = HttpRequest | HttpResponse;
-type Hide = (name: string, value: string) => string;
 
 const MOST_CHARACTERS = 160;
-/** A longer body is told by its type and size. */
-const MOST_READ_BYTES = 256 * 2 ** 10;
+/** Credentials are looked for in so much of a body. */
+const MOST_READ_BYTES = 64 * 2 ** 10;
 /** Shorter values are hidden where they stand. Elsewhere they would match ordinary text. */
 const LEAST_TAUGHT = 8;
 
-/** An argument in GraphQL, or a field of JSON within a text. */
-const quotedField = /(?<![\w-])([\w-]{1,64})("?\s{0,8}[:=]\s{0,8}")((?:[^"\\]|\\.)*)/g;
-const formField = /(?<=^|[?&#])([^=?&#]+)=([^&#]*)/g;
 const multipartField = /; name="([^"]{1,64})"\r\n\r\n([^\r]{0,4096})/g;
 /** A link that resets a password has its token without a name. */
 const opaque = /(?<![\w-])(?=[\w-]*\d)([\w-]{4})[\w-]{20,}/g;
@@ -32,64 +28,38 @@ export function excerptOf(message: Message): string {
 export const credentialsOf = (message: Message): readonly string[] => redacted(message).credentials;
 
 function redacted(message: Message): { readonly text: string; readonly credentials: readonly string[] } {
-  const found = Object.entries(message.headers).flatMap(([name, values = []]) => {
-    if (!isCredentialName(name)) return [];
-    const pairs = [values].flat().flatMap((value) => value.split(/; */, name === 'set-cookie' ? 1 : undefined));
-    return name.endsWith('cookie')
-      ? pairs.map((pair) => pair.slice(pair.indexOf('=') + 1))
-      : credentialsIn({ headers: { [name]: String(values) } });
-  });
-  const hide: Hide = (name, value) => {
-    if (!isSecret(name) || value === '') return value;
-    found.push(value);
-    return '***';
-  };
-  const head =
-    'method' in message
-      ? `${message.method} ${inForm(message.url, hide)}`
-      : `${message.status} ${inForm(message.headers.location ?? '', hide)}`;
-  const text = `${head} ${bodyOf(message, hide)}`;
+  const found = [...inHeaders(message), ...inParts(message)];
+  const isRequest = 'method' in message;
+  const head = isRequest ? `${message.method} ${message.url}` : `${message.status} ${message.headers.location ?? ''}`;
+  const text = [head, bodyOf(message)]
+    .map((part) => maskedDocument(part, !isRequest && message.status >= 400, (secret) => found.push(secret)))
+    .join(' ');
   return { text, credentials: found.filter(({ length }) => length >= LEAST_TAUGHT && length <= 4_096) };
 }
 
-/** `user[pass]` is a field of a form. A plain `key` is mostly half of a pair. */
-const isSecret = (name: string): boolean =>
-  name !== 'key' && isCredentialName(name.slice(-64).replaceAll('[', '.').replaceAll(']', ''));
+const inHeaders = ({ headers }: Message): readonly string[] =>
+  Object.entries(headers).flatMap(([name, values = []]) => {
+    if (!name.endsWith('cookie'))
+      return isCredentialName(name) || isSecretField(name, `${values}`)
+        ? credentialsIn({ headers: { [name]: `${values}` } })
+        : [];
+    const pairs = [values].flat().flatMap((value) => value.split(/; */, name === 'set-cookie' ? 1 : undefined));
+    return pairs.map((pair) => pair.slice(pair.indexOf('=') + 1));
+  });
 
-const inForm = (text: string, hide: Hide): string =>
-  text.replace(
-    formField,
-    (_, name, value) => `${decoded(name)}=${inText(hide(decoded(name), decoded(value.replaceAll('+', ' '))), hide)}`,
-  );
-
-const inText = (text: string, hide: Hide): string =>
-  text.replace(quotedField, (_, name, sign, value) => name + sign + hide(name, value));
-
-/** @param name that of the field, or of a secret field around it */
-function inJson(value: unknown, name: string, hide: Hide): unknown {
-  if (typeof value === 'string') return inText(hide(name, value), hide);
-  if (typeof value === 'number' && isSecret(name)) return '***';
-  if (typeof value !== 'object' || value === null) return value;
-  if (Array.isArray(value)) return value.map((one) => inJson(one, name, hide));
-  return Object.fromEntries(
-    Object.entries(value).map(([key, one]) => [key, inJson(one, isSecret(name) ? name : key, hide)]),
-  );
+function inParts({ headers, body }: Message): readonly string[] {
+  if (!headers['content-type']?.startsWith('multipart/')) return [];
+  const fields = [...body.toString('utf8', 0, MOST_READ_BYTES).matchAll(multipartField)];
+  return fields.flatMap(([, name = '', value = '']) => (isSecretField(name, value) ? value : []));
 }
 
-/** Only formats whose fields have names are quoted, and the short texts of responses. */
-function bodyOf(message: Message, hide: Hide): string {
+/** Only formats whose fields have names are quoted, and the texts and titles of responses. */
+function bodyOf(message: Message): string {
   const { body, headers } = message;
-  if (body.length === 0) return '';
   const [type = 'text/plain'] = headers['content-type']?.toLowerCase().split(';') ?? [];
-  const summary = `(${type}, ${body.length} bytes)`;
   const text = body.toString('utf8', 0, MOST_READ_BYTES);
-  if (type.startsWith('multipart/')) for (const [, name, value] of text.matchAll(multipartField)) hide(name!, value!);
-  if (body.length > MOST_READ_BYTES) return summary;
-  try {
-    return JSON.stringify(inJson(JSON.parse(text), '', hide));
-  } catch {
-    if (type.endsWith('form-urlencoded')) return inForm(text, hide);
-    if ('method' in message) return summary;
-    return type === 'text/plain' ? inText(text, hide) : (/<title>([^<]{1,200})</.exec(text)?.[1] ?? summary);
-  }
+  if (/^\s*($|\[|\{\s*["}])/.test(text) || /(form-urlencoded|graphql)$/.test(type)) return text;
+  const summary = `(${type}, ${body.length} bytes)`;
+  if ('method' in message) return summary;
+  return type === 'text/plain' ? text : (/<title>([^<]{1,200})</.exec(text)?.[1] ?? summary);
 }

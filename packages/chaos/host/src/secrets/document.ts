@@ -20,9 +20,12 @@ const sentence = /^\p{L}[\p{L}']*( [\p{L}\d'(),]+)+[.!]?$|^(required|invalid|mis
  * A body with `***` for the value of each secret field. All else stays as it was written, and the body may be cut short.
  * @param isRefusal a refusal lists its complaints by field, as in `{"password": "is too short"}`, and these stay
  */
-export function maskedDocument(body: string, isRefusal = false): string {
-  const hides = (name: string, value: string): boolean =>
-    isSecretField(name, value) && !(isRefusal && sentence.test(value));
+export function maskedDocument(body: string, isRefusal = false, onSecret?: (value: string) => void): string {
+  const hides = (name: string, value: string): boolean => {
+    const isSecret = isSecretField(name, value) && !(isRefusal && sentence.test(value));
+    if (isSecret) onSecret?.(value);
+    return isSecret;
+  };
   const inText = (text: string): string =>
     fieldForms.reduce(
       (rest, form) =>
