@@ -44,7 +44,8 @@ const inHeaders = ({ headers }: Message): readonly string[] =>
         ? credentialsIn({ headers: { [name]: `${values}` } })
         : [];
     const pairs = [values].flat().flatMap((value) => value.split(/; */, name === 'set-cookie' ? 1 : undefined));
-    return pairs.map((pair) => pair.slice(pair.indexOf('=') + 1));
+    // A cookie may hold a setting, such as `view=calendar`.
+    return pairs.map((pair) => pair.slice(pair.indexOf('=') + 1)).filter((value) => !/^[a-z]{0,12}$/.test(value));
   });
 
 function inParts({ headers, body }: Message): readonly string[] {

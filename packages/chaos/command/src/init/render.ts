@@ -27,7 +27,7 @@ export function render(proposals: readonly Proposal[], traffic = 'manual'): stri
     ...proposals.map(({ keys }) =>
       new Document(nodeOf(keys)).toString({ singleQuote: true, lineWidth: 0, flowCollectionPadding: false }),
     ),
-    `# Recorded requests test every write endpoint, and need no "write" or "read"; see docs/testing/traffic.md.\n# traffic: ${traffic}\n`,
+    `# To test every write endpoint, use this in place of the requests above; see docs/testing/traffic.md.\n# traffic: ${traffic}\n`,
     unused.map(([key, hint]) => `# ${key}: ${hint}\n`).join(''),
   ];
   return `# qflow-chaos run --config FILE starts this application, injects faults, and checks its promises.

@@ -40,6 +40,10 @@ const ownFields: ReadonlySet<string> = new Set([
   ...['title', 'meaning', 'advice', 'cure', 'excuse', 'comparedWith'],
 ]);
 
+/** A finding lists its endpoints by name, while those of a result quote responses. */
+const isOwnField = (name: string, value: unknown): boolean =>
+  ownFields.has(name) || (name === 'endpoints' && typeof Object(value)[0] === 'string');
+
 /** @param declared values that the user has called secrets: these are masked in the tool's own text too, even if they are words */
 export function maskOf(credentials: readonly string[], declared: readonly string[] = []): Mask {
   const all = [...new Set([...credentials, ...declared].flatMap(spellings))]
@@ -61,7 +65,7 @@ export function maskOf(credentials: readonly string[], declared: readonly string
     return Object.fromEntries(
       Object.entries(value).map(([name, part]) => [
         ownText(name),
-        data(part, isOwn || ownFields.has(name) || (isOperation && name === 'value')),
+        data(part, isOwn || isOwnField(name, part) || (isOperation && name === 'value')),
       ]),
     );
   }

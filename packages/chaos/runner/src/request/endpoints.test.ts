@@ -75,3 +75,12 @@ test('production refuses traffic, even where it allows writes', () =>
   expect(requestOf({}, [], {}, { production: true, safety: { allowWrites: true } })).rejects.toThrow(
     'production refuses it',
   ));
+
+test.each([
+  ['at-most-once', ['races+calls/traffic']],
+  ['lives', ['races/traffic', 'calls/traffic']],
+])('accepting %s in calls hides no failure of races', async (check, ids) => {
+  const { experiments } = await requestOf({}, [], {}, { accept: [{ check, in: 'calls', why: 'known' }] });
+
+  expect(experiments.map(({ name }) => name)).toEqual(ids);
+});

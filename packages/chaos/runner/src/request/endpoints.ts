@@ -1,9 +1,18 @@
 import { trafficExperiment } from '@qflow/calls';
-import { type Experiment, Misuse, suiteOf } from '@qflow/core';
+import { type Experiment, isInScope, Misuse, type SafetyRules, suiteOf, type Target } from '@qflow/core';
 import { applicationOf } from '@qflow/systems';
+import type { Baseline } from '../baseline/read.ts';
 import { knowsUntested } from '../baseline/untested.ts';
 import type { RunFlags } from '../terminal/run-flags.ts';
-import type { RunRequest } from './request.ts';
+import type { Exploration } from './exploration.ts';
+import type { ShardNumber } from './shard.ts';
+
+interface Run extends Pick<Exploration, 'jobs' | 'budgetMs'> {
+  readonly target: Target;
+  readonly shard: ShardNumber | undefined;
+  readonly baseline: Baseline | undefined;
+  readonly rules: SafetyRules;
+}
 
 /**
  * Joins `races/traffic` and `calls/traffic`, so that they record once, and divides their endpoints among the shards and jobs.
@@ -12,7 +21,7 @@ import type { RunRequest } from './request.ts';
 export function withSelectedEndpoints(
   experiments: readonly Experiment[],
   flags: RunFlags,
-  { target, shard, jobs, budgetMs, baseline }: Pick<RunRequest, 'target' | 'shard' | 'jobs' | 'budgetMs' | 'baseline'>,
+  { target, shard, jobs, budgetMs, baseline, rules }: Run,
 ): readonly Experiment[] {
   const chosen = experiments.filter(({ cases }) => cases?.rewinds);
   if (chosen.length === 0) {
@@ -25,16 +34,27 @@ export function withSelectedEndpoints(
   const isOnlyTraffic = flags.endpoint !== undefined && !flags.lastFailed;
   const others = isOnlyTraffic ? [] : experiments.filter((one) => !chosen.includes(one));
   const count = flags.case === undefined ? (shard?.count ?? 1) * (jobs ?? 1) : 1;
-  const choice = {
-    suites: (['races', 'calls'] as const).filter((suite) => chosen.map(suiteOf).includes(suite)),
-    patterns: flags.endpoint,
-    isQuick: flags.quick === true,
-    endsAtMs: budgetMs === null ? undefined : performance.now() + budgetMs / (others.length === 0 ? 1 : 2),
-    isKnown: (endpoint: string) => knowsUntested(baseline, endpoint),
-  };
+  const groups = flags.case === undefined && areAcceptedApart(chosen, rules) ? chosen.map((one) => [one]) : [chosen];
+  const shareMs = budgetMs === null ? undefined : budgetMs / groups.length / (others.length === 0 ? 1 : 2);
   // Shards take experiments in turn, so each gets as many parts as it has jobs.
-  const parts = Array.from({ length: count }, (_, index) =>
-    trafficExperiment(applicationOf(target)!.application, { ...choice, part: { index, count } }),
+  const parts = groups.flatMap((group, place) =>
+    Array.from({ length: count }, (_, index) =>
+      trafficExperiment(applicationOf(target)!.application, {
+        suites: (['races', 'calls'] as const).filter((suite) => group.map(suiteOf).includes(suite)),
+        patterns: flags.endpoint,
+        part: { index, count },
+        isQuick: flags.quick === true,
+        endsAtMs: shareMs && performance.now() + (place + 1) * shareMs,
+        isKnown: (endpoint) => knowsUntested(baseline, endpoint),
+      }),
+    ),
   );
   return [...parts, ...others];
 }
+
+/** In one result, an entry for a check of one suite would also hide the failures of the other. */
+const areAcceptedApart = (experiments: readonly Experiment[], { accept = [] }: SafetyRules): boolean =>
+  accept.some(({ check, finding, in: scope = [] }) => {
+    const outside = experiments.filter(({ name }) => !isInScope(name, scope));
+    return finding === undefined && outside.length === 1 && outside[0]!.checks.some(({ name }) => name === check);
+  });

@@ -213,7 +213,7 @@ export async function resolveRequest(
   // A range configures each of its runs on its own.
   const configuredOnes = withSelectedCases(
     seeds === null && !exploration.isRealSearch
-      ? withSelectedEndpoints(experiments, flags, { ...exploration, target, shard, baseline }).map((own) =>
+      ? withSelectedEndpoints(experiments, flags, { ...exploration, target, shard, baseline, rules }).map((own) =>
           configuredFor({ configuration: how, settings, seed }, own, target, registry),
         )
       : experiments,
