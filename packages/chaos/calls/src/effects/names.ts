@@ -7,7 +7,9 @@ import type { Fact } from './facts.ts';
 const anyOf = (words: string): RegExp => new RegExp(`(^| )(${words})( |$)`);
 const endsIn = (words: string): RegExp => new RegExp(`(^| )(${words})$`);
 
-const record = anyOf('audit\\w*|logs?|sessions?|activit(y|ies)|metrics|analytics|stats|idempotency\\w*|caches?|locks?');
+const record = anyOf(
+  'audit\\w*|logs?|\\w*(?<!b|cata|back)logentr(y|ies)|sessions?|activit(y|ies)|metrics|analytics|stats|idempotency\\w*|caches?|locks?',
+);
 const counter = anyOf('seq|sequences?|next ?id|attempts|rate ?limit\\w*|throttl\\w+');
 const message = anyOf('(e|send)?mail(s|er)?|sms|notif\\w+|push|(web)?hooks?|messages?|events?|search|query');
 const note = endsIn(

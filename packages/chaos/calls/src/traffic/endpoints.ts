@@ -89,7 +89,11 @@ export class Traffic {
   #onlyQueries(exchange: Exchange): boolean {
     const { request, response, touches, writes, hasChangedFiles } = exchange;
     const isPlain =
-      request.method === 'POST' && typeof response !== 'string' && response.status === 200 && !response.reportsError;
+      request.method === 'POST' &&
+      typeof response !== 'string' &&
+      response.status === 200 &&
+      !response.reportsError &&
+      !response.isPage;
     return (
       isPlain &&
       touches.length > 0 &&

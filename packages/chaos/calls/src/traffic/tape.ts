@@ -21,6 +21,8 @@ export interface Verdict {
   /** The path of a redirect, without its ids. */
   readonly location: string;
   readonly reportsError: boolean;
+  /** A page may be a form that shows its errors. */
+  readonly isPage?: boolean;
 }
 
 /** One recorded request, and its effect. */
@@ -46,6 +48,7 @@ export interface Exchange {
 export const verdictOf = ({ status, headers, body }: HttpResponse): Verdict => ({
   status,
   location: status >= 300 ? withoutIds(headers.location ?? '') : '',
+  isPage: headers['content-type']?.includes('html') === true,
   reportsError: reportsError(jsonIn(body) ?? {}),
 });
 
