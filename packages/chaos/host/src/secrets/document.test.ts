@@ -34,3 +34,7 @@ test('a refusal keeps its complaints, and no secret', () => {
     '{"password":["is too short"],"token":"***"}',
   );
 });
+
+test('a huge value is cut, and stays hidden', () => {
+  expect(maskedDocument(`{"token":"${'x'.repeat(2e7)}"}`)).toBe('{"token":"***');
+});

@@ -3,6 +3,9 @@ import { secrecyOf } from './names.ts';
 
 export const MASKED = '***';
 
+/** Documents are shown as excerpts. A value of megabytes would overflow the stack of a regular expression. */
+const MOST_CHARACTERS = 65_536;
+
 /** A string that may lack its end, with the colon that makes it a name; a number; or a bracket. */
 const jsonToken = /"((?:[^"\\]|\\.)*)("?)(\s*:)?|-?\d[\d.]*|[[\]{}]/gs;
 /** Each has three groups: the text before the value, the name within that text, and the value. */
@@ -17,10 +20,11 @@ const fieldForms = [
 const sentence = /^\p{L}[\p{L}']*( [\p{L}\d'(),]+)+[.!]?$|^(required|invalid|missing)$/iu;
 
 /**
- * A body with `***` for the value of each secret field. All else stays as it was written, and the body may be cut short.
+ * The start of a body, with `***` for the value of each secret field. All else stays as it was written.
  * @param isRefusal a refusal lists its complaints by field, as in `{"password": "is too short"}`, and these stay
  */
-export function maskedDocument(body: string, isRefusal = false, onSecret?: (value: string) => void): string {
+export function maskedDocument(document: string, isRefusal = false, onSecret?: (value: string) => void): string {
+  const body = document.slice(0, MOST_CHARACTERS);
   const hides = (name: string, value: string): boolean => {
     const isSecret = isSecretField(name, value) && !(isRefusal && sentence.test(value));
     if (isSecret) onSecret?.(value);
