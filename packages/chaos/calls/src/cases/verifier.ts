@@ -1,7 +1,7 @@
 import { runInvariant } from '@qflow/systems';
 import { storedIn } from '../effects/compare.ts';
 import { recordedIn } from '../harness/execution.ts';
-import type { Harness, Reference } from '../harness/harness.ts';
+import { callsOf, type Harness, type Reference } from '../harness/harness.ts';
 import { exchangeOf, NotServed } from '../harness/requester.ts';
 import { type Alarm, causeOf, compared } from './alarm.ts';
 import type { Attempt, Case } from './case.ts';
@@ -162,17 +162,17 @@ export class Verifier {
     const { requester, recorder, application } = this.#harness;
     const { hasBackground, withinMs } = requester;
     if (alarm.rule === 'minor-difference' || alarm.rule === 'response-in-race' || alarm.rule === 'both-won') return 0;
+    // A recording has many findings. Where no worker takes a request up, only a pool or a cache heals by itself.
+    const isFinal =
+      recordedIn(this.plain.scenario) !== undefined &&
+      !recorder.mayLeaveWork(callsOf(this.plain)) &&
+      !['no-recovery', 'stale-read'].includes(alarm.rule);
+    if (isFinal && application.requests.promises?.within === undefined) return SHORT_WAIT_MS;
     if (this.#waitedOut.has(causeOf(alarm)))
       return Math.min(
         withinMs,
         Math.max(2 * this.#slowestRepairMs, 2 * recorder.periodMs(), rules[alarm.rule].mayHeal ? SHORT_WAIT_MS : 0),
       );
-    // A recording has many findings. Without workers, only a pool or a cache heals by itself.
-    const isFinal =
-      recordedIn(this.plain.scenario) !== undefined &&
-      !requester.hasWorkers &&
-      !['no-recovery', 'stale-read', 'lost-job'].includes(alarm.rule);
-    if (isFinal) return application.requests.promises?.within ?? SHORT_WAIT_MS;
     const mayHeal = hasBackground || rules[alarm.rule].mayHeal || application.requests.promises?.within !== undefined;
     return mayHeal ? withinMs : SHORT_WAIT_MS;
   }

@@ -82,12 +82,7 @@ export class Requester {
   /** Whether anything works while no request runs. */
   get hasBackground(): boolean {
     const hasJobs = [...this.#profiles.values()].some(({ jobs }) => jobs.length > 0);
-    return hasJobs || this.hasWorkers;
-  }
-
-  /** Whether a worker or a poller may take up the work that a request has left. */
-  get hasWorkers(): boolean {
-    return this.#recorder.periodMs() > 0 || this.#application.services.some(({ role }) => role === 'worker');
+    return hasJobs || this.#recorder.periodMs() > 0 || this.#application.services.some(({ role }) => role === 'worker');
   }
 
   /** The silence in which the first use of an operation is watched for jobs. */

@@ -1,4 +1,5 @@
 import type { CallTap, Service, TapReading, TracedCall, Trap, WorkloadRun } from '@qflow/core';
+import { traitsOf } from '@qflow/protocols';
 import { ObservedWrites } from './observed-writes.ts';
 import { isSameTable, keyOf, type Point } from './point.ts';
 
@@ -38,6 +39,7 @@ export class Recorder {
   readonly #occurrences = new Map<string, number>();
   readonly #durableCalls = new Map<string, Point>();
   readonly #idleWrites = new Set<string>();
+  #idleCalls: readonly Point[] = [];
   #hasTrap = false;
   #activeAtMs = 0;
   #respondedAtNs = Number.POSITIVE_INFINITY;
@@ -79,6 +81,16 @@ export class Recorder {
     this.#durableCalls.clear();
   }
 
+  /** Whether these calls have a job, or write where a worker or a poller looks. A script or a function may look anywhere. */
+  mayLeaveWork(calls: readonly Point[]): boolean {
+    const sees = (poll: Point, { dependency, writes }: Point): boolean =>
+      poll.dependency === dependency &&
+      (!traitsOf(poll.protocol).hasTransactions ||
+        (poll.mayWrite && poll.touches.length === 0) ||
+        poll.touches.some((table) => writes.some((one) => isSameTable(one, table))));
+    return calls.some((call) => call.isOfJob || (call.isDurable && this.#idleCalls.some((poll) => sees(poll, call))));
+  }
+
   isWrittenWhileIdle(table: string): boolean {
     return [...this.#idleWrites].some((one) => isSameTable(one, table));
   }
@@ -109,6 +121,7 @@ export class Recorder {
     if (roundsLeft > 1 && this.trace.filter(({ isBlocking, isEmpty }) => isBlocking && !isEmpty).length > BACKLOG)
       return this.listenWhileIdle(roundsLeft - 1);
     this.#joinReplicas(workers);
+    this.#idleCalls = [...this.trace, ...this.reading.open.map((call) => this.#pointOf(call))];
     // The last jobs of earlier requests may fall into the first moments.
     const firstHalfMs = beganMs + IDLE_MS.least / 2;
     for (const point of this.trace.filter((one) => isRepeated(one) && one.startNs / 1e6 > firstHalfMs)) {

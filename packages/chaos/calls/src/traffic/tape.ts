@@ -69,7 +69,8 @@ export async function recordTape(
     const respondedMs = recorder.nowMs;
     if (!requester.hasBackground || !recorder.trace.some(({ isDurable }) => isDurable))
       return recorder.rest(QUIET_MS.withoutJobs);
-    await recorder.rest(quietsMs.get(endpoint) ?? requester.listensMs);
+    await recorder.rest(quietsMs.get(endpoint) ?? QUIET_MS.withJobs);
+    if (!quietsMs.has(endpoint) && recorder.mayLeaveWork(recorder.trace)) await recorder.rest(requester.listensMs);
     const ends = recorder.trace.flatMap(({ isOfJob, endNs }) => (isOfJob ? endNs! / 1e6 : []));
     const gapsMs = ends.map((endMs, at) => Math.max(QUIET_MS.withJobs, 2 * (endMs - (ends[at - 1] ?? respondedMs))));
     const periodMs = 1.2 * recorder.periodMs(recorder.trace.filter(({ isBlocking }) => !isBlocking));
