@@ -103,7 +103,7 @@ export function settingsOf(options: ChaosOptions): ChaosTestConfig {
 
 /** Whether the caller has wired the run by hand, as earlier releases demanded. Such options are used as they are. */
 export const isComplete = (options: ChaosOptions): boolean =>
-  options.baseline === undefined &&
+  Object(options).baseline === undefined &&
   z
     .object({
       environment: z.object({}),
