@@ -39,4 +39,6 @@ export interface Case {
   attempt(): Promise<Attempt | null>;
   /** Takes more fault-free samples, before a failure is believed. */
   relearn(): Promise<void>;
+  /** Takes one more after the failure has repeated, since a value that follows the clock may have moved on. */
+  readonly recheck?: () => Promise<void>;
 }

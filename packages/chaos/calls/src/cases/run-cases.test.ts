@@ -11,7 +11,7 @@ import { runCases } from './run-cases.ts';
 /** Each script gives the attempts of one case: `x` fails, `.` holds, and any other misses its call. */
 async function historyOf(
   scripts: readonly string[],
-  { selection, learnsMask }: { selection?: CaseSelection; learnsMask?: true } = {},
+  { selection, learnsMask }: { selection?: CaseSelection; learnsMask?: 'relearn' | 'recheck' } = {},
 ) {
   const events: object[] = [];
   const masks = new Masks();
@@ -39,7 +39,8 @@ async function historyOf(
             : [];
         return next === 'x' || next === '.' ? { event: `cut ${place}`, alarms, lanes: [], steps: [] } : null;
       },
-      relearn: async () => learnsMask && masks.hideRows(added('lines')),
+      relearn: async () => undefined,
+      ...(learnsMask && { [learnsMask]: async () => masks.hideRows(added('lines')) }),
     };
   });
   await runCases(
@@ -77,7 +78,12 @@ test('a failure that does not repeat is a warning', async () => {
 });
 
 test('a failure that goes away with a new mask is none', async () => {
-  expect(outcomesOf(await historyOf(['x..'], { learnsMask: true }))).toEqual(['held']);
+  expect(outcomesOf(await historyOf(['x..'], { learnsMask: 'relearn' }))).toEqual(['held']);
+});
+
+test('a repeated failure is none if the runs without a fault have changed meanwhile, and it then goes away', async () => {
+  expect(outcomesOf(await historyOf(['xx.'], { learnsMask: 'recheck' }))).toEqual(['held']);
+  expect(outcomesOf(await historyOf(['xxxx'], { learnsMask: 'recheck' }))).toEqual(['failed']);
 });
 
 test('a call that is never met leaves the experiment inconclusive, also in the repeat of a failure', async () => {

@@ -71,7 +71,7 @@ async function runCase(
 ): Promise<readonly string[]> {
   const first = await reached(context, one);
   const isKnown = first === null || first.alarms.every((alarm) => findings.has(idOf(sightingOf(one, first, alarm))));
-  const counted = isKnown ? first : await repeated(context, one, first);
+  const counted = isKnown ? first : await confirmed(context, one, first);
   if (first === null || counted === null) {
     end({ ...one.result, outcome: 'not-reached' });
     return [];
@@ -93,6 +93,17 @@ async function reached({ run: { cluster, signal } }: Context, one: Case): Promis
     if (attempt !== null) return { ...attempt, time, durationMs: (cluster.clock.nowNs() - time) / 1e6 };
   }
   return null;
+}
+
+/** A failure stands only if the runs without a fault are still as they were. */
+async function confirmed(context: Context, one: Case, first: Timed): Promise<Timed | null> {
+  const counted = await repeated(context, one, first);
+  if (!counted?.alarms.some(({ rule, mismatch }) => mismatch !== undefined && !onlyWarns(rule))) return counted;
+  const { version } = context.masks;
+  await one.recheck?.();
+  if (context.masks.version === version) return counted;
+  const again = await reached(context, one);
+  return again === null || again.alarms.length === 0 ? again : repeated(context, one, again);
 }
 
 /** A new cause counts if two of up to three attempts have it. A failure that neither repeats nor is explained by new masks is a warning. */

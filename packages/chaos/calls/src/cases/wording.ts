@@ -141,7 +141,7 @@ export function excuseOf(alarm: Alarm): string | undefined {
   if (rule === 'minor-difference' || rule === 'repeated-message')
     return `Only a warning, since ${excuses[rule === 'minor-difference' ? alarm.excuse : 'name']}. To fail on it, add under "target": compare: ${listOf(mismatch)}`;
   if (mismatch === undefined || onlyWarns(rule) || rule === 'both-accepted') return undefined;
-  const ways = rule === 'half-done' ? [{ missing: [], extra: alarm.left }, mismatch] : [mismatch];
+  const ways = rule === 'half-done' ? [mismatch, { missing: [], extra: alarm.left }] : [mismatch];
   const unread = ways.find((one) => linesIn(one).length > 0 && !linesIn(one).some(isRead));
   return unread && `No read shows this difference. If it does no harm, add under "target": ignore: ${listOf(unread)}`;
 }

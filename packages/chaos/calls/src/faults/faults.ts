@@ -40,8 +40,13 @@ export async function runFaults(harness: Harness, operation: ItemOperation): Pro
   await findLateWrites(harness, verifier!.plain);
 }
 
-const checked = ({ model, verifier }: FaultContext, cases: readonly Unchecked[]): readonly Case[] =>
-  cases.map((one) => ({ relearn: model.relearn, ...one, attempt: verifier.checked(one.attempt, true) }));
+const checked = ({ harness, model, verifier }: FaultContext, cases: readonly Unchecked[]): readonly Case[] =>
+  cases.map((one) => ({
+    relearn: model.relearn,
+    recheck: () => harness.extend(model.plain, 1),
+    ...one,
+    attempt: verifier.checked(one.attempt, true),
+  }));
 
 /** The single faults of a recorded request. A series could open a circuit breaker for the next endpoint. */
 export async function faultsOfRecorded(

@@ -13,6 +13,7 @@ export interface Orders {
   readonly callsAsSecond: readonly (readonly Point[])[];
   expected(): Expected;
   relearn(): Promise<void>;
+  recheck(): Promise<void>;
 }
 
 const nameOf = (order: readonly number[]): string =>
@@ -69,6 +70,7 @@ export async function learnOrders(harness: Harness, pair: Pair): Promise<Orders>
         ofFirst.filter((table) => ofSecond.includes(table)).join(', ') || [...ofFirst, ...ofSecond].sort().join(', '),
       isOfUnpausedJob: ({ fact }) => unpaused.some((call) => isWrittenBy(fact, call)),
     }),
+    recheck: () => harness.extend(references[0]!, 1),
     async relearn() {
       for (const reference of references) await harness.extend(reference, 2);
     },

@@ -63,7 +63,7 @@ export async function runRaces(harness: Harness, operation: ItemOperation): Prom
 
 /** @param lanes the requests that are held */
 export function casesOfPair(context: Context, pair: Pair, orders: Orders, lanes: readonly (0 | 1)[]): readonly Case[] {
-  const { calls, relearn } = orders;
+  const { calls, relearn, recheck } = orders;
   const { follows } = pair.requests[1]!;
   const requests = pair.requests.map((request, index) =>
     caseRequest(context, request, calls[index]!, async () => {
@@ -88,6 +88,7 @@ export function casesOfPair(context: Context, pair: Pair, orders: Orders, lanes:
           isEquivalent: rank === null,
           attempt: context.verifier.checked(() => race(context, { pair, held, point, action, calls }, orders), false),
           relearn,
+          recheck,
         };
       }),
     );

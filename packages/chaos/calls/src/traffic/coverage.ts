@@ -17,6 +17,11 @@ export class Coverage {
     return this.#results.get(name)!.outcome;
   }
 
+  lineOf(name: string): string {
+    const { outcome, why } = this.#results.get(name)!;
+    return `${outcome}: ${name}${why === undefined ? '' : ` (${why})`}`;
+  }
+
   /** @param cause holds unless it is tested */
   plan(name: string, requests: number, cause: 'skip' | 'not-selected' | 'no-time'): void {
     this.#record({ name, requests, cases: 0, outcome: 'skipped', cause });

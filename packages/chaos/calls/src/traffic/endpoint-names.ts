@@ -4,6 +4,7 @@ import type { Change } from '../state/stores.ts';
 import { isSameTable } from '../trace/point.ts';
 
 const LONGEST_VALUE = 100;
+const MOST_SEEDS = 10_000;
 const MOST_VALUES = 200_000;
 
 export function jsonIn(body: Buffer | string): Record<string, unknown> | undefined {
@@ -68,10 +69,20 @@ function operationIn(request: HttpRequest): string {
 export class EndpointNames {
   readonly #tablesOfValues = new Map<string, Set<string>>();
 
-  learn(changes: readonly Change[]): void {
+  /** Of the data before the traffic, only codes such as `DISK_GB` count: its plain words may name resources and actions. */
+  learnSeeds(rows: readonly Change[]): void {
+    this.learn(rows.slice(0, MOST_SEEDS), /\d|^[A-Z_-]+$/);
+  }
+
+  learn(changes: readonly Change[], wanted = /./): void {
     for (const { table, before, after } of changes) {
       for (const value of Object.values(jsonIn(after ?? before!) ?? {})) {
-        if (typeof value !== 'string' || value.length > LONGEST_VALUE || this.#tablesOfValues.size >= MOST_VALUES)
+        if (
+          typeof value !== 'string' ||
+          !wanted.test(value) ||
+          value.length > LONGEST_VALUE ||
+          this.#tablesOfValues.size >= MOST_VALUES
+        )
           continue;
         this.#tablesOfValues.set(value, (this.#tablesOfValues.get(value) ?? new Set<string>()).add(table));
       }

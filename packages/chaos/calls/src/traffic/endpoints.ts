@@ -18,6 +18,12 @@ export type Write = Exchange & { readonly response: Verdict };
 export const isSuccess = (exchange: Exchange): exchange is Write =>
   typeof exchange.response !== 'string' && exchange.response.status < 400;
 
+const writtenByMost = (exchanges: readonly Exchange[]): readonly string[] =>
+  groupsOf(
+    exchanges.flatMap(({ writes }) => writes),
+    String,
+  ).flatMap((same) => (same.length > exchanges.length / 2 ? same[0]! : []));
+
 /** A recording, with the meaning of its requests. */
 export class Traffic {
   readonly tape: readonly Exchange[];
@@ -29,17 +35,20 @@ export class Traffic {
 
   constructor(tape: readonly Exchange[]) {
     this.tape = tape;
-    const reads = tape.filter(({ isRead }) => isRead);
-    const countOf = (table: string): number => reads.filter(({ writes }) => writes.includes(table)).length;
-    this.#writtenByReads = [...new Set(reads.flatMap(({ writes }) => writes))].filter(
-      (table) => countOf(table) > reads.length / 2,
-    );
+    const changed = [...new Set(tape.flatMap(({ changes }) => changes.map(({ table }) => table)))];
+    // Such a statement is like CREATE TABLE IF NOT EXISTS.
+    const withoutEffect = writtenByMost(tape).filter((table) => !changed.some((one) => isSameTable(one, table)));
+    this.#writtenByReads = [
+      ...writtenByMost(tape.filter(({ isRead }) => isRead)),
+      ...(changed.length > 0 ? withoutEffect : []),
+    ];
     const groups = groupsOf(
       tape.filter(({ isRead }) => !isRead),
       ({ endpoint }) => endpoint,
     );
     const onlyQueries = (group: readonly Exchange[]): boolean =>
-      group.some(isSuccess) && group.every((one) => this.#onlyQueries(one));
+      group.some((one) => this.#onlyQueries(one)) &&
+      group.every((one) => this.#onlyQueries(one) || (!isSuccess(one) && one.changes.length === 0));
     this.queries = groups.filter(onlyQueries).map(([first]) => first!.endpoint);
     const costOf = ({ sample }: Endpoint): number =>
       (sample?.tookMs ?? 0) / (sample !== undefined && (sample.commits > 1 || sample.hasChangedFiles) ? 4 : 1);
@@ -106,9 +115,11 @@ export class Traffic {
   /** Requests to one path that share no table are different operations. */
   #endpointsOf(exchanges: readonly Exchange[]): readonly Endpoint[] {
     const { endpoint: name } = exchanges[0]!;
-    const ranked = exchanges
-      .filter(this.isWrite)
-      .sort((one, other) => this.tablesOf(other).length - this.tablesOf(one).length);
+    const writes = exchanges.filter(this.isWrite);
+    const clean = writes.filter(({ response }) => !response.reportsError);
+    const ranked = (clean.length > 0 ? clean : writes).sort(
+      (one, other) => this.tablesOf(other).length - this.tablesOf(one).length,
+    );
     const shares = (one: Exchange, other: Exchange): boolean =>
       this.tablesOf(one).some((table) => this.tablesOf(other).includes(table));
     const samples = ranked.slice(0, 1);

@@ -93,3 +93,11 @@ test('requests to one path that share no table are two endpoints', () => {
     ['POST /rpc [notes]', 1],
   ]);
 });
+
+test('a statement that every request makes, and that changes nothing, turns no query into a write', () => {
+  const { tape } = trafficOf('POST /get 200 ?teams', 'POST /add 200 +teams:1');
+
+  expect(new Traffic(tape.map((one) => ({ ...one, writes: ['versions', ...one.writes] }))).queries).toEqual([
+    'POST /get',
+  ]);
+});

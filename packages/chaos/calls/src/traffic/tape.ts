@@ -61,6 +61,7 @@ export async function recordTape(
   const { run, application, recorder, requester, stores } = harness;
   const tape: Exchange[] = [];
   const names = new EndpointNames();
+  names.learnSeeds(await stores.take());
   const quietsMs = new Map<string, number>();
   let before = await timeline.checkpoint();
 

@@ -98,7 +98,7 @@ class TrafficRun {
       run.onCase(endpoint.name, place + 1, chosen.length);
       const due = meetings.filter((candidates) => this.#isDue(candidates, endpoint, chosen.slice(place + 1)));
       await this.#guarded(endpoint.name, () => this.#test(endpoint, due));
-      run.tell?.(`[${place + 1}/${chosen.length}] ${this.#coverage.outcomeOf(endpoint.name)}: ${endpoint.name}`);
+      run.tell?.(`[${place + 1}/${chosen.length}] ${this.#coverage.lineOf(endpoint.name)}`);
     }
     await this.#findLateWrites();
     await this.#kill();

@@ -15,6 +15,8 @@ function traitsOf(sighting: Sighting): readonly string[] {
   const damage = damageIn(sighting);
   const dependency = isRace(sighting) ? '' : (point?.dependency ?? '');
   const table = isRace(sighting) ? '' : (point?.writes[0] ?? point?.touches[0] ?? '');
+  // Each commit of one preparation leaves a little more.
+  if (alarm.rule === 'minor-difference' && alarm.excuse === 'retry') return [...operations, alarm.excuse];
   switch (alarm.rule) {
     case 'unrepeated':
       return [idOf({ ...sighting, alarm: alarm.failure })];

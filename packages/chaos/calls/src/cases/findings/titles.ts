@@ -59,7 +59,7 @@ export const titles: Readonly<
   'single-use-command': ['minor', () => 'a command of "before" cannot run twice'],
   'half-done-across-systems': [
     'minor',
-    ({ who, what }) => `${who} fails between two systems, and leaves its change of ${what} unfinished`,
+    ({ who, what }) => `${who} fails between two steps, and leaves its change of ${what} unfinished`,
   ],
   'repeated-message': ['minor', ({ who, what }) => `${who} calls ${what} twice`],
   'late-job': ['minor', ({ race }) => `a job sees the other request in ${race}`],
