@@ -46,6 +46,12 @@ export async function runCases(context: Context, all: readonly Case[], part?: Pa
   await findings.locate();
 }
 
+/** Records cases that run later, if at all. Until then none of their findings counts as fixed. */
+export function skipCases(context: Context, all: readonly Case[], endpoint: string): void {
+  for (const { result } of selected(named(all, endpoint), context.run.selection))
+    context.record(caseEvents.case, result);
+}
+
 function named(cases: readonly Case[], endpoint?: string): readonly Planned[] {
   const identities = identitiesOf(cases, endpoint);
   return cases.map((one, place) => {

@@ -1,7 +1,7 @@
 import type { Case } from '../cases/case.ts';
 import { isCaseOf } from '../cases/case-id.ts';
 import { Findings } from '../cases/findings/findings.ts';
-import { runCases } from '../cases/run-cases.ts';
+import { runCases, skipCases } from '../cases/run-cases.ts';
 import { Masks } from '../effects/masks.ts';
 import type { Harness } from '../harness/harness.ts';
 import { NotServed } from '../harness/requester.ts';
@@ -152,6 +152,7 @@ class TrafficRun {
     const allowed = meetings.map((candidates) => candidates.filter((one) => this.#mayRace(one)));
     const plan = await planEndpoint(this.#recording, endpoint, allowed, this.#options.suites);
     await this.#runCases(name, plan.cases);
+    skipCases(harness, plan.kills, name);
     await controlAfterCases(harness, plan.plain);
     harness.tellUnsteadyRows();
     this.#coverage.end(name, 'passed');
