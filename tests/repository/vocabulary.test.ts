@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { qflowExtension, qflowParts } from '@qflow/plugin';
+import { protocols } from '@qflow/protocols';
 import { expect, test } from 'vitest';
 import { root } from '../workspaces.ts';
 
@@ -24,20 +25,30 @@ function namesQflow(line: string): boolean {
   return terms.test(words) || /\.(blocks|documents)\b/.test(line) || names.some((name) => line.includes(`'${name}'`));
 }
 
-test.each(['core', 'host', 'environments'])('%s names nothing that only Qflow has', (place) => {
+function linesOf(place: string, isWanted: (line: string) => boolean): readonly string[] {
   const directory = join(root, 'packages/chaos', place, 'src');
   const files = readdirSync(directory, { recursive: true, encoding: 'utf8' }).filter(
     (file) => file.endsWith('.ts') && !exempt.test(file),
   );
-  const found = files.flatMap((file) =>
+  expect(files.length).toBeGreaterThan(50);
+  return files.flatMap((file) =>
     readFileSync(join(directory, file), 'utf8')
       .split('\n')
-      .filter((line) => namesQflow(line) && !readsReleasedFormat.test(line))
+      .filter(isWanted)
       .map((line) => `${file}: ${line.trim()}`),
   );
+}
 
-  expect(files.length).toBeGreaterThan(50);
+test.each(['core', 'host', 'environments'])('%s names nothing that only Qflow has', (place) => {
+  const found = linesOf(place, (line) => namesQflow(line) && !readsReleasedFormat.test(line));
+
   expect(found, 'move these to packages/qflow/plugin').toEqual([]);
+});
+
+test('calls names no protocol', () => {
+  const found = linesOf('calls', (line) => protocols.some(({ name }) => line.includes(`'${name}'`)));
+
+  expect(found, 'use traitsOf').toEqual([]);
 });
 
 test.each(['SeatControl', 'LASTING_LIARS', "name === 'flows'", "needs.includes('byzantine.lie')", 'disks.blocks'])(

@@ -143,5 +143,8 @@ export function excuseOf(alarm: Alarm): string | undefined {
   if (mismatch === undefined || onlyWarns(rule) || rule === 'both-accepted') return undefined;
   const ways = rule === 'half-done' ? [mismatch, { missing: [], extra: alarm.left }] : [mismatch];
   const unread = ways.find((one) => linesIn(one).length > 0 && !linesIn(one).some(isRead));
-  return unread && `No read shows this difference. If it does no harm, add under "target": ignore: ${listOf(unread)}`;
+  return (
+    unread &&
+    `The reads that were sent do not show this. If it does no harm, add under "target": ignore: ${listOf(unread)}`
+  );
 }

@@ -221,3 +221,18 @@ test.each(['races', 'calls'] as const)(
     expect(rules).toEqual([]);
   },
 );
+
+test.each([
+  ['uses', WARNING],
+  ['adds again', 'no-serial-order'],
+])('the loser of a race leaves a row that its retry %s: %s', async (use, rule) => {
+  const { rules } = await simulate('races', {
+    async spend({ db, id, value }) {
+      await db.insert('tags', use === 'uses' ? { id: value } : { value });
+      const { cents } = (await db.select('cards', id))!;
+      return (await db.update('cards', id, (row) => row.cents === cents && { cents: cents - 10 })) ? 200 : 409;
+    },
+  });
+
+  expect(rules).toEqual([rule]);
+});

@@ -1,11 +1,13 @@
 import type { ItemOperation } from '@qflow/systems';
+import { type Alarm, minorAlarm } from '../cases/alarm.ts';
 import type { Attempt, Case } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
 import { caseRequest } from '../cases/request.ts';
 import { onlyWarns } from '../cases/rules.ts';
 import { runCases } from '../cases/run-cases.ts';
 import { Verifier } from '../cases/verifier.ts';
-import { LETTERS } from '../harness/execution.ts';
+import type { Line } from '../effects/masks.ts';
+import { type Execution, LETTERS } from '../harness/execution.ts';
 import type { Harness } from '../harness/harness.ts';
 import { NotServed } from '../harness/requester.ts';
 import { subjectsFor } from '../harness/subjects.ts';
@@ -14,7 +16,7 @@ import { survey } from '../sight/survey.ts';
 import { brief } from '../trace/point.ts';
 import { holdsAt } from './holds.ts';
 import { type Interleaving, interleave, type Schedule } from './interleave.ts';
-import { judgeState, judgeStatuses } from './oracle.ts';
+import { type Expected, judgeState, judgeStatuses } from './oracle.ts';
 import { learnOrders, type Orders } from './orders.ts';
 import { type Pair, pairsOf } from './pairs.ts';
 
@@ -110,16 +112,7 @@ async function race(
   const ofResponses = judgeStatuses({ replies }, expected);
   const ofState = ofResponses.some(({ rule }) => rule === 'hang')
     ? []
-    : await verifier.untilRight(async () =>
-        judgeState(
-          {
-            replies,
-            lines: harness.linesOf(await execution.observe()),
-            responses: harness.linesOf(execution.responses()),
-          },
-          expected,
-        ),
-      );
+    : await judgeEnd({ harness, verifier }, execution, expected);
   const names = pair.names.map((name, index) => `${LETTERS[index]} (${name})`);
   const { servers } = harness.requester;
   return {
@@ -130,4 +123,31 @@ async function race(
     ),
     steps: interleaving.steps,
   };
+}
+
+/** The loser of a race may leave rows that its retry uses, such as an empty cart. */
+async function judgeEnd(
+  { harness, verifier }: Omit<Context, 'waits'>,
+  execution: Execution,
+  expected: Expected,
+): Promise<readonly Alarm[]> {
+  const { replies } = execution;
+  const look = async () =>
+    judgeState(
+      { replies, lines: harness.linesOf(await execution.observe()), responses: harness.linesOf(execution.responses()) },
+      expected,
+    );
+  const alarms = await verifier.untilRight(look);
+  const [first] = alarms;
+  const loser = replies.findIndex((reply) => reply?.kind !== 'accepted');
+  if (first?.rule !== 'no-serial-order' || loser < 0) return alarms;
+  const { mismatch, comparedWith } = first;
+  const grader = expected.graderFor({ after: 'race', outcomes: [] });
+  const isLeftover = ({ fact }: Line): boolean => fact.kind === 'added' || fact.kind === 'shared';
+  if (mismatch.missing.length > 0 || !mismatch.extra.every((line) => isLeftover(line) && !grader.isInsistedOn(line)))
+    return alarms;
+  const { kind } = await execution.send(loser);
+  await execution.rest([loser]);
+  const isHealed = kind === 'accepted' && (await look()).every(({ rule }) => onlyWarns(rule));
+  return isHealed ? [minorAlarm('retry', mismatch, comparedWith)] : alarms;
 }

@@ -27,7 +27,7 @@ export async function storesOf(application: Application, cluster: Cluster) {
     if (!(protocol in rewinders) || traffic.some((link) => nodes.includes(link.from) && link.protocol === protocol))
       continue;
     if (nodes.length > 1) throw cannotRewind(name, 'it has several nodes; start one');
-    if (hasData === false && !traitsOf(protocol).usuallyCaches)
+    if (hasData === false)
       throw cannotRewind(name, 'its data may be older than the run; start it in {data}, or use a preset');
     stores.push({ name, protocol });
   }

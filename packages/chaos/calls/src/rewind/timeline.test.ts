@@ -139,6 +139,7 @@ test('a file beyond the bound is named, and earlier checkpoints still serve', as
 
 test.each([
   [{ protocol: 'redis', external: true }, {}, 'db cannot be rewound: the run has not created it'],
+  [{ protocol: 'redis', hasData: false }, {}, 'db cannot be rewound: its data may be older than the run'],
   [{ protocol: 'postgres', hasData: false }, {}, 'db cannot be rewound: its data may be older than the run'],
   [{}, { attached: { nodes: 2 } }, 'an attached system cannot be rewound'],
 ] as const)('data of others is refused before any connection: %j %j', async (db, target, line) => {

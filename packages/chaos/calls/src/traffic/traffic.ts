@@ -166,8 +166,9 @@ class TrafficRun {
       onResult: (result, { requests = [] }) => {
         this.#cases += 1;
         this.#coverage.count(endpoint, result);
-        const names = requests.length > 0 ? requests.map(({ name }) => name) : [endpoint];
-        if (result.outcome === 'failed') for (const name of names) this.#coverage.end(name, 'failed');
+        // A partner that has had no cases of its own stays untested.
+        const partners = requests.map(({ name }) => name).filter((name) => this.#coverage.outcomeOf(name) === 'passed');
+        if (result.outcome === 'failed') for (const name of [endpoint, ...partners]) this.#coverage.end(name, 'failed');
       },
     });
   }

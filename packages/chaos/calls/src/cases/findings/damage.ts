@@ -30,8 +30,12 @@ export function damageIn({ alarm: { mismatch } }: Sighting): readonly Damage[] {
 }
 
 function columnsOf(expected: Line | undefined, found: Line | undefined): readonly string[] {
+  // From one checkpoint, every value but an id or a time is the same in each run.
+  const isRewound = Boolean((expected ?? found)!.fact.row);
   const tells = (text = ''): boolean =>
-    labelsIn(text).length > 0 || (text.startsWith(STEP) && Number.isFinite(Number(text.slice(STEP.length))));
+    (isRewound && /^[^<#*]+$/.test(text)) ||
+    labelsIn(text).length > 0 ||
+    (text.startsWith(STEP) && Number.isFinite(Number(text.slice(STEP.length))));
   return (
     pathsThatDiffer(expected, found)
       .filter((path) => tells(expected?.fields.get(path)) || tells(found?.fields.get(path)))

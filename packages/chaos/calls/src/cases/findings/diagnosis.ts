@@ -1,4 +1,6 @@
 import type { Consequence } from '@qflow/core';
+import { traitsOf } from '@qflow/protocols';
+import { isSent } from '../../effects/roles.ts';
 import { brief } from '../../trace/point.ts';
 import { onlyWarns, rules } from '../rules.ts';
 import { damageIn, isAmong, isDoubled, isLaggingCount, isLostUpdate, isOrphaned, lastWriter } from './damage.ts';
@@ -43,7 +45,7 @@ function particular(sighting: Sighting, uncaught: string | undefined): Partial<D
   const isStray =
     alarm.rule === 'half-done' &&
     alarm.left.length > 0 &&
-    alarm.left.every(({ fact }) => fact.kind === 'added' && fact.store?.protocol !== 'http');
+    alarm.left.every(({ fact }) => fact.kind === 'added' && !isSent(fact));
   // A row whose counterpart is the change of another row, such as an order without its debit, is more than a leftover.
   return isStray && damageIn(sighting).every(({ kind }) => kind === 'missing') ? { consequence: 'leftover' } : {};
 }
@@ -82,11 +84,12 @@ function cureOfRace(sighting: Sighting): Partial<Diagnosis> {
   const { point, alarm } = sighting;
   const damage = damageIn(sighting);
   const { protocol } = decisiveCalls(sighting)[0]?.call ?? point ?? {};
-  if (protocol === 'redis')
+  const traits = protocol && traitsOf(protocol);
+  if (traits?.usuallyCaches)
     return {
       cure: 'Check and write in one step: one command such as INCRBY or SET NX, a script, or WATCH with MULTI.',
     };
-  if (protocol === 'http')
+  if (traits?.effect === 'sends')
     return { cure: 'Claim the work with a conditional write before this call, or send an idempotency key with it.' };
   if (isOrphaned(sighting))
     return { cure: 'Add a foreign key, so that the database refuses or deletes a row whose parent is gone.' };
