@@ -6,7 +6,7 @@ import type {
   MeasuredMetric,
   ResilientBehavior,
 } from '@qflow/core';
-import { byCause, categoriesOf } from '@qflow/core';
+import { categoriesOf, findingsIn } from '@qflow/core';
 import { caseCounts } from './cases/coverage.ts';
 import { counted } from './quantities.ts';
 
@@ -41,13 +41,13 @@ export const isOfApplication = ({ checks, accepted = [] }: ExperimentResult): bo
   [...checks, ...accepted].some(({ name }) => name === 'lives' || name === 'recovers');
 
 /** `2 warnings`, `1 accepted failure`; nothing for none. */
-export const remarkCounts = (details: readonly ExperimentResult[]): readonly string[] =>
-  (
-    [
-      [details.flatMap(({ warnings = [] }) => warnings.flatMap(byCause)).length, 'warning'],
-      [details.flatMap(({ accepted = [] }) => accepted).length, 'accepted failure'],
-    ] as const
-  ).flatMap(([count, noun]) => (count === 0 ? [] : counted(count, noun)));
+export function remarkCounts(details: readonly ExperimentResult[]): readonly string[] {
+  const findings = findingsIn(details);
+  return Object.entries({ warning: 'warning', accepted: 'accepted failure' }).flatMap(([status, noun]) => {
+    const count = findings.filter((one) => one.status === status).length;
+    return count === 0 ? [] : counted(count, noun);
+  });
+}
 
 /** What went wrong at the front; those of one verdict stay in their order. */
 export const worstFirst = (details: readonly ExperimentResult[]): readonly ExperimentResult[] =>
