@@ -53,9 +53,14 @@ function fullLines(finding: FindingWithEvidence, options: Options): readonly str
   const told = (lines: readonly string[]) => lines.flatMap((line) => paragraph(line, options.width));
   const labelled = (texts: Readonly<Record<string, string | undefined>>) =>
     told(Object.entries(texts).flatMap(([label, text]) => (text === undefined ? [] : `${label}: ${text}`)));
+  // The line of the verdict names only the first failed check.
+  const isFirst = check === detail.checks.find(({ verdict }) => verdict === 'fail');
   const body =
     ofCase === undefined && status === 'new'
-      ? told([`fail: ${detail.id}`, ...storyLines(detail, check)])
+      ? told([
+          `fail: ${detail.id}${isFirst ? '' : ` ${check.name}: ${readable(summary)}`}`,
+          ...storyLines(detail, check),
+        ])
       : [
           ...told([
             `${word} ${detail.id} ${check.name}: ${readable(summary)}${ofCase ? ` (${extentOf(finding)})` : ''}`,

@@ -34,7 +34,7 @@ function row(finding: FindingWithEvidence, hrefOf: HrefOf, isAlone: boolean): Ma
   const [ofCase] = findingsOf(check);
   const { done, seen } = storyOfCheck(detail, check);
   const { requests, logs } = trailOf(check);
-  const labelled = Object.entries({ Cure: cure, Note: excuse, 'Accepted because': why });
+  const labelled = Object.entries({ Cure: cure, Note: excuse, Accepted: why });
   const gist = ofCase === undefined ? `${seen} ${done}` : (placeTexts(finding)[0] ?? extentOf(finding));
   return markup`<details${isAlone && ofCase ? markup` open` : ''}><summary><span><span class="verdict ${tones[status]}">${status}</span> ${consequenceWords[consequence]}</span>
 <span><b>${title}</b> <small>${gist}</small></span></summary>
