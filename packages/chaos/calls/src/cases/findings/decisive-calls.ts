@@ -22,6 +22,9 @@ export function decisiveCalls(sighting: Sighting): readonly Step[] {
       writes[0]
     );
   };
+  // Some applications begin each request with CREATE TABLE IF NOT EXISTS.
+  const hasLeft = ({ call }: Step) =>
+    call?.isDurable && (sighting.requests === undefined || !/^create /.test(call.shape));
   const found = isRace(sighting)
     ? [
         ...deadlockIn(sighting),
@@ -30,6 +33,6 @@ export function decisiveCalls(sighting: Sighting): readonly Step[] {
         faulted,
         writeIn(after.filter((step) => step.lane !== lane)),
       ]
-    : [faulted, before.findLast((step) => step !== faulted && step.call?.isDurable), writeIn(after)];
+    : [faulted, before.findLast((step) => step !== faulted && hasLeft(step)), writeIn(after)];
   return [...new Set(found.filter((step) => step !== undefined))];
 }
