@@ -1,4 +1,4 @@
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import {
   chmodSync,
   existsSync,
@@ -15,6 +15,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { resultSchema } from '@qflow/core';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { needs } from '../../../../tests/support/needs.ts';
 
 // The command as users run it: the build, in a process of its own.
 const entry = fileURLToPath(new URL('../dist/main.js', import.meta.url));
@@ -74,6 +75,21 @@ test('misuse is one line on the error stream, and exit code 2', async () => {
     out: '',
     error: 'qflow-chaos: There is no experiment or suite "nodes/leader-failur". Did you mean "nodes/leader-failure"?\n',
   });
+});
+
+const hasScript = spawnSync('script', ['--version']).status === 0;
+
+test('a terminal without a size gets whole lines', needs(hasScript, 'script: apt-get install bsdutils'), () => {
+  const command = 'stty size && "$NODE" "$ENTRY" run nodes/leader-failure --env simulation --seed 1';
+  const { stdout } = spawnSync('script', ['-qec', command, '/dev/null'], {
+    cwd: place,
+    env: { PATH: process.env.PATH, NODE: process.execPath, ENTRY: entry, NO_COLOR: '1', XDG_STATE_HOME: place },
+    stdio: ['ignore', 'pipe', 'inherit'],
+    encoding: 'utf8',
+  });
+
+  expect(stdout).toMatch(/^0 0\s/);
+  expect(stdout).toContain('pass nodes/leader-failure');
 });
 
 test('a reader that goes away does not end the run', async () => {

@@ -16,6 +16,7 @@ const io: Io = {
   colors: stdout.isTTY && env.TERM !== 'dumb' && (env.NO_COLOR ?? '') === '',
   out: (text) => void stdout.write(text),
   error: (text) => void stderr.write(text),
+  // A serial console, or a terminal that nobody gave a size, reports 0 columns.
   columns: () => (stdout.isTTY ? stdout.columns || 80 : undefined),
   threadProgram: new URL(import.meta.url),
   ...(env.NODE_V8_COVERAGE === undefined ? {} : { runsInPlace: true }),

@@ -34,6 +34,7 @@ test('tells of each thing that it tried, and which environments run here', async
   expect(out).toMatch(/^(yes {2}|no {3})user and network namespaces/m);
   expect(out).toMatch(/^(yes {2}|no {3})the server of the preset "mysql"/m);
   expect(out).toContain('--env processes runs here.\n');
+  expect(out, 'no fault needs a cgroup, so nobody is told to get one').not.toContain('cgroup');
   for (const line of out.split('\n').filter((one) => one.startsWith('no'))) {
     expect(line, 'what is missing is named, and why').toMatch(/^no {3}.+: .+/);
   }

@@ -10,7 +10,6 @@ import {
   whyStateIsUnwritable,
 } from '@qflow/host';
 import { type Attempt, attempts } from './attempts.ts';
-import { cgroups } from './cgroups.ts';
 import { type Finding, install } from './finding.ts';
 import { openThrowAway, type ThrowAway } from './throw-away.ts';
 import { whyNoNamespaces } from './why-no-namespaces.ts';
@@ -53,7 +52,6 @@ export async function examineHost(state = stateDirectory()): Promise<readonly Fi
         why: missing ? 'there is no program "unshare"' : throwAway.complaint!,
         remedy: missing ? install('util-linux') : allowing(),
       },
-      ...cgroups(),
     ];
   }
   try {
@@ -62,7 +60,7 @@ export async function examineHost(state = stateDirectory()): Promise<readonly Fi
     for (const attempt of attempts) {
       found.push(await tried(attempt, throwAway));
     }
-    return [...basics, ...found, ...cgroups()];
+    return [...basics, ...found];
   } finally {
     await throwAway.close();
   }
