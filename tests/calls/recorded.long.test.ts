@@ -38,6 +38,7 @@ describe('from traffic alone', withPostgres, () => {
     expect(Object.fromEntries(ends), said).toEqual({
       'POST /plain': 'passed',
       'POST /once': 'status-differs',
+      'POST /flushed': 'written-back',
       'POST /skipped': 'rows-differ',
       'POST /numbered': 'numbers-differ',
       'POST /cached': 'read-differs',
@@ -49,7 +50,7 @@ describe('from traffic alone', withPostgres, () => {
   test('"restartOnRewind" makes such an endpoint testable', async () => {
     const { status, said } = await project(join(cwd, 'memory.yaml'), { RESTART: 'true' }).run(
       '--endpoint',
-      'POST /once',
+      'POST /numbered',
     );
 
     expect(status, said).toBe(0);

@@ -3,5 +3,5 @@ target:
   services: { db: postgres }
   env: { PORT: "{port}", DATABASE_URL: "{db}" }
   traffic:
-    run: node client.js {url} POST:/cached GET:/cached POST:/plain POST:/once POST:/skipped POST:/numbered POST:/limited
+    run: node client.js {url} POST:/cached GET:/cached POST:/plain POST:/flushed POST:/once POST:/skipped POST:/numbered POST:/limited
     restartOnRewind: ${RESTART:-false}

@@ -33,6 +33,7 @@ const trafficOf = (...lines: readonly string[]) =>
         writes: changes.map(({ table }) => table),
         before: place,
         tookMs: 1,
+        isAtRest: true,
         commits: 1,
         sent: [],
         hasChangedFiles: false,

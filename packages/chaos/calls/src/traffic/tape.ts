@@ -12,8 +12,8 @@ import { covers, EndpointNames, isQuery, jsonIn, withoutIds } from './endpoint-n
 
 /** Rows that one request keeps for the choice of pairs. */
 const MOST_CHANGES = 200;
-/** Silence that counts as rest: after a request without jobs, and at least after one with jobs. */
-const QUIET_MS = { withoutJobs: 8, withJobs: 100 };
+/** Silence that counts as rest: after a request without jobs, at least after one with jobs, and while that is unknown. */
+const QUIET_MS = { withoutJobs: 8, withJobs: 100, atFirst: 400 };
 
 /** The parts of a response that tell an acknowledgement from a refusal. */
 export interface Verdict {
@@ -33,6 +33,8 @@ export interface Exchange {
   readonly response: Verdict | 'stream' | 'too-large' | 'broken';
   readonly isRead: boolean;
   readonly tookMs: number;
+  /** The recording has waited for its jobs, so `changes` has theirs too. */
+  readonly isAtRest: boolean;
   readonly before: Checkpoint;
   readonly changes: readonly Change[];
   readonly hasChangedFiles: boolean;
@@ -70,7 +72,7 @@ export async function recordTape(
     const respondedMs = recorder.nowMs;
     if (!requester.hasBackground || !recorder.trace.some(({ isDurable }) => isDurable))
       return recorder.rest(QUIET_MS.withoutJobs);
-    await recorder.rest(quietsMs.get(endpoint) ?? QUIET_MS.withJobs);
+    await recorder.rest(quietsMs.get(endpoint) ?? QUIET_MS.atFirst);
     if (!quietsMs.has(endpoint) && recorder.mayLeaveWork(recorder.trace)) await recorder.rest(requester.listensMs);
     const ends = recorder.trace.flatMap(({ isOfJob, endNs }) => (isOfJob ? endNs! / 1e6 : []));
     const gapsMs = ends.map((endMs, at) => Math.max(QUIET_MS.withJobs, 2 * (endMs - (ends[at - 1] ?? respondedMs))));
@@ -107,6 +109,7 @@ export async function recordTape(
       response: typeof response === 'string' ? response : verdictOf(response),
       isRead: !mayWrite,
       tookMs,
+      isAtRest: requester.hasBackground,
       before,
       changes: groupsOf(changes, ({ table }) => table).flatMap((rows, _, { length }) =>
         rows.slice(0, Math.ceil(MOST_CHANGES / length)),

@@ -21,6 +21,8 @@ import { type Obstacle, Untested } from './untested.ts';
 
 /** So many endpoints are sent once more, to find the one behind a late write. */
 const MOST_LATE_PROBES = 4;
+/** From so many endpoints on, a majority that writes numbers back is a trait of the server. */
+const LEAST_WRITTEN_BACK = 3;
 
 export interface TrafficOptions {
   readonly suites: readonly Suite[];
@@ -75,6 +77,7 @@ class TrafficRun {
   readonly #coverage: Coverage;
   readonly #findings: Findings;
   readonly #tested: Tested[] = [];
+  readonly #writtenBack: Obstacle[] = [];
   #cases = 0;
 
   constructor(recording: Recording, traffic: Traffic, options: TrafficOptions, endMs: number) {
@@ -145,6 +148,8 @@ class TrafficRun {
   async #test(endpoint: Endpoint, meetings: readonly (readonly Meeting[])[]): Promise<void> {
     const harness = this.#harness;
     const { name } = endpoint;
+    if (this.#writtenBack.length >= Math.max(LEAST_WRITTEN_BACK, this.#tested.length + 1))
+      throw new Untested(this.#writtenBack[0]!);
     // A column that varies for one endpoint may decide for another.
     const masks = new Masks(harness.application.requests.ignore);
     harness.masks = masks;
@@ -228,6 +233,7 @@ class TrafficRun {
   /** One endpoint that cannot be tested does not end the others. */
   async #guarded(name: string, work: () => Promise<void>): Promise<void> {
     const obstacle = await this.#obstacleTo(work);
+    if (obstacle?.cause === 'written-back') this.#writtenBack.push(obstacle);
     if (obstacle !== undefined) this.#coverage.end(name, obstacle);
   }
 

@@ -7,7 +7,7 @@ export type Obstacle =
   | { readonly cause: 'stream' | 'too-large' | 'no-change' | 'only-files' | 'no-call' }
   | { readonly cause: 'status-differs' | 'stopped-replaying'; readonly response: string }
   | {
-      readonly cause: 'rows-differ' | 'numbers-differ' | 'read-differs' | 'dependency-differs';
+      readonly cause: 'rows-differ' | 'written-back' | 'numbers-differ' | 'read-differs' | 'dependency-differs';
       readonly subject: string;
     }
   | { readonly cause: 'not-reached'; readonly call: string }
@@ -59,6 +59,11 @@ export function explain(obstacle: Obstacle): Required<Pick<EndpointResult, 'why'
       return {
         why: `a replay did not change ${obstacle.subject} as the recording did`,
         fix: `${RESTART} If it varies by itself, add it to "ignore".`,
+      };
+    case 'written-back':
+      return {
+        why: `after a rewind, the server writes later numbers into ${obstacle.subject}`,
+        fix: `${RESTART} If that does no harm, add it to "ignore".`,
       };
     case 'numbers-differ':
       return {
