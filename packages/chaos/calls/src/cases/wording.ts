@@ -114,6 +114,7 @@ const excuses: Readonly<Record<Excuse, string>> = {
   refusal: 'a refused request makes this change too',
   retry: 'a retry gives exactly the sound state',
   'unseen-by-reads': 'the reads query this data, and show no difference',
+  gap: 'the failed request left nothing, and its retry only got other numbers',
   expires: 'the key expires, and no read shows a difference',
   'other-store': 'no transaction spans both stores, and no read shows a difference',
   'error-path': 'only an error path writes this, and no read shows a difference',

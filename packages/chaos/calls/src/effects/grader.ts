@@ -18,7 +18,15 @@ import { isListed, isNamedCounter, isNamedMessage, isNamedNote, isNamedRecord } 
 import { isSent } from './roles.ts';
 
 /** The reason why a difference is a warning, and no failure. `wording.ts` explains each. */
-export type Excuse = 'refusal' | 'retry' | 'unseen-by-reads' | 'expires' | 'other-store' | 'error-path' | 'name';
+export type Excuse =
+  | 'refusal'
+  | 'retry'
+  | 'gap'
+  | 'unseen-by-reads'
+  | 'expires'
+  | 'other-store'
+  | 'error-path'
+  | 'name';
 
 /** The differences that fail, and beside them those that only warn. */
 export interface Graded extends Mismatch {

@@ -1,9 +1,10 @@
 import { expect, test } from 'vitest';
+import { compare } from '../effects/compare.ts';
 import type { Fact } from '../effects/facts.ts';
 import { Grader } from '../effects/grader.ts';
 import { Masks } from '../effects/masks.ts';
 import { added, calls, read, row } from '../testing/shorthand.ts';
-import { judgeAcknowledged, judgeUnacknowledged } from './oracle.ts';
+import { isRenumbered, judgeAcknowledged, judgeUnacknowledged } from './oracle.ts';
 import { faultsAt } from './plan.ts';
 
 const linesOf = (facts: readonly Fact[]) => new Masks().linesOf(facts);
@@ -64,4 +65,15 @@ test('a durable call gets every fault, and each other call an error', () => {
     '',
     'error cut lost killed',
   ]);
+});
+
+test.each([
+  ['another id', [card(40), added('lines', { id: 2 }), read({ id: 2 })], true],
+  ['another balance too', [card(30), added('lines', { id: 2 }), read({ id: 2 })], false],
+  ['only another read', [card(40), added('lines', { id: 1 }), read({ id: 2 })], false],
+  ['no row', [card(40), read({ id: 1 })], false],
+])('whether a retry with %s is only renumbered', (_, facts, is) => {
+  const whole = linesOf([card(40), added('lines', { id: 1 }), read({ id: 1 })]);
+
+  expect(isRenumbered(compare(whole, linesOf(facts)))).toBe(is);
 });

@@ -153,3 +153,15 @@ export function judgeRepeats(mismatch: Mismatch, { isMessage }: Grader): readonl
   if (repeats.length === 0) return [];
   return [{ rule: repeats.every(isMessage) ? 'repeated-message' : 'doubled', repeats, ...compared(mismatch) }];
 }
+
+/** Whether every row is there, and new rows and reads differ only in their numbers. */
+export function isRenumbered(mismatch: Mismatch): boolean {
+  const shapeOf = ({ text }: Line): string => text.replace(/\d+/g, '#');
+  const isAlike = (expected: Line, found: Line): boolean =>
+    shapeOf(expected) === shapeOf(found) &&
+    (isRead(found) ? statusOf(found) === statusOf(expected) : found.fact.kind === 'added');
+  return (
+    storedIn(mismatch.extra).length > 0 &&
+    pairsIn(mismatch).every(([expected, found]) => expected && found && isAlike(expected, found))
+  );
+}

@@ -7,12 +7,12 @@ import { onlyWarns } from '../cases/rules.ts';
 import { isRead, linesIn, statusOf, storedIn } from '../effects/compare.ts';
 import type { Fact } from '../effects/facts.ts';
 import { isLease, isQueued, isWrittenBy } from '../effects/roles.ts';
-import type { Execution } from '../harness/execution.ts';
+import { type Execution, recordedIn } from '../harness/execution.ts';
 import { isServerError } from '../harness/requester.ts';
 import type { Point } from '../trace/point.ts';
 import { describeFault, inject, LANES, stepsOfRequest } from './inject.ts';
 import type { FaultContext } from './model.ts';
-import { judgeAcknowledged, judgeRepeats, judgeUnacknowledged, WITHOUT_REQUEST } from './oracle.ts';
+import { isRenumbered, judgeAcknowledged, judgeRepeats, judgeUnacknowledged, WITHOUT_REQUEST } from './oracle.ts';
 import type { CallFault } from './plan.ts';
 
 /** A worker that repeats a call after a pause has mostly done so by then. */
@@ -178,6 +178,9 @@ async function retry(
     if (isDone && (reply.kind === 'accepted' || reply.status === model.repeatStatus))
       return minorIn(done).map((alarm) => ({ ...alarm, when: 'retried' }));
     if (reply.kind === 'accepted') {
+      // A rewind also sets back a counter of ids that is no sequence, so no reference has shown its gaps.
+      const isGap = wasUntouched && recordedIn(model.plain.scenario) !== undefined && isRenumbered(mismatch);
+      if (isGap && !mismatch.extra.some((line) => grader.isInsistedOn(line))) return [minorAlarm('gap', mismatch)];
       // A request that seemed to have left nothing may have been waiting in a queue.
       if (!model.isRetried && !expected.isIdempotent && judgeRepeats(mismatch, grader).length > 0) return [];
       return judgeAcknowledged(found, expected).map((alarm) =>

@@ -22,6 +22,8 @@ test.each([
   ['POST /api/v1/orders/17/pay?x=1', '', 'POST /api/v1/orders/*/pay'],
   ['PUT /api/2.0/oauth2/7d444840-9dc0-11d1-b245-5ffdce74fad2.json', '', 'PUT /api/2.0/oauth2/*.json'],
   ['POST /teams/core/members/archive', '', 'POST /teams/*/members/archive'],
+  ['POST /teams/7/core/', '', 'POST /teams/*/core/'],
+  ['DELETE /teams/core', '', 'DELETE /teams/*'],
   ['POST /posts/3', 'title=a&_method=delete', 'POST /posts/* DELETE'],
   ['POST /rpc', { jsonrpc: '2.0', method: 'task.close' }, 'POST /rpc task.close'],
   ['POST /payments', { method: 'card' }, 'POST /payments'],

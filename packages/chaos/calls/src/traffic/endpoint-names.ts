@@ -22,11 +22,11 @@ const isId = (segment: string): boolean =>
   (/^\d+$|\d{3}|\d\D+\d|[@%!$]/.test(segment) ||
     (segment.length >= 20 && /[A-Z].*[A-Z].*[A-Z].*[A-Z].*[A-Z]/.test(segment)));
 
-function pathOf(url: string, isParameter: (segment: string, place: number) => boolean): string {
+function pathOf(url: string, isParameter: (segment: string, place: number, isLast: boolean) => boolean): string {
   const segments = url.replace(/^\w+:\/\/[^/]*|[?#;].*/g, '').split('/');
   const named = segments.map((segment, place) => {
     const [, stem = segment, format = ''] = /^(.+)(\.(?:json|xml))$/.exec(segment) ?? [];
-    return stem !== '' && isParameter(stem, place) ? `*${format}` : segment;
+    return stem !== '' && isParameter(stem, place, segments.slice(place + 1).join('') === '') ? `*${format}` : segment;
   });
   return named.join('/');
 }
@@ -98,9 +98,13 @@ export class EndpointNames {
       [...(this.#tablesOfValues.get(segment) ?? [])].some(
         (table) => isTouched(table) && !isNamedRecord({ subject: table }),
       );
+    // An action such as `cancel` may be stored as a state, and two actions under one name would leave one untested.
+    const isAction = (segment: string): boolean => request.method === 'POST' && /^[a-z_-]+$/.test(segment);
     const path = pathOf(
       request.url,
-      (segment, place) => isId(segment) || (place > (/^v\d/.test(segment) ? 2 : 1) && isStored(segment)),
+      (segment, place, isLast) =>
+        isId(segment) ||
+        (place > (/^v\d/.test(segment) ? 2 : 1) && isStored(segment) && !(isLast && isAction(segment))),
     );
     return `${documented ?? `${request.method} ${path}`}${operationIn(request)}`;
   }
