@@ -6,12 +6,17 @@ const tones = { passed: 'pass', failed: 'fail', untested: 'inconclusive', skippe
 /** The others are one click away. */
 const MOST_SHOWN = 15;
 
-const row = (one: EndpointResult): Markup =>
-  markup`<tr><td><code>${one.name}</code></td><td><span class="verdict ${tones[one.outcome]}">${endpointWord(one)}</span></td><td>${one.requests}</td><td>${one.cases}</td><td>${one.why ?? ''}<div class="quiet">${one.fix ?? ''}</div></td></tr>\n`;
+const cause = ({ why = '', fix = '' }: EndpointResult): Markup =>
+  markup`<td>${why}<div class="quiet">${fix}</div></td>`;
 
-const table = (rows: readonly EndpointResult[]): Markup =>
-  markup`<div class="scrolls"><table class="coverage"><tr><th>endpoint</th><th>outcome</th><th>requests</th><th>cases</th><th>cause and fix</th></tr>
-${rows.map(row)}</table></div>`;
+const row = (one: EndpointResult, hasCauses: boolean): Markup =>
+  markup`<tr><td><code>${one.name}</code></td><td><span class="verdict ${tones[one.outcome]}">${endpointWord(one)}</span></td><td>${one.requests}</td><td>${one.cases}</td>${hasCauses ? cause(one) : ''}</tr>\n`;
+
+function table(rows: readonly EndpointResult[]): Markup {
+  const hasCauses = rows.some(({ why }) => why !== undefined);
+  return markup`<div class="scrolls"><table class="coverage"><tr><th>endpoint</th><th>outcome</th><th>requests</th><th>cases</th>${hasCauses ? markup`<th>cause and fix</th>` : ''}</tr>
+${rows.map((one) => row(one, hasCauses))}</table></div>`;
+}
 
 /** Each write endpoint of the traffic with its outcome. */
 export function endpointsCard({ endpoints }: ChaosTestResults): Markup {
