@@ -1,0 +1,37 @@
+import { randomUUID } from 'node:crypto';
+import { expect, test } from 'vitest';
+import type { Change } from '../state/stores.ts';
+import { names, word } from '../testing/shorthand.ts';
+import { compare, differencesOf } from './compare.ts';
+import { factsOf, withNewRows } from './facts.ts';
+import { Masks } from './masks.ts';
+
+let serial = 0;
+const declared = [{ service: 'db', table: 'pages', column: 'live', target: 'versions', targetColumn: 'id' }];
+
+const change = (table: string, id: unknown, after: object, before?: object): Change => ({
+  service: 'db',
+  protocol: 'postgres',
+  table,
+  key: `(${id})`,
+  before: JSON.stringify(before),
+  after: JSON.stringify(after),
+});
+
+test.each([
+  ['a UUID', () => randomUUID(), []],
+  ['a number under a foreign key', () => ++serial, declared],
+])('%s is compared by the new row that it refers to', (_, newId, foreignKeys) => {
+  function run(live: 'a' | 'b') {
+    const ids = { a: newId(), b: newId() };
+    const versions = Object.entries(ids).map(([label, id]) => change('versions', id, { id, text: word(label) }));
+    const changes = [...versions, change('pages', 1, { live: ids[live] }, { live: null })];
+    return factsOf(changes, withNewRows(names, changes), foreignKeys);
+  }
+  const masks = new Masks();
+  masks.learn([run('b'), run('b')]);
+  const against = (live: 'a' | 'b') => differencesOf(compare(masks.linesOf(run('b')), masks.linesOf(run(live))));
+
+  expect(against('b')).toEqual([]);
+  expect(against('a')).toMatchObject([{ expected: 'live = <id of versions B>', found: 'live = <id of versions A>' }]);
+});
