@@ -6,9 +6,9 @@ import { obstacleIn } from './plan.ts';
 import { withRecording } from './traffic.ts';
 import { explain } from './untested.ts';
 
-/** The replays that controls and references take, and those of one case. */
+/** Rough counts of the replays that controls and references take, and of those of one case. */
 const REPLAYS = { endpoint: 30, pair: 14, case: 2 };
-/** The rewind, the readings of the stores and the rest around one replay. */
+/** An estimate for the rewind, the readings of the stores and the rest around one replay. */
 const OVERHEAD_MS = 40;
 
 /** Records the traffic, and lists its endpoints with their cases and their time, as lines for `--try`. */

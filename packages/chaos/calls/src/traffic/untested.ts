@@ -62,12 +62,12 @@ export function explain(obstacle: Obstacle): Required<Pick<EndpointResult, 'why'
       };
     case 'written-back':
       return {
-        why: `after a rewind, the server writes later numbers into ${obstacle.subject}`,
+        why: `after a rewind, the server writes newer values into ${obstacle.subject}`,
         fix: `${RESTART} If that does no harm, add it to "ignore".`,
       };
     case 'numbers-differ':
       return {
-        why: `${obstacle.subject} counts on in spite of the rewind`,
+        why: `${obstacle.subject} keeps counting after a rewind`,
         fix: `${RESTART} If that does no harm, add it to "ignore".`,
       };
     case 'read-differs':
