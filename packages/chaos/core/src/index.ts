@@ -1,5 +1,5 @@
 export { messageOf } from './cluster/bounded.ts';
-export type { CallTap, HttpWrite, TapReading, TracedCall, Trap } from './cluster/call-tap.ts';
+export type { CallTap, DisconnectOptions, HttpWrite, TapReading, TracedCall, Trap } from './cluster/call-tap.ts';
 export type { Call, CallControl, CallProbe, CallProtocol, CallTraffic } from './cluster/calls.ts';
 export { type Cause, causeOf, errorAndCauseOf, measuredCause, NOT_UNDERSTOOD } from './cluster/cause.ts';
 export type { Client, Outcome, PlannedOperation } from './cluster/client.ts';

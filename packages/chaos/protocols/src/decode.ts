@@ -1,6 +1,7 @@
 import type { CallProtocol } from '@qflow/core';
 import { protocolNamed, protocols } from './catalogue.ts';
 import type { Protocol } from './protocol.ts';
+import { framer } from './wire/framer.ts';
 import { opaque } from './wire/opaque.ts';
 import type { Decoder, Session } from './wire/session.ts';
 
@@ -11,11 +12,19 @@ function detect(speaker: Protocol['speaksFirst'], first: Buffer): CallProtocol {
   return first.toString('hex', 0, 2) === '1603' ? 'tls' : 'unknown';
 }
 
+function refusal({ wire }: Session, protocol: Protocol | undefined): Decoder {
+  const grammar = protocol?.whileStarting?.(wire.toCaller);
+  if (grammar === undefined) wire.end();
+  const ignore = (): void => undefined;
+  return { fromCaller: grammar ? framer(grammar, { onEnd: wire.end }) : ignore, fromDependency: ignore };
+}
+
 /** Counts the bytes of a connection, and decodes the protocol that its first ones show. */
 export function decode(session: Session): Decoder {
   const { totals } = session.log;
   let decoder: Decoder | undefined;
   const start = (protocol: CallProtocol): Decoder => {
+    if (session.tap?.isRefused) return refusal(session, protocolNamed(protocol));
     if (totals.protocol === null || totals.protocol === 'unknown') totals.protocol = protocol;
     return (protocolNamed(protocol)?.decoder ?? opaque)(session);
   };

@@ -1,3 +1,4 @@
+import type { Grammar } from './wire/framer.ts';
 import type { Decoder, Session } from './wire/session.ts';
 
 /** The properties of a protocol that verdicts depend on. Other packages read these, and never compare its name. */
@@ -33,6 +34,11 @@ export interface Protocol {
   /** Whether these are the first bytes of one of its connections. */
   detects(first: Buffer): boolean;
   decoder(session: Session): Decoder;
+  /**
+   * Plays a server that accepts connections, but is not ready. The grammar reads the caller's bytes from the first one, and the
+   * connection closes when it returns. Default: the connection closes at once.
+   */
+  whileStarting?(reply: (bytes: Buffer) => void): Grammar;
   /** The container images of its servers. */
   readonly images?: {
     readonly named: RegExp;

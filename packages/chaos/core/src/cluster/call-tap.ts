@@ -92,6 +92,17 @@ export interface TapReading {
   readonly isQueuedBehind: boolean;
   /** More calls have ended than one reading holds, so some are missing. */
   readonly hasGaps: boolean;
+  /** Deliveries on live connections that await an ack or a nack. */
+  readonly unacknowledged?: number;
+  /** New connections that the present `disconnect` has turned away. */
+  readonly refused?: number;
+}
+
+export interface DisconnectOptions {
+  /** Only the links to these nodes. A held call on another link stays held. */
+  readonly to?: readonly string[];
+  /** New connections get the response of a server that is still starting. */
+  readonly refusesLogins?: boolean;
 }
 
 /** Describes, holds and fails single calls on all links from callers to their dependencies. Each method is idempotent. */
@@ -102,5 +113,5 @@ export interface CallTap {
   /** Removes the trap. A held call goes on, or is lost with its connection. */
   release(response: 'deliver' | 'lose'): Promise<void>;
   /** Resets the connections of these callers, and each new one, until the next list leaves them out. */
-  disconnect(callers: readonly string[]): Promise<void>;
+  disconnect(callers: readonly string[], options?: DisconnectOptions): Promise<void>;
 }

@@ -110,5 +110,5 @@ const tapOf = (agent: Sidecar): CallerTap => ({
   },
   set: (trap) => agent.call('tapSet', trap),
   release: (response) => agent.call('tapRelease', response),
-  disconnect: (callers) => agent.call('tapDisconnect', callers),
+  disconnect: (callers, options = {}) => agent.call('tapDisconnect', callers, options),
 });

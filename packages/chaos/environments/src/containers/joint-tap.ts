@@ -39,6 +39,8 @@ export function jointTap(taps: readonly CallerTap[]): CallTap {
         trapped: deferred.some(({ id }) => id === trapped) ? null : trapped,
         isQueuedBehind: readings.some(({ isQueuedBehind }) => isQueuedBehind),
         hasGaps: readings.some(({ hasGaps }) => hasGaps),
+        unacknowledged: readings.reduce((sum, { unacknowledged = 0 }) => sum + unacknowledged, 0),
+        refused: readings.reduce((sum, { refused = 0 }) => sum + refused, 0),
       };
     },
     async set(trap) {
@@ -49,6 +51,6 @@ export function jointTap(taps: readonly CallerTap[]): CallTap {
       trapped = null;
     },
     release: (response) => onAll((tap) => tap.release(response)),
-    disconnect: (callers) => onAll((tap) => tap.disconnect(callers)),
+    disconnect: (callers, options) => onAll((tap) => tap.disconnect(callers, options)),
   };
 }

@@ -1,4 +1,4 @@
-import type { DirectedLink, TapReading, Trap } from '@qflow/core';
+import type { DirectedLink, DisconnectOptions, TapReading, Trap } from '@qflow/core';
 import { MAX_CALLS, Recorder } from './recorder.ts';
 import { TappedConnection } from './tapped-connection.ts';
 import type { Wire } from './wire.ts';
@@ -11,7 +11,8 @@ export class Tap {
   readonly #connections = new Set<TappedConnection>();
   readonly #recorder = new Recorder();
   #opened = 0;
-  #disconnected: readonly string[] = [];
+  #disconnected: DisconnectOptions & { readonly callers: readonly string[] } = { callers: [] };
+  #refused = 0;
 
   on(link: DirectedLink): LinkTap {
     return (wire) => {
@@ -19,8 +20,11 @@ export class Tap {
         this.#connections.delete(connection),
       );
       this.#connections.add(connection);
+      if (!this.#isDown(link)) return connection;
+      this.#refused += 1;
+      if (this.#disconnected.refusesLogins) connection.isRefused = true;
       // The wire is still being built, and no byte arrives before the next turn.
-      if (this.#disconnected.includes(link.from)) queueMicrotask(() => connection.reset());
+      else queueMicrotask(() => connection.reset());
       return connection;
     };
   }
@@ -31,6 +35,8 @@ export class Tap {
       open: connections.flatMap((one) => one.open).slice(0, MAX_CALLS),
       inTransaction: connections.flatMap(({ last }) => (last?.isInTransaction ? last : [])),
       isQueuedBehind: connections.some((one) => one.isQueuedBehind),
+      unacknowledged: connections.reduce((sum, one) => sum + one.unacknowledged, 0),
+      refused: this.#refused,
       ...this.#recorder.take(),
     };
   }
@@ -45,8 +51,15 @@ export class Tap {
     for (const connection of this.#connections) connection.release(response);
   }
 
-  disconnect(callers: readonly string[]): void {
-    this.#disconnected = callers;
-    for (const connection of this.#connections) if (callers.includes(connection.link.from)) connection.reset();
+  disconnect(callers: readonly string[], options: DisconnectOptions = {}): void {
+    this.#disconnected = { callers, ...options };
+    this.#refused = 0;
+    for (const connection of this.#connections)
+      if (connection.isRefused || this.#isDown(connection.link)) connection.reset();
+  }
+
+  #isDown(link: DirectedLink): boolean {
+    const { callers, to } = this.#disconnected;
+    return callers.includes(link.from) && (to?.includes(link.to) ?? true);
   }
 }

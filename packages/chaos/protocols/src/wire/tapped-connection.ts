@@ -45,6 +45,10 @@ export class TappedConnection {
   last: TracedCall | undefined;
   /** The decoder has to change the next request, whatever the trap. */
   keepsRequests = false;
+  /** The proxy plays a starting server, and the dependency gets no byte. */
+  isRefused = false;
+  /** Deliveries that await an ack or a nack. */
+  unacknowledged = 0;
   /** Set by a decoder whose response ends with the connection. */
   onDependencyEnd: (() => void) | undefined;
   readonly #recorder: Recorder;

@@ -71,7 +71,7 @@ export async function openLinks(
     },
     set: (trap) => call('tapSet', trap),
     release: (response) => call('tapRelease', response),
-    disconnect: (callers) => call('tapDisconnect', callers),
+    disconnect: (callers, options = {}) => call('tapDisconnect', callers, options),
   };
 
   return {

@@ -1,4 +1,4 @@
-import type { DirectedLink, Trap } from '@qflow/core';
+import type { DirectedLink, DisconnectOptions, Trap } from '@qflow/core';
 import type { Tap } from '@qflow/protocols';
 import { activeRules } from './active-rules.ts';
 import { probeCall } from './call-probe.ts';
@@ -31,6 +31,6 @@ export function proxyMethods(links: readonly Link[], tap: Tap) {
     tapRead: () => tap.read(),
     tapSet: (trap: Trap) => tap.set(trap),
     tapRelease: (response: 'deliver' | 'lose') => tap.release(response),
-    tapDisconnect: (callers: readonly string[]) => tap.disconnect(callers),
+    tapDisconnect: (callers: readonly string[], options: DisconnectOptions) => tap.disconnect(callers, options),
   };
 }
