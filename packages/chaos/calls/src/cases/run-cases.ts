@@ -23,12 +23,14 @@ interface Part {
   onResult(result: CaseResult, one: Case): void;
 }
 
+export class NoSuchCase extends Error {}
+
 /** Runs the selected cases, the most telling first, and records each outcome and finding. */
 export async function runCases(context: Context, all: readonly Case[], part?: Part): Promise<void> {
   const { run } = context;
   const planned = selected(named(all, part?.endpoint), run.selection);
   if (typeof run.selection === 'object' && planned.length === 0 && part === undefined)
-    throw new Error(
+    throw new NoSuchCase(
       `there is no case "${run.selection.only}"; if the calls have changed, run the experiment without --case`,
     );
   for (const { result } of planned) context.record(caseEvents.case, result);

@@ -145,16 +145,10 @@ export class Verifier {
   }
 
   async #startAnew(): Promise<void> {
-    const { run, stores, processes } = this.#harness;
-    const { firstStart } = run.cluster;
     // The next rewind gives a recorded request its data anew.
-    if (firstStart === undefined || recordedIn(this.plain.scenario) !== undefined) return;
-    await stores.close();
-    await firstStart.reset();
+    if (this.#harness.run.cluster.firstStart === undefined || recordedIn(this.plain.scenario) !== undefined) return;
     this.#invariantBreaches = 0;
-    for (let command = 0; command < firstStart.commands; command++) await firstStart.run(command, run.signal);
-    for (const node of processes.own) await run.cluster.processes!.start(node);
-    await this.#harness.openStores();
+    await this.#harness.startAnew();
     await this.#plainRequest();
   }
 

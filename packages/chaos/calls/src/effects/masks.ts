@@ -54,7 +54,7 @@ export class Masks {
   /** Grows with each new mask. */
   version = 0;
   readonly #ignored: readonly string[];
-  readonly #unsteadyFields: RegExp | undefined;
+  #unsteadyFields: RegExp | undefined;
   readonly #levels = new Map<string, Mask>();
   readonly #unsteady = new Map<string, Fact>();
 
@@ -101,6 +101,10 @@ export class Masks {
         this.version += 1;
       }
     }
+  }
+
+  hideFields(paths: RegExp): void {
+    this.#unsteadyFields = paths;
   }
 
   hideRows(like: Fact): void {

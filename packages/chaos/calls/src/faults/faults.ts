@@ -61,6 +61,11 @@ export async function faultsOfRecorded(
   );
 }
 
+/** The single faults of the read that follows a request. */
+export async function faultsOfRead(context: FaultContext): Promise<readonly Case[]> {
+  return checked(context, await casesOfRead(context)).filter(({ rank }) => rank < ranks.series);
+}
+
 async function freshWrite({ harness, model }: FaultContext) {
   const execution = await harness.begin(model.plain.scenario);
   return { words: execution.words, send: () => execution.send(0) };

@@ -30,6 +30,8 @@ export interface Scenario {
   readonly isCached?: true;
   /** The second request has an item of its own, which shares only so many operations of the prefix. */
   readonly sharedPrefix?: number;
+  /** Makes a fresh deployment before each run. */
+  readonly deploy?: () => Promise<void>;
 }
 
 export interface Instruments {
@@ -65,6 +67,7 @@ export class Execution {
   static async begin(instruments: Instruments, scenario: Scenario): Promise<Execution> {
     const { requester, stores, recorder, processes } = instruments;
     for (const { operation } of scenario.requests) await requester.profileOf(operation);
+    await scenario.deploy?.();
     await recordedIn(scenario)?.rewind();
     const words = requester.newWords();
     const listFiles = () => (scenario.isCached ? filesIn(processes.dataDirectories) : []);

@@ -94,6 +94,18 @@ export class Harness implements Instruments {
     for (const [service, why] of await this.stores.open()) this.leaveOut(`the data of ${service}`, why);
   }
 
+  /** Replaces all data and processes by those of a new deployment. It needs `firstStart`. */
+  async startAnew(): Promise<void> {
+    const { cluster, signal, heartbeat } = this.run;
+    const firstStart = cluster.firstStart!;
+    await this.stores.close();
+    await firstStart.reset();
+    for (let command = 0; command < firstStart.commands; command++) await firstStart.run(command, signal);
+    heartbeat?.();
+    for (const node of this.processes.own) await cluster.processes!.start(node);
+    await this.openStores();
+  }
+
   /** Learns the calls and the effect of one request. @throws NotServed */
   async learn(scenario: Scenario): Promise<Reference> {
     if (!this.sparesReads) await this.#maskEffectsOfReads(scenario);
@@ -127,7 +139,9 @@ export class Harness implements Instruments {
   async extend({ scenario, order, samples }: Reference, times: number): Promise<void> {
     const replaced = samples[0]?.lacksReads ? samples.length : 0;
     if (replaced > 0) await this.#beginReads(scenario);
-    for (let time = 0; time < Math.max(times, replaced); time++) samples.push(await this.#sample(scenario, order));
+    const isCostly = scenario.deploy !== undefined && (samples.length > 0 || order.length === 0);
+    for (let time = 0; time < Math.max(isCostly ? 1 : times, replaced); time++)
+      samples.push(await this.#sample(scenario, order));
     this.masks.learn(samples.map(({ facts, responses }) => [...facts, ...responses]));
     samples.splice(0, replaced);
   }
