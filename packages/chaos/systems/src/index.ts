@@ -28,7 +28,7 @@ export type { Hosting, HostingKind } from './http/hosting.ts';
 export type { WrittenOperation } from './http/operations.ts';
 export { placeholders } from './http/placeholders.ts';
 export type { RequestTemplate, Step } from './http/request-template.ts';
-export { holesIn, holesOf } from './http/request-template.ts';
+export { allHolesOf, holesIn, holesOf } from './http/request-template.ts';
 export { checkRequests, requestsSchema } from './http/requests.ts';
 export { either, readBy } from './http/schema-parts.ts';
 export { wordsOf } from './http/words.ts';

@@ -22,6 +22,7 @@ export class SimulatedTap implements CallTap {
   #matches = 0;
   #trapped: number | null = null;
   #resume: ((response: 'deliver' | 'lose') => void) | undefined;
+  readonly #parked = new Map<number | null, ((response: 'deliver') => void) | undefined>();
   #ids = 0;
 
   constructor(time: VirtualTime) {
@@ -30,7 +31,7 @@ export class SimulatedTap implements CallTap {
 
   async read(): Promise<TapReading> {
     const inTransaction = [...this.#lastCalls.values()].filter(({ isInTransaction }) => isInTransaction);
-    const [ended, open] = [this.#ended.splice(0), [...this.#open]];
+    const [ended, open] = [this.#ended.splice(0), [...this.#open].filter(({ id }) => !this.#parked.has(id))];
     return { ended, open, inTransaction, trapped: this.#trapped, isQueuedBehind: false, hasGaps: false };
   }
 
@@ -42,6 +43,16 @@ export class SimulatedTap implements CallTap {
   async release(response: 'deliver' | 'lose'): Promise<void> {
     this.#resume?.(response);
     [this.#trap, this.#resume] = [undefined, undefined];
+  }
+
+  async park(isParked: boolean): Promise<void> {
+    if (isParked) {
+      this.#parked.set(this.#trapped, this.#resume);
+      this.#resume = undefined;
+    } else {
+      for (const resume of this.#parked.values()) resume?.('deliver');
+      this.#parked.clear();
+    }
   }
 
   async disconnect(): Promise<void> {}

@@ -112,6 +112,8 @@ export interface CallTap {
   set(trap: Trap): Promise<void>;
   /** Removes the trap. A held call goes on, or is lost with its connection. */
   release(response: 'deliver' | 'lose'): Promise<void>;
+  /** True: the held call stays held through later traps, and readings leave its connection out. False: all such calls go on. */
+  park?(isParked: boolean): Promise<void>;
   /** Resets the connections of these callers, and each new one, until the next list leaves them out. */
   disconnect(callers: readonly string[], options?: DisconnectOptions): Promise<void>;
 }

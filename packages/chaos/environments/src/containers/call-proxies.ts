@@ -110,5 +110,6 @@ const tapOf = (agent: Sidecar): CallerTap => ({
   },
   set: (trap) => agent.call('tapSet', trap),
   release: (response) => agent.call('tapRelease', response),
+  park: (isParked) => agent.call('tapPark', isParked),
   disconnect: (callers, options = {}) => agent.call('tapDisconnect', callers, options),
 });

@@ -51,6 +51,7 @@ export function jointTap(taps: readonly CallerTap[]): CallTap {
       trapped = null;
     },
     release: (response) => onAll((tap) => tap.release(response)),
+    park: (isParked) => onAll(async (tap) => tap.park?.(isParked)),
     disconnect: (callers, options) => onAll((tap) => tap.disconnect(callers, options)),
   };
 }

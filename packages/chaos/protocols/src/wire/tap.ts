@@ -9,6 +9,7 @@ export type LinkTap = (wire: Wire) => TappedConnection;
 /** The proxies' side of `CallTap`, for all links of one process. Times are on the machine's monotonic clock. */
 export class Tap {
   readonly #connections = new Set<TappedConnection>();
+  readonly #parked = new Set<TappedConnection>();
   readonly #recorder = new Recorder();
   #opened = 0;
   #disconnected: DisconnectOptions & { readonly callers: readonly string[] } = { callers: [] };
@@ -30,7 +31,7 @@ export class Tap {
   }
 
   read(): TapReading {
-    const connections = [...this.#connections];
+    const connections = this.#unparked;
     return {
       open: connections.flatMap((one) => one.open).slice(0, MAX_CALLS),
       inTransaction: connections.flatMap(({ last }) => (last?.isInTransaction ? last : [])),
@@ -43,12 +44,17 @@ export class Tap {
 
   set(trap: Trap): void {
     this.#recorder.arm(trap);
-    for (const connection of this.#connections) connection.release('deliver');
+    for (const connection of this.#unparked) connection.release('deliver');
   }
 
   release(response: 'deliver' | 'lose'): void {
     this.#recorder.disarm();
-    for (const connection of this.#connections) connection.release(response);
+    for (const connection of this.#unparked) connection.release(response);
+  }
+
+  park(isParked: boolean): void {
+    if (isParked) for (const connection of this.#unparked.filter(({ isHeld }) => isHeld)) this.#parked.add(connection);
+    else for (const connection of this.#parked) if (this.#parked.delete(connection)) connection.release('deliver');
   }
 
   disconnect(callers: readonly string[], options: DisconnectOptions = {}): void {
@@ -56,6 +62,10 @@ export class Tap {
     this.#refused = 0;
     for (const connection of this.#connections)
       if (connection.isRefused || this.#isDown(connection.link)) connection.reset();
+  }
+
+  get #unparked(): readonly TappedConnection[] {
+    return [...this.#connections].filter((one) => !this.#parked.has(one));
   }
 
   #isDown(link: DirectedLink): boolean {

@@ -73,6 +73,10 @@ export class TappedConnection {
     return Array.from(this.#open, ({ call }) => call);
   }
 
+  get isHeld(): boolean {
+    return this.responses.isHeld || this.requests.isHeld;
+  }
+
   get isQueuedBehind(): boolean {
     if (this.#waiting) return this.open.some(({ id }) => id > this.#waiting!.call.id);
     return this.responses.isHeld && (this.#open.size > 0 || this.last !== this.#held);

@@ -10,7 +10,7 @@ export function withSingleRequests(application: Application, written: Written, s
   const client = itemClient(application, written, sender);
   return {
     async apply(planned, withinMs): Promise<WholeOutcome> {
-      const { item, sent: value } = Object(planned.value);
+      const { item, sent: value, write } = Object(planned.value);
       if (item === undefined) return client.apply(planned, withinMs);
       const own = new Written(written.seed);
       const copy = Object.assign(own.begin(planned.key!), structuredClone(item));
@@ -20,7 +20,12 @@ export function withSingleRequests(application: Application, written: Written, s
         if (sent.answer.came === 'answer') text = sent.answer.text;
         return sent;
       };
-      const outcome = await itemClient(application, own, { ...sender, send }).apply({ ...planned, value }, withinMs);
+      // A race may vary the text of an operation's write.
+      const operations = application.operations.map((one) => (one.name === planned.f ? { ...one, write } : one));
+      const outcome = await itemClient({ ...application, operations }, own, { ...sender, send }).apply(
+        { ...planned, value },
+        withinMs,
+      );
       return { ...outcome, text, item: copy };
     },
     close: () => client.close(),

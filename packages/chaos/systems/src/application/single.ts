@@ -52,7 +52,12 @@ export async function sendSingle(
   const service = request === 'count' ? operation.once?.ask?.service : undefined;
   const url = service === undefined ? null : await urlOf(application, service, cluster);
   const [f, sent] = request === 'write' ? [operation.name, use.value] : [request, { of: operation.name, url }];
-  const outcome: WholeOutcome = await apply(to, { f, key, value: { sent, item: { ...item } } as Json }, withinMs);
+  const write = { ...operation.write };
+  const outcome: WholeOutcome = await apply(
+    to,
+    { f, key, value: { sent, item: { ...item }, write } as Json },
+    withinMs,
+  );
   return {
     kind: kindOf(outcome),
     status: Number(outcome.exchange?.status ?? 0),

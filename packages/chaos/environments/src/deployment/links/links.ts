@@ -71,6 +71,7 @@ export async function openLinks(
     },
     set: (trap) => call('tapSet', trap),
     release: (response) => call('tapRelease', response),
+    park: (isParked) => call('tapPark', isParked),
     disconnect: (callers, options = {}) => call('tapDisconnect', callers, options),
   };
 

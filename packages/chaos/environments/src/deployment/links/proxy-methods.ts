@@ -31,6 +31,7 @@ export function proxyMethods(links: readonly Link[], tap: Tap) {
     tapRead: () => tap.read(),
     tapSet: (trap: Trap) => tap.set(trap),
     tapRelease: (response: 'deliver' | 'lose') => tap.release(response),
+    tapPark: (isParked: boolean) => tap.park(isParked),
     tapDisconnect: (callers: readonly string[], options: DisconnectOptions) => tap.disconnect(callers, options),
   };
 }
