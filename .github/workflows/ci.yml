@@ -22,4 +22,8 @@ jobs:
           persist-credentials: false
       # npm clones the checkout, which belongs to the runner's user.
       - run: git config --global --add safe.directory '*'
+      # MongoDB comes from conda-forge.
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
       - run: .ci/run

@@ -1,5 +1,6 @@
 import type { CallProtocol, Service } from '@qflow/core';
 import { http } from './http/http.ts';
+import { mongodb } from './mongodb/mongodb.ts';
 import { mysql } from './mysql/mysql.ts';
 import { postgres } from './postgres/postgres.ts';
 import type { Protocol, Traits } from './protocol.ts';
@@ -7,7 +8,7 @@ import { redis } from './redis/redis.ts';
 
 type Name = NonNullable<Service['protocol']>;
 
-const catalogue: Record<Name, Protocol> = { postgres, mysql, redis, http };
+const catalogue: Record<Name, Protocol> = { postgres, mysql, mongodb, redis, http };
 
 export const protocols = Object.entries(catalogue).map(([name, protocol]) => ({ name: name as Name, ...protocol }));
 

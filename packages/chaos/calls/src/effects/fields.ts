@@ -8,6 +8,8 @@ export type NameOf = (word: string) => string;
 
 const toolWord = /qc[0-9a-f]{12}(v\d)?/gi;
 const DEEPEST = 32;
+/** Mongoose counts the saves that touch a list, also those that change nothing. So sound interleavings differ in it. */
+const VERSION_KEY = '__v';
 
 /** The names that one run gives to its words, ids and times. */
 export interface Names extends GeneratedNames {
@@ -43,7 +45,9 @@ export function fieldsOf(document: unknown, names: Names): Fields {
       for (const element of value)
         if (!isEarlier(JSON.stringify(element), nameOf)) visit(element, `${path}[]`, depth + 1);
     } else {
-      for (const [name, inner] of Object.entries(value).filter(([one]) => !isEarlier(one, nameOf))) {
+      for (const [name, inner] of Object.entries(value).filter(
+        ([one]) => one !== VERSION_KEY && !isEarlier(one, nameOf),
+      )) {
         const step = spelt(normalised(name, names), 'erased').replace(/^\d+$|\d{3,}/g, '#');
         visit(inner, path === '' ? step : `${path}.${step}`, depth + 1);
       }

@@ -3,7 +3,8 @@ import { createHash } from 'node:crypto';
 // An id or a time stays in its text as a token with two spellings: its value, and a name that is equal in every run. The masks
 // choose the most telling spelling that fault-free runs agree on.
 
-const uuid = /[0-9a-f]{8}(?:-?[0-9a-f]{4}){3}-?[0-9a-f]{12}/;
+/** An ObjectId counts as a UUID. */
+const uuid = /[0-9a-f]{8}(?:-?[0-9a-f]{4}){3}-?[0-9a-f]{12}|(?<![0-9a-z.])[0-9a-f]{24}(?![0-9a-z])/;
 const date = /\d{4}-\d\d-\d\d(?:[T ]\d\d:[\d:.]+(?:Z| ?[+-]\d[\d:]*)?)?/;
 const timeOfDay = /\b\d\d:\d\d:\d\d(?:\.\d+)?/;
 const epoch = /\b\d{10,19}(?:\.\d+)?\b/;

@@ -86,7 +86,7 @@ export class Recorder {
     const sees = (poll: Point, { dependency, writes }: Point): boolean =>
       poll.dependency === dependency &&
       (!traitsOf(poll.protocol).hasTransactions ||
-        (poll.mayWrite && poll.touches.length === 0) ||
+        ((poll.mayWrite || poll.isBlocking) && poll.touches.length === 0) ||
         poll.touches.some((table) => writes.some((one) => isSameTable(one, table))));
     return calls.some((call) => call.isOfJob || (call.isDurable && this.#idleCalls.some((poll) => sees(poll, call))));
   }

@@ -8,7 +8,7 @@ export interface TracedCall {
   readonly from: string;
   readonly to: string;
   readonly protocol: CallProtocol;
-  /** Calls over one connection share this number. */
+  /** Calls over one connection share this number. A transaction that may span connections has a number of its own. */
   readonly connection: number;
   /** On the run's clock. */
   readonly startNs: number;

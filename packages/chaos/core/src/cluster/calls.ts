@@ -4,6 +4,7 @@
  */
 const decoded = {
   http: { connectsOnDemand: true },
+  mongodb: { connectsOnDemand: false },
   mysql: { connectsOnDemand: false },
   postgres: { connectsOnDemand: true },
   redis: { connectsOnDemand: false },

@@ -1,7 +1,6 @@
 // The contract of `Store`, on real servers.
 import type { CallProtocol } from '@qflow/core';
 import { expect, onTestFinished, test } from 'vitest';
-import { traitsOf } from '../catalogue.ts';
 import { Mirror, readers, type StoreOptions, StoreTooLarge } from '../readers/index.ts';
 import { host } from '../testing/servers.ts';
 import { ended, link, read, server } from './link.ts';
@@ -77,7 +76,7 @@ export function readerCompliance({ protocol, database, execute, edits, flood, se
     expect((await valuesBy(edits[1])).map((one) => one.split(' ')[1])).toEqual(['10>11', '20>', '>30']);
   });
 
-  if (traitsOf(protocol).hasTransactions) {
+  if (edits === sqlEdits) {
     test('the reader shows equal rows of a new table without a key', async () => {
       expect(await valuesBy('create table keyless (value int); insert into keyless values (1), (1)')).toEqual([
         'keyless >1',

@@ -1,7 +1,6 @@
 // The contract of `Rewinder`, on real servers.
 import type { CallProtocol } from '@qflow/core';
 import { expect, onTestFinished, test } from 'vitest';
-import { traitsOf } from '../catalogue.ts';
 import { Mirror, readers, rewinders } from '../readers/index.ts';
 import { host } from '../testing/servers.ts';
 import { link, read } from './link.ts';
@@ -79,7 +78,8 @@ export function rewinderCompliance({ protocol, database, execute, stories }: Sub
     expect(await rewind().then(rewind).then(rows)).toEqual(original);
   });
 
-  if (!traitsOf(protocol).hasTransactions) return checkpoint;
+  const speaksSql = Object.keys(sqlStories).every((name) => name in stories);
+  if (!speaksSql) return checkpoint;
 
   test('a rewind names a table that has been altered or dropped', async () => {
     await execute('create table shapes (a int)');

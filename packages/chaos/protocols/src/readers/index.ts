@@ -16,11 +16,13 @@ export { EXPIRING, KEYLESS, type Reference, type Store, type StoreOptions } from
 export const readers: Partial<Record<CallProtocol, (options: StoreOptions) => Promise<Store>>> = {
   postgres: openPostgres,
   mysql: openMysql,
+  mongodb: async (options) => (await import('../mongodb/reader.ts')).openMongodb(options),
   redis: openRedis,
 };
 
 export const rewinders: Partial<Record<CallProtocol, OpenRewinder>> = {
   postgres: rewindPostgres,
   mysql: rewindMysql,
+  mongodb: async (url, mirror) => (await import('../mongodb/rewinder.ts')).rewindMongodb(url, mirror),
   redis: rewindRedis,
 };

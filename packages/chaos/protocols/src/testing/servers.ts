@@ -40,7 +40,7 @@ async function start(
   await new Promise<void>((resolve, reject) => {
     for (const stream of [child.stdout, child.stderr]) {
       stream.on('data', (text) => {
-        output = `${output}${text}`.slice(-10_000);
+        output = `${output.slice(-10_000)}${text}`;
         if (ready.test(output)) resolve();
       });
     }
@@ -64,6 +64,14 @@ export const startMariadb = (): Promise<Server> =>
     return [
       `mariadb-install-db ${common} --auth-root-authentication-method=normal`,
       `${mariadbd} ${common} --bind-address=${host} --port=${port} --socket= --skip-ssl --max-allowed-packet=64M`,
+    ];
+  });
+
+export const startMongodb = (...flags: readonly string[]): Promise<Server> =>
+  start(/Waiting for connections/, 'SIGKILL', (port, place) => {
+    const small = '--wiredTigerCacheSizeGB=0.25 --wiredTigerEngineConfigString=log=(file_max=8MB,prealloc=false)';
+    return [
+      [`mongod --dbpath=${place} --bind_ip=${host} --port=${port} --nounixsocket --quiet`, small, ...flags].join(' '),
     ];
   });
 

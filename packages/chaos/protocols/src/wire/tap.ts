@@ -34,7 +34,7 @@ export class Tap {
     const connections = this.#unparked;
     return {
       open: connections.flatMap((one) => one.open).slice(0, MAX_CALLS),
-      inTransaction: connections.flatMap(({ last }) => (last?.isInTransaction ? last : [])),
+      inTransaction: connections.flatMap((one) => one.transactions()),
       isQueuedBehind: connections.some((one) => one.isQueuedBehind),
       unacknowledged: connections.reduce((sum, one) => sum + one.unacknowledged, 0),
       refused: this.#refused,

@@ -6,7 +6,9 @@ import type { Wire } from './wire.ts';
 
 /** The facts of a call that its request shows. */
 export type Description = Pick<TracedCall, 'protocol' | 'shape' | 'kind' | 'touches' | 'writes'> &
-  Partial<Pick<TracedCall, 'isBlocking' | 'http' | 'mayWrite' | 'lockNames' | 'comment'>>;
+  Partial<
+    Pick<TracedCall, 'isBlocking' | 'http' | 'mayWrite' | 'lockNames' | 'comment' | 'connection' | 'isInTransaction'>
+  >;
 
 /** The facts that its response adds or corrects. */
 export type Result = Pick<TracedCall, 'outcome'> & Partial<TracedCall>;
@@ -51,6 +53,8 @@ export class TappedConnection {
   unacknowledged = 0;
   /** Set by a decoder whose response ends with the connection. */
   onDependencyEnd: (() => void) | undefined;
+  /** The last call of each open transaction. A decoder whose transactions span connections replaces this. */
+  transactions = (): readonly TracedCall[] => (this.last?.isInTransaction ? [this.last] : []);
   readonly #recorder: Recorder;
   readonly #forget: () => void;
   readonly #id: number;
@@ -67,6 +71,15 @@ export class TappedConnection {
     this.link = link;
     this.#id = id;
     this.#wire = wire;
+  }
+
+  /** The same object for all connections under one tap. */
+  get scope(): object {
+    return this.#recorder;
+  }
+
+  get isStopped(): boolean {
+    return this.#isStopped;
   }
 
   get open(): TracedCall[] {

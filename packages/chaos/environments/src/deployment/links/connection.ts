@@ -17,6 +17,7 @@ export interface Joining {
   /** Present where the listener is a dependency of the dialler. */
   readonly log?: CallLog | undefined;
   readonly tap?: LinkTap | undefined;
+  readonly address?: Wire['address'];
 }
 
 /** Lets two sockets talk over a link, until both have ended or one has broken. */
@@ -24,7 +25,7 @@ export function join(
   dialler: Socket,
   listener: Socket,
   { forward, backward }: Directions,
-  { connection, broken, log, tap }: Joining,
+  { connection, broken, log, tap, address }: Joining,
 ): void {
   const breakOff = (): void => {
     session?.endAll('broken');
@@ -41,6 +42,7 @@ export function join(
     listener.destroySoon();
   };
   const wire: Wire = {
+    address,
     toDependency: (bytes) => there.send(bytes),
     toCaller: (bytes) => void (dialler.writable && dialler.write(bytes)),
     end: endOff,

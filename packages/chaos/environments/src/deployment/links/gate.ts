@@ -30,6 +30,8 @@ export interface GateOptions {
   /** Present where it leads to a dependency. */
   readonly log?: CallLog | undefined;
   readonly tap?: LinkTap | undefined;
+  /** Callers dial the upstream's own address, and the kernel leads them here. */
+  readonly isRedirected?: true;
 }
 
 /**
@@ -53,6 +55,7 @@ export async function openGate({
   closing = 'reset',
   log,
   tap,
+  isRedirected,
 }: GateOptions): Promise<Gate> {
   const sockets = new Set<Socket>();
   const held = new Set<Caller>();
@@ -98,7 +101,8 @@ export async function openGate({
       listener.off('close', refuse);
       dialler.off('close', giveUp);
       connections += 1;
-      join(dialler, listener, directions, { connection, broken: closing, log, tap });
+      const dialled = isRedirected ? undefined : `${dialler.localAddress}:${port}`;
+      join(dialler, listener, directions, { connection, broken: closing, log, tap, address: dialled });
       dialler.resume();
     });
   }

@@ -71,7 +71,7 @@ export async function openLink(ends: LinkEnds, listen?: Address, calls?: Tap): P
       probed = address;
     },
     async addGate(address) {
-      const gate = await openGate({ directions, log, tap, upstream: () => address });
+      const gate = await openGate({ directions, log, tap, upstream: () => address, isRedirected: true });
       gates.push(gate);
       gate.reconsider();
       return gate.address;

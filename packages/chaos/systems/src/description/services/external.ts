@@ -8,7 +8,6 @@ const schemes = new Map<string, { readonly port: number; readonly protocol?: Ser
   ['https', { port: 443 }],
   ['rediss', { port: 6379 }],
   ['amqp', { port: 5672 }],
-  ['mongodb', { port: 27_017 }],
   ['nats', { port: 4222 }],
   ...protocols.flatMap(({ name, port, schemes }) =>
     Object.keys(schemes).map((one) => [one, { port, protocol: name }] as const),

@@ -14,8 +14,9 @@ export const mongodb: Preset = {
     /^(net\.(port|bindIp.*|unixDomainSocket.*)|storage\.dbPath|processManagement\..*|replication\.replSet.*)$/i,
   stopSignal: 'SIGTERM',
   startsWithinMs: 60_000,
+  protocol: 'mongodb',
   ping,
-  // A driver would otherwise learn the member's own address, and dial past the proxy.
+  // Files append their options with "&".
   url: (port) => `mongodb://127.0.0.1:${port}/app?directConnection=true`,
 
   async initialize({ data, port }, _, settings) {
