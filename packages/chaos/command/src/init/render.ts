@@ -34,15 +34,8 @@ export function render(proposals: readonly Proposal[], traffic = 'manual'): stri
 # See docs/testing/getting-started.md. For a replicated key-value store, see docs/testing/stores.md.
 target:
 ${parts.join('\n').replace(/^(?=.)/gm, '  ')}
-experiments: [${suitesFor(proposals).join(', ')}]
+experiments: [${applicationSuites.join(', ')}]
 `;
-}
-
-/** The calls to MongoDB and RabbitMQ are not decoded, so with these alone `races` and `calls` could give no verdict. */
-function suitesFor(proposals: readonly Proposal[]): readonly string[] {
-  const services = proposals.flatMap(({ keys }) => Object.keys(unmarked(keys.services) ?? {}));
-  const isOpaque = services.length > 0 && !services.includes('db') && !services.includes('redis');
-  return applicationSuites.filter((suite) => !isOpaque || (suite !== 'races' && suite !== 'calls'));
 }
 
 const isEmpty = (value: unknown): boolean =>

@@ -80,6 +80,12 @@ test.each([
     { command: ['sh', '-c', 'redis-server --requirepass "$$WORD"'], environment: { WORD: 'd' } },
     ':d@h:1/',
   ],
+  [
+    'mongodb',
+    'mongodb://app:b@h:1/shop',
+    { environment: { MONGO_INITDB_ROOT_USERNAME: 'root', MONGO_INITDB_ROOT_PASSWORD: 'c' } },
+    'root:c@h:1/shop',
+  ],
   ['redis', 'redis://h:1/2', {}, ':@h:1/2'],
 ])('%s at %s with %j is read as %s', (protocol, reached, service, rest) => {
   expect(storeUrl(protocol, reached, service, { name: 'shop', services: {} })).toBe(`${protocol}://${rest}`);

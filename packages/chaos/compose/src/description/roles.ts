@@ -21,7 +21,7 @@ interface Evidence {
 
 /** Applications often have the addresses of these in their code, where the model does not show them. */
 const storeImage =
-  /(^|\/)(postgres(ql)?|postgis|pgvector|timescaledb(-ha)?|mysql(-server)?|mariadb|mssql\/server|azure-sql-edge|oracle-(xe|free)|cockroach|clickhouse(-server)?|cassandra|scylla|couchdb|neo4j|redis(-stack(-server)?)?|valkey|memcached|mongo(db)?|rabbitmq|(cp-)?kafka|redpanda|nats|etcd|minio|elasticsearch|opensearch)([:@]|$)/;
+  /(^|\/)(postgres(ql)?|postgis|pgvector|timescaledb(-ha)?|mysql(-server)?|mariadb|mssql\/server|azure-sql-edge|oracle-(xe|free)|cockroach|clickhouse(-server)?|cassandra|scylla|couchdb|neo4j|redis(-stack(-server)?)?|valkey|memcached|(percona-server-)?mongo(db(-(community-server|enterprise-server|atlas-local))?)?|rabbitmq|(cp-)?kafka|redpanda|nats|etcd|minio|elasticsearch|opensearch)([:@]|$)/;
 const proxyName =
   /(^|[-_])(nginx|traefik|caddy|haproxy|envoy|httpd|varnish|openresty|kong|proxy|gateway|ingress|lb)($|[-_])/;
 const toolName =
