@@ -44,7 +44,11 @@ export function lifecycle(
   }
 
   /** Resolves once the node serves again, under the rules of its links. */
-  async function restart(node: ClusterNode, onRunning: () => void = () => undefined): Promise<void> {
+  async function restart(
+    node: ClusterNode,
+    onRunning: () => void = () => undefined,
+    mayGoOn?: () => boolean,
+  ): Promise<void> {
     const container = of(node);
     const [before, withinMs] = [container.exits.length, restartsWithinMs()];
     container.setServing(false);
@@ -57,7 +61,9 @@ export function lifecycle(
       if (exit !== undefined) throw new NodeDidNotStart(node, exit.how + (await logs.quote(container.id)), 'exited');
       return isReady;
     }
-    if (await until(hostClock, serves, { withinMs })) return container.setServing(true);
+    let isServing = await until(hostClock, serves, { withinMs });
+    while (!isServing && mayGoOn?.()) isServing = await until(hostClock, serves, { withinMs: 1_000 });
+    if (isServing) return container.setServing(true);
     const why = `it did not serve within ${withinMs / 1_000} s (${startsWithinHint})`;
     throw new NodeDidNotStart(node, why + (await logs.quote(container.id)), 'late');
   }
@@ -69,10 +75,10 @@ export function lifecycle(
     terminate: (node) => end('terminate', node),
     pause: async (node) => (await begin('pause', node)).inject('pause', ['pause'], ['unpause']),
     resume: async (node) => (await begin('resume', node)).restore('pause'),
-    async start(node) {
+    async start(node, options) {
       const found = await state(node);
       if (found !== 'gone') throw new NodeIsUp(node, found);
-      await restart(node);
+      await restart(node, undefined, options?.mayGoOn);
       record('restart', node);
     },
   };

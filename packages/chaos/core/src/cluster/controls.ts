@@ -43,8 +43,11 @@ export interface ProcessControl {
   pause(node: ClusterNode): Promise<void>;
   resume(node: ClusterNode): Promise<void>;
 
-  /** Starts the node again over the disk that it left. Resolves when it listens; throws when it refuses to start. */
-  start(node: ClusterNode): Promise<void>;
+  /**
+   * Starts the node again over the disk that it left. Resolves when it listens; throws when it refuses to start.
+   * @param options `mayGoOn`: the start does not time out while this holds
+   */
+  start(node: ClusterNode, options?: { mayGoOn?(): boolean }): Promise<void>;
 
   /**
    * Present where an orchestrator restarts nodes without waiting for `start`, so that their silence cannot verify a fault.

@@ -33,7 +33,7 @@ export interface NodeProcess {
   /** The address at which its peers last reached it. */
   link(): Listening['link'] | undefined;
   /** Resolves when it listens; calls `runs` once its process is there. @throws NodeDidNotStart */
-  start(runs?: () => void): Promise<void>;
+  start(runs?: () => void, mayGoOn?: () => boolean): Promise<void>;
   /** Resolves once its latest process has ended and all that it said is written down. */
   exited(): Promise<ProcessExit>;
   /** Longest time that its next start may take. */
@@ -81,7 +81,7 @@ export function nodeProcess(options: NodeProcessOptions): NodeProcess {
   let link: Listening['link'] | undefined;
   let lastEndpoint: string | null = null;
 
-  async function start(runs: () => void = () => undefined): Promise<void> {
+  async function start(runs: () => void = () => undefined, mayGoOn?: () => boolean): Promise<void> {
     if (state() !== 'gone') {
       throw new NodeIsUp(node, state());
     }
@@ -110,7 +110,14 @@ export function nodeProcess(options: NodeProcessOptions): NodeProcess {
       setInterval(() => hasChanged() && void registerStrays().catch(() => undefined), straysEveryMs);
     try {
       await Promise.all(undosOf(started, options).map(options.register));
-      const attempt = { node, beganMs: performance.now(), startsWithinMs: timeoutMs(), exit: () => exit, output };
+      const attempt = {
+        node,
+        beganMs: performance.now(),
+        startsWithinMs: timeoutMs(),
+        exit: () => exit,
+        output,
+        mayGoOn,
+      };
       const endpoint = await readyEndpoint(attempt, address.found);
       firstStartMs ??= performance.now() - attempt.beganMs;
       await registerStrays();

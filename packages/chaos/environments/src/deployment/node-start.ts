@@ -8,6 +8,8 @@ export interface NodeStart {
   /** By `performance.now()`. */
   readonly beganMs: number;
   readonly startsWithinMs: number;
+  /** The start does not time out while this holds. */
+  readonly mayGoOn?: (() => boolean) | undefined;
   /** Undefined while the node runs. */
   exit(): ProcessExit | undefined;
   /** The end of its output, for a message. */
@@ -18,7 +20,7 @@ const pollMs = 10;
 
 /** Polls until the probe succeeds. @param goal completes "it did not …" @throws NodeDidNotStart */
 export async function untilStarted(
-  { node, beganMs, startsWithinMs, exit, output }: NodeStart,
+  { node, beganMs, startsWithinMs, exit, output, mayGoOn }: NodeStart,
   goal: string,
   probe: () => Promise<Omit<Observation, 'node'>>,
 ): Promise<void> {
@@ -28,7 +30,7 @@ export async function untilStarted(
     const exited = exit();
     if (exited !== undefined) throw new NodeDidNotStart(node, describeExit(exited) + output(), 'exited');
     const tookMs = performance.now() - beganMs;
-    if (tookMs > startsWithinMs) {
+    if (tookMs > startsWithinMs && !mayGoOn?.()) {
       const late = `it did not ${goal} within ${startsWithinMs} ms${cause === undefined ? '' : ` (${cause})`}`;
       throw new NodeDidNotStart(node, `${late}${output()}; ${startsWithinHint}`, 'late');
     }

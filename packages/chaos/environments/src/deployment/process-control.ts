@@ -59,8 +59,8 @@ export function processControl(
     pause: (node) => send(node, 'SIGSTOP', 'pause', 'paused'),
     resume: (node) => send(node, 'SIGCONT', 'resume', 'running'),
 
-    async start(node) {
-      await nodeOf(node).start();
+    async start(node, options) {
+      await nodeOf(node).start(undefined, options?.mayGoOn);
       record('processes.restart', node, nodeOf(node).identity());
     },
   };

@@ -14,18 +14,18 @@ export function onItsVolume(process: NodeProcess, history: Pick<HistoryRecorder,
     throw new NodeDidNotStart(node, message, 'exited');
   };
 
-  const start: NodeProcess['start'] = async (runs) => {
+  const start: NodeProcess['start'] = async (runs, mayGoOn) => {
     // A target may write files while it builds the command. After the mount, the node would not see them.
     void specification.arguments;
     await volume.powerOn().catch(giveUp);
     try {
-      await process.start(runs);
+      await process.start(runs, mayGoOn);
     } catch (error) {
       if (!(error instanceof NodeDidNotStart) || error.failure === null) throw error;
       const damage = await volume.repair().catch(giveUp);
       if (damage === undefined) throw error;
       record(diskEvents.repaired, { damage, refusal: error.message, failure: error.failure });
-      return start(runs);
+      return start(runs, mayGoOn);
     }
     await volume.started().catch(giveUp);
   };

@@ -5,6 +5,7 @@ import { type Application, hasOnlyTraffic, isWriteOnly } from './application.ts'
 import { frameworkChecks } from './checks/by-name.ts';
 import { honestErrors } from './checks/honest-errors.ts';
 import { itemCheck } from './checks/items.ts';
+import { ownValues } from './checks/own-values.ts';
 import { invariant } from './invariant.ts';
 import { atWork } from './signals.ts';
 import { items } from './workload.ts';
@@ -81,6 +82,7 @@ function promisesOf(application: Application): readonly Checker[] {
   );
   return [
     ...stated.map((name) => itemCheck(name, application)),
+    ...(application.operations.some(({ read, hasValue }) => read && hasValue) ? [ownValues(application)] : []),
     ...(application.invariant === undefined ? [] : [invariant()]),
     honestErrors(application.requests),
   ];

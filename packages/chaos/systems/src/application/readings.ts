@@ -6,6 +6,7 @@ import { holesOf, sourceOf } from '../http/request-template.ts';
 import type { Requests } from '../http/requests.ts';
 import { isGone, isSuccess, says } from '../http/responses.ts';
 import { type Application, operationNamed, valueFor } from './application.ts';
+import { foreignValuesIn } from './foreign-values.ts';
 import type { ItemOperation } from './operations.ts';
 import type { Item } from './written.ts';
 
@@ -31,7 +32,8 @@ export function valueIn(
   { key, values: sent }: Pick<Item, 'values'> & { readonly key: string },
 ): Reading {
   const { becomes, once, subject } = operation;
-  const { conventions, hasValue, chain } = operationNamed(application, subject)!;
+  const record = operationNamed(application, subject)!;
+  const { conventions, hasValue, chain } = record;
   const saysNothing = says('application', response, conventions.nothing);
   if (isGone(response) || !isSuccess(response)) return isGone(response) || saysNothing ? { value: null } : null;
 
@@ -51,10 +53,12 @@ export function valueIn(
   // A record without a value of ours is there if the read returns anything.
   const isThere = !hasValue && !saysNothing && !reportsError(document) && hasContent(document);
   const [value = isThere ? own[0]?.value : undefined] = conventions.valuesIn(response, valuesIn);
-  if (value === undefined) return saysNothing || !isError(document) ? { value: null } : null;
+  const ofOthers = saysNothing ? {} : foreignValuesIn(record, conventions.storedPartOf(document), key);
+  if (value === undefined) return saysNothing || !isError(document) ? { value: null, facts: ofOthers } : null;
 
   const fields = leavesOf((becomes ?? {}) as Json).map(([path]) => [path, valueAt(document, path) ?? null]);
   const facts = {
+    ...ofOthers,
     ...(becomes === undefined ? {} : { fields: Object.fromEntries(fields) }),
     ...(once === undefined || once.ask !== undefined ? {} : { count: sizeOf(valueAt(document, once.count)) }),
   };

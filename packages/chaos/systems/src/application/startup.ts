@@ -1,30 +1,43 @@
 import { type Checker, fail, isDeed, pass } from '@qflow/checkers';
 import {
   at,
-  type Cluster,
+  type ClusterNode,
   type Experiment,
   type Fault,
   messageOf,
   NodeDidNotStart,
+  type ProcessControl,
   refuseConnections,
   type Service,
   startTimeoutMs,
 } from '@qflow/core';
 import type { Application } from './application.ts';
 import { called } from './checks/called.ts';
-import { appExperiment } from './experiment.ts';
+import { appExperiment, WITHIN_MS } from './experiment.ts';
+import { attemptMsOf, POLL_MS, type UsualStart, usualStarts } from './first-calls.ts';
 
 const FAULT = 'start-without';
-/** The load meets the application for so long before its dependency returns. */
-const WITHOUT_MS = 1_500;
+/** The outage goes on after the first attempt, so that a few retries are used up: by a process that serves, and at most by one that waits. */
+const RETRIES_MS = { serving: 1_500, waiting: 10_000 };
 /** A process may still exit over an attempt to connect that began during the outage. */
 const AFTERMATH_MS = 2_000;
 
-/** How the start of each node ended. `late`: it neither served nor exited within its timeout. `error`: the run could not start it. */
+/** How the start of each node ended. `late`: it neither served nor exited once its dependency was back. `error`: the run could not start it. */
 type Starts = Readonly<Record<string, 'ready' | 'exited' | 'late' | { readonly error: string }>>;
 
+type Captured = {
+  readonly starts: Starts;
+  /** When each node first calls the dependency in a usual start. */
+  readonly firstCallsMs: Readonly<Record<string, number | null>>;
+  readonly outageMs: number;
+  /** The time that a start had from the return of the dependency. */
+  readonly allowedMs: number;
+  /** Why the outage was not as planned. */
+  readonly problem: string | null;
+};
+
 /** The suite `startup`. An orchestrator restarts a dependency at once, and a server that runs already cannot be killed. */
-export function startupSuite({ services, hosting }: Application): readonly Experiment[] {
+export function startupSuite({ services, hosting, requests }: Application): readonly Experiment[] {
   const { environment = 'processes', startsWithinMs } = hosting.target;
   if (environment === 'kubernetes') return [];
   const own = services.filter(({ external }) => external !== true);
@@ -34,13 +47,18 @@ export function startupSuite({ services, hosting }: Application): readonly Exper
       const callers = own.filter(
         (one) => one !== dependency && (one.role !== 'dependency' || one.calls?.includes(dependency.name)),
       );
-      const fault = startWithout(dependency, callers, startTimeoutMs({ startsWithinMs }), environment);
+      const fault = startWithout(
+        dependency,
+        callers,
+        { startsWithinMs: startTimeoutMs({ startsWithinMs }), withinMs: requests.promises?.within ?? WITHIN_MS },
+        environment,
+      );
       const experiment = appExperiment({
         name: `startup/${dependency.name}-down`,
         question: `Does the application come to serve when it starts while ${dependency.name} is down?`,
         expectation: 'A process may exit, and is then started again. Service returns, and every promise holds.',
         timeline: [at(0, fault, { lastsMs: AFTERMATH_MS })],
-        checks: [startsOrExits(), called(dependency)],
+        checks: [startsOrExits(dependency), called(dependency)],
       });
       return { ...experiment, onlyIfNamed: true, allowsExits: true };
     });
@@ -50,7 +68,7 @@ export function startupSuite({ services, hosting }: Application): readonly Exper
 function startWithout(
   dependency: Service,
   callers: readonly Service[],
-  startsWithinMs: number,
+  { startsWithinMs, withinMs }: { readonly startsWithinMs: number; readonly withinMs: number },
   environment: string,
 ): Fault {
   const nodes = { names: [dependency, ...callers].flatMap((service) => service.nodes) };
@@ -62,14 +80,21 @@ function startWithout(
     needs: ['processes.kill', 'processes.restart'],
     nodes,
     restartsItself: true,
-    timeoutMs: 3 * startsWithinMs,
+    timeoutMs: 10 * Math.max(startsWithinMs, withinMs),
     describe: () => `start ${names} while ${dependency.name} is down`,
 
     async inject(cluster, victims, healing) {
       const { processes, clock, restartsWithinMs = startsWithinMs } = cluster;
       if (processes === undefined) throw new Error('this cluster has no processes');
-      const isDependency = ({ name }: Cluster['nodes'][number]): boolean => dependency.nodes.includes(name);
+      const isDependency = ({ name }: ClusterNode): boolean => dependency.nodes.includes(name);
       const [late, early] = [victims.filter(isDependency), victims.filter((node) => !isDependency(node))];
+      const waitsMs = Math.min(RETRIES_MS.waiting, restartsWithinMs / 2);
+      const control = healing.scope();
+      await Promise.all(early.map(({ name }) => control.register({ undo: 'processes.start', node: name })));
+      await Promise.all(early.map((node) => processes.kill(node)));
+      const usual = await usualStarts(cluster, early, dependency, waitsMs);
+      await control.now();
+
       await Promise.all(victims.map(({ name }) => healing.register({ undo: 'processes.start', node: name })));
       // The callers go first, so that none exits over the loss of its connections.
       await Promise.all(early.map((node) => processes.kill(node)));
@@ -81,45 +106,76 @@ function startWithout(
         await refuseConnections({ nodes: { names: dependency.nodes } }).inject(cluster, late, closedPorts);
       }
 
-      const starts = Promise.all(early.map((node) => processes.start(node).then(() => 'ready', failureOf)));
-      // A start that waits for the dependency gets the other half of its timeout once that is back.
-      const waiting = new AbortController();
-      await Promise.race([starts, clock.sleep(restartsWithinMs / 2, waiting.signal).catch(() => undefined)]);
-      waiting.abort();
-      await clock.sleep(WITHOUT_MS);
-      const states = await Promise.all(late.map((node) => processes.state(node)));
-      await Promise.all(late.map((node) => processes.start(node).catch(() => undefined)));
-      await closedPorts.now();
-      const ends = await starts;
-      return {
-        wasDown: states.every((state) => state === 'gone'),
-        starts: Object.fromEntries(early.map(({ name }, place) => [name, ends[place]!])),
-      };
+      const beganNs = clock.nowNs();
+      const elapsedMs = (): number => (clock.nowNs() - beganNs) / 1e6;
+      const endsMs: number[] = [];
+      let deadlineMs = Number.POSITIVE_INFINITY;
+      const start = (node: ClusterNode): Promise<Starts[string]> =>
+        processes.start(node, { mayGoOn: () => elapsedMs() < deadlineMs }).then(() => 'ready', failureOf);
+      const starts = early.map((node, place) => start(node).finally(() => (endsMs[place] = elapsedMs())));
+      const hasTried = (one: UsualStart, place: number): boolean =>
+        elapsedMs() >= attemptMsOf(one, endsMs[place]) + (place in endsMs ? RETRIES_MS.serving : waitsMs);
+      try {
+        while (!usual.every(hasTried)) await clock.sleep(POLL_MS);
+        const problem = await bringBack(processes, late);
+        await closedPorts.now();
+        const outageMs = Math.round(elapsedMs());
+        // A pause that doubles has grown to the length of the outage.
+        const allowedMs = Math.max(restartsWithinMs, withinMs) + outageMs;
+        deadlineMs = problem === null ? outageMs + allowedMs : 0;
+        // One process may wait for another that has exited.
+        await Promise.all(early.map(async (node, place) => (await starts[place]) === 'exited' && start(node)));
+        const byNode = <Value>(values: readonly Value[]) =>
+          Object.fromEntries(early.map(({ name }, place) => [name, values[place]!]));
+        const firstCallsMs = byNode(usual.map(({ firstCallMs }) => firstCallMs && Math.round(firstCallMs)));
+        return {
+          starts: byNode(await Promise.all(starts)),
+          firstCallsMs,
+          outageMs,
+          allowedMs,
+          problem,
+        } satisfies Captured;
+      } finally {
+        deadlineMs = 0;
+      }
     },
 
     async prove(_cluster, _victims, captured) {
-      const { wasDown, starts } = captured as { readonly wasDown: boolean; readonly starts: Starts };
-      for (const [node, end] of Object.entries(starts)) {
+      const { problem, ...evidence } = captured as Captured;
+      for (const [node, end] of Object.entries(evidence.starts)) {
         if (typeof end === 'object') return { proved: false, reason: `the run could not start ${node}: ${end.error}` };
       }
-      return wasDown
-        ? { proved: true, evidence: { starts } }
-        : { proved: false, reason: `${dependency.name} did not stay down` };
+      if (problem !== null) return { proved: false, reason: problem };
+      const hasTried = Object.entries(evidence.starts).some(
+        ([node, end]) => end !== 'ready' || evidence.firstCallsMs[node] !== null,
+      );
+      return hasTried
+        ? { proved: true, evidence }
+        : { proved: false, reason: `neither the start of ${names} nor the requests after it call ${dependency.name}` };
     },
   };
+}
+
+/** Starts the nodes of the dependency. Resolves with the reason why the outage does not count, or null. */
+async function bringBack(processes: ProcessControl, nodes: readonly ClusterNode[]): Promise<string | null> {
+  const problems = nodes.map(async (node) =>
+    (await processes.state(node)) === 'gone'
+      ? processes.start(node).then(() => null, messageOf)
+      : `${node.name} did not stay down`,
+  );
+  return (await Promise.all(problems)).find((problem) => problem !== null) ?? null;
 }
 
 const failureOf = (thrown: unknown): Starts[string] =>
   thrown instanceof NodeDidNotStart && thrown.failure !== null ? thrown.failure : { error: messageOf(thrown) };
 
-/** A warning, since the process may only have paused for long between its attempts. */
-const startsOrExits = (): Checker => ({
+const startsOrExits = ({ name }: Service): Checker => ({
   name: 'starts-or-exits',
   meaning: 'A process that starts without its dependency serves once that is back, or exits.',
   category: 'recovery',
-  onlyWarns: true,
+  isFinalOnceFailed: true,
   advice:
-    'Give the first connection a timeout, and then try again or exit: a supervisor does not restart a process that hangs.',
+    'Give the first connection a timeout, and then try again or exit: a supervisor does not restart a process that hangs. If it only pauses for longer, state promises.within.',
   check({ events }) {
     const proofs = events.filter(isDeed).filter(({ f, phase }) => f === FAULT && phase === 'proved');
     const startsIn = ({ value }: (typeof proofs)[number]): Starts => Object(value).evidence.starts;
@@ -128,7 +184,7 @@ const startsOrExits = (): Checker => ({
     );
     if (hanging.length === 0) return pass();
     return fail(
-      `${[...new Set(hanging)].join(', ')} neither served nor exited within the timeout of a start, and was started again`,
+      `${[...new Set(hanging)].join(', ')} neither served nor exited in the ${Math.round(Object(proofs[0]!.value).evidence.allowedMs / 1_000)} s after ${name} was ready again`,
       proofs.map((one) => ({ ...one })),
     );
   },

@@ -22,6 +22,8 @@ const NOTHING = 'nothing';
 export class Conventions {
   /** The placeholders that a response has filled with a text or a number. */
   readonly nonBooleans = new Set<string>();
+  /** The paths at which the first read has shown the value of its item. */
+  readonly valuePaths = new Set<string>();
   readonly #stated: Stated;
   #waived: ReadonlySet<string> = new Set();
   #seen = new Set<string>();
@@ -69,6 +71,12 @@ export class Conventions {
     return !isQuoted || this.#waived.has(NOTHING) || this.#waives([NOTHING]) ? values : [];
   }
 
+  /** A read's body without the parts that may repeat its query. */
+  storedPartOf(document: Json): Json {
+    const { valueAt: path } = this.#stated;
+    return path === undefined ? document : (valueAt(document, path) ?? null);
+  }
+
   /** Whether the body of a 2xx to a read says that there is no value. */
   reportsAbsence({ text }: Answer): boolean {
     const body = parseBody(text);
@@ -99,7 +107,7 @@ export class Conventions {
   }
 
   #payloadOf(text: string): Json {
-    return valueAt(documentOf(text), this.#stated.valueAt!) ?? null;
+    return this.storedPartOf(documentOf(text));
   }
 
   #withoutWaived(body: unknown, path = ''): unknown {

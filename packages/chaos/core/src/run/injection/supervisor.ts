@@ -124,7 +124,7 @@ export class Supervisor {
         this.downtime.end(node.name);
         return control.resume(node);
       },
-      start: (node) => this.#start(node.name, () => control.start(node)),
+      start: (node, options) => this.#start(node.name, () => control.start(node, options)),
     };
   }
 

@@ -65,7 +65,7 @@ function between(right: readonly Operation[], suspects: readonly Operation[]): r
 
 /** An item that never comes back is lost, and `kept` tells of it. A replica that may lag is compared with itself. */
 function absences(all: readonly Operation[], mayLag: boolean): Kind {
-  const reads = all.filter(({ f }) => f === 'read');
+  const reads = all.filter(({ f, completion }) => f === 'read' && completion?.exchange?.foreign === undefined);
   const isShown = ({ outcome, result }: Operation): boolean => outcome === 'ok' && result !== null;
   const ofItems = byItem(reads).flatMap((ofKey) => {
     const shown = ofKey.filter(isShown);
