@@ -21,6 +21,7 @@ const look = () => new Promise((end) => get(gate, (one) => end(one.resume().stat
 while (habit === 'waits' && (await look()) === 'ECONNREFUSED') await sleep(50);
 const isOpen = (await look()) === 200;
 if (!isOpen && habit === 'exits') process.exit(1);
+if (!isOpen && habit === 'hangs') await sleep(3_600_000);
 createServer(async (request, response) => {
   const [text, file] = [(await request.toArray()).join(''), data + request.url];
   if (!isOpen || request.headers.token !== 'printed-token') return response.writeHead(503).end();
@@ -45,6 +46,7 @@ function run(habit: string, ...words: readonly string[]) {
     services: { gate: 'node gate.cjs {port}' },
     headers: { token: '{before.token}' },
     operations: { note: { write: 'PUT /{uuid} {value}', read: 'GET /{uuid}' } },
+    startsWithin: '5s',
     promises: { within: '5s' },
   };
   writeFileSync(join(cwd, 'chaos.json'), JSON.stringify({ target }));
@@ -64,6 +66,13 @@ test('a server that stays up and never looks again fails', () => {
 
   expect(status, stdout).toBe(1);
   expect(stdout).toContain('fail startup/gate-down: recovers');
+});
+
+test('a start that still hangs once its dependency is ready fails', () => {
+  const { status, stdout } = run('hangs', 'startup');
+
+  expect(status, stdout).toBe(1);
+  expect(stdout).toContain('fail startup/gate-down: starts-or-exits');
 });
 
 test('a server that waits for the port of its dependency finds it closed, and passes', () => {

@@ -7,13 +7,15 @@ import { Harness } from './harness/harness.ts';
 import { runRaces } from './races/races.ts';
 import { isOfApplication } from './rewind/stores.ts';
 import { writesSeen } from './sight/unseen.ts';
+import { withFirstUse } from './start/first-use.ts';
 import { FIELDS_OF_ATTEMPT, runStart } from './start/start.ts';
+import { runStartsTogether } from './start/together.ts';
 import { NO_PROXY } from './trace/unscheduled.ts';
 import { endpointsTested, wholeTraffic } from './traffic/checks.ts';
 import { optionsFor, type TrafficSelection } from './traffic/selection.ts';
 import { runTraffic } from './traffic/traffic.ts';
 
-type Definition = Pick<Experiment, 'name' | 'question' | 'expectation' | 'notPromised'> & {
+type Definition = Pick<Experiment, 'name' | 'question' | 'expectation' | 'notPromised' | 'onlyByFullName'> & {
   readonly cases: Cases;
   readonly checks: readonly CheckName[];
 };
@@ -48,6 +50,7 @@ export function withCallSuites(experiments: readonly Experiment[], target: Targe
   const { operations } = application;
   const definitions = [
     ...operations.map((one) => races(application, one)),
+    startsTogether(application),
     ...operations.map((one) => faults(application, one)),
     ...(operations.length > 0 ? [start(application)] : []),
   ];
@@ -91,7 +94,7 @@ const races = (application: Application, operation: ItemOperation): Definition =
     description: `hold ${operation.name} after each call, and run another request`,
     needs: [...needs, 'processes.pause'],
     victims: Math.max(1, application.services.flatMap(({ role, nodes }) => (role === 'worker' ? nodes : [])).length),
-    run: async (run) => new Harness(run, application).use((harness) => runRaces(harness, operation)),
+    run: async (run) => withFirstUse(new Harness(run, application), operation, 'races', runRaces),
   },
 });
 
@@ -104,7 +107,7 @@ const faults = (application: Application, operation: ItemOperation): Definition 
     description: `cut each call of ${operation.name}, fail it, lose its response, and kill its caller`,
     needs,
     victims: 1,
-    run: async (run) => new Harness(run, application).use((harness) => runFaults(harness, operation)),
+    run: async (run) => withFirstUse(new Harness(run, application), operation, 'calls', runFaults),
   },
 });
 
@@ -147,6 +150,23 @@ function start(application: Application): Definition {
       needs: [...needs, FIRST_START],
       victims: application.services.flatMap(({ nodes }) => nodes).length,
       run: async (run) => new Harness(run, application, { unsteadyFields: FIELDS_OF_ATTEMPT }).use(runStart),
+    },
+  };
+}
+
+function startsTogether(application: Application): Definition {
+  const alone = start(application);
+  return {
+    ...alone,
+    name: 'races/start',
+    question: 'Can two instances make their first start at once, on one database?',
+    expectation: 'Both start, and leave the schema and the data that they leave one after the other.',
+    checks: ['starts-together'],
+    onlyByFullName: true,
+    cases: {
+      ...alone.cases,
+      description: 'hold the first start after each call, and start another instance',
+      run: async (run) => new Harness(run, application, { unsteadyFields: FIELDS_OF_ATTEMPT }).use(runStartsTogether),
     },
   };
 }

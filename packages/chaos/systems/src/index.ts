@@ -3,6 +3,7 @@ export { promiseChecks } from './application/checks/by-name.ts';
 export { without } from './application/checks/without.ts';
 export { applicationOf, defaultsOf } from './application/described.ts';
 export { appExperiment, WITHIN_MS } from './application/experiment.ts';
+export { type FirstRequest, openSession } from './application/first-requests.ts';
 export { exitOf as runInvariant, filledIn as withAddresses } from './application/invariant.ts';
 export { type ItemOperation, plainOperation } from './application/operations.ts';
 export { QUICK_EXPERIMENTS, quickNames } from './application/quick.ts';

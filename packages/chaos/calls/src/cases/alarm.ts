@@ -47,6 +47,8 @@ interface Evidence {
   'no-recovery': { sender: Sender; status?: number; exchange?: string };
   crash: { exit: NodeEvent; how: string };
   'broken-start': FailedStart;
+  'racing-starts': FailedStart;
+  'failed-first-use': { sender: Sender; status: number };
   'single-use-command': FailedStart;
   'late-job': Compared;
   'minor-difference': Compared & { excuse: Excuse };

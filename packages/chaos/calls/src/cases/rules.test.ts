@@ -260,6 +260,26 @@ const twins: Readonly<Record<RuleName, Twins>> = {
       },
     }),
   ],
+  'racing-starts': [
+    'together',
+    (bug) => ({
+      spend: sound,
+      async migrate(db) {
+        if (!bug) await db.lock(1);
+        if ((await db.list('plans')).length === 0) await db.insert('plans');
+        db.close();
+      },
+    }),
+  ],
+  'failed-first-use': [
+    'first-races',
+    (bug) => ({
+      async spend(request) {
+        const plan = (await request.db.select('plans', 1)) ?? (await request.db.insert('plans', { id: 1 }));
+        return plan === undefined && bug ? 500 : sound(request);
+      },
+    }),
+  ],
   'single-use-command': [
     'start',
     (bug) => ({

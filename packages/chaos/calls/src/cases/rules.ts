@@ -30,6 +30,10 @@ export const checks = {
     category: 'recovery',
     meaning: 'A first start that was killed comes to the same end when it runs again.',
   },
+  'starts-together': {
+    category: 'safety',
+    meaning: 'Two instances that start at once both succeed, and leave what they leave one after the other.',
+  },
   'across-systems': {
     category: 'safety',
     onlyWarns: true,
@@ -157,6 +161,14 @@ export const rules: Readonly<Record<RuleName, Rule>> = {
   'broken-start': {
     check: 'start-resumes',
     cure: 'Commit each migration together with its record, or make each statement safe to repeat, as with IF NOT EXISTS.',
+  },
+  'racing-starts': {
+    check: 'starts-together',
+    cure: 'Take a lock in the store, such as an advisory lock, before the first look at the schema or the data. IF NOT EXISTS alone does not exclude another instance.',
+  },
+  'failed-first-use': {
+    check: 'serial-order',
+    cure: 'Set up at the start, or let each request wait for one set-up under a lock. Take "exists already" for a success.',
   },
   'single-use-command': {
     check: 'runs-twice',

@@ -86,6 +86,13 @@ const sentences: { readonly [Rule in RuleName]: (alarm: Alarm<Rule>) => string }
   'no-recovery': noRecovery,
   crash: ({ exit, how }) => `${exit.node} exited by itself: ${how}`,
   'broken-start': failedStart,
+  'racing-starts': ({ error, exchange, mismatch }) =>
+    error ??
+    (exchange === undefined
+      ? `no serial order leaves this state of ${subjectsOf(mismatch)}`
+      : `afterwards a request fails: ${exchange}`),
+  'failed-first-use': ({ sender, status }) =>
+    `${senders[sender]} got ${status || 'a broken connection'}, although one after the other both succeed`,
   'single-use-command': failedStart,
   'late-job': ({ mismatch }) => `a job leaves ${subjectsOf(mismatch)} as in no serial order`,
   'minor-difference': ({ mismatch }) => `no sound outcome has this state of ${subjectsOf(mismatch)}`,
@@ -114,6 +121,7 @@ const excuses: Readonly<Record<Excuse, string>> = {
   refusal: 'a refused request makes this change too',
   retry: 'a retry gives exactly the sound state',
   'unseen-by-reads': 'the reads query this data, and show no difference',
+  'each-process': 'each new process makes this call again',
   gap: 'the failed request left nothing, and its retry only got other numbers',
   expires: 'the key expires, and no read shows a difference',
   'other-store': 'no transaction spans both stores, and no read shows a difference',

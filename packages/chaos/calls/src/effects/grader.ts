@@ -22,6 +22,7 @@ export type Excuse =
   | 'refusal'
   | 'retry'
   | 'gap'
+  | 'each-process'
   | 'unseen-by-reads'
   | 'expires'
   | 'other-store'

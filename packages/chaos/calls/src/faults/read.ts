@@ -41,8 +41,8 @@ export class ReadModel {
   /** Writes a fresh item, and gives the function that reads it. */
   async written() {
     const { harness, model } = this.#context;
-    const { prefix, requests } = model.plain.scenario;
-    const execution = await harness.begin({ prefix, requests });
+    const { isCached, ...scenario } = model.plain.scenario;
+    const execution = await harness.begin(scenario);
     const reply = await execution.send(0);
     if (reply.outcome.type !== 'ok') throw new NotServed(reply);
     await execution.rest();

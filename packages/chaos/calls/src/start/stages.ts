@@ -2,14 +2,22 @@ import type { Harness } from '../harness/harness.ts';
 import type { Point } from '../trace/point.ts';
 
 /** A server may go on with its migrations after it has opened its port. */
-const QUIET_MS = 300;
+export const QUIET_MS = 300;
+const POLL_MS = 20;
 
 /** One command of `before`, or the start of one process. */
 export interface Stage {
   readonly name: string;
   readonly isCommand: boolean;
-  start(): Promise<void>;
+  /** Replicas share it. A command has its name here. */
+  readonly service: string;
+  /** @param isUntimed the caller ends a start that takes too long */
+  start(isUntimed?: boolean): Promise<void>;
   kill(): Promise<void>;
+  /** How it has exited since its start, where the cluster does not know it. */
+  exit?(): string | undefined;
+  /** Another instance, which can run beside it. */
+  second(): Stage;
 }
 
 export interface StageEnd {
@@ -20,62 +28,117 @@ export interface StageEnd {
   readonly isTrapped: boolean;
 }
 
-export function stagesOf({ run: { cluster }, processes }: Harness): readonly Stage[] {
+export function stagesOf(harness: Harness): readonly Stage[] {
+  const { cluster } = harness.run;
   const [firstStart, control] = [cluster.firstStart!, cluster.processes!];
-  const commands = Array.from({ length: firstStart.commands }, (_, index): Stage => {
+  function commandAt(index: number): Stage {
+    const name = index === 0 ? 'before' : `before.${index + 1}`;
     let running = new AbortController();
     return {
-      name: index === 0 ? 'before' : `before.${index + 1}`,
+      name,
+      service: name,
       isCommand: true,
       start() {
         running = new AbortController();
         return firstStart.run(index, running.signal);
       },
       kill: async () => running.abort(),
+      second: () => ({ ...commandAt(index), name: `another "${name}"` }),
     };
-  });
-  const nodes = processes.own.map(
-    (node): Stage => ({
+  }
+  const nodes = harness.processes.own.map((node) => {
+    const stage: Stage = {
       name: node.name,
+      service: node.service ?? node.name,
       isCommand: false,
-      start: () => control.start(node),
+      start: (isUntimed = false) => control.start(node, { mayGoOn: () => isUntimed }),
       kill: async () => ((await control.state(node)) === 'gone' ? undefined : control.kill(node)),
-    }),
-  );
-  return [...commands, ...nodes];
+      second: () => secondOf(harness, stage),
+    };
+    return stage;
+  });
+  return [...Array.from({ length: firstStart.commands }, (_, index) => commandAt(index)), ...nodes];
 }
 
-/** Runs a stage to its end, or kills it after `point`. Without `withinMs` its own timeout holds. */
-export async function runStage(
-  { recorder, run }: Harness,
-  stage: Stage,
-  { point, withinMs = Number.POSITIVE_INFINITY }: { readonly point?: Point; readonly withinMs?: number } = {},
-): Promise<StageEnd> {
-  await recorder.begin(point);
-  const [beganMs, exits] = [recorder.nowMs, run.exits().length];
+function secondOf({ run: { cluster }, recorder }: Harness, first: Stage): Stage {
+  let running = new AbortController();
+  let ended: Promise<unknown> | undefined;
+  let exit: string | undefined;
+  const name = `another ${first.name}`;
+  return {
+    ...first,
+    name,
+    async start(isUntimed) {
+      [running, exit] = [new AbortController(), undefined];
+      let isListening = false;
+      const [calls, endMs] = [recorder.trace.length, recorder.nowMs + (cluster.restartsWithinMs ?? 0)];
+      ended = cluster.firstStart!.runSecond!(first.name, running.signal, () => (isListening = true)).then(
+        () => (exit = `${name} exited by itself`),
+        (thrown: Error) => (exit = thrown.message),
+      );
+      // A worker has no port, and a server may open its port first. The first call shows that the code is loaded.
+      const hasCalled = (): boolean => recorder.trace.length > calls;
+      while (exit === undefined && !(isListening && hasCalled()) && (isUntimed || recorder.nowMs < endMs))
+        await cluster.clock.sleep(POLL_MS);
+      if (exit !== undefined || !isListening) throw new Error(exit ?? `${name} did not open its port`);
+      if (!hasCalled()) throw new Error(`${name} made no call`);
+    },
+    async kill() {
+      running.abort();
+      await ended;
+    },
+    exit: () => exit,
+  };
+}
+
+/** Starts a stage, and does not wait for it. */
+export function launch({ recorder, run }: Harness, stage: Stage, isUntimed = false) {
+  const exits = run.exits().length;
   let error: string | undefined;
   let isOver = false;
   const ended = stage
-    .start()
+    .start(isUntimed)
     .catch((thrown: Error) => {
       error = thrown.message;
     })
     .finally(() => {
       isOver = true;
       recorder.touch();
+      run.heartbeat?.();
     });
+  return {
+    isOver: () => isOver,
+    /** Kills a stage that has not ended in the time that it had. Resolves with the reason why it has failed. */
+    async end(withinMs: number): Promise<string | undefined> {
+      const isLate = !isOver;
+      if (isLate) await stage.kill();
+      await ended;
+      if (isLate) return `${stage.name} did not end within ${Math.round(withinMs / 1_000)} s`;
+      const exit = run.exits()[exits];
+      return error ?? stage.exit?.() ?? (exit && `${exit.event.node} exited by itself: ${exit.how}`);
+    },
+  };
+}
+
+/** Runs a stage to its end, or kills it after `point`. Without `withinMs` its own timeout holds. */
+export async function runStage(
+  harness: Harness,
+  stage: Stage,
+  { point, withinMs = Number.POSITIVE_INFINITY }: { readonly point?: Point; readonly withinMs?: number } = {},
+): Promise<StageEnd> {
+  const { recorder } = harness;
+  await recorder.begin(point);
+  const beganMs = recorder.nowMs;
+  const { isOver, end } = launch(harness, stage);
   const isTrapped = (): boolean => recorder.trapped !== undefined;
-  let isInTime = false;
+  let error: string | undefined;
   try {
-    isInTime = await recorder.until(() => isOver || isTrapped(), withinMs);
-    if (isOver) await recorder.rest(stage.isCommand ? 0 : QUIET_MS);
+    await recorder.until(() => isOver() || isTrapped(), withinMs);
+    if (isOver()) await recorder.rest(stage.isCommand ? 0 : QUIET_MS);
   } finally {
-    if (!isOver || isTrapped()) await stage.kill();
-    await ended;
+    if (isOver() && isTrapped()) await stage.kill();
+    error = await end(withinMs);
   }
   await recorder.tap.release('lose');
-  const exit = run.exits()[exits];
-  if (exit !== undefined) error ??= `${exit.event.node} exited by itself: ${exit.how}`;
-  if (!isInTime) error = `${stage.name} did not end within ${Math.round(withinMs / 1_000)} s`;
   return { trace: [...recorder.trace], tookMs: recorder.nowMs - beganMs, error, isTrapped: isTrapped() };
 }

@@ -11,6 +11,7 @@ import type { Harness } from '../harness/harness.ts';
 import { exchangeOf } from '../harness/requester.ts';
 import { brief, commonTo, type Point } from '../trace/point.ts';
 import { unscheduledIn } from '../trace/unscheduled.ts';
+import { WHOLE_START } from './choice.ts';
 import { runStage, type Stage, type StageEnd, stagesOf } from './stages.ts';
 
 /** Sequences skip numbers in a second attempt, and migration tools number and time their runs. */
@@ -50,11 +51,8 @@ export async function runStart(harness: Harness): Promise<void> {
     harness.masks.learn(samples.map(({ facts }) => facts));
   };
   await learn();
-  if (!samples[0]!.ends.some(({ trace }) => trace.some(({ isDurable }) => isDurable))) {
-    const [opaque] = await unscheduledIn(harness.run.cluster);
-    if (opaque !== undefined) throw new Error(`${opaque.what} cannot be held, since ${opaque.why}`);
-    return harness.leaveOut('kills during the start', 'the start writes to no dependency');
-  }
+  if (!samples[0]!.ends.some(({ trace }) => trace.some(({ isDurable }) => isDurable)))
+    return withoutWrites(harness, 'kills during the start');
   await learn();
 
   const kills = stages.flatMap((_, place) =>
@@ -64,10 +62,7 @@ export async function runStart(harness: Harness): Promise<void> {
   );
   const chosen = chosenOf(kills);
   if (chosen.length < kills.length && harness.run.selection === undefined)
-    harness.leaveOut(
-      `${kills.length - chosen.length} of the ${kills.length} durable calls of the start`,
-      'each case takes a whole start; --all-cases runs them all',
-    );
+    harness.leaveOut(`${kills.length - chosen.length} of the ${kills.length} durable calls of the start`, WHOLE_START);
   const context: Context = { harness, stages, samples, hasWaitedInVain: false };
   await runCases(
     harness,
@@ -83,6 +78,13 @@ export async function runStart(harness: Harness): Promise<void> {
       }),
     ),
   );
+}
+
+/** @throws where the writes of the start may only be hidden */
+export async function withoutWrites(harness: Harness, cases: string): Promise<void> {
+  const [opaque] = await unscheduledIn(harness.run.cluster);
+  if (opaque !== undefined) throw new Error(`${opaque.what} cannot be held, since ${opaque.why}`);
+  harness.leaveOut(cases, 'the start writes to no dependency');
 }
 
 /** The last call of each kind, since the newest migrations are the least tried. */
@@ -107,7 +109,7 @@ async function cleanStart(harness: Harness, stages: readonly Stage[], restarts: 
   return { ends, facts: await stateOf(harness) };
 }
 
-async function runAll(harness: Harness, stages: readonly Stage[]): Promise<readonly StageEnd[]> {
+export async function runAll(harness: Harness, stages: readonly Stage[]): Promise<readonly StageEnd[]> {
   const ends: StageEnd[] = [];
   for (const stage of stages) {
     const end = await runStage(harness, stage);
@@ -117,7 +119,7 @@ async function runAll(harness: Harness, stages: readonly Stage[]): Promise<reado
   return ends;
 }
 
-async function stateOf(harness: Harness): Promise<readonly Fact[]> {
+export async function stateOf(harness: Harness): Promise<readonly Fact[]> {
   const { stores } = harness;
   await harness.openStores();
   const facts = factsOf([...(await stores.changes()), ...(await stores.schema())], harness.requester.newWords());
@@ -177,8 +179,9 @@ async function runAgain(context: Context, place: number, isLastTry: boolean): Pr
   }
 }
 
-async function failedExchange({ application, requester, recorder }: Harness): Promise<string | undefined> {
-  const operation = application.operations.find(({ chain }) => chain.length === 1)!;
+export async function failedExchange({ application, requester, recorder }: Harness): Promise<string | undefined> {
+  const operation = application.operations.find(({ chain }) => chain.length === 1);
+  if (operation === undefined) return undefined;
   let problem: string | undefined;
   await recorder.until(async () => {
     const words = requester.newWords();

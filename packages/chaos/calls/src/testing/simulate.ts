@@ -7,12 +7,23 @@ import { onTestFinished } from 'vitest';
 import { runFaults } from '../faults/faults.ts';
 import { Harness } from '../harness/harness.ts';
 import { runRaces } from '../races/races.ts';
+import { withFirstUse } from '../start/first-use.ts';
 import { runStart } from '../start/start.ts';
+import { runStartsTogether } from '../start/together.ts';
 import { type Program, type Request, SimulatedApplication } from './simulated-application.ts';
+import { runTrial } from './simulated-trial.ts';
 
-const suites = { races: runRaces, calls: runFaults, start: runStart };
+const suites = { races: runRaces, calls: runFaults, start: runStart, together: runStartsTogether };
+const afterTrial = { 'first-races': 'races', 'first-calls': 'calls' } as const;
 
-export type Suite = keyof typeof suites;
+export type Suite = keyof typeof suites | keyof typeof afterTrial;
+
+async function runSuite(suite: Suite, harness: Harness): Promise<void> {
+  const operation = harness.application.operations[1]!;
+  if (suite !== 'first-races' && suite !== 'first-calls') return harness.use(() => suites[suite](harness, operation));
+  await runTrial(harness);
+  await withFirstUse(harness, operation, afterTrial[suite], suites[afterTrial[suite]]);
+}
 
 /** Runs a whole experiment on the operation `spend` of a program, without a server. */
 export async function simulate(suite: Suite, program: Program) {
@@ -21,7 +32,7 @@ export async function simulate(suite: Suite, program: Program) {
   const events: NodeEvent[] = [];
   const run = simulated.runWith({ nodeEvent: (event) => void events.push({ type: 'event', ...event } as NodeEvent) });
   const harness = new Harness(run, application, { openStore });
-  await time.run(harness.use(() => suites[suite](harness, application.operations[1]!)));
+  await time.run(runSuite(suite, harness));
   const history = { events } as unknown as History;
   const findings = valuesOfEvents<CaseFinding>(history, caseEvents.finding);
   const cases = casesIn(history);

@@ -13,6 +13,7 @@ import { brief } from '../trace/point.ts';
 import { controlAfterCases } from './controls.ts';
 import { Coverage } from './coverage.ts';
 import { type Endpoint, Traffic } from './endpoints.ts';
+import { listFirstUse } from './first-use.ts';
 import { type Meeting, meetingsIn } from './meetings.ts';
 import { type Plan, planEndpoint, type Suite } from './plan.ts';
 import { type Recording, Replayer } from './replayer.ts';
@@ -156,6 +157,7 @@ class TrafficRun {
     const fromMs = harness.recorder.nowMs;
     const allowed = meetings.map((candidates) => candidates.filter((one) => this.#mayRace(one)));
     const plan = await planEndpoint(this.#recording, endpoint, allowed, this.#options.suites);
+    listFirstUse(harness, endpoint, plan.plain);
     await this.#runCases(name, plan.cases);
     skipCases(harness, plan.kills, name);
     await controlAfterCases(harness, plan.plain);

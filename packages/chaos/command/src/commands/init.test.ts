@@ -22,7 +22,7 @@ test('what it writes can be run, with every line that is commented out', async (
   writeFileSync(join(directory, 'all.yaml'), all);
   expect(readConfiguration('all.yaml', directory)).toMatchObject({
     target: { login: expect.any(String), ready: expect.any(String) },
-    experiments: ['app', 'startup', 'races', 'calls'],
+    experiments: ['app', 'startup', 'races', 'races/start', 'calls'],
   });
 });
 

@@ -34,8 +34,14 @@ export function render(proposals: readonly Proposal[], traffic = 'manual'): stri
 # See docs/testing/getting-started.md. For a replicated key-value store, see docs/testing/stores.md.
 target:
 ${parts.join('\n').replace(/^(?=.)/gm, '  ')}
-experiments: [${applicationSuites.join(', ')}]
+experiments: [${suitesFor(proposals).join(', ')}]
 `;
+}
+
+/** Only processes can be taken through their first start again. */
+function suitesFor(proposals: readonly Proposal[]): readonly string[] {
+  const isInContainers = proposals.some(({ keys }) => keys.compose !== undefined);
+  return applicationSuites.filter((name) => !isInContainers || name !== 'races/start');
 }
 
 const isEmpty = (value: unknown): boolean =>

@@ -6,6 +6,8 @@ export interface FirstStart {
   reset(): Promise<void>;
   /** Runs one command of `before` over the links of the first server. The signal kills it. Rejects unless it exits with 0. */
   run(command: number, signal: AbortSignal): Promise<void>;
+  /** Runs a second instance of a node over that node's links, until the signal kills it. Rejects unless it exits with 0. */
+  runSecond?(node: string, signal: AbortSignal, onListening: () => void): Promise<void>;
 }
 
 /** The target's part. */

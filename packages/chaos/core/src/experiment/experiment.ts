@@ -21,6 +21,8 @@ export interface Experiment {
   readonly expectation: string;
   /** A run of all experiments leaves it out. */
   readonly onlyIfNamed?: true;
+  /** The name of its suite leaves it out, too. */
+  readonly onlyByFullName?: true;
   /** Why the target's promises leave its question open. It is not runnable then. */
   readonly notPromised?: string;
   /** The subject of its question. On a target without that it runs only by its full name, and the question stays open. */

@@ -19,7 +19,9 @@ export function choose(catalogue: readonly Experiment[], names: readonly string[
 }
 
 function meantBy(name: string, catalogue: readonly Experiment[]): readonly Experiment[] {
-  const found = catalogue.filter((experiment) => experiment.name === name || suiteOf(experiment) === name);
+  const found = catalogue.filter(
+    (experiment) => experiment.name === name || (suiteOf(experiment) === name && !experiment.onlyByFullName),
+  );
   // `storage/full-disk` stands for that experiment on each service.
   if (found.length === 0) return catalogue.filter((one) => one.onlyIfNamed && one.name.startsWith(`${name}-`));
   // A user's suite that is older than the built-in `storage` keeps that name to itself.
@@ -28,7 +30,10 @@ function meantBy(name: string, catalogue: readonly Experiment[]): readonly Exper
 }
 
 function unknown(name: string, catalogue: readonly Experiment[]): Misuse {
-  const known = [...new Set(catalogue.map(suiteOf)), ...catalogue.map((experiment) => experiment.name)];
+  const known = [
+    ...new Set(catalogue.filter((one) => !one.onlyByFullName).map(suiteOf)),
+    ...catalogue.map((experiment) => experiment.name),
+  ];
   // The part after the slash is often all that one remembers.
   const ending = catalogue.find((experiment) => experiment.name.endsWith(`/${name}`))?.name;
   const guess = ending ?? nearest(name, known);

@@ -13,8 +13,7 @@ export function firstStartOf(
     ({ service }) => services.find(({ name }) => name === service)?.role === 'dependency',
   );
   return {
-    commands: firstStart.commands,
-    run: firstStart.run,
+    ...firstStart,
     async reset() {
       // Callers go first, so that none exits over the loss of its connections.
       for (const node of [...nodes.filter((one) => !dependencies.includes(one)), ...dependencies.toReversed()]) {

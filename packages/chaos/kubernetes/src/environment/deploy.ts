@@ -114,7 +114,7 @@ async function assemble(session: Session, request: DeployRequest, closing: Closi
     stop: closing.now,
 
     async undo(undo, lifted) {
-      if (undo.undo === 'processes.start') return pods.start(named(undo.node), lifted);
+      if (undo.undo === 'processes.start') return pods.untilRestarted(named(undo.node), lifted);
       if (undo.undo === 'processes.resume') {
         const { node, pause } = replicas[undo.process.pid - 1]!;
         // The undo of an earlier container's pause must not end this one.

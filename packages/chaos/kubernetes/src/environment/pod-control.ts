@@ -182,8 +182,12 @@ export class PodControl implements ProcessControl {
       this.#options.onLost(`the sidecar of ${node.name} is out of reach; its pause expires by itself`);
   }
 
+  start(node: ClusterNode): Promise<void> {
+    return this.untilRestarted(node);
+  }
+
   /** Kubernetes restarts the node. The system's own time to start begins only once its container runs. */
-  async start(node: ClusterNode, onRunning?: () => void): Promise<void> {
+  async untilRestarted(node: ClusterNode, onRunning?: () => void): Promise<void> {
     const { replicas, startsWithinMs, hasLinkRules, signal } = this.#options;
     const replica = this.#replica(node);
     this.#rollouts.get(replica)?.abort(new Error('the run was cut short; the rollout completes by itself'));

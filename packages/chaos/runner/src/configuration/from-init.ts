@@ -1,5 +1,5 @@
 /** `init` lists these under `experiments`. They follow from the description, so some may be empty for an application. */
-export const applicationSuites: readonly string[] = ['app', 'startup', 'races', 'calls'];
+export const applicationSuites: readonly string[] = ['app', 'startup', 'races', 'races/start', 'calls'];
 
 /** Begins the comment that `init` writes above a guess. */
 export const MARK = 'TODO(init):';

@@ -175,7 +175,8 @@ export async function resolveRequest(
       !applicationSuites.includes(name) ||
       chosenOne.experiments.some(
         (one) =>
-          suiteOf(one) === name && ((one.cases === undefined && !isOnlyRecorded) || one.notPromised === undefined),
+          (one.onlyByFullName ? one.name : suiteOf(one)) === name &&
+          ((one.cases === undefined && !isOnlyRecorded) || one.notPromised === undefined),
       ),
   );
   const experiments = hasQuickSet

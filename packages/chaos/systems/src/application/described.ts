@@ -27,7 +27,9 @@ export function defaultsOf(target: Target, experiments: readonly Experiment[]) {
   const byDefault = ({ onlyIfNamed, ...one }: Experiment): Experiment => one;
   const ofTraffic = experiments.filter(({ cases }) => cases?.rewinds).map(byDefault);
   if (hasOnlyTraffic(application)) return { all: ofTraffic };
-  const withCases = experiments.filter(({ cases, notPromised }) => cases !== undefined && notPromised === undefined);
+  const withCases = experiments.filter(
+    ({ cases, notPromised, onlyByFullName }) => cases !== undefined && !onlyByFullName && notPromised === undefined,
+  );
   if (isWriteOnly(application) && withCases.length > 0) return { all: withCases.map(byDefault) };
   const isOfHosting = ({ name }: Experiment) => application.hosting.experiments?.some((one) => one.name === name);
   const all = experiments.filter((one) =>

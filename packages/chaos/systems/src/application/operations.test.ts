@@ -7,6 +7,7 @@ import { type PlainRequest, requestFor } from '../http/request-template.ts';
 import type { Sender } from '../http/sender.ts';
 import { honestErrors } from './checks/honest-errors.ts';
 import { itemCheck } from './checks/items.ts';
+import { ownValues } from './checks/own-values.ts';
 import { itemClient } from './client.ts';
 import { applicationOf } from './described.ts';
 import { firstItems } from './preflight.ts';
@@ -51,6 +52,7 @@ async function runOf(description: object, respond: Server) {
   const history = run.history.soFar();
   const checks = [
     ...(['kept', 'becomes', 'once'] as const).map((one) => itemCheck(one, application)),
+    ownValues(application),
     honestErrors({}),
   ];
   const failures = checks.flatMap((check) => {
@@ -295,4 +297,24 @@ test('braces that a file of 0.2.0 sent as typed stay so', () => {
   const { requests } = applicationOf(httpSystem({ start: 'web {port}', ...description }).target)!.application;
 
   expect(requestFor(requests.write!, { value: 'v', uuid: 'u' }).body?.text).toBe(body.replace('{value}', 'v'));
+});
+
+test.each<[string, boolean, (own: string, other: string, isFaulty: boolean) => unknown]>([
+  ['a record with the value of another', true, (own, other, isFaulty) => ({ text: isFaulty ? other : own })],
+  ['a page with the value of another', true, (own, other, isFaulty) => `<p>${isFaulty ? other : own}</p>`],
+  ['a query with the row of another', true, (own, other, isFaulty) => [{ text: isFaulty ? other : own }]],
+  ['a list that lacks the item for a while', false, (own, other, isFaulty) => (isFaulty ? [other] : [other, own])],
+  ['a record that names its neighbour', false, (own, other, isFaulty) => ({ text: isFaulty ? null : own, other })],
+])('own-values fails on %s: %s', async (_, fails, bodyOf) => {
+  const texts = [''];
+  const { failures } = await runOf(
+    { write: 'POST /notes {"text": {value}}', read: 'GET /notes/{write.id}' },
+    ({ path, body }, isFaulty) => {
+      if (body !== undefined) return [201, { id: texts.push(JSON.parse(body.text).text) - 1 }];
+      const id = Number(path.split('/')[2]);
+      return [200, bodyOf(texts[id]!, texts[id - 1]!, isFaulty)];
+    },
+  );
+
+  expect(failures).toEqual(fails ? [expect.stringMatching(/^own-values: \d+ of/)] : []);
 });

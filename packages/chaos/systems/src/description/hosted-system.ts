@@ -9,6 +9,7 @@ import {
 } from '@qflow/core';
 import { applicationFrom, hasOnlyTraffic, isItemKey, newKey, valueFor } from '../application/application.ts';
 import type { DescribedTarget } from '../application/described.ts';
+import { FirstRequests } from '../application/first-requests.ts';
 import { firstItems } from '../application/preflight.ts';
 import { readyClient } from '../application/ready-client.ts';
 import { withSingleRequests } from '../application/single-client.ts';
@@ -77,6 +78,7 @@ export function hostedSystem(
     const addresses = hosting.deployments && called();
     const naming = namingFor(request.runId);
     const written = new Written(request.seed);
+    const firstRequests = new FirstRequests();
     const key = newKey();
     const own = { key, value: valueFor(key, 1), uuid: written.uuidOf(key) };
     const newSession = () =>
@@ -88,7 +90,10 @@ export function hostedSystem(
             own,
             printed: () => printed.trimEnd().split('\n').at(-1)!,
             secrets,
-            onStep,
+            onStep(...step) {
+              firstRequests.afterStepOfSession();
+              onStep(...step);
+            },
           })
         : undefined;
     const options = { session: newSession(), headers, sources, called: () => addresses ?? called(), tls };
@@ -106,8 +111,11 @@ export function hostedSystem(
       client(client) {
         const route = { ...client, servers };
         if (hasOnlyTraffic(application)) return readyClient(application, sender(options, route));
-        const ofItems = withSingleRequests(application, written, sender(options, route));
-        return isApplication ? ofItems : byKey(ofItems, named(httpClient(ofStore, route), naming));
+        const sending = sender(options, route);
+        const ofItems = withSingleRequests(application, written, sending);
+        return isApplication
+          ? firstRequests.watch(ofItems, sending)
+          : byKey(ofItems, named(httpClient(ofStore, route), naming));
       },
       observe: async (node, endpoint, withinMs) =>
         servers.some(({ index }) => index === node.index)

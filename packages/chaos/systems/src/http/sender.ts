@@ -57,6 +57,8 @@ export function exchangeOf({
 
 export interface Sender {
   send(template: RequestTemplate, filling: Filling, withinMs: number, hold?: ExchangeOptions['hold']): Promise<Sent>;
+  /** Logs in and sets up. The next request tells of a failure. */
+  openSession?(withinMs: number): Promise<unknown>;
   close(): void;
 }
 
@@ -107,15 +109,19 @@ export function sender({ headers, sources, tls, session, called }: SenderOptions
     return { came: 'answer', status: 401, reason: '', text: `(a ${answer.status} to the login at ${answer.location})` };
   }
 
-  async function sendInSession(session: Session, { template, filling, withinMs, hold }: Sending): Promise<Sent> {
-    const endMs = performance.now() + withinMs;
-    const sendStep: SendStep = async (step, values, cookies, setupMs) => {
+  const stepsWithin =
+    (withinMs: number): SendStep =>
+    async (step, values, cookies, setupMs) => {
       // The description's headers take the `{key}`, `{value}` and `{uuid}` of an item, and a step is none.
       const { key, value, uuid, ...ofHeaders } = values;
       const { answer } = await follow(step, values, performance.now() + (setupMs ?? withinMs), { cookies, ofHeaders });
       return setupMs === undefined ? answer : asRejection(answer);
     };
-    const credentialsBy = (rejected?: Credentials) => inTime(session.credentials(sendStep, rejected), endMs);
+
+  async function sendInSession(session: Session, { template, filling, withinMs, hold }: Sending): Promise<Sent> {
+    const endMs = performance.now() + withinMs;
+    const credentialsBy = (rejected?: Credentials) =>
+      inTime(session.credentials(stepsWithin(withinMs), rejected), endMs);
     const unsent = (answer: Exchange, more = {}): Sent => ({
       request: requestFor(template, filling),
       answer,
@@ -169,6 +175,7 @@ export function sender({ headers, sources, tls, session, called }: SenderOptions
             ...(await follow(template, filling, performance.now() + withinMs, { pool, hold })),
           }
         : sendInSession(session, { template, filling, withinMs, hold }),
+    openSession: async (withinMs) => session?.credentials(stepsWithin(withinMs)),
     close: () => pool.close(),
   };
 }

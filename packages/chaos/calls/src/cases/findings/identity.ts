@@ -23,6 +23,7 @@ function traitsOf(sighting: Sighting): readonly string[] {
     // The damage is all that the second request writes, so it tells nothing.
     case 'both-accepted':
       return [...operations, String(alarm.expected), ...conditionOf(sighting, Number(alarm.loser === 'B'))];
+    case 'failed-first-use':
     case 'both-won':
     case 'refused-but-done':
       return operations;
@@ -39,6 +40,9 @@ function traitsOf(sighting: Sighting): readonly string[] {
       return [...operations, ...(isRace(sighting) ? [] : lastChangeIn(sighting))];
     case 'wrong-read':
       return [...operations, dependency, table];
+    // One missing lock shows at many calls.
+    case 'racing-starts':
+      return [withoutNumber(alarm.subject), alarm.error === undefined ? 'state' : 'exit'];
     case 'broken-start':
     case 'single-use-command':
       return [withoutNumber(alarm.subject), dependency, table];

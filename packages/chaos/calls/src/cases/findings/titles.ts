@@ -52,6 +52,8 @@ export const titles: Readonly<
   hang: ['crash', ({ who, failure }) => `${who} never responds when ${failure}`],
   'no-recovery': ['crash', ({ failure }) => `requests keep failing after ${failure}`],
   'broken-start': ['crash', ({ failure }) => `a first start cannot resume when ${failure}`],
+  'racing-starts': ['crash', () => 'two instances cannot make their first start at once'],
+  'failed-first-use': ['crash', ({ race }) => `${race} fails a request over its set-up`],
   'open-transaction': ['leftover', ({ who }) => `${who} leaves a transaction open`],
   'held-lock': ['leftover', ({ who }) => `${who} never releases a lock`],
   'endless-key': ['leftover', ({ who }) => `${who} leaves a key without its expiry`],

@@ -1,4 +1,4 @@
-import { writeFileSync } from 'node:fs';
+import { rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import {
   type CommandSpecification,
@@ -7,6 +7,7 @@ import {
   type Service,
   startTimeoutMs,
 } from '@qflow/core';
+import { hostClock } from '@qflow/host';
 import { HttpObserver } from '../../http/observe.ts';
 import { filledIn, tellsHost } from '../../http/placeholders.ts';
 import { presets } from '../../presets/catalogue.ts';
@@ -20,6 +21,7 @@ import { removeFiles, writeFiles } from './files.ts';
 import { areCopyable, copyOf, type Migrated } from './migrated.ts';
 import { withServices } from './references.ts';
 import type { CommandService, WrittenService } from './schema.ts';
+import { placeBeside } from './second-instance.ts';
 import { definitionsOf, SERVER, textsOf } from './topology.ts';
 
 export interface Deployment {
@@ -43,6 +45,9 @@ interface ServiceNode {
 type Fill = (text: string) => string;
 
 const beforeWithinMs = 120_000;
+/** A case ends the second instance of a node long before. */
+const SECOND_LIVES_MS = 3_600_000;
+const POLL_MS = 20;
 /** The end of the output of `before`, whose last line requests may take fields of. */
 export const MOST_PRINTED = 65_536;
 
@@ -123,6 +128,28 @@ export async function prepareServices(
         output = (output + text).slice(-MOST_PRINTED);
       },
     });
+  const runSecond = async (name: string, signal: AbortSignal, onListening: () => void): Promise<void> => {
+    const first = nodes.find(({ place }) => place.name === name)!;
+    const service = first.service as CommandService;
+    if (service.port !== undefined) throw new Error(`both would need port ${service.port}; pass {port} to the program`);
+    const place = await placeBeside(first.place);
+    const second = { service, place, url: movedTo(first.url, { ...addressOf(first.url), port: place.port() }) };
+    writeFilesOf(second, overLinks(second));
+    const command = processOf(second);
+    let isOver = false;
+    const listening = (async () => {
+      while (!isOver && !command.isWorker && !(await observe(second, second.url, 1_000)).answered)
+        await hostClock.sleep(POLL_MS);
+      if (!isOver) onListening();
+    })();
+    try {
+      await run({ name: place.name, command, withinMs: SECOND_LIVES_MS, signal });
+    } finally {
+      isOver = true;
+      await listening;
+      rmSync(place.data, { recursive: true, force: true });
+    }
+  };
   const copyData = (): void => {
     removeAllFiles();
     const data = copyOf(nodes);
@@ -140,6 +167,7 @@ export async function prepareServices(
       commands: before.length,
       initialize: () => initialize(),
       run: (index, signal) => runBefore(index, overLinks(server), signal),
+      runSecond,
     },
 
     async before(endpoints) {
