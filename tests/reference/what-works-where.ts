@@ -24,7 +24,7 @@ export async function whatWorksWherePage(): Promise<string> {
       '- The *HTTP store* is [three equal nodes](../stores.md) with `read`, `write` and `leader`.',
       '- The other columns are the presets of `--target`, with their default settings. PostgreSQL and NATS also have [operator steps](../databases.md#operator-steps).',
       '- The tables assume a Linux machine that lacks nothing, and a system that the run starts. A system that [runs already](../safety.md#a-system-that-runs-already) gets fewer faults.',
-      '- In Docker, `races`, `calls` and HTTP faults need [a project that the run starts](../compose.md#single-calls). `calls/start` stays out, and so do the resilience patterns of a killed dependency. Kubernetes has none of these.',
+      '- In Docker, `races`, `calls` and HTTP faults need [a project that the run starts](../compose.md#single-calls). `calls/start` and `races/start` stay out, and so do the resilience patterns of a killed dependency. Kubernetes has none of these.',
       '- On Kubernetes, rights and pod settings limit the faults, and [further experiments](../kubernetes.md#faults) follow from the workloads.',
     ].join('\n'),
     '## Faults',

@@ -2,6 +2,7 @@ import { messageOf } from '../cluster/bounded.ts';
 import type { Environment } from '../cluster/environment.ts';
 import type { ResidueFinding } from '../cluster/residue.ts';
 import type { Experiment } from '../experiment/experiment.ts';
+import { findingsOf } from '../result/case.ts';
 import { byCause, idOfCause, joined } from '../result/causes.ts';
 import type { ExperimentResult } from '../result/result.ts';
 import { Interrupted } from './interrupted.ts';
@@ -44,7 +45,8 @@ export async function runWithRepeat(experiment: Experiment, options: Options): P
 
   const { id, verdict, reason } = first.outcome.detail;
   options.onProgress?.({ kind: 'repeat', id, verdict, reason });
-  const second = await attempt(experiment, options, true);
+  const narrowed = withFailingCase(experiment, first);
+  const second = await attempt(narrowed ?? experiment, options, true);
   const fresh = second.outcome.detail;
   const reuse = { after, reused: { verdict, reason }, fresh: { verdict: fresh.verdict, reason: fresh.reason } };
   if (verdict !== 'fail') return withDetail(second, { reuse });
@@ -55,9 +57,18 @@ export async function runWithRepeat(experiment: Experiment, options: Options): P
     const stop = isStopped && { ...reuse.fresh, withoutFindings: reuse.fresh };
     return withDetail(withFindingsOf(second, first), { reuse, residue, ...stop });
   }
+  if (fresh.verdict === 'fail' && narrowed !== undefined) return withDetail(withFindingsOf(second, first), { reuse, residue });
   if (fresh.verdict === 'fail') return withDetail(withFindingsOf(first, second), { reuse });
   const remark = `only on a deployment reused after ${after.join(', ')}; on a fresh one: ${fresh.verdict}`;
   return withDetail(first, { reuse, reason: `${reason} (${remark})`, residue });
+}
+
+/** The experiment with only the first case that has failed it. Undefined where its other cases lack a verdict. */
+function withFailingCase(experiment: Experiment, { outcome: { detail } }: Attempt): Experiment | undefined {
+  const { cases } = experiment;
+  const only = detail.checks.flatMap((check) => (check.verdict === 'fail' ? findingsOf(check) : []))[0]?.cases[0];
+  if (cases === undefined || only === undefined || detail.withoutFindings?.verdict !== 'pass') return undefined;
+  return { ...experiment, cases: { ...cases, selection: { only } } };
 }
 
 /** Adds the findings of cases that only the other attempt has. The evidence of timed faults needs its own history. */
