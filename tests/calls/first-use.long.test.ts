@@ -21,7 +21,7 @@ const notes = (ONCE: string, BUG: string, keys: object = {}) => {
 
 const withWorker = { before: role('migrate'), services: { db: 'postgres', worker: role('worker') } };
 
-describe.runIf(withPostgres)('once', () => {
+describe('once', withPostgres, () => {
   describe.each([
     ['table', 'races/note', {}, /failed-first-use/],
     ['row', 'races/note', {}, /no-serial-order: folders/],

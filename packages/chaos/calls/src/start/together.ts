@@ -96,6 +96,8 @@ async function casesOf(harness: Harness, rivals: Rivals, first: readonly Point[]
         call: `${nameOfCall({ ...point, caller: held.name })}${action === 'hold' ? '' : ', before its commit'}`,
         fault: `with ${other.name}`,
         point,
+        // A start is too slow for the search of its place in the code, so it offers no calls.
+        requests: [held, other].map(({ name }) => ({ name, calls: [], failAt: async () => undefined })),
         isBeforeCommit: action === 'hold-commit',
         rank: isCheck ? 0 : (rank ?? Number.MAX_VALUE) + Number(isEnd),
         isEquivalent: !isCheck && rank === null,

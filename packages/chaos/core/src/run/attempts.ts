@@ -57,7 +57,8 @@ export async function runWithRepeat(experiment: Experiment, options: Options): P
     const stop = isStopped && { ...reuse.fresh, withoutFindings: reuse.fresh };
     return withDetail(withFindingsOf(second, first), { reuse, residue, ...stop });
   }
-  if (fresh.verdict === 'fail' && narrowed !== undefined) return withDetail(withFindingsOf(second, first), { reuse, residue });
+  if (fresh.verdict === 'fail' && narrowed !== undefined)
+    return withDetail(withFindingsOf(second, first), { reuse, residue });
   if (fresh.verdict === 'fail') return withDetail(withFindingsOf(first, second), { reuse });
   const remark = `only on a deployment reused after ${after.join(', ')}; on a fresh one: ${fresh.verdict}`;
   return withDetail(first, { reuse, reason: `${reason} (${remark})`, residue });

@@ -45,7 +45,8 @@ async function runOf(description: object, respond: Server) {
   for (let sequence = 0; sequence < 240; sequence++) {
     isFaulty = sequence >= 100 && sequence < 160;
     const due = next(sequence);
-    due.onOutcome?.(await run.apply(node, due));
+    const outcome = await run.apply(node, due);
+    due.onOutcome?.(outcome);
   }
   run.history.phase(FINAL_READS);
   await settle(application, run, nowNs);
