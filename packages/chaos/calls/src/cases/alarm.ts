@@ -26,6 +26,10 @@ interface Evidence {
   'both-won': Compared;
   'no-serial-order': Compared;
   'stale-read': Compared & { after: 'race' | 'success' | 'failure' };
+  'overlapping-jobs': Compared;
+  'foreign-read': object;
+  'stuck-timer': { lacking: TracedCall };
+  'paused-timer': { lacking: TracedCall };
   'vanishing-item': object;
   'wrong-read': Compared & { status: number; content?: 'lacking' | 'other' | undefined };
   incomplete: Compared;

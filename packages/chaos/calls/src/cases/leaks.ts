@@ -44,7 +44,7 @@ export class Leaks {
         .filter(({ from, outcome }) => outcome === 'error' || !this.#habitual.includes(recorder.serviceOf(from).name))
         .filter(({ id }) => left?.some((one) => one.id === id) ?? true);
       return left.length === 0;
-    }, LEFT_AFTER_MS + recorder.periodMs());
+    }, LEFT_AFTER_MS + recorder.background.periodMs());
     return left ?? [];
   }
 }

@@ -1,6 +1,6 @@
 import type { Reply } from '@qflow/systems';
 import type { Request } from '../harness/execution.ts';
-import type { Harness } from '../harness/harness.ts';
+import { callsOf, type Harness, type Reference } from '../harness/harness.ts';
 import { untilTrapped } from '../harness/trapped.ts';
 import type { Point } from '../trace/point.ts';
 import type { CaseRequest } from './case.ts';
@@ -29,4 +29,22 @@ export const caseRequest = (
       return { event: '', alarms: [], lanes: [], steps: [] };
     }, false)();
   },
+});
+
+/** The one request of a reference. */
+export const requestOf = (
+  context: Parameters<typeof caseRequest>[0],
+  plain: Reference,
+  calls = callsOf(plain),
+): CaseRequest =>
+  caseRequest(context, plain.scenario.requests[0]!, calls, async () => {
+    const execution = await context.harness.begin(plain.scenario);
+    return { send: () => execution.send(0) };
+  });
+
+/** An actor that is not run again to find its code. */
+export const actorOf = (name: string, calls: readonly Point[]): CaseRequest => ({
+  name,
+  calls,
+  failAt: async () => undefined,
 });

@@ -1,6 +1,7 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { cancellable, flagged, loop, reminders } from '../testing/actors.ts';
 import { charge, debit, retried, type Suite, scratchFolder, simulate } from '../testing/simulate.ts';
 import type { Handler, Program } from '../testing/simulated-application.ts';
 import type { RuleName } from './alarm.ts';
@@ -114,17 +115,40 @@ const twins: Readonly<Record<RuleName, Twins>> = {
       },
     }),
   ],
-  'late-job': [
-    'races',
+  'late-job': ['races', (bug) => cancellable(bug ? 'stamps' : undefined)],
+  'overlapping-jobs': ['races', reminders, ['late-job', 'repeated-message']],
+  'stuck-timer': ['calls', flagged],
+  'paused-timer': [
+    'calls',
     (bug) => ({
-      async spend({ db, id, later }) {
-        await charge({ db, id });
-        later(20, async (job) => {
-          const seen = await job.select('points', id);
-          await job.update('points', id, (row) => ({ count: ((bug ? seen : row)?.count ?? 0) + 1 }));
-        });
-      },
+      spend: sound,
+      boot: loop(async (db) => {
+        if (await db.set('sweep', 1, 'EX', ...(bug ? (['NX'] as const) : [])))
+          await db.find('cards', () => false).then(() => db.del('sweep'));
+      }),
     }),
+  ],
+  'foreign-read': [
+    'races',
+    (bug) => {
+      const flights = new Map<number, ReturnType<Handler>>();
+      return {
+        tested: 'card',
+        spend: sound,
+        read({ db, id }) {
+          const key = bug ? 0 : id;
+          return (
+            flights.get(key) ??
+            flights
+              .set(
+                key,
+                db.select('cards', id).finally(() => flights.delete(key)),
+              )
+              .get(key)!
+          );
+        },
+      };
+    },
   ],
   invariant: [
     'races',

@@ -24,7 +24,7 @@ export const checks = {
   },
   'serves-again': {
     category: 'recovery',
-    meaning: 'Every request gets a response, and a plain request works after each case.',
+    meaning: 'Every request gets a response. After each case a plain request works, and each timer goes on.',
   },
   'start-resumes': {
     category: 'recovery',
@@ -92,6 +92,27 @@ export const rules: Readonly<Record<RuleName, Rule>> = {
     check: 'correct-reads',
     mayHeal: true,
     cure: 'Change the cache only after the commit, and never put an older version over a newer one. If entries may be stale until they expire, state promises.within.',
+  },
+  'overlapping-jobs': {
+    check: 'serial-order',
+    cure: 'Claim the work in one conditional write before doing it, or make each step idempotent. Start a tick only after the last one has ended.',
+  },
+  'foreign-read': {
+    check: 'correct-reads',
+    needsRestart: true,
+    cure: 'Keep the data of a request out of shared variables, put the whole id into each cache key, and discard a connection with an unread response.',
+  },
+  'stuck-timer': {
+    check: 'serves-again',
+    mayHeal: true,
+    needsRestart: true,
+    cure: 'Schedule the next tick and clear its flag on every path, or let the flag expire. If it expires later, state promises.within.',
+  },
+  'paused-timer': {
+    check: 'across-systems',
+    mayHeal: true,
+    needsRestart: true,
+    cure: 'The timer waits for its own lease to expire. Check that its work may pause for so long.',
   },
   'vanishing-item': { check: 'correct-reads', cure: 'Update the item in place, or replace it within one transaction.' },
   'wrong-read': {

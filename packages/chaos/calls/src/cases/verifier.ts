@@ -3,6 +3,7 @@ import { storedIn } from '../effects/compare.ts';
 import { recordedIn } from '../harness/execution.ts';
 import { callsOf, type Harness, type Reference } from '../harness/harness.ts';
 import { exchangeOf, NotServed } from '../harness/requester.ts';
+import { meets } from '../trace/timers.ts';
 import { type Alarm, causeOf, compared } from './alarm.ts';
 import type { Attempt, Case } from './case.ts';
 import { Leaks } from './leaks.ts';
@@ -46,6 +47,11 @@ export class Verifier {
         for (const alarm of alarms) this.#waitedOut.add(causeOf(alarm));
         return alarms;
       }
+      recorder.tellWait(
+        'the application to put a wrong state right (promises.within)',
+        waitedMs,
+        this.#harness.requester.withinMs,
+      );
       await recorder.until(() => false, pauseMs);
       await processes.revive();
     }
@@ -56,16 +62,18 @@ export class Verifier {
    * @param mayBreakService a plain request has to work after it, also where nothing else went wrong
    */
   checked(attempt: Case['attempt'], mayBreakService: boolean): Case['attempt'] {
-    const { recorder } = this.#harness;
+    const { recorder, requester, deferral } = this.#harness;
     return async () => {
       // The leak of a reference is not the doing of this case.
       if ((await this.#leaks.find()).length > 0) await this.#restart();
+      requester.foreignReads.trust();
       const found = await attempt().catch(async (thrown) => {
         if (!(thrown instanceof NotServed)) throw thrown;
         if ((await this.#plainRequest()).length > 0) await this.#restart();
         return attempt();
       });
       await recorder.tap.release('deliver');
+      await deferral.finish();
       return found && { ...found, alarms: await this.#aftermath(found, mayBreakService) };
     };
   }
@@ -90,13 +98,22 @@ export class Verifier {
       leaks.length > 0
         ? [...attempt.alarms.filter(({ rule }) => rules[rule].check !== 'serves-again'), ...leaks]
         : [...attempt.alarms];
+    const subject = this.#harness.requester.foreignReads.find();
+    // It explains every other difference of the reads.
+    if (subject !== undefined)
+      alarms.splice(
+        0,
+        Infinity,
+        { rule: 'foreign-read', subject },
+        ...alarms.filter(({ rule }) => rules[rule].check !== 'correct-reads'),
+      );
     const needsRestart = (): boolean => alarms.some(({ rule }) => rules[rule].needsRestart);
     const breach = await this.#invariant();
     if (!needsRestart() && (mayBreakService || alarms.length > 0)) alarms.push(...(await this.#plainRequest()));
     for (const { event, how } of (await processes.newExits()).slice(0, 1))
       alarms.unshift({ rule: 'crash', subject: event.node, exit: event, how });
     if ((breach.length > 0 && this.#invariantBreaches === 1) || alarms.some(({ rule }) => rules[rule].needsNewData))
-      await this.#startAnew();
+      await this.startAnew();
     else if (needsRestart()) await this.#restart();
     return [...alarms, ...breach];
   }
@@ -141,10 +158,10 @@ export class Verifier {
   /** A lock in a store outlasts a restart. */
   async #restart(): Promise<void> {
     await this.#harness.processes.restartAll();
-    if ((await this.#plainRequest()).length > 0) await this.#startAnew();
+    if ((await this.#plainRequest()).length > 0) await this.startAnew();
   }
 
-  async #startAnew(): Promise<void> {
+  async startAnew(): Promise<void> {
     // The next rewind gives a recorded request its data anew.
     if (this.#harness.run.cluster.firstStart === undefined || recordedIn(this.plain.scenario) !== undefined) return;
     this.#invariantBreaches = 0;
@@ -159,13 +176,18 @@ export class Verifier {
     // A recording has many findings. Where no worker takes a request up, only a pool or a cache heals by itself.
     const isFinal =
       recordedIn(this.plain.scenario) !== undefined &&
-      !recorder.mayLeaveWork(callsOf(this.plain)) &&
+      !recorder.background.mayLeaveWork(callsOf(this.plain)) &&
       !['no-recovery', 'stale-read'].includes(alarm.rule);
     if (isFinal && application.requests.promises?.within === undefined) return SHORT_WAIT_MS;
+    const polls = recorder.timers.flatMap(({ calls }) => calls).filter((poll) => meets(poll, callsOf(this.plain)));
     if (this.#waitedOut.has(causeOf(alarm)))
       return Math.min(
         withinMs,
-        Math.max(2 * this.#slowestRepairMs, 2 * recorder.periodMs(), rules[alarm.rule].mayHeal ? SHORT_WAIT_MS : 0),
+        Math.max(
+          2 * this.#slowestRepairMs,
+          2 * recorder.background.periodMs(polls),
+          rules[alarm.rule].mayHeal ? SHORT_WAIT_MS : 0,
+        ),
       );
     const mayHeal = hasBackground || rules[alarm.rule].mayHeal || application.requests.promises?.within !== undefined;
     return mayHeal ? withinMs : SHORT_WAIT_MS;

@@ -1,28 +1,33 @@
 import type { ItemOperation } from '@qflow/systems';
 import type { Case } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
-import { caseRequest } from '../cases/request.ts';
-import { runCases } from '../cases/run-cases.ts';
+import { caseRequest, requestOf } from '../cases/request.ts';
+import { planAndRun } from '../cases/timers.ts';
 import { Verifier } from '../cases/verifier.ts';
 import type { Harness, Reference } from '../harness/harness.ts';
 import { subjectsFor } from '../harness/subjects.ts';
-import { findLateWrites } from '../sight/late-writes.ts';
 import { survey } from '../sight/survey.ts';
 import type { Point } from '../trace/point.ts';
+import { meets, type Timer } from '../trace/timers.ts';
 import { type FaultContext, learnModel } from './model.ts';
 import { faultsAt, pointsOfSeries } from './plan.ts';
 import { ReadModel } from './read.ts';
 import { cutIdleConnections, faultSeries, SERIES } from './series.ts';
+import { faultsOfTimer } from './timers.ts';
 import { faultWrite, sendTwice } from './write.ts';
 
 /** A series may open a circuit breaker, and a cut of all connections leaves broken ones in pools, so both come last. */
-const ranks = { repeat: 0, firstOfRead: 1, read: 4, series: 5, idle: 6 };
+const ranks = { repeat: 0, firstOfRead: 1, read: 4, timer: 4.5, series: 5, idle: 6 };
 
 type Unchecked = Omit<Case, 'relearn'> & Partial<Pick<Case, 'relearn'>>;
 
-/** Fails each call of an operation, of its jobs and of its read. */
+/** Fails each call of an operation, of its jobs, of its read and of the timers. */
 export async function runFaults(harness: Harness, operation: ItemOperation): Promise<void> {
   await harness.openStores();
+  await planAndRun(harness, () => plan(harness, operation));
+}
+
+async function plan(harness: Harness, operation: ItemOperation) {
   const cases: Case[] = [];
   let verifier: Verifier | undefined;
   for (const [place, subject] of subjectsFor(harness.application, operation).entries()) {
@@ -34,11 +39,20 @@ export async function runFaults(harness: Harness, operation: ItemOperation): Pro
       place === 0
         ? [...casesOfWrite(context), ...(await casesOfRead(context)), ...casesWithoutCall(context)]
         : casesOfWrite(context).map((one) => ({ ...one, call: `(${subject.name}) ${one.call}` }));
-    cases.push(...checked(context, own));
+    // A timer that meets no operation gets its faults with the first.
+    const isDue = ({ calls }: Timer): boolean =>
+      place === 0 &&
+      (operation === harness.application.operations[0] || calls.some((call) => meets(call, model.expected().calls)));
+    cases.push(...checked(context, [...own, ...faultsOfTimers(context, harness.recorder.timers.filter(isDue))]));
   }
-  await runCases(harness, [...verifier!.casesOfReferences, ...cases]);
-  await findLateWrites(harness, verifier!.plain);
+  return { plain: verifier!.plain, cases: [...verifier!.casesOfReferences, ...cases] };
 }
+
+/** A job that is put off would stop its timer. */
+const faultsOfTimers = (context: FaultContext, timers: readonly Timer[]): readonly Unchecked[] =>
+  context.harness.requester.precedesJob(context.model.plain.scenario.requests[0]!.operation)
+    ? []
+    : timers.flatMap((timer) => faultsOfTimer(context, timer, ranks.timer));
 
 const checked = ({ harness, model, verifier }: FaultContext, cases: readonly Unchecked[]): readonly Case[] =>
   cases.map((one) => ({
@@ -53,11 +67,14 @@ export async function faultsOfRecorded(
   harness: Harness,
   verifier: Verifier,
   plain: Reference,
+  timers: readonly Timer[] = [],
 ): Promise<readonly Case[]> {
   const context = { harness, verifier, model: await learnModel(harness, plain) };
   return checked(
     context,
-    [...casesOfWrite(context), ...casesWithoutCall(context)].filter(({ rank }) => rank < ranks.series),
+    [...casesOfWrite(context), ...casesWithoutCall(context), ...faultsOfTimers(context, timers)].filter(
+      ({ rank }) => rank < ranks.series,
+    ),
   );
 }
 
@@ -72,9 +89,7 @@ async function freshWrite({ harness, model }: FaultContext) {
 }
 
 const requestOfWrite = (context: FaultContext) =>
-  caseRequest(context, context.model.plain.scenario.requests[0]!, context.model.expected().calls, () =>
-    freshWrite(context),
-  );
+  requestOf(context, context.model.plain, context.model.expected().calls);
 
 function casesOfWrite(context: FaultContext): readonly Unchecked[] {
   const { harness, model } = context;

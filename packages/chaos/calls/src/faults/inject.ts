@@ -2,7 +2,7 @@ import type { CaseStep } from '@qflow/core';
 import type { Reply } from '@qflow/systems';
 import { callSteps, requestStep, responseStep } from '../cases/steps.ts';
 import type { Harness } from '../harness/harness.ts';
-import { untilTrapped } from '../harness/trapped.ts';
+import { sendIntoTrap } from '../harness/trapped.ts';
 import type { Words } from '../harness/words.ts';
 import { brief, type Point } from '../trace/point.ts';
 import type { CallFault } from './plan.ts';
@@ -21,9 +21,13 @@ export async function inject(
 ): Promise<Reply | null> {
   const { recorder, processes, application, run } = harness;
   const { tap } = recorder;
-  await recorder.begin(point, fault === 'cut' || fault === 'error' ? fault : 'hold');
-  const request = send();
-  if (!(await untilTrapped(harness, point, request))) return null;
+  const { request, isTrapped } = await sendIntoTrap(
+    harness,
+    point,
+    fault === 'cut' || fault === 'error' ? fault : 'hold',
+    send,
+  );
+  if (!isTrapped) return null;
   const { from } = recorder.trapped!;
   if (fault === 'slow') await recorder.rest(SLOW_MS + harness.requester.longestQuietMs);
   if (fault !== 'killed') {

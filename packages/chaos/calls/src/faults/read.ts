@@ -46,6 +46,7 @@ export class ReadModel {
     const reply = await execution.send(0);
     if (reply.outcome.type !== 'ok') throw new NotServed(reply);
     await execution.rest();
+    await harness.deferral.finish();
     if (reply.use.operation.becomes !== undefined) await harness.requester.untilPromised(reply.use);
     return { words: execution.words, send: () => harness.requester.send(reply.use, 'read') };
   }

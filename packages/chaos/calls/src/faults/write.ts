@@ -62,7 +62,11 @@ async function look({ harness }: FaultContext, execution: Execution) {
   return { facts, found: harness.linesOf(facts) };
 }
 
-async function afterSuccess(context: FaultContext, execution: Execution, point: Point): Promise<readonly Alarm[]> {
+export async function afterSuccess(
+  context: FaultContext,
+  execution: Execution,
+  point: Point,
+): Promise<readonly Alarm[]> {
   const { harness, model, verifier } = context;
   const jobs = model.expected().calls.filter(({ isOfJob, protocol }) => isOfJob && !traitsOf(protocol).usuallyCaches);
   const mayBeJob = (fact: Fact): boolean =>
@@ -106,6 +110,8 @@ async function afterFailure(
       { rule: 'refused-but-done', status: reply.status, ...compared(grader.grade(none, found), WITHOUT_REQUEST) },
     ];
   }
+  // The job has run by the time of a retry, which may then be too late.
+  if (harness.requester.precedesJob(reply.use.operation)) return verifier.untilRight(judge);
   // A client that retries has no need of a clean state in between.
   const alarms = model.isRetried && reply.kind !== 'refused' ? [] : await verifier.untilRight(judge);
   const [first] = alarms;

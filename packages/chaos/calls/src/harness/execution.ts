@@ -5,7 +5,9 @@ import { type Fact, factOfRead, factsOf, sharedBy, sharedFactsOf, withNewRows } 
 import type { Names } from '../effects/fields.ts';
 import { filesIn } from '../state/files.ts';
 import type { Stores } from '../state/stores.ts';
+import { isSameTable } from '../trace/point.ts';
 import type { Recorder } from '../trace/recorder.ts';
+import type { Deferral } from './deferral.ts';
 import type { Processes } from './processes.ts';
 import type { Operation, Recorded } from './recorded.ts';
 import type { Requester } from './requester.ts';
@@ -39,6 +41,7 @@ export interface Instruments {
   readonly recorder: Recorder;
   readonly stores: Stores;
   readonly processes: Processes;
+  readonly deferral: Deferral;
   /** Without a cache, recorded reads only grade a difference of the stores. So they wait until a case has one. */
   readonly sparesReads: boolean;
 }
@@ -67,12 +70,13 @@ export class Execution {
   static async begin(instruments: Instruments, scenario: Scenario): Promise<Execution> {
     const { requester, stores, recorder, processes } = instruments;
     for (const { operation } of scenario.requests) await requester.profileOf(operation);
+    await instruments.deferral.finish();
     await scenario.deploy?.();
     await recordedIn(scenario)?.rewind();
     const words = requester.newWords();
     const listFiles = () => (scenario.isCached ? filesIn(processes.dataDirectories) : []);
     const earlier = new Set(listFiles());
-    const prefix = await requester.prepare(scenario.prefix, words);
+    const prefix = await requester.prepare(scenario.prefix, words, undefined, scenario.requests[0]!.operation);
     const { sharedPrefix } = scenario;
     const other =
       sharedPrefix === undefined
@@ -117,13 +121,11 @@ export class Execution {
 
   /** The second request goes to the second server, where there is one. A request that is sent again is an exact repeat. */
   async send(index: number): Promise<Reply> {
-    const { requester, recorder } = this.#instruments;
+    const { requester } = this.#instruments;
     const { operation, isRead, follows } = this.#scenario.requests[index]!;
     const [first, own] = [this.#uses[0]!, this.#uses[index]!];
     const use = isRead ? this.#readable! : follows ? useOf(operation, own.key, own.value, first) : own;
-    recorder.beforeRequest();
     const reply = await requester.send(use, isRead ? 'read' : 'write', index);
-    recorder.afterResponse();
     if (!isRead) this.#uses[index] = reply.use;
     this.replies[index] = reply;
     return reply;
@@ -144,9 +146,15 @@ export class Execution {
   }
 
   async observeStores(): Promise<readonly Fact[]> {
-    const { stores } = this.#instruments;
+    const { stores, requester, deferral } = this.#instruments;
+    await deferral.finish();
     const changes = await stores.changes();
-    this.#names = { ...withNewRows(this.words, changes), isRewound: recordedIn(this.#scenario) !== undefined };
+    // A row that the background writes in some runs must not take the name of an id from the request's own row.
+    const tables = [...new Set(requester.usualCalls.flatMap(({ writes }) => writes))];
+    const own = changes.filter(({ table }) => tables.some((one) => isSameTable(one, table)));
+    const rows = new Map([changes, own].flatMap((some) => [...withNewRows(this.words, some).rows!]));
+    const { nameOf, times } = this.words;
+    this.#names = { nameOf, times, rows, isRewound: recordedIn(this.#scenario) !== undefined };
     const stored = factsOf(changes, this.#names, stores.foreignKeys);
     return [...stored, ...(this.#uses.length > 1 ? sharedFactsOf(stored) : [])];
   }
@@ -209,10 +217,8 @@ export class Execution {
   async #factOf(subject: string, read: () => Promise<Pick<Reply, 'status' | 'body'>>): Promise<Fact> {
     const { recorder } = this.#instruments;
     const from = recorder.trace.length;
-    recorder.beforeRequest();
-    const reply = await read();
+    const reply = await recorder.during(read);
     await recorder.rest(0);
-    recorder.afterResponse();
     const touches = recorder.trace
       .slice(from)
       .flatMap((call) => (call.kind === 'read' && !call.isPoll ? call.touches : []));

@@ -9,6 +9,7 @@ import { type OpenStore, Stores } from '../state/stores.ts';
 import { commonTo, type Point } from '../trace/point.ts';
 import { Recorder } from '../trace/recorder.ts';
 import { unscheduledIn } from '../trace/unscheduled.ts';
+import { Deferral } from './deferral.ts';
 import { Execution, type Instruments, type Scenario } from './execution.ts';
 import { Processes } from './processes.ts';
 import { isServerError, NotServed, Requester } from './requester.ts';
@@ -48,6 +49,7 @@ export class Harness implements Instruments {
   readonly requester: Requester;
   readonly stores: Stores;
   readonly processes: Processes;
+  readonly deferral: Deferral;
   masks: Masks;
   sparesReads = false;
   readonly #told = new Set<string>();
@@ -61,9 +63,10 @@ export class Harness implements Instruments {
     this.run = run;
     this.application = application;
     this.recorder = new Recorder(run, application.services);
-    this.requester = new Requester(run, application, this.recorder);
-    this.stores = new Stores(application, run.cluster, openStore);
     this.processes = new Processes(run, application.services);
+    this.deferral = new Deferral(run, this.recorder, this.processes);
+    this.requester = new Requester(run, application, this.recorder, this.deferral);
+    this.stores = new Stores(application, run.cluster, openStore);
     this.masks = new Masks(application.requests.ignore, unsteadyFields);
     this.recorder.onCall = (call) => this.stores.onCall(call);
   }
@@ -77,7 +80,12 @@ export class Harness implements Instruments {
       this.tellUnsteadyRows();
     } finally {
       const { tap } = this.recorder;
-      await Promise.allSettled([tap.release('deliver'), tap.disconnect([]), this.stores.close()]);
+      await Promise.allSettled([
+        this.deferral.resume(),
+        tap.release('deliver'),
+        tap.disconnect([]),
+        this.stores.close(),
+      ]);
     }
   }
 
@@ -182,6 +190,7 @@ export class Harness implements Instruments {
     if (reply.kind !== 'accepted') throw new NotServed(reply);
     await execution.rest([0], true);
     const { use } = reply;
+    await this.deferral.finish();
     if (use.operation.becomes !== undefined) await this.requester.untilPromised(use);
     await this.stores.mark();
     this.masks.learn([await execution.observe(), await execution.observe()]);
@@ -191,7 +200,12 @@ export class Harness implements Instruments {
   async #maskSequences({ scenario, samples }: Reference): Promise<void> {
     const counters = (facts: readonly Fact[]) =>
       facts.filter(({ fields }) => [...fields.keys()].some((path) => path.endsWith(STEP)));
-    if (scenario.prefix.length === 0 || counters(samples[0]!.facts).length === 0) return;
+    if (
+      scenario.prefix.length === 0 ||
+      this.requester.precedesJob(scenario.requests[0]!.operation) ||
+      counters(samples[0]!.facts).length === 0
+    )
+      return;
     const [late, between] = [await this.begin(scenario), await this.begin(scenario)];
     for (const execution of [between, late]) {
       await this.recorder.begin();
@@ -214,7 +228,8 @@ export class Harness implements Instruments {
       await execution.rest([index], first === undefined);
       traces[index] ??= [...this.recorder.trace];
       const isPromised = first === undefined && reply.kind === 'accepted' && reply.use.operation.becomes !== undefined;
-      if (isPromised && scenario.requests.length === 1) await this.requester.untilPromised(reply.use);
+      if (isPromised && scenario.requests.length === 1 && (order.length === 1 || !this.deferral.isActive))
+        await this.requester.untilPromised(reply.use);
       if (!scenario.requests[index]!.isRead) first ??= reply;
     }
     const facts = await execution.observe();

@@ -57,14 +57,15 @@ export class Processes {
     )();
   }
 
-  async withWorkersPaused(meanwhile: () => Promise<void>): Promise<void> {
+  /** Resolves with the function that resumes them. */
+  async pauseWorkers(): Promise<() => Promise<unknown>> {
     const { cluster, healing } = this.#run;
     const scope = healing.scope();
     for (const node of this.workers) {
       await scope.register({ undo: 'processes.resume', process: cluster.processes!.identityOf(node) });
       await cluster.processes!.pause(node);
     }
-    await meanwhile().finally(() => scope.now());
+    return () => scope.now();
   }
 
   /** Starts each node that has exited by itself, as a supervisor would. */

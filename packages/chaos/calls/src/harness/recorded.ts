@@ -7,6 +7,9 @@ export type SendRecorded = (to: ClusterNode, withinMs: number) => Promise<Omit<R
 export interface Recorded {
   rewind(): Promise<void>;
   readonly send: SendRecorded;
+  /** Its path, a line break, and its body in Latin-1. Empty where it is too large to be varied. */
+  readonly text: string;
+  senderOf(path: string, body: string): SendRecorded;
   /** The recorded reads that may show its effect, by their endpoint. */
   readonly reads: ReadonlyMap<string, SendRecorded>;
   /** The files of its checkpoint that are gone. */
@@ -15,4 +18,8 @@ export interface Recorded {
   readonly listensMs?: number | undefined;
 }
 
-export type Operation = ItemOperation & { readonly recorded?: Recorded };
+export type Operation = ItemOperation & {
+  readonly recorded?: Recorded;
+  /** The operation whose text it varies. */
+  readonly original?: ItemOperation;
+};

@@ -12,27 +12,18 @@ import {
   WITHIN_MS,
 } from '@qflow/systems';
 import { Times } from '../effects/generated.ts';
-import { commonTo, keyOf, type Point } from '../trace/point.ts';
+import { brief, countOf, isSame, keyOf, type Point } from '../trace/point.ts';
 import type { Recorder } from '../trace/recorder.ts';
+import { sees } from '../trace/timers.ts';
+import { type Deferral, type Gate, gatesOf } from './deferral.ts';
+import { ForeignReads } from './foreign-reads.ts';
+import { causedIn, isJob, type Observation, type Profile, profileWithJobs, QUIET_MS } from './profile.ts';
 import type { Operation } from './recorded.ts';
 import { Words } from './words.ts';
 
-/** Silence on all links that counts as rest: after an operation without jobs, and while the first use of one is watched for them. */
-const QUIET_MS = { withoutJobs: 8, withJobs: 60, atFirst: 400, atFirstWithWorkers: 1_300 };
 /** A job that has come in plain runs is waited for at least so long, and so many times longer where it is sure to come. */
 const JOBS_WITHIN_MS = 1_000;
 const PLAIN_FACTOR = 4;
-
-/** How an operation behaves without a fault. */
-export interface Profile {
-  readonly reply: Reply;
-  readonly calls: readonly Point[];
-  readonly tookMs: number;
-  /** The durable calls of its jobs. */
-  readonly jobs: readonly Point[];
-  /** The longest silence before a call of a job, with a margin. */
-  readonly quietMs: number;
-}
 
 /** A request without a fault was not acknowledged. */
 export class NotServed extends Error {
@@ -59,14 +50,21 @@ export class Requester {
   /** The time that the application may take to put something right. */
   readonly withinMs: number;
   firstSentMs = Number.POSITIVE_INFINITY;
+  readonly foreignReads = new ForeignReads();
+  readonly #deferral: Deferral;
   readonly #run: WorkloadRun;
   readonly #application: Application;
   readonly #recorder: Recorder;
   readonly #issued = new Set<string>();
   readonly #times = new Times();
   readonly #profiles = new Map<ItemOperation, Profile>();
+  /** Of each operation that works only while the job of the one before it waits, as a cancellation does. */
+  readonly #gates = new Map<string, Gate>();
+  /** Deliveries that a consumer has never acknowledged. */
+  #abandoned = 0;
 
-  constructor(run: WorkloadRun, application: Application, recorder: Recorder) {
+  constructor(run: WorkloadRun, application: Application, recorder: Recorder, deferral: Deferral) {
+    this.#deferral = deferral;
     this.servers = serversOf(run.cluster).slice(0, 2);
     this.withinMs = application.requests.promises?.within ?? WITHIN_MS;
     this.#run = run;
@@ -82,14 +80,16 @@ export class Requester {
   /** Whether anything works while no request runs. */
   get hasBackground(): boolean {
     const hasJobs = [...this.#profiles.values()].some(({ jobs }) => jobs.length > 0);
-    return hasJobs || this.#recorder.periodMs() > 0 || this.#application.services.some(({ role }) => role === 'worker');
+    return (
+      hasJobs ||
+      this.#recorder.background.periodMs() > 0 ||
+      this.#application.services.some(({ role }) => role === 'worker')
+    );
   }
 
   /** The silence in which the first use of an operation is watched for jobs. */
   get listensMs(): number {
-    return this.hasBackground
-      ? Math.max(QUIET_MS.atFirstWithWorkers, 1.2 * this.#recorder.periodMs())
-      : QUIET_MS.atFirst;
+    return this.hasBackground ? QUIET_MS.atFirstWithWorkers : QUIET_MS.atFirst;
   }
 
   get longestQuietMs(): number {
@@ -98,10 +98,19 @@ export class Requester {
 
   /** The calls that `rest` waits for. */
   get usualCalls(): readonly Point[] {
-    return [...this.#profiles.values()].flatMap(({ calls, jobs }) => [
+    return [...this.#profiles.values()].flatMap(({ calls, callsOfJobs }) => [
       ...calls.filter(({ isOfJob, isPoll }) => isPoll || !isOfJob),
-      ...jobs,
+      ...callsOfJobs,
     ]);
+  }
+
+  precedesJob({ name }: ItemOperation): boolean {
+    return this.#gates.has(name);
+  }
+
+  /** A timer that was found late may give an operation a job. */
+  forgetProfiles(): void {
+    this.#profiles.clear();
   }
 
   newWords(): Words {
@@ -112,26 +121,60 @@ export class Requester {
     this.firstSentMs = Math.min(this.firstSentMs, this.#recorder.nowMs);
     const to = this.servers[server % this.servers.length]!;
     const { recorded }: Operation = use.operation;
-    if (recorded !== undefined) return { ...(await recorded.send(to, this.timeoutMs)), use };
-    return sendSingle(this.#application, this.#run, { use, request, to, withinMs: this.timeoutMs });
+    const sent = this.#recorder.during(async () =>
+      recorded === undefined
+        ? sendSingle(this.#application, this.#run, { use, request, to, withinMs: this.timeoutMs })
+        : { ...(await recorded.send(to, this.timeoutMs)), use },
+    );
+    const reply = await this.#deferral.guard(sent);
+    if (request === 'read') this.foreignReads.note(reply);
+    return reply;
   }
 
   /**
    * Takes a fresh item through these operations.
    * @param shared the first uses of another item, which this one branches off from
+   * @param next the operation that will follow. The job of the last one waits where that needs it
    * @throws NotServed
    */
-  async prepare(operations: readonly ItemOperation[], words: Words, shared?: readonly Use[]): Promise<readonly Use[]> {
+  async prepare(
+    operations: readonly ItemOperation[],
+    words: Words,
+    shared?: readonly Use[],
+    next?: ItemOperation,
+  ): Promise<readonly Use[]> {
     const uses = [...(shared ?? [])];
+    for (const operation of operations) await this.profileOf(operation);
+    await this.#deferral.finish();
     for (const operation of operations.slice(uses.length)) {
-      await this.profileOf(operation);
-      const reply = await this.#write(operation, words, uses.at(-1), `${shared ? 'other ' : ''}${operation.name}`);
+      const follower = operations[uses.length + 1] ?? next;
+      const gate = follower?.chain.at(-2) === operation.name ? this.#gates.get(follower.name) : undefined;
+      const reply = await this.#write(
+        operation,
+        words,
+        uses.at(-1),
+        `${shared ? 'other ' : ''}${operation.name}`,
+        gate,
+      );
       if (reply.outcome.type !== 'ok') throw new NotServed(reply);
+      uses.push(reply.use);
+      if (gate !== undefined) continue;
+      await this.#deferral.finish();
       await this.rest([reply], true);
       if (operation.becomes !== undefined) await this.untilPromised(reply.use);
-      uses.push(reply.use);
     }
     return uses;
+  }
+
+  /** Whether the jobs of these requests have made their calls in this trace. A request may make a call of the same shape itself. */
+  areJobsDone(replies: readonly Reply[]): boolean {
+    const profiles = this.#profilesOf(replies.filter(({ kind }) => kind === 'accepted'));
+    const made = this.#recorder.trace.filter(({ isDurable }) => isDurable);
+    const due = profiles.flatMap(({ calls, jobs }) => [
+      ...calls.filter((call) => call.isDurable && !call.isOfJob && !jobs.some((job) => isSame(job, call))),
+      ...jobs,
+    ]);
+    return profiles.every(({ jobs }) => jobs.every((job) => countOf(job, made) >= countOf(job, due)));
   }
 
   /**
@@ -140,92 +183,176 @@ export class Requester {
    */
   async rest(replies: readonly Reply[], isPlain = false): Promise<void> {
     const recorder = this.#recorder;
-    const profileOf = ({ use }: Reply) => this.#profiles.get(use.operation) ?? [];
-    const quietMs = Math.max(QUIET_MS.withoutJobs, ...replies.flatMap(profileOf).map((profile) => profile.quietMs));
-    const jobs = replies
-      .filter(({ kind }) => kind === 'accepted')
-      .flatMap(profileOf)
-      .flatMap((profile) => profile.jobs);
-    if (jobs.length === 0) return recorder.rest(quietMs);
-    const countOf = (job: Point, calls: readonly Point[]): number =>
-      calls.filter((one) => one.isDurable && keyOf(one) === keyOf(job)).length;
-    const areDone = (): boolean => jobs.every((job) => countOf(job, recorder.trace) >= countOf(job, jobs));
+    const quietMs = Math.max(QUIET_MS.withoutJobs, ...this.#profilesOf(replies).map((profile) => profile.quietMs));
+    const job = this.#profilesOf(replies.filter(({ kind }) => kind === 'accepted'))
+      .flatMap(({ jobs }) => jobs)
+      .at(-1);
+    if (job === undefined) return recorder.rest(quietMs).then(() => this.#untilAcknowledged());
     await recorder.until(
-      () => areDone() || recorder.quietMs > Math.max(quietMs, JOBS_WITHIN_MS) * (isPlain ? PLAIN_FACTOR : 1),
+      () =>
+        this.areJobsDone(replies) ||
+        recorder.quietMs > Math.max(quietMs, JOBS_WITHIN_MS) * (isPlain ? PLAIN_FACTOR : 1),
       this.withinMs,
+      `a job's "${brief(job)}", as after each such request; a shorter delay makes the test faster`,
     );
+    await this.#untilAcknowledged();
     await recorder.rest(
       recorder.trace.some(({ isPoll, isBlocking }) => isPoll && !isBlocking) ? QUIET_MS.withJobs : QUIET_MS.withoutJobs,
     );
   }
 
+  /** Waits for jobs that are not known yet: for silence, and for a tick of each timer that looks where this trace has written. */
+  async listen(listensMs = this.listensMs): Promise<void> {
+    const recorder = this.#recorder;
+    const polls = this.#deferral.isActive ? [] : recorder.timers.flatMap(({ calls }) => calls);
+    const isDue = (poll: Point): boolean =>
+      recorder.trace.some(
+        (call) => call.isDurable && sees(poll, call) && recorder.background.lastMsOf(poll) < call.startNs / 1e6,
+      );
+    await recorder.rest(listensMs);
+    await this.#untilAcknowledged();
+    const due = polls.filter(isDue);
+    if (due.length === 0) return;
+    await recorder.until(
+      () => !due.some(isDue),
+      2 * recorder.background.periodMs(due),
+      `the timer of "${brief(due[0]!)}"`,
+    );
+    recorder.touch();
+    await recorder.rest(listensMs);
+  }
+
   /** Reads until the write shows as promised. Resolves with whether the first look was too early. */
   async untilPromised(use: Use): Promise<boolean> {
     let looks = 0;
+    await this.#deferral.finish();
     const requests = (['read', 'count'] as const).filter((request) => canSend(use, request));
-    await this.#recorder.until(async () => {
-      looks += 1;
-      const shown = requests.map(async (request) => showsPromised(await this.send(use, request), request));
-      return (await Promise.all(shown)).every(Boolean);
-    }, this.withinMs);
+    await this.#recorder.until(
+      async () => {
+        looks += 1;
+        const shown = requests.map(async (request) => showsPromised(await this.send(use, request), request));
+        return (await Promise.all(shown)).every(Boolean);
+      },
+      this.withinMs,
+      `the read to show ${use.operation.name}`,
+    );
     return looks > 1;
   }
 
   /** Learnt at the first call, on items of its own. @throws NotServed */
-  async profileOf(operation: ItemOperation): Promise<Profile> {
-    const profile = this.#profiles.get(operation) ?? (await this.#learn(operation));
+  async profileOf(operation: Operation): Promise<Profile> {
+    const { original } = operation;
+    const profile =
+      this.#profiles.get(operation) ?? (await (original ? this.profileOf(original) : this.#learn(operation)));
     this.#profiles.set(operation, profile);
     return profile;
+  }
+
+  #profilesOf(replies: readonly Reply[]): readonly Profile[] {
+    return replies.flatMap(({ use }) => this.#profiles.get(use.operation) ?? []);
+  }
+
+  async #untilAcknowledged(): Promise<void> {
+    const recorder = this.#recorder;
+    const count = (): number => recorder.reading.unacknowledged ?? 0;
+    if (this.#deferral.isActive) return;
+    if (count() > this.#abandoned)
+      await recorder.until(() => count() <= this.#abandoned, this.withinMs, 'a consumer to acknowledge its message');
+    this.#abandoned = count();
   }
 
   async #learn(operation: Operation): Promise<Profile> {
     const recorder = this.#recorder;
     const listensMs = operation.recorded?.listensMs ?? this.listensMs;
-    const first = await this.#sample(operation, listensMs);
+    const first = served(await this.#observeFirst(operation, listensMs));
     const isLate = first.reply.kind === 'accepted' && (await this.untilPromised(first.reply.use));
     const lateMs = isLate ? 1.5 * (recorder.nowMs - first.respondedMs) : 0;
-    const isJob = ({ isOfJob, isDurable }: Point): boolean => isOfJob && isDurable;
-    if (!isLate && !first.calls.some(isJob))
-      return {
-        ...first,
-        jobs: [],
-        quietMs: this.hasBackground && !operation.recorded ? QUIET_MS.withJobs : QUIET_MS.withoutJobs,
-      };
-
-    const second = await this.#sample(operation, Math.max(listensMs, lateMs));
-    const jobs = commonTo([first.calls, second.calls].slice(isLate ? 1 : 0)).filter(isJob);
-    // One poll may fetch several jobs, so only their other calls can be counted.
-    const counted = jobs.filter(({ isPoll }) => !isPoll);
-    const gapsMs = [first, second].flatMap(({ calls, respondedMs }) =>
-      calls.map(({ endNs }, at) => endNs! / 1e6 - Math.max(respondedMs, (calls[at - 1]?.endNs ?? 0) / 1e6)),
-    );
-    // A worker that a blocking call has woken does not wait for its next poll.
-    const periodMs = second.calls.some(({ isBlocking }) => isBlocking) ? 0 : recorder.periodMs(second.calls);
-    return {
-      ...second,
-      jobs: counted.length > 0 ? counted : jobs,
-      quietMs: Math.max(lateMs, 1.5 * Math.max(periodMs, ...gapsMs) + QUIET_MS.withJobs),
-    };
+    if (!isLate && !first.calls.some(isJob)) {
+      const isWatched = !operation.recorded && recorder.background.mayLeaveWork(first.calls);
+      return { ...first, callsOfJobs: [], jobs: [], quietMs: isWatched ? QUIET_MS.withJobs : QUIET_MS.withoutJobs };
+    }
+    await this.#learnWorker(operation, profileWithJobs([first], lateMs, recorder.background));
+    const second = served(await this.#observe(operation, Math.max(listensMs, lateMs)));
+    return profileWithJobs(isLate ? [second] : [first, second], lateMs, recorder.background);
   }
 
-  async #sample(operation: Operation, listensMs: number) {
+  /** An operation that does nothing after the job of the one before it is tried again, while that job waits. */
+  async #observeFirst(operation: Operation, listensMs: number): Promise<Observation> {
+    const works = ({ reply, calls }: Observation): boolean =>
+      reply.kind === 'accepted' && calls.some(({ isDurable }) => isDurable);
+    const usual = await this.#observe(operation, listensMs);
+    const parent = ancestorsOf(this.#application, operation).at(-1);
+    if (works(usual) || parent === undefined || this.precedesJob(operation)) return usual;
+    for (const gate of gatesOf(await this.profileOf(parent))) {
+      this.#gates.set(operation.name, gate);
+      const early = await this.#observe(operation, listensMs);
+      if (works(early) && this.#deferral.isActive) return early;
+    }
+    this.#gates.delete(operation.name);
+    return usual;
+  }
+
+  /** Time cannot tell a quick worker inside the server from the request, but a held delivery can. */
+  async #learnWorker(operation: Operation, profile: Profile): Promise<void> {
     const recorder = this.#recorder;
-    const words = this.newWords();
-    const uses = await this.prepare(ancestorsOf(this.#application, operation), words);
-    await operation.recorded?.rewind();
-    const sentMs = recorder.nowMs;
-    const reply = await this.#write(operation, words, uses.at(-1));
-    if (reply.kind !== 'accepted' && reply.kind !== 'refused') throw new NotServed(reply);
-    const respondedMs = recorder.nowMs;
-    await recorder.rest(listensMs);
-    return { reply, calls: [...recorder.trace], tookMs: respondedMs - sentMs, respondedMs };
+    const point = profile.callsOfJobs.find(
+      ({ isBlocking, from }) => isBlocking && recorder.serviceOf(from).role !== 'worker',
+    );
+    if (point === undefined || this.precedesJob(operation)) return;
+    const send = await this.#fresh(operation);
+    await this.#deferral.send({ point, action: 'hold' }, profile, send);
+    await recorder.rest(0);
+    const own = new Set(recorder.trace.map(keyOf));
+    await this.#deferral.finish();
+    for (const key of recorder.trace.map(keyOf)) if (!own.has(key)) recorder.ofWorkers.add(key);
   }
 
-  async #write(operation: ItemOperation, words: Words, after: Use | undefined, label = operation.name): Promise<Reply> {
-    const key = words.key(label);
-    await this.#recorder.begin();
-    const reply = await this.send(useOf(operation, key, words.value(key, label), after));
-    this.#recorder.afterResponse();
-    return reply;
+  async #observe(operation: Operation, listensMs: number): Promise<Observation> {
+    const recorder = this.#recorder;
+    const send = await this.#fresh(operation);
+    const sentMs = recorder.nowMs;
+    const reply = await send();
+    const respondedMs = recorder.nowMs;
+    await (reply.kind === 'accepted' && operation.recorded?.listensMs === undefined
+      ? this.listen(listensMs)
+      : recorder.rest(Math.min(listensMs, QUIET_MS.atFirst)));
+    // An unacknowledged message explains any silence.
+    const calls = recorder.trace.some(({ isBlocking }) => isBlocking)
+      ? [...recorder.trace]
+      : causedIn(recorder.trace, respondedMs, listensMs + QUIET_MS.withJobs);
+    return { reply, calls, tookMs: respondedMs - sentMs, respondedMs };
   }
+
+  /** Makes an item, and gives the function that sends the operation for it. */
+  async #fresh(operation: Operation): Promise<() => Promise<Reply>> {
+    const words = this.newWords();
+    const uses = await this.prepare(ancestorsOf(this.#application, operation), words, undefined, operation);
+    await operation.recorded?.rewind();
+    await this.#recorder.begin();
+    return () => this.send(newUse(operation, words, uses.at(-1), operation.name));
+  }
+
+  async #write(
+    operation: ItemOperation,
+    words: Words,
+    after: Use | undefined,
+    label: string,
+    gate?: Gate,
+  ): Promise<Reply> {
+    const send = () => this.send(newUse(operation, words, after, label));
+    await this.#recorder.begin();
+    return gate === undefined ? send() : this.#deferral.send(gate, await this.profileOf(operation), send);
+  }
+}
+
+function newUse(operation: ItemOperation, words: Words, after: Use | undefined, label: string): Use {
+  const key = words.key(label);
+  return useOf(operation, key, words.value(key, label), after);
+}
+
+/** @throws NotServed */
+function served(observation: Observation): Observation {
+  const { reply } = observation;
+  if (reply.kind !== 'accepted' && reply.kind !== 'refused') throw new NotServed(reply);
+  return observation;
 }

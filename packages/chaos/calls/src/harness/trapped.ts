@@ -1,3 +1,4 @@
+import type { Trap } from '@qflow/core';
 import type { Reply } from '@qflow/systems';
 import type { Point } from '../trace/point.ts';
 import type { Instruments } from './execution.ts';
@@ -14,7 +15,10 @@ export async function untilTrapped(
   let lateMs = Number.POSITIVE_INFINITY;
   const responded = request.then(async ({ use }) => {
     recorder.touch();
-    lateMs = point.isOfJob ? LATE_MS.job + (await requester.profileOf(use.operation)).quietMs : LATE_MS.request;
+    lateMs = point.isOfJob
+      ? LATE_MS.job +
+        Math.max(recorder.background.periodMs([point]), (await requester.profileOf(use.operation)).quietMs)
+      : LATE_MS.request;
   });
   responded.catch(() => undefined);
   await recorder.until(
@@ -25,4 +29,18 @@ export async function untilTrapped(
   await recorder.tap.release('deliver');
   await responded;
   return false;
+}
+
+/** Begins a trace with a request and a trap. A timer is caught after the response, when it has the request's work to do. */
+export async function sendIntoTrap(
+  instruments: Instruments,
+  point: Point,
+  action: Trap['action'],
+  send: () => Promise<Reply>,
+) {
+  const { recorder } = instruments;
+  await recorder.begin(point.isOfTimer ? undefined : point, action);
+  const request = send();
+  if (point.isOfTimer) await request.then(() => recorder.aim(point, action));
+  return { request, isTrapped: await untilTrapped(instruments, point, request) };
 }

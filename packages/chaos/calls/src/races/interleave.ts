@@ -1,15 +1,18 @@
 import type { CaseStep } from '@qflow/core';
 import { callSteps, requestStep, responseStep } from '../cases/steps.ts';
+import { isWrittenBy } from '../effects/roles.ts';
+import type { Gate } from '../harness/deferral.ts';
 import type { Execution } from '../harness/execution.ts';
 import type { Harness } from '../harness/harness.ts';
-import { untilTrapped } from '../harness/trapped.ts';
-import { keyOf, type Point } from '../trace/point.ts';
+import { sendIntoTrap } from '../harness/trapped.ts';
+import { countOf, keyOf, type Point } from '../trace/point.ts';
+import type { MidJob } from './mid-job.ts';
 import type { Pair } from './pairs.ts';
 
 /** A request that neither responds nor calls for so long waits for something inside its process. */
-const STALLED_MS = 600;
+export const STALLED_MS = 600;
 /** Longer holds would run into the application's own timeouts, and outlast its leases. */
-const LONGEST_HOLD_MS = 2_000;
+export const LONGEST_HOLD_MS = 2_000;
 /** So many more calls of one shape than usual are attempts at a lock. */
 const SPINS = 3;
 
@@ -27,6 +30,8 @@ export interface Schedule {
   readonly point: Point;
   /** `hold-commit`: the statement has run, and its implicit commit waits. */
   readonly action: 'hold' | 'hold-commit';
+  /** The first request has ended, and its job waits here. That job then runs in place of a request. */
+  readonly gate?: Gate;
   /** The calls of each request when it runs first. */
   readonly calls: readonly (readonly Point[])[];
 }
@@ -35,6 +40,7 @@ export interface Interleaving {
   readonly steps: readonly CaseStep[];
   /** Why the other request did not end during the hold. */
   readonly wait: keyof typeof waits | undefined;
+  readonly midJob?: MidJob | undefined;
 }
 
 /** Holds one request after a call, runs the other until it ends or waits, and releases the first. Null: the call was not made. */
@@ -46,16 +52,20 @@ export async function interleave(
   const { recorder } = harness;
   const { pair, held, point, calls } = schedule;
   const other = held === 0 ? 1 : 0;
-  await recorder.begin(point, schedule.action);
-  const first = execution.send(held);
-  if (!(await untilTrapped(harness, point, first))) return null;
+  const { request: first, isTrapped } = await sendIntoTrap(harness, point, schedule.action, () => execution.send(held));
+  if (!isTrapped) return null;
   if (pair.requests[other]!.follows) await first;
+  const stored = async () => harness.linesOf(await execution.observeStores());
+  const commits = recorder.trace.filter(({ isOfJob, isDurable }) => point.isOfJob && isOfJob && isDurable);
+  const atHold = commits.length === 0 ? [] : await stored();
+  const isMidJob = atHold.some(({ fact }) => commits.some((call) => isWrittenBy(fact, call)));
   const heldAt = recorder.trace.length;
   const hasResponded = execution.replies[held] !== undefined;
 
   const both = Promise.all([first, execution.send(other)]);
   both.catch(() => undefined);
   const wait = await untilEndedOrWaiting(harness, execution, schedule, heldAt);
+  const midJob = isMidJob ? { atHold, atRelease: await stored() } : undefined;
   const releasedAt = recorder.trace.length;
   const waiting = recorder.pending;
   await recorder.tap.release('deliver');
@@ -100,7 +110,7 @@ export async function interleave(
     ...(hasResponded ? [] : [heldResponse]),
     ...(wait === undefined ? [] : [otherResponse]),
   ];
-  return { steps, wait };
+  return { steps, wait, midJob };
 }
 
 async function untilEndedOrWaiting(
@@ -111,8 +121,6 @@ async function untilEndedOrWaiting(
 ): Promise<Interleaving['wait']> {
   const other = 1 - held;
   const { tookMs, quietMs } = await requester.profileOf(pair.requests[other]!.operation);
-  const countIn = (all: readonly Point[], call: Point): number =>
-    all.filter((one) => keyOf(one) === keyOf(call)).length;
   let wait: Interleaving['wait'];
   await recorder.until(
     async () => {
@@ -122,7 +130,7 @@ async function untilEndedOrWaiting(
       const last = made.at(-1);
       if (recorder.reading.isQueuedBehind) wait = 'connection';
       else if (recorder.quietMs > STALLED_MS + 2 * tookMs) wait = 'process';
-      else if (last !== undefined && countIn(made, last) > countIn(calls[other]!, last) + SPINS) wait = 'lock';
+      else if (last !== undefined && countOf(last, made) > countOf(last, calls[other]!) + SPINS) wait = 'lock';
       else if (recorder.pending.length > 0 && (await stores.hasLockWait())) wait = 'lock';
       return wait !== undefined;
     },

@@ -15,6 +15,7 @@ import { type Graded, type Grader, type Grounds, isQueried } from '../effects/gr
 import type { Line } from '../effects/masks.ts';
 import { LETTERS } from '../harness/execution.ts';
 import { isServerError } from '../harness/requester.ts';
+import { isSoundMix, type MidJob } from './mid-job.ts';
 
 /** The end of a race, or of a run without one. A request that was not sent has no reply. */
 export interface Ending {
@@ -33,7 +34,7 @@ export interface Expected {
   readonly endings: readonly Order[];
   /** The tables that both requests write, which name the cause. */
   readonly contested: string;
-  /** Whether only a job inside the server writes it. No reference can put such a job off, although that order is sound. */
+  /** Whether a job writes it that no reference could put off, although that order is sound. */
   isOfUnpausedJob(line: Line): boolean;
   graderFor(grounds: Grounds): Grader;
 }
@@ -42,7 +43,7 @@ const isAccepted = ({ replies }: Ending, index: number): boolean => replies[inde
 const isSerial = ({ order }: Order): boolean => order.length === 2;
 
 /** The state has to be that of a run which has acknowledged every request that the race has. */
-export function judgeState(race: Ending, expected: Expected): readonly Alarm[] {
+export function judgeState(race: Ending, expected: Expected, midJob?: MidJob): readonly Alarm[] {
   const { endings, contested: subject, isOfUnpausedJob } = expected;
   const possible = endings.filter((ending) => [0, 1].every((index) => permits(ending, race, index, expected)));
   const candidates = possible.length > 0 ? possible : endings.filter(isSerial);
@@ -55,6 +56,25 @@ export function judgeState(race: Ending, expected: Expected): readonly Alarm[] {
     .map((one) => ({ ending: one, mismatch: grader.grade(one.lines, race.lines) }))
     .reduce((nearest, next) => (distanceOf(next.mismatch) < distanceOf(nearest.mismatch) ? next : nearest));
   const evidence = { ...compared(mismatch, ending.name), subject };
+  const isMix = (): boolean =>
+    midJob !== undefined &&
+    storedIn(linesIn(mismatch)).length > 0 &&
+    // An acknowledged request that has left no trace is lost.
+    !endings.some(
+      ({ order, lines }) => order.length === 1 && isAccepted(race, 1 - order[0]!) && grader.matches(lines, race.lines),
+    ) &&
+    isSoundMix(
+      mismatch,
+      race.lines,
+      midJob,
+      endings.filter(isSerial).map(({ lines }) => lines),
+    );
+  const isBeforeJob =
+    possible.length === 0 &&
+    linesIn(mismatch).length > 0 &&
+    endings.every(({ order }) => order[0] === 0) &&
+    linesIn(mismatch).some(isOfUnpausedJob);
+  if (isMix() || isBeforeJob) return [{ rule: 'late-job', ...evidence }];
   if (possible.length === 0) {
     const loser = isAccepted(ending, 0) ? 1 : 0;
     const statuses = { expected: ending.replies[loser]!.status, status: race.replies[loser]!.status };

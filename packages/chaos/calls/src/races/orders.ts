@@ -1,8 +1,9 @@
 import { isWrittenBy } from '../effects/roles.ts';
 import { LETTERS } from '../harness/execution.ts';
-import { callsOf, type Harness, type Reference, type Sample } from '../harness/harness.ts';
+import { callsOf, type Harness, type Reference } from '../harness/harness.ts';
 import type { Point } from '../trace/point.ts';
-import type { Expected, Order } from './oracle.ts';
+import { type JobsLast, learnJobsLast } from './jobs-last.ts';
+import type { Expected } from './oracle.ts';
 import type { Pair } from './pairs.ts';
 
 /** The ways in which a pair may end, from runs without a race. */
@@ -11,6 +12,11 @@ export interface Orders {
   readonly calls: readonly (readonly Point[])[];
   /** The same when it runs second. */
   readonly callsAsSecond: readonly (readonly Point[])[];
+  /** Both requests, and then the job of the first. Absent: it has no job that can be put off. */
+  readonly jobsLast: JobsLast | undefined;
+  /** Most races end in a serial order, so the runs of one request alone wait until one does not. */
+  isComplete(): boolean;
+  complete(): Promise<void>;
   expected(): Expected;
   relearn(): Promise<void>;
   recheck(): Promise<void>;
@@ -21,69 +27,68 @@ const nameOf = (order: readonly number[]): string =>
     ? 'neither request'
     : order.map((index) => LETTERS[index]).join(', then ') + (order.length === 1 ? ' alone' : '');
 
-/** @throws NotServed */
-export async function learnOrders(harness: Harness, pair: Pair): Promise<Orders> {
+/** @param lanes the requests that will be held. Two runs show which of their calls always come @throws NotServed */
+export async function learnOrders(harness: Harness, pair: Pair, lanes: readonly number[] = [0, 1]): Promise<Orders> {
   const { follows, isRead } = pair.requests[1]!;
-  const serial = follows
-    ? [[0, 1]]
-    : [
-        [0, 1],
-        [1, 0],
-      ];
-  const partial = follows ? [[0]] : isRead ? [[]] : [[0], [1], []];
-  const references: Reference[] = [];
-  for (const order of [...serial, ...partial])
-    references.push(await harness.reference(pair, order, order.length === 2 ? 2 : 1));
-  const calls = [callsOf(references[0]!, 0), callsOf(references[serial.length - 1]!, 1)];
-
-  const isOfWorker = ({ from }: Point): boolean => harness.processes.workers.some(({ name }) => name === from);
-  const deferred: (Sample & Pick<Order, 'name' | 'order'>)[] = [];
-  for (const order of !isRead && calls.flat().some(isOfWorker) ? serial : [])
-    deferred.push({ ...(await withJobsLast(harness, pair, order)), order, name: `${nameOf(order)}, then their jobs` });
-
+  const serial = [await harness.reference(pair, [0, 1], 2)];
+  if (!follows) serial.push(await harness.reference(pair, [1, 0], lanes.includes(1) ? 2 : 1));
+  const deferred: JobsLast[] = [];
+  const undeferred: Point[] = [];
+  for (const reference of serial) {
+    const { order } = reference;
+    const jobs = callsOf(reference, order[0]).filter(({ isOfJob }) => isOfJob);
+    if (jobs.length === 0 || pair.requests[order[0]!]!.isRead) continue;
+    const jobsLast = await learnJobsLast(harness, pair, order);
+    if (jobsLast === undefined) undeferred.push(...jobs);
+    else deferred.push(jobsLast);
+  }
+  const jobsLast = deferred.find(({ order }) => order[0] === 0);
+  const calls = [callsOf(serial[0]!, 0), callsOf(serial.at(-1)!, 1)];
+  // A cancellation writes only before the job.
+  if (follows && jobsLast !== undefined && !calls[1]!.some(({ isDurable }) => isDurable))
+    calls[1] = callsOf(jobsLast, 1);
   const [ofFirst, ofSecond] = calls.map((own) => [...new Set(own.flatMap(({ writes }) => writes))].sort()) as [
     string[],
     string[],
   ];
-  const unpaused = calls.flat().filter((call) => call.isOfJob && !isOfWorker(call));
+  const partial: Reference[] = [];
+  const due = follows ? [[0]] : isRead ? [[]] : [[0], [1], []];
+  const endingsOf = ({ order, samples }: Reference, suffix = '') =>
+    samples.map(({ facts, responses, replies }) => ({
+      name: nameOf(order) + suffix,
+      order,
+      replies,
+      responses: harness.linesOf(responses),
+      lines: harness.linesOf(facts),
+    }));
+
   return {
     calls,
-    callsAsSecond: [callsOf(references[serial.length - 1]!, 0), callsOf(references[0]!, 1)],
+    jobsLast,
+    callsAsSecond: [callsOf(serial.at(-1)!, 0), callsOf(serial[0]!, 1)],
+    isComplete: () => partial.length === due.length,
+    async complete() {
+      for (const reference of serial) if (reference.samples.length === 1) await harness.extend(reference, 1);
+      for (const order of due.slice(partial.length)) partial.push(await harness.reference(pair, order, 1));
+    },
     expected: () => ({
       requests: pair.requests.map((one) =>
         one.isRead ? 'read' : one.operation.write.method === 'DELETE' ? 'delete' : 'write',
       ),
       graderFor: (grounds) => harness.graderFor(grounds),
       endings: [
-        ...references.flatMap(({ order, samples }) =>
-          samples.map((sample) => ({ ...sample, order, name: nameOf(order) })),
-        ),
-        ...deferred,
-      ].map(({ name, order, facts, responses, replies }) => ({
-        name,
-        order,
-        replies,
-        responses: harness.linesOf(responses),
-        lines: harness.linesOf(facts),
-      })),
+        ...[...serial, ...partial].flatMap((one) => endingsOf(one)),
+        // A read before a job must leave nothing behind, such as a stale copy.
+        ...(isRead ? [] : deferred).flatMap((one) => endingsOf(one, ', then their jobs')),
+      ],
       contested:
         ofFirst.filter((table) => ofSecond.includes(table)).join(', ') || [...ofFirst, ...ofSecond].sort().join(', '),
-      isOfUnpausedJob: ({ fact }) => unpaused.some((call) => isWrittenBy(fact, call)),
+      isOfUnpausedJob: ({ fact }) => undeferred.some((call) => isWrittenBy(fact, call)),
     }),
-    recheck: () => harness.extend(references[0]!, 1),
+    recheck: () => harness.extend(serial[0]!, 1),
     async relearn() {
-      for (const reference of references) await harness.extend(reference, 2);
+      for (const reference of [...serial, ...partial]) await harness.extend(reference, 2);
+      for (const reference of deferred) await reference.extend();
     },
   };
-}
-
-/** A job may run after both requests. Two jobs may then race by chance, so this run teaches no masks. */
-async function withJobsLast(harness: Harness, pair: Pair, order: readonly number[]): Promise<Sample> {
-  const execution = await harness.begin(pair);
-  await harness.processes.withWorkersPaused(async () => {
-    for (const index of order) await execution.send(index);
-  });
-  harness.recorder.touch();
-  await execution.rest();
-  return { facts: await execution.observe(), responses: execution.responses(), replies: execution.replies, traces: [] };
 }

@@ -6,6 +6,8 @@ import type { Subject } from '../harness/subjects.ts';
 /** The request of the experiment, and one that may meet it. */
 export interface Pair extends Scenario {
   readonly names: readonly [string, string];
+  /** The second request varies the text of the first, so it may take the same locks in another order. */
+  readonly isVaried?: true;
 }
 
 /** The traits of the operation that only a run shows. */

@@ -4,21 +4,26 @@ import type { Attempt, Case } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
 import { caseRequest } from '../cases/request.ts';
 import { onlyWarns } from '../cases/rules.ts';
-import { runCases } from '../cases/run-cases.ts';
+import { planAndRun } from '../cases/timers.ts';
 import { Verifier } from '../cases/verifier.ts';
 import type { Line } from '../effects/masks.ts';
 import { type Execution, LETTERS } from '../harness/execution.ts';
-import type { Harness } from '../harness/harness.ts';
+import { callsOf, type Harness, type Reference } from '../harness/harness.ts';
 import { NotServed } from '../harness/requester.ts';
 import { subjectsFor } from '../harness/subjects.ts';
-import { findLateWrites } from '../sight/late-writes.ts';
 import { survey } from '../sight/survey.ts';
-import { brief } from '../trace/point.ts';
-import { holdsAt } from './holds.ts';
+import { brief, countOf, hasData, isSameTable, keyOf, type Point } from '../trace/point.ts';
+import { meets } from '../trace/timers.ts';
+import { holdWhileJobRuns } from './before-job.ts';
+import { holdsAt, rankOfHold } from './holds.ts';
 import { type Interleaving, interleave, type Schedule } from './interleave.ts';
 import { type Expected, judgeState, judgeStatuses } from './oracle.ts';
 import { learnOrders, type Orders } from './orders.ts';
+import { racesWithOtherItem, strangersOf } from './other-item.ts';
+import { overlapsOf } from './overlap.ts';
 import { type Pair, pairsOf } from './pairs.ts';
+import { racesWithTimers } from './timers.ts';
+import { variedPairs } from './varied.ts';
 
 interface Context {
   readonly harness: Harness;
@@ -27,40 +32,91 @@ interface Context {
   readonly waits: Interleaving['wait'][];
 }
 
-/** Races one operation against every request that can meet it. */
+/** Races one operation against every request, job and timer that can meet it. */
 export async function runRaces(harness: Harness, operation: ItemOperation): Promise<void> {
-  const { application, requester } = harness;
+  const waits: Context['waits'] = [];
   await harness.openStores();
+  await planAndRun(harness, () => plan(harness, operation, waits));
+  if (harness.requester.servers.length === 1 && waits.includes('process'))
+    harness.leaveOut(
+      'races between two servers',
+      'a request waited inside the server, for a lock or a thread; "nodes: 2" tests beyond that',
+    );
+}
+
+async function plan(harness: Harness, operation: ItemOperation, waits: Context['waits']) {
+  const { application, requester } = harness;
   const cases: Case[] = [];
-  let context: Context | undefined;
+  let verifier: Verifier | undefined;
   for (const subject of subjectsFor(application, operation)) {
     const plain = await survey(harness, subject);
-    context ??= { harness, verifier: await Verifier.after(harness, plain), waits: [] };
+    verifier ??= await Verifier.after(harness, plain);
     const traits = {
       hasJobs: (await requester.profileOf(operation)).jobs.length > 0,
       changesRows: harness.linesOf(plain.samples[0]!.facts).some(({ fact }) => fact.kind === 'changed'),
     };
-    for (const pair of pairsOf(application, subject, traits)) {
+    for (const pair of [
+      ...pairsOf(application, subject, traits),
+      ...(await variedPairs(harness, plain, subject.name)),
+    ]) {
       // Another operation is held in its own experiment. A read has none, and is held here.
       const held = pair.requests[1]!.isRead ? ([0, 1] as const) : ([0] as const);
+      const isUsual = pair.prefix.length === subject.prefix.length && pair.sharedPrefix === undefined;
       try {
-        cases.push(...casesOfPair(context, pair, await learnOrders(harness, pair), held));
+        const obstacle =
+          !isUsual && requester.precedesJob(operation)
+            ? 'only one job can be put off at a time'
+            : await whyApart(harness, plain, pair);
+        if (obstacle !== undefined) harness.leaveOut(pair.names.join(' against '), obstacle);
+        else
+          cases.push(...casesOfPair({ harness, verifier, waits }, pair, await learnOrders(harness, pair, held), held));
       } catch (thrown) {
         // The operations before the two requests may exclude each other.
-        const isUsual = pair.prefix.length === subject.prefix.length && pair.sharedPrefix === undefined;
         if (!(thrown instanceof NotServed) || isUsual) throw thrown;
         harness.leaveOut(pair.names.join(' against '), thrown.message);
       }
     }
   }
-  const { verifier, waits } = context!;
-  await runCases(harness, [...verifier.casesOfReferences, ...cases]);
-  await findLateWrites(harness, verifier.plain);
-  if (requester.servers.length === 1 && waits.includes('process'))
-    harness.leaveOut(
-      'races between two servers',
-      'a request waited inside the server, for a lock or a thread; "nodes: 2" tests beyond that',
+  const { plain, casesOfReferences } = verifier!;
+  for (const strangers of strangersOf(harness, operation))
+    cases.push(
+      ...(await racesWithOtherItem(
+        harness,
+        verifier!,
+        strangers,
+        strangers.name === operation.name ? callsOf(plain) : undefined,
+      )),
     );
+  return { plain, cases: [...casesOfReferences, ...cases, ...(await racesInBackground(harness, verifier!))] };
+}
+
+/** The races of one request with timers, and of its job with itself. */
+export async function racesInBackground(harness: Harness, verifier: Verifier): Promise<readonly Case[]> {
+  const context = { harness, verifier, plain: verifier.plain };
+  if (harness.requester.precedesJob(verifier.plain.scenario.requests[0]!.operation)) return [];
+  return [...racesWithTimers(context), ...(await overlapsOf(context))];
+}
+
+/** Two operations can race only where one touches a table that the other writes, or one that refers to it. */
+async function whyApart(
+  { requester, stores, run }: Harness,
+  plain: Reference,
+  { requests: [first, second] }: Pair,
+): Promise<string | undefined> {
+  if (second!.operation.name === first!.operation.name || run.selection === 'all' || typeof run.selection === 'object')
+    return undefined;
+  const { calls, reply } = await requester.profileOf(second!.operation);
+  const related = (table: string) =>
+    stores.foreignKeys.flatMap((key) => (isSameTable(key.target, table) ? key.table : []));
+  const widened = (call: Point): Point => ({ ...call, writes: [...call.writes, ...call.writes.flatMap(related)] });
+  const others = calls.map(widened);
+  if (
+    reply.kind !== 'accepted' ||
+    others.some(({ mayWrite }) => mayWrite) ||
+    callsOf(plain).some((call) => meets(widened(call), others))
+  )
+    return undefined;
+  return 'they share no table; --all-cases races them too';
 }
 
 /** @param lanes the requests that are held */
@@ -74,27 +130,55 @@ export function casesOfPair(context: Context, pair: Pair, orders: Orders, lanes:
       return { send: () => execution.send(index) };
     }),
   );
-  return lanes.flatMap((held) => {
+  const caseOf = (schedule: Schedule, rank: number | null, fault = `with ${pair.names[1 - schedule.held]}`): Case => {
+    const { held, point, action } = schedule;
+    const isUsual = pair.names[held] === pair.requests[0]!.operation.name;
+    return {
+      call: `${isUsual ? '' : `(${pair.names[held]}) `}${nameOfCall(point)}${action === 'hold' ? '' : ', before its commit'}`,
+      fault,
+      point,
+      requests,
+      callsAsSecond: orders.callsAsSecond,
+      isBeforeCommit: action === 'hold-commit',
+      rank: rank ?? Number.MAX_VALUE,
+      isEquivalent: rank === null,
+      attempt: context.verifier.checked(() => race(context, schedule, orders), false),
+      relearn,
+      recheck,
+    };
+  };
+  const own = lanes.flatMap((held) => {
     const written = new Set(calls[1 - held]!.flatMap(({ writes }) => writes));
+    const isFirstLock = (point: Point): boolean =>
+      pair.isVaried === true && hasData(point) && point.occurrence === 1 && countOf(point, calls[held]!) > 1;
     return calls[held]!.filter(({ isOfJob }) => isOfJob || !follows).flatMap((point) =>
-      holdsAt(point, calls[held]!, written).map(({ action, rank }): Case => {
-        const isUsual = pair.names[held] === pair.requests[0]!.operation.name;
-        return {
-          call: `${isUsual ? '' : `(${pair.names[held]}) `}${nameOfCall(point)}${action === 'hold' ? '' : ', before its commit'}`,
-          fault: `with ${pair.names[1 - held]}`,
-          point,
-          requests,
-          callsAsSecond: orders.callsAsSecond,
-          isBeforeCommit: action === 'hold-commit',
-          rank: rank ?? Number.MAX_VALUE,
-          isEquivalent: rank === null,
-          attempt: context.verifier.checked(() => race(context, { pair, held, point, action, calls }, orders), false),
-          relearn,
-          recheck,
-        };
-      }),
+      holdsAt(point, calls[held]!, written).map(({ action, rank }) =>
+        caseOf({ pair, held, point, action, calls }, rank ?? (isFirstLock(point) && action === 'hold' ? 1 : null)),
+      ),
     );
   });
+  if (orders.jobsLast === undefined) return own;
+  const { gate, poll } = orders.jobsLast;
+  const job = calls[0]!.filter(({ isOfJob, isBlocking }) => isOfJob && !isBlocking);
+  const second = callsOf(orders.jobsLast, 1);
+  const written = new Set(job.flatMap(({ writes }) => writes));
+  const last = second.findLast(hasData);
+  const beforeJob = second
+    .filter((point) => meets(point, job) && (point !== last || !point.isDurable))
+    .map((point) =>
+      caseOf(
+        { pair, held: 1, point, action: 'hold', calls, gate },
+        rankOfHold(point, second, written),
+        `with the job of ${pair.names[0]}`,
+      ),
+    );
+  // A read that finds rows in every tick is in no trace.
+  const isHidden = poll !== undefined && !job.some((call) => keyOf(call) === keyOf(poll));
+  return [
+    ...own,
+    ...beforeJob,
+    ...(isHidden ? [caseOf({ pair, held: 0, point: poll, action: 'hold', calls }, 0)] : []),
+  ];
 }
 
 async function race(
@@ -102,21 +186,32 @@ async function race(
   schedule: Schedule,
   orders: Orders,
 ): Promise<Attempt | null> {
-  const { pair, held, point } = schedule;
+  const { pair, held, point, gate } = schedule;
   const execution = await harness.begin(pair);
-  const interleaving = await interleave(harness, execution, schedule);
+  const interleaving = await (gate === undefined
+    ? interleave(harness, execution, schedule)
+    : holdWhileJobRuns(harness, execution, schedule, gate));
   if (interleaving === null) return null;
   if (!point.isOfJob) waits.push(interleaving.wait);
   const { replies } = execution;
   const expected = orders.expected();
   const ofResponses = judgeStatuses({ replies }, expected);
-  const ofState = ofResponses.some(({ rule }) => rule === 'hang')
-    ? []
-    : await judgeEnd({ harness, verifier }, execution, expected);
+  const hangs = ofResponses.some(({ rule }) => rule === 'hang');
+  const look = async () =>
+    judgeState(
+      { replies, lines: harness.linesOf(await execution.observe()), responses: harness.linesOf(execution.responses()) },
+      expected,
+      interleaving.midJob,
+    );
+  if (!hangs && !orders.isComplete() && (await look()).length > 0) {
+    await orders.complete();
+    return race({ harness, verifier, waits }, schedule, orders);
+  }
+  const ofState = hangs || !orders.isComplete() ? [] : await judgeEnd(verifier, execution, expected, look);
   const names = pair.names.map((name, index) => `${LETTERS[index]} (${name})`);
   const { servers } = harness.requester;
   return {
-    event: `${point.isOfJob ? 'the job of ' : ''}${names[held]} was held ${schedule.action === 'hold' ? 'after' : 'before the commit of'} "${brief(point)}" while ${names[1 - held]} ran`,
+    event: `${point.isOfJob ? 'the job of ' : ''}${names[held]} was held ${schedule.action === 'hold' ? 'after' : 'before the commit of'} "${brief(point)}" while ${gate === undefined ? '' : 'the job of '}${names[1 - held]} ran`,
     alarms: ofState.every(({ rule }) => onlyWarns(rule)) ? [...ofResponses, ...ofState] : ofState,
     lanes: pair.names.map(
       (name, index) => `${LETTERS[index]}: ${name}${servers.length > 1 ? ` at ${servers[index]!.name}` : ''}`,
@@ -127,16 +222,12 @@ async function race(
 
 /** The loser of a race may leave rows that its retry uses, such as an empty cart. */
 async function judgeEnd(
-  { harness, verifier }: Omit<Context, 'waits'>,
+  verifier: Verifier,
   execution: Execution,
   expected: Expected,
+  look: () => Promise<readonly Alarm[]>,
 ): Promise<readonly Alarm[]> {
   const { replies } = execution;
-  const look = async () =>
-    judgeState(
-      { replies, lines: harness.linesOf(await execution.observe()), responses: harness.linesOf(execution.responses()) },
-      expected,
-    );
   const alarms = await verifier.untilRight(look);
   const [first] = alarms;
   const loser = replies.findIndex((reply) => reply?.kind !== 'accepted');

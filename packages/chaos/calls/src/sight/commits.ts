@@ -46,7 +46,7 @@ async function stepThrough(harness: Harness, plain: Reference, sequence: readonl
     if (others.some(isOther)) return [];
     return changes.filter(
       ({ table, protocol }) =>
-        tables.includes(table) && traitsOf(protocol).effect === 'stores' && !recorder.isWrittenWhileIdle(table),
+        tables.includes(table) && traitsOf(protocol).effect === 'stores' && !recorder.background.writes(table),
     );
   }
 

@@ -37,16 +37,22 @@ export async function lateSuspects(harness: Harness, references: readonly Refere
     ignore.includes(dependency) ||
     ignore.includes(shape) ||
     writes.every((table) => ignore.some((one) => isSameTable(one, table)));
-  return recorder.durableCalls.filter((call) => call.isOfJob && !usual.has(keyOf(call)) && !isIgnored(call));
+  const ofJobs = new Set(requester.usualCalls.filter(({ isOfJob }) => isOfJob).map(keyOf));
+  // One with the shape of a request's own call shows only now, when no request runs.
+  const alike = recorder.trace.filter(
+    (call) => call.isDurable && call.occurrence === 1 && usual.has(keyOf(call)) && !ofJobs.has(keyOf(call)),
+  );
+  const others = recorder.durableCalls.filter((call) => call.isOfJob && !usual.has(keyOf(call)));
+  return [...others, ...alike].filter((call) => !isIgnored(call));
 }
 
 /** Sends two requests into silence, and looks whether each is followed by one of these writes. */
 export async function lateWriteOf(harness: Harness, plain: Reference, suspects: readonly Point[]) {
   const { recorder } = harness;
   const listen = async (): Promise<readonly Point[]> => {
-    harness.run.onCase(`a wait for "${brief(suspects[0]!)}"`, 0, 0);
+    harness.run.heartbeat?.();
     await recorder.begin();
-    await recorder.until(() => false, latestMsOf(harness));
+    await recorder.until(() => false, latestMsOf(harness), `a late "${brief(suspects[0]!)}"`);
     return recorder.trace;
   };
   const executions = [];

@@ -18,8 +18,8 @@ const afterTrial = { 'first-races': 'races', 'first-calls': 'calls' } as const;
 
 export type Suite = keyof typeof suites | keyof typeof afterTrial;
 
-async function runSuite(suite: Suite, harness: Harness): Promise<void> {
-  const operation = harness.application.operations[1]!;
+async function runSuite(suite: Suite, harness: Harness, tested = 'spend'): Promise<void> {
+  const operation = harness.application.operations.find(({ name }) => name === tested)!;
   if (suite !== 'first-races' && suite !== 'first-calls') return harness.use(() => suites[suite](harness, operation));
   await runTrial(harness);
   await withFirstUse(harness, operation, afterTrial[suite], suites[afterTrial[suite]]);
@@ -32,7 +32,7 @@ export async function simulate(suite: Suite, program: Program) {
   const events: NodeEvent[] = [];
   const run = simulated.runWith({ nodeEvent: (event) => void events.push({ type: 'event', ...event } as NodeEvent) });
   const harness = new Harness(run, application, { openStore });
-  await time.run(runSuite(suite, harness));
+  await time.run(runSuite(suite, harness, program.tested));
   const history = { events } as unknown as History;
   const findings = valuesOfEvents<CaseFinding>(history, caseEvents.finding);
   const cases = casesIn(history);

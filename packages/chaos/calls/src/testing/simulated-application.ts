@@ -11,12 +11,20 @@ export interface Request {
   /** Of the card. */
   readonly id: number;
   readonly value: string;
+  /** Its path and body, with their placeholders. */
+  readonly text: string;
   readonly db: Session;
   /** The stores, past the proxies. */
   readonly data: Data;
   /** Starts a job inside the server. Its errors are dropped. */
   later(delayMs: number, job: (db: Session) => Promise<unknown>): void;
   exit(): Promise<never>;
+}
+
+/** One life of the server. Its sleeps never end once it has died. */
+export interface Process {
+  connect(): Session;
+  sleep(ms: number): Promise<void>;
 }
 
 /** Gives a status, or the body of a 200. An error is a 503. */
@@ -27,6 +35,12 @@ export interface Program {
   readonly spend: Handler;
   readonly card?: Handler;
   readonly read?: Handler;
+  readonly cancel?: Handler;
+  /** Further operations, and the one that is tested in place of `spend`. */
+  readonly operations?: object;
+  readonly tested?: string;
+  /** Runs at each start of the server. */
+  readonly boot?: (process: Process) => Promise<unknown>;
   /** The command of `before`. */
   readonly migrate?: (db: Session) => Promise<unknown>;
   readonly invariant?: (data: Data) => boolean;
@@ -55,6 +69,7 @@ export class SimulatedApplication {
   /** Each ends one request with a broken connection. */
   readonly #pending = new Set<() => void>();
   #data = new Data();
+  #lives = 0;
 
   constructor(program: Program) {
     this.#program = program;
@@ -65,11 +80,13 @@ export class SimulatedApplication {
       operations: {
         card: { write: 'POST /cards', read: 'GET /cards/{card.id}' },
         spend: { write: 'POST /cards/{card.id}/spend {"note": {value}}', refused: 409, ...program.operation },
+        ...program.operations,
       },
       ...(program.invariant && { invariant: 'node audit.js' }),
       ...program.keys,
     });
     this.application = applicationOf(target)!.application;
+    this.#boot();
   }
 
   runWith(history: Pick<HistoryRecorder, 'nodeEvent'>): CaseRun {
@@ -153,13 +170,27 @@ export class SimulatedApplication {
     this.#data.sessions.clear();
     for (const end of this.#pending) end();
     this.#pending.clear();
+    this.#boot();
+  }
+
+  #boot(): void {
+    const life = ++this.#lives;
+    const sleep = (ms: number) =>
+      this.time.sleep(ms).then(() => (life === this.#lives ? undefined : new Promise<never>(() => undefined)));
+    sleep(1)
+      .then(() => this.#program.boot?.({ sleep, connect: () => this.#connect() }))
+      .catch(() => undefined);
   }
 
   async #apply({ f, value }: PlannedOperation, withinMs: number) {
-    const { sent, item } = value as unknown as { sent: string; item: Use['item'] };
+    const { sent, item, write } = value as unknown as {
+      sent: string;
+      write: Use['operation']['write'];
+      item: Use['item'];
+    };
     const handler = { ...usual, ...this.#program }[f as 'card' | 'spend' | 'read'];
     const response = await Promise.race([
-      handler(this.#request(Number(item.fields['card.id']), sent)).catch(() => 503),
+      handler(this.#request(Number(item.fields['card.id']), sent, `${write.path} ${write.body}`)).catch(() => 503),
       new Promise<number>((resolve) => this.#pending.add(() => resolve(0))),
       this.time.sleep(withinMs).then(() => null),
     ]);
@@ -179,8 +210,9 @@ export class SimulatedApplication {
     };
   }
 
-  #request(id: number, value: string): Request {
+  #request(id: number, value: string, text: string): Request {
     return {
+      text,
       id,
       value,
       db: this.#connect(),

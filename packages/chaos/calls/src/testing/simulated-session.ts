@@ -58,6 +58,10 @@ export class Session {
     return this.#write(`insert ${table}`, id, () => (this.#all(table).some(exists) ? undefined : { id, ...fields }));
   }
 
+  find(table: string, fits: (row: Row) => boolean): Promise<Row | undefined> {
+    return this.#sql(`select ${table} where`, () => this.#all(table).find(fits));
+  }
+
   list(table: string): Promise<readonly Row[]> {
     return this.#sql(`select ${table} all`, () => this.#all(table));
   }

@@ -10,6 +10,10 @@ export interface Point extends TracedCall {
   readonly isPoll: boolean;
   /** A worker or a poll made it, or it began after the response. */
   readonly isOfJob: boolean;
+  /** It stands for this call in the next tick of its timer, whether that finds work or not. */
+  readonly isOfTimer?: true;
+  /** The read of a timer that has led to it. */
+  readonly cause?: Point | undefined;
 }
 
 const LONGEST_SHAPE = 100;
@@ -24,9 +28,16 @@ export const isSame = (one: Point, other: Point): boolean =>
 export const isSameTable = (one: string, other: string): boolean =>
   one.toLowerCase().split('.').at(-1) === other.toLowerCase().split('.').at(-1);
 
-/** Calls that only some runs make, as after a cache miss, cannot be aimed at. */
+/** Calls that only some runs make, as after a cache miss, cannot be aimed at. A quick job precedes the response in some runs. */
 export const commonTo = (traces: readonly (readonly Point[])[]): readonly Point[] =>
-  (traces.at(-1) ?? []).filter((point) => traces.every((trace) => trace.some((other) => isSame(point, other))));
+  (traces.at(-1) ?? []).flatMap((point) => {
+    const same = traces.map((trace) => trace.find((other) => isSame(point, other)));
+    if (same.includes(undefined)) return [];
+    return !point.isOfJob && same.some((other) => other!.isOfJob) ? { ...point, isOfJob: true } : point;
+  });
+
+export const countOf = (call: Point, calls: readonly Point[]): number =>
+  calls.filter((one) => keyOf(one) === keyOf(call)).length;
 
 /** Whether it reads or changes data, and does not merely open or close a transaction. */
 export const hasData = ({ kind, isDurable }: Point): boolean => kind === 'read' || kind === 'write' || isDurable;

@@ -1,14 +1,17 @@
-import type { CallTap, Service, TapReading, TracedCall, Trap, WorkloadRun } from '@qflow/core';
-import { traitsOf } from '@qflow/protocols';
+import type { CallTap, CaseRun, Service, TapReading, TracedCall, Trap } from '@qflow/core';
+import { Background } from './background.ts';
 import { ObservedWrites } from './observed-writes.ts';
-import { isSameTable, keyOf, type Point } from './point.ts';
+import { countOf, keyOf, type Point } from './point.ts';
+import type { Timer } from './timers.ts';
 
 const POLL_MS = 3;
 /** An application that never stops calling is taken as it is after this time. */
 const RESTS_WITHIN_MS = 5_000;
+/** The user is told about a wait that lasts so long. */
+const LONG_WAIT_MS = 3_000;
 const MOST_CALLS = 20_000;
 /** The time to listen for pollers: at least one period of most, and at most two of a slow one. */
-const IDLE_MS = { least: 1_100, most: 11_000, withoutPolls: 5_500 };
+export const IDLE_MS = { least: 1_100, most: 11_000, withoutPolls: 5_500 };
 /** More jobs than this in the idle time are a backlog, and the listening starts anew, at most so often. */
 const BACKLOG = 2;
 const IDLE_ROUNDS = 10;
@@ -29,22 +32,22 @@ export class Recorder {
   /** The call that the trap of `begin` has caught. */
   trapped: Point | undefined;
   readonly observed = new ObservedWrites();
+  readonly background = new Background();
+  /** Calls of a worker inside the server, which may begin before the response. */
+  readonly ofWorkers = new Set<string>();
   onCall: (call: TracedCall) => void = () => undefined;
 
-  readonly #run: WorkloadRun;
+  readonly #run: CaseRun;
   #services: readonly Service[];
-  /** Calls of the idle time, with the kind of their result. So a poll counts only when it finds work. */
-  readonly #noise = new Set<string>();
-  readonly #periodsMs = new Map<string, number>();
+  readonly #told = new Set<string>();
   readonly #occurrences = new Map<string, number>();
   readonly #durableCalls = new Map<string, Point>();
-  readonly #idleWrites = new Set<string>();
-  #idleCalls: readonly Point[] = [];
+  #requests = 0;
   #hasTrap = false;
   #activeAtMs = 0;
   #respondedAtNs = Number.POSITIVE_INFINITY;
 
-  constructor(run: WorkloadRun, services: readonly Service[]) {
+  constructor(run: CaseRun, services: readonly Service[]) {
     const tap = run.cluster.links?.tap;
     if (tap === undefined) throw new Error('no proxy stands between this application and its dependencies');
     this.tap = tap;
@@ -56,9 +59,8 @@ export class Recorder {
     return this.#run.cluster.clock.nowNs() / 1e6;
   }
 
-  /** The longest pause of the pollers among these calls. Default: of all. */
-  periodMs(polls?: readonly Point[]): number {
-    return Math.max(0, ...(polls?.map((poll) => this.#periodsMs.get(keyOf(poll)) ?? 0) ?? this.#periodsMs.values()));
+  get timers(): readonly Timer[] {
+    return this.background.timersAt(this.nowMs);
   }
 
   serviceOf(node: string): Service {
@@ -81,56 +83,37 @@ export class Recorder {
     this.#durableCalls.clear();
   }
 
-  /** Whether these calls have a job, or write where a worker or a poller looks. A script or a function may look anywhere. */
-  mayLeaveWork(calls: readonly Point[]): boolean {
-    const sees = (poll: Point, { dependency, writes }: Point): boolean =>
-      poll.dependency === dependency &&
-      (!traitsOf(poll.protocol).hasTransactions ||
-        ((poll.mayWrite || poll.isBlocking) && poll.touches.length === 0) ||
-        poll.touches.some((table) => writes.some((one) => isSameTable(one, table))));
-    return calls.some((call) => call.isOfJob || (call.isDurable && this.#idleCalls.some((poll) => sees(poll, call))));
-  }
-
-  isWrittenWhileIdle(table: string): boolean {
-    return [...this.#idleWrites].some((one) => isSameTable(one, table));
-  }
-
   /** How long no call has been made or pending. */
   get quietMs(): number {
     return this.nowMs - this.#activeAtMs;
   }
 
   /** Learns the calls that need no request. It listens until each poll has come twice, and each worker has shown how it waits. */
-  async listenWhileIdle(roundsLeft = IDLE_ROUNDS): Promise<void> {
+  async listenWhileIdle(leastMs = IDLE_MS.least, roundsLeft = IDLE_ROUNDS): Promise<void> {
     await this.begin();
+    this.#respondedAtNs = 0;
     const beganMs = this.nowMs;
-    const timesOf = (point: Point) =>
-      this.trace.filter((one) => keyOf(one) === keyOf(point)).map(({ startNs }) => startNs / 1e6);
-    const isRepeated = (point: Point): boolean => point.isBlocking || timesOf(point).length > 1;
+    const isRepeated = (point: Point): boolean => point.isBlocking || countOf(point, this.trace) > 1;
     const workers = this.#services.filter(
       ({ role, isTool, calls = [] }) => role === 'worker' && !isTool && calls.length > 0,
     );
-    await this.until(() => {
-      const calls = [...this.trace, ...this.reading.open];
-      const areSeen = workers.every(({ nodes }) => calls.some(({ from }) => nodes.includes(from)));
-      const single = this.trace.findLast((point) => !isRepeated(point));
-      if (single !== undefined) return this.nowMs - single.startNs / 1e6 > IDLE_MS.withoutPolls;
-      return this.nowMs - beganMs > (areSeen ? IDLE_MS.least : IDLE_MS.withoutPolls);
-    }, IDLE_MS.most);
+    await this.until(
+      () => {
+        const calls = [...this.trace, ...this.reading.open];
+        const areSeen = workers.every(({ nodes }) => calls.some(({ from }) => nodes.includes(from)));
+        const single = this.trace.findLast((point) => !isRepeated(point));
+        if (single !== undefined) return this.nowMs - single.startNs / 1e6 > IDLE_MS.withoutPolls;
+        return this.nowMs - beganMs > (areSeen || leastMs > IDLE_MS.least ? leastMs : IDLE_MS.withoutPolls);
+      },
+      IDLE_MS.most,
+      'the timers and workers to show their calls',
+    );
     // The calls of a backlog would pass for noise.
     if (roundsLeft > 1 && this.trace.filter(({ isBlocking, isEmpty }) => isBlocking && !isEmpty).length > BACKLOG)
-      return this.listenWhileIdle(roundsLeft - 1);
-    this.#joinReplicas(workers);
-    this.#idleCalls = [...this.trace, ...this.reading.open.map((call) => this.#pointOf(call))];
-    // The last jobs of earlier requests may fall into the first moments.
-    const firstHalfMs = beganMs + IDLE_MS.least / 2;
-    for (const point of this.trace.filter((one) => isRepeated(one) && one.startNs / 1e6 > firstHalfMs)) {
-      const times = timesOf(point);
-      const isEverEmpty = this.trace.some((one) => keyOf(one) === keyOf(point) && one.isEmpty);
-      if (point.isEmpty || !isEverEmpty) this.#noise.add(noiseOf(point));
-      for (const table of point.isDurable ? point.writes : []) this.#idleWrites.add(table);
-      this.#periodsMs.set(keyOf(point), Math.max(0, ...times.slice(1).map((time, at) => time - times[at]!)));
-    }
+      return this.listenWhileIdle(leastMs, roundsLeft - 1);
+    if (leastMs === IDLE_MS.least) this.#joinReplicas(workers);
+    const open = this.reading.open.map((call) => this.#pointOf(call));
+    this.background.learn(this.trace, open, beganMs + IDLE_MS.least / 2, this.nowMs);
   }
 
   /** Starts a new trace, with a trap at one of its calls or without any. */
@@ -146,7 +129,7 @@ export class Recorder {
   }
 
   /** Sets the next trap within a trace. Occurrences count from now. */
-  async aim({ from, to, shape, occurrence, isPoll }: Point, action: Trap['action']): Promise<void> {
+  async aim({ from, to, shape, occurrence, isPoll, isOfTimer }: Point, action: Trap['action']): Promise<void> {
     this.trapped = undefined;
     this.#hasTrap = true;
     await this.tap.set({
@@ -154,7 +137,7 @@ export class Recorder {
       to: this.serviceOf(to).nodes,
       shape,
       occurrence,
-      skipsEmpty: isPoll,
+      skipsEmpty: isPoll && !isOfTimer,
       action,
     });
   }
@@ -169,13 +152,24 @@ export class Recorder {
     this.touch();
   }
 
-  beforeRequest(): void {
+  /** Calls belong to requests while any is under way. */
+  async during<Result>(request: () => Promise<Result>): Promise<Result> {
+    this.#requests += 1;
     this.#respondedAtNs = Number.POSITIVE_INFINITY;
     this.touch();
+    try {
+      return await request();
+    } finally {
+      if (--this.#requests === 0) this.afterResponse();
+      this.touch();
+    }
   }
 
-  /** Reads the tap until the condition holds, and resolves with whether it did in time. */
-  async until(holds: () => unknown, withinMs: number): Promise<boolean> {
+  /**
+   * Reads the tap until the condition holds, and resolves with whether it did in time.
+   * @param what is waited for. The first long wait for it is told to the user
+   */
+  async until(holds: () => unknown, withinMs: number, what?: string): Promise<boolean> {
     const { cluster, signal } = this.#run;
     for (const beganMs = this.nowMs; ; ) {
       // Taken first, so that a pause of this process cannot end the wait without a last look.
@@ -183,12 +177,19 @@ export class Recorder {
       await this.#read();
       if (await holds()) return true;
       if (waitedMs >= withinMs) return false;
+      if (what !== undefined) this.tellWait(what, waitedMs, withinMs);
       await cluster.clock.sleep(Math.min(100, Math.max(POLL_MS, waitedMs / 10)), signal);
     }
   }
 
+  tellWait(what: string, waitedMs: number, withinMs: number): void {
+    if (waitedMs < LONG_WAIT_MS || this.#told.has(what)) return;
+    this.#told.add(what);
+    this.#run.tell?.(`Waiting up to ${Math.ceil(withinMs / 1_000)} s for ${what}`);
+  }
+
   async rest(quietMs: number): Promise<void> {
-    await this.until(() => this.quietMs >= quietMs, RESTS_WITHIN_MS + quietMs);
+    await this.until(() => this.quietMs >= quietMs, RESTS_WITHIN_MS + quietMs, 'the calls in the background to end');
   }
 
   /** Workers that wait with the same calls count as one service, since either may take a job. */
@@ -220,10 +221,8 @@ export class Recorder {
     for (const call of this.reading.ended) {
       this.onCall(call);
       const point = this.#pointOf(call);
-      const isIdle =
-        call.kind === 'housekeeping' ||
-        this.#noise.has(noiseOf(point)) ||
-        (point.isPoll && (call.isEmpty || call.outcome !== 'ok'));
+      this.background.note(point, point.isOfJob && !this.#hasTrap);
+      const isIdle = call.kind === 'housekeeping' || this.background.isNoise(point);
       if (call.id === this.reading.trapped) this.trapped = point;
       else if (isIdle) continue;
       const kind = `${keyOf(point)} ${point.isOfJob}`;
@@ -247,11 +246,12 @@ export class Recorder {
     const { name: caller, role } = this.serviceOf(call.from);
     const dependency = this.serviceOf(call.to).name;
     const key = keyOf({ caller, dependency, shape: call.shape });
-    const isPoll = call.isBlocking || this.#periodsMs.has(key);
-    const isOfJob = isPoll || role === 'worker' || call.startNs > this.#respondedAtNs;
+    const isPoll = call.isBlocking || this.background.isPoll(key);
+    const isOfWorker =
+      role === 'worker' || (this.ofWorkers.has(key) && this.trace.some(({ isBlocking }) => isBlocking));
+    const isOfJob = isPoll || isOfWorker || call.startNs > this.#respondedAtNs;
+    const cause = isOfJob ? this.background.causeOf(call, this.trace) : undefined;
     const occurrence = (this.#occurrences.get(key) ?? 0) + 1;
-    return this.observed.correct({ caller, dependency, isPoll, isOfJob, occurrence, ...call }, this.trace);
+    return this.observed.correct({ caller, dependency, isPoll, isOfJob, cause, occurrence, ...call }, this.trace);
   }
 }
-
-const noiseOf = (point: Point): string => `${keyOf(point)} ${point.isEmpty} ${point.isDurable}`;

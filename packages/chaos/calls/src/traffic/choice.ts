@@ -25,6 +25,8 @@ function best(cases: readonly Case[], most: number, rankOf: (one: Case) => numbe
 
 /** First the last read before each write, when all checks have passed; then the commits that others follow. */
 function rankOfHold(one: Case): number {
+  // It holds a tick, or a request beside a job.
+  if (laneOf(one) < 0) return one.isEquivalent ? Number.POSITIVE_INFINITY : one.rank;
   const calls = callsOf(one);
   const place = calls.indexOf(one.point!);
   const [earlier, later] = [calls.slice(0, place + 1), calls.slice(place + 1)];
@@ -41,8 +43,8 @@ function rankOfHold(one: Case): number {
 
 /** @param cases of one pair */
 export const chooseHolds = (cases: readonly Case[]): readonly Case[] =>
-  groupsOf(cases, (one) => String(laneOf(one))).flatMap((own, _, { length }) =>
-    best(own, length === 1 ? MOST_HOLDS : MOST_HOLDS - 1, rankOfHold),
+  groupsOf(cases, (one) => String(laneOf(one))).flatMap((own, _, lanes) =>
+    best(own, lanes.filter(([one]) => laneOf(one!) >= 0).length === 1 ? MOST_HOLDS : MOST_HOLDS - 1, rankOfHold),
   );
 
 /** After the commits and the writes come the reads of written tables, whose errors may pass for "not found". */

@@ -4,10 +4,13 @@ import { faultsOfRecorded } from '../faults/faults.ts';
 import { callsOf, type Reference } from '../harness/harness.ts';
 import { NotServed } from '../harness/requester.ts';
 import { learnOrders } from '../races/orders.ts';
+import { racesWithOtherItem } from '../races/other-item.ts';
 import type { Pair } from '../races/pairs.ts';
-import { casesOfPair } from '../races/races.ts';
+import { casesOfPair, racesInBackground } from '../races/races.ts';
+import { variedPairs } from '../races/varied.ts';
 import { survey } from '../sight/survey.ts';
 import { hasData } from '../trace/point.ts';
+import type { Timer } from '../trace/timers.ts';
 import { chooseFaults, chooseHolds, chooseKills } from './choice.ts';
 import { controlReplays } from './controls.ts';
 import { type Endpoint, isSuccess } from './endpoints.ts';
@@ -37,12 +40,13 @@ export function obstacleIn({ exchanges }: Endpoint): Obstacle {
   };
 }
 
-/** Runs the controls and the references of an endpoint, and gives its cases. @throws Untested, NotServed */
+/** Runs the controls and the references of an endpoint, and gives its cases with the faults of these timers. @throws Untested, NotServed */
 export async function planEndpoint(
   recording: Recording,
   endpoint: Endpoint,
   meetings: readonly (readonly Meeting[])[],
   suites: readonly Suite[],
+  timers: readonly Timer[],
 ): Promise<Plan> {
   const { harness, replayer } = recording;
   const { name, sample } = endpoint;
@@ -60,20 +64,28 @@ export async function planEndpoint(
 
   const cases = [...verifier.casesOfReferences];
   async function race(pair: Pair, held: readonly (0 | 1)[]): Promise<void> {
-    cases.push(
-      ...chooseHolds(casesOfPair({ harness, verifier, waits: [] }, pair, await learnOrders(harness, pair), held)),
-    );
+    const all = casesOfPair({ harness, verifier, waits: [] }, pair, await learnOrders(harness, pair, held), held);
+    cases.push(...(pair.isVaried ? all : chooseHolds(all)));
   }
   if (suites.includes('races')) {
     await race({ names: [name, 'its duplicate'], prefix: [], requests: [request, request] }, [0]);
+    for (const pair of await variedPairs(harness, plain, name)) await race(pair, [0]);
+    for (const strangers of replayer.strangersOf(sample))
+      cases.push(...(await racesWithOtherItem(harness, verifier, strangers)));
+    cases.push(...(await racesInBackground(harness, verifier)));
     for (const candidates of meetings) {
       const pair = await firstThatReplays(recording, candidates);
       if (pair !== undefined) await race(pair, [0, 1]);
     }
   }
-  const faults = suites.includes('calls') ? await faultsOfRecorded(harness, verifier, plain) : [];
+  const all = suites.includes('calls') ? await faultsOfRecorded(harness, verifier, plain, timers) : [];
+  const faults = all.filter(({ point }) => !point?.isOfTimer);
   cases.push(...chooseFaults(faults.filter(({ fault }) => fault !== 'killed')));
-  const kills = chooseKills(faults.filter(({ fault }) => fault === 'killed'));
+  // A timer that has stopped needs a restart too.
+  const kills = [
+    ...chooseKills(faults.filter(({ fault }) => fault === 'killed')),
+    ...all.filter(({ point }) => point?.isOfTimer),
+  ];
   return harness.application.requests.restarts === false
     ? { plain, cases: [...cases, ...kills], kills: [] }
     : { plain, cases, kills };

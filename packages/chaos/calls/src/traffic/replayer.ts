@@ -1,16 +1,19 @@
 import type { Json } from '@qflow/checkers';
-import { plainOperation } from '@qflow/systems';
+import { plainOperation, useOf } from '@qflow/systems';
 import type { Harness } from '../harness/harness.ts';
 import type { Operation, SendRecorded } from '../harness/recorded.ts';
+import type { Strangers } from '../races/other-item.ts';
 import { excerptOf } from '../recording/excerpt.ts';
 import { replay } from '../recording/replay.ts';
 import type { Checkpoint, Timeline } from '../rewind/timeline.ts';
 import { isDeletion, jsonIn } from './endpoint-names.ts';
-import type { Traffic } from './endpoints.ts';
+import { isSuccess, type Traffic } from './endpoints.ts';
 import { type Exchange, type Verdict, verdictOf } from './tape.ts';
 
 /** Work that a server does by itself after a response mostly begins within this time. */
 const LISTEN_MS = 150;
+/** A larger body is an upload. */
+const MOST_VARIED_BYTES = 16_384;
 const SUCCESS: Verdict = { status: 200, location: '', reportsError: false };
 
 /** After a recorded redirect, a 200 is a form that shows its errors, and another place is a login or a message. */
@@ -36,6 +39,7 @@ export class Replayer {
   readonly #timeline: Timeline;
   readonly #traffic: Traffic;
   readonly #operations = new Map<string, Operation>();
+  readonly #racedReads = new Set<string>();
 
   constructor(harness: Harness, timeline: Timeline, traffic: Traffic) {
     this.#harness = harness;
@@ -50,10 +54,49 @@ export class Replayer {
     return this.#operations.get(key)!;
   }
 
+  /** The reads of a write, each with a recorded read of its endpoint for another item or user. Each endpoint is given out once. */
+  strangersOf(write: Exchange): readonly Strangers[] {
+    const { requester } = this.#harness;
+    const operation = this.operationOf(write);
+    const addressOf = ({ request: { url, headers } }: Exchange): string =>
+      `${url} ${headers.authorization} ${headers.cookie}`;
+    const senderOf = (read: Exchange) => () =>
+      requester.send(
+        useOf(
+          {
+            ...operation,
+            subject: read.endpoint,
+            original: operation,
+            recorded: { ...operation.recorded!, send: this.#senderOf(read, SUCCESS) },
+          } as Operation,
+          '',
+          '',
+        ),
+      );
+    return this.#traffic.readsOf(write).flatMap((own) => {
+      const { tape } = this.#traffic;
+      const other = tape.find(
+        (one) => one.endpoint === own.endpoint && isSuccess(one) && addressOf(one) !== addressOf(own),
+      );
+      if (other === undefined || this.#racedReads.has(own.endpoint)) return [];
+      this.#racedReads.add(own.endpoint);
+      const { before } = tape[Math.max(own.place, other.place)]!;
+      const read = senderOf(own);
+      const fresh = () =>
+        this.#rewind(before).then(() => ({
+          words: requester.newWords(),
+          held: read,
+          read,
+          readOther: senderOf(other),
+        }));
+      return { name: own.endpoint, fresh };
+    });
+  }
+
   #make(exchange: Exchange, { before }: Exchange): Operation {
     const traffic = this.#traffic;
     const { name, sample, exchanges } = traffic.endpointOf(exchange);
-    const { method, headers } = exchange.request;
+    const { method, headers, url, body } = exchange.request;
     const usual = traffic.isWrite(exchange) ? exchange.response : (sample?.response ?? SUCCESS);
     const hasJobs = sample === undefined || exchanges.some((one) => one.hasJobs);
     return {
@@ -62,6 +105,14 @@ export class Replayer {
       recorded: {
         rewind: () => this.#rewind(before),
         send: this.#senderOf(exchange, usual),
+        text: body.length > MOST_VARIED_BYTES ? '' : `${url}\n${body.toString('latin1')}`,
+        senderOf: (path, text) => {
+          const length = 'content-length' in headers && { 'content-length': String(text.length) };
+          return this.#senderOf(
+            { request: { method, url: path, headers: { ...headers, ...length }, body: Buffer.from(text, 'latin1') } },
+            usual,
+          );
+        },
         reads: new Map(traffic.readsOf(exchange).map((read) => [read.endpoint, this.#senderOf(read, SUCCESS)])),
         removedFiles: async () => (exchange.hasChangedFiles ? this.#timeline.filesRemovedSince(before) : []),
         listensMs: hasJobs ? undefined : LISTEN_MS,
@@ -86,7 +137,7 @@ export class Replayer {
     stores.forgetSent();
   }
 
-  #senderOf({ request }: Exchange, usual: Verdict): SendRecorded {
+  #senderOf({ request }: Pick<Exchange, 'request'>, usual: Verdict): SendRecorded {
     const { run, application } = this.#harness;
     const sent = excerptOf(request);
     return async (to, withinMs) => {

@@ -73,10 +73,10 @@ export async function recordTape(
     if (!requester.hasBackground || !recorder.trace.some(({ isDurable }) => isDurable))
       return recorder.rest(QUIET_MS.withoutJobs);
     await recorder.rest(quietsMs.get(endpoint) ?? QUIET_MS.atFirst);
-    if (!quietsMs.has(endpoint) && recorder.mayLeaveWork(recorder.trace)) await recorder.rest(requester.listensMs);
+    if (!quietsMs.has(endpoint) && recorder.background.mayLeaveWork(recorder.trace)) await requester.listen();
     const ends = recorder.trace.flatMap(({ isOfJob, endNs }) => (isOfJob ? endNs! / 1e6 : []));
     const gapsMs = ends.map((endMs, at) => Math.max(QUIET_MS.withJobs, 2 * (endMs - (ends[at - 1] ?? respondedMs))));
-    const periodMs = 1.2 * recorder.periodMs(recorder.trace.filter(({ isBlocking }) => !isBlocking));
+    const periodMs = 1.2 * recorder.background.periodMs(recorder.trace.filter(({ isBlocking }) => !isBlocking));
     quietsMs.set(endpoint, Math.max(quietsMs.get(endpoint) ?? QUIET_MS.withoutJobs, periodMs, ...gapsMs));
   }
 
@@ -101,7 +101,8 @@ export async function recordTape(
     const endpoint = names.of(request, calls.touches, documentedRouteOf(application, request));
     if (mayWrite) await rest(endpoint);
     const changes = mayWrite ? await stores.changes() : [];
-    const hasChangedFiles = mayWrite && timeline.filesChanged(before, await timeline.checkpoint()).length > 0;
+    const after = mayWrite ? await timeline.checkpoint() : before;
+    const hasChangedFiles = mayWrite && timeline.filesChanged(before, after).length > 0;
     tape.push({
       place: tape.length,
       endpoint,
@@ -118,6 +119,7 @@ export async function recordTape(
       hasJobs: recorder.trace.some(({ isOfJob, isDurable }) => isOfJob && isDurable),
       ...calls,
     });
+    before = after;
     run.onCase(`recording: ${tape.length} requests`, 0, 0);
   }, isBusy);
   return withJoinedNames(tape);

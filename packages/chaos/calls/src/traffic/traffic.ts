@@ -9,7 +9,8 @@ import { TrafficRecorder } from '../recording/record.ts';
 import { matchesEndpoint } from '../recording/routes.ts';
 import { Timeline } from '../rewind/timeline.ts';
 import { lateSuspects, latestMsOf, lateWriteOf } from '../sight/late-writes.ts';
-import { brief } from '../trace/point.ts';
+import { brief, isSameTable } from '../trace/point.ts';
+import type { Timer } from '../trace/timers.ts';
 import { controlAfterCases } from './controls.ts';
 import { Coverage } from './coverage.ts';
 import { type Endpoint, Traffic } from './endpoints.ts';
@@ -104,6 +105,14 @@ class TrafficRun {
       await this.#guarded(endpoint.name, () => this.#test(endpoint, due));
       run.tell?.(`[${place + 1}/${chosen.length}] ${this.#coverage.lineOf(endpoint.name)}`);
     }
+    for (const timer of this.#options.suites.includes('calls') ? recorder.timers : []) {
+      const { name } = this.#endpointOf(timer) ?? {};
+      if (name !== undefined && this.#coverage.outcomeOf(name) === 'untested')
+        this.#harness.leaveOut(
+          `the faults of the timer of "${brief(timer.calls[0]!)}"`,
+          `they run with ${name}, which is untested`,
+        );
+    }
     await this.#findLateWrites();
     await this.#kill();
     if (typeof run.selection === 'object' && this.#cases === 0)
@@ -137,6 +146,17 @@ class TrafficRun {
     return both.includes(endpoint) && !both.some((one) => later.includes(one) && one.sample !== undefined);
   }
 
+  /** A timer gets its faults with the first endpoint that writes where it looks, or else with the first of all. */
+  #endpointOf({ calls }: Timer): Endpoint | undefined {
+    const tables = calls.flatMap(({ touches }) => touches);
+    const all = this.#traffic.endpoints
+      .filter(({ name, sample }) => sample !== undefined && !this.#isSkipped(name))
+      .sort((one, other) => one.sample!.place - other.sample!.place);
+    return (
+      all.find(({ sample }) => sample!.writes.some((table) => tables.some((one) => isSameTable(one, table)))) ?? all[0]
+    );
+  }
+
   #mayRace({ first, second }: Meeting): boolean {
     return [first, second]
       .map((one) => this.#traffic.endpointOf(one))
@@ -156,7 +176,13 @@ class TrafficRun {
     harness.masks = masks;
     const fromMs = harness.recorder.nowMs;
     const allowed = meetings.map((candidates) => candidates.filter((one) => this.#mayRace(one)));
-    const plan = await planEndpoint(this.#recording, endpoint, allowed, this.#options.suites);
+    const plan = await planEndpoint(
+      this.#recording,
+      endpoint,
+      allowed,
+      this.#options.suites,
+      harness.recorder.timers.filter((timer) => this.#endpointOf(timer) === endpoint),
+    );
     listFirstUse(harness, endpoint, plan.plain);
     await this.#runCases(name, plan.cases);
     skipCases(harness, plan.kills, name);

@@ -49,6 +49,9 @@ function traitsOf(sighting: Sighting): readonly string[] {
     case 'crash':
       return [...operations, withoutNumber(alarm.subject), dependency];
     case 'endless-key':
+    case 'foreign-read':
+    case 'stuck-timer':
+    case 'paused-timer':
       return [alarm.subject];
     case 'open-transaction':
     case 'held-lock':

@@ -20,6 +20,7 @@ export function phrasesOf(sighting: Sighting) {
   const race = `a race of ${who}${operations.length === 1 ? ' with itself' : ''}`;
   return {
     who,
+    subject: sighting.alarm.subject,
     both: operations.length === 1 ? `two concurrent requests of ${who}` : `in a race, both ${who}`,
     /** The operation alone where there is no race. */
     race: isRace(sighting) ? race : who,
@@ -35,6 +36,13 @@ export const titles: Readonly<
   Record<RuleName, readonly [Consequence, (phrases: ReturnType<typeof phrasesOf>) => string]>
 > = {
   'stale-read': ['data', ({ who }) => `a read shows old data after ${who}`],
+  'overlapping-jobs': [
+    'data',
+    ({ who, what }) => `two overlapping runs of the job of ${who} leave a wrong state of ${what}`,
+  ],
+  'foreign-read': ['data', ({ subject }) => `the read of ${subject} shows another item`],
+  'stuck-timer': ['crash', ({ failure }) => `a timer stops working when ${failure}`],
+  'paused-timer': ['minor', ({ failure }) => `a timer waits for its own lease when ${failure}`],
   'vanishing-item': ['data', ({ race }) => `an item vanishes for a moment in ${race}`],
   'wrong-read': ['data', ({ who, failure }) => `${who} gives a wrong answer when ${failure}`],
   incomplete: ['data', ({ who, what }) => `${who} reports success without its change of ${what}`],

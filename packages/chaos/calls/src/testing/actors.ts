@@ -1,0 +1,60 @@
+import type { Process, Program } from './simulated-application.ts';
+import type { Session } from './simulated-session.ts';
+
+type Tick = (db: Session) => Promise<unknown>;
+
+/** Pauses after each tick, and drops its errors. */
+export const loop =
+  (tick: Tick, pauseMs = 200) =>
+  async ({ connect, sleep }: Process): Promise<never> => {
+    for (;;) await sleep(pauseMs).then(() => tick(connect()).catch(() => undefined));
+  };
+
+/** As `setInterval`: a slow tick does not delay the next. */
+export const interval = (tick: Tick) => loop(async (db) => void tick(db).catch(() => undefined));
+
+/** A timer sends one reminder for each line. */
+export const reminders = (overlaps: boolean): Program => ({
+  spend: async ({ db, value }) => void (await db.insert('lines', { value })),
+  boot: (overlaps ? interval : loop)(async (db) => {
+    const line = await db.find('lines', ({ isSent }) => !isSent);
+    if (line !== undefined) await db.post('/mails').then(() => db.update('lines', line.id, () => ({ isSent: true })));
+  }),
+});
+
+/** A timer that sets a flag while it runs. The sound one takes over a flag that it has left. */
+export const flagged = (bug: boolean, pauseMs = 200): Program => ({
+  spend: async ({ db }) => void (await db.insert('lines')),
+  async boot(process) {
+    await process.connect().update('tasks', 1, () => ({ isRunning: false }));
+    await loop(async (db) => {
+      if (!(await db.update('tasks', 1, ({ isRunning }) => !(bug && isRunning) && { isRunning: true }))) return;
+      await db.find('lines', () => false);
+      await db.update('tasks', 1, () => ({ isRunning: false }));
+    }, pauseMs)(process);
+  },
+});
+
+/** `spend` queues a job of two steps, and `cancel` stops it. */
+export const cancellable = (bug: 'ignores-claim' | 'overwrites' | 'stamps' | undefined): Program => ({
+  operations: { cancel: { write: 'POST /cards/{card.id}/cancel {"of": {spend.value}}', refused: 409 } },
+  async spend({ db, id, later }) {
+    if (!(await db.update('cards', id, ({ status }) => status === undefined && { status: 'queued' }))) return 409;
+    later(20, async (job) => {
+      const claim = { status: 'running', ...(bug === 'stamps' && { hasBegun: true }) };
+      if (await job.update('cards', id, ({ status }) => status === 'queued' && claim))
+        await job.update(
+          'cards',
+          id,
+          ({ status }) => (bug === 'overwrites' || status === 'running') && { status: 'done' },
+        );
+    });
+    return 200;
+  },
+  async cancel({ db, id }) {
+    const isOpen = (status: string): boolean => status === 'queued' || status === 'running';
+    if (!isOpen((await db.select('cards', id))!.status)) return 409;
+    const changed = await db.update('cards', id, ({ status }) => isOpen(status) && { status: 'cancelled' });
+    return changed || bug === 'ignores-claim' ? 200 : 409;
+  },
+});

@@ -1,0 +1,103 @@
+import { hasData, isSameTable, keyOf, type Point } from './point.ts';
+import { longestGapMs, sees, type Timer, timersIn } from './timers.ts';
+
+const MOST_SHAPES = 5_000;
+/** A call that follows a timer's read so soon belongs to its tick. */
+const TICK_MS = 100;
+
+const noiseOf = (point: Point): string => `${keyOf(point)} ${point.isEmpty} ${point.isDurable}`;
+
+/** The calls that an application makes without any request: those of its timers, and the waits of its workers. */
+export class Background {
+  /** Calls with the kind of their result. So a poll counts only when it finds work. */
+  readonly #noise = new Set<string>();
+  readonly #periodsMs = new Map<string, number>();
+  readonly #writes = new Set<string>();
+  /** The start of the last success of each call, and of its last durable one. */
+  readonly #lastMs = new Map<string, number>();
+  readonly #strays = new Map<string, Point>();
+  readonly #found = new Map<string, Point>();
+  #calls: readonly Point[] = [];
+  #timers: readonly Timer[] = [];
+  #learntAtMs = 0;
+
+  /** @param sinceMs earlier calls may be the last jobs of earlier requests */
+  learn(trace: readonly Point[], open: readonly Point[], sinceMs: number, nowMs: number): void {
+    for (const key of new Set(trace.map(keyOf))) {
+      const same = trace.filter((one) => keyOf(one) === key);
+      const isEverEmpty = same.some(({ isEmpty }) => isEmpty);
+      for (const point of same.filter(
+        ({ isBlocking, startNs }) => (isBlocking || same.length > 1) && startNs / 1e6 > sinceMs,
+      )) {
+        if (point.isEmpty || !isEverEmpty) this.#noise.add(noiseOf(point));
+        for (const table of point.isDurable ? point.writes : []) this.#writes.add(table);
+        this.#periodsMs.set(key, longestGapMs(same));
+      }
+    }
+    const repeated = trace.filter((point) => this.#noise.has(noiseOf(point)));
+    this.#timers = [...this.#timers, ...timersIn(repeated, (call) => this.periodMs([call]))];
+    this.#calls = [...this.#calls, ...trace, ...open];
+    this.#learntAtMs = nowMs;
+  }
+
+  /** @param isStray neither a request nor a fault explains it */
+  note(call: Point, isStray: boolean): void {
+    if (call.outcome !== 'ok' || !hasData(call) || call.isBlocking) return;
+    const key = keyOf(call);
+    if (this.#lastMs.size < MOST_SHAPES || call.isPoll)
+      for (const isDurable of [false, call.isDurable]) this.#lastMs.set(`${key} ${isDurable}`, call.startNs / 1e6);
+    if (this.#strays.has(key) || (isStray && this.#strays.size < MOST_SHAPES)) this.#strays.set(key, call);
+    if (call.isPoll && !call.isEmpty) this.#found.set(key, { ...call, cause: undefined });
+  }
+
+  isPoll(key: string): boolean {
+    return this.#periodsMs.has(key);
+  }
+
+  isNoise(point: Point): boolean {
+    return this.#noise.has(noiseOf(point)) || (point.isPoll && (point.isEmpty || point.outcome !== 'ok'));
+  }
+
+  /** The longest pause of the pollers among these calls. Default: of all. */
+  periodMs(polls?: readonly Point[]): number {
+    return Math.max(0, ...(polls?.map((poll) => this.#periodsMs.get(keyOf(poll)) ?? 0) ?? this.#periodsMs.values()));
+  }
+
+  /** Without the calls that have stopped since the listening, as the work of a start does. */
+  timersAt(nowMs: number): readonly Timer[] {
+    return this.#timers.flatMap(({ periodMs, calls }) => {
+      const sinceMs = Math.min(this.#learntAtMs, nowMs - 2 * periodMs);
+      const lasting = calls.filter((call) => this.lastMsOf(call) > sinceMs);
+      return lasting.length === 0 ? [] : { periodMs, calls: lasting };
+    });
+  }
+
+  /** When this call of a timer has last done its usual work. */
+  lastMsOf(call: Point): number {
+    return this.#lastMs.get(`${keyOf(call)} ${call.isDurable}`) ?? Number.NEGATIVE_INFINITY;
+  }
+
+  /** The call of a timer that has just found the change of one of these calls, and so explains a further call of its node. */
+  causeOf({ from, startNs }: Pick<Point, 'from' | 'startNs'>, earlier: readonly Point[]): Point | undefined {
+    return [...this.#found.values()].find(
+      (poll) =>
+        poll.from === from &&
+        (startNs - poll.endNs!) / 1e6 < TICK_MS &&
+        earlier.some((call) => call.isDurable && call.startNs < poll.startNs && sees(poll, call)),
+    );
+  }
+
+  /** The latest of each call that has come between requests, and that belongs to no known timer. */
+  get strays(): readonly Point[] {
+    return [...this.#strays].flatMap(([key, call]) => (this.isPoll(key) ? [] : call));
+  }
+
+  /** Whether these calls have a job, or write where a worker or a poller looks. */
+  mayLeaveWork(calls: readonly Point[]): boolean {
+    return calls.some((call) => call.isOfJob || (call.isDurable && this.#calls.some((poll) => sees(poll, call))));
+  }
+
+  writes(table: string): boolean {
+    return [...this.#writes].some((one) => isSameTable(one, table));
+  }
+}
