@@ -41,7 +41,8 @@ export async function describeCalls(
     onCase: () => undefined,
   };
   const lines: string[] = [];
-  await new Harness(run, application).use(async (harness) => {
+  const harness = new Harness(run, application);
+  await harness.use(async () => {
     if (application.operations.length > 0) lines.push(...(await describeOperations(harness)));
     if (application.requests.traffic !== undefined)
       lines.push(...(await describeTraffic(harness)), ...gapsOfRecording(run));
@@ -49,7 +50,9 @@ export async function describeCalls(
   const unseen = valuesOfEvents<Unseen>(run.history.soFar(), UNSEEN_EVENT).map(
     (one) => `Inconclusive: ${describeUnseen(one)}`,
   );
-  const unscheduled = (await unscheduledIn(cluster)).map(({ what, why }) => `Not shown are ${what}: ${why}`);
+  const unscheduled = (await unscheduledIn(cluster, harness.recorder.filter)).map(
+    ({ what, why }) => `Not shown are ${what}: ${why}`,
+  );
   return [...lines, ...new Set(unseen), ...unscheduled].map((line) => line.replace(/\p{Cc}/gu, ' '));
 }
 

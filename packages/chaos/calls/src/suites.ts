@@ -102,7 +102,7 @@ const faults = (application: Application, operation: ItemOperation): Definition 
   name: `calls/${slugOf(application, operation)}`,
   question: `Does ${operation.name} stay right when ${ofSuites.calls.when}?`,
   expectation: ofSuites.calls.expectation,
-  checks: ['lives', ...ofSuites.calls.checks, ...ofRequests],
+  checks: ['lives', ...ofSuites.calls.checks, ...ofRequests, 'keeps-trying'],
   cases: {
     description: `cut each call of ${operation.name}, fail it, lose its response, and kill its caller`,
     needs,

@@ -1,4 +1,5 @@
 import type { CallProtocol, Service } from '@qflow/core';
+import { amqp } from './amqp/amqp.ts';
 import { http } from './http/http.ts';
 import { mongodb } from './mongodb/mongodb.ts';
 import { mysql } from './mysql/mysql.ts';
@@ -8,7 +9,7 @@ import { redis } from './redis/redis.ts';
 
 type Name = NonNullable<Service['protocol']>;
 
-const catalogue: Record<Name, Protocol> = { postgres, mysql, mongodb, redis, http };
+const catalogue: Record<Name, Protocol> = { postgres, mysql, mongodb, redis, amqp, http };
 
 export const protocols = Object.entries(catalogue).map(([name, protocol]) => ({ name: name as Name, ...protocol }));
 
@@ -19,7 +20,7 @@ export const protocolNamed = (name: string | undefined): Protocol | undefined =>
 export const traitsOf = (name: CallProtocol): Traits =>
   protocolNamed(name)?.traits ?? { hasTransactions: false, effect: 'sends', usuallyCaches: false };
 
-/** The reason why calls can neither be held nor failed, with its remedy. Undefined where they can. */
+/** The reason why calls are only turns of bytes, with its remedy. Undefined where they are decoded. */
 export function whyUndecoded(name: CallProtocol): string | undefined {
   if (name in catalogue) return undefined;
   if (name === 'tls') return 'they are encrypted; turn TLS off for the test';

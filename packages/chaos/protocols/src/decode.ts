@@ -24,12 +24,15 @@ export function decode(session: Session): Decoder {
   const { totals } = session.log;
   let decoder: Decoder | undefined;
   const start = (protocol: CallProtocol): Decoder => {
-    if (session.tap?.isRefused) return refusal(session, protocolNamed(protocol));
+    // A client that has negotiated TLS before would take a plain response for a wrong configuration.
+    if (session.tap?.isRefused)
+      return refusal(session, totals.protocol === 'tls' ? undefined : protocolNamed(protocol));
     if (totals.protocol === null || totals.protocol === 'unknown') totals.protocol = protocol;
-    return (protocolNamed(protocol)?.decoder ?? opaque)(session);
+    return protocolNamed(protocol)?.decoder(session) ?? opaque(session, protocol);
   };
   return {
     fromCaller(bytes) {
+      if (session.tap?.isDown) return session.tap.reset();
       totals.sentBytes += bytes.length;
       decoder ??= start(detect('caller', bytes));
       decoder.fromCaller(bytes);

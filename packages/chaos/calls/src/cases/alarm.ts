@@ -59,6 +59,7 @@ interface Evidence {
   'error-in-race': { sender: Sender; status: number };
   'response-in-race': Compared;
   'misleading-response': { sender: Sender; status: number; content?: 'other' | undefined };
+  'gave-up': { failure: Alarm };
   unrepeated: { failure: Alarm; attempts: number };
 }
 

@@ -8,6 +8,8 @@ export interface Attempt {
   readonly alarms: readonly Alarm[];
   readonly lanes: readonly string[];
   readonly steps: readonly Step[];
+  /** Its fault met nothing, and the result says why. */
+  readonly isSkipped?: boolean;
 }
 
 /** A request of a case, as its findings need it. */

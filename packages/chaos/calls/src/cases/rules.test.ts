@@ -263,9 +263,9 @@ const twins: Readonly<Record<RuleName, Twins>> = {
       const { spend } = onError(async ({ data }) => (bug && broken.add(data) ? 500 : 503));
       return { spend: async (request) => (broken.has(request.data) ? 500 : spend(request)) };
     },
-    ['blocked-retry'],
+    ['blocked-retry', 'gave-up'],
   ],
-  crash: ['calls', (bug) => onError(async ({ exit }) => (bug ? exit() : 503))],
+  crash: ['calls', (bug) => onError(async ({ exit }) => (bug ? exit() : 503)), ['gave-up']],
   'misleading-response': ['calls', (bug) => onError(async () => (bug ? 400 : 503))],
   unrepeated: [
     'calls',
@@ -302,6 +302,13 @@ const twins: Readonly<Record<RuleName, Twins>> = {
         const plan = (await request.db.select('plans', 1)) ?? (await request.db.insert('plans', { id: 1 }));
         return plan === undefined && bug ? 500 : sound(request);
       },
+    }),
+  ],
+  'gave-up': [
+    'calls',
+    (bug) => ({
+      spend: (request) =>
+        sound(request).catch(({ message }) => (bug && message === 'starting up' ? request.exit() : 503)),
     }),
   ],
   'single-use-command': [

@@ -49,6 +49,11 @@ export const checks = {
     onlyWarns: true,
     meaning: 'Logs, caches, counts of attempts and rows that a retry uses end as they do without a race or a fault.',
   },
+  'keeps-trying': {
+    category: 'recovery',
+    onlyWarns: true,
+    meaning: 'The application connects again after a dependency has refused its logins for a moment.',
+  },
   'runs-twice': {
     category: 'recovery',
     onlyWarns: true,
@@ -223,6 +228,10 @@ export const rules: Readonly<Record<RuleName, Rule>> = {
   'misleading-response': {
     check: 'clean-responses',
     cure: 'Respond with 503 when a dependency fails, unless the fallback is intended.',
+  },
+  'gave-up': {
+    check: 'keeps-trying',
+    cure: 'A starting server refuses logins. Try again after every failed attempt to connect, with a pause.',
   },
   unrepeated: {
     check: 'same-outcome',

@@ -88,7 +88,7 @@ async function runCase(
   for (const sighting of sightings) findings.add(sighting, counted, one.result.id, one.result.endpoint);
   const failures = sightings.filter(({ alarm }) => !onlyWarns(alarm.rule));
   const outcome = failures.length > 0 ? 'failed' : sightings.length > 0 ? 'warned' : 'held';
-  end({ ...one.result, outcome, durationMs: Math.round(first.durationMs) });
+  end({ ...one.result, outcome: counted.isSkipped ? 'skipped' : outcome, durationMs: Math.round(first.durationMs) });
   if (!isKnown) await context.run.cluster.clock.sleep(LOG_LAG_MS, context.run.signal);
   return failures.map(idOf);
 }

@@ -104,6 +104,7 @@ const sentences: { readonly [Rule in RuleName]: (alarm: Alarm<Rule>) => string }
   'response-in-race': () => 'the stored data is right, and no serial order gives these responses',
   'misleading-response': (alarm) =>
     alarm.sender === 'read' ? wrongRead(alarm) : `the client got ${alarm.status}, which blames its request`,
+  'gave-up': ({ failure }) => sentenceOf(failure),
   unrepeated: ({ failure, attempts }) => `in one of ${attempts} attempts, ${sentenceOf(failure)}`,
 };
 

@@ -9,6 +9,7 @@ import { subjectsFor } from '../harness/subjects.ts';
 import { survey } from '../sight/survey.ts';
 import type { Point } from '../trace/point.ts';
 import { meets, type Timer } from '../trace/timers.ts';
+import { casesOfLogins } from './logins.ts';
 import { type FaultContext, learnModel } from './model.ts';
 import { faultsAt, pointsOfSeries } from './plan.ts';
 import { ReadModel } from './read.ts';
@@ -17,7 +18,7 @@ import { faultsOfTimer } from './timers.ts';
 import { faultWrite, sendTwice } from './write.ts';
 
 /** A series may open a circuit breaker, and a cut of all connections leaves broken ones in pools, so both come last. */
-const ranks = { repeat: 0, firstOfRead: 1, read: 4, timer: 4.5, series: 5, idle: 6 };
+const ranks = { repeat: 0, firstOfRead: 1, read: 4, timer: 4.5, series: 5, idle: 6, logins: 7 };
 
 type Unchecked = Omit<Case, 'relearn'> & Partial<Pick<Case, 'relearn'>>;
 
@@ -44,6 +45,7 @@ async function plan(harness: Harness, operation: ItemOperation) {
       place === 0 &&
       (operation === harness.application.operations[0] || calls.some((call) => meets(call, model.expected().calls)));
     cases.push(...checked(context, [...own, ...faultsOfTimers(context, harness.recorder.timers.filter(isDue))]));
+    if (place === 0) cases.push(...casesOfLogins(context, ranks.logins));
   }
   return { plain: verifier!.plain, cases: [...verifier!.casesOfReferences, ...cases] };
 }
@@ -124,7 +126,7 @@ async function casesOfRead(context: FaultContext): Promise<readonly Unchecked[]>
 }
 
 const seriesAt = (harness: Harness, point: Point, fresh: Parameters<typeof faultSeries>[3]): readonly Unchecked[] =>
-  (['error', 'cut'] as const).map((fault) => ({
+  (point.cannotFail ? (['cut'] as const) : (['error', 'cut'] as const)).map((fault) => ({
     call: nameOfCall(point),
     fault: `${SERIES} ${fault}s`,
     point,

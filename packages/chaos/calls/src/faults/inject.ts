@@ -1,16 +1,27 @@
-import type { CaseStep } from '@qflow/core';
+import type { CaseStep, Trap } from '@qflow/core';
 import type { Reply } from '@qflow/systems';
 import { callSteps, requestStep, responseStep } from '../cases/steps.ts';
 import type { Harness } from '../harness/harness.ts';
 import { sendIntoTrap } from '../harness/trapped.ts';
 import type { Words } from '../harness/words.ts';
 import { brief, type Point } from '../trace/point.ts';
-import type { CallFault } from './plan.ts';
+import { type CallFault, isKill } from './plan.ts';
 
 /** A slow caller waits until the jobs have been silent for so long. */
 const SLOW_MS = 300;
 /** A caller that is not really killed is cut off until it has responded, and at most so long. */
 const DISCONNECTED_MS = 500;
+/** An outage ends after this time where the client queues its calls, or tries for ever. */
+const OUTAGE_MS = 1_000;
+/** An ack that its caller has written has reached the broker by then. */
+const SENT_MS = 100;
+
+const actions: Partial<Record<CallFault, Trap['action']>> = {
+  cut: 'cut',
+  error: 'error',
+  outage: 'drop',
+  'killed before': 'drop',
+};
 
 /** Sends a request, with a fault at one of its calls. Null: the call was not made. */
 export async function inject(
@@ -21,16 +32,17 @@ export async function inject(
 ): Promise<Reply | null> {
   const { recorder, processes, application, run } = harness;
   const { tap } = recorder;
-  const { request, isTrapped } = await sendIntoTrap(
-    harness,
-    point,
-    fault === 'cut' || fault === 'error' ? fault : 'hold',
-    send,
-  );
+  const { request, isTrapped } = await sendIntoTrap(harness, point, actions[fault] ?? 'hold', send);
   if (!isTrapped) return null;
-  const { from } = recorder.trapped!;
+  const { from, to } = recorder.trapped!;
   if (fault === 'slow') await recorder.rest(SLOW_MS + harness.requester.longestQuietMs);
-  if (fault !== 'killed') {
+  if (fault === 'killed before') await recorder.until(() => false, SENT_MS);
+  if (fault === 'outage') {
+    await tap.disconnect([from], { to: recorder.serviceOf(to).nodes, sparesIdle: true });
+    await tap.release('lose');
+    await Promise.race([run.cluster.clock.sleep(OUTAGE_MS), request]);
+    await tap.disconnect([]);
+  } else if (!isKill(fault)) {
     await tap.release(fault === 'lost' ? 'lose' : 'deliver');
   } else if (application.requests.restarts === false) {
     await tap.disconnect([from]);
@@ -59,6 +71,8 @@ export function describeFault({ application }: Harness, point: Point, fault: Cal
     error: { event: `${caller} got an error from ${dependency} for ${call}`, mark: `${dependency} returns an error` },
     lost: { event: `${dependency} carried out ${call}, and ${caller} lost the response`, mark: 'the response is lost' },
     killed: { event: `${caller} ${death} ${between}`, mark: `${caller} ${death}` },
+    'killed before': { event: `${caller} ${death} before ${call}`, mark: `${caller} ${death}` },
+    outage: { event: `${dependency} was down for ${caller} from ${call} on`, mark: `${dependency} is down` },
     slow: { event: `${caller} was slow ${between}`, mark: `${caller} waits` },
   }[fault];
 }

@@ -63,7 +63,7 @@ test('a durable call gets every fault, and each other call an error', () => {
     'error cut',
     'error',
     '',
-    'error cut lost killed',
+    'error cut lost killed outage',
   ]);
 });
 

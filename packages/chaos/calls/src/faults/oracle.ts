@@ -8,6 +8,7 @@ import { isWrittenBy } from '../effects/roles.ts';
 import { ONCE } from '../harness/execution.ts';
 import { isServerError } from '../harness/requester.ts';
 import { isSame, type Point } from '../trace/point.ts';
+import { isTurn } from '../trace/unscheduled.ts';
 
 /** The request without a fault. */
 export interface Expected {
@@ -64,6 +65,7 @@ export function judgeUnacknowledged(
   const progress = progressOf(calls, trace);
   if (
     stays.length === 0 &&
+    !calls.some(isTurn) &&
     missing.length > 0 &&
     progress.undone.some(({ protocol }) => traitsOf(protocol).hasTransactions)
   )
@@ -74,7 +76,7 @@ export function judgeUnacknowledged(
     )
   )
     return [minorAlarm('unseen-by-reads', left, WITHOUT_REQUEST)];
-  const isTorn = isTornInOneStore(progress, stays, mismatch);
+  const isTorn = isTornInOneStore(progress, stays, mismatch) || isTornInTurns(calls, trace);
   return [
     {
       rule: isTorn || outage.length > 0 ? 'half-done' : 'half-done-across-systems',
@@ -86,13 +88,16 @@ export function judgeUnacknowledged(
 }
 
 /** The durable calls of a failed request itself. `unusual`: those of its error path. */
-type Progress = Readonly<Record<'usual' | 'undone' | 'unusual', readonly Point[]>>;
+type Progress = Readonly<Record<'usual' | 'undone' | 'unusual', readonly Point[]> & { callsOut: boolean }>;
 
 function progressOf(calls: readonly Point[], trace: readonly Point[]): Progress {
   const isOwn = ({ isDurable, isOfJob }: Point): boolean => isDurable && !isOfJob;
   const usual = calls.filter(isOwn);
   return {
     usual,
+    callsOut: calls
+      .slice(calls.findIndex(isOwn) + 1, calls.findLastIndex(isOwn))
+      .some((call) => isTurn(call) || (isOwn(call) && sends(call))),
     undone: usual.filter((call) => !trace.some((one) => one.isDurable && isSame(one, call))),
     unusual: trace.filter((one) => isOwn(one) && !calls.some((call) => isSame(one, call))),
   };
@@ -102,9 +107,12 @@ function progressOf(calls: readonly Point[], trace: readonly Point[]): Progress 
  * Two commits to one store could have been one, whatever lies between them. Two things show a design of several steps instead:
  * a write that takes the request back, and a row that says "pending" while another service is called.
  */
-function isTornInOneStore({ usual, undone, unusual }: Progress, stays: readonly Line[], mismatch: Mismatch): boolean {
+function isTornInOneStore(
+  { usual, undone, unusual, callsOut }: Progress,
+  stays: readonly Line[],
+  mismatch: Mismatch,
+): boolean {
   const missing = storedIn(mismatch.missing);
-  const callsOut = usual.slice(1, -1).some(sends);
   if (callsOut && pairsIn(mismatch).some(isInterim)) return false;
   return undone.some((call) => {
     const isToStore = ({ dependency }: Point): boolean => dependency === call.dependency;
@@ -119,6 +127,18 @@ function isTornInOneStore({ usual, undone, unusual }: Progress, stays: readonly 
       missing.some(({ fact }) => isWrittenBy(fact, call))
     );
   });
+}
+
+/** Only one store can hold the half that the reads show. A turn after the broken one may have marked the request as failed. */
+function isTornInTurns(calls: readonly Point[], trace: readonly Point[]): boolean {
+  const writes = calls.filter((call) => call.isDurable || isTurn(call));
+  const turns = trace.filter(isTurn);
+  const brokenAt = turns.findIndex(({ outcome }) => outcome === 'broken');
+  return (
+    writes.every((call) => isTurn(call) && call.dependency === writes[0]!.dependency) &&
+    brokenAt > 0 &&
+    turns.slice(brokenAt).every(({ outcome }) => outcome === 'broken')
+  );
 }
 
 /** A stored value that the finished request does not leave. */

@@ -10,6 +10,8 @@ import { isLease, isQueued, isWrittenBy } from '../effects/roles.ts';
 import { type Execution, recordedIn } from '../harness/execution.ts';
 import { isServerError } from '../harness/requester.ts';
 import type { Point } from '../trace/point.ts';
+import { isTurn } from '../trace/unscheduled.ts';
+import { watchConsumers } from './consumers.ts';
 import { describeFault, inject, LANES, stepsOfRequest } from './inject.ts';
 import type { FaultContext } from './model.ts';
 import { isRenumbered, judgeAcknowledged, judgeRepeats, judgeUnacknowledged, WITHOUT_REQUEST } from './oracle.ts';
@@ -22,8 +24,10 @@ const BACKOFF_MS = 1_200;
 export async function faultWrite(context: FaultContext, point: Point, fault: CallFault): Promise<Attempt | null> {
   const { harness, model } = context;
   const execution = await harness.begin(model.plain.scenario);
+  const untilConsumed = watchConsumers(harness);
   const reply = await inject(harness, point, fault, () => execution.send(0));
   if (reply === null) return null;
+  await untilConsumed();
   await execution.rest();
   if (point.isOfJob && !point.isPoll) await harness.recorder.rest(BACKOFF_MS);
   const { event, mark } = describeFault(harness, point, fault, model.expected().calls);
@@ -199,10 +203,11 @@ async function retry(
       );
     }
     const evidence = { status: reply.status, ...compared(mismatch) };
-    // A lock that expires only delays the retry.
+    // A lock that expires only delays the retry. A store that is not decoded may hide one.
     const usual = model.plain.samples[0]!.facts.filter(isLease);
     const isLocked = facts.some((fact) => isLease(fact) && !usual.some(({ subject }) => subject === fact.subject));
-    if (isLocked || isDone || !(model.isRetried || wasUntouched)) return [{ rule: 'blocked-retry', ...evidence }];
+    if (isLocked || expected.calls.some(isTurn) || isDone || !(model.isRetried || wasUntouched))
+      return [{ rule: 'blocked-retry', ...evidence }];
     return [
       isServerError(reply)
         ? { rule: 'no-recovery', subject: 'a retry', sender: 'retry', status: reply.status }

@@ -68,6 +68,9 @@ export class Harness implements Instruments {
     this.requester = new Requester(run, application, this.recorder, this.deferral);
     this.stores = new Stores(application, run.cluster, openStore);
     this.masks = new Masks(application.requests.ignore, unsteadyFields);
+    this.recorder.filter.ignored = application.services.flatMap(({ name, nodes }) =>
+      application.requests.ignore?.includes(name) ? nodes : [],
+    );
     this.recorder.onCall = (call) => this.stores.onCall(call);
   }
 
@@ -75,8 +78,8 @@ export class Harness implements Instruments {
   async use(work: (harness: Harness) => Promise<void>): Promise<void> {
     try {
       await this.recorder.listenWhileIdle();
-      for (const { what, why } of await unscheduledIn(this.run.cluster)) this.leaveOut(what, why);
       await work(this);
+      for (const { what, why } of await unscheduledIn(this.run.cluster, this.recorder.filter)) this.leaveOut(what, why);
       this.tellUnsteadyRows();
     } finally {
       const { tap } = this.recorder;

@@ -23,6 +23,11 @@ export async function storesOf(application: Application, cluster: Cluster) {
     const why = whyUndecoded(protocol);
     if (why)
       leftOut.push({ what: `the data of ${name}`, why: `it is not rewound, since its calls are not decoded: ${why}` });
+    if (traitsOf(protocol).isBroker)
+      leftOut.push({
+        what: `the queues of ${name}`,
+        why: 'they are not rewound; each rewind waits for the acks of their consumers',
+      });
     // A pooler or a replica follows the store that it calls.
     if (!(protocol in rewinders) || traffic.some((link) => nodes.includes(link.from) && link.protocol === protocol))
       continue;

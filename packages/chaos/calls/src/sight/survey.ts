@@ -1,11 +1,12 @@
 import { basename } from 'node:path';
-import { whyUndecoded } from '@qflow/protocols';
+import { traitsOf, whyUndecoded } from '@qflow/protocols';
 import { areEqual } from '../effects/compare.ts';
 import type { Scenario } from '../harness/execution.ts';
 import { callsOf, type Harness, type Reference } from '../harness/harness.ts';
 import { sqliteOf, watchFiles } from '../state/files.ts';
-import { hasData } from '../trace/point.ts';
+import { commonTo, hasData, type Point } from '../trace/point.ts';
 import { observeCommits } from './commits.ts';
+import { admitTurns } from './turns.ts';
 import { describeUnseen, UNSEEN_EVENT, type Unseen } from './unseen.ts';
 
 const MOST_FILES = 3;
@@ -19,14 +20,17 @@ export async function survey(
   scenario: Scenario,
   onUnseen = (unseen: Unseen): void => harness.record(UNSEEN_EVENT, unseen),
 ): Promise<Reference> {
-  const { observed } = harness.recorder;
+  const { observed, filter } = harness.recorder;
   const { version } = observed;
   const first = await harness.learn(scenario);
   const suspected = await unseenIn(harness, first);
   // Other work may fall into one run by chance.
   const again = suspected.length === 0 ? [] : await unseenIn(harness, first);
-  const unseen = again.filter((one) => suspected.some(({ cause }) => cause === one.cause));
-  const plain = observed.version === version ? first : await harness.reference(scenario, [0], 3);
+  const unseen: Unseen[] = [];
+  for (const one of again.filter((found) => suspected.some(({ cause }) => cause === found.cause)))
+    unseen.push(...(one.cause === 'undecoded' ? await admitTurns(harness, scenario, one) : [one]));
+  const plain =
+    observed.version === version && filter.withTurns.size === 0 ? first : await harness.reference(scenario, [0], 3);
   for (const one of unseen) onUnseen(one);
   if (unseen.length > 0 && !callsOf(plain).some(hasData)) throw new Error(describeUnseen(unseen[0]!));
   return plain;
@@ -41,6 +45,9 @@ async function unseenIn(harness: Harness, plain: Reference): Promise<readonly Un
     ...undecoded
       .filter(({ service }) => !ignore.includes(service))
       .map((link): Unseen => ({ operation, cause: 'undecoded', ...link })),
+    ...unconsumedIn(plain).map(
+      ({ dependency, shape }): Unseen => ({ operation, cause: 'unconsumed', service: dependency, call: shape }),
+    ),
     ...(await observeCommits(harness, plain)).map(
       ({ service, table }): Unseen => ({ operation, cause: 'past-proxies', service, table }),
     ),
@@ -52,6 +59,18 @@ async function unseenIn(harness: Harness, plain: Reference): Promise<readonly Un
   if (hasChanges || (durable.length > 0 && (await showsInReads(harness, plain)))) return [];
   if (service !== undefined) return [{ operation, cause: 'unread', service, why: unread.get(service)! }];
   return [{ operation, cause: 'no-change', files: files.slice(0, MOST_FILES) }];
+}
+
+/** Only the work of a consumer shows that a message is lost. */
+function unconsumedIn({ samples }: Reference): readonly Point[] {
+  const traces = samples.map(({ traces }) => traces[0]!.filter(({ protocol }) => traitsOf(protocol).isBroker));
+  const isConsumed = ({ dependency }: Point): boolean =>
+    traces
+      .flat()
+      .some((call) => call.dependency === dependency && call.kind === 'read' && call.isOfJob && !call.isEmpty);
+  return commonTo(traces)
+    .filter((call) => call.isDurable && !isConsumed(call))
+    .slice(0, 1);
 }
 
 async function showsInReads(harness: Harness, { scenario, samples }: Reference): Promise<boolean> {

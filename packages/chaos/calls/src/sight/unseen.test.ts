@@ -47,7 +47,7 @@ test('a call under TLS is inconclusive, until the file ignores its service', asy
     spend: (request) => charge(request).then(() => void request.data.encryptedBytes++),
   };
 
-  expect(await causeOf(program)).toMatch(/to provider cannot be held, since they are encrypted/);
+  expect(await causeOf(program)).toMatch(/to provider give no verdict, since .* they are encrypted/);
   expect(await causeOf({ ...program, keys: { ignore: ['provider'] } })).toBeUndefined();
   expect(await causeOf({ ...program, spend: charge })).toBeUndefined();
 });

@@ -2,12 +2,25 @@ import { type Checker, inconclusive, pass } from '@qflow/checkers';
 import { valuesOfEvents } from '@qflow/core';
 import { NO_PROXY } from '../trace/unscheduled.ts';
 
+/** The reasons why turns of bytes give no verdict. */
+const obstacles = {
+  unsteady: 'their turns do not repeat with each request',
+  'not-shown': 'no read shows their effect',
+  'not-rewound': 'their effect cannot be rewound',
+};
+
 /** A write that no case can hold, fail or compare. */
 export type Unseen = { readonly operation: string } & (
   | { readonly cause: 'no-change'; readonly files: readonly string[] }
   | { readonly cause: 'unread'; readonly service: string; readonly why: string }
   | { readonly cause: 'sqlite'; readonly file: string }
-  | { readonly cause: 'undecoded'; readonly service: string; readonly why: string }
+  | {
+      readonly cause: 'undecoded';
+      readonly service: string;
+      readonly why: string;
+      readonly obstacle?: keyof typeof obstacles;
+    }
+  | { readonly cause: 'unconsumed'; readonly service: string; readonly call: string }
   | { readonly cause: 'past-proxies'; readonly service: string; readonly table: string }
   | { readonly cause: 'late'; readonly call: string; readonly table: string; readonly afterMs: number }
 );
@@ -30,7 +43,9 @@ export function describeUnseen(unseen: Unseen): string {
     case 'sqlite':
       return `${operation} writes to the SQLite file ${unseen.file}, which passes no proxy. Use PostgreSQL or MySQL for the test; ${orIgnore(unseen.file)}`;
     case 'undecoded':
-      return `the calls of ${operation} to ${unseen.service} cannot be held, since ${unseen.why}; ${orIgnore(unseen.service)}`;
+      return `the calls of ${operation} to ${unseen.service} give no verdict, since ${unseen.obstacle ? `${obstacles[unseen.obstacle]}, and ` : ''}${unseen.why}; ${orIgnore(unseen.service)}`;
+    case 'unconsumed':
+      return `no consumer gets the message of "${unseen.call}" in ${operation}, so its loss would not show. Name the consumer under "services"; ${orIgnore(unseen.service)}`;
     case 'past-proxies':
       return `${operation} changes ${unseen.table} in ${unseen.service} without a call that a proxy sees. Give every address of that store as {${unseen.service}}; ${orIgnore(unseen.table)}`;
     case 'late':

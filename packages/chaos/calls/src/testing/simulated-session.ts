@@ -135,6 +135,18 @@ export class Session {
     return this.#outside(sent, () => ({ isDurable: true }));
   }
 
+  /** A call to `provider`, where its link is encrypted. */
+  async turn<Result>(run: () => Result): Promise<Result> {
+    let result: Result;
+    this.#data.encryptedBytes += 1;
+    const sent = { to: 'provider', protocol: 'tls', shape: 'a turn of bytes', kind: 'read' } as const;
+    await this.#outside({ mayWrite: true, cannotFail: true, ...sent }, () => {
+      result = run();
+      return {};
+    });
+    return result!;
+  }
+
   /** Closes the connection to `db`, which rolls back and releases every lock. */
   close(): void {
     this.#uncommitted.clear();

@@ -1,4 +1,4 @@
-import type { CallTap, TapReading, TracedCall, Trap } from '@qflow/core';
+import type { CallTap, DisconnectOptions, TapReading, TracedCall, Trap } from '@qflow/core';
 import type { VirtualTime } from './virtual-time.ts';
 
 export type Sent = Pick<TracedCall, 'to' | 'protocol' | 'connection' | 'shape' | 'kind'> & Partial<TracedCall>;
@@ -24,6 +24,8 @@ export class SimulatedTap implements CallTap {
   #resume: ((response: 'deliver' | 'lose') => void) | undefined;
   readonly #parked = new Map<number | null, ((response: 'deliver') => void) | undefined>();
   #ids = 0;
+  #down: DisconnectOptions | undefined;
+  #refused = 0;
 
   constructor(time: VirtualTime) {
     this.#time = time;
@@ -32,7 +34,15 @@ export class SimulatedTap implements CallTap {
   async read(): Promise<TapReading> {
     const inTransaction = [...this.#lastCalls.values()].filter(({ isInTransaction }) => isInTransaction);
     const [ended, open] = [this.#ended.splice(0), [...this.#open].filter(({ id }) => !this.#parked.has(id))];
-    return { ended, open, inTransaction, trapped: this.#trapped, isQueuedBehind: false, hasGaps: false };
+    return {
+      ended,
+      open,
+      inTransaction,
+      trapped: this.#trapped,
+      isQueuedBehind: false,
+      hasGaps: false,
+      refused: this.#refused,
+    };
   }
 
   async set(trap: Trap): Promise<void> {
@@ -55,7 +65,9 @@ export class SimulatedTap implements CallTap {
     }
   }
 
-  async disconnect(): Promise<void> {}
+  async disconnect(_: readonly string[], options?: DisconnectOptions): Promise<void> {
+    [this.#down, this.#refused] = [options, 0];
+  }
 
   forget(connection: number): void {
     this.#lastCalls.delete(connection);
@@ -64,6 +76,11 @@ export class SimulatedTap implements CallTap {
   /** @throws where a trap fails the call */
   async pass(sent: Sent, work: Work): Promise<void> {
     await this.#time.sleep(1);
+    if (this.#down?.to?.includes(sent.to)) {
+      this.#refused += 1;
+      work.reset();
+      throw new Error(this.#down.refusesLogins ? 'starting up' : 'connection reset');
+    }
     const isInTransaction = this.#lastCalls.get(sent.connection)?.isInTransaction ?? false;
     const flags = { isBlocking: false, isEmpty: false, isDurable: false, isInTransaction };
     const times = { startNs: this.#time.nowNs(), endNs: null };
@@ -93,6 +110,7 @@ export class SimulatedTap implements CallTap {
     };
     this.#open.add(call);
     await hold('hold-request');
+    await hold('drop');
     if (this.#catches(call, 'cut')) throw broken();
     if (this.#catches(call, 'error')) {
       end({ outcome: 'error' });

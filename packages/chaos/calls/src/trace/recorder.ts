@@ -3,6 +3,7 @@ import { Background } from './background.ts';
 import { ObservedWrites } from './observed-writes.ts';
 import { countOf, keyOf, type Point } from './point.ts';
 import type { Timer } from './timers.ts';
+import { CallFilter } from './unscheduled.ts';
 
 const POLL_MS = 3;
 /** An application that never stops calling is taken as it is after this time. */
@@ -35,6 +36,7 @@ export class Recorder {
   readonly background = new Background();
   /** Calls of a worker inside the server, which may begin before the response. */
   readonly ofWorkers = new Set<string>();
+  readonly filter = new CallFilter();
   onCall: (call: TracedCall) => void = () => undefined;
 
   readonly #run: CaseRun;
@@ -142,6 +144,11 @@ export class Recorder {
     });
   }
 
+  /** This trace has a fault that needs no trap. */
+  expectRepairs(): void {
+    this.#hasTrap = true;
+  }
+
   touch(): void {
     this.#activeAtMs = this.nowMs;
   }
@@ -217,7 +224,7 @@ export class Recorder {
 
   async #read(): Promise<void> {
     this.#run.signal.throwIfAborted();
-    this.reading = await this.tap.read();
+    this.reading = this.filter.apply(await this.tap.read());
     for (const call of this.reading.ended) {
       this.onCall(call);
       const point = this.#pointOf(call);

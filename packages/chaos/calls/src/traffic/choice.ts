@@ -64,6 +64,7 @@ export const chooseFaults = (cases: readonly Case[]): readonly Case[] => best(ca
 export const chooseKills = (cases: readonly Case[]): readonly Case[] =>
   best(cases, MOST_KILLS * new Set(cases.map(({ point }) => point!.caller)).size, (one) => {
     const durable = callsOf(one).filter(({ isDurable }) => isDurable);
+    if (one.fault === 'killed before' && !one.isEquivalent) return -1;
     if (one.isEquivalent || durable.at(-1) === one.point) return Number.POSITIVE_INFINITY;
     return traitsOf(one.point!.protocol).usuallyCaches && !one.point!.isPoll ? 1 : 0;
   });

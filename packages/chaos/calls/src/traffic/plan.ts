@@ -1,6 +1,7 @@
 import type { Case } from '../cases/case.ts';
 import { Verifier } from '../cases/verifier.ts';
 import { faultsOfRecorded } from '../faults/faults.ts';
+import { isKill } from '../faults/plan.ts';
 import { callsOf, type Reference } from '../harness/harness.ts';
 import { NotServed } from '../harness/requester.ts';
 import { learnOrders } from '../races/orders.ts';
@@ -80,10 +81,10 @@ export async function planEndpoint(
   }
   const all = suites.includes('calls') ? await faultsOfRecorded(harness, verifier, plain, timers) : [];
   const faults = all.filter(({ point }) => !point?.isOfTimer);
-  cases.push(...chooseFaults(faults.filter(({ fault }) => fault !== 'killed')));
+  cases.push(...chooseFaults(faults.filter(({ fault }) => !isKill(fault))));
   // A timer that has stopped needs a restart too.
   const kills = [
-    ...chooseKills(faults.filter(({ fault }) => fault === 'killed')),
+    ...chooseKills(faults.filter(({ fault }) => isKill(fault))),
     ...all.filter(({ point }) => point?.isOfTimer),
   ];
   return harness.application.requests.restarts === false

@@ -14,6 +14,7 @@ import { type Exchange, type Verdict, verdictOf } from './tape.ts';
 const LISTEN_MS = 150;
 /** A larger body is an upload. */
 const MOST_VARIED_BYTES = 16_384;
+const JOB_MS = 1_000;
 const SUCCESS: Verdict = { status: 200, location: '', reportsError: false };
 
 /** After a recorded redirect, a 200 is a form that shows its errors, and another place is a login or a message. */
@@ -124,7 +125,9 @@ export class Replayer {
     const { application, processes, recorder, stores } = this.#harness;
     const rewind = () => this.#timeline.rewind(checkpoint);
     await processes.revive();
-    await recorder.until(() => recorder.pending.length === 0, this.#harness.requester.timeoutMs);
+    // No queue is rewound, so a job must end before its rows go. A consumer may also keep a message for a later time.
+    const isWorking = () => Boolean(recorder.reading.unacknowledged) && recorder.quietMs < JOB_MS;
+    await recorder.until(() => recorder.pending.length === 0 && !isWorking(), this.#harness.requester.timeoutMs);
     if (application.requests.traffic!.restartOnRewind) {
       await processes.whileAllAreDown(rewind);
       await recorder.rest(LISTEN_MS);

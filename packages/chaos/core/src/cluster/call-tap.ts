@@ -39,6 +39,10 @@ export interface TracedCall {
   readonly mayWrite?: true;
   /** It runs outside a transaction, and a `hold-commit` trap can catch it. */
   readonly canHoldCommit?: true;
+  /** It gets no response, like an ack, so a hold does not stop its caller. */
+  readonly isOneWay?: true;
+  /** No error of its dependency is known for it, so an `error` trap lets it pass. */
+  readonly cannotFail?: true;
   /** The named locks that it requests, where the server cannot list them. They are payload, so results never hold them. */
   readonly lockNames?: readonly string[];
   /** The text of its last block comment in SQL, clipped. It may hold payload. */
@@ -75,9 +79,10 @@ export interface Trap {
    * `hold-commit`: the statement runs, and stays open. Its implicit commit and its response wait for `release`. It is `trapped` once
    * it has run. A call without `canHoldCommit` counts as an occurrence, but passes, as does a statement that fails.
    * `cut`: the connection is reset, and the call never arrives.
+   * `drop`: the same, but the reset waits for `release`, or for the caller's death.
    * `error`: the call has no effect, and the caller gets a transient error that this dependency really gives, with its consequences.
    */
-  readonly action: 'hold' | 'hold-request' | 'hold-commit' | 'cut' | 'error';
+  readonly action: 'hold' | 'hold-request' | 'hold-commit' | 'cut' | 'drop' | 'error';
 }
 
 export interface TapReading {
@@ -101,6 +106,8 @@ export interface TapReading {
 export interface DisconnectOptions {
   /** Only the links to these nodes. A held call on another link stays held. */
   readonly to?: readonly string[];
+  /** An open connection breaks only when its caller sends. */
+  readonly sparesIdle?: boolean;
   /** New connections get the response of a server that is still starting. */
   readonly refusesLogins?: boolean;
 }

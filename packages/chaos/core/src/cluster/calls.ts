@@ -3,6 +3,7 @@
  * `connectsOnDemand`: its usual clients try a new connection for each call, and do not pause by themselves after a failure.
  */
 const decoded = {
+  amqp: { connectsOnDemand: false },
   http: { connectsOnDemand: true },
   mongodb: { connectsOnDemand: false },
   mysql: { connectsOnDemand: false },

@@ -137,9 +137,16 @@ export function bytesCompliance({ turns, shapes, failure, commit }: Conversation
   });
 }
 
-export function tlsCompliance(turns: readonly string[]): void {
-  test('passes under TLS, and gives no calls', () => {
+export const tlsRecord = (type: number, length: number) => String.fromCharCode(type, 3, 3, 0, length) + zeros(length);
+
+export function tlsCompliance(handshake: readonly string[]): void {
+  test('passes under TLS, where each turn after the handshake is a call', () => {
+    const turns = [...handshake, tlsRecord(23, 30), tlsRecord(23, 40)];
     const { tap, log, seen } = play(turns, [100], { action: 'cut', shape: 'connect' });
-    expect([seen, log.totals.protocol, tap.read()]).toMatchObject([sides(turns), 'tls', { ended: [], open: [] }]);
+    expect([seen, log.totals.protocol, tap.read()]).toMatchObject([
+      sides(turns),
+      'tls',
+      { ended: [{ protocol: 'tls' }], open: [] },
+    ]);
   });
 }

@@ -14,7 +14,7 @@ type Expected = readonly [shape: string, error: RegExp];
 
 export function tapCompliance(
   open: (port: number) => Promise<Client>,
-  { add, count, commit }: { add: Expected; count: Expected; commit?: Expected },
+  { add, count, commit, starting }: { add: Expected; count: Expected; commit?: Expected; starting?: RegExp },
 ) {
   let keys = 0;
   let key: string;
@@ -117,6 +117,26 @@ export function tapCompliance(
     await link.tap.disconnect([]);
     expect(await (await open(link.port)).count(key)).toBe(0);
   });
+
+  test('an outage spares other links, and connections that stay idle', async () => {
+    const [idle, busy] = [await open(link.port), await open(link.port)];
+    await link.tap.disconnect(['web'], { to: ['cache'] });
+    await busy.add(key);
+    await link.tap.disconnect(['web'], { to: ['db'], sparesIdle: true });
+    await expect(busy.add(key)).rejects.toThrow();
+    await link.tap.disconnect([]);
+    expect(await idle.count(key)).toBe(1);
+  });
+
+  if (starting) {
+    test('the driver understands the refusal of a starting server', async () => {
+      await link.tap.disconnect(['web'], { refusesLogins: true });
+      await expect(open(link.port).then((client) => client.add(key))).rejects.toThrow(starting);
+      expect((await read()).refused).toBeGreaterThan(0);
+      await link.tap.disconnect([]);
+      expect(await (await open(link.port)).count(key)).toBe(0);
+    });
+  }
 
   if (commit === undefined) return;
 

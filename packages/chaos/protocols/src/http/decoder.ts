@@ -165,6 +165,12 @@ export class Http implements Decoder {
   }
 }
 
+export function* whileStarting(reply: (bytes: Buffer) => void): Grammar {
+  const request = yield* head();
+  if (!request.expectsContinue) yield* body(request.length ?? 0);
+  reply(errorResponse({ kind: 'http-error', status: 503 }, { ...request, closes: true }));
+}
+
 const outcomeOf = (status: number) => (status >= 500 || status === 429 ? 'error' : 'ok');
 
 function errorResponse({ status, retryAfterSeconds }: HttpError, { start, closes }: Head): Buffer {

@@ -33,7 +33,7 @@ describe('HTTP', () => {
     return { add: send('POST', 'note'), count: send('GET'), kill: () => agent.destroy() };
   }
   withServer(start);
-  tapCompliance(open, { add: ['POST /notes/#', /503/], count: ['GET /notes/#', /503/] });
+  tapCompliance(open, { add: ['POST /notes/#', /503/], count: ['GET /notes/#', /503/], starting: /503/ });
 
   test('a response that ends with its connection is held with that end, and the write keeps its payload', async () => {
     await trap('hold', 'PUT /v1/charges/#');

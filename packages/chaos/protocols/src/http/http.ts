@@ -1,5 +1,5 @@
 import type { Protocol } from '../protocol.ts';
-import { Http } from './decoder.ts';
+import { Http, whileStarting } from './decoder.ts';
 
 export const http: Protocol = {
   title: 'HTTP/1',
@@ -9,4 +9,5 @@ export const http: Protocol = {
   speaksFirst: 'caller',
   detects: (first) => /^[A-Z-]+ \S+ HTTP\/1\./.test(first.toString('latin1')),
   decoder: (session) => new Http(session),
+  whileStarting,
 };

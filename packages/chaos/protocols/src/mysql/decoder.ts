@@ -45,9 +45,11 @@ export function decoder(session: Session): Decoder {
     const { body } = yield* packet();
     capabilities = negotiated(greeting, body);
     if (capabilities.opaque) {
-      unreadable = opaque(session);
+      unreadable = opaque(session, capabilities.opaque);
       session.log.totals.protocol = capabilities.opaque;
-      return session.end(login.call, 'ok');
+      session.end(login.call, 'ok');
+      // The rest of this read passes. A return would end the tap.
+      for (; ; yield 1) tap?.requests.pass();
     }
     session.describe(login.call, () => housekeeping('mysql', 'connect'));
     for (;;) {
@@ -160,4 +162,10 @@ export function decoder(session: Session): Decoder {
     fromCaller: (bytes) => (unreadable ?? plain).fromCaller(bytes),
     fromDependency: (bytes) => (unreadable ?? plain).fromDependency(bytes),
   };
+}
+
+/** MySQL greets nobody until it is ready. Then all clients come at once, and the late ones get ERR 1040 in place of the greeting. */
+export function* whileStarting(reply: (bytes: Buffer) => void): Grammar {
+  reply(encode('\xff\x10\x04Too many connections'));
+  yield 0;
 }

@@ -70,9 +70,12 @@ describe('MariaDB', needs(existsSync(mariadbd), 'MariaDB: apt-get install mariad
     ]);
   });
 
-  test('a compressed connection passes, and gives no calls', async () => {
+  test('a compressed connection passes, as turns of bytes', async () => {
     await unchanged(async (port) => (await open(port, true)).add('a'));
-    expect([ended, await link.links.calls.traffic()]).toMatchObject([[], [{ protocol: 'unknown' }]]);
+    expect([ended.at(-1), await link.links.calls.traffic()]).toMatchObject([
+      { shape: 'a turn of bytes' },
+      [{ protocol: 'unknown' }],
+    ]);
   });
 
   const execute = async (text: string) => (await open(server.port)).db.query(text);

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { bytesCompliance, play, tlsCompliance, zeros } from '../compliance/bytes.ts';
+import { bytesCompliance, play, tlsCompliance, tlsRecord, zeros } from '../compliance/bytes.ts';
 import { encode } from './packets.ts';
 
 const my = (first: number, ...all: string[]) =>
@@ -24,7 +24,7 @@ bytesCompliance({
   commit: [my(1, inTransaction) + my(1, '\xff\xff\xffprogress', inTransaction), my(1, ok)],
 });
 
-tlsCompliance(['', greeting, `${my(1, '\0\x0a\0\0')}\x16\x03`, '\x16\x03']);
+tlsCompliance(['', greeting, `${my(1, '\0\x0a\0\0')}${tlsRecord(22, 9)}`, tlsRecord(22, 9)]);
 
 test('the error of a held commit replaces the response', () => {
   const conflict = my(1, '\xff\xbd\x04#40001conflict');

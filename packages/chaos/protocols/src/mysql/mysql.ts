@@ -1,5 +1,5 @@
 import type { Protocol } from '../protocol.ts';
-import { decoder } from './decoder.ts';
+import { decoder, whileStarting } from './decoder.ts';
 
 export const mysql: Protocol = {
   title: 'MySQL',
@@ -10,6 +10,7 @@ export const mysql: Protocol = {
   // A short packet with sequence number 0, protocol 10, and the first digit of the server's version.
   detects: (first) => /^..0000000a3\d/.test(first.toString('hex', 0, 6)),
   decoder,
+  whileStarting,
   images: {
     named: /^(mysql|mariadb)/,
     logins({ variable }, ofCaller) {

@@ -57,15 +57,22 @@ export function decoder(session: Session): Decoder {
     fromDependency(bytes) {
       if (encrypted || !isNegotiating) return (encrypted ?? plain).fromDependency(bytes);
       if (bytes.toString('latin1') !== 'N') {
-        tap?.stop();
+        tap?.requests.pass();
         tap?.sendRequests();
-        encrypted = opaque(session);
+        encrypted = opaque(session, 'tls');
         session.log.totals.protocol = 'tls';
         session.end(startup, 'ok');
       }
       session.respond(bytes, []);
     },
   };
+}
+
+export function* whileStarting(reply: (bytes: Buffer) => void): Grammar {
+  while (encryptionRequests.includes(int32(yield int32(yield 4) - 4))) reply(Buffer.from('N'));
+  const error = Buffer.from('E\0\0\0\0SFATAL\0VFATAL\0C57P03\0Mthe database system is starting up\0\0');
+  error.writeInt32BE(error.length - 1, 1);
+  reply(error);
 }
 
 interface Message {

@@ -1,4 +1,4 @@
-import { bytesCompliance, tlsCompliance, zeros } from '../compliance/bytes.ts';
+import { bytesCompliance, tlsCompliance, tlsRecord, zeros } from '../compliance/bytes.ts';
 
 const pg = (...all: string[]) =>
   all.map((one) => `${one[0]}\0\0\0${String.fromCharCode(one.length + 3)}${one.slice(1)}`).join('');
@@ -21,4 +21,4 @@ bytesCompliance({
   commit: [pg('1', '2', 'CDELETE 1\0'), pg('ZI')],
 });
 
-tlsCompliance(['\0\0\0\x08\x04\xd2\x16\x2f', 'S', '\x16\x03', '\x16\x03']);
+tlsCompliance(['\0\0\0\x08\x04\xd2\x16\x2f', 'S', tlsRecord(22, 9), tlsRecord(22, 9)]);

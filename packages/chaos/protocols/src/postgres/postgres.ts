@@ -1,5 +1,5 @@
 import type { Protocol } from '../protocol.ts';
-import { decoder } from './decoder.ts';
+import { decoder, whileStarting } from './decoder.ts';
 
 export const postgres: Protocol = {
   title: 'PostgreSQL',
@@ -10,6 +10,7 @@ export const postgres: Protocol = {
   // A length, and then version 3 or the code of a special request.
   detects: (first) => /^0000.{4}(000300|04d216)/.test(first.toString('hex', 0, 8)),
   decoder,
+  whileStarting,
   images: {
     named: /^(postgres|postgis|pgvector|timescaledb)/,
     logins({ variable }, ofCaller) {

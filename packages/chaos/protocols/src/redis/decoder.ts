@@ -85,7 +85,7 @@ interface Value {
 }
 
 /** @param words takes its strings one by one */
-function* value(words?: string[]): Grammar<Value> {
+export function* value(words?: string[]): Grammar<Value> {
   let [first, last, text] = ['', '', ''];
   let isBlank = true;
   for (let left = 1; left > 0; left -= 1) {

@@ -9,7 +9,10 @@ import { host, startRedis } from '../testing/servers.ts';
 
 describe('Redis', needs(Boolean(findProgram('redis-server')), 'Redis: apt-get install redis-server'), () => {
   async function open(port: number) {
-    const db = new Redis({ host, port, lazyConnect: true, retryStrategy: () => null }).on('error', () => {});
+    const db = new Redis({ host, port, lazyConnect: true, enableReadyCheck: false, retryStrategy: () => null }).on(
+      'error',
+      () => {},
+    );
     await db.connect();
     return {
       db,
@@ -23,6 +26,7 @@ describe('Redis', needs(Boolean(findProgram('redis-server')), 'Redis: apt-get in
   tapCompliance(open, {
     add: ['LPUSH notes:#', /READONLY/],
     count: ['LLEN notes:#', /LOADING/],
+    starting: /LOADING/,
     commit: ['EXEC [LPUSH notes:#]', /EXECABORT/],
   });
 

@@ -1,5 +1,6 @@
 import type { Protocol } from '../protocol.ts';
 import { decoder } from './decoder.ts';
+import { whileStarting } from './starting.ts';
 
 export const redis: Protocol = {
   title: 'Redis',
@@ -9,6 +10,7 @@ export const redis: Protocol = {
   speaksFirst: 'caller',
   detects: (first) => /^\*\d+\r\n/.test(first.toString('latin1')),
   decoder,
+  whileStarting,
   images: {
     named: /^(redis|valkey)/,
     logins({ command, variable }, ofCaller) {

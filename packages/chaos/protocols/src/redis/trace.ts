@@ -7,7 +7,7 @@ import { describeCommand, reportsChanges } from './shape.ts';
 const unknownCommand = '*1\r\n$11\r\nQFLOW-CHAOS\r\n';
 const discard = '*1\r\n$7\r\nDISCARD\r\n';
 const readOnly = "READONLY You can't write against a read only replica.";
-const loading = 'LOADING Redis is loading the dataset in memory';
+export const loading = 'LOADING Redis is loading the dataset in memory';
 
 /** @param first the first line of the reply @param isBlank the reply has only nils, zeros and empty lists */
 export type OnReply = (first: string, isBlank: boolean) => Result;

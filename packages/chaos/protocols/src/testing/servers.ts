@@ -75,6 +75,23 @@ export const startMongodb = (...flags: readonly string[]): Promise<Server> =>
     ];
   });
 
+export const rabbitmqServer = '/usr/lib/rabbitmq/bin/rabbitmq-server';
+
+/** Without Erlang's distribution, which listens on every address and leaves a daemon. */
+export const startRabbitmq = (): Promise<Server> =>
+  start(/Server startup complete/, 'SIGKILL', (port, place) => {
+    writeFileSync(join(place, 'rabbitmq.conf'), `listeners.tcp.1 = ${host}:${port}\n`);
+    const script = [
+      `export HOME=${place} RUNNING_UNDER_SYSTEMD=true RABBITMQ_LOGS=- RABBITMQ_LOG_BASE=${place} RABBITMQ_MNESIA_BASE=${place}/db`,
+      `export RABBITMQ_CONFIG_FILE=${place}/rabbitmq.conf RABBITMQ_ENABLED_PLUGINS_FILE=${place}/plugins`,
+      `export ERL_FLAGS='-start_epmd false -dist_listen false -erl_epmd_port ${port}' ERL_EPMD_PORT=${port} ERL_EPMD_ADDRESS=${host}`,
+      "export RABBITMQ_NODENAME=rabbit@localhost RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS='-sname rabbit@localhost'",
+      `exec ${rabbitmqServer}`,
+    ];
+    writeFileSync(join(place, 'start.sh'), script.join('\n'));
+    return ['sh start.sh'];
+  });
+
 export const pgbouncer = '/usr/sbin/pgbouncer';
 
 /** All its clients take turns on one session of the server. */

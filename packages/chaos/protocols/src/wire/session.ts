@@ -62,7 +62,12 @@ export class Session {
   /** The dependency has responded. With a purpose, the call ends when `decoder` delivers the response. */
   settle(call: OpenCall, result: (traced: TracedCall) => Result, purpose?: Purpose): void {
     if (call.trace) this.tap?.end(call.trace, result(call.trace.call));
-    if (purpose) this.#completed.push({ call, purpose: call.logged.isSetup ? 'setup' : purpose });
+    if (purpose) this.complete(call, purpose);
+  }
+
+  /** The part of `settle` that concerns the log and the rules. */
+  complete(call: OpenCall, purpose: Purpose): void {
+    this.#completed.push({ call, purpose: call.logged.isSetup ? 'setup' : purpose });
   }
 
   end(call: OpenCall, outcome: Call['outcome']): void {

@@ -60,8 +60,10 @@ export class Tap {
   disconnect(callers: readonly string[], options: DisconnectOptions = {}): void {
     this.#disconnected = { callers, ...options };
     this.#refused = 0;
-    for (const connection of this.#connections)
-      if (connection.isRefused || this.#isDown(connection.link)) connection.reset();
+    for (const connection of this.#connections) {
+      connection.isDown = this.#isDown(connection.link);
+      if (connection.isRefused || (connection.isDown && !options.sparesIdle)) connection.reset();
+    }
   }
 
   get #unparked(): readonly TappedConnection[] {

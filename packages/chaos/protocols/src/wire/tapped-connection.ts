@@ -7,7 +7,18 @@ import type { Wire } from './wire.ts';
 /** The facts of a call that its request shows. */
 export type Description = Pick<TracedCall, 'protocol' | 'shape' | 'kind' | 'touches' | 'writes'> &
   Partial<
-    Pick<TracedCall, 'isBlocking' | 'http' | 'mayWrite' | 'lockNames' | 'comment' | 'connection' | 'isInTransaction'>
+    Pick<
+      TracedCall,
+      | 'isBlocking'
+      | 'http'
+      | 'mayWrite'
+      | 'lockNames'
+      | 'comment'
+      | 'isOneWay'
+      | 'cannotFail'
+      | 'connection'
+      | 'isInTransaction'
+    >
   >;
 
 /** The facts that its response adds or corrects. */
@@ -19,6 +30,8 @@ export interface Trace {
   fails: boolean;
   /** A trap has split its commit off. The decoder hides that from the caller, and reports `hasRun`. */
   isSplit?: true;
+  /** It has no request: the dependency sends when it has something. */
+  isPushed?: true;
 }
 
 /** The bytes that take the place of a request under a trap. An action without its rewrite lets the call pass. */
@@ -49,6 +62,10 @@ export class TappedConnection {
   keepsRequests = false;
   /** The proxy plays a starting server, and the dependency gets no byte. */
   isRefused = false;
+  /** The caller's next byte resets it. */
+  isDown = false;
+  /** Responses come in any order, so the next one may belong to any open call. */
+  isMultiplexed = false;
   /** Deliveries that await an ack or a nack. */
   unacknowledged = 0;
   /** Set by a decoder whose response ends with the connection. */
@@ -63,6 +80,8 @@ export class TappedConnection {
   #held: TracedCall | undefined;
   /** The call whose request or commit waits. */
   #waiting: Trace | undefined;
+  #isDropped = false;
+  readonly #onSent: (() => void)[] = [];
   #isStopped = false;
 
   constructor(recorder: Recorder, link: DirectedLink, id: number, wire: Wire, forget: () => void) {
@@ -91,12 +110,33 @@ export class TappedConnection {
   }
 
   get isQueuedBehind(): boolean {
-    if (this.#waiting) return this.open.some(({ id }) => id > this.#waiting!.call.id);
-    return this.responses.isHeld && (this.#open.size > 0 || this.last !== this.#held);
+    const requested = [...this.#open].filter(({ isPushed }) => !isPushed);
+    if (this.#waiting) return requested.some(({ call }) => call.id > this.#waiting!.call.id);
+    return this.responses.isHeld && (requested.length > 0 || this.last !== this.#held);
   }
 
   /** The draft of `requests` is a call. */
   begin(description: Description, rewrites: Rewrites = {}): Trace {
+    const trace = this.#add(description, rewrites);
+    if (this.#isStopped) return trace;
+    const trap = this.#recorder.trapOn(this.link);
+    if (trap?.shape === description.shape && this.requests.isWhole) this.#spring(trap, trace, rewrites);
+    this.requests.pass();
+    return trace;
+  }
+
+  /** The caller waits for a message that needs no request. Only `hold` can catch that call. */
+  expect(description: Description): Trace {
+    return Object.assign(this.#add({ isBlocking: true, ...description }, {}), { isPushed: true } as const);
+  }
+
+  /** Calls back once no trap keeps the requests so far from the dependency. */
+  whenSent(then: () => void): void {
+    if (this.requests.isHeld) this.#onSent.push(then);
+    else then();
+  }
+
+  #add(description: Description, rewrites: Rewrites): Trace {
     const call: TracedCall = {
       id: this.#recorder.newCallId(),
       from: this.link.from,
@@ -113,11 +153,7 @@ export class TappedConnection {
       ...description,
     };
     const trace = { call, fails: false };
-    if (this.#isStopped) return trace;
-    this.#open.add(trace);
-    const trap = this.#recorder.trapOn(this.link);
-    if (trap?.shape === call.shape && this.requests.isWhole) this.#spring(trap, trace, rewrites);
-    this.requests.pass();
+    if (!this.#isStopped) this.#open.add(trace);
     return trace;
   }
 
@@ -130,7 +166,8 @@ export class TappedConnection {
     } else if (action === 'error') {
       trace.fails = true;
       this.requests.rewrite(fail!);
-    } else if (action === 'hold-request') {
+    } else if (action === 'hold-request' || action === 'drop') {
+      this.#isDropped = action === 'drop';
       this.#waiting = trace;
       this.requests.hold();
     } else if (split) {
@@ -153,6 +190,12 @@ export class TappedConnection {
 
   /** The draft of `responses` completes this call. One that turns out to be housekeeping does not count for the trap. */
   end(trace: Trace, result: Result): void {
+    this.record(trace, result);
+    this.responses.pass();
+  }
+
+  /** Ends a call, and leaves the draft of `responses` to the decoder: one response may complete several calls, or none. */
+  record(trace: Trace, result: Result): void {
     if (this.#open.delete(trace)) {
       const call = { ...trace.call, ...result, endNs: machineNs() };
       this.last = call;
@@ -165,7 +208,6 @@ export class TappedConnection {
         this.responses.hold();
       }
     }
-    this.responses.pass();
   }
 
   sendRequests(): void {
@@ -179,12 +221,15 @@ export class TappedConnection {
   takeResponses(): Buffer {
     const [next] = this.#open;
     if ((this.responses.isHeld || next?.isSplit) && this.responses.isFull) this.reset();
-    return this.responses.take(next !== undefined && (next.fails || next.isSplit || this.#mayHold(next.call)));
+    const mayChange = ({ fails, isSplit, call }: Trace): boolean => fails || isSplit || this.#mayHold(call);
+    return this.responses.take(
+      this.isMultiplexed ? [...this.#open].some(mayChange) : next !== undefined && mayChange(next),
+    );
   }
 
   release(response: 'deliver' | 'lose'): void {
     const { isHeld } = this.responses;
-    if ((isHeld || this.#waiting) && response === 'lose') this.reset();
+    if (this.#isDropped || ((isHeld || this.#waiting) && response === 'lose')) this.reset();
     this.responses.release();
     this.#releaseRequests();
     this.#sendResponses();
@@ -224,6 +269,7 @@ export class TappedConnection {
   #releaseRequests(): void {
     this.#waiting = undefined;
     this.requests.release();
+    for (const then of this.#onSent.splice(0)) then();
     this.sendRequests();
   }
 

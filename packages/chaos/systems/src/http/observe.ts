@@ -1,6 +1,7 @@
 import type { Observation } from '@qflow/core';
 import type { Preflight } from '../system/preflight.ts';
 import { type Exchange, type ExchangeOptions, exchange } from './exchange.ts';
+import { HTTP2_HINT, speaksHttp2 } from './http2.ts';
 import { type Called, opinionIn } from './leader.ts';
 import { type RequestTemplate, requestFor } from './request-template.ts';
 import { transcriptOf } from './responses.ts';
@@ -31,7 +32,7 @@ export class HttpObserver {
 
   /** A node is ready by a status below 400, or by any response where `ready` is not set. */
   async observe(endpoint: string, withinMs: number, node: string): Promise<Omit<Observation, 'node'>> {
-    const { ready, leader, hint } = this.#options;
+    const { ready, leader } = this.#options;
     const send = async (template: RequestTemplate) => {
       const request = requestFor(template, {});
       const response = await exchange(endpoint, request, withinMs, this.#options);
@@ -41,7 +42,10 @@ export class HttpObserver {
     if (leading !== undefined) this.#transcripts.set(node, leading.transcript);
     const answered = response.came === 'answer' && (ready === undefined || response.status < 400);
     this.#hasResponded ||= response.came === 'answer';
-    if (!answered) return { answered, cause: this.#hasResponded || !hint ? transcript : `${transcript} (${hint})` };
+    if (!answered) {
+      const hint = this.#hasResponded ? undefined : await this.#hintAfter(response, endpoint, withinMs);
+      return { answered, cause: hint ? `${transcript} (${hint})` : transcript };
+    }
     const named = leading && this.#leaderIn(leading.response, node);
     const dateMs = Date.parse(response.headers?.date ?? '');
     return {
@@ -68,6 +72,12 @@ export class HttpObserver {
       await cluster.clock.sleep(POLL_MS, signal);
     }
     return null;
+  }
+
+  async #hintAfter(response: Exchange, endpoint: string, withinMs: number): Promise<string | undefined> {
+    const { hint, tls } = this.#options;
+    const isTurnedAway = response.came === 'silence' && response.cause !== 'timeout';
+    return isTurnedAway && (await speaksHttp2(endpoint, withinMs, tls)) ? HTTP2_HINT : hint;
   }
 
   #leaderIn(response: Exchange, node: string): string | undefined {

@@ -2,6 +2,7 @@ import type { Consequence } from '@qflow/core';
 import { traitsOf } from '@qflow/protocols';
 import { isSent } from '../../effects/roles.ts';
 import { brief } from '../../trace/point.ts';
+import { isTurn } from '../../trace/unscheduled.ts';
 import { onlyWarns, rules } from '../rules.ts';
 import { damageIn, isAmong, isDoubled, isLaggingCount, isLostUpdate, isOrphaned, lastWriter } from './damage.ts';
 import { decisiveCalls } from './decisive-calls.ts';
@@ -85,6 +86,8 @@ function cureOfRace(sighting: Sighting): Partial<Diagnosis> {
   const damage = damageIn(sighting);
   const { protocol } = decisiveCalls(sighting)[0]?.call ?? point ?? {};
   const traits = protocol && traitsOf(protocol);
+  if (protocol && isTurn({ protocol }))
+    return { cure: 'Check and write in one step: an atomic command, a compare-and-set, or a lock around both.' };
   if (traits?.usuallyCaches)
     return {
       cure: 'Check and write in one step: one command such as INCRBY or SET NX, a script, or WATCH with MULTI.',

@@ -47,7 +47,7 @@ const torn: Handler = async (request) =>
   void (await charge(request).then(() => request.db.insert('lines', { card: request.id })));
 
 test('every kind of fault between two commits shows the same finding', async () => {
-  expect(await findingsOf('calls', torn)).toMatchObject([{ consequence: 'data', cases: { length: 4 } }]);
+  expect(await findingsOf('calls', torn)).toMatchObject([{ consequence: 'data', cases: { length: 5 } }]);
 });
 
 test('a breach of the invariant does not end the search for the next', async () => {

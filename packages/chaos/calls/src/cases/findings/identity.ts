@@ -48,6 +48,7 @@ function traitsOf(sighting: Sighting): readonly string[] {
       return [withoutNumber(alarm.subject), dependency, table];
     case 'crash':
       return [...operations, withoutNumber(alarm.subject), dependency];
+    case 'gave-up':
     case 'endless-key':
     case 'foreign-read':
     case 'stuck-timer':

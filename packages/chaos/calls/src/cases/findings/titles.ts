@@ -59,6 +59,7 @@ export const titles: Readonly<
   crash: ['crash', ({ failure }) => `a process exits when ${failure}`],
   hang: ['crash', ({ who, failure }) => `${who} never responds when ${failure}`],
   'no-recovery': ['crash', ({ failure }) => `requests keep failing after ${failure}`],
+  'gave-up': ['crash', () => 'the application gives up when a starting dependency refuses its login'],
   'broken-start': ['crash', ({ failure }) => `a first start cannot resume when ${failure}`],
   'racing-starts': ['crash', () => 'two instances cannot make their first start at once'],
   'failed-first-use': ['crash', ({ race }) => `${race} fails a request over its set-up`],

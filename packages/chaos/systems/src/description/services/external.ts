@@ -7,7 +7,6 @@ export type Address = Listening['link'];
 const schemes = new Map<string, { readonly port: number; readonly protocol?: Service['protocol'] }>([
   ['https', { port: 443 }],
   ['rediss', { port: 6379 }],
-  ['amqp', { port: 5672 }],
   ['nats', { port: 4222 }],
   ...protocols.flatMap(({ name, port, schemes }) =>
     Object.keys(schemes).map((one) => [one, { port, protocol: name }] as const),

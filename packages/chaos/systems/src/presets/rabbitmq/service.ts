@@ -34,6 +34,7 @@ export const rabbitmq: Preset = {
   }),
   fixedSettings: /^(listeners|distribution|cluster_formation)\b/i,
   stopSignal: 'SIGTERM',
+  protocol: 'amqp',
   startsWithinMs: 60_000,
   // The listener opens last, so any response to the protocol header means ready.
   ping: { request: Buffer.from('AMQP\0\0\x09\x01'), whyNotReady: () => null },

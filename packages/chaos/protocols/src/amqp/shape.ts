@@ -1,0 +1,19 @@
+import { utf8, withoutIds } from '../wire/shape.ts';
+import type { Description } from '../wire/tapped-connection.ts';
+
+/** A queue, an exchange or a routing key. The names that brokers and Spring make up need not have a digit. */
+export const nameOf = (name: string): string =>
+  withoutIds(utf8(name).replace(/(\.gen-|^amq\.rabbitmq\.reply-to\.).+/s, '$1#'));
+
+export const describe = (
+  verb: string,
+  kind: 'read' | 'write',
+  name: string,
+  changes = kind === 'write',
+): Description => ({
+  protocol: 'amqp',
+  shape: `${verb} ${name}`,
+  kind,
+  touches: [name],
+  writes: changes ? [name] : [],
+});
