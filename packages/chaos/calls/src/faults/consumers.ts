@@ -23,6 +23,6 @@ export function watchConsumers({ recorder, requester, processes }: Instruments):
   }
   return async () => {
     awayAtMs = recorder.nowMs;
-    if (before.length > 0) await recorder.until(areDone, requester.withinMs);
+    if (before.length > 0) await recorder.until(areDone, requester.withinMs, 'the consumers to come back, and to ack');
   };
 }

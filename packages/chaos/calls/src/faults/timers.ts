@@ -22,6 +22,7 @@ export function faultsOfTimer(context: FaultContext, timer: Timer, rank: number)
   const cases = (['error', 'lost', 'killed', 'cut'] as const).flatMap((fault) =>
     points
       .filter(({ isDurable }) => isDurable || fault === 'error' || fault === 'cut')
+      .filter(({ cannotFail, isOneWay }) => !(fault === 'error' && cannotFail) && !(fault === 'lost' && isOneWay))
       .map((point) => ({
         call: `(a timer) ${nameOfCall(point)}`,
         fault,
