@@ -1,20 +1,11 @@
-import { execFileSync } from 'node:child_process';
-import { cpSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
-import { causesOf, project, withPostgres } from './run.ts';
+import { describe, expect, test, vi } from 'vitest';
+import { causesOf, installed, project, withPostgres } from './run.ts';
 
 vi.setConfig({ testTimeout: 900_000, hookTimeout: 900_000 });
 
 describe('from traffic alone', withPostgres, () => {
-  let cwd: string;
-  beforeAll(() => {
-    cwd = mkdtempSync(join(tmpdir(), 'recorded-'));
-    cpSync(join(import.meta.dirname, 'recorded'), cwd, { recursive: true });
-    execFileSync('npm', ['install', '--ignore-scripts', '--no-audit', '--loglevel=error'], { cwd });
-  });
-  afterAll(() => rmSync(cwd, { recursive: true, force: true }));
+  const folder = installed('recorded');
 
   test.each([
     ['a BullMQ job that runs twice', 'payouts.yaml', ['doubled: wallets']],
@@ -24,7 +15,7 @@ describe('from traffic alone', withPostgres, () => {
       ['both-accepted: guests', 'both-accepted: guests, rooms'],
     ],
   ])('%s: the bug fails, and its twin passes', async (_, file, causes) => {
-    const run = (BUG: string) => project(join(cwd, file), { BUG }).run();
+    const run = (BUG: string) => project(join(folder(), file), { BUG }).run();
     const [bug, twin] = [await run('1'), await run('0')];
 
     expect(causesOf(bug.details), bug.said).toEqual(expect.arrayContaining(causes));
@@ -32,7 +23,7 @@ describe('from traffic alone', withPostgres, () => {
   });
 
   test('each control finds its kind of state in memory', async () => {
-    const { status, details, said } = await project(join(cwd, 'memory.yaml')).run();
+    const { status, details, said } = await project(join(folder(), 'memory.yaml')).run();
     const ends = details[0]!.endpoints!.map(({ name, outcome, cause }) => [name, cause ?? outcome]);
 
     expect(Object.fromEntries(ends), said).toEqual({
@@ -48,7 +39,7 @@ describe('from traffic alone', withPostgres, () => {
   });
 
   test('"restartOnRewind" makes such an endpoint testable', async () => {
-    const { status, said } = await project(join(cwd, 'memory.yaml'), { RESTART: 'true' }).run(
+    const { status, said } = await project(join(folder(), 'memory.yaml'), { RESTART: 'true' }).run(
       '--endpoint',
       'POST /numbered',
     );

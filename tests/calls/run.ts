@@ -1,10 +1,10 @@
-import { spawn } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { categoriesOf, type ExperimentResult, findingsOf, resultSchema } from '@qflow/core';
-import { onTestFinished } from 'vitest';
+import { afterAll, beforeAll, onTestFinished } from 'vitest';
 import { needs } from '../support/needs.ts';
 import { root } from '../workspaces.ts';
 
@@ -66,6 +66,18 @@ export function project(file: object | string, variables: Record<string, string>
     };
   }
   return { cwd, command, run };
+}
+
+/** Gives a copy of this folder with its packages, for the tests of one suite. */
+export function installed(folder: string): () => string {
+  let cwd: string;
+  beforeAll(() => {
+    cwd = mkdtempSync(join(tmpdir(), `${folder}-`));
+    cpSync(join(import.meta.dirname, folder), cwd, { recursive: true });
+    execFileSync('npm', ['install', '--ignore-scripts', '--no-audit', '--loglevel=error'], { cwd });
+  });
+  afterAll(() => rmSync(cwd, { recursive: true, force: true }));
+  return () => cwd;
 }
 
 export const causesOf = (details: readonly ExperimentResult[]): string[] =>

@@ -4,7 +4,10 @@ import { longestGapMs, sees, type Timer, timersIn } from './timers.ts';
 const MOST_SHAPES = 5_000;
 /** A call that follows a timer's read so soon belongs to its tick. */
 const TICK_MS = 100;
+/** The same after a worker's wait. */
+const WAKE_MS = 20;
 
+const linkOf = ({ from, to }: Point): string => `${from} ${to}`;
 const noiseOf = (point: Point): string => `${keyOf(point)} ${point.isEmpty} ${point.isDurable}`;
 
 /** The calls that an application makes without any request: those of its timers, and the waits of its workers. */
@@ -17,6 +20,8 @@ export class Background {
   readonly #lastMs = new Map<string, number>();
   readonly #strays = new Map<string, Point>();
   readonly #found = new Map<string, Point>();
+  /** The last blocking call on each link, where it has timed out. */
+  readonly #timeouts = new Map<string, Point>();
   #calls: readonly Point[] = [];
   #timers: readonly Timer[] = [];
   #learntAtMs = 0;
@@ -42,7 +47,9 @@ export class Background {
 
   /** @param isStray neither a request nor a fault explains it */
   note(call: Point, isStray: boolean): void {
-    if (call.outcome !== 'ok' || !hasData(call) || call.isBlocking) return;
+    if (call.isBlocking && call.isEmpty) this.#timeouts.set(linkOf(call), call);
+    else if (!call.isEmpty) this.#timeouts.delete(linkOf(call));
+    if (call.outcome !== 'ok' || !hasData(call) || call.isBlocking || this.#followsTimeout(call)) return;
     const key = keyOf(call);
     if (this.#lastMs.size < MOST_SHAPES || call.isPoll)
       for (const isDurable of [false, call.isDurable]) this.#lastMs.set(`${key} ${isDurable}`, call.startNs / 1e6);
@@ -55,7 +62,11 @@ export class Background {
   }
 
   isNoise(point: Point): boolean {
-    return this.#noise.has(noiseOf(point)) || (point.isPoll && (point.isEmpty || point.outcome !== 'ok'));
+    return (
+      this.#noise.has(noiseOf(point)) ||
+      this.#followsTimeout(point) ||
+      (point.isPoll && (point.isEmpty || point.outcome !== 'ok'))
+    );
   }
 
   /** The longest pause of the pollers among these calls. Default: of all. */
@@ -99,5 +110,11 @@ export class Background {
 
   writes(table: string): boolean {
     return [...this.#writes].some((one) => isSameTable(one, table));
+  }
+
+  /** A worker looks at its queue once more between two waits. That is no timer, since each job puts it off. */
+  #followsTimeout(call: Point): boolean {
+    const endNs = this.#timeouts.get(linkOf(call))?.endNs ?? Number.NaN;
+    return call.isEmpty && call.isOfJob && !call.isPoll && (call.startNs - endNs) / 1e6 < WAKE_MS;
   }
 }

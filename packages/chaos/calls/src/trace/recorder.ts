@@ -95,6 +95,7 @@ export class Recorder {
     await this.begin();
     this.#respondedAtNs = 0;
     const beganMs = this.nowMs;
+    const sinceMs = beganMs + IDLE_MS.least / 2;
     const isRepeated = (point: Point): boolean => point.isBlocking || countOf(point, this.trace) > 1;
     const workers = this.#services.filter(
       ({ role, isTool, calls = [] }) => role === 'worker' && !isTool && calls.length > 0,
@@ -103,7 +104,9 @@ export class Recorder {
       () => {
         const calls = [...this.trace, ...this.reading.open];
         const areSeen = workers.every(({ nodes }) => calls.some(({ from }) => nodes.includes(from)));
-        const single = this.trace.findLast((point) => !isRepeated(point));
+        const isOfLastJob = ({ from, startNs }: Point): boolean =>
+          startNs / 1e6 < sinceMs && calls.some((call) => call.isBlocking && call.from === from);
+        const single = this.trace.findLast((point) => !isRepeated(point) && !isOfLastJob(point));
         if (single !== undefined) return this.nowMs - single.startNs / 1e6 > IDLE_MS.withoutPolls;
         return this.nowMs - beganMs > (areSeen || leastMs > IDLE_MS.least ? leastMs : IDLE_MS.withoutPolls);
       },
@@ -115,7 +118,7 @@ export class Recorder {
       return this.listenWhileIdle(leastMs, roundsLeft - 1);
     if (leastMs === IDLE_MS.least) this.#joinReplicas(workers);
     const open = this.reading.open.map((call) => this.#pointOf(call));
-    this.background.learn(this.trace, open, beganMs + IDLE_MS.least / 2, this.nowMs);
+    this.background.learn(this.trace, open, sinceMs, this.nowMs);
   }
 
   /** Starts a new trace, with a trap at one of its calls or without any. */
