@@ -81,7 +81,7 @@ async function sampleOf(
   await recorder.until(() => requester.areJobsDone([reply]) || recorder.quietMs > profile.quietMs, requester.withinMs);
   await recorder.tap.release('deliver');
   recorder.touch();
-  await execution.rest();
+  await execution.rest(nextWork === undefined ? [second] : [first, second]);
   const facts = await execution.observe();
   const { replies } = execution;
   return isIntact

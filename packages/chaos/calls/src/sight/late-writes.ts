@@ -14,7 +14,11 @@ const REQUESTS = 2;
  * an application without such writes is not waited for.
  */
 export async function findLateWrites(harness: Harness, plain: Reference): Promise<void> {
-  const suspects = await lateSuspects(harness, [plain]);
+  const { recorder } = harness;
+  // The writes of many requests follow each other closely, unlike those of a slow timer.
+  const isRare = (call: Point): boolean =>
+    recorder.background.shortestGapMsOf(call) > LATEST_MS && recorder.nowMs - call.startNs / 1e6 > LATEST_MS;
+  const suspects = (await lateSuspects(harness, [plain])).filter((call) => !isRare(call));
   const unseen = suspects.length === 0 ? undefined : await lateWriteOf(harness, plain, suspects);
   if (unseen !== undefined) harness.record(UNSEEN_EVENT, unseen);
 }

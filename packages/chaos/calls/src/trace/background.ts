@@ -18,6 +18,7 @@ export class Background {
   readonly #writes = new Set<string>();
   /** The start of the last success of each call, and of its last durable one. */
   readonly #lastMs = new Map<string, number>();
+  readonly #shortestGapsMs = new Map<string, number>();
   readonly #strays = new Map<string, Point>();
   readonly #found = new Map<string, Point>();
   /** The last blocking call on each link, where it has timed out. */
@@ -51,6 +52,8 @@ export class Background {
     else if (!call.isEmpty) this.#timeouts.delete(linkOf(call));
     if (call.outcome !== 'ok' || !hasData(call) || call.isBlocking || this.#followsTimeout(call)) return;
     const key = keyOf(call);
+    const gapMs = call.startNs / 1e6 - this.lastMsOf({ ...call, isDurable: false });
+    if (gapMs < this.shortestGapMsOf(call)) this.#shortestGapsMs.set(key, gapMs);
     if (this.#lastMs.size < MOST_SHAPES || call.isPoll)
       for (const isDurable of [false, call.isDurable]) this.#lastMs.set(`${key} ${isDurable}`, call.startNs / 1e6);
     if (this.#strays.has(key) || (isStray && this.#strays.size < MOST_SHAPES)) this.#strays.set(key, call);
@@ -86,6 +89,11 @@ export class Background {
   /** When this call of a timer has last done its usual work. */
   lastMsOf(call: Point): number {
     return this.#lastMs.get(`${keyOf(call)} ${call.isDurable}`) ?? Number.NEGATIVE_INFINITY;
+  }
+
+  /** Infinite until it has come twice. */
+  shortestGapMsOf(call: Point): number {
+    return this.#shortestGapsMs.get(keyOf(call)) ?? Number.POSITIVE_INFINITY;
   }
 
   /** The call of a timer that has just found the change of one of these calls, and so explains a further call of its node. */

@@ -31,6 +31,10 @@ export function decisiveCalls(sighting: Sighting): readonly Step[] {
         after.find(({ call }) => call?.outcome === 'error' && hasData(call)),
         writeIn(after.filter((step) => step.lane === lane)),
         faulted,
+        // A conditional write that has come too late.
+        after.find(
+          ({ call, lane: own }) => own === lane && call?.kind === 'write' && call.isEmpty && writesAny(call, damage),
+        ),
         writeIn(after.filter((step) => step.lane !== lane)),
       ]
     : [faulted, before.findLast((step) => step !== faulted && hasLeft(step)), writeIn(after)];

@@ -4,7 +4,16 @@ import { isSent } from '../../effects/roles.ts';
 import { brief } from '../../trace/point.ts';
 import { isTurn } from '../../trace/unscheduled.ts';
 import { onlyWarns, rules } from '../rules.ts';
-import { damageIn, isAmong, isDoubled, isLaggingCount, isLostUpdate, isOrphaned, lastWriter } from './damage.ts';
+import {
+  damageIn,
+  isAmong,
+  isDoubled,
+  isLaggingCount,
+  isLostUpdate,
+  isOrphaned,
+  lastWriter,
+  writesAny,
+} from './damage.ts';
 import { decisiveCalls } from './decisive-calls.ts';
 import { deadlockIn, type Sighting } from './sighting.ts';
 import { phrasesOf, titles } from './titles.ts';
@@ -96,6 +105,10 @@ function cureOfRace(sighting: Sighting): Partial<Diagnosis> {
     return { cure: 'Claim the work with a conditional write before this call, or send an idempotency key with it.' };
   if (isOrphaned(sighting))
     return { cure: 'Add a foreign key, so that the database refuses or deletes a row whose parent is gone.' };
+  if (sighting.steps.some(({ call }) => call?.isOfJob && writesAny(call, damage)) && !isDoubled(sighting))
+    return {
+      cure: 'A job and a request may both change this row. Put the expected state into the condition of each write, and act on the number of rows affected.',
+    };
   const isOfNewRows = damage.length > 0 && damage.every(({ kind }) => kind === 'extra' || kind === 'wrong');
   const hasFoundNothing = sighting.steps.some(
     ({ call }) =>
