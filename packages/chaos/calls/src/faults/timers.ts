@@ -4,15 +4,12 @@ import { nameOfCall } from '../cases/case-id.ts';
 import { affordable } from '../cases/timers.ts';
 import type { Harness } from '../harness/harness.ts';
 import { NotServed } from '../harness/requester.ts';
-import { brief, type Point } from '../trace/point.ts';
+import type { Point } from '../trace/point.ts';
 import { meets, type Timer } from '../trace/timers.ts';
 import { describeFault, inject, LANES, stepsOfRequest } from './inject.ts';
 import type { FaultContext } from './model.ts';
 import type { CallFault } from './plan.ts';
 import { afterSuccess } from './write.ts';
-
-/** Beside two periods, for the tick itself and for a new connection. */
-const MARGIN_MS = 1_000;
 
 /** Fails each call of a timer while it has the work of a request to do. */
 export function faultsOfTimer(context: FaultContext, timer: Timer, rank: number): readonly Omit<Case, 'relearn'>[] {
@@ -35,17 +32,6 @@ export function faultsOfTimer(context: FaultContext, timer: Timer, rank: number)
   return affordable(context.harness, timer, 'faults', cases);
 }
 
-/** The first call of the timer that has not done its usual work since then. */
-const lackingSince = ({ recorder }: Harness, { calls }: Timer, sinceMs: number): Point | undefined =>
-  calls.find((call) => recorder.background.lastMsOf(call) <= sinceMs);
-
-const ticksSince = (harness: Harness, timer: Timer, sinceMs: number): Promise<boolean> =>
-  harness.recorder.until(
-    () => !lackingSince(harness, timer, sinceMs),
-    2 * timer.periodMs + MARGIN_MS,
-    `the timer of "${brief(timer.calls[0]!)}"`,
-  );
-
 async function faultTimer(
   context: FaultContext,
   timer: Timer,
@@ -55,20 +41,20 @@ async function faultTimer(
   const { harness, model, verifier } = context;
   const { recorder } = harness;
   // An earlier case may have stopped it.
-  let isTicking = await ticksSince(harness, timer, recorder.nowMs - 1.2 * timer.periodMs);
+  let isTicking = await recorder.untilTick(timer, recorder.nowMs - 1.2 * timer.periodMs);
   for (const repair of [() => harness.processes.restartAll(), () => verifier.startAnew()])
-    isTicking ||= await repair().then(() => ticksSince(harness, timer, recorder.nowMs));
+    isTicking ||= await repair().then(() => recorder.untilTick(timer));
   if (!isTicking) return null;
   const execution = await harness.begin(model.plain.scenario);
   const reply = await inject(harness, point, fault, () => execution.send(0));
   if (reply === null) return null;
   if (reply.kind !== 'accepted') throw new NotServed(reply);
   const faultMs = recorder.trapped!.startNs / 1e6;
-  await ticksSince(harness, timer, faultMs);
+  await recorder.untilTick(timer, faultMs);
   const { event, mark } = describeFault(harness, point, fault, timer.calls);
   const steps = stepsOfRequest(harness, reply, execution.words, mark);
   const stuck = await verifier.untilRight(async (): Promise<readonly Alarm[]> => {
-    const lacking = lackingSince(harness, timer, faultMs);
+    const lacking = recorder.background.lackingIn(timer, faultMs);
     if (lacking === undefined) return [];
     return [
       { rule: (await hasLease(harness, timer)) ? 'paused-timer' : 'stuck-timer', subject: nameOf(timer), lacking },

@@ -14,7 +14,7 @@ import {
 import { Times } from '../effects/generated.ts';
 import { brief, countOf, isSame, keyOf, type Point } from '../trace/point.ts';
 import type { Recorder } from '../trace/recorder.ts';
-import { sees } from '../trace/timers.ts';
+import { sees, type Timer } from '../trace/timers.ts';
 import { type Deferral, type Gate, gatesOf } from './deferral.ts';
 import { ForeignReads } from './foreign-reads.ts';
 import { causedIn, isJob, type Observation, type Profile, profileWithJobs, QUIET_MS } from './profile.ts';
@@ -51,6 +51,8 @@ export class Requester {
   readonly withinMs: number;
   firstSentMs = Number.POSITIVE_INFINITY;
   readonly foreignReads = new ForeignReads();
+  /** By their first call: the timers whose next tick finishes a request, although no call shows that. */
+  readonly awaitedTimers = new Map<Point, Timer>();
   readonly #deferral: Deferral;
   readonly #run: WorkloadRun;
   readonly #application: Application;
@@ -182,6 +184,15 @@ export class Requester {
    * @param isPlain the jobs are sure to come, and a reference without them would mask their effect
    */
   async rest(replies: readonly Reply[], isPlain = false): Promise<void> {
+    const recorder = this.#recorder;
+    await this.#untilJobsEnd(replies, isPlain);
+    for (const timer of this.#deferral.isActive ? [] : this.awaitedTimers.values()) {
+      const last = recorder.trace.findLast((call) => call.isDurable && timer.calls.some((poll) => sees(poll, call)));
+      if (last !== undefined) await recorder.untilTick(timer, last.endNs! / 1e6);
+    }
+  }
+
+  async #untilJobsEnd(replies: readonly Reply[], isPlain: boolean): Promise<void> {
     const recorder = this.#recorder;
     const quietMs = Math.max(QUIET_MS.withoutJobs, ...this.#profilesOf(replies).map((profile) => profile.quietMs));
     const job = this.#profilesOf(replies.filter(({ kind }) => kind === 'accepted'))

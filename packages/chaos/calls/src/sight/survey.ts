@@ -6,6 +6,7 @@ import { callsOf, type Harness, type Reference } from '../harness/harness.ts';
 import { sqliteOf, watchFiles } from '../state/files.ts';
 import { commonTo, hasData, type Point } from '../trace/point.ts';
 import { observeCommits } from './commits.ts';
+import { observeTicks } from './ticks.ts';
 import { admitTurns } from './turns.ts';
 import { describeUnseen, UNSEEN_EVENT, type Unseen } from './unseen.ts';
 
@@ -22,6 +23,7 @@ export async function survey(
 ): Promise<Reference> {
   const { observed, filter } = harness.recorder;
   const { version } = observed;
+  await observeTicks(harness, scenario);
   const first = await harness.learn(scenario);
   const suspected = await unseenIn(harness, first);
   // Other work may fall into one run by chance.

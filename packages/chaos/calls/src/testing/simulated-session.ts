@@ -74,6 +74,13 @@ export class Session {
     });
   }
 
+  /** Counts as a change even where no row differs. */
+  updateAll(table: string, change: (row: Row) => Row): Promise<unknown> {
+    return this.#sql(`update ${table} all`, () =>
+      this.#all(table).map((row) => this.#uncommitted.set(`${table} ${row.id}`, { ...row, ...change(row) })),
+    );
+  }
+
   delete(table: string, id: Id): Promise<unknown> {
     const key = `${table} ${id}`;
     return this.#sql(`delete ${table}`, () => this.#row(key) && this.#uncommitted.set(key, undefined), key);

@@ -27,22 +27,20 @@ export class Background {
   #timers: readonly Timer[] = [];
   #learntAtMs = 0;
 
-  /** @param sinceMs earlier calls may be the last jobs of earlier requests */
-  learn(trace: readonly Point[], open: readonly Point[], sinceMs: number, nowMs: number): void {
-    for (const key of new Set(trace.map(keyOf))) {
-      const same = trace.filter((one) => keyOf(one) === key);
-      const isEverEmpty = same.some(({ isEmpty }) => isEmpty);
-      for (const point of same.filter(
-        ({ isBlocking, startNs }) => (isBlocking || same.length > 1) && startNs / 1e6 > sinceMs,
-      )) {
-        if (point.isEmpty || !isEverEmpty) this.#noise.add(noiseOf(point));
+  /** @param all the calls of a time without requests, the open ones too */
+  learn(repeated: readonly Point[], all: readonly Point[], nowMs: number): void {
+    for (const key of new Set(repeated.map(keyOf))) {
+      const same = repeated.filter((one) => keyOf(one) === key);
+      const empty = same.filter(({ isEmpty }) => isEmpty);
+      for (const point of empty.length > 0 || same[0]!.isBlocking ? empty : same) {
+        this.#noise.add(noiseOf(point));
         for (const table of point.isDurable ? point.writes : []) this.#writes.add(table);
         this.#periodsMs.set(key, longestGapMs(same));
       }
     }
-    const repeated = trace.filter((point) => this.#noise.has(noiseOf(point)));
-    this.#timers = [...this.#timers, ...timersIn(repeated, (call) => this.periodMs([call]))];
-    this.#calls = [...this.#calls, ...trace, ...open];
+    const usual = repeated.filter((point) => this.#noise.has(noiseOf(point)));
+    this.#timers = [...this.#timers, ...timersIn(usual, (call) => this.periodMs([call]))];
+    this.#calls = [...this.#calls, ...all];
     this.#learntAtMs = nowMs;
   }
 
@@ -89,6 +87,11 @@ export class Background {
   /** When this call of a timer has last done its usual work. */
   lastMsOf(call: Point): number {
     return this.#lastMs.get(`${keyOf(call)} ${call.isDurable}`) ?? Number.NEGATIVE_INFINITY;
+  }
+
+  /** The first call of a timer that has not done its usual work since then. */
+  lackingIn({ calls }: Timer, sinceMs: number): Point | undefined {
+    return calls.find((call) => this.lastMsOf(call) <= sinceMs);
   }
 
   /** Infinite until it has come twice. */

@@ -1,7 +1,8 @@
 import type { CallTap, CaseRun, Service, TapReading, TracedCall, Trap } from '@qflow/core';
 import { Background } from './background.ts';
+import { sortIdleCalls } from './idle.ts';
 import { ObservedWrites } from './observed-writes.ts';
-import { countOf, keyOf, type Point } from './point.ts';
+import { brief, keyOf, type Point } from './point.ts';
 import type { Timer } from './timers.ts';
 import { CallFilter } from './unscheduled.ts';
 
@@ -10,6 +11,8 @@ const POLL_MS = 3;
 const RESTS_WITHIN_MS = 5_000;
 /** The user is told about a wait that lasts so long. */
 const LONG_WAIT_MS = 3_000;
+/** Beside two periods, for a tick itself and for a new connection. */
+const TICK_WITHIN_MS = 1_000;
 const MOST_CALLS = 20_000;
 /** The time to listen for pollers: at least one period of most, and at most two of a slow one. */
 export const IDLE_MS = { least: 1_100, most: 11_000, withoutPolls: 5_500 };
@@ -95,8 +98,8 @@ export class Recorder {
     await this.begin();
     this.#respondedAtNs = 0;
     const beganMs = this.nowMs;
-    const sinceMs = beganMs + IDLE_MS.least / 2;
-    const isRepeated = (point: Point): boolean => point.isBlocking || countOf(point, this.trace) > 1;
+    const open = () => this.reading.open.map((call) => this.#pointOf(call));
+    const sorted = () => sortIdleCalls(this.trace, open(), beganMs + IDLE_MS.least / 2);
     const workers = this.#services.filter(
       ({ role, isTool, calls = [] }) => role === 'worker' && !isTool && calls.length > 0,
     );
@@ -104,9 +107,7 @@ export class Recorder {
       () => {
         const calls = [...this.trace, ...this.reading.open];
         const areSeen = workers.every(({ nodes }) => calls.some(({ from }) => nodes.includes(from)));
-        const isOfLastJob = ({ from, startNs }: Point): boolean =>
-          startNs / 1e6 < sinceMs && calls.some((call) => call.isBlocking && call.from === from);
-        const single = this.trace.findLast((point) => !isRepeated(point) && !isOfLastJob(point));
+        const { single } = sorted();
         if (single !== undefined) return this.nowMs - single.startNs / 1e6 > IDLE_MS.withoutPolls;
         return this.nowMs - beganMs > (areSeen || leastMs > IDLE_MS.least ? leastMs : IDLE_MS.withoutPolls);
       },
@@ -117,8 +118,7 @@ export class Recorder {
     if (roundsLeft > 1 && this.trace.filter(({ isBlocking, isEmpty }) => isBlocking && !isEmpty).length > BACKLOG)
       return this.listenWhileIdle(leastMs, roundsLeft - 1);
     if (leastMs === IDLE_MS.least) this.#joinReplicas(workers);
-    const open = this.reading.open.map((call) => this.#pointOf(call));
-    this.background.learn(this.trace, open, sinceMs, this.nowMs);
+    this.background.learn(sorted().repeated, [...this.trace, ...open()], this.nowMs);
   }
 
   /** Starts a new trace, with a trap at one of its calls or without any. */
@@ -190,6 +190,21 @@ export class Recorder {
       if (what !== undefined) this.tellWait(what, waitedMs, withinMs);
       await cluster.clock.sleep(Math.min(100, Math.max(POLL_MS, waitedMs / 10)), signal);
     }
+  }
+
+  /** Waits until a timer has made each of its calls since then, and resolves with whether it has. */
+  untilTick(timer: Timer, sinceMs = this.nowMs): Promise<boolean> {
+    const what = `the timer of "${brief(timer.calls[0]!)}"`;
+    const { background } = this;
+    // The end of an earlier tick and the start of the next make no whole one.
+    const isWhole = (): boolean =>
+      background.lastMsOf(timer.calls.at(-1)!) >= background.lastMsOf(timer.calls[0]!) ||
+      this.nowMs > background.lastMsOf(timer.calls[0]!) + timer.periodMs / 2;
+    return this.until(
+      () => !background.lackingIn(timer, sinceMs) && isWhole(),
+      2 * timer.periodMs + TICK_WITHIN_MS,
+      what,
+    );
   }
 
   tellWait(what: string, waitedMs: number, withinMs: number): void {

@@ -1,0 +1,35 @@
+import { compare, pairsIn, pathsThatDiffer } from '../effects/compare.ts';
+import type { Fact } from '../effects/facts.ts';
+import { Masks } from '../effects/masks.ts';
+import type { Scenario } from '../harness/execution.ts';
+import type { Harness } from '../harness/harness.ts';
+import { sees } from '../trace/timers.ts';
+
+/**
+ * A timer that writes in every tick, as one that adds up a total does, has no call that tells of a request's work. So the stores tell:
+ * a field that only the next tick changes is waited for, and one that every tick changes is masked.
+ */
+export async function observeTicks(harness: Harness, scenario: Scenario): Promise<void> {
+  const { recorder, requester, application } = harness;
+  const { operation } = scenario.requests[0]!;
+  const { calls, jobs } = await requester.profileOf(operation);
+  const masks = new Masks(application.requests.ignore);
+  const changedIn = (before: readonly Fact[], after: readonly Fact[]): readonly string[] =>
+    pairsIn(compare(masks.linesOf(before), masks.linesOf(after))).flatMap((pair) =>
+      pathsThatDiffer(...pair).map((path) => `${(pair[0] ?? pair[1])!.name} ${path}`),
+    );
+  for (const timer of requester.precedesJob(operation) ? [] : recorder.timers) {
+    const looks = timer.calls.some((poll) => !poll.isEmpty && calls.some((call) => call.isDurable && sees(poll, call)));
+    if (!looks || !timer.calls.some(({ isDurable }) => isDurable)) continue;
+    const execution = await harness.begin(scenario);
+    const afterTick = () => recorder.untilTick(timer).then(() => execution.observeStores());
+    await recorder.untilTick(timer);
+    await execution.send(0);
+    if (jobs.length > 0) await execution.rest([0], true);
+    const [atOnce, first, second] = [await execution.observeStores(), await afterTick(), await afterTick()];
+    const ofEachTick = changedIn(first, second);
+    const isAwaited = changedIn(atOnce, first).some((field) => !ofEachTick.includes(field));
+    if (isAwaited) requester.awaitedTimers.set(timer.calls[0]!, timer);
+    harness.masks.learn([first, second]);
+  }
+}
