@@ -1,13 +1,14 @@
 import { basename } from 'node:path';
-import { traitsOf, whyUndecoded } from '@qflow/protocols';
+import { whyUndecoded } from '@qflow/protocols';
 import { areEqual } from '../effects/compare.ts';
 import type { Scenario } from '../harness/execution.ts';
 import { callsOf, type Harness, type Reference } from '../harness/harness.ts';
 import { sqliteOf, watchFiles } from '../state/files.ts';
-import { commonTo, hasData, type Point } from '../trace/point.ts';
+import { hasData } from '../trace/point.ts';
 import { observeCommits } from './commits.ts';
 import { observeTicks } from './ticks.ts';
 import { admitTurns } from './turns.ts';
+import { unconsumedIn } from './unconsumed.ts';
 import { describeUnseen, UNSEEN_EVENT, type Unseen } from './unseen.ts';
 
 const MOST_FILES = 3;
@@ -47,9 +48,10 @@ async function unseenIn(harness: Harness, plain: Reference): Promise<readonly Un
     ...undecoded
       .filter(({ service }) => !ignore.includes(service))
       .map((link): Unseen => ({ operation, cause: 'undecoded', ...link })),
-    ...unconsumedIn(plain).map(
-      ({ dependency, shape }): Unseen => ({ operation, cause: 'unconsumed', service: dependency, call: shape }),
-    ),
+    ...unconsumedIn(
+      plain.samples.map(({ traces }) => traces[0]!),
+      ignore,
+    ).map(({ writes, shape }): Unseen => ({ operation, cause: 'unconsumed', route: writes[0]!, call: shape })),
     ...(await observeCommits(harness, plain)).map(
       ({ service, table }): Unseen => ({ operation, cause: 'past-proxies', service, table }),
     ),
@@ -61,18 +63,6 @@ async function unseenIn(harness: Harness, plain: Reference): Promise<readonly Un
   if (hasChanges || (durable.length > 0 && (await showsInReads(harness, plain)))) return [];
   if (service !== undefined) return [{ operation, cause: 'unread', service, why: unread.get(service)! }];
   return [{ operation, cause: 'no-change', files: files.slice(0, MOST_FILES) }];
-}
-
-/** Only the work of a consumer shows that a message is lost. */
-function unconsumedIn({ samples }: Reference): readonly Point[] {
-  const traces = samples.map(({ traces }) => traces[0]!.filter(({ protocol }) => traitsOf(protocol).isBroker));
-  const isConsumed = ({ dependency }: Point): boolean =>
-    traces
-      .flat()
-      .some((call) => call.dependency === dependency && call.kind === 'read' && call.isOfJob && !call.isEmpty);
-  return commonTo(traces)
-    .filter((call) => call.isDurable && !isConsumed(call))
-    .slice(0, 1);
 }
 
 async function showsInReads(harness: Harness, { scenario, samples }: Reference): Promise<boolean> {

@@ -20,7 +20,7 @@ export type Unseen = { readonly operation: string } & (
       readonly why: string;
       readonly obstacle?: keyof typeof obstacles;
     }
-  | { readonly cause: 'unconsumed'; readonly service: string; readonly call: string }
+  | { readonly cause: 'unconsumed'; readonly route: string; readonly call: string }
   | { readonly cause: 'past-proxies'; readonly service: string; readonly table: string }
   | { readonly cause: 'late'; readonly call: string; readonly table: string; readonly afterMs: number }
 );
@@ -45,7 +45,7 @@ export function describeUnseen(unseen: Unseen): string {
     case 'undecoded':
       return `the calls of ${operation} to ${unseen.service} give no verdict, since ${unseen.obstacle ? `${obstacles[unseen.obstacle]}, and ` : ''}${unseen.why}; ${orIgnore(unseen.service)}`;
     case 'unconsumed':
-      return `no consumer gets the message of "${unseen.call}" in ${operation}, so its loss would not show. Name the consumer under "services"; ${orIgnore(unseen.service)}`;
+      return `no consumer gets the message of "${unseen.call}" in ${operation}, so its loss would not show. Name the consumer under "services"; ${orIgnore(unseen.route)}`;
     case 'past-proxies':
       return `${operation} changes ${unseen.table} in ${unseen.service} without a call that a proxy sees. Give every address of that store as {${unseen.service}}; ${orIgnore(unseen.table)}`;
     case 'late':

@@ -1,0 +1,18 @@
+import { expect, test } from 'vitest';
+import type { Point } from '../trace/point.ts';
+import { unconsumedIn } from './unconsumed.ts';
+
+function callOf(shape: string): Point {
+  const [verb, ...touches] = shape.split(' ');
+  const own = verb === 'publish' ? { kind: 'write', writes: touches } : { kind: 'read', isPoll: true, isOfJob: true };
+  return { protocol: 'amqp', shape, touches, ...own } as unknown as Point;
+}
+
+test.each([
+  [['publish mails'], [], ['publish mails']],
+  [['publish mails'], ['mails'], []],
+  [['publish events/paid', 'deliver jobs'], [], []],
+  [['publish jobs', 'publish mails', 'deliver jobs'], [], ['publish mails']],
+])('of %j with %j ignored, no consumer gets %j', (shapes, ignore, expected) => {
+  expect(unconsumedIn([shapes.map(callOf)], ignore).map(({ shape }) => shape)).toEqual(expected);
+});
