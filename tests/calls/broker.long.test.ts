@@ -44,14 +44,23 @@ describe('credits', needs(existsSync('/usr/lib/rabbitmq'), 'RabbitMQ: apt-get in
   });
 
   test.each([
-    ['doubled', 'lost: server → mq: publish credits', 'doubled', 1],
-    ['doubled', 'cut: worker → mq: ack credits', 'doubled', 1],
-    ['swallowed', 'outage: server → mq: publish credits', 'lost-job', 1],
-    ['gives-up', 'refused: worker → mq: a new connection', 'gave-up', 0],
-  ])('the bug %s shows in "%s" as %s, with a worker that is slow to reconnect', async (BUG, name, rule, code) => {
+    ['doubled', 'lost: server → mq: publish credits', 'doubled'],
+    ['doubled', 'cut: worker → mq: ack credits', 'doubled'],
+    ['swallowed', 'outage: server → mq: publish credits', 'lost-job'],
+  ])('the bug %s shows in "%s" as %s, with a worker that is slow to reconnect', async (BUG, name, rule) => {
     const { details, said, status } = await credits({ BUG, RECONNECT_MS: '3000' }).run('calls/credit', '--case', name);
 
-    expect([status, causesOf(details)], said).toEqual([code, [expect.stringContaining(rule)]]);
+    expect([status, causesOf(details)], said).toEqual([1, [expect.stringContaining(rule)]]);
+  });
+
+  test('a worker that gives up at a refused login gets a warning', async () => {
+    const { status, said } = await credits({ BUG: 'gives-up' }).run(
+      'calls/credit',
+      '--case',
+      'refused: worker → mq: a new connection',
+    );
+
+    expect([status, said]).toEqual([0, expect.stringContaining('warning calls/credit keeps-trying')]);
   });
 
   test('a message without a consumer gives no verdict', async () => {

@@ -12,7 +12,7 @@ const SLOW_MS = 300;
 /** A caller that is not really killed is cut off until it has responded, and at most so long. */
 const DISCONNECTED_MS = 500;
 /** An outage ends after this time where the client queues its calls, or tries for ever. */
-const OUTAGE_MS = 1_000;
+const OUTAGE_MS = 800;
 /** An ack that its caller has written has reached the broker by then. */
 const SENT_MS = 100;
 
