@@ -1,7 +1,7 @@
 import type { Case } from '../cases/case.ts';
 import type { Harness } from '../harness/harness.ts';
 
-const SLOW_START_MS = 8_000;
+export const SLOW_START_MS = 8_000;
 const MOST_CASES = { usual: 12, slow: 3 };
 
 export const WHOLE_START = 'each case takes a whole start; --all-cases runs them all';

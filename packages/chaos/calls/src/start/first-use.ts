@@ -7,7 +7,7 @@ import type { Scenario } from '../harness/execution.ts';
 import type { Harness, Reference } from '../harness/harness.ts';
 import { ancestorsOf, NotServed } from '../harness/requester.ts';
 import { brief, hasData, isSame, type Point } from '../trace/point.ts';
-import { mostTelling, WHOLE_START } from './choice.ts';
+import { mostTelling, SLOW_START_MS, WHOLE_START } from './choice.ts';
 import { type FirstUse, faultsOfFirstUse, racesOfFirstUse } from './first-use-cases.ts';
 import { readsCatalogue, resultOf, type Signs, tablesWithOddRow, watchTrial } from './signs.ts';
 import { QUIET_MS } from './stages.ts';
@@ -59,6 +59,12 @@ async function plan(harness: Harness, operation: ItemOperation, suite: Suite, si
     harness.run.onCase(`${subject}, on fresh deployments`, 0, 0);
     const uses = await firstUsesOf(harness, operation, signs, deploy);
     if (uses.length === 0) return leaveOut('a fresh deployment did not show it again');
+    // Many frameworks load settings once, and the references of a race alone take seven starts.
+    const onlyLoads =
+      tables.length === 0 &&
+      uses.every(({ differing }) => differing.every(({ kind, isEmpty }) => kind === 'read' && !isEmpty));
+    if (suite === 'races' && onlyLoads && Math.min(...startsMs) > SLOW_START_MS && harness.run.selection === undefined)
+      return leaveOut(`it only loads data, and ${WHOLE_START}`);
     const cases: Case[] = [];
     for (const use of uses) cases.push(...(await (suite === 'races' ? racesOfFirstUse : faultsOfFirstUse)(use)));
     return mostTelling(harness, cases, subject, Math.min(...startsMs));

@@ -170,8 +170,10 @@ async function interleaveStarts(harness: Harness, { held, other, tookMs }: Rival
       ({ shape }) => shape === point.shape,
     );
   const steps: readonly Step[] = [
+    { lane: 0, kind: 'request', text: `${held.name} starts` },
     ...stepsOf([...recorder.trace.slice(0, heldAt), ...early]),
     { lane: 0, kind: 'fault', text: early.length > 0 ? 'held before its commit' : 'held' },
+    { lane: 1, kind: 'request', text: `${other.name} starts` },
     ...stepsOf(recorder.trace.slice(heldAt, releasedAt)),
     { lane: 0, kind: 'fault', text: 'released' },
     ...stepsOf(recorder.trace.slice(releasedAt).filter((call) => !early.includes(call))),
