@@ -178,7 +178,7 @@ export const rules: Readonly<Record<RuleName, Rule>> = {
     check: 'serves-again',
     mayHeal: true,
     needsRestart: true,
-    cure: 'Return pooled connections on every error path, discard broken ones, and reconnect. If service returns later, state promises.within.',
+    cure: 'Return pooled connections on every error path, discard broken ones, and reconnect. Never keep a failed set-up, such as a rejected promise. If service returns later, state promises.within.',
   },
   crash: {
     check: 'lives',

@@ -51,7 +51,7 @@ export async function racesOfFirstUse(use: FirstUse): Promise<readonly Case[]> {
     ({ kind }, at) => kind === 'read' && trace[at + 1]?.kind === 'write' && differing.includes(trace[at + 1]!),
   );
   const own = [...checks, ...differing, ...trace.filter(({ touches }) => touches.some((one) => tables.includes(one)))];
-  const cases = casesOfPair({ harness, verifier, waits: [] }, pair, await learnOrders(harness, pair), [0]);
+  const cases = casesOfPair({ harness, verifier, waits: [] }, pair, await learnOrders(harness, pair, [0]), [0]);
   return cases
     .filter(({ point }) => isAmong(point, own))
     .map((one) => {

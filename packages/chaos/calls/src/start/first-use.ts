@@ -59,7 +59,7 @@ async function plan(harness: Harness, operation: ItemOperation, suite: Suite, si
     harness.run.onCase(`${subject}, on fresh deployments`, 0, 0);
     const uses = await firstUsesOf(harness, operation, signs, deploy);
     if (uses.length === 0) return leaveOut('a fresh deployment did not show it again');
-    // Many frameworks load settings once, and the references of a race alone take seven starts.
+    // Many frameworks load settings once, and the references of a race alone take several starts.
     const onlyLoads =
       tables.length === 0 &&
       uses.every(({ differing }) => differing.every(({ kind, isEmpty }) => kind === 'read' && !isEmpty));

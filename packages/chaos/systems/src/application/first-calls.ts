@@ -1,4 +1,4 @@
-import type { Cluster, ClusterNode, Service } from '@qflow/core';
+import type { CallControl, Cluster, ClusterNode, Service } from '@qflow/core';
 
 export const POLL_MS = 50;
 
@@ -15,12 +15,13 @@ export interface UsualStart {
  * @param nodes are gone, and run afterwards
  */
 export async function usualStarts(
-  { processes, links, clock }: Cluster,
+  { processes, clock }: Cluster,
+  calls: CallControl | undefined,
   nodes: readonly ClusterNode[],
   dependency: Service,
   listensMs: number,
 ): Promise<readonly UsualStart[]> {
-  const linksTo = async () => ((await links?.calls?.traffic()) ?? []).filter(({ to }) => dependency.nodes.includes(to));
+  const linksTo = async () => ((await calls?.traffic()) ?? []).filter(({ to }) => dependency.nodes.includes(to));
   const before = await linksTo();
   const beganNs = clock.nowNs();
   const elapsedMs = (): number => (clock.nowNs() - beganNs) / 1e6;

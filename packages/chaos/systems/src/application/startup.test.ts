@@ -58,7 +58,7 @@ async function proofOf(habit: Habit, { dbStartMs = 100, usualStartMs = 100, call
     clock: { sleep, nowNs: () => Date.now() * 1e6 },
   } as unknown as Cluster;
   // There a killed dependency has no proxy to close.
-  const hosting = { ...application.hosting, target: { ...application.hosting.target, environment: 'docker' } };
+  const hosting = { ...application.hosting, target: { ...application.hosting.target, environment: 'namespaces' } };
   const { fault } = startupSuite({ ...application, hosting })[0]!.timeline[0]!;
   const healing: Healing = { register: done, now: done, scope: () => healing };
   const victims = [server, { name: 'db', index: 1 }];

@@ -92,7 +92,9 @@ function startWithout(
       const control = healing.scope();
       await Promise.all(early.map(({ name }) => control.register({ undo: 'processes.start', node: name })));
       await Promise.all(early.map((node) => processes.kill(node)));
-      const usual = await usualStarts(cluster, early, dependency, waitsMs);
+      // The sidecar of a container counts too late for the first calls.
+      const calls = environment === 'docker' ? undefined : cluster.links?.calls;
+      const usual = await usualStarts(cluster, calls, early, dependency, waitsMs);
       await control.now();
 
       await Promise.all(victims.map(({ name }) => healing.register({ undo: 'processes.start', node: name })));
