@@ -24,7 +24,7 @@ test(
         env: { ...process.env, XDG_STATE_HOME: cwd },
       });
 
-    expect(readFileSync(join(root, 'docs/testing/getting-started.md'), 'utf8')).toContain(
+    expect(readFileSync(join(root, 'docs/testing/applications.md'), 'utf8')).toContain(
       readFileSync(join(cwd, 'chaos.yaml'), 'utf8'),
     );
     expect(run('app/db-down', '--config', 'chaos.yaml')).toMatchObject({

@@ -52,15 +52,29 @@ function rowsOf(section: string, key: string, meaning: string): string[][] {
   return [[code(key), values, usual === undefined ? meaning : `${meaning} Default ${code(String(usual))}.`]];
 }
 
+/** A key that an earlier section describes alike is only named, with a link to that section. */
+function sections(): readonly string[] {
+  const all = Object.entries(meanings).map(([name, described]) => ({
+    name,
+    rows: Object.entries(described).flatMap(([key, meaning]) => rowsOf(name, key, meaning)),
+  }));
+  const homeOf = (row: readonly string[]): string =>
+    all.find(({ rows }) => rows.some((other) => other.join() === row.join()))!.name;
+
+  return all.flatMap(({ name, rows }) => [
+    `## ${name}`,
+    ...[...new Set(rows.map(homeOf))].map((home) => {
+      const ofHome = rows.filter((row) => homeOf(row) === home);
+      if (home === name) return table(['key', 'values', 'meaning'], ofHome);
+      const anchor = home.toLowerCase().replaceAll('.', '').replaceAll(' ', '-');
+      return `As under [${home}](#${anchor}): ${ofHome.map(([key]) => key).join(', ')}.`;
+    }),
+  ]);
+}
+
 export const chaosYamlPage = (): string =>
   page(
     '# The keys of `chaos.yaml`',
     'This page is printed from the schema, which editors find as `dist/chaos.schema.json` in the package. A time is text such as `500ms`, `10s` or `5m`. A request is `METHOD /path BODY`. A command is a line or a list of words, and no shell reads it. Values may hold [variables](../safety.md#variables).',
-    ...Object.entries(meanings).flatMap(([section, described]) => [
-      `## ${section}`,
-      table(
-        ['key', 'values', 'meaning'],
-        Object.entries(described).flatMap(([key, meaning]) => rowsOf(section, key, meaning)),
-      ),
-    ]),
+    ...sections(),
   );

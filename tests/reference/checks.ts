@@ -43,8 +43,8 @@ export function checksPage(): string {
     '## For races and calls',
     listed(ofCases),
     '## For Qflow',
-    'These read what Qflow nodes report of themselves.',
-    listed(ofQflow),
+    'These read what Qflow nodes report of themselves. A report explains each check that it names, and [coverage](../../qflow/coverage.md) has the promises that they guard.',
+    ofQflow.map(({ name }) => code(name)).join(', '),
   );
 }
 

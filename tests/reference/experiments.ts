@@ -14,26 +14,26 @@ export function experimentsPage(): string {
     postgres({ nodes: 2 }),
   ]);
   const ofApplications = derived(setups.filter(({ kind }) => kind === 'application')).filter(
-    (one) => suiteOf(one) !== 'distributed',
+    (one) => !['app', 'distributed'].includes(suiteOf(one)),
   );
   return page(
     '# Experiments',
-    'Each experiment puts one question to a cluster, injects faults, and judges the recorded history. *Faults* is the length of the fault phase; start, baseline and recovery come on top. Sizes and bounds are those for Qflow; [what works where](what-works-where.md) lists the other targets. Run one, a suite or all:',
-    '```sh\nnpx qflow-chaos run nodes/leader-failure --dry-run    # shows faults, victims, checks and limits; starts nothing\nnpx qflow-chaos run nodes\nnpx qflow-chaos run\n```',
+    'Each experiment puts one question to a cluster, injects faults, and judges the recorded history. A dry run prints its size, faults and checks for your target, and its report states the expectation. [What works where](what-works-where.md) lists the targets. Run one, a suite or all:',
+    '```sh\nnpx qflow-chaos run nodes/leader-failure --dry-run --details    # shows faults, victims, checks and limits; starts nothing\nnpx qflow-chaos run nodes\nnpx qflow-chaos run\n```',
     `On Qflow, \`--quick\` runs ${quickSet.map(({ name }) => code(name)).join(', ')}.`,
     '## For applications',
-    'These follow from the description: here a `server` with the services `db` and `api`, and the operation `write`.',
-    table(['experiment', 'question', 'expectation'], ofApplications.map(asked)),
+    'These come beside [the suite `app`](../applications.md#experiments), here for a `server` with the services `db` and `api`, and the operation `write`.',
+    listed(ofApplications),
     '## For databases and queues',
     'A [database](../databases.md) gets those that its operations and steps allow.',
-    table(['experiment', 'question', 'expectation'], ofDatabases.map(asked)),
+    listed(ofDatabases),
     ...suites.flatMap((suite) => [`## ${suite}`, listed(experimentCatalogue.filter((one) => suiteOf(one) === suite))]),
     '## storage',
     'These run only when they are named: see [disks](../faults.md#power-failures-and-disk-faults).',
-    table(['experiment', 'question', 'expectation'], withStorageSuite([], qflow()).map(asked)),
+    listed(withStorageSuite([], qflow())),
     '## For systems of your own',
     '[Your own system](../stores.md) also gets these. [Applications](../applications.md#experiments) get the suite `app`, and [recorded traffic](../traffic.md) gets `races/traffic` and `calls/traffic`.',
-    table(['experiment', 'question', 'expectation'], [writesAndNodes, writesAndLinks, upgrade()].map(asked)),
+    listed([writesAndNodes, writesAndLinks, upgrade()]),
   );
 }
 
@@ -46,12 +46,10 @@ function derived(systems: readonly OwnSystem[]): readonly Experiment[] {
     .filter((one, at, kept) => kept.findIndex(({ name }) => name === one.name) === at);
 }
 
-const asked = ({ name, question, expectation }: Experiment): readonly string[] => [code(name), question, expectation];
-
 const listed = (experiments: readonly Experiment[]): string =>
   table(
-    ['experiment', 'question', 'expectation', 'nodes', 'faults'],
-    experiments.map((one) => [...asked(one), String(one.cluster.nodes), `${one.harmMs / 1_000} s`]),
+    ['experiment', 'question'],
+    experiments.map(({ name, question }) => [code(name), question]),
   );
 
 function upgrade(): Experiment {

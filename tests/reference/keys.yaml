@@ -16,7 +16,7 @@ Top level:
   autoRecovery: Remove the faults when their phase ends.
   metricsCollection: Collect metrics, and the series behind the charts.
   out: The directory of the results. Default a new one in `results`.
-  report: Formats beside JSON, of `html` (the default), `junit`, `markdown` and `csv`.
+  report: Formats beside JSON, of `html` (the default), `junit`, `markdown`, `csv` and `sarif`.
   compress: Store histories and logs with gzip.
   strict: Exit with 3 when an experiment could not run.
   secrets: Further names of variables, headers or flags whose values are [masked](../safety.md#masking).
@@ -48,7 +48,7 @@ target:
   entry: In containers, the `SERVICE:PORT` that gets the requests.
   write: The request that stores `{value}`.
   read: The request that shows the stored value. `races` and `calls` need none.
-  operations: Several [writes with their reads](../applications.md#operations), by name.
+  operations: Several [writes with their reads](../operations.md#several-operations), by name.
   login: Requests that log in. They run again after a 401.
   setup: Requests that run once after the login, such as one that creates a parent.
   headers: Headers of every request.

@@ -1,5 +1,5 @@
 import { at, type Fault, type FaultData, misfit } from '@qflow/core';
-import { code, page, table } from './markdown.ts';
+import { code, merged, page, table } from './markdown.ts';
 import { isRunnable, registry, type Setup, setups } from './setups.ts';
 
 const kinds = [...new Set(setups.map(({ kind }) => kind))];
@@ -45,13 +45,17 @@ async function row(name: string, works: (setup: Setup) => Promise<boolean>): Pro
   return [code(name), ...kinds.map(cellOf)];
 }
 
-/** Rows with nothing but the last column, which is Qflow's, become one paragraph. */
+/** Rows with nothing but the last column, which is Qflow's, get a table of their own. */
 function listed(noun: string, rows: readonly (readonly string[])[]): readonly string[] {
   const ofQflow = rows.filter((cells) => cells.slice(1, -1).join('') === '' && cells.at(-1) !== '');
   const general = rows.filter((cells) => !ofQflow.includes(cells)).map((cells) => cells.map((cell) => cell || '–'));
   return [
-    table([noun, ...kinds], general),
-    `Of these targets, **only Qflow** gets ${ofQflow.map((cells) => `${cells[0]} (${cells.at(-1)})`).join(', ')}.`,
+    table([noun, ...kinds], merged(general)),
+    `Of these targets, **only Qflow** gets these:`,
+    table(
+      [noun, 'qflow'],
+      merged(ofQflow).map((cells) => [cells[0]!, cells.at(-1)!]),
+    ),
   ];
 }
 
