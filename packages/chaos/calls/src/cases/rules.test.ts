@@ -116,7 +116,7 @@ const twins: Readonly<Record<RuleName, Twins>> = {
     }),
   ],
   'late-job': ['races', (bug) => cancellable(bug ? 'stamps' : undefined)],
-  'overlapping-jobs': ['races', reminders, ['late-job', 'repeated-message']],
+  'overlapping-jobs': ['races', reminders, ['late-job']],
   'stuck-timer': ['calls', flagged],
   'paused-timer': [
     'calls',

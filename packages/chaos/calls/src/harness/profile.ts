@@ -1,6 +1,6 @@
 import type { Reply } from '@qflow/systems';
 import type { Background } from '../trace/background.ts';
-import { commonTo, isSame, type Point } from '../trace/point.ts';
+import { commonTo, findsNoMore, isSame, keyOf, type Point } from '../trace/point.ts';
 
 /** Silence on all links that counts as rest: after an operation without jobs, and while the first use of one is watched for them. */
 export const QUIET_MS = { withoutJobs: 8, withJobs: 60, atFirst: 400, atFirstWithWorkers: 1_300 };
@@ -54,8 +54,10 @@ export function profileWithJobs(all: readonly Observation[], lateMs: number, bac
   const isWoken = last.calls.some(({ isBlocking }) => isBlocking);
   const poll = isWoken ? undefined : isCaused ? first.cause : first.isPoll ? first : undefined;
   const periodMs = isWoken ? 0 : background.periodMs([...callsOfJobs, ...(poll ? [poll] : [])]);
-  // One poll may fetch several jobs, so only their other calls can be counted.
-  const counted = jobs.filter(({ isPoll }) => !isPoll);
+  // One poll may fetch several jobs, and a worker asks its queue as often as it likes. So only the other calls can be counted.
+  const counted = jobs.filter(
+    (job) => !job.isPoll && !last.calls.some((call) => keyOf(call) === keyOf(job) && findsNoMore(call)),
+  );
   return {
     ...last,
     callsOfJobs,

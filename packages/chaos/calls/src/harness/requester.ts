@@ -169,9 +169,9 @@ export class Requester {
   }
 
   /** Whether the jobs of these requests have made their calls in this trace. A request may make a call of the same shape itself. */
-  areJobsDone(replies: readonly Reply[]): boolean {
+  areJobsDone(replies: readonly Reply[], trace = this.#recorder.trace): boolean {
     const profiles = this.#profilesOf(replies.filter(({ kind }) => kind === 'accepted'));
-    const made = this.#recorder.trace.filter(({ isDurable }) => isDurable);
+    const made = trace.filter(({ isDurable }) => isDurable);
     const due = profiles.flatMap(({ calls, jobs }) => [
       ...calls.filter((call) => call.isDurable && !call.isOfJob && !jobs.some((job) => isSame(job, call))),
       ...jobs,

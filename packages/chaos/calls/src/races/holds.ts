@@ -1,4 +1,4 @@
-import { hasData, type Point } from '../trace/point.ts';
+import { findsNoMore, hasData, type Point } from '../trace/point.ts';
 
 /**
  * How much a hold after this call can show: the lower, the more. Null: the other request finds the same as at another hold.
@@ -7,7 +7,7 @@ import { hasData, type Point } from '../trace/point.ts';
  * @param written the tables and keys that the other request writes
  */
 export function rankOfHold(point: Point, calls: readonly Point[], written: ReadonlySet<string>): number | null {
-  if (!hasData(point)) return null;
+  if (!hasData(point) || findsNoMore(point)) return null;
   const own = calls.filter(({ connection }) => connection === point.connection);
   const place = own.indexOf(point);
   const earlier = own.slice(own.findLastIndex((one, at) => at < place && !one.isInTransaction) + 1, place);

@@ -120,13 +120,15 @@ async function untilEndedOrWaiting(
   heldAt: number,
 ): Promise<Interleaving['wait']> {
   const other = 1 - held;
-  const { tookMs, quietMs } = await requester.profileOf(pair.requests[other]!.operation);
+  const { tookMs, quietMs, jobs } = await requester.profileOf(pair.requests[other]!.operation);
   let wait: Interleaving['wait'];
   await recorder.until(
     async () => {
-      if (replies[other] !== undefined)
-        return !point.isOfJob || recorder.quietMs >= quietMs || (await stores.hasLockWait());
-      const made = recorder.trace.slice(heldAt);
+      const [made, reply] = [recorder.trace.slice(heldAt), replies[other]];
+      if (reply !== undefined) {
+        const isDone = jobs.length > 0 && !pair.requests[other]!.isRead && requester.areJobsDone([reply], made);
+        return !point.isOfJob || isDone || recorder.quietMs >= quietMs || (await stores.hasLockWait());
+      }
       const last = made.at(-1);
       if (recorder.reading.isQueuedBehind) wait = 'connection';
       else if (recorder.quietMs > STALLED_MS + 2 * tookMs) wait = 'process';

@@ -47,7 +47,7 @@ export async function lateSuspects(harness: Harness, references: readonly Refere
     (call) => call.isDurable && call.occurrence === 1 && usual.has(keyOf(call)) && !ofJobs.has(keyOf(call)),
   );
   const others = recorder.durableCalls.filter((call) => call.isOfJob && !usual.has(keyOf(call)));
-  return [...others, ...alike].filter((call) => !isIgnored(call));
+  return [...others, ...alike].filter((call) => !isIgnored(call) && !recorder.background.isNoise(call));
 }
 
 /** Sends two requests into silence, and looks whether each is followed by one of these writes. */

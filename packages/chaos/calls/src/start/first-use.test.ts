@@ -67,7 +67,6 @@ test.each([
   ['no first use', async () => undefined, {}, []],
   ['a read of the catalogue', remembered(false, ({ db }) => db.list('pg_type')), {}, ['catalogue']],
   ['"restarts: false"', remembered(false, ({ db }) => db.list('plans')), { restarts: false }, ['restarts: false']],
-  ['"reuse"', remembered(false, ({ db }) => db.list('plans')), { reuse: true }, ['reuse']],
 ])('an application with %s keeps its deployment, and an untested first use is listed', async (_, setUp, keys, whys) => {
   const deployments = new Set<object>();
   const program = after((request) => setUp(request).then(() => deployments.add(request.data)));

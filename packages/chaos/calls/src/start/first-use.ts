@@ -82,7 +82,6 @@ function obstacleTo({ application, run }: Harness, { calls, tables }: Signs): st
   if (application.requests.restarts === false) return `${needs}, and the file says "restarts: false"`;
   if (run.selection === 'all' || typeof run.selection === 'object') return undefined;
   if (run.selection === 'quick') return `${needs}, which --quick has no time for`;
-  if (application.hosting.deployments?.areReused) return `the file says "reuse", and ${WHOLE_START}`;
   const isOfDriver = tables.length === 0 && calls.every(readsCatalogue);
   return isOfDriver ? `it only reads the store's catalogue, and ${WHOLE_START}` : undefined;
 }

@@ -114,6 +114,10 @@ export class Background {
     return [...this.#strays].flatMap(([key, call]) => (this.isPoll(key) ? [] : call));
   }
 
+  forgetStrays(): void {
+    this.#strays.clear();
+  }
+
   /** Whether these calls have a job, or write where a worker or a poller looks. */
   mayLeaveWork(calls: readonly Point[]): boolean {
     return calls.some((call) => call.isOfJob || (call.isDurable && this.#calls.some((poll) => sees(poll, call))));

@@ -36,6 +36,9 @@ export const commonTo = (traces: readonly (readonly Point[])[]): readonly Point[
     return !point.isOfJob && same.some((other) => other!.isOfJob) ? { ...point, isOfJob: true } : point;
   });
 
+/** A worker has asked for further work, and has found none. */
+export const findsNoMore = ({ isOfJob, isEmpty, occurrence }: Point): boolean => isOfJob && isEmpty && occurrence > 1;
+
 export const countOf = (call: Point, calls: readonly Point[]): number =>
   calls.filter((one) => keyOf(one) === keyOf(call)).length;
 

@@ -117,7 +117,12 @@ export class Recorder {
     // The calls of a backlog would pass for noise.
     if (roundsLeft > 1 && this.trace.filter(({ isBlocking, isEmpty }) => isBlocking && !isEmpty).length > BACKLOG)
       return this.listenWhileIdle(leastMs, roundsLeft - 1);
-    if (leastMs === IDLE_MS.least) this.#joinReplicas(workers);
+    if (leastMs === IDLE_MS.least) {
+      this.#joinReplicas(workers);
+      // The last jobs of the trial may be those of any operation.
+      this.forgetDurableCalls();
+      this.background.forgetStrays();
+    }
     this.background.learn(sorted().repeated, [...this.trace, ...open()], this.nowMs);
   }
 
