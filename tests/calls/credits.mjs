@@ -62,7 +62,7 @@ const roles = {
     createServer(async (request, response) => {
       const [status, body] = await route(request).catch((error) => [503, { error: log(error) }]);
       response.writeHead(status).end(JSON.stringify(body));
-    }).listen(PORT, '127.0.0.1'),
+    }).listen(PORT, process.env.LISTEN_ON ?? '127.0.0.1'),
   worker: consume,
   async migrate() {
     await pool.query(`create table if not exists accounts (id serial primary key, cents int default 0);
