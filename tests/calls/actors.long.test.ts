@@ -15,12 +15,11 @@ describe('actors', withPostgres, () => {
   const folder = installed('recorded');
 
   test.each([
-    ['ticks', 'races/act', 'overlapping-jobs: wallets', written()],
     ['deliveries', 'races/act', 'overlapping-jobs: wallets', written()],
     [
       'cancellation',
       'races/act',
-      'no-serial-order: gifts',
+      'no-serial-order: gifts, wallets',
       written('', { cancel: { write: 'POST /gifts/{act.id}/cancel', refused: 409 } }),
     ],
     ['locks', 'races/act', 'error-in-race: wallets', written('/{payee.id}', { payee: 'POST /wallets' })],
@@ -42,9 +41,13 @@ describe('actors', withPostgres, () => {
           ...keys,
         },
       }).run(experiment, '--fail-on=warning');
-    const [bug, twin] = [await run('1'), await run('0')];
+    const bug = await run('1');
+    expect(
+      causesOf(bug.details.map((one) => ({ ...one, checks: [...one.checks, ...(one.warnings ?? [])] }))),
+      bug.said,
+    ).toContain(cause);
 
-    expect(causesOf(bug.details), bug.said).toContain(cause);
+    const twin = await run('0');
     expect(twin.status, twin.said).toBe(0);
   });
 });

@@ -42,6 +42,9 @@ export const requestOf = (
     return { send: () => execution.send(0) };
   });
 
+/** The name of each timer as an actor. */
+export const TIMER = 'a timer';
+
 /** An actor that is not run again to find its code. */
 export const actorOf = (name: string, calls: readonly Point[]): CaseRequest => ({
   name,

@@ -1,6 +1,6 @@
 import type { Attempt, Case } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
-import { actorOf, requestOf } from '../cases/request.ts';
+import { actorOf, requestOf, TIMER } from '../cases/request.ts';
 import { affordable } from '../cases/timers.ts';
 import type { Verifier } from '../cases/verifier.ts';
 import type { Execution } from '../harness/execution.ts';
@@ -34,7 +34,7 @@ export function racesWithTimers(context: Context): readonly Case[] {
       fault,
       point,
       rank: 1,
-      requests: [requestOf(context, plain), actorOf('a timer', timer.calls)],
+      requests: [requestOf(context, plain), actorOf(TIMER, timer.calls)],
       attempt: verifier.checked(attempt, false),
       relearn: () => harness.extend(plain, 3),
     });

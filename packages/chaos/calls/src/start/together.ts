@@ -1,6 +1,7 @@
 import { type Alarm, compared, minorIn } from '../cases/alarm.ts';
 import type { Attempt, Case } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
+import { actorOf } from '../cases/request.ts';
 import { runCases } from '../cases/run-cases.ts';
 import { callSteps, type Step } from '../cases/steps.ts';
 import { linesIn } from '../effects/compare.ts';
@@ -97,7 +98,7 @@ async function casesOf(harness: Harness, rivals: Rivals, first: readonly Point[]
         fault: `with ${other.name}`,
         point,
         // A start is too slow for the search of its place in the code, so it offers no calls.
-        requests: [held, other].map(({ name }) => ({ name, calls: [], failAt: async () => undefined })),
+        requests: [held, other].map(({ name }) => actorOf(name, [])),
         isBeforeCommit: action === 'hold-commit',
         rank: isCheck ? 0 : (rank ?? Number.MAX_VALUE) + Number(isEnd),
         isEquivalent: !isCheck && rank === null,

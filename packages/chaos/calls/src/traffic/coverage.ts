@@ -13,8 +13,9 @@ export class Coverage {
     this.#harness = harness;
   }
 
-  outcomeOf(name: string): EndpointResult['outcome'] {
-    return this.#results.get(name)!.outcome;
+  /** Undefined for an actor that is no write endpoint, such as a read or a timer. */
+  outcomeOf(name: string): EndpointResult['outcome'] | undefined {
+    return this.#results.get(name)?.outcome;
   }
 
   lineOf(name: string): string {

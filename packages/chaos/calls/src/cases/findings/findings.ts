@@ -3,6 +3,7 @@ import type { Harness } from '../../harness/harness.ts';
 import { type Alarm, causeOf } from '../alarm.ts';
 import type { Attempt, Case } from '../case.ts';
 import type { RecordedFinding } from '../checks.ts';
+import { TIMER } from '../request.ts';
 import { onlyWarns, rules } from '../rules.ts';
 import { condensed } from '../steps.ts';
 import { differencesIn, excuseOf, sentenceOf } from '../wording.ts';
@@ -44,7 +45,9 @@ export class Findings {
     this.#record(first.sighting, {
       ...first.finding,
       cases: [...new Set([...cases, caseId])],
-      ...(endpoint !== undefined && { endpoints: [...new Set([...endpoints, endpoint, ...operationsOf(sighting)])] }),
+      ...(endpoint !== undefined && {
+        endpoints: [...new Set([...endpoints, endpoint, ...operationsOf(sighting).filter((name) => name !== TIMER)])],
+      }),
     });
   }
 
