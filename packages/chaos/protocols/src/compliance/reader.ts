@@ -2,6 +2,7 @@
 import type { CallProtocol } from '@qflow/core';
 import { expect, onTestFinished, test } from 'vitest';
 import { Mirror, readers, type StoreOptions, StoreTooLarge } from '../readers/index.ts';
+import { LARGE_ROWS } from '../state/store.ts';
 import { host } from '../testing/servers.ts';
 import { ended, link, read, server } from './link.ts';
 
@@ -95,5 +96,33 @@ export function readerCompliance({ protocol, database, execute, edits, flood, se
       ]);
     });
   }
-  return { reader, changesBy, valuesBy };
+
+  /**
+   * For a reader of SQL that skips large tables by the server's log.
+   * @param steps further ways to change the table `wide`, in one session
+   */
+  function skipsUnchanged(open: () => Promise<(sql: string) => Promise<unknown>>, steps: readonly string[]): void {
+    test('the reader misses no change of a large table', async () => {
+      const [sql, other] = [await open(), await open()];
+      const rows = Array.from({ length: LARGE_ROWS + 100 }, (_, id) => `(${id}, ${id === 0 ? 1 : null}, 0)`);
+      await sql(`create table ticks (n int); create table roots (id int primary key);
+        create table stems (id int primary key, foreign key (id) references roots (id) on delete cascade);
+        create table wide (id int primary key, stem int, value int, foreign key (stem) references stems (id) on delete cascade);
+        insert into roots values (1); insert into stems values (1); insert into wide values ${rows}`);
+      const { store, mirror } = await reader();
+      const tick = () => other('insert into ticks values (1)').then(store.refresh);
+      const cascade = 'delete from roots';
+      const lateCommit = ['begin; update wide set value = 1 where id = 1', 'commit'];
+      for (const step of [cascade, ...lateCommit, ...steps, 'truncate wide']) {
+        for (let times = 0; times < 3; times++) await tick();
+        await sql(step);
+        await store.refresh();
+        const fresh = await reader();
+        await fresh.store.refresh();
+        const [found, expected] = [mirror, fresh.mirror].map((one) => [...one.rowsOf('wide').values()].sort().join());
+        expect(found === expected, step).toBe(true);
+      }
+    });
+  }
+  return { reader, changesBy, valuesBy, skipsUnchanged };
 }

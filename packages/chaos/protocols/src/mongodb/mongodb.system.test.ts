@@ -170,6 +170,7 @@ pages.delete_one(dict(n=9))`;
     expect(await trapped()).toMatchObject({ isBlocking: true, isEmpty: false });
     await link.tap.release('deliver');
     expect(await event).toMatchObject({ operationType: 'insert' });
+    await stream.close();
   });
 
   test('a driver gets the refusal of a starting member, and recovers', async () => {
@@ -239,6 +240,19 @@ pages.delete_one(dict(n=9))`;
   });
 
   const checkpoint = rewinderCompliance({ protocol: 'mongodb', database: 'app', execute, stories });
+
+  test.each(['collection', 'database'])(
+    'a rewind names a change stream on the %s, which would see it',
+    async (scope) => {
+      const [rewind, { client, notes, add }] = [await checkpoint(), await open(server.port)];
+      const stream = (scope === 'database' ? client.db() : notes).watch([], { maxAwaitTimeMS: 10 });
+      await stream.tryNext();
+      await add('watched');
+      await expect(rewind()).rejects.toThrow('a change stream on notes');
+      await stream.close();
+      await rewind();
+    },
+  );
 
   test('a rewind ends an open transaction, and names a dropped collection', async () => {
     const rewind = await checkpoint();

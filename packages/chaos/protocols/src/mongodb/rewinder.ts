@@ -1,8 +1,8 @@
-import type { AnyBulkWriteOperation, Collection, Document } from 'mongodb';
+import type { AnyBulkWriteOperation, Collection, Document, MongoClient } from 'mongodb';
 import type { RowChange } from '../state/mirror.ts';
 import { editsOf, noteDefinitions, type OpenRewinder } from '../state/rewinder.ts';
 import { currentOperations, hasCode } from './client.ts';
-import { followCollections } from './collections.ts';
+import { followCollections, type Table } from './collections.ts';
 import { exactly, idOf } from './documents.ts';
 
 const DUPLICATE_KEY = 11_000;
@@ -35,6 +35,20 @@ async function writeBack(collection: Collection, changes: readonly RowChange[]):
   await write(changes.filter(({ before }) => !before).flatMap(insertion));
 }
 
+/** No write can be hidden from a change stream, and the application's reaction would pass for the effect of a request. */
+async function refuseWatched(client: MongoClient, edited: readonly Table[]): Promise<void> {
+  const streams = await currentOperations(client, { 'cursor.tailable': true });
+  const watched = edited.find(({ collection: { namespace, dbName } }) =>
+    streams.some(({ ns }) =>
+      [namespace, `${dbName}.$cmd.aggregate`, 'admin.$cmd.aggregate', 'local.oplog.rs'].includes(ns),
+    ),
+  );
+  if (watched)
+    throw new Error(
+      `a change stream on ${watched.name} would take that for new writes; describe "operations" in place of "traffic"`,
+    );
+}
+
 /** A row is the BSON of a document. Collections and indexes that came later stay, since applications create them on first use. */
 export const rewindMongodb: OpenRewinder = async (url, mirror) => {
   const { client, tables, refresh, close } = await followCollections(
@@ -52,6 +66,10 @@ export const rewindMongodb: OpenRewinder = async (url, mirror) => {
     async restore(changes) {
       const edited = editsOf(changes);
       if (edited.size === 0) return;
+      await refuseWatched(
+        client,
+        tables().filter(({ name }) => edited.has(name)),
+      );
       // A transaction outlives its caller, and would block these writes for a minute.
       const open = await currentOperations(client, { type: 'idleSession', 'transaction.parameters.autocommit': false });
       if (open.length > 0)

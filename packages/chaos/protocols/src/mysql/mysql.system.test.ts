@@ -79,7 +79,7 @@ describe('MariaDB', needs(existsSync(mariadbd), 'MariaDB: apt-get install mariad
   });
 
   const execute = async (text: string) => (await open(server.port)).db.query(text);
-  const { reader, valuesBy } = readerCompliance({
+  const { reader, valuesBy, skipsUnchanged } = readerCompliance({
     protocol: 'mysql',
     database: 'test',
     execute,
@@ -87,6 +87,17 @@ describe('MariaDB', needs(existsSync(mariadbd), 'MariaDB: apt-get install mariad
     flood: [`create table large engine = myisam select seq from seq_0_to_${MOST_ROWS}`, 'drop table large'],
     sessionState: /^(set|prepare|use|lock)/,
   });
+
+  skipsUnchanged(async () => {
+    const { db } = await open(server.port);
+    return (text) => db.query(text);
+  }, [
+    'create trigger grow after insert on roots for each row delete from wide where id = new.id',
+    'insert into roots values (2)',
+    'flush binary logs; delete from wide where id = 3',
+    'set binlog_format = statement; delete from wide where id = 4',
+    'set sql_log_bin = 0; delete from wide where id = 5',
+  ]);
 
   test('the reader shows the current rows of a system-versioned table', async () => {
     await execute(

@@ -1,6 +1,7 @@
 import type { RowDataPacket } from 'mysql2/promise';
 import { checkSizes, type Mirror, MOST_ROWS } from '../state/mirror.ts';
-import { KEYLESS, loginOf, QUERY_TIMEOUT_MS, type StoreOptions } from '../state/store.ts';
+import { KEYLESS, LARGE_ROWS, loginOf, QUERY_TIMEOUT_MS, type StoreOptions } from '../state/store.ts';
+import { followBinlog } from './binlog.ts';
 
 /** MySQL has no version in its rows. So each table has so many checksums, and only the rows of those that differ are fetched. */
 const BUCKETS = 256;
@@ -13,6 +14,8 @@ export interface Table {
   /** Each has its `name`, `type`, `role` in a key, and `expression` if it is generated. */
   readonly columns: readonly RowDataPacket[];
   readonly hasKey: boolean;
+  /** Its name in the binary log, where that has all its changes. */
+  readonly logged: string | undefined;
   /** Expressions for the whole row as text, its key, and its JSON. */
   readonly text: string;
   readonly key: string;
@@ -50,7 +53,7 @@ export async function followTables(
 
   async function listTables(): Promise<readonly Table[]> {
     const names = await query(
-      `select table_schema as db, table_name as name from information_schema.tables where ${scope} and table_type in ('BASE TABLE', 'SYSTEM VERSIONED')`,
+      `select table_schema as db, table_name as name, engine as engine from information_schema.tables where ${scope} and table_type in ('BASE TABLE', 'SYSTEM VERSIONED')`,
     );
     const all =
       await query(`select table_schema as db, table_name as owner, column_name as name, data_type as type, column_key as role,
@@ -61,12 +64,13 @@ export async function followTables(
       isBinary(type) ? `hex(${quoted(name)})` : `convert(${quoted(name)} using utf8mb4)`;
     const joined = (columns: readonly RowDataPacket[]): string =>
       `concat_ws(',', ${columns.map((one) => `quote(${textOf(one)})`)})`;
-    return names.map(({ db, name }): Table => {
+    return names.map(({ db, name, engine }): Table => {
       const columns = all.filter((column) => column.db === db && column.owner === name);
       const key = columns.filter(({ role }) => role === 'PRI');
       return {
         name: isOneDatabase ? name : `${db}.${name}`,
         relation: relationOf(db, name),
+        logged: engine === 'InnoDB' && /^\w+$/.test(db + name) ? `${db}.${name}`.toLowerCase() : undefined,
         columns,
         hasKey: key.length > 0,
         text: exactly?.(columns) ?? joined(columns),
@@ -81,10 +85,10 @@ export async function followTables(
 
   let tables: readonly Table[] = [];
   let definitions: number | undefined;
-  const overAll = async (select: (table: Table) => string) =>
-    tables.length === 0
+  const overAll = async (select: (table: Table) => string, some = tables) =>
+    some.length === 0
       ? []
-      : query(tables.map((table, place) => `select ${place} as place, ${select(table)}`).join(' union all '));
+      : query(some.map((table, place) => `select ${place} as place, ${select(table)}`).join(' union all '));
 
   async function followSchema(): Promise<void> {
     const count = await status(
@@ -107,6 +111,15 @@ export async function followTables(
     );
   }
 
+  const newlyWritten = followBinlog(query, mysql.escape);
+  let isComplete = false;
+
+  async function tablesToScan(): Promise<readonly Table[]> {
+    const large = tables.filter(({ name, logged }) => logged && mirror.rowsOf(name).size >= LARGE_ROWS);
+    const written = large.length > 0 ? await newlyWritten() : undefined;
+    return written && isComplete ? tables.filter((one) => !large.includes(one) || written.has(one.logged!)) : tables;
+  }
+
   return {
     query,
     status,
@@ -117,15 +130,19 @@ export async function followTables(
       await followSchema();
       await query('start transaction with consistent snapshot, read only');
       try {
+        const scanned = await tablesToScan();
+        isComplete = false;
         const sums = await overAll(
           (table) => `${bucketOf(table)} as bucket, sum(crc32(${table.text})) as sum from ${table.relation} group by 2`,
+          scanned,
         );
-        for (const [place, table] of tables.entries()) {
+        for (const [place, table] of scanned.entries()) {
           const own = sums
             .filter((row) => row.place === place)
             .map(({ bucket, sum }) => [Number(bucket), String(sum)] as const);
           await fetchChanged(table, new Map(own), query, mirror);
         }
+        isComplete = true;
       } finally {
         await query('rollback').catch(close);
       }

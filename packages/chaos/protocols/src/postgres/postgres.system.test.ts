@@ -61,7 +61,7 @@ c.execute('delete from notes where name = %s', ['x' * 100000]); db.commit(); ass
   });
 
   const execute = async (text: string) => (await open(server.port)).db.query(text);
-  const { reader, valuesBy } = readerCompliance({
+  const { reader, valuesBy, skipsUnchanged } = readerCompliance({
     protocol: 'postgres',
     database: 'postgres',
     execute,
@@ -69,6 +69,17 @@ c.execute('delete from notes where name = %s', ['x' * 100000]); db.commit(); ass
     flood: [`create unlogged table large as select generate_series(0, ${MOST_ROWS})`, 'drop table large'],
     sessionState: /^(set|prepare|listen)/,
   });
+
+  skipsUnchanged(async () => {
+    const { db } = await open(server.port);
+    return (text) => db.query(text);
+  }, [
+    'update wide set value = 2 where id < 500',
+    'select pg_switch_wal(); delete from wide where id = 2',
+    'set synchronous_commit = off; delete from wide where id = 3',
+    'alter table wide set unlogged',
+    'delete from wide where id = 4',
+  ]);
 
   test('the reader folds partitions into their parent, unless one is ignored', async () => {
     await execute(`create table parts (value int) partition by list (value);

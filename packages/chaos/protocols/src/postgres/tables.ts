@@ -1,10 +1,12 @@
 import { checkSizes, MOST_ROWS } from '../state/mirror.ts';
 import { LOCK_TIMEOUT_SECONDS } from '../state/rewinder.ts';
-import { KEYLESS, QUERY_TIMEOUT_MS, type StoreOptions } from '../state/store.ts';
+import { KEYLESS, LARGE_ROWS, QUERY_TIMEOUT_MS, type StoreOptions } from '../state/store.ts';
 import { type Database, inTransaction } from './databases.ts';
+import { followWal } from './wal.ts';
 
 export const OF_USERS = `relnamespace::regnamespace::text !~ '^(pg_|information_schema)'`;
 const TABLES = `select c.oid::regclass::text as relation, relkind as kind, relfilenode as file, reltype::regtype::text as type,
+  relpersistence = 'p' and relam in (select oid from pg_am where amname = 'heap') as "isLogged",
   (select string_agg(attname || ' ' || atttypid, ',' order by attnum) from pg_attribute
     where attrelid = c.oid and attnum > 0 and not attisdropped) as definition,
   (select string_agg('r.' || quote_ident(attname), ',' order by attnum) from pg_index join pg_attribute
@@ -33,6 +35,9 @@ export interface Table {
   readonly definition: string;
   /** A plain table, a partitioned one, or a materialized view. */
   readonly kind: 'r' | 'p' | 'm';
+  readonly file: number;
+  /** Each change of its rows names that file in the write-ahead log. */
+  readonly isLogged: boolean;
   readonly partitions: readonly { readonly id: string; readonly relation: string }[];
 }
 
@@ -54,6 +59,11 @@ export function followTables(
   let lastSnapshot: string | undefined;
   let lastCatalogue: string | undefined;
   let version = 0;
+  const wal = followWal(client);
+  /** The mirror has every change that the log has before this position. */
+  let position: number | undefined;
+  const largeFiles = () =>
+    tables.flatMap(({ name, file, isLogged }) => (isLogged && mirror.rowsOf(name).size >= LARGE_ROWS ? file : []));
   const mirrored = ({ key }: Table, id: string): string => (key === null ? KEYLESS + id : id);
   const overAll = (select: (table: Table) => string): string =>
     tables.map((table, place) => `select ${place} as place, ${select(table)}`).join(' union all ');
@@ -94,15 +104,23 @@ export function followTables(
   }
 
   async function readRows(): Promise<void> {
+    const large = largeFiles();
+    const unchanged = position && large.length > 0 ? await wal.unchangedSince(position, large) : [];
     const text = overAll(
       (table) => `count(*)::int as count, txid_snapshot_xmin(txid_current_snapshot()) % 4294967296 as horizon,
         json_agg(array[id, content])
-          filter (where age(writer) <= (select coalesce(age($1::xid), 2147483647))) as changed from ${rowsOf(table)}`,
+          filter (where age(writer) <= (select coalesce(age($1::xid), 2147483647))) as changed from ${rowsOf(table)}
+        where ${table.file} <> all($2::int8[])`,
     );
     // Planning takes most of the time. A pooler would hand a named statement on to its next client.
-    const { rows } = await client.query({ text, values: [horizon], ...(isDirect && { name: `rows ${version}` }) });
+    const { rows } = await client.query({
+      text,
+      values: [horizon, unchanged],
+      ...(isDirect && { name: `rows ${version}` }),
+    });
     for (const row of rows) {
       const table = tables[row.place]!;
+      if (unchanged.includes(table.file)) continue;
       for (const [id, json] of row.changed ?? []) mirror.set(table.name, mirrored(table, id), json);
       await removeDeleted(table, row.count);
     }
@@ -116,6 +134,7 @@ export function followTables(
       // Every commit of a write changes the snapshot.
       const [{ snapshot }] = (await client.query('select txid_current_snapshot()::text as snapshot')).rows;
       if (snapshot === lastSnapshot) return false;
+      const settled = largeFiles().length > 0 ? await wal.settledPosition() : undefined;
       await inTransaction(
         client,
         isExact ? `${BEGIN}; set local lock_timeout = '${LOCK_TIMEOUT_SECONDS}s'` : BEGIN,
@@ -124,7 +143,7 @@ export function followTables(
           if (tables.length > 0) await readRows();
         },
       );
-      lastSnapshot = snapshot;
+      [lastSnapshot, position] = [snapshot, settled ?? position];
       return true;
     },
   };

@@ -36,6 +36,9 @@ export interface StoreOptions {
   isIgnored(table: string): boolean;
 }
 
+/** A smaller table is scanned sooner than the server's log can show that it has not changed. */
+export const LARGE_ROWS = 5_000;
+
 export const QUERY_TIMEOUT_MS = 30_000;
 
 /** Begins the key of a row whose table has no primary key. */

@@ -61,9 +61,11 @@ export const startRedis = (): Promise<Server> =>
 export const startMariadb = (): Promise<Server> =>
   start(/ready for connections/, 'SIGKILL', (port, place) => {
     const common = `--no-defaults --datadir=${place}/data --tmpdir=${place} --innodb-log-file-size=16M --skip-name-resolve`;
+    const logged =
+      '--log-bin=binlog --binlog-format=row --log-bin-trust-function-creators --innodb-monitor-enable=trx_rw_commits';
     return [
       `mariadb-install-db ${common} --auth-root-authentication-method=normal`,
-      `${mariadbd} ${common} --bind-address=${host} --port=${port} --socket= --skip-ssl --max-allowed-packet=64M`,
+      `${mariadbd} ${common} --bind-address=${host} --port=${port} --socket= --skip-ssl --max-allowed-packet=64M ${logged}`,
     ];
   });
 
