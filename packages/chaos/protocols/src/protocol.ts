@@ -9,6 +9,8 @@ export interface Traits {
   readonly effect: 'stores' | 'sends';
   /** Beside another store, it mostly holds copies, locks and queues. */
   readonly usuallyCaches: boolean;
+  /** It has no locking reads, no foreign keys and no serializable transactions. */
+  readonly storesDocuments?: true;
   /** It passes messages on at least once, so only the work of their consumers shows an effect. */
   readonly isBroker?: true;
 }

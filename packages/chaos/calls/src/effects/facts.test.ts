@@ -1,4 +1,4 @@
-import { randomUUID } from 'node:crypto';
+import { randomBytes, randomUUID } from 'node:crypto';
 import { expect, test } from 'vitest';
 import type { Change } from '../state/stores.ts';
 import { names, word } from '../testing/shorthand.ts';
@@ -20,6 +20,7 @@ const change = (table: string, id: unknown, after: object, before?: object): Cha
 
 test.each([
   ['a UUID', () => randomUUID(), []],
+  ['an ObjectId', () => randomBytes(12).toString('hex'), []],
   ['a number under a foreign key', () => ++serial, declared],
 ])('%s is compared by the new row that it refers to', (_, newId, foreignKeys) => {
   function run(live: 'a' | 'b') {
@@ -34,4 +35,8 @@ test.each([
 
   expect(against('b')).toEqual([]);
   expect(against('a')).toMatchObject([{ expected: 'live = <id of versions B>', found: 'live = <id of versions A>' }]);
+});
+
+test('the version key of Mongoose is no effect', () => {
+  expect(new Masks().linesOf(factsOf([change('pages', 1, { __v: 2 }, { __v: 1 })], names))).toEqual([]);
 });

@@ -109,6 +109,8 @@ export interface PrepareRequest {
   readonly runId?: string;
   /** How long that run means to do harm: for a target that fits its settings to it. Absent in simulation. */
   readonly harmMs?: number | undefined;
+  /** The experiment holds and fails single calls, and reads the stores after each case. */
+  readonly tapsCalls?: boolean | undefined;
   /** Runs a one-off command on this machine, with logs under `name`. Rejects unless it succeeds. Absent unless nodes are processes. */
   readonly run?: (job: {
     readonly name: string;

@@ -55,7 +55,8 @@ export async function openInfrastructure(
 
   const { linkAddress, hostOf } = network;
   const run = jobRunner(runtime, net, request.signal);
-  const prepared = await target.prepare({ size, seed, directory, linkAddress, hostOf, runId, harmMs, run });
+  const { tapsCalls } = request;
+  const prepared = await target.prepare({ size, seed, directory, linkAddress, hostOf, runId, harmMs, tapsCalls, run });
   closing.add("the target's connections", async () => prepared.close?.());
   const slots = await Promise.all(
     nodes.map(async (node) => {

@@ -5,7 +5,7 @@ import { isRequest } from './messages.ts';
 
 export const mongodb: Protocol = {
   title: 'MongoDB',
-  traits: { hasTransactions: true, effect: 'stores', usuallyCaches: false },
+  traits: { hasTransactions: true, effect: 'stores', usuallyCaches: false, storesDocuments: true },
   schemes: { mongodb: {} },
   port: 27_017,
   speaksFirst: 'caller',

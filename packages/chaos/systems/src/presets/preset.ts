@@ -20,6 +20,8 @@ export interface Preset {
   url(port: number): string;
   /** Whether its folder holds all data after a graceful stop, and serves at another port. Default: no. */
   isCopyable?(settings: ServerSettings): boolean;
+  /** Defaults that make readings of its data quicker. Other experiments go without, since a log changes how a server fails. */
+  settingsForReader?(): ServerSettings;
   /** Fills an empty data directory. */
   initialize?(place: NodePlace, run: NonNullable<PrepareRequest['run']>, settings: ServerSettings): Promise<void>;
   command(place: NodePlace, settings: ServerSettings): Command;

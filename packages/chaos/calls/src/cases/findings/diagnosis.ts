@@ -104,7 +104,11 @@ function cureOfRace(sighting: Sighting): Partial<Diagnosis> {
   if (traits?.effect === 'sends')
     return { cure: 'Claim the work with a conditional write before this call, or send an idempotency key with it.' };
   if (isOrphaned(sighting))
-    return { cure: 'Add a foreign key, so that the database refuses or deletes a row whose parent is gone.' };
+    return {
+      cure: traits?.storesDocuments
+        ? 'Write to the parent in the transaction that adds its child, so that the two requests conflict.'
+        : 'Add a foreign key, so that the database refuses or deletes a row whose parent is gone.',
+    };
   if (sighting.steps.some(({ call }) => call?.isOfJob && writesAny(call, damage)) && !isDoubled(sighting))
     return {
       cure: 'A job and a request may both change this row. Put the expected state into the condition of each write, and act on the number of rows affected.',
@@ -116,6 +120,13 @@ function cureOfRace(sighting: Sighting): Partial<Diagnosis> {
       call.isEmpty &&
       damage.some(({ kind, table }) => kind === 'extra' && isAmong(table, call.touches)),
   );
+  if (traits?.storesDocuments)
+    return {
+      cure:
+        isOfNewRows || hasFoundNothing
+          ? 'Neither request sees the new document of the other. Add a unique index, and handle its conflict.'
+          : 'Change the document in one update, as with $inc, or put its old value into the filter and act on matchedCount.',
+    };
   if (!isOfNewRows && !hasFoundNothing) return {};
   return {
     cure: `Neither request sees the new row of the other. Add a unique constraint and ${alarm.rule === 'both-accepted' ? 'refuse on' : 'handle'} its conflict, or use SERIALIZABLE.`,

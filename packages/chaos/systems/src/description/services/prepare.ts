@@ -54,7 +54,7 @@ export const MOST_PRINTED = 65_536;
 /** Creates the data of the presets, and gives each node a command in which the other services have the addresses of its links. */
 export async function prepareServices(
   deployment: Deployment,
-  { run, linkAddress }: PrepareRequest,
+  { run, linkAddress, tapsCalls }: PrepareRequest,
 ): Promise<PreparedTarget> {
   if (run === undefined || linkAddress === undefined) throw new Error('Services need --env processes or namespaces');
   const { description, services, directory, copy, trafficPort } = deployment;
@@ -102,8 +102,9 @@ export async function prepareServices(
     if ('url' in service) return { executable: '', arguments: [], environment: {} };
     const startsWithinMs = startTimeoutOf(service, description);
     if ('preset' in service) {
-      const { command, stopSignal } = presets[service.preset];
-      return { ...command(place, service.settings), stopSignal, startsWithinMs };
+      const { command, stopSignal, settingsForReader } = presets[service.preset];
+      const settings = { ...(tapsCalls && settingsForReader?.()), ...service.settings };
+      return { ...command(place, settings), stopSignal, startsWithinMs };
     }
     const role = services?.find(({ name }) => name === place.service)?.role;
     const isWorker = role === 'worker' && service.ready === undefined;

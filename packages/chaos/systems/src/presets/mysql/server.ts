@@ -30,6 +30,16 @@ const sizes = (): ServerSettings => ({
 const ofMariadb = { ssl: false, character_set_server: 'utf8mb4' };
 const ofMysql = { tls_version: '', auto_generate_certs: false, loose_mysqlx: 'OFF', performance_schema: false };
 
+export const settingsForReader = (): ServerSettings =>
+  isMariadb()
+    ? {
+        log_bin: 'binlog',
+        binlog_format: 'row',
+        log_bin_trust_function_creators: true,
+        innodb_monitor_enable: 'trx_rw_commits',
+      }
+    : {};
+
 /** With --env namespaces, callers have addresses of their own. */
 const initFile = `CREATE DATABASE IF NOT EXISTS app;
 CREATE USER IF NOT EXISTS root@'%';

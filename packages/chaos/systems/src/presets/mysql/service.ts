@@ -1,5 +1,5 @@
 import type { Preset } from '../preset.ts';
-import { initialize, program, serverCommand } from './server.ts';
+import { initialize, program, serverCommand, settingsForReader } from './server.ts';
 
 const packet = (sequence: number, payload: string): string =>
   `${String.fromCharCode(payload.length, 0, 0, sequence)}${payload}`;
@@ -18,6 +18,7 @@ export const mysql: Preset = {
   ping: { request: Buffer.from(loginAndQuit, 'latin1'), whyNotReady: () => null },
   url: (port) => `mysql://root@127.0.0.1:${port}/app`,
   isCopyable: () => true,
+  settingsForReader,
   initialize: ({ data }, run) => initialize(data, (command) => run({ name: 'initdb', command, withinMs: 120_000 })),
   command: ({ data, port }, settings) => serverCommand(data, port(), settings),
 };
