@@ -37,6 +37,6 @@ app.post('/products/:id/deliveries', async ({ params }, response) => {
   response.status(204).end();
 });
 
-await mongoose.connect(MONGODB_URL, { serverSelectionTimeoutMS: 2_000 });
+await mongoose.connect(MONGODB_URL);
 await Promise.all([Product.init(), Order.init()]);
 app.listen(PORT, process.env.HOST ?? '127.0.0.1');

@@ -27,12 +27,11 @@ export interface Transaction {
   hasUncommitted: boolean;
   isOpen: boolean;
   last?: TracedCall | undefined;
-  /** All connections of its caller at the time of its last command. */
-  connections: readonly TappedConnection[];
+  /** The connection of its last command. */
+  connection: TappedConnection;
 }
 
-const isAbandoned = ({ isOpen, connections }: Transaction): boolean =>
-  isOpen && connections.every(({ isStopped }) => isStopped);
+const isAbandoned = ({ isOpen, connection }: Transaction): boolean => isOpen && connection.isStopped;
 
 const byTap = new WeakMap<object, Map<string, Sessions>>();
 let transactions = 0;
@@ -44,16 +43,14 @@ export class Sessions {
   /** The last one of each session. It stays after its end, since a driver may repeat the commit. */
   readonly #transactions = new Map<string, Transaction>();
   readonly #failedWrites = new Map<string, number>();
-  #connections: readonly TappedConnection[] = [];
 
   static join(tap: TappedConnection): Sessions {
     const servers = byTap.get(tap.scope) ?? new Map<string, Sessions>();
     const sessions = servers.get(tap.link.to) ?? new Sessions();
     byTap.set(tap.scope, servers.set(tap.link.to, sessions));
-    sessions.#connections = [...sessions.#connections.filter(({ isStopped }) => !isStopped), tap];
     tap.transactions = () =>
-      [...sessions.#transactions.values()].flatMap(({ isOpen, last, connections }) =>
-        isOpen && last && connections.find(({ isStopped }) => !isStopped) === tap ? last : [],
+      [...sessions.#transactions.values()].flatMap(({ isOpen, last, connection }) =>
+        isOpen && last && connection === tap && !tap.isStopped ? last : [],
       );
     return sessions;
   }
@@ -64,23 +61,22 @@ export class Sessions {
   }
 
   /** Follows a command, and returns its transaction. */
-  enter(command: Document, caller: string): Transaction | undefined {
+  enter(command: Document, connection: TappedConnection): Transaction | undefined {
     const [session, txnNumber] = [sessionOf(command), numberIn(command.txnNumber)];
     // The server aborts a transaction whose session ends, or goes on to a higher number.
     const ended = [command.endSessions ?? []].flat().map((lsid) => sessionOf({ lsid }));
     for (const one of isRetryable(command) ? [session] : ended) this.#transactions.delete(one);
     if (!isOfTransaction(command)) return undefined;
-    const connections = this.#connections.filter(({ link }) => link.from === caller);
     const known = this.#transactions.get(session);
-    if (known?.txnNumber === txnNumber) return Object.assign(known, { connections });
+    if (known?.txnNumber === txnNumber) return Object.assign(known, { connection });
     const empty = { changes: [], writes: [], hasUncommitted: false, isOpen: true };
-    const begun = { id: -++transactions, txnNumber, abort: abortOf(command), connections, ...empty };
+    const begun = { id: -++transactions, txnNumber, abort: abortOf(command), connection, ...empty };
     remember(this.#transactions, session, begun);
     return begun;
   }
 
   /**
-   * The commands that end the transactions of callers that have lost all connections. The server would do that only after
+   * The commands that end the transactions whose last connection has broken. The server would do that only after
    * a minute, and each case would have to wait so long for their locks.
    */
   takeAborts(): readonly Document[] {

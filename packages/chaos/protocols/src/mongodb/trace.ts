@@ -16,7 +16,7 @@ export function mongodbTrace(session: Session, tap: TappedConnection) {
   const sessions = Sessions.join(tap);
 
   function follow(call: OpenCall, head: Head, command: Document): OnReply {
-    const transaction = sessions.enter(command, tap.link.from);
+    const transaction = sessions.enter(command, tap);
     const described = describeCommand(command, sessions.tailing.has(command.getMore));
     const { kind, isBlocking } = described.description;
     // A connection that sends more than housekeeping has logged in.
@@ -29,7 +29,9 @@ export function mongodbTrace(session: Session, tap: TappedConnection) {
     const description = transaction
       ? within(transaction, described)
       : { ...described.description, isInTransaction: false };
-    session.describe(call, () => description, { fail: head.isLegacy ? undefined : fail });
+    session.describe(call, () => ({ ...description, ...(head.hasMore && { isOneWay: true, cannotFail: true }) }), {
+      fail: head.isLegacy ? undefined : fail,
+    });
     const trace = call.trace!;
     if (isFailedRetry) trace.fails = true;
     else if (trace.fails) sessions.failRetryOf(command);
