@@ -1,14 +1,15 @@
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { findProgram } from '@qflow/host';
 import { beforeAll, describe, expect, test, vi } from 'vitest';
 import { needs } from '../support/needs.ts';
 import { causesOf, project } from './run.ts';
 
 vi.setConfig({ testTimeout: 900_000, hookTimeout: 900_000 });
 
-const hasMongodb = spawnSync('mongod', ['--version']).status === 0;
+const hasMongodb = findProgram('mongod', process.env.PATH) !== undefined;
 
 describe('a shop on Mongoose', needs(hasMongodb, 'MongoDB: the package "mongodb" of conda-forge'), () => {
   let cwd: string;
