@@ -40,3 +40,14 @@ test.each([
 test('the version key of Mongoose is no effect', () => {
   expect(new Masks().linesOf(factsOf([change('pages', 1, { __v: 2 }, { __v: 1 })], names))).toEqual([]);
 });
+
+test('generated keys of an object are hidden, and their values and its steady keys are compared', () => {
+  const run = (id: string, mayWrite = true, steady = 'admin') =>
+    factsOf([change('users', id, { rights: { [steady]: 1, [id]: { [`${id}x`]: { mayWrite } } } })], names);
+  const masks = new Masks();
+  masks.learn([run('qmqi'), run('xHBA')]);
+  const differs = (...given: Parameters<typeof run>) =>
+    differencesOf(compare(masks.linesOf(run('qmqi')), masks.linesOf(run(...given)))).length > 0;
+
+  expect([differs('NqyD'), differs('NqyD', false), differs('NqyD', true, 'guest')]).toEqual([false, true, true]);
+});

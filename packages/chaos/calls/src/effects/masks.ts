@@ -1,6 +1,7 @@
 import { type Fact, groupsOf, nameOfFact, STATUS, STEP } from './facts.ts';
 import { labelsIn } from './fields.ts';
 import { spelt } from './generated.ts';
+import { GeneratedKeys } from './generated-keys.ts';
 import { isListed } from './names.ts';
 
 /** A fact without the parts that vary. Two runs have had the same effect if their lines have the same texts. */
@@ -55,6 +56,7 @@ export class Masks {
   version = 0;
   readonly #ignored: readonly string[];
   #unsteadyFields: RegExp | undefined;
+  readonly #keys = new GeneratedKeys();
   readonly #levels = new Map<string, Mask>();
   readonly #unsteady = new Map<string, Fact>();
 
@@ -76,8 +78,10 @@ export class Masks {
     );
   }
 
-  /** @param runs the facts of runs that sent the same requests */
-  learn(runs: readonly (readonly Fact[])[]): void {
+  /** @param samples the facts of runs that sent the same requests */
+  learn(samples: readonly (readonly Fact[])[]): void {
+    while (this.#keys.learn(samples)) this.version += 1;
+    const runs = samples.map((facts) => facts.map(this.#keys.hide));
     for (const facts of groupsOf(runs.flat(), nameOfFact)) {
       const sample = facts[0]!;
       const own = new Set(facts);
@@ -113,7 +117,7 @@ export class Masks {
   }
 
   linesOf(facts: readonly Fact[]): readonly Line[] {
-    return facts.flatMap((fact) => {
+    return facts.map(this.#keys.hide).flatMap((fact) => {
       const name = nameOfFact(fact);
       const rows = fact.kind === 'shared' ? nameOfFact({ ...fact, kind: 'added' }) : name;
       if (this.#unsteady.has(rows) || fact.isOfQueueLibrary || isListed(this.#ignored, fact)) return [];
