@@ -10,11 +10,18 @@ const operations = {
 test.each([
   ['early-ack', 'fail'],
   ['', 'pass'],
-])('a consumer with the bug "%s" gets the verdict %s', async (bug, verdict) => {
-  const { run, results, write } = workspace('application');
-  write('.env', `BUG=${bug}\nROOT=${root}\n`);
-  const { output } = await run({ target: { compose: 'rabbitmq.yaml', entry: 'web:3000', operations } }, 'calls/credit');
+])(
+  'a consumer with the bug "%s" gets the verdict %s',
+  async (bug, verdict) => {
+    const { run, results, write } = workspace('application');
+    write('.env', `BUG=${bug}\nROOT=${root}\n`);
+    const { output } = await run(
+      { target: { compose: 'rabbitmq.yaml', entry: 'web:3000', operations } },
+      'calls/credit',
+    );
 
-  expect(results(), output).toMatchObject([{ verdict }]);
-  expect(output.includes('its job never')).toBe(verdict === 'fail');
-}, 600_000);
+    expect(results(), output).toMatchObject([{ verdict }]);
+    expect(output.includes('its job never')).toBe(verdict === 'fail');
+  },
+  600_000,
+);
