@@ -19,7 +19,7 @@ describe('actors', withPostgres, () => {
     [
       'cancellation',
       'races/act',
-      'no-serial-order: gifts, wallets',
+      'no-serial-order: gifts',
       written('', { cancel: { write: 'POST /gifts/{act.id}/cancel', refused: 409 } }),
     ],
     ['locks', 'races/act', 'error-in-race: wallets', written('/{payee.id}', { payee: 'POST /wallets' })],

@@ -71,7 +71,9 @@ async function replayOf(
   if (refused !== undefined) throw new Untested({ cause: 'dependency-differs', subject: refused.shape });
   if (kind !== 'accepted' || status !== write.response.status)
     throw new Untested({ cause: 'status-differs', response: String(outcome.exchange?.response) });
-  const keys = (await harness.stores.changes()).flatMap(({ key, before }) => (before ? [] : (key.match(/\d+/g) ?? [])));
+  const keys = (await harness.stores.changes()).flatMap(({ key, before }) =>
+    before ? [] : (key.match(/(?<![\da-z])\d+(?![\da-z])/g) ?? []),
+  );
   const facts = await (reads ? execution.observe() : execution.observeStores());
   const to = [...(await timeline.sequences())];
   return {
