@@ -99,7 +99,7 @@ export class Recorder {
     this.#respondedAtNs = 0;
     const beganMs = this.nowMs;
     const open = () => this.reading.open.map((call) => this.#pointOf(call));
-    const sorted = () => sortIdleCalls(this.trace, open(), beganMs + IDLE_MS.least / 2);
+    let repeated: readonly Point[] = [];
     const workers = this.#services.filter(
       ({ role, isTool, calls = [] }) => role === 'worker' && !isTool && calls.length > 0,
     );
@@ -107,7 +107,8 @@ export class Recorder {
       () => {
         const calls = [...this.trace, ...this.reading.open];
         const areSeen = workers.every(({ nodes }) => calls.some(({ from }) => nodes.includes(from)));
-        const { single } = sorted();
+        const { single, ...sorted } = sortIdleCalls(this.trace, open(), beganMs + IDLE_MS.least / 2, this.nowMs);
+        repeated = sorted.repeated;
         if (single !== undefined) return this.nowMs - single.startNs / 1e6 > IDLE_MS.withoutPolls;
         return this.nowMs - beganMs > (areSeen || leastMs > IDLE_MS.least ? leastMs : IDLE_MS.withoutPolls);
       },
@@ -123,7 +124,7 @@ export class Recorder {
       this.forgetDurableCalls();
       this.background.forgetStrays();
     }
-    this.background.learn(sorted().repeated, [...this.trace, ...open()], this.nowMs);
+    this.background.learn(repeated, [...this.trace, ...open()], this.nowMs);
   }
 
   /** Starts a new trace, with a trap at one of its calls or without any. */
