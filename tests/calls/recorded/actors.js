@@ -19,8 +19,9 @@ await pool.query(`
 
 const give = (wallet) => one('insert into gifts (wallet) values ($1) returning id', wallet);
 
-async function pay({ id }, isChecked = !BUG) {
+async function pay({ id }, isChecked = !BUG, worksMs = 0) {
   if (!(await one(`select from gifts where id = $1 and state = 'open'`, id))) return;
+  await sleep(worksMs);
   await one(
     `with gift as (update gifts set state = 'paid' where id = $1 ${isChecked ? `and state = 'open'` : ''} returning wallet)
      update wallets set cents = cents + 5 from gift where id = wallet`,
@@ -64,9 +65,7 @@ const kinds = {
   },
   cancellation: () => async (wallet) => {
     const gift = await give(wallet);
-    sleep(100)
-      .then(() => pay(gift))
-      .catch(log);
+    pay(gift, !BUG, 100).catch(log);
     return gift;
   },
   locks: () => async (from, to) => {

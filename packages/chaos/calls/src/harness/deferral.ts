@@ -101,9 +101,10 @@ export class Deferral {
     if (quietMs !== undefined) await this.#recorder.rest(quietMs);
   }
 
-  async #park({ tookMs, quietMs }: Profile): Promise<boolean> {
+  async #park({ tookMs, quietMs, poll }: Profile): Promise<boolean> {
     const recorder = this.#recorder;
-    const isParked = (await recorder.until(() => recorder.trapped, 2 * tookMs + quietMs + LATE_MS)) && this.isActive;
+    const dueMs = Math.max(quietMs, poll === undefined ? 0 : recorder.background.periodMs([poll]));
+    const isParked = (await recorder.until(() => recorder.trapped, 2 * tookMs + dueMs + LATE_MS)) && this.isActive;
     if (isParked) await recorder.tap.park?.(true);
     await recorder.tap.release('deliver');
     return isParked && recorder.tap.park !== undefined;

@@ -12,12 +12,13 @@ import {
   WITHIN_MS,
 } from '@qflow/systems';
 import { Times } from '../effects/generated.ts';
-import { brief, countOf, isSame, keyOf, type Point } from '../trace/point.ts';
+import { brief, countOf, isSame, type Point } from '../trace/point.ts';
 import type { Recorder } from '../trace/recorder.ts';
 import { sees, type Timer } from '../trace/timers.ts';
 import { type Deferral, type Gate, gatesOf } from './deferral.ts';
 import { ForeignReads } from './foreign-reads.ts';
 import { causedIn, isJob, type Observation, type Profile, profileWithJobs, QUIET_MS } from './profile.ts';
+import { learnQuickJobs } from './quick-jobs.ts';
 import type { Operation } from './recorded.ts';
 import { Words } from './words.ts';
 
@@ -52,7 +53,7 @@ export class Requester {
   firstSentMs = Number.POSITIVE_INFINITY;
   readonly foreignReads = new ForeignReads();
   /** By their first call: the timers whose next tick finishes a request, although no call shows that. */
-  readonly awaitedTimers = new Map<Point, Timer>();
+  readonly #awaitedTimers = new Map<Point, Timer>();
   readonly #deferral: Deferral;
   readonly #run: WorkloadRun;
   readonly #application: Application;
@@ -108,6 +109,13 @@ export class Requester {
 
   precedesJob({ name }: ItemOperation): boolean {
     return this.#gates.has(name);
+  }
+
+  /** @param poll the call with which the timer finds the work of this operation */
+  async awaitTimer(operation: Operation, timer: Timer, poll: Point): Promise<void> {
+    const profile = await this.profileOf(operation);
+    this.#awaitedTimers.set(timer.calls[0]!, timer);
+    if (profile.jobs.length === 0) this.#profiles.set(operation, { ...profile, poll });
   }
 
   /** A timer that was found late may give an operation a job. */
@@ -186,7 +194,7 @@ export class Requester {
   async rest(replies: readonly Reply[], isPlain = false): Promise<void> {
     const recorder = this.#recorder;
     await this.#untilJobsEnd(replies, isPlain);
-    for (const timer of this.#deferral.isActive ? [] : this.awaitedTimers.values()) {
+    for (const timer of this.#deferral.isActive ? [] : this.#awaitedTimers.values()) {
       const last = recorder.trace.findLast((call) => call.isDurable && timer.calls.some((poll) => sees(poll, call)));
       if (last !== undefined) await recorder.untilTick(timer, last.endNs! / 1e6);
     }
@@ -275,14 +283,19 @@ export class Requester {
   async #learn(operation: Operation): Promise<Profile> {
     const recorder = this.#recorder;
     const listensMs = operation.recorded?.listensMs ?? this.listensMs;
+    const { size } = recorder.background.shared.keys;
     const first = served(await this.#observeFirst(operation, listensMs));
+    if (recorder.background.shared.keys.size > size) return this.#learn(operation);
     const isLate = first.reply.kind === 'accepted' && (await this.untilPromised(first.reply.use));
     const lateMs = isLate ? 1.5 * (recorder.nowMs - first.respondedMs) : 0;
     if (!isLate && !first.calls.some(isJob)) {
       const isWatched = !operation.recorded && recorder.background.mayLeaveWork(first.calls);
       return { ...first, callsOfJobs: [], jobs: [], quietMs: isWatched ? QUIET_MS.withJobs : QUIET_MS.withoutJobs };
     }
-    await this.#learnWorker(operation, profileWithJobs([first], lateMs, recorder.background));
+    if (!this.precedesJob(operation))
+      await learnQuickJobs(recorder, this.#deferral, profileWithJobs([first], lateMs, recorder.background), () =>
+        this.#fresh(operation),
+      );
     const second = served(await this.#observe(operation, Math.max(listensMs, lateMs)));
     return profileWithJobs(isLate ? [second] : [first, second], lateMs, recorder.background);
   }
@@ -301,21 +314,6 @@ export class Requester {
     }
     this.#gates.delete(operation.name);
     return usual;
-  }
-
-  /** Time cannot tell a quick worker inside the server from the request, but a held delivery can. */
-  async #learnWorker(operation: Operation, profile: Profile): Promise<void> {
-    const recorder = this.#recorder;
-    const point = profile.callsOfJobs.find(
-      ({ isBlocking, from }) => isBlocking && recorder.serviceOf(from).role !== 'worker',
-    );
-    if (point === undefined || this.precedesJob(operation)) return;
-    const send = await this.#fresh(operation);
-    await this.#deferral.send({ point, action: 'hold' }, profile, send);
-    await recorder.rest(0);
-    const own = new Set(recorder.trace.map(keyOf));
-    await this.#deferral.finish();
-    for (const key of recorder.trace.map(keyOf)) if (!own.has(key)) recorder.ofWorkers.add(key);
   }
 
   async #observe(operation: Operation, listensMs: number): Promise<Observation> {

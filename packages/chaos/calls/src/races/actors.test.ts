@@ -15,6 +15,22 @@ const kinds: Record<string, readonly [Suite, rule: string, (bug: boolean) => Pro
     'no-serial-order',
     (bug) => cancellable(bug ? 'overwrites' : undefined),
   ],
+  'a job whose check precedes the response': [
+    'races',
+    'no-serial-order',
+    (bug) => ({
+      ...cancellable(undefined),
+      async spend({ db, id, later, sleep }) {
+        if (!(await db.update('cards', id, ({ status }) => !status && { status: 'queued' }))) return 409;
+        later(0, async (job) => {
+          if ((await job.select('cards', id))!.status !== 'queued') return;
+          await sleep(50);
+          await job.update('cards', id, ({ status }) => (bug || status === 'queued') && { status: 'done' });
+        });
+        return sleep(5).then(() => 200);
+      },
+    }),
+  ],
   'two jobs that lose an update': [
     'races',
     'no-serial-order',

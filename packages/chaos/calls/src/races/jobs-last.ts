@@ -23,7 +23,7 @@ export async function learnJobsLast(
   const { requester, processes } = harness;
   const { operation } = pair.requests[order[0]!]!;
   const profile = await requester.profileOf(operation);
-  if (profile.jobs.length === 0) return undefined;
+  if (profile.jobs.length === 0 && profile.poll === undefined) return undefined;
   const isOfWorker = ({ from }: Point): boolean => processes.workers.some(({ name }) => name === from);
   const gates = [
     proven.get(profile) ?? [],

@@ -37,7 +37,7 @@ export async function learnOrders(harness: Harness, pair: Pair, lanes: readonly 
   for (const reference of serial) {
     const { order } = reference;
     const jobs = callsOf(reference, order[0]).filter(({ isOfJob }) => isOfJob);
-    if (jobs.length === 0 || pair.requests[order[0]!]!.isRead) continue;
+    if (pair.requests[order[0]!]!.isRead) continue;
     const jobsLast = await learnJobsLast(harness, pair, order);
     if (jobsLast === undefined) undeferred.push(...jobs);
     else deferred.push(jobsLast);

@@ -36,8 +36,9 @@ export async function overlapsOf(context: Context): Promise<readonly Case[]> {
   const calls = [...(poll === undefined || own.some((call) => keyOf(call) === keyOf(poll)) ? [] : [poll]), ...own];
   const beside = calls.filter(({ dependency }) => dependency !== queue?.dependency);
   // After its last write a job is done, unless its queue still waits for a word.
-  const points = (beside.length > 0 ? beside : calls).filter((call) =>
-    calls.slice(calls.indexOf(call) + 1).some(({ isDurable }) => isDurable),
+  const points = (beside.length > 0 ? beside : calls).filter(
+    (call) =>
+      (call.isOfTimer && !call.isDurable) || calls.slice(calls.indexOf(call) + 1).some(({ isDurable }) => isDurable),
   );
   if (points.length === 0) return [];
   const ticksMs = poll === undefined ? 0 : 2 * harness.recorder.background.periodMs([poll]) + QUIET_MS.atFirst;
@@ -80,7 +81,12 @@ async function overlap({ harness, plain }: Context, profile: Profile, point: Poi
   const script = new Script(harness, execution.words).request(0, reply).calls(0).response(0, reply);
   const [heldAt, heldMs, { from }] = [recorder.trace.length, recorder.nowMs, recorder.trapped!];
   const work = keyOf(firstWorkOf(profile) ?? point);
-  const again = () => [...recorder.trace.slice(heldAt), ...recorder.pending].find((call) => keyOf(call) === work);
+  function again(): number | undefined {
+    const second = [...recorder.trace.slice(heldAt), ...recorder.pending].find((call) => keyOf(call) === work);
+    // The calls of a timer that works in every tick are in no trace.
+    const atMs = profile.jobs.length === 0 ? recorder.background.lastMsOf(point) : (second?.startNs ?? 0) / 1e6;
+    return atMs > recorder.trapped!.startNs / 1e6 ? atMs : undefined;
+  }
   const queue = profile.callsOfJobs.find(({ isBlocking, dependency }) => isBlocking && dependency !== point.dependency);
   if (queue !== undefined) {
     // A broker that counts acknowledgements takes its message back at once.
@@ -91,7 +97,9 @@ async function overlap({ harness, plain }: Context, profile: Profile, point: Poi
   }
   await recorder.until(again, heldMs + withinMs - recorder.nowMs, what);
   const second = again();
+  recorder.touch();
   const isDone = () =>
+    profile.jobs.length > 0 &&
     profile.jobs.every((job) => recorder.trace.slice(heldAt).some((call) => keyOf(call) === keyOf(job)));
   await script.hold(
     0,
@@ -104,7 +112,7 @@ async function overlap({ harness, plain }: Context, profile: Profile, point: Poi
   await execution.rest();
   // A worker may exit over the loss of its queue, and `calls` judges that.
   if (queue !== undefined) await harness.processes.newExits();
-  return { execution, steps: await script.calls(0).steps, againMs: second && second.startNs / 1e6 - heldMs };
+  return { execution, steps: await script.calls(0).steps, againMs: second && second - heldMs };
 }
 
 async function judged(

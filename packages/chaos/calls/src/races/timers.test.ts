@@ -97,3 +97,24 @@ test('a cursor that passes an uncommitted row fails', async () => {
 
   expect(rules).toContain('no-serial-order');
 });
+
+describe('a timer that reads and writes in every tick', () => {
+  const settling = (timer: typeof loop, clears: boolean): Program => ({
+    spend: async ({ db }) => void (await db.update('till', 1, ({ due = 0 }) => ({ due: due + 10 }))),
+    boot: timer(async (db) => {
+      const { due = 0 } = (await db.list('till'))[0] ?? {};
+      await db.update('till', 1, (now) => ({ paid: (now.paid ?? 0) + due, due: clears ? 0 : (now.due ?? 0) - due }));
+    }),
+  });
+
+  test.each([
+    ['fails where it clears more than it has read', settling(loop, true), 'no-serial-order'],
+    ['fails where its ticks overlap', settling(interval, true), 'overlapping-jobs'],
+  ])('%s', async (_, program, rule) => {
+    expect((await simulate('races', program)).rules).toContain(rule);
+  });
+
+  test('passes otherwise', async () => {
+    expect((await simulate('races', settling(loop, false))).rules).toEqual([]);
+  });
+});

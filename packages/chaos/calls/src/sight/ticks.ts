@@ -19,8 +19,8 @@ export async function observeTicks(harness: Harness, scenario: Scenario): Promis
       pathsThatDiffer(...pair).map((path) => `${(pair[0] ?? pair[1])!.name} ${path}`),
     );
   for (const timer of requester.precedesJob(operation) ? [] : recorder.timers) {
-    const looks = timer.calls.some((poll) => !poll.isEmpty && calls.some((call) => call.isDurable && sees(poll, call)));
-    if (!looks || !timer.calls.some(({ isDurable }) => isDurable)) continue;
+    const poll = timer.calls.find((one) => !one.isEmpty && calls.some((call) => call.isDurable && sees(one, call)));
+    if (poll === undefined || !timer.calls.some(({ isDurable }) => isDurable)) continue;
     const execution = await harness.begin(scenario);
     const afterTick = () => recorder.untilTick(timer).then(() => execution.observeStores());
     await recorder.untilTick(timer);
@@ -29,7 +29,7 @@ export async function observeTicks(harness: Harness, scenario: Scenario): Promis
     const [atOnce, first, second] = [await execution.observeStores(), await afterTick(), await afterTick()];
     const ofEachTick = changedIn(first, second);
     const isAwaited = changedIn(atOnce, first).some((field) => !ofEachTick.includes(field));
-    if (isAwaited) requester.awaitedTimers.set(timer.calls[0]!, timer);
+    if (isAwaited) await requester.awaitTimer(operation, timer, poll);
     harness.masks.learn([first, second]);
   }
 }

@@ -18,6 +18,7 @@ export interface Request {
   readonly data: Data;
   /** Starts a job inside the server. Its errors are dropped. */
   later(delayMs: number, job: (db: Session) => Promise<unknown>): void;
+  sleep(ms: number): Promise<void>;
   exit(): Promise<never>;
 }
 
@@ -217,6 +218,7 @@ export class SimulatedApplication {
       value,
       db: this.#connect(),
       data: this.#data,
+      sleep: this.time.sleep,
       later: (delayMs, job) => {
         const session = this.#connect();
         this.time

@@ -1,4 +1,5 @@
 import { hasData, isSameTable, keyOf, type Point } from './point.ts';
+import { SharedCalls } from './shared-calls.ts';
 import { longestGapMs, sees, type Timer, timersIn } from './timers.ts';
 
 const MOST_SHAPES = 5_000;
@@ -12,6 +13,7 @@ const noiseOf = (point: Point): string => `${keyOf(point)} ${point.isEmpty} ${po
 
 /** The calls that an application makes without any request: those of its timers, and the waits of its workers. */
 export class Background {
+  readonly shared = new SharedCalls();
   /** Calls with the kind of their result. So a poll counts only when it finds work. */
   readonly #noise = new Set<string>();
   readonly #periodsMs = new Map<string, number>();
@@ -31,6 +33,7 @@ export class Background {
   learn(repeated: readonly Point[], all: readonly Point[], nowMs: number): void {
     for (const key of new Set(repeated.map(keyOf))) {
       const same = repeated.filter((one) => keyOf(one) === key);
+      this.shared.watch(same);
       const empty = same.filter(({ isEmpty }) => isEmpty);
       for (const point of empty.length > 0 || same[0]!.isBlocking ? empty : same) {
         this.#noise.add(noiseOf(point));
@@ -50,6 +53,7 @@ export class Background {
     else if (!call.isEmpty) this.#timeouts.delete(linkOf(call));
     if (call.outcome !== 'ok' || !hasData(call) || call.isBlocking || this.#followsTimeout(call)) return;
     const key = keyOf(call);
+    if (this.isPoll(key) && !call.isPoll) return;
     const gapMs = call.startNs / 1e6 - this.lastMsOf({ ...call, isDurable: false });
     if (gapMs < this.shortestGapMsOf(call)) this.#shortestGapsMs.set(key, gapMs);
     if (this.#lastMs.size < MOST_SHAPES || call.isPoll)

@@ -37,8 +37,8 @@ export class Recorder {
   trapped: Point | undefined;
   readonly observed = new ObservedWrites();
   readonly background = new Background();
-  /** Calls of a worker inside the server, which may begin before the response. */
-  readonly ofWorkers = new Set<string>();
+  /** Calls that belong to a job once `after` was made, beyond the number that the request makes itself. */
+  readonly quickJobs = new Map<string, { readonly after: Point; readonly ofRequest: number }>();
   readonly filter = new CallFilter();
   onCall: (call: TracedCall) => void = () => undefined;
 
@@ -48,6 +48,7 @@ export class Recorder {
   readonly #occurrences = new Map<string, number>();
   readonly #durableCalls = new Map<string, Point>();
   #requests = 0;
+  #lastRequest = { fromNs: 0, toNs: 0 };
   #hasTrap = false;
   #activeAtMs = 0;
   #respondedAtNs = Number.POSITIVE_INFINITY;
@@ -170,13 +171,16 @@ export class Recorder {
 
   /** Calls belong to requests while any is under way. */
   async during<Result>(request: () => Promise<Result>): Promise<Result> {
-    this.#requests += 1;
+    if (this.#requests++ === 0) this.#lastRequest = { fromNs: this.nowMs * 1e6, toNs: Number.POSITIVE_INFINITY };
     this.#respondedAtNs = Number.POSITIVE_INFINITY;
     this.touch();
     try {
       return await request();
     } finally {
-      if (--this.#requests === 0) this.afterResponse();
+      if (--this.#requests === 0) {
+        this.afterResponse();
+        this.#lastRequest.toNs = this.#respondedAtNs;
+      }
       this.touch();
     }
   }
@@ -252,8 +256,9 @@ export class Recorder {
     for (const call of this.reading.ended) {
       this.onCall(call);
       const point = this.#pointOf(call);
+      if (!this.#hasTrap) this.background.shared.note(point, this.#isInRequest(call));
       this.background.note(point, point.isOfJob && !this.#hasTrap);
-      const isIdle = call.kind === 'housekeeping' || this.background.isNoise(point);
+      const isIdle = call.kind === 'housekeeping' || (point.isOfJob && this.background.isNoise(point));
       if (call.id === this.reading.trapped) this.trapped = point;
       else if (isIdle) continue;
       const kind = `${keyOf(point)} ${point.isOfJob}`;
@@ -273,16 +278,23 @@ export class Recorder {
     if (this.pending.length > 0) this.touch();
   }
 
+  #isInRequest({ from, startNs }: TracedCall): boolean {
+    return (
+      this.serviceOf(from).role !== 'worker' && startNs >= this.#lastRequest.fromNs && startNs <= this.#lastRequest.toNs
+    );
+  }
+
   #pointOf(call: TracedCall): Point {
     const { name: caller, role } = this.serviceOf(call.from);
     const dependency = this.serviceOf(call.to).name;
     const key = keyOf({ caller, dependency, shape: call.shape });
-    const isPoll = call.isBlocking || this.background.isPoll(key);
-    const isOfWorker =
-      role === 'worker' || (this.ofWorkers.has(key) && this.trace.some(({ isBlocking }) => isBlocking));
-    const isOfJob = isPoll || isOfWorker || call.startNs > this.#respondedAtNs;
-    const cause = isOfJob ? this.background.causeOf(call, this.trace) : undefined;
+    const isShared = this.background.shared.keys.has(key) && this.#isInRequest(call);
+    const isPoll = call.isBlocking || (this.background.isPoll(key) && !isShared);
     const occurrence = (this.#occurrences.get(key) ?? 0) + 1;
+    const quick = this.quickJobs.get(key);
+    const isQuick = quick !== undefined && occurrence > quick.ofRequest && this.#occurrences.has(keyOf(quick.after));
+    const isOfJob = isPoll || isQuick || role === 'worker' || call.startNs > this.#respondedAtNs;
+    const cause = isOfJob ? this.background.causeOf(call, this.trace) : undefined;
     return this.observed.correct({ caller, dependency, isPoll, isOfJob, cause, occurrence, ...call }, this.trace);
   }
 }

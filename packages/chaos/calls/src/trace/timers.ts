@@ -24,7 +24,7 @@ export const sees = (call: Point, { dependency, writes }: Point): boolean =>
 export const meets = (call: Point, others: readonly Point[]): boolean =>
   others.some((other) => sees(call, other) || sees(other, call));
 
-const gapsMsOf = (calls: readonly Point[]): readonly number[] =>
+export const gapsMsOf = (calls: readonly Point[]): readonly number[] =>
   calls.slice(1).map(({ startNs }, at) => (startNs - calls[at]!.startNs) / 1e6);
 
 export const longestGapMs = (calls: readonly Point[]): number => Math.max(0, ...gapsMsOf(calls));
