@@ -15,10 +15,10 @@ import { Times } from '../effects/generated.ts';
 import { brief, countOf, isSame, type Point } from '../trace/point.ts';
 import type { Recorder } from '../trace/recorder.ts';
 import { sees, type Timer } from '../trace/timers.ts';
-import { type Deferral, type Gate, gatesOf } from './deferral.ts';
+import type { Deferral, Gate } from './deferral.ts';
 import { ForeignReads } from './foreign-reads.ts';
-import { causedIn, isJob, type Observation, type Profile, profileWithJobs, QUIET_MS } from './profile.ts';
-import { learnQuickJobs } from './quick-jobs.ts';
+import { type Profile, QUIET_MS } from './profile.ts';
+import { isServed, Profiler } from './profiler.ts';
 import type { Operation } from './recorded.ts';
 import { Words } from './words.ts';
 
@@ -61,13 +61,13 @@ export class Requester {
   readonly #issued = new Set<string>();
   readonly #times = new Times();
   readonly #profiles = new Map<ItemOperation, Profile>();
-  /** Of each operation that works only while the job of the one before it waits, as a cancellation does. */
-  readonly #gates = new Map<string, Gate>();
+  readonly #profiler: Profiler;
   /** Deliveries that a consumer has never acknowledged. */
   #abandoned = 0;
 
   constructor(run: WorkloadRun, application: Application, recorder: Recorder, deferral: Deferral) {
     this.#deferral = deferral;
+    this.#profiler = new Profiler(this, recorder, deferral);
     this.servers = serversOf(run.cluster).slice(0, 2);
     this.withinMs = application.requests.promises?.within ?? WITHIN_MS;
     this.#run = run;
@@ -108,7 +108,7 @@ export class Requester {
   }
 
   precedesJob({ name }: ItemOperation): boolean {
-    return this.#gates.has(name);
+    return this.#profiler.gates.has(name);
   }
 
   /** @param poll the call with which the timer finds the work of this operation */
@@ -158,7 +158,7 @@ export class Requester {
     await this.#deferral.finish();
     for (const operation of operations.slice(uses.length)) {
       const follower = operations[uses.length + 1] ?? next;
-      const gate = follower?.chain.at(-2) === operation.name ? this.#gates.get(follower.name) : undefined;
+      const gate = follower?.chain.at(-2) === operation.name ? this.#profiler.gates.get(follower.name) : undefined;
       const reply = await this.#write(
         operation,
         words,
@@ -262,7 +262,11 @@ export class Requester {
   async profileOf(operation: Operation): Promise<Profile> {
     const { original } = operation;
     const profile =
-      this.#profiles.get(operation) ?? (await (original ? this.profileOf(original) : this.#learn(operation)));
+      this.#profiles.get(operation) ??
+      (await (original
+        ? this.profileOf(original)
+        : this.#profiler.learn(operation, ancestorsOf(this.#application, operation).at(-1))));
+    if (!isServed(profile)) throw new NotServed(profile.reply);
     this.#profiles.set(operation, profile);
     return profile;
   }
@@ -280,60 +284,8 @@ export class Requester {
     this.#abandoned = count();
   }
 
-  async #learn(operation: Operation): Promise<Profile> {
-    const recorder = this.#recorder;
-    const listensMs = operation.recorded?.listensMs ?? this.listensMs;
-    const { size } = recorder.background.shared.keys;
-    const first = served(await this.#observeFirst(operation, listensMs));
-    if (recorder.background.shared.keys.size > size) return this.#learn(operation);
-    const isLate = first.reply.kind === 'accepted' && (await this.untilPromised(first.reply.use));
-    const lateMs = isLate ? 1.5 * (recorder.nowMs - first.respondedMs) : 0;
-    if (!isLate && !first.calls.some(isJob)) {
-      const isWatched = !operation.recorded && recorder.background.mayLeaveWork(first.calls);
-      return { ...first, callsOfJobs: [], jobs: [], quietMs: isWatched ? QUIET_MS.withJobs : QUIET_MS.withoutJobs };
-    }
-    if (!this.precedesJob(operation))
-      await learnQuickJobs(recorder, this.#deferral, profileWithJobs([first], lateMs, recorder.background), () =>
-        this.#fresh(operation),
-      );
-    const second = served(await this.#observe(operation, Math.max(listensMs, lateMs)));
-    return profileWithJobs(isLate ? [second] : [first, second], lateMs, recorder.background);
-  }
-
-  /** An operation that does nothing after the job of the one before it is tried again, while that job waits. */
-  async #observeFirst(operation: Operation, listensMs: number): Promise<Observation> {
-    const works = ({ reply, calls }: Observation): boolean =>
-      reply.kind === 'accepted' && calls.some(({ isDurable }) => isDurable);
-    const usual = await this.#observe(operation, listensMs);
-    const parent = ancestorsOf(this.#application, operation).at(-1);
-    if (works(usual) || parent === undefined || this.precedesJob(operation)) return usual;
-    for (const gate of gatesOf(await this.profileOf(parent))) {
-      this.#gates.set(operation.name, gate);
-      const early = await this.#observe(operation, listensMs);
-      if (works(early) && this.#deferral.isActive) return early;
-    }
-    this.#gates.delete(operation.name);
-    return usual;
-  }
-
-  async #observe(operation: Operation, listensMs: number): Promise<Observation> {
-    const recorder = this.#recorder;
-    const send = await this.#fresh(operation);
-    const sentMs = recorder.nowMs;
-    const reply = await send();
-    const respondedMs = recorder.nowMs;
-    await (reply.kind === 'accepted' && operation.recorded?.listensMs === undefined
-      ? this.listen(listensMs)
-      : recorder.rest(Math.min(listensMs, QUIET_MS.atFirst)));
-    // An unacknowledged message explains any silence.
-    const calls = recorder.trace.some(({ isBlocking }) => isBlocking)
-      ? [...recorder.trace]
-      : causedIn(recorder.trace, respondedMs, listensMs + QUIET_MS.withJobs);
-    return { reply, calls, tookMs: respondedMs - sentMs, respondedMs };
-  }
-
   /** Makes an item, and gives the function that sends the operation for it. */
-  async #fresh(operation: Operation): Promise<() => Promise<Reply>> {
+  async fresh(operation: Operation): Promise<() => Promise<Reply>> {
     const words = this.newWords();
     const uses = await this.prepare(ancestorsOf(this.#application, operation), words, undefined, operation);
     await operation.recorded?.rewind();
@@ -357,11 +309,4 @@ export class Requester {
 function newUse(operation: ItemOperation, words: Words, after: Use | undefined, label: string): Use {
   const key = words.key(label);
   return useOf(operation, key, words.value(key, label), after);
-}
-
-/** @throws NotServed */
-function served(observation: Observation): Observation {
-  const { reply } = observation;
-  if (reply.kind !== 'accepted' && reply.kind !== 'refused') throw new NotServed(reply);
-  return observation;
 }

@@ -1,0 +1,83 @@
+import type { Reply, Use } from '@qflow/systems';
+import type { Recorder } from '../trace/recorder.ts';
+import { type Deferral, type Gate, gatesOf } from './deferral.ts';
+import { causedIn, isJob, type Observation, type Profile, profileWithJobs, QUIET_MS } from './profile.ts';
+import { learnQuickJobs } from './quick-jobs.ts';
+import type { Operation } from './recorded.ts';
+
+/** The members of `Requester` that learning needs. */
+interface Sender {
+  readonly listensMs: number;
+  fresh(operation: Operation): Promise<() => Promise<Reply>>;
+  listen(listensMs: number): Promise<void>;
+  untilPromised(use: Use): Promise<boolean>;
+  profileOf(operation: Operation): Promise<Profile>;
+}
+
+export const isServed = ({ reply: { kind } }: Observation): boolean => kind === 'accepted' || kind === 'refused';
+
+/** Learns the calls and the jobs of an operation, on items of its own. */
+export class Profiler {
+  /** Of each operation that works only while the job of the one before it waits, as a cancellation does. */
+  readonly gates = new Map<string, Gate>();
+  readonly #sender: Sender;
+  readonly #recorder: Recorder;
+  readonly #deferral: Deferral;
+
+  constructor(sender: Sender, recorder: Recorder, deferral: Deferral) {
+    this.#sender = sender;
+    this.#recorder = recorder;
+    this.#deferral = deferral;
+  }
+
+  async learn(operation: Operation, parent: Operation | undefined): Promise<Profile> {
+    const recorder = this.#recorder;
+    const listensMs = operation.recorded?.listensMs ?? this.#sender.listensMs;
+    const { size } = recorder.background.shared.keys;
+    const first = await this.#observeFirst(operation, parent, listensMs);
+    if (recorder.background.shared.keys.size > size) return this.learn(operation, parent);
+    const isLate = first.reply.kind === 'accepted' && (await this.#sender.untilPromised(first.reply.use));
+    const lateMs = isLate ? 1.5 * (recorder.nowMs - first.respondedMs) : 0;
+    if (!isServed(first) || (!isLate && !first.calls.some(isJob))) {
+      const isWatched = !operation.recorded && recorder.background.mayLeaveWork(first.calls);
+      return { ...first, callsOfJobs: [], jobs: [], quietMs: isWatched ? QUIET_MS.withJobs : QUIET_MS.withoutJobs };
+    }
+    if (!this.gates.has(operation.name))
+      await learnQuickJobs(recorder, this.#deferral, profileWithJobs([first], lateMs, recorder.background), () =>
+        this.#sender.fresh(operation),
+      );
+    const second = await this.#observe(operation, Math.max(listensMs, lateMs));
+    return profileWithJobs(isLate ? [second] : [first, second], lateMs, recorder.background);
+  }
+
+  /** An operation that does nothing after the job of the one before it is tried again, while that job waits. */
+  async #observeFirst(operation: Operation, parent: Operation | undefined, listensMs: number): Promise<Observation> {
+    const works = ({ reply, calls }: Observation): boolean =>
+      reply.kind === 'accepted' && calls.some(({ isDurable }) => isDurable);
+    const usual = await this.#observe(operation, listensMs);
+    if (works(usual) || parent === undefined || this.gates.has(operation.name)) return usual;
+    for (const gate of gatesOf(await this.#sender.profileOf(parent))) {
+      this.gates.set(operation.name, gate);
+      const early = await this.#observe(operation, listensMs);
+      if (works(early) && this.#deferral.isActive) return early;
+    }
+    this.gates.delete(operation.name);
+    return usual;
+  }
+
+  async #observe(operation: Operation, listensMs: number): Promise<Observation> {
+    const recorder = this.#recorder;
+    const send = await this.#sender.fresh(operation);
+    const sentMs = recorder.nowMs;
+    const reply = await send();
+    const respondedMs = recorder.nowMs;
+    await (reply.kind === 'accepted' && operation.recorded?.listensMs === undefined
+      ? this.#sender.listen(listensMs)
+      : recorder.rest(Math.min(listensMs, QUIET_MS.atFirst)));
+    // An unacknowledged message explains any silence.
+    const calls = recorder.trace.some(({ isBlocking }) => isBlocking)
+      ? [...recorder.trace]
+      : causedIn(recorder.trace, respondedMs, listensMs + QUIET_MS.withJobs);
+    return { reply, calls, tookMs: respondedMs - sentMs, respondedMs };
+  }
+}
