@@ -51,7 +51,7 @@ function listed(noun: string, rows: readonly (readonly string[])[]): readonly st
   const general = rows.filter((cells) => !ofQflow.includes(cells)).map((cells) => cells.map((cell) => cell || '–'));
   return [
     table([noun, ...kinds], merged(general)),
-    `Of these targets, **only Qflow** gets these:`,
+    `**Only Qflow** gets these:`,
     table(
       [noun, 'qflow'],
       merged(ofQflow).map((cells) => [cells[0]!, cells.at(-1)!]),
