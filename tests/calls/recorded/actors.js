@@ -12,7 +12,7 @@ const pool = new pg.Pool({ connectionString: DATABASE_URL });
 pool.on('error', log).on('connect', (db) => db.on('error', log));
 const one = async (text, ...values) => (await pool.query(text, values)).rows[0];
 await pool.query(`
-  create table if not exists wallets (id serial primary key, cents int default 100, slots jsonb default '[false, false]');
+  create table if not exists wallets (id serial primary key, cents int default 100, slots jsonb default '[0, 0]');
   create table if not exists gifts (id serial primary key, wallet int, state text default 'open');
   create table if not exists sweeps (id int primary key, busy bool);
   insert into sweeps values (1, false) on conflict (id) do update set busy = false`);
@@ -81,7 +81,7 @@ const kinds = {
   slots: () => async (wallet, slot) => {
     const seen = JSON.stringify((await read(wallet)).slots);
     await one(
-      `update wallets set slots = jsonb_set(coalesce($2, slots), $3, 'true') where id = $1`,
+      `update wallets set slots = jsonb_set(coalesce($2, slots), $3, '1') where id = $1`,
       wallet,
       BUG ? seen : null,
       [slot],

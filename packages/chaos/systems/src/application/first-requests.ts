@@ -1,7 +1,6 @@
 import type { Json } from '@qflow/checkers';
 import { type Client, type Cluster, type Outcome, serversOf } from '@qflow/core';
 import { hostClock } from '@qflow/host';
-import type { Sender } from '../http/sender.ts';
 import { isWrite } from './application.ts';
 
 /** The first write of an operation that a deployment has acknowledged. Times are on the run's clock. */
@@ -29,7 +28,7 @@ export class FirstRequests {
       this.#latest.sentNs = hostClock.nowNs();
   }
 
-  watch(client: Client, sender: Sender): Client {
+  watch(client: Client, sender: { openSession?(withinMs: number): Promise<unknown> }): Client {
     const apply: Client['apply'] = async (planned, withinMs): Promise<Outcome> => {
       const { f, key = '', value } = planned;
       if (f === 'ping' && value === SESSION) {

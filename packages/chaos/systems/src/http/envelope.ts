@@ -56,7 +56,7 @@ export function reportsError(body: unknown): boolean {
       ([name, value]) =>
         (successFlag.test(name) && (value === false || value === 0)) ||
         (statusField.test(name) && failureText.test(textOf(value))) ||
-        (Array.isArray(value) && value[0] === false && typeof value[1] !== 'boolean'),
+        (Array.isArray(value) && value[0] === false),
     )
   );
 }
