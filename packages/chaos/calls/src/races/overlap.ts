@@ -123,6 +123,9 @@ async function judged(
 ): Promise<Attempt | null> {
   if (run === null) return null;
   const { execution, steps, againMs } = run;
+  // A timer that takes no work twice is sound. A queue that has given no second delivery has tested nothing.
+  const isSkipped = againMs === undefined && ticksMs === 0;
+  if (isSkipped) harness.leaveOut(`a second delivery after "${brief(point)}"`, 'the queue gave none during that hold');
   const look = async (): Promise<readonly Alarm[]> => {
     const whole = harness.linesOf(plain.samples[0]!.facts);
     const grader = harness.graderFor({ after: 'fault', outcomes: [whole] });
@@ -136,6 +139,7 @@ async function judged(
   return {
     event: `a job was held after "${brief(point)}" until ${ticksMs === 0 ? 'its queue delivered it again' : 'a later tick ran it too'}`,
     alarms: againMs === undefined ? [] : await verifier.untilRight(look),
+    isSkipped,
     lanes: ['A: the request and its job', 'B: the same job again'],
     steps,
   };
