@@ -1,8 +1,8 @@
 import type { ItemOperation } from '@qflow/systems';
 import type { Case } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
+import { planAndRun } from '../cases/plan-and-run.ts';
 import { caseRequest, requestOf } from '../cases/request.ts';
-import { planAndRun } from '../cases/timers.ts';
 import { Verifier } from '../cases/verifier.ts';
 import type { Harness, Reference } from '../harness/harness.ts';
 import { subjectsFor } from '../harness/subjects.ts';

@@ -16,7 +16,7 @@ export interface Observation {
 /** How an operation behaves without a fault. */
 export interface Profile extends Observation {
   readonly callsOfJobs: readonly Point[];
-  /** Those among them that tell when its jobs are done. */
+  /** The calls among them that tell when its jobs are done. */
   readonly jobs: readonly Point[];
   /** The call with which a timer finds its job. */
   readonly poll?: Point | undefined;

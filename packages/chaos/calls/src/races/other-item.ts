@@ -15,13 +15,13 @@ import { Script } from './script.ts';
 type Send = () => Promise<Reply>;
 
 /** A request, and the read of another item. Both go to one server, since they can only meet in its memory. */
-export interface Strangers {
+export interface TwoItems {
   readonly name: string;
   fresh(): Promise<{ readonly words: Words; readonly held: Send; readonly read: Send; readonly readOther: Send }>;
 }
 
 /** The read of an operation, and its write. */
-export function strangersOf({ application, requester }: Harness, operation: ItemOperation): readonly Strangers[] {
+export function twoItemsOf({ application, requester }: Harness, operation: ItemOperation): readonly TwoItems[] {
   if (operation.read === undefined || operation.effect !== 'stored' || requester.precedesJob(operation)) return [];
   const chain = [...ancestorsOf(application, operation), operation];
   const fresh = (isRead: boolean) => async () => {
@@ -45,13 +45,13 @@ export function strangersOf({ application, requester }: Harness, operation: Item
 export async function racesWithOtherItem(
   harness: Harness,
   verifier: Verifier,
-  strangers: Strangers,
+  items: TwoItems,
   known?: readonly Point[],
 ): Promise<readonly Case[]> {
   const { recorder } = harness;
   const traces = known === undefined ? [] : [known, known];
   while (traces.length < 2) {
-    const { held, readOther } = await strangers.fresh();
+    const { held, readOther } = await items.fresh();
     await recorder.begin();
     await held();
     await recorder.rest(0);
@@ -60,18 +60,18 @@ export async function racesWithOtherItem(
   }
   const calls = commonTo(traces).filter((call) => hasData(call) && !call.isOfJob);
   return calls.map((point, place) => ({
-    call: `(${strangers.name}) ${nameOfCall(point)}`,
+    call: `(${items.name}) ${nameOfCall(point)}`,
     fault: 'with the read of another item',
     point,
     rank: 2,
     isEquivalent: place > 1 && place < calls.length - 1,
-    requests: [actorOf(strangers.name, calls)],
-    attempt: verifier.checked(() => race(harness, strangers, point), false),
+    requests: [actorOf(items.name, calls)],
+    attempt: verifier.checked(() => race(harness, items, point), false),
     relearn: async () => undefined,
   }));
 }
 
-async function race(harness: Harness, { name, fresh }: Strangers, point: Point): Promise<Attempt | null> {
+async function race(harness: Harness, { name, fresh }: TwoItems, point: Point): Promise<Attempt | null> {
   const { recorder, requester } = harness;
   const { words, held, read, readOther } = await fresh();
   const { request, isTrapped } = await sendIntoTrap(harness, point, 'hold', held);

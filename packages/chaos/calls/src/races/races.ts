@@ -2,9 +2,9 @@ import type { ItemOperation } from '@qflow/systems';
 import { type Alarm, minorAlarm } from '../cases/alarm.ts';
 import type { Attempt, Case } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
+import { planAndRun } from '../cases/plan-and-run.ts';
 import { caseRequest } from '../cases/request.ts';
 import { onlyWarns } from '../cases/rules.ts';
-import { planAndRun } from '../cases/timers.ts';
 import { Verifier } from '../cases/verifier.ts';
 import type { Line } from '../effects/masks.ts';
 import { type Execution, LETTERS } from '../harness/execution.ts';
@@ -19,7 +19,7 @@ import { holdsAt, rankOfHold } from './holds.ts';
 import { type Interleaving, interleave, type Schedule } from './interleave.ts';
 import { type Expected, judgeState, judgeStatuses } from './oracle.ts';
 import { learnOrders, type Orders } from './orders.ts';
-import { racesWithOtherItem, strangersOf } from './other-item.ts';
+import { racesWithOtherItem, twoItemsOf } from './other-item.ts';
 import { overlapsOf } from './overlap.ts';
 import { type Pair, pairsOf } from './pairs.ts';
 import { racesWithTimers } from './timers.ts';
@@ -78,13 +78,13 @@ async function plan(harness: Harness, operation: ItemOperation, waits: Context['
     }
   }
   const { plain, casesOfReferences } = verifier!;
-  for (const strangers of strangersOf(harness, operation))
+  for (const items of twoItemsOf(harness, operation))
     cases.push(
       ...(await racesWithOtherItem(
         harness,
         verifier!,
-        strangers,
-        strangers.name === operation.name ? callsOf(plain) : undefined,
+        items,
+        items.name === operation.name ? callsOf(plain) : undefined,
       )),
     );
   return { plain, cases: [...casesOfReferences, ...cases, ...(await racesInBackground(harness, verifier!))] };

@@ -22,7 +22,7 @@ export interface Request {
   exit(): Promise<never>;
 }
 
-/** One life of the server. Its sleeps never end once it has died. */
+/** One incarnation of the server. Its sleeps never end once it has died. */
 export interface Process {
   connect(): Session;
   sleep(ms: number): Promise<void>;
@@ -70,7 +70,7 @@ export class SimulatedApplication {
   /** Each ends one request with a broken connection. */
   readonly #pending = new Set<() => void>();
   #data = new Data();
-  #lives = 0;
+  #incarnations = 0;
 
   constructor(program: Program) {
     this.#program = program;
@@ -175,9 +175,9 @@ export class SimulatedApplication {
   }
 
   #boot(): void {
-    const life = ++this.#lives;
+    const own = ++this.#incarnations;
     const sleep = (ms: number) =>
-      this.time.sleep(ms).then(() => (life === this.#lives ? undefined : new Promise<never>(() => undefined)));
+      this.time.sleep(ms).then(() => (own === this.#incarnations ? undefined : new Promise<never>(() => undefined)));
     sleep(1)
       .then(() => this.#program.boot?.({ sleep, connect: () => this.#connect() }))
       .catch(() => undefined);

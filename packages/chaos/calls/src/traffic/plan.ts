@@ -71,8 +71,8 @@ export async function planEndpoint(
   if (suites.includes('races')) {
     await race({ names: [name, 'its duplicate'], prefix: [], requests: [request, request] }, [0]);
     for (const pair of await variedPairs(harness, plain, name)) await race(pair, [0]);
-    for (const strangers of replayer.strangersOf(sample))
-      cases.push(...(await racesWithOtherItem(harness, verifier, strangers)));
+    for (const items of replayer.twoItemsOf(sample))
+      cases.push(...(await racesWithOtherItem(harness, verifier, items)));
     cases.push(...(await racesInBackground(harness, verifier)));
     for (const candidates of meetings) {
       const pair = await firstThatReplays(recording, candidates);

@@ -2,7 +2,7 @@ import type { Json } from '@qflow/checkers';
 import { plainOperation, useOf } from '@qflow/systems';
 import type { Harness } from '../harness/harness.ts';
 import type { Operation, SendRecorded } from '../harness/recorded.ts';
-import type { Strangers } from '../races/other-item.ts';
+import type { TwoItems } from '../races/other-item.ts';
 import { excerptOf } from '../recording/excerpt.ts';
 import { replay } from '../recording/replay.ts';
 import type { Checkpoint, Timeline } from '../rewind/timeline.ts';
@@ -56,7 +56,7 @@ export class Replayer {
   }
 
   /** The reads of a write, each with a recorded read of its endpoint for another item or user. Each endpoint is given out once. */
-  strangersOf(write: Exchange): readonly Strangers[] {
+  twoItemsOf(write: Exchange): readonly TwoItems[] {
     const { requester } = this.#harness;
     const operation = this.operationOf(write);
     const addressOf = ({ request: { url, headers } }: Exchange): string =>
