@@ -15,6 +15,34 @@ const kinds: Record<string, readonly [Suite, rule: string, (bug: boolean) => Pro
     'no-serial-order',
     (bug) => cancellable(bug ? 'overwrites' : undefined),
   ],
+  'a job that overwrites a part of its cancellation': [
+    'races',
+    'no-serial-order',
+    (bug) => ({
+      ...cancellable(bug ? 'overwrites' : undefined),
+      async cancel({ db, id }) {
+        const change = { status: 'cancelled', cancelledBy: 'owner' };
+        return (await db.update('cards', id, ({ status }) => ['queued', 'running'].includes(status) && change))
+          ? 200
+          : 409;
+      },
+    }),
+  ],
+  'a check that only the same ids in another order get past': [
+    'races',
+    'both-accepted',
+    (bug) => ({
+      operation: { write: 'POST /cards/{card.id}/spend {"on": ["tea", "rye"]}' },
+      spend: ({ db, id, text }) =>
+        db.transaction(async () => {
+          const keys = text.match(/tea|rye/g)!.map((name) => `${name}${id}`);
+          await db.lock(bug ? keys[0]! : id);
+          for (const key of keys) if (await db.select('orders', key)) return 409;
+          await db.insert('orders', { id: keys[0] });
+          return 200;
+        }),
+    }),
+  ],
   'a job whose check precedes the response': [
     'races',
     'no-serial-order',
@@ -173,5 +201,21 @@ test('neither a slow timer nor the flush of a buffer is waited for in each case'
   expect(cases.map(({ name }) => name)).toContain('error: (a timer) server → db: select cards where');
   expect(valuesOfEvents<LeftOut>(history, caseEvents.leftOut).map(({ what }) => what)).toContain(
     '"insert events" in the background',
+  );
+});
+
+test.each([
+  ['cards', true],
+  ['notes', false],
+])('another operation that writes %s is raced: %s', async (table, isRaced) => {
+  const { cases, history } = await simulate('races', {
+    operations: { cancel: 'POST /cards/{card.id}/cancel' },
+    spend: async (request) => void (await charge(request)),
+    cancel: async ({ db, id }) => void (await db.update(table, id, () => ({ isCancelled: true }))),
+  });
+
+  expect(cases.some(({ fault }) => fault === 'with cancel')).toBe(isRaced);
+  expect(valuesOfEvents<LeftOut>(history, caseEvents.leftOut).map(({ what }) => what)).toEqual(
+    isRaced ? [] : ['spend against cancel'],
   );
 });

@@ -72,3 +72,12 @@ test('the write of a slow timer is not the late write of a request', async () =>
 
   expect(await causeOf({ spend, keys: { restarts: false } })).toBeUndefined();
 });
+
+test("a late write with the shape of the request's own is inconclusive", async () => {
+  const spend = ({ db, later, value }: Request) =>
+    db.insert('lines', { value }).then(() => void later(2_000, (job) => job.insert('lines', { value })));
+
+  expect(await causeOf({ spend, keys: { restarts: false } })).toContain(
+    '"insert lines" comes 2.0 s after the response',
+  );
+});
