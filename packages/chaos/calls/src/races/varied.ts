@@ -1,6 +1,7 @@
 import { holesIn } from '@qflow/systems';
 import { type Fact, groupsOf, nameOfFact, STEP } from '../effects/facts.ts';
 import { callsOf, type Harness, type Reference } from '../harness/harness.ts';
+import { isJob } from '../harness/profile.ts';
 import type { Operation } from '../harness/recorded.ts';
 import { isStartedByRun } from '../state/dependencies.ts';
 import type { Change } from '../state/stores.ts';
@@ -52,6 +53,12 @@ export async function variedPairs(harness: Harness, plain: Reference, name: stri
   const { application } = harness;
   if (neighbours.length > 0 && !application.services.every((service) => isStartedByRun(service, application)))
     harness.leaveOut(`${name} at a neighbouring index`, 'another number may name data that the run has not made');
+  // A recorded number may be an id. The job for a missing item may then be retried for ever, and no rewind ends that.
+  else if (neighbours.length > 0 && recorded !== undefined && callsOf(plain).some(isJob))
+    harness.leaveOut(
+      'neighbouring indices in requests with jobs',
+      'another number may name no item; a written operation is tested so',
+    );
   else
     await tryEach(neighbours, 'a neighbouring index', (facts, varied) => {
       const isInPath = varied.split('\n')[0] !== text.split('\n')[0];
