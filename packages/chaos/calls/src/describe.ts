@@ -2,6 +2,7 @@ import { type CaseRun, type Cluster, endpointsIn, rehearsal, type Target, values
 import { applicationOf, items } from '@qflow/systems';
 import { describeMasks } from './describe-masks.ts';
 import type { Fact } from './effects/facts.ts';
+import { describeForecast, type Forecast, forecastOf, sumOf } from './forecast.ts';
 import { Harness } from './harness/harness.ts';
 import { subjectsFor } from './harness/subjects.ts';
 import { WARNING_EVENT } from './recording/record.ts';
@@ -66,7 +67,7 @@ function gapsOfRecording({ history }: CaseRun): readonly string[] {
 
 async function describeOperations(harness: Harness): Promise<readonly string[]> {
   const { application, run } = harness;
-  const [lines, effects] = [[] as string[], [] as Fact[]];
+  const [lines, effects, forecasts] = [[] as string[], [] as Fact[], [] as Forecast[]];
   // The other suites may still run, so an obstacle is a line and no error.
   const note = ({ message }: Error): undefined => {
     run.signal.throwIfAborted();
@@ -75,13 +76,20 @@ async function describeOperations(harness: Harness): Promise<readonly string[]> 
   await harness.openStores().catch(note);
   for (const operation of application.operations) {
     lines.push(`Calls of ${operation.name}:`);
-    const sample = (await survey(harness, subjectsFor(application, operation)[0]!).catch(note))?.samples[0];
+    const subject = subjectsFor(application, operation)[0]!;
+    const plain = await survey(harness, subject).catch(note);
+    const sample = plain?.samples[0];
     const calls = sample?.traces[0] ?? [];
     effects.push(...(sample?.facts ?? []));
     lines.push(...calls.slice(0, MOST_CALLS).map(lineOf));
     if (calls.length > MOST_CALLS) lines.push(`  and ${calls.length - MOST_CALLS} more`);
+    const forecast = plain && (await forecastOf(harness, subject, plain).catch(note));
+    if (forecast === undefined) continue;
+    forecasts.push(forecast.races, forecast.calls);
+    lines.push(`  races: ${describeForecast(forecast.races)}; calls: ${describeForecast(forecast.calls)}`);
   }
-  return [...lines, ...describeMasks(harness, effects)];
+  const total = `Expected for races and calls: ${describeForecast(sumOf(forecasts))}. Findings, jobs, timers and starts add to that.`;
+  return [...lines, ...describeMasks(harness, effects), ...(forecasts.length === 0 ? [] : [total])];
 }
 
 /** A bracket joins the calls of a transaction. */

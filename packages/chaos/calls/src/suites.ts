@@ -137,6 +137,13 @@ export function trafficExperiment(application: Application, selection: TrafficSe
   };
 }
 
+const ofStarts =
+  (application: Application, work: (harness: Harness) => Promise<void>): Cases['run'] =>
+  async (run) => {
+    const harness = new Harness(run, application, { unsteadyFields: FIELDS_OF_ATTEMPT });
+    await harness.use(work, harness.learnt.isSilent());
+  };
+
 function start(application: Application): Definition {
   const external = application.services.find((service) => service.external);
   return {
@@ -149,7 +156,7 @@ function start(application: Application): Definition {
       description: 'kill the first start after each durable call, and start again',
       needs: [...needs, FIRST_START],
       victims: application.services.flatMap(({ nodes }) => nodes).length,
-      run: async (run) => new Harness(run, application, { unsteadyFields: FIELDS_OF_ATTEMPT }).use(runStart),
+      run: ofStarts(application, runStart),
     },
   };
 }
@@ -166,7 +173,7 @@ function startsTogether(application: Application): Definition {
     cases: {
       ...alone.cases,
       description: 'hold the first start after each call, and start another instance',
-      run: async (run) => new Harness(run, application, { unsteadyFields: FIELDS_OF_ATTEMPT }).use(runStartsTogether),
+      run: ofStarts(application, runStartsTogether),
     },
   };
 }

@@ -10,6 +10,8 @@ export interface Attempt {
   readonly steps: readonly Step[];
   /** Its fault met nothing, and the result says why. */
   readonly isSkipped?: boolean;
+  /** Where it has run earlier, together with others. */
+  readonly durationMs?: number;
 }
 
 /** A request of a case, as its findings need it. */

@@ -1,5 +1,6 @@
 import { type CaseResult, type CaseSelection, caseEvents } from '@qflow/core';
-import type { Harness } from '../harness/harness.ts';
+import { groupsOf } from '../effects/facts.ts';
+import { type Harness, NO_TIME } from '../harness/harness.ts';
 import type { Alarm } from './alarm.ts';
 import type { Attempt, Case } from './case.ts';
 import { identitiesOf } from './case-id.ts';
@@ -9,10 +10,12 @@ import { LOG_LAG_MS } from './findings/locator.ts';
 import { onlyWarns } from './rules.ts';
 
 const QUICK_CASES = 12;
+/** So many run whatever the time is, since a pass without cases would say nothing. */
+const LEAST_CASES = 3;
 /** The pauses after which a case tries again to meet its call, while a client reconnects or a circuit breaker closes. */
 const PAUSES_MS = [200, 1_200, 4_000];
 
-type Context = Pick<Harness, 'run' | 'application' | 'masks' | 'record'>;
+type Context = Pick<Harness, 'run' | 'application' | 'masks' | 'record' | 'leaveOut' | 'spentShare'>;
 type Planned = Case & { readonly result: CaseResult };
 type Timed = Attempt & { readonly time: number; readonly durationMs: number };
 
@@ -35,10 +38,16 @@ export async function runCases(context: Context, all: readonly Case[], part?: Pa
     );
   for (const { result } of planned) context.record(caseEvents.case, result);
   const isQuick = run.selection === 'quick';
-  const ranked = planned.toSorted((one, other) => one.rank - other.rank).slice(0, isQuick ? QUICK_CASES : undefined);
+  const ranked = planned.toSorted((one, other) => one.rank - other.rank);
+  const most = isQuick ? Math.min(QUICK_CASES, ranked.length) : ranked.length;
   const findings = part?.findings ?? new Findings(context);
   for (const [place, one] of ranked.entries()) {
-    if (part === undefined) run.onCase(one.result.name, place + 1, ranked.length);
+    if (place === most || (place >= LEAST_CASES && context.spentShare > 1)) {
+      const why = place === most ? `--quick runs the ${QUICK_CASES} most telling` : NO_TIME;
+      if (part === undefined) context.leaveOut(restOf(ranked, place), why);
+      break;
+    }
+    if (part === undefined) run.onCase(one.result.name, place + 1, most);
     const failures = await runCase(context, one, findings, (result) => {
       context.record(caseEvents.case, result);
       part?.onResult(result, one);
@@ -46,6 +55,11 @@ export async function runCases(context: Context, all: readonly Case[], part?: Pa
     if (isQuick && failures.some((id) => !run.accepts?.(id))) break;
   }
   await findings.locate();
+}
+
+function restOf(ranked: readonly Case[], from: number): string {
+  const kinds = groupsOf(ranked.slice(from), ({ fault }) => fault).map((same) => `${same[0]!.fault}: ${same.length}`);
+  return `${ranked.length - from} of ${ranked.length} cases (${kinds.join(', ')})`;
 }
 
 /** Records cases that run later, if at all. Until then none of their findings counts as fixed. */
@@ -98,7 +112,7 @@ async function reached({ run: { cluster, signal } }: Context, one: Case): Promis
     await cluster.clock.sleep(pauseMs, signal);
     const time = cluster.clock.nowNs();
     const attempt = await one.attempt();
-    if (attempt !== null) return { ...attempt, time, durationMs: (cluster.clock.nowNs() - time) / 1e6 };
+    if (attempt !== null) return { time, durationMs: (cluster.clock.nowNs() - time) / 1e6, ...attempt };
   }
   return null;
 }

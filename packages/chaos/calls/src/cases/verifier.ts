@@ -20,6 +20,7 @@ export class Verifier {
   readonly #leaks: Leaks;
   /** Causes that have had all of `promises.within` once. */
   readonly #waitedOut = new Set<string>();
+  #hasLeftHalfDone = false;
   #slowestRepairMs = 0;
   #invariantBreaches = 0;
 
@@ -34,17 +35,32 @@ export class Verifier {
     this.#leaks = leaks;
   }
 
-  /** Looks until there is no alarm, or the time for repairs is over. */
-  async untilRight(look: () => Promise<readonly Alarm[]>): Promise<readonly Alarm[]> {
+  /** Whether a half-done request has had all of `promises.within`, in an application that does nothing by itself. */
+  get hasWaitedInVain(): boolean {
+    return this.#hasLeftHalfDone && this.#slowestRepairMs < SHORT_WAIT_MS && this.#harness.isSilent;
+  }
+
+  hasWaitedFor(alarm: Alarm): boolean {
+    return this.#waitedOut.has(causeOf(alarm));
+  }
+
+  /**
+   * Looks until there is no alarm, or the time for repairs is over.
+   * @param isBrief a half-done request gets no more time than a known cause. The caller must not fail the case on it
+   */
+  async untilRight(look: () => Promise<readonly Alarm[]>, isBrief = false): Promise<readonly Alarm[]> {
     const { recorder, processes } = this.#harness;
     await processes.revive();
     const beganMs = recorder.nowMs;
+    const isCutShort = ({ rule }: Alarm): boolean => isBrief && rule === 'half-done';
     for (let pauseMs = 20; ; pauseMs = Math.min(2 * pauseMs, LONGEST_PAUSE_MS)) {
       const waitedMs = recorder.nowMs - beganMs;
       const alarms = await look();
       if (alarms.length === 0) this.#slowestRepairMs = Math.max(this.#slowestRepairMs, waitedMs);
-      if (alarms.every((alarm) => waitedMs >= this.#limitMs(alarm))) {
-        for (const alarm of alarms) this.#waitedOut.add(causeOf(alarm));
+      const limitMs = Math.max(0, ...alarms.map((alarm) => this.#limitMs(alarm, isCutShort(alarm))));
+      if (waitedMs >= limitMs) {
+        for (const alarm of alarms) if (!isCutShort(alarm)) this.#waitedOut.add(causeOf(alarm));
+        this.#hasLeftHalfDone ||= limitMs > SHORT_WAIT_MS && alarms.some(({ rule }) => rule === 'half-done');
         return alarms;
       }
       recorder.tellWait(
@@ -52,7 +68,7 @@ export class Verifier {
         waitedMs,
         this.#harness.requester.withinMs,
       );
-      await recorder.until(() => false, pauseMs);
+      await recorder.until(() => false, Math.min(pauseMs, beganMs + limitMs - recorder.nowMs + 1));
       await processes.revive();
     }
   }
@@ -169,7 +185,7 @@ export class Verifier {
     await this.#plainRequest();
   }
 
-  #limitMs(alarm: Alarm): number {
+  #limitMs(alarm: Alarm, isBrief: boolean): number {
     const { requester, recorder, application } = this.#harness;
     const { hasBackground, withinMs } = requester;
     if (alarm.rule === 'minor-difference' || alarm.rule === 'response-in-race' || alarm.rule === 'both-won') return 0;
@@ -180,7 +196,7 @@ export class Verifier {
       !['no-recovery', 'stale-read'].includes(alarm.rule);
     if (isFinal && application.requests.promises?.within === undefined) return SHORT_WAIT_MS;
     const polls = recorder.timers.flatMap(({ calls }) => calls).filter((poll) => meets(poll, callsOf(this.plain)));
-    if (this.#waitedOut.has(causeOf(alarm)))
+    if (isBrief || this.hasWaitedFor(alarm))
       return Math.min(
         withinMs,
         Math.max(

@@ -55,8 +55,9 @@ export async function learnModel(harness: Harness, plain: Reference): Promise<Mo
 
 /** The first use of an operation follows the idle time. A call of that use counts if it comes again after another pause. */
 async function callsAfterPause(harness: Harness, plain: Reference): Promise<readonly Point[]> {
-  const { requester, recorder } = harness;
-  const { calls } = await requester.profileOf(plain.scenario.requests[0]!.operation);
+  const { requester, recorder, learnt } = harness;
+  const { operation } = plain.scenario.requests[0]!;
+  const { calls } = learnt.watched.get(operation.name) ?? (await requester.profileOf(operation));
   const rare = calls.filter(
     (call) => call.isDurable && !call.isOfJob && !callsOf(plain).some((one) => isSame(one, call)),
   );

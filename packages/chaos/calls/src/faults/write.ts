@@ -20,8 +20,16 @@ import type { CallFault } from './plan.ts';
 /** A worker that repeats a call after a pause has mostly done so by then. */
 const BACKOFF_MS = 1_200;
 
-/** One fault at one call of a write. The client retries where that is safe. */
-export async function faultWrite(context: FaultContext, point: Point, fault: CallFault): Promise<Attempt | null> {
+/**
+ * One fault at one call of a write. The client retries where that is safe.
+ * @param isBrief a leftover that the retry uses is only a warning, so the whole wait for its repair is spared
+ */
+export async function faultWrite(
+  context: FaultContext,
+  point: Point,
+  fault: CallFault,
+  isBrief = context.verifier.hasWaitedInVain,
+): Promise<Attempt | null> {
   const { harness, model } = context;
   const execution = await harness.begin(model.plain.scenario);
   const untilConsumed = watchConsumers(harness);
@@ -36,7 +44,8 @@ export async function faultWrite(context: FaultContext, point: Point, fault: Cal
   if (reply.kind === 'silent') return attempt([{ rule: 'hang', subject: point.dependency, sender: 'request' }]);
   const alarms = await (reply.kind === 'accepted'
     ? afterSuccess(context, execution, point)
-    : afterFailure(context, execution, reply, steps));
+    : afterFailure(context, execution, reply, steps, isBrief));
+  if (alarms === undefined) return faultWrite(context, point, fault, false);
   const mayLoseExpiry = traitsOf(point.protocol).usuallyCaches && alarms.every(({ rule }) => onlyWarns(rule));
   const endless = mayLoseExpiry ? await endlessKeys(context, execution) : [];
   return attempt(endless.length > 0 ? endless : alarms);
@@ -91,13 +100,14 @@ export async function afterSuccess(
   return alarms.filter((alarm) => alarm !== waiting);
 }
 
-/** @param steps gets those of the retry */
+/** Undefined: the wait was too brief for a verdict, and the retry has spoilt the item. @param steps gets those of the retry */
 async function afterFailure(
   context: FaultContext,
   execution: Execution,
   reply: Reply,
   steps: CaseStep[],
-): Promise<readonly Alarm[]> {
+  isBrief: boolean,
+): Promise<readonly Alarm[] | undefined> {
   const { harness, model, verifier } = context;
   const expected = model.expected();
   const { none, whole, grader } = expected;
@@ -117,10 +127,11 @@ async function afterFailure(
   // The job has run by the time of a retry, which may then be too late.
   if (harness.requester.precedesJob(reply.use.operation)) return verifier.untilRight(judge);
   // A client that retries has no need of a clean state in between.
-  const alarms = model.isRetried && reply.kind !== 'refused' ? [] : await verifier.untilRight(judge);
+  const alarms = model.isRetried && reply.kind !== 'refused' ? [] : await verifier.untilRight(judge, isBrief);
   const [first] = alarms;
   if (first?.rule === 'half-done' && (await isHealedByRetry(context, execution, first)))
     return [minorAlarm('retry', { missing: [], extra: storedIn(first.left) }, WITHOUT_REQUEST)];
+  if (!alarms.every((alarm) => verifier.hasWaitedFor(alarm))) return undefined;
   if (alarms.some(({ rule }) => !onlyWarns(rule))) return alarms;
 
   const isSafe = model.isRetried || expected.isIdempotent || isUntouched;

@@ -59,6 +59,7 @@ export class Execution {
   readonly #scenario: Scenario;
   readonly #prefix: readonly Use[];
   readonly #otherPrefix: readonly Use[];
+  readonly #wordsOfPrefix: Words;
   /** The files that the prefix has made. */
   #files: readonly string[] = [];
   #names: Names;
@@ -98,6 +99,7 @@ export class Execution {
     other: readonly Use[],
   ) {
     this.#names = words;
+    this.#wordsOfPrefix = words.copy();
     this.#otherPrefix = other.filter((use) => !prefix.includes(use));
     this.words = words;
     this.#instruments = instruments;
@@ -117,6 +119,15 @@ export class Execution {
       );
     }
     this.#readable = [...prefix, this.#uses[0]!].findLast((use) => canSend(use, 'read'));
+  }
+
+  /** Another run on the same item, once the stores are as they were before this one. */
+  async again(): Promise<Execution> {
+    const { recorder, stores } = this.#instruments;
+    await recorder.begin();
+    await stores.mark();
+    const other = [...this.#prefix, ...this.#otherPrefix];
+    return new Execution(this.#instruments, this.#scenario, this.#wordsOfPrefix.copy(), this.#prefix, other);
   }
 
   /** The second request goes to the second server, where there is one. A request that is sent again is an exact repeat. */

@@ -11,6 +11,7 @@ import { Recorder } from '../trace/recorder.ts';
 import { unscheduledIn } from '../trace/unscheduled.ts';
 import { Deferral } from './deferral.ts';
 import { Execution, type Instruments, type Scenario } from './execution.ts';
+import { Learnt } from './learnt.ts';
 import { Processes } from './processes.ts';
 import { isServerError, NotServed, Requester } from './requester.ts';
 
@@ -22,6 +23,9 @@ export interface Sample {
   readonly replies: readonly (Reply | undefined)[];
   /** The calls of each request. */
   readonly traces: readonly (readonly Point[])[];
+  /** The time that its item took, and that of its requests with the reading of their effect. */
+  readonly prefixMs?: number;
+  readonly requestsMs?: number;
 }
 
 /** The runs of one order. Every further one may teach the masks more. */
@@ -34,6 +38,8 @@ export interface Reference {
 
 /** A pool may still hold connections that an earlier case has broken. */
 const TRIES = 3;
+
+export const NO_TIME = 'the time was over';
 
 export const callsOf = ({ samples }: Reference, request = 0): readonly Point[] =>
   // How often a worker wakes up depends on chance.
@@ -50,8 +56,10 @@ export class Harness implements Instruments {
   readonly stores: Stores;
   readonly processes: Processes;
   readonly deferral: Deferral;
+  readonly learnt: Learnt;
   masks: Masks;
   sparesReads = false;
+  readonly #beganMs: number;
   readonly #told = new Set<string>();
 
   /** @param unsteadyFields paths that this suite never compares */
@@ -63,9 +71,11 @@ export class Harness implements Instruments {
     this.run = run;
     this.application = application;
     this.recorder = new Recorder(run, application.services);
+    this.#beganMs = this.recorder.nowMs;
+    this.learnt = Learnt.in(run);
     this.processes = new Processes(run, application.services);
     this.deferral = new Deferral(run, this.recorder, this.processes);
-    this.requester = new Requester(run, application, this.recorder, this.deferral);
+    this.requester = new Requester(run, application, this.recorder, this.deferral, this.learnt);
     this.stores = new Stores(application, run.cluster, openStore);
     this.masks = new Masks(application.requests.ignore, unsteadyFields);
     this.recorder.filter.ignored = application.services.flatMap(({ name, nodes }) =>
@@ -74,10 +84,25 @@ export class Harness implements Instruments {
     this.recorder.onCall = (call) => this.stores.onCall(call);
   }
 
-  /** Leaves no call held and no connection open, however the work ends. */
-  async use(work: (harness: Harness) => Promise<void>): Promise<void> {
+  /** Whether no call has come between requests so far. */
+  get isSilent(): boolean {
+    return !this.requester.hasBackground && this.recorder.background.strays.length === 0;
+  }
+
+  /** The share of the time for its cases that is over. 0 without a limit, and for a case that was asked for by name. */
+  get spentShare(): number {
+    const { withinMs, selection } = this.run;
+    if (withinMs === undefined || typeof selection === 'object') return 0;
+    return (this.recorder.nowMs - this.#beganMs) / Math.max(1, withinMs);
+  }
+
+  /**
+   * Leaves no call held and no connection open, however the work ends.
+   * @param wasSilent an earlier experiment has listened for timers and workers, and has found none
+   */
+  async use(work: (harness: Harness) => Promise<void>, wasSilent = false): Promise<void> {
     try {
-      await this.recorder.listenWhileIdle();
+      if (!wasSilent || !(await this.recorder.isStillSilent())) await this.recorder.listenWhileIdle();
       await work(this);
       for (const { what, why } of await unscheduledIn(this.run.cluster, this.recorder.filter)) this.leaveOut(what, why);
       this.tellUnsteadyRows();
@@ -186,6 +211,12 @@ export class Harness implements Instruments {
     this.#told.add(what);
   }
 
+  /** For cases that are not planned. None of the experiment's earlier findings then counts as fixed. */
+  leaveOutForTime(what: string): void {
+    this.leaveOut(what, NO_TIME);
+    this.record(caseEvents.partial, { what });
+  }
+
   /** A case reads more often than a reference, so the changes that reads make, such as a count of views, are masked. */
   async #maskEffectsOfReads(scenario: Scenario): Promise<void> {
     const execution = await this.begin(scenario);
@@ -222,7 +253,9 @@ export class Harness implements Instruments {
 
   async #sample(scenario: Scenario, order: readonly number[], triesLeft = TRIES): Promise<Sample> {
     await this.processes.revive();
+    const beganMs = this.recorder.nowMs;
     const execution = await this.begin(scenario);
+    const sentMs = this.recorder.nowMs;
     const traces: (readonly Point[])[] = [];
     let first: Reply | undefined;
     for (const index of order) {
@@ -243,6 +276,8 @@ export class Harness implements Instruments {
     return {
       facts,
       traces,
+      prefixMs: sentMs - beganMs,
+      requestsMs: this.recorder.nowMs - sentMs,
       lacksReads: this.sparesReads,
       responses: execution.responses(),
       replies: execution.replies,

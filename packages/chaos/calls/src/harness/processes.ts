@@ -4,6 +4,8 @@ export type Exit = ReturnType<CaseRun['exits']>[number];
 
 /** Kills, pauses and restarts the processes of the application. Each undo is in the journal before its signal. */
 export class Processes {
+  /** One for each kill. */
+  readonly downtimes: { readonly fromMs: number; readonly toMs: number }[] = [];
   readonly #run: CaseRun;
   readonly #services: readonly Service[];
   #revived = 0;
@@ -12,6 +14,10 @@ export class Processes {
   constructor(run: CaseRun, services: readonly Service[]) {
     this.#run = run;
     this.#services = services;
+  }
+
+  get restarts(): number {
+    return this.downtimes.length + this.#revived;
   }
 
   /** Servers first, with those behind a reverse proxy. */
@@ -32,6 +38,7 @@ export class Processes {
   async kill(name: string, meanwhile?: () => Promise<unknown>): Promise<void> {
     const { cluster, healing, signal } = this.#run;
     const node = cluster.nodes.find((one) => one.name === name)!;
+    const fromMs = cluster.clock.nowNs() / 1e6;
     const scope = healing.scope();
     await scope.register({ undo: 'processes.start', node: name });
     if ((await cluster.processes!.state(node)) !== 'gone') await cluster.processes!.kill(node);
@@ -39,6 +46,7 @@ export class Processes {
       await meanwhile?.();
     } finally {
       await scope.now();
+      this.downtimes.push({ fromMs, toMs: cluster.clock.nowNs() / 1e6 });
     }
     signal.throwIfAborted();
   }

@@ -1,6 +1,7 @@
 import type { Reply, Use } from '@qflow/systems';
 import type { Recorder } from '../trace/recorder.ts';
 import { type Deferral, type Gate, gatesOf } from './deferral.ts';
+import type { Learnt } from './learnt.ts';
 import { causedIn, isJob, type Observation, type Profile, profileWithJobs, QUIET_MS } from './profile.ts';
 import { learnQuickJobs } from './quick-jobs.ts';
 import type { Operation } from './recorded.ts';
@@ -23,8 +24,10 @@ export class Profiler {
   readonly #sender: Sender;
   readonly #recorder: Recorder;
   readonly #deferral: Deferral;
+  readonly #learnt: Learnt;
 
-  constructor(sender: Sender, recorder: Recorder, deferral: Deferral) {
+  constructor(sender: Sender, recorder: Recorder, deferral: Deferral, learnt: Learnt) {
+    this.#learnt = learnt;
     this.#sender = sender;
     this.#recorder = recorder;
     this.#deferral = deferral;
@@ -40,6 +43,8 @@ export class Profiler {
     const lateMs = isLate ? 1.5 * (recorder.nowMs - first.respondedMs) : 0;
     if (!isServed(first) || (!isLate && !first.calls.some(isJob))) {
       const isWatched = !operation.recorded && recorder.background.mayLeaveWork(first.calls);
+      if (!operation.recorded && !isWatched && first.reply.kind === 'accepted')
+        this.#learnt.withoutJobsMs.set(operation.name, listensMs);
       return { ...first, callsOfJobs: [], jobs: [], quietMs: isWatched ? QUIET_MS.withJobs : QUIET_MS.withoutJobs };
     }
     if (!this.gates.has(operation.name))
@@ -71,9 +76,11 @@ export class Profiler {
     const sentMs = recorder.nowMs;
     const reply = await send();
     const respondedMs = recorder.nowMs;
-    await (reply.kind === 'accepted' && operation.recorded?.listensMs === undefined
-      ? this.#sender.listen(listensMs)
-      : recorder.rest(Math.min(listensMs, QUIET_MS.atFirst)));
+    const isKnown = listensMs <= (this.#learnt.withoutJobsMs.get(operation.name) ?? 0);
+    if (isKnown) await recorder.rest(QUIET_MS.withJobs);
+    if (reply.kind !== 'accepted' || operation.recorded?.listensMs !== undefined)
+      await recorder.rest(Math.min(listensMs, QUIET_MS.atFirst));
+    else if (!isKnown || recorder.background.mayLeaveWork(recorder.trace)) await this.#sender.listen(listensMs);
     // An unacknowledged message explains any silence.
     const calls = recorder.trace.some(({ isBlocking }) => isBlocking)
       ? [...recorder.trace]

@@ -17,6 +17,7 @@ import type { Recorder } from '../trace/recorder.ts';
 import { sees, type Timer } from '../trace/timers.ts';
 import type { Deferral, Gate } from './deferral.ts';
 import { ForeignReads } from './foreign-reads.ts';
+import type { Learnt } from './learnt.ts';
 import { type Profile, QUIET_MS } from './profile.ts';
 import { isServed, Profiler } from './profiler.ts';
 import type { Operation } from './recorded.ts';
@@ -65,9 +66,9 @@ export class Requester {
   /** Deliveries that a consumer has never acknowledged. */
   #abandoned = 0;
 
-  constructor(run: WorkloadRun, application: Application, recorder: Recorder, deferral: Deferral) {
+  constructor(run: WorkloadRun, application: Application, recorder: Recorder, deferral: Deferral, learnt: Learnt) {
     this.#deferral = deferral;
-    this.#profiler = new Profiler(this, recorder, deferral);
+    this.#profiler = new Profiler(this, recorder, deferral, learnt);
     this.servers = serversOf(run.cluster).slice(0, 2);
     this.withinMs = application.requests.promises?.within ?? WITHIN_MS;
     this.#run = run;

@@ -16,6 +16,12 @@ export class Words implements Names {
 
   readonly nameOf: NameOf = (word) => this.#labels.get(word) ?? (this.#issued.has(word) ? 'earlier' : 'other');
 
+  copy(): Words {
+    const copy = new Words(this.#issued, this.times);
+    for (const [word, label] of this.#labels) copy.#issue(word, label);
+    return copy;
+  }
+
   key(label: string): string {
     return this.#issue(newKey(), `key of ${label}`);
   }

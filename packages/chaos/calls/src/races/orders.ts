@@ -8,6 +8,7 @@ import type { Pair } from './pairs.ts';
 
 /** The ways in which a pair may end, from runs without a race. */
 export interface Orders {
+  readonly serial: readonly Reference[];
   /** The calls of each request when it runs first. */
   readonly calls: readonly (readonly Point[])[];
   /** The same when it runs second. */
@@ -63,6 +64,7 @@ export async function learnOrders(harness: Harness, pair: Pair, lanes: readonly 
     }));
 
   return {
+    serial,
     calls,
     jobsLast,
     callsAsSecond: [callsOf(serial.at(-1)!, 0), callsOf(serial[0]!, 1)],

@@ -1,7 +1,10 @@
 import { type Application, canSend, holesIn, holesOf, type ItemOperation, useOf } from '@qflow/systems';
 import type { Request, Scenario } from '../harness/execution.ts';
+import { callsOf, type Harness, type Reference } from '../harness/harness.ts';
 import { ancestorsOf } from '../harness/requester.ts';
 import type { Subject } from '../harness/subjects.ts';
+import { isSameTable, type Point } from '../trace/point.ts';
+import { meets } from '../trace/timers.ts';
 
 /** The request of the experiment, and one that may meet it. */
 export interface Pair extends Scenario {
@@ -15,6 +18,33 @@ interface Traits {
   readonly hasJobs: boolean;
   /** It changes a row that was there before, so operations on other items may meet it there. */
   readonly changesRows: boolean;
+}
+
+export const traitsIn = async (harness: Harness, { scenario, samples }: Reference): Promise<Traits> => ({
+  hasJobs: (await harness.requester.profileOf(scenario.requests[0]!.operation)).jobs.length > 0,
+  changesRows: harness.linesOf(samples[0]!.facts).some(({ fact }) => fact.kind === 'changed'),
+});
+
+/** Two operations can race only where one touches a table that the other writes, or one that refers to it. */
+export async function whyApart(
+  { requester, stores, run }: Harness,
+  plain: Reference,
+  { requests: [first, second] }: Pair,
+): Promise<string | undefined> {
+  if (second!.operation.name === first!.operation.name || run.selection === 'all' || typeof run.selection === 'object')
+    return undefined;
+  const { calls, reply } = await requester.profileOf(second!.operation);
+  const related = (table: string) =>
+    stores.foreignKeys.flatMap((key) => (isSameTable(key.target, table) ? key.table : []));
+  const widened = (call: Point): Point => ({ ...call, writes: [...call.writes, ...call.writes.flatMap(related)] });
+  const others = calls.map(widened);
+  if (
+    reply.kind !== 'accepted' ||
+    others.some(({ mayWrite }) => mayWrite) ||
+    callsOf(plain).some((call) => meets(widened(call), others))
+  )
+    return undefined;
+  return 'they share no table; --all-cases races them too';
 }
 
 export function pairsOf(application: Application, subject: Subject, { hasJobs, changesRows }: Traits): readonly Pair[] {

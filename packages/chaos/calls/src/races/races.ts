@@ -8,11 +8,11 @@ import { onlyWarns } from '../cases/rules.ts';
 import { Verifier } from '../cases/verifier.ts';
 import type { Line } from '../effects/masks.ts';
 import { type Execution, LETTERS } from '../harness/execution.ts';
-import { callsOf, type Harness, type Reference } from '../harness/harness.ts';
+import { callsOf, type Harness } from '../harness/harness.ts';
 import { NotServed } from '../harness/requester.ts';
 import { subjectsFor } from '../harness/subjects.ts';
 import { survey } from '../sight/survey.ts';
-import { brief, countOf, hasData, isSameTable, keyOf, type Point } from '../trace/point.ts';
+import { brief, countOf, hasData, keyOf, type Point } from '../trace/point.ts';
 import { meets } from '../trace/timers.ts';
 import { holdWhileJobRuns } from './before-job.ts';
 import { holdsAt, rankOfHold } from './holds.ts';
@@ -21,7 +21,8 @@ import { type Expected, judgeState, judgeStatuses } from './oracle.ts';
 import { learnOrders, type Orders } from './orders.ts';
 import { racesWithOtherItem, twoItemsOf } from './other-item.ts';
 import { overlapsOf } from './overlap.ts';
-import { type Pair, pairsOf } from './pairs.ts';
+import { type Pair, pairsOf, traitsIn, whyApart } from './pairs.ts';
+import { type RaceCase, RewoundRaces } from './rewound.ts';
 import { racesWithTimers } from './timers.ts';
 import { variedPairs } from './varied.ts';
 
@@ -47,18 +48,20 @@ export async function runRaces(harness: Harness, operation: ItemOperation): Prom
 async function plan(harness: Harness, operation: ItemOperation, waits: Context['waits']) {
   const { application, requester } = harness;
   const cases: Case[] = [];
+  const rewound = new RewoundRaces(harness);
   let verifier: Verifier | undefined;
   for (const subject of subjectsFor(application, operation)) {
     const plain = await survey(harness, subject);
     verifier ??= await Verifier.after(harness, plain);
-    const traits = {
-      hasJobs: (await requester.profileOf(operation)).jobs.length > 0,
-      changesRows: harness.linesOf(plain.samples[0]!.facts).some(({ fact }) => fact.kind === 'changed'),
-    };
     for (const pair of [
-      ...pairsOf(application, subject, traits),
+      ...pairsOf(application, subject, await traitsIn(harness, plain)),
       ...(await variedPairs(harness, plain, subject.name)),
     ]) {
+      // The cases keep half of the time.
+      if (cases.length > 0 && harness.spentShare > 1 / 2) {
+        harness.leaveOutForTime(pair.names.join(' against '));
+        continue;
+      }
       // Another operation is held in its own experiment. A read has none, and is held here.
       const held = pair.requests[1]!.isRead ? ([0, 1] as const) : ([0] as const);
       const isUsual = pair.prefix.length === subject.prefix.length && pair.sharedPrefix === undefined;
@@ -67,9 +70,12 @@ async function plan(harness: Harness, operation: ItemOperation, waits: Context['
           !isUsual && requester.precedesJob(operation)
             ? 'only one job can be put off at a time'
             : await whyApart(harness, plain, pair);
-        if (obstacle !== undefined) harness.leaveOut(pair.names.join(' against '), obstacle);
-        else
-          cases.push(...casesOfPair({ harness, verifier, waits }, pair, await learnOrders(harness, pair, held), held));
+        if (obstacle !== undefined) {
+          harness.leaveOut(pair.names.join(' against '), obstacle);
+          continue;
+        }
+        const orders = await learnOrders(harness, pair, held);
+        cases.push(...rewound.of(casesOfPair({ harness, verifier, waits }, pair, orders, held), orders.serial));
       } catch (thrown) {
         // The operations before the two requests may exclude each other.
         if (!(thrown instanceof NotServed) || isUsual) throw thrown;
@@ -97,30 +103,13 @@ export async function racesInBackground(harness: Harness, verifier: Verifier): P
   return [...racesWithTimers(context), ...(await overlapsOf(context))];
 }
 
-/** Two operations can race only where one touches a table that the other writes, or one that refers to it. */
-async function whyApart(
-  { requester, stores, run }: Harness,
-  plain: Reference,
-  { requests: [first, second] }: Pair,
-): Promise<string | undefined> {
-  if (second!.operation.name === first!.operation.name || run.selection === 'all' || typeof run.selection === 'object')
-    return undefined;
-  const { calls, reply } = await requester.profileOf(second!.operation);
-  const related = (table: string) =>
-    stores.foreignKeys.flatMap((key) => (isSameTable(key.target, table) ? key.table : []));
-  const widened = (call: Point): Point => ({ ...call, writes: [...call.writes, ...call.writes.flatMap(related)] });
-  const others = calls.map(widened);
-  if (
-    reply.kind !== 'accepted' ||
-    others.some(({ mayWrite }) => mayWrite) ||
-    callsOf(plain).some((call) => meets(widened(call), others))
-  )
-    return undefined;
-  return 'they share no table; --all-cases races them too';
-}
-
 /** @param lanes the requests that are held */
-export function casesOfPair(context: Context, pair: Pair, orders: Orders, lanes: readonly (0 | 1)[]): readonly Case[] {
+export function casesOfPair(
+  context: Context,
+  pair: Pair,
+  orders: Orders,
+  lanes: readonly (0 | 1)[],
+): readonly RaceCase[] {
   const { calls, relearn, recheck } = orders;
   const { follows } = pair.requests[1]!;
   const requests = pair.requests.map((request, index) =>
@@ -130,7 +119,11 @@ export function casesOfPair(context: Context, pair: Pair, orders: Orders, lanes:
       return { send: () => execution.send(index) };
     }),
   );
-  const caseOf = (schedule: Schedule, rank: number | null, fault = `with ${pair.names[1 - schedule.held]}`): Case => {
+  const caseOf = (
+    schedule: Schedule,
+    rank: number | null,
+    fault = `with ${pair.names[1 - schedule.held]}`,
+  ): RaceCase => {
     const { held, point, action } = schedule;
     const isUsual = pair.names[held] === pair.requests[0]!.operation.name;
     return {
@@ -143,6 +136,7 @@ export function casesOfPair(context: Context, pair: Pair, orders: Orders, lanes:
       rank: rank ?? Number.MAX_VALUE,
       isEquivalent: rank === null,
       attempt: context.verifier.checked(() => race(context, schedule, orders), false),
+      passesOn: (execution) => passesOn(context, schedule, orders, execution),
       relearn,
       recheck,
     };
@@ -181,6 +175,33 @@ export function casesOfPair(context: Context, pair: Pair, orders: Orders, lanes:
   ];
 }
 
+async function judgeNow(harness: Harness, execution: Execution, expected: Expected, { midJob }: Interleaving) {
+  const lines = harness.linesOf(await execution.observe());
+  return judgeState(
+    { replies: execution.replies, lines, responses: harness.linesOf(execution.responses()) },
+    expected,
+    midJob,
+  );
+}
+
+async function passesOn(
+  { harness, verifier, waits }: Context,
+  schedule: Schedule,
+  orders: Orders,
+  execution: Execution,
+): Promise<boolean> {
+  const found = await verifier.checked(async () => {
+    const interleaving = await interleave(harness, execution, schedule);
+    if (interleaving === null) return null;
+    waits.push(interleaving.wait);
+    const expected = orders.expected();
+    const ofResponses = judgeStatuses(execution, expected);
+    const alarms = ofResponses.length > 0 ? ofResponses : await judgeNow(harness, execution, expected, interleaving);
+    return { event: '', alarms, lanes: [], steps: [] };
+  }, false)();
+  return found?.alarms.length === 0;
+}
+
 async function race(
   { harness, verifier, waits }: Context,
   schedule: Schedule,
@@ -197,12 +218,7 @@ async function race(
   const expected = orders.expected();
   const ofResponses = judgeStatuses({ replies }, expected);
   const hangs = ofResponses.some(({ rule }) => rule === 'hang');
-  const look = async () =>
-    judgeState(
-      { replies, lines: harness.linesOf(await execution.observe()), responses: harness.linesOf(execution.responses()) },
-      expected,
-      interleaving.midJob,
-    );
+  const look = () => judgeNow(harness, execution, expected, interleaving);
   if (!hangs && !orders.isComplete() && (await look()).length > 0) {
     await orders.complete();
     return race({ harness, verifier, waits }, schedule, orders);

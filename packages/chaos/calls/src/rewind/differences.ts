@@ -5,10 +5,12 @@ const BYTES_PER_CHANGE = 150;
 
 const undone = ({ table, key, before, after }: RowChange): RowChange => ({ table, key, before: after, after: before });
 
+const idOf = ({ table, key }: RowChange): string => `${table}\0${key}`;
+
 function netOf(changes: readonly RowChange[]): readonly RowChange[] {
   const net = new Map<string, RowChange>();
   for (const change of changes) {
-    const id = `${change.table}\0${change.key}`;
+    const id = idOf(change);
     net.set(id, { ...change, before: (net.get(id) ?? change).before });
   }
   return [...net.values()].filter(({ before, after }) => before !== after);
@@ -40,6 +42,11 @@ export class Differences {
 
   between(from: number, to: number): readonly RowChange[] {
     return from > to ? this.between(to, from).map(undone) : netOf(this.#steps.slice(from + 1, to + 1).flat());
+  }
+
+  hasChangedOlder(older: number, since: number): boolean {
+    const newer = new Set(this.between(older, since).flatMap((one) => (one.before === undefined ? idOf(one) : [])));
+    return this.towards(since).some((one) => one.after !== undefined && !newer.has(idOf(one)));
   }
 
   /** The changes that lead from the live state to a checkpoint. */

@@ -81,6 +81,12 @@ export class Timeline {
     });
   }
 
+  /** Whether a row, a key or a file that `older` has already has changed since the checkpoint `since`. */
+  async hasChangedOlder(older: Checkpoint, since: Checkpoint): Promise<boolean> {
+    await this.#inTurn(() => this.#follow(this.#parts));
+    return this.#parts.some(({ differences }) => differences.hasChangedOlder(older, since));
+  }
+
   /** Paths are relative to their root. */
   filesChanged(from: Checkpoint, to: Checkpoint): readonly string[] {
     return this.#folders

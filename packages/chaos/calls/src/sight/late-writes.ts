@@ -14,13 +14,20 @@ const REQUESTS = 2;
  * an application without such writes is not waited for.
  */
 export async function findLateWrites(harness: Harness, plain: Reference): Promise<void> {
-  const { recorder } = harness;
+  const { recorder, requester, learnt } = harness;
+  const { operation } = plain.scenario.requests[0]!;
+  if (learnt.isSilent(operation.name) && harness.isSilent) return;
+  const { unrelated = [] } = learnt.watched.get(operation.name) ?? {};
   // The writes of many requests follow each other closely, unlike those of a slow timer.
   const isRare = (call: Point): boolean =>
     recorder.background.shortestGapMsOf(call) > LATEST_MS && recorder.nowMs - call.startNs / 1e6 > LATEST_MS;
-  const suspects = (await lateSuspects(harness, [plain])).filter((call) => !isRare(call));
+  const suspects = (await lateSuspects(harness, [plain])).filter(
+    (call) => !isRare(call) && !unrelated.includes(keyOf(call)),
+  );
   const unseen = suspects.length === 0 ? undefined : await lateWriteOf(harness, plain, suspects);
-  if (unseen !== undefined) harness.record(UNSEEN_EVENT, unseen);
+  if (unseen !== undefined) return harness.record(UNSEEN_EVENT, unseen);
+  const { calls } = await requester.profileOf(operation);
+  learnt.watched.set(operation.name, { calls, unrelated: suspects.map(keyOf), isSilent: harness.isSilent });
 }
 
 export const latestMsOf = ({ application }: Harness): number =>
@@ -28,14 +35,16 @@ export const latestMsOf = ({ application }: Harness): number =>
 
 /** The writes in the background that no reference has waited for. */
 export async function lateSuspects(harness: Harness, references: readonly Reference[]): Promise<readonly Point[]> {
-  const { recorder, requester, application } = harness;
+  const { recorder, requester, application, processes } = harness;
   const { ignore = [] } = application.requests;
+  // A kill ends the writes that wait in its process, and a request follows each.
+  const sinceMs = processes.downtimes.reduce(
+    (ms, { fromMs, toMs }) => (fromMs < ms + LATEST_MS ? toMs : ms),
+    requester.firstSentMs,
+  );
   await recorder.begin();
   recorder.afterResponse();
-  await recorder.until(
-    () => recorder.quietMs > LISTEN_MS && recorder.nowMs > requester.firstSentMs + LATEST_MS,
-    LATEST_MS,
-  );
+  await recorder.until(() => recorder.quietMs > LISTEN_MS && recorder.nowMs > sinceMs + LATEST_MS, LATEST_MS);
   const usual = new Set([...requester.usualCalls, ...references.flatMap((one) => callsOf(one))].map(keyOf));
   const isIgnored = ({ dependency, shape, writes }: Point): boolean =>
     ignore.includes(dependency) ||

@@ -4,7 +4,7 @@ import { areEqual } from '../effects/compare.ts';
 import type { Scenario } from '../harness/execution.ts';
 import { callsOf, type Harness, type Reference } from '../harness/harness.ts';
 import { sqliteOf, watchFiles } from '../state/files.ts';
-import { hasData } from '../trace/point.ts';
+import { hasData, keyOf } from '../trace/point.ts';
 import { observeCommits } from './commits.ts';
 import { observeTicks } from './ticks.ts';
 import { admitTurns } from './turns.ts';
@@ -26,7 +26,11 @@ export async function survey(
   const { version } = observed;
   await observeTicks(harness, scenario);
   const first = await harness.learn(scenario);
+  const { name, recorded } = scenario.requests[0]!.operation;
+  const calls = callsOf(first).map(keyOf).join('\n');
+  if (harness.learnt.surveyed.get(name) === calls) return first;
   const suspected = await unseenIn(harness, first);
+  if (recorded === undefined && suspected.length + observed.version === 0) harness.learnt.surveyed.set(name, calls);
   // Other work may fall into one run by chance.
   const again = suspected.length === 0 ? [] : await unseenIn(harness, first);
   const unseen: Unseen[] = [];

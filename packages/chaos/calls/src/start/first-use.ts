@@ -32,7 +32,7 @@ export function withFirstUse(
     );
     if (selection === 'none' || (typeof selection === 'object' && !isUnknown)) return;
     await runCases(harness, await plan(harness, operation, suite, signs));
-  });
+  }, harness.learnt.isSilent(operation.name));
 }
 
 async function plan(harness: Harness, operation: ItemOperation, suite: Suite, signs: Signs): Promise<readonly Case[]> {
@@ -46,6 +46,11 @@ async function plan(harness: Harness, operation: ItemOperation, suite: Suite, si
   };
   const obstacle = obstacleTo(harness, signs);
   if (obstacle !== undefined) return leaveOut(obstacle);
+  // Its references alone take several starts.
+  if (harness.spentShare > 1 / 2) {
+    harness.leaveOutForTime(subject);
+    return [];
+  }
 
   const startsMs: number[] = [];
   async function deploy(): Promise<void> {

@@ -1,6 +1,6 @@
 import type { TracedCall } from '@qflow/core';
 import { traitsOf } from '@qflow/protocols';
-import { type Application, type FirstRequest, type ItemOperation, openSession, type Use } from '@qflow/systems';
+import { type FirstRequest, type ItemOperation, openSession, type Use } from '@qflow/systems';
 import type { Harness } from '../harness/harness.ts';
 import { ancestorsOf } from '../harness/requester.ts';
 import type { Change } from '../state/stores.ts';
@@ -13,9 +13,6 @@ export interface Signs {
   /** Tables in which its row differs from later ones, as where the first user becomes the administrator. */
   readonly tables: readonly string[];
 }
-
-/** A reused deployment shows the calls of its trial only to its first experiment. */
-const trials = new WeakMap<Application, Map<string, readonly TracedCall[]>>();
 
 /** The names that servers reserve for their catalogues. */
 const CATALOGUE = /^(pg_|(information_schema|performance_schema|mysql|sys)\.)/i;
@@ -35,7 +32,7 @@ export const resultOf = ({ outcome, isEmpty, protocol }: TracedCall): string =>
  * @returns the function that compares them with those of a later request
  */
 export function watchTrial(harness: Harness, operation: ItemOperation): () => Promise<Signs> {
-  const { recorder, requester, application, run } = harness;
+  const { recorder, requester, learnt, run } = harness;
   const [{ onCall }, beganNs] = [recorder, run.cluster.clock.nowNs()];
   const seen: TracedCall[] = [];
   recorder.onCall = (call) => {
@@ -48,8 +45,7 @@ export function watchTrial(harness: Harness, operation: ItemOperation): () => Pr
     await recorder.rest(0);
     recorder.onCall = onCall;
 
-    const known = trials.get(application) ?? new Map<string, readonly TracedCall[]>();
-    trials.set(application, known);
+    const known = learnt.trials;
     for (const [name, { sentNs, untilNs = beganNs }] of Object.entries(firsts)) {
       const own = seen.filter(({ startNs }) => startNs >= sentNs && startNs < untilNs);
       if (own.length > 0) known.set(name, own);

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { History, NodeEvent } from '@qflow/checkers';
-import { type CaseFinding, caseEvents, casesIn, valuesOfEvents } from '@qflow/core';
+import { type CaseFinding, type CaseRun, caseEvents, casesIn, valuesOfEvents } from '@qflow/core';
 import { onTestFinished } from 'vitest';
 import { runFaults } from '../faults/faults.ts';
 import { Harness } from '../harness/harness.ts';
@@ -26,19 +26,19 @@ async function runSuite(suite: Suite, harness: Harness, tested = 'spend'): Promi
 }
 
 /** Runs a whole experiment on the operation `spend` of a program, without a server. */
-export async function simulate(suite: Suite, program: Program) {
+export async function simulate(suite: Suite, program: Program, given: Partial<CaseRun> = {}) {
   const simulated = new SimulatedApplication(program);
   const { application, time, openStore } = simulated;
   const events: NodeEvent[] = [];
   const run = simulated.runWith({ nodeEvent: (event) => void events.push({ type: 'event', ...event } as NodeEvent) });
-  const harness = new Harness(run, application, { openStore });
-  await time.run(runSuite(suite, harness, program.tested));
+  const harness = new Harness({ ...run, ...given }, application, { openStore });
+  const tookMs = await time.run(runSuite(suite, harness, program.tested).then(() => time.nowNs() / 1e6));
   const history = { events } as unknown as History;
   const findings = valuesOfEvents<CaseFinding>(history, caseEvents.finding);
   const cases = casesIn(history);
   const missed = cases.filter(({ outcome }) => outcome === 'not-reached').map(({ name }) => `not reached: ${name}`);
   const rules = [...new Set(findings.map(({ cause }) => cause.split(':')[0]!)), ...missed].sort();
-  return { history, cases, findings, rules };
+  return { history, cases, findings, rules, tookMs };
 }
 
 /** Takes 60 cents in one statement, if the card has them. */

@@ -16,6 +16,8 @@ const TICK_WITHIN_MS = 1_000;
 const MOST_CALLS = 20_000;
 /** The time to listen for pollers: at least one period of most, and at most two of a slow one. */
 export const IDLE_MS = { least: 1_100, most: 11_000, withoutPolls: 5_500 };
+/** The work of a start that is still under way shows within this time. */
+const SILENT_MS = 100;
 /** More jobs than this in the idle time are a backlog, and the listening starts anew, at most so often. */
 const BACKLOG = 2;
 const IDLE_ROUNDS = 10;
@@ -126,6 +128,13 @@ export class Recorder {
       this.background.forgetStrays();
     }
     this.background.learn(repeated, [...this.trace, ...open()], this.nowMs);
+  }
+
+  /** Takes the place of `listenWhileIdle` where it resolves with true. */
+  async isStillSilent(): Promise<boolean> {
+    await this.begin();
+    this.forgetDurableCalls();
+    return !(await this.until(() => this.trace.length + this.reading.open.length > 0, SILENT_MS));
   }
 
   /** Starts a new trace, with a trap at one of its calls or without any. */

@@ -1,3 +1,4 @@
+import { describeForecast, sumOf } from '../forecast.ts';
 import type { Harness } from '../harness/harness.ts';
 import { matchesEndpoint } from '../recording/routes.ts';
 import { MOST_FAULTS, MOST_HOLDS } from './choice.ts';
@@ -30,10 +31,9 @@ export const describeTraffic = (harness: Harness): Promise<readonly string[]> =>
         name,
         cases,
         ms,
-        text: `about ${cases} cases in ${timeOf(ms)}; writes ${traffic.tablesOf(sample).join(', ') || 'keys that expire'}`,
+        text: `${describeForecast({ cases, ms })}; writes ${traffic.tablesOf(sample).join(', ') || 'keys that expire'}`,
       };
     });
-    const total = (unit: 'cases' | 'ms'): number => rows.reduce((sum, row) => sum + row[unit], 0);
     const width = Math.max(...rows.map(({ name }) => name.length));
     return [
       `Write endpoints of the traffic: ${rows.length}`,
@@ -41,8 +41,6 @@ export const describeTraffic = (harness: Harness): Promise<readonly string[]> =>
         .sort((one, other) => one.name.localeCompare(other.name))
         .map(({ name, text }) => `  ${name.padEnd(width)}  ${text}`),
       ...(traffic.queries.length === 0 ? [] : [`These only query, and count as reads: ${traffic.queries.join(', ')}`]),
-      `Expected: about ${total('cases')} cases in ${timeOf(total('ms'))}. Findings, jobs and restarts add to that.`,
+      `Expected: ${describeForecast(sumOf(rows))}. Findings, jobs and restarts add to that.`,
     ];
   });
-
-const timeOf = (ms: number): string => (ms < 90_000 ? `${Math.ceil(ms / 1_000)} s` : `${Math.round(ms / 60_000)} min`);

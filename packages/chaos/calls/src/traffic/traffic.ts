@@ -3,7 +3,7 @@ import { isCaseOf } from '../cases/case-id.ts';
 import { Findings } from '../cases/findings/findings.ts';
 import { runCases, skipCases } from '../cases/run-cases.ts';
 import { Masks } from '../effects/masks.ts';
-import type { Harness } from '../harness/harness.ts';
+import { type Harness, NO_TIME } from '../harness/harness.ts';
 import { NotServed } from '../harness/requester.ts';
 import { TrafficRecorder } from '../recording/record.ts';
 import { matchesEndpoint } from '../recording/routes.ts';
@@ -244,7 +244,7 @@ class TrafficRun {
     if (due.length === 0 || selection === 'quick' || (typeof selection === 'object' && this.#cases > 0)) return;
     await harness.processes.restartAll();
     for (const [place, { name, masks, plain, kills }] of due.entries()) {
-      if (this.#isLate) return harness.leaveOut(`the kills of ${due.length - place} endpoints`, 'the time was over');
+      if (this.#isLate) return harness.leaveOut(`the kills of ${due.length - place} endpoints`, NO_TIME);
       harness.run.onCase(`kills in ${name}`, place + 1, due.length);
       harness.masks = masks;
       harness.sparesReads = plain.samples[0]!.lacksReads === true;

@@ -29,6 +29,10 @@ export type CaseSelection = 'all' | 'quick' | 'none' | { readonly only: string }
 
 export interface CaseRun extends WorkloadRun {
   readonly selection: CaseSelection | undefined;
+  /** The time that `--for` or `--quick` leaves for its cases. */
+  readonly withinMs?: number | undefined;
+  /** The same object for all experiments of one run. */
+  readonly shared?: object;
   readonly healing: Pick<Healing, 'scope'>;
   /** The exits so far that no fault has caused. */
   exits(): readonly { readonly event: NodeEvent; readonly how: string }[];

@@ -65,6 +65,8 @@ export const caseEvents = {
   case: 'case',
   finding: 'case-finding',
   leftOut: 'case-left-out',
+  /** Some cases were not even planned. */
+  partial: 'cases-partial',
   endpoint: 'endpoint',
 } as const;
 

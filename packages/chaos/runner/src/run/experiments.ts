@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import {
+  type CaseRun,
   type ChaosTestResults,
   ChaosTestSuite,
   categoriesOf,
@@ -26,7 +27,7 @@ import { writeShard } from '../shards/write.ts';
 import { exportTelemetry } from '../telemetry/export.ts';
 import type { Io } from '../terminal/io.ts';
 import { type Admitted, asOwnSystemAllows, ifAdmitted } from './admission.ts';
-import { budgetOf, forecastMs } from './forecast.ts';
+import { budgetOf, forecastMs, QUICK_CASES_MS } from './forecast.ts';
 import type { Mode } from './mode.ts';
 import { notRunLine } from './not-run.ts';
 import { plan } from './plan.ts';
@@ -64,16 +65,20 @@ function workOf(run: Admitted): Work {
 async function runSuite(run: Admitted, { options, earlier, note, trial, pool, spentMs }: Stage): Promise<number> {
   const { request, directory, root, keep, failOn, obstacles = [], io } = run;
   const { environment, mask, budgetMs, jobs } = request;
-  const { admits, leftOut } = budgetOf(() => (budgetMs ?? Infinity) - spentMs(), request, trial);
+  const { admits, casesMs, leftOut } = budgetOf(() => (budgetMs ?? Infinity) - spentMs(), request, trial);
   // Nobody knows how long the command of the traffic takes.
   const isForeseen = !options.catalogue.some(({ cases }) => cases?.rewinds);
   if (run.flags.quick && isForeseen && budgetMs === null && environment.name !== 'simulation') {
     const aboutMs = Math.ceil(forecastMs(options.catalogue, request, trial) / 5_000) * 5_000;
-    note(`Expected: about ${duration(aboutMs)} from here, if all pass`);
+    const bound = `; races and calls begin cases for up to ${duration(QUICK_CASES_MS)} each`;
+    note(
+      `Expected: about ${duration(aboutMs)} from here, if all pass${options.catalogue.some(({ cases }) => cases) ? bound : ''}`,
+    );
   }
   const figures: RawFigures[] = [];
   const suite = new ChaosTestSuite({
     ...options,
+    catalogue: inOneRun(options.catalogue, casesMs),
     lanes: jobs ?? 1,
     deployments: pool,
     spentMs: spentMs(),
@@ -110,6 +115,17 @@ async function runSuite(run: Admitted, { options, earlier, note, trial, pool, sp
   if (notRun !== null) note(notRun);
   if (leftOut.length > 0) note(`Left out for lack of time: ${leftOut.join(', ')}`);
   return leftovers.length > 0 ? Math.max(code, 5) : code;
+}
+
+/** Lets the experiments with cases share their time, and their observations. */
+function inOneRun(all: readonly Experiment[], casesMs: ReturnType<typeof budgetOf>['casesMs']): readonly Experiment[] {
+  const shared = {};
+  return all.map((one, place) => {
+    const { cases } = one;
+    if (cases === undefined) return one;
+    const run = (given: CaseRun) => cases.run({ ...given, shared, withinMs: casesMs(one, all.slice(place + 1)) });
+    return { ...one, cases: { ...cases, run } };
+  });
 }
 
 function ofShard({ experiments, shard }: RunRequest): readonly Experiment[] {

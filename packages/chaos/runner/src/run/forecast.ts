@@ -9,12 +9,20 @@ const AROUND_MS = 1_000;
 const DEPLOY_MS = 2_000;
 /** The number of cases is known only once the experiment has traced its request. */
 const CASES_MS = { quick: 10_000, usual: 30_000 };
+/** With `--quick`, an experiment begins no case after this time. */
+export const QUICK_CASES_MS = 20_000;
 
 type Request = Pick<RunRequest, 'target' | 'environment' | 'settings' | 'jobs'>;
 type Times = Pick<Trial, 'readyAfterMs' | 'startsMs'> | undefined;
 
 /** The time of an experiment that passes, by its timeline and by the starts that the trial has measured. */
-function expectedMs(experiment: Experiment, previous: Experiment | undefined, request: Request, trial: Times): number {
+function expectedMs(
+  experiment: Experiment,
+  previous: Experiment | undefined,
+  request: Request,
+  trial: Times,
+  isLeast = false,
+): number {
   const { baselineMs, harmMs, timeline, cases } = experiment;
   const { readyAfterMs = DEPLOY_MS, startsMs = {} } = trial ?? {};
   const earlier = previous === undefined ? useByTrial(experiment, request) : useBy(previous);
@@ -22,7 +30,7 @@ function expectedMs(experiment: Experiment, previous: Experiment | undefined, re
     (previous === undefined || isKeptAfter(previous, request)) && areAlike(earlier, useBy(experiment), request);
   const savedMs = isKeptAfter(experiment, request) ? (startsMs.before ?? 0) : 0;
   const deployMs = isKept && mayShare(experiment, request) ? 0 : readyAfterMs - savedMs;
-  if (cases !== undefined) return deployMs + CASES_MS[cases.selection === 'quick' ? 'quick' : 'usual'];
+  if (cases !== undefined) return deployMs + CASES_MS[isLeast || cases.selection === 'quick' ? 'quick' : 'usual'];
 
   const restartsMs = timeline
     .filter(({ fault }) => fault.needs.includes('processes.restart'))
@@ -49,10 +57,17 @@ export function budgetOf(leftMs: () => number, request: Request, trial: Times) {
     const fits =
       previous === undefined ||
       experiment.cases?.rewinds ||
-      expectedMs(experiment, previous, request, trial) <= leftMs();
+      expectedMs(experiment, previous, request, trial, true) <= leftMs();
     if (fits) previous = experiment;
     else leftOut.push(experiment.name);
     return fits;
   }
-  return { admits, leftOut };
+  /** The time for the cases of an experiment that has been deployed: all that the later ones do not need, and at least an even share. */
+  function casesMs({ cases }: Experiment, later: readonly Experiment[]): number | undefined {
+    const rounds = 1 + Math.floor(later.length / (request.jobs ?? 1));
+    const shareMs = Math.max(leftMs() - forecastMs(later, request, trial), leftMs() / rounds, CASES_MS.quick);
+    const ms = Math.min(shareMs, leftMs(), cases?.selection === 'quick' ? QUICK_CASES_MS : Infinity);
+    return Number.isFinite(ms) && !cases?.rewinds ? ms : undefined;
+  }
+  return { admits, casesMs, leftOut };
 }

@@ -217,7 +217,9 @@ function leftOutOf({ experiment, hasLeaders, cluster }: Stage, history: History)
 
 const isPartial = ({ experiment: { cases } }: Stage, history: History): boolean =>
   cases !== undefined &&
-  (typeof cases.selection === 'object' || (cases.isPartial ?? !casesIn(history).every(wasInjected)));
+  (typeof cases.selection === 'object' ||
+    valuesOfEvents(history, caseEvents.partial).length > 0 ||
+    (cases.isPartial ?? !casesIn(history).every(wasInjected)));
 
 const leaderless: LeftOut = {
   what: 'the choice of the leader',
