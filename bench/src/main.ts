@@ -8,6 +8,7 @@ import { asTable, machine } from './figure.ts';
 import { flowRuns } from './flows.ts';
 import { framework } from './framework.ts';
 import { links } from './links.ts';
+import { operations } from './operations.ts';
 import { overload } from './overload.ts';
 import { packets } from './packets.ts';
 import { quick } from './quick.ts';
@@ -35,6 +36,7 @@ const benches = {
   links,
   tap,
   cases,
+  operations,
   quick,
   toxiproxy,
   packets,
