@@ -28,7 +28,7 @@ describe('races on items that take long to make', withPostgres, () => {
   test.each(['', 'refusals'])('the bug fails on a server that keeps "%s"', async (KEEPS) => {
     const { details, said, hasRewound } = await race({ BUG: '1', KEEPS });
 
-    expect([causesOf(details), hasRewound], said).toEqual([['no-serial-order: cards'], true]);
+    expect([causesOf(details), hasRewound], said).toEqual([['both-accepted: cards'], true]);
   });
 
   test('a row that all items share is never rewound', async () => {

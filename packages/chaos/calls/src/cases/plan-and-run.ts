@@ -18,7 +18,8 @@ async function listenForSlowTimers(harness: Harness, plain: Reference): Promise<
   const { recorder } = harness;
   const lastMs = Math.max(...straysOf(harness, callsOf(plain)).map(({ startNs }) => startNs / 1e6));
   const leftMs = lastMs + IDLE_MS.withoutPolls - recorder.nowMs;
-  if (leftMs <= 0 || harness.run.selection === 'quick' || harness.spentShare > 1 / 2) return false;
+  if (leftMs <= 0 || harness.run.selection === 'quick') return false;
+  if (!harness.hasTimeToPlan('slow timers')) return false;
   await recorder.listenWhileIdle(IDLE_MS.least + leftMs);
   return true;
 }

@@ -211,10 +211,12 @@ export class Harness implements Instruments {
     this.#told.add(what);
   }
 
-  /** For cases that are not planned. None of the experiment's earlier findings then counts as fixed. */
-  leaveOutForTime(what: string): void {
+  /** The planned cases keep half of the time. A later part is listed, and no earlier finding then counts as fixed. */
+  hasTimeToPlan(what: string): boolean {
+    if (this.spentShare <= 1 / 2) return true;
     this.leaveOut(what, NO_TIME);
     this.record(caseEvents.partial, { what });
+    return false;
   }
 
   /** A case reads more often than a reference, so the changes that reads make, such as a count of views, are masked. */

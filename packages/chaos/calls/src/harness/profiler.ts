@@ -1,5 +1,6 @@
 import type { Reply, Use } from '@qflow/systems';
-import type { Recorder } from '../trace/recorder.ts';
+import { keyOf } from '../trace/point.ts';
+import { IDLE_MS, type Recorder } from '../trace/recorder.ts';
 import { type Deferral, type Gate, gatesOf } from './deferral.ts';
 import type { Learnt } from './learnt.ts';
 import { causedIn, isJob, type Observation, type Profile, profileWithJobs, QUIET_MS } from './profile.ts';
@@ -14,6 +15,8 @@ interface Sender {
   untilPromised(use: Use): Promise<boolean>;
   profileOf(operation: Operation): Promise<Profile>;
 }
+
+const LATE_TICK_MS = 250;
 
 export const isServed = ({ reply: { kind } }: Observation): boolean => kind === 'accepted' || kind === 'refused';
 
@@ -38,6 +41,7 @@ export class Profiler {
     const listensMs = operation.recorded?.listensMs ?? this.#sender.listensMs;
     const { size } = recorder.background.shared.keys;
     const first = await this.#observeFirst(operation, parent, listensMs);
+    const firstEndMs = recorder.nowMs;
     if (recorder.background.shared.keys.size > size) return this.learn(operation, parent);
     const isLate = first.reply.kind === 'accepted' && (await this.#sender.untilPromised(first.reply.use));
     const lateMs = isLate ? 1.5 * (recorder.nowMs - first.respondedMs) : 0;
@@ -52,7 +56,25 @@ export class Profiler {
         this.#sender.fresh(operation),
       );
     const second = await this.#observe(operation, Math.max(listensMs, lateMs));
-    return profileWithJobs(isLate ? [second] : [first, second], lateMs, recorder.background);
+    const profile = profileWithJobs(isLate ? [second] : [first, second], lateMs, recorder.background);
+    const roundMs = Math.min(recorder.nowMs - firstEndMs, IDLE_MS.withoutPolls);
+    return (await this.#findsTimerIn(profile, roundMs, listensMs)) ? this.learn(operation, parent) : profile;
+  }
+
+  /**
+   * A timer that the first listening has missed, such as a worker's heartbeat, may follow both uses and pass for their job.
+   * It then comes a third time, one round later and without a request.
+   */
+  async #findsTimerIn({ jobs }: Profile, roundMs: number, silentMs: number): Promise<boolean> {
+    const recorder = this.#recorder;
+    const keys = jobs.filter(({ isPoll, cause }) => !isPoll && cause === undefined).map(keyOf);
+    if (keys.length === 0 || this.#deferral.isActive) return false;
+    const { length } = recorder.timers;
+    await recorder.begin();
+    const comesAgain = () => recorder.trace.some((call) => keys.includes(keyOf(call)));
+    if (!(await recorder.until(comesAgain, roundMs - silentMs + LATE_TICK_MS))) return false;
+    await recorder.listenWhileIdle(IDLE_MS.least + roundMs);
+    return recorder.timers.length > length;
   }
 
   /** An operation that does nothing after the job of the one before it is tried again, while that job waits. */

@@ -57,11 +57,7 @@ async function plan(harness: Harness, operation: ItemOperation, waits: Context['
       ...pairsOf(application, subject, await traitsIn(harness, plain)),
       ...(await variedPairs(harness, plain, subject.name)),
     ]) {
-      // The cases keep half of the time.
-      if (cases.length > 0 && harness.spentShare > 1 / 2) {
-        harness.leaveOutForTime(pair.names.join(' against '));
-        continue;
-      }
+      if (cases.length > 0 && !harness.hasTimeToPlan(pair.names.join(' against '))) continue;
       // Another operation is held in its own experiment. A read has none, and is held here.
       const held = pair.requests[1]!.isRead ? ([0, 1] as const) : ([0] as const);
       const isUsual = pair.prefix.length === subject.prefix.length && pair.sharedPrefix === undefined;

@@ -57,7 +57,7 @@ export async function variedPairs(harness: Harness, plain: Reference, name: stri
   else if (neighbours.length > 0 && recorded !== undefined && callsOf(plain).some(isJob))
     harness.leaveOut(
       'neighbouring indices in requests with jobs',
-      'another number may name no item; a written operation is tested so',
+      'another number may name no item; write the operation by hand to test them',
     );
   else
     await tryEach(neighbours, 'a neighbouring index', (facts, varied) => {

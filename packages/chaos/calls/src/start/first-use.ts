@@ -46,11 +46,7 @@ async function plan(harness: Harness, operation: ItemOperation, suite: Suite, si
   };
   const obstacle = obstacleTo(harness, signs);
   if (obstacle !== undefined) return leaveOut(obstacle);
-  // Its references alone take several starts.
-  if (harness.spentShare > 1 / 2) {
-    harness.leaveOutForTime(subject);
-    return [];
-  }
+  if (!harness.hasTimeToPlan(subject)) return [];
 
   const startsMs: number[] = [];
   async function deploy(): Promise<void> {

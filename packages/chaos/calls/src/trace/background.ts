@@ -1,4 +1,4 @@
-import { hasData, isSameTable, keyOf, type Point } from './point.ts';
+import { hasData, isSameTable, keyOf, mayTakeBacklog, type Point } from './point.ts';
 import { SharedCalls } from './shared-calls.ts';
 import { longestGapMs, sees, type Timer, timersIn } from './timers.ts';
 
@@ -35,7 +35,7 @@ export class Background {
       const same = repeated.filter((one) => keyOf(one) === key);
       this.shared.watch(same);
       const empty = same.filter(({ isEmpty }) => isEmpty);
-      for (const point of empty.length > 0 || same[0]!.isBlocking ? empty : same) {
+      for (const point of empty.length > 0 || mayTakeBacklog(same[0]!) ? empty : same) {
         this.#noise.add(noiseOf(point));
         for (const table of point.isDurable ? point.writes : []) this.#writes.add(table);
         this.#periodsMs.set(key, longestGapMs(same));

@@ -1,4 +1,4 @@
-import { keyOf, type Point } from './point.ts';
+import { keyOf, mayTakeBacklog, type Point } from './point.ts';
 import { longestGapMs } from './timers.ts';
 
 /** Calls of one shape within so short a time belong to one tick. */
@@ -22,7 +22,7 @@ export function sortIdleCalls(trace: readonly Point[], open: readonly Point[], s
   const drainedMs = Math.max(...polls.map((same) => msOf(same.find(({ isEmpty }) => isEmpty)!)));
   function isRepeated(same: readonly Point[]): boolean {
     const [firstMs, lastMs, gapMs] = [msOf(same[0]!), msOf(same.at(-1)!), longestGapMs(same)];
-    if (same[0]!.isBlocking) return true;
+    if (mayTakeBacklog(same[0]!)) return true;
     if (lastMs <= Math.max(settledMs, Math.max(drainedMs, firstMs) + TICK_MS)) return false;
     // A call that always finds work has to come a third time, and to go on.
     return (

@@ -1,4 +1,5 @@
 import type { TracedCall } from '@qflow/core';
+import { traitsOf } from '@qflow/protocols';
 
 /** A call of a request, named by caller, dependency, shape and occurrence. That name survives calls that come and go around it. */
 export interface Point extends TracedCall {
@@ -35,6 +36,10 @@ export const commonTo = (traces: readonly (readonly Point[])[]): readonly Point[
     if (same.includes(undefined)) return [];
     return !point.isOfJob && same.some((other) => other!.isOfJob) ? { ...point, isOfJob: true } : point;
   });
+
+/** A wait for the next job. A broker pushes the messages that need no ack at once, so in an idle time those come from a timer. */
+export const mayTakeBacklog = ({ isBlocking, isDurable, protocol }: Point): boolean =>
+  isBlocking && !(isDurable && traitsOf(protocol).isBroker);
 
 /** A worker has asked for further work, and has found none. */
 export const findsNoMore = ({ isOfJob, isEmpty, occurrence }: Point): boolean => isOfJob && isEmpty && occurrence > 1;

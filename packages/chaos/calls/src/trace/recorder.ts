@@ -2,7 +2,7 @@ import type { CallTap, CaseRun, Service, TapReading, TracedCall, Trap } from '@q
 import { Background } from './background.ts';
 import { sortIdleCalls } from './idle.ts';
 import { ObservedWrites } from './observed-writes.ts';
-import { brief, keyOf, type Point } from './point.ts';
+import { brief, keyOf, mayTakeBacklog, type Point } from './point.ts';
 import type { Timer } from './timers.ts';
 import { CallFilter } from './unscheduled.ts';
 
@@ -119,7 +119,7 @@ export class Recorder {
       'the timers and workers to show their calls',
     );
     // The calls of a backlog would pass for noise.
-    if (roundsLeft > 1 && this.trace.filter(({ isBlocking, isEmpty }) => isBlocking && !isEmpty).length > BACKLOG)
+    if (roundsLeft > 1 && this.trace.filter((call) => mayTakeBacklog(call) && !call.isEmpty).length > BACKLOG)
       return this.listenWhileIdle(leastMs, roundsLeft - 1);
     if (leastMs === IDLE_MS.least) {
       this.#joinReplicas(workers);

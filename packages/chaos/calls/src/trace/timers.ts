@@ -13,10 +13,11 @@ const ALIKE = 1.3;
 /** A tick may set and clear a flag with one statement. Further repeats are a loop. */
 const MOST_REPEATS = 2;
 
-/** Whether a call may see the change that another has made. A script or a function may look anywhere. */
+/** Whether a call may see the change that another has made. A script or a function may look anywhere, and a publish nowhere. */
 export const sees = (call: Point, { dependency, writes }: Point): boolean =>
   call.dependency === dependency &&
   writes.length > 0 &&
+  !(traitsOf(call.protocol).isBroker && call.kind === 'write') &&
   (!traitsOf(call.protocol).hasTransactions ||
     ((call.mayWrite === true || call.isBlocking) && call.touches.length === 0) ||
     call.touches.some((table) => writes.some((one) => isSameTable(one, table))));
