@@ -30,7 +30,8 @@ describe('once', withPostgres, () => {
     ['token', 'calls/note', {}, /no-recovery/],
     ['token-of-read', 'calls/note', {}, /no-recovery/],
     ['seed', 'races/start', {}, /racing-starts: server/],
-    ['replicas', 'races/start', { nodes: 2 }, /racing-starts: server-1/],
+    // Replicas that race for the tables may crash in the trial by chance. A doubled row lets it pass.
+    ['replicas', 'races/start', { nodes: 2, before: role('migrate') }, /racing-starts: server-1/],
     ['worker', 'races/start', withWorker, /racing-starts: before,racing-starts: worker/],
   ])('%s in %s', (once, experiment, keys, cause) => {
     test('fails with the bug', async () => {

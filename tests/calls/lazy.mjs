@@ -83,7 +83,7 @@ const roles = {
   worker: () => exclusively(addFolder).then(() => setInterval(() => undefined, 60_000)),
   async server() {
     if (ONCE !== 'table') await exclusively(migrate);
-    if (ONCE === 'seed') await exclusively(addFolder);
+    if (ONCE === 'seed' || ONCE === 'replicas') await exclusively(addFolder);
     serve(route);
   },
 };
