@@ -76,5 +76,7 @@ describe('credits', needs(existsSync('/usr/lib/rabbitmq'), 'RabbitMQ: apt-get in
     const { status, said, endpoints } = await credits({ BUG }, recorded).run('races', 'calls');
 
     expect([status, Object.values(endpoints).sort()], said).toEqual([code, [code ? 'failed' : 'passed', 'passed']]);
+    // The worker would retry a credit for the missing account 2 for ever.
+    expect(said).toContain('neighbouring indices in requests with jobs');
   });
 });
