@@ -5,6 +5,7 @@ import { configured } from '@qflow/plugin';
 import { anythingAtOnce } from '@qflow/suites';
 import { qflow } from '@qflow/targets';
 import { expect, test } from 'vitest';
+import { seedCount } from '../../../../tests/support/seeds.ts';
 import { runOnce } from './detection/run.ts';
 import { drawnBy } from './simulated-experiments.ts';
 
@@ -43,7 +44,9 @@ test('storms are sieges, which the healthy nodes hold out while watchers read an
   expect(watched.map(({ f }) => f)).toEqual(expect.arrayContaining(['entries', 'deliveries']));
 });
 
-test('a siege passes where the nodes turn away some of its many reads, and serve each that comes alone', async () => {
+const seeds = Array.from({ length: seedCount(4, 30) }, (_, place) => place + 1);
+
+test.each(seeds)('a siege passes where nodes refuse some of many reads, and serve each alone: %i', async (seed) => {
   const fault = { kind: 'latency', nodes: 'all', delayMs: 350, jitterMs: 50 };
   const limits = { linkQueueBytes: null, horizon: 0, knobs: { viewTimeoutMs: 0.1, restMs: 0.8, blockIntervalMs: 1 } };
   const siege = configured(anythingAtOnce, {
@@ -63,7 +66,7 @@ test('a siege passes where the nodes turn away some of its many reads, and serve
     experiment: siege,
     environment: simulation(),
     target: qflow(),
-    seed: 1,
+    seed,
     historyEvent,
   });
 

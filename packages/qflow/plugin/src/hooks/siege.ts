@@ -4,6 +4,8 @@ const LOOK_EVERY_MS = 2_000;
 const OBSERVE_WITHIN_MS = 1_000;
 /** Documents have no height to wait for, so they get this time. The check excuses nodes that still receive some. */
 const SETTLES_MS = 10_000;
+/** A node that makes no block final for this long has no backlog, or is stuck. */
+const IDLE_MS = 5_000;
 /** A node that has not caught up by then counts as stuck. */
 const FOR_GOOD_MS = 60_000;
 
@@ -34,7 +36,8 @@ export async function holdOut(run: HookContext): Promise<void> {
   const reads = run.finalReads().filter(({ f }) => f !== 'signal');
   const healthy = cluster.nodes.filter(isHealthy);
   const unserved = await run.read(reads, healthy);
-  await Promise.all(healthy.map((node, place) => readInTurn(run, node, unserved[place]!)));
+  // Nodes share their backlog, so a read is alone only while no other node gets one.
+  for (const [place, node] of healthy.entries()) await readInTurn(run, node, unserved[place]!);
 }
 
 /** A node may turn away part of many reads that come at once. It owes an answer to one that comes alone. */
@@ -42,6 +45,19 @@ async function readInTurn(run: HookContext, node: ClusterNode, reads: readonly P
   const { clock } = run.cluster;
   const endNs = clock.nowNs() + FOR_GOOD_MS * 1e6;
   for (const read of reads) {
-    if (clock.nowNs() < endNs) await run.read([read], [node]);
+    if (clock.nowNs() >= endNs) return;
+    if ((await run.read([read], [node])).flat().length === 0) continue;
+    // Flows and reads that timed out may still fill the backlog, so this read may not have been alone.
+    await untilIdle(run, node, endNs);
+    await run.read([read], [node]);
+  }
+}
+
+async function untilIdle({ cluster, signal }: HookContext, { name }: ClusterNode, endNs: number): Promise<void> {
+  const height = async () => (await cluster.observe(OBSERVE_WITHIN_MS)).find(({ node }) => node.name === name)?.height;
+  while (cluster.clock.nowNs() < endNs) {
+    const before = await height();
+    await cluster.clock.sleep(IDLE_MS, signal);
+    if ((await height()) === before) return;
   }
 }
