@@ -1,5 +1,5 @@
 // The real server of the current suite, behind a tapped link.
-import { createHash } from 'node:crypto';
+import { createHash, type Hash } from 'node:crypto';
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import type { TracedCall, Trap } from '@qflow/core';
@@ -22,20 +22,24 @@ export const line = (call: TracedCall) =>
     .filter(Boolean)
     .join(' ');
 export const lines = async () => (await calls()).map(line);
-export const until = <Value>(condition: () => Promise<Value>) =>
-  vi.waitUntil(condition, { timeout: 20_000, interval: 5 });
+const polling = { timeout: 20_000, interval: 5 };
+export const until = <Value>(condition: () => Promise<Value>) => vi.waitUntil(condition, polling);
 export const trapped = () => until(() => read().then((reading) => ended.find(({ id }) => id === reading.trapped)));
 export const waiting = () => until(() => read().then(({ open, trapped }) => open.find(({ id }) => id === trapped)));
 export const trap = (action: Trap['action'], shape: string, more: Partial<Trap> = {}) =>
   link.tap.set({ from: ['web'], to: ['db'], occurrence: 1, skipsEmpty: false, action, shape, ...more });
 
-/** A relay that keeps a digest of each direction, and counts the bytes of responses. */
+/** A relay that keeps a digest of each direction of each connection. `seen` covers the responses of all connections. */
 export async function witness(port: number) {
-  const seen = { there: createHash('sha1'), back: createHash('sha1'), bytes: 0 };
+  const seen = { back: createHash('sha1'), bytes: 0 };
+  const connections: Hash[][] = [];
   const relay = createServer({ noDelay: true }, (caller) => {
+    const [there, back] = [createHash('sha1'), createHash('sha1')];
+    connections.push([there, back]);
     const next = connect({ port, host, noDelay: true }).on('error', () => caller.destroy());
-    caller.on('error', () => next.destroy()).on('data', (bytes) => seen.there.update(bytes));
+    caller.on('error', () => next.destroy()).on('data', (bytes) => there.update(bytes));
     next.on('data', (bytes) => {
+      back.update(bytes);
       seen.back.update(bytes);
       seen.bytes += bytes.length;
     });
@@ -43,8 +47,9 @@ export async function witness(port: number) {
   });
   await once(relay.listen(0, host), 'listening');
   onTestFinished(() => void relay.close());
-  const digest = () => [seen.there, seen.back].map((hash) => hash.copy().digest('hex')).join();
-  return { seen, digest, port: (relay.address() as AddressInfo).port };
+  // TCP keeps no order between connections, and a driver may use several at once, as MongoDB's do for their heartbeats.
+  const digests = () => connections.map((hashes) => hashes.map((hash) => hash.copy().digest('hex')).join()).sort();
+  return { seen, digests, port: (relay.address() as AddressInfo).port };
 }
 
 /** Runs a client while a trap makes the proxy buffer each request, and compares the bytes on both sides. */
@@ -53,7 +58,7 @@ export async function unchanged(use: (port: number) => Promise<unknown>) {
   await link.links.lead(1, { host, port: behind.port });
   await trap('cut', 'no call');
   await use(before.port);
-  await until(async () => before.digest() === behind.digest());
+  await vi.waitFor(() => expect(before.digests()).toEqual(behind.digests()), polling);
   expect((await read()).open).toEqual([]);
 }
 
