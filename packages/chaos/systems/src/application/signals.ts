@@ -1,5 +1,6 @@
 import { isDeed } from '@qflow/checkers';
 import { type ClusterNode, serversOf, type Workload, type WorkloadRun } from '@qflow/core';
+import { untilAnotherCall } from './another-call.ts';
 import { type Application, firstOperation, probeOf, readOf } from './application.ts';
 
 /** The node event that names the request which is meant to be under way at a SIGTERM. */
@@ -22,6 +23,7 @@ export const atWork =
     if (application.operations.length > 0) {
       await burst(application, run, role === 'server' ? node : serversOf(run.cluster)[0]!, role !== 'dependency');
     }
+    if (role === 'worker' && signal === 'SIGKILL') await untilAnotherCall(run, node);
     run.signal.throwIfAborted();
     return send();
   };
