@@ -1,26 +1,40 @@
-import { type CaseRun, type Cluster, endpointsIn, rehearsal, type Target, valuesOfEvents } from '@qflow/core';
+import {
+  type CaseRun,
+  type Cluster,
+  type Experiment,
+  endpointsIn,
+  namesBehind,
+  rehearsal,
+  type Target,
+  valuesOfEvents,
+} from '@qflow/core';
 import { applicationOf, items } from '@qflow/systems';
 import { describeMasks } from './describe-masks.ts';
 import type { Fact } from './effects/facts.ts';
 import { describeForecast, type Forecast, forecastOf, sumOf } from './forecast.ts';
 import { Harness } from './harness/harness.ts';
+import { internalErrorIn } from './harness/internal-error.ts';
 import { subjectsFor } from './harness/subjects.ts';
 import { WARNING_EVENT } from './recording/record.ts';
+import { describeIdle, IDLE_STORES_EVENT, type IdleStores } from './sight/idle-stores.ts';
 import { survey } from './sight/survey.ts';
 import { describeUnseen, UNSEEN_EVENT, type Unseen } from './sight/unseen.ts';
 import { labelOf, type Point } from './trace/point.ts';
 import { unscheduledIn } from './trace/unscheduled.ts';
-import { describeTraffic } from './traffic/describe.ts';
+import { describeTraffic, type Preview } from './traffic/describe.ts';
 
 const MOST_CALLS = 200;
+const SUITES = ['races', 'calls'] as const;
 
 /** The calls of each operation and the masks, as lines for `--try`. None where no proxy sees them. */
 export async function describeCalls(
-  target: Target,
+  { target, experiments }: { readonly target: Target; readonly experiments: readonly Experiment[] },
   cluster: Cluster,
   signal: AbortSignal,
   tell = (_: string): void => undefined,
-): Promise<readonly string[]> {
+): Promise<Preview> {
+  // Other suites need no call, so they run without cases too.
+  const needsCases = experiments.length > 0 && experiments.every(({ cases }) => cases !== undefined);
   const { application, isApplication } = applicationOf(target) ?? {};
   if (
     application === undefined ||
@@ -28,7 +42,12 @@ export async function describeCalls(
     application.services.length === 1 ||
     cluster.links?.tap === undefined
   )
-    return [];
+    return {
+      lines: [],
+      problem: needsCases
+        ? `no case would run. ${experiments[0]!.notPromised ?? 'No proxy sees the calls here.'}`
+        : undefined,
+    };
   const run: CaseRun = {
     ...rehearsal(cluster, target.timeoutMs ?? items(application).timeoutMs, signal),
     selection: 'none',
@@ -43,10 +62,19 @@ export async function describeCalls(
   };
   const lines: string[] = [];
   const harness = new Harness(run, application);
+  let problem: string | undefined;
   await harness.use(async () => {
-    if (application.operations.length > 0) lines.push(...(await describeOperations(harness)));
-    if (application.requests.traffic !== undefined)
-      lines.push(...(await describeTraffic(harness)), ...gapsOfRecording(run));
+    if (application.operations.length > 0) {
+      const written = await describeOperations(harness);
+      lines.push(...written.lines);
+      if (needsCases) problem = written.problem;
+    }
+    if (application.requests.traffic === undefined) return;
+    const names = experiments.flatMap(({ name }) => namesBehind(name));
+    const chosen = SUITES.filter((suite) => names.includes(`${suite}/traffic`));
+    const recorded = await describeTraffic(harness, chosen.length > 0 ? chosen : SUITES);
+    lines.push(...recorded.lines, ...gapsOfRecording(run));
+    problem = recorded.problem;
   });
   const unseen = valuesOfEvents<Unseen>(run.history.soFar(), UNSEEN_EVENT).map(
     (one) => `Inconclusive: ${describeUnseen(one)}`,
@@ -54,24 +82,29 @@ export async function describeCalls(
   const unscheduled = (await unscheduledIn(cluster, harness.recorder.filter)).map(
     ({ what, why }) => `Not shown are ${what}: ${why}`,
   );
-  return [...lines, ...new Set(unseen), ...unscheduled].map((line) => line.replace(/\p{Cc}/gu, ' '));
+  return {
+    lines: [...lines, ...new Set(unseen), ...unscheduled].map((line) => line.replace(/\p{Cc}/gu, ' ')),
+    problem,
+  };
 }
 
 function gapsOfRecording({ history }: CaseRun): readonly string[] {
   const unreached = endpointsIn(history.soFar()).map(({ name }) => `  ${name}`);
   return [
     ...(unreached.length === 0 ? [] : [`Never reached by the traffic: ${unreached.length}`, ...unreached]),
+    ...valuesOfEvents<IdleStores>(history.soFar(), IDLE_STORES_EVENT).map((idle) => `Warning: ${describeIdle(idle)}`),
     ...valuesOfEvents<string>(history.soFar(), WARNING_EVENT).map((text) => `Warning: ${text}`),
   ];
 }
 
-async function describeOperations(harness: Harness): Promise<readonly string[]> {
+async function describeOperations(harness: Harness): Promise<Preview> {
   const { application, run } = harness;
   const [lines, effects, forecasts] = [[] as string[], [] as Fact[], [] as Forecast[]];
   // The other suites may still run, so an obstacle is a line and no error.
-  const note = ({ message }: Error): undefined => {
+  const note = (thrown: Error): undefined => {
     run.signal.throwIfAborted();
-    lines.push(`  unknown: ${message}`);
+    if (internalErrorIn(thrown)) throw thrown;
+    lines.push(`  unknown: ${thrown.message}`);
   };
   await harness.openStores().catch(note);
   for (const operation of application.operations) {
@@ -89,7 +122,10 @@ async function describeOperations(harness: Harness): Promise<readonly string[]> 
     lines.push(`  races: ${describeForecast(forecast.races)}; calls: ${describeForecast(forecast.calls)}`);
   }
   const total = `Expected for races and calls: ${describeForecast(sumOf(forecasts))}. Findings, jobs, timers and starts add to that.`;
-  return [...lines, ...describeMasks(harness, effects), ...(forecasts.length === 0 ? [] : [total])];
+  lines.push(...describeMasks(harness, effects));
+  return forecasts.length === 0
+    ? { lines, problem: 'no case would run; the list of calls has the cause for each operation' }
+    : { lines: [...lines, total] };
 }
 
 /** A bracket joins the calls of a transaction. */

@@ -6,6 +6,7 @@ import { runFaults } from './faults/faults.ts';
 import { Harness } from './harness/harness.ts';
 import { runRaces } from './races/races.ts';
 import { isOfApplication } from './rewind/stores.ts';
+import { storesUsed } from './sight/idle-stores.ts';
 import { writesSeen } from './sight/unseen.ts';
 import { withFirstUse } from './start/first-use.ts';
 import { FIELDS_OF_ATTEMPT, runStart } from './start/start.ts';
@@ -132,7 +133,7 @@ export function trafficExperiment(application: Application, selection: TrafficSe
     },
   };
   return {
-    ...experimentOf(application, definition, [wholeTraffic, endpointsTested(selection)]),
+    ...experimentOf(application, definition, [wholeTraffic, storesUsed, endpointsTested(selection)]),
     name: `${suites.join('+')}/traffic${count > 1 ? `@${index + 1}-of-${count}` : ''}`,
   };
 }

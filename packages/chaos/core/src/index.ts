@@ -191,7 +191,15 @@ export {
 } from './result/case.ts';
 export { categoriesOf } from './result/categories-of.ts';
 export { byCause, withoutNumber } from './result/causes.ts';
-export { ENDPOINTS_TESTED, type EndpointResult, endpointsIn, endpointsOf, hasVerdict } from './result/endpoint.ts';
+export {
+  ENDPOINTS_TESTED,
+  type EndpointResult,
+  endpointsIn,
+  endpointsOf,
+  hasVerdict,
+  mayStayUntested,
+  WHOLE_TRAFFIC,
+} from './result/endpoint.ts';
 export { isInScope, namesBehind } from './result/experiment-id.ts';
 export {
   type CodePlace,

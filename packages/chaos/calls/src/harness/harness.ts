@@ -11,6 +11,7 @@ import { Recorder } from '../trace/recorder.ts';
 import { unscheduledIn } from '../trace/unscheduled.ts';
 import { Deferral } from './deferral.ts';
 import { Execution, type Instruments, type Scenario } from './execution.ts';
+import { INTERNAL_ADVICE, internalErrorIn } from './internal-error.ts';
 import { Learnt } from './learnt.ts';
 import { Processes } from './processes.ts';
 import { isServerError, NotServed, Requester } from './requester.ts';
@@ -106,6 +107,9 @@ export class Harness implements Instruments {
       await work(this);
       for (const { what, why } of await unscheduledIn(this.run.cluster, this.recorder.filter)) this.leaveOut(what, why);
       this.tellUnsteadyRows();
+    } catch (thrown) {
+      const internal = internalErrorIn(thrown);
+      throw internal === undefined ? thrown : new Error(`${internal}. ${INTERNAL_ADVICE}`);
     } finally {
       const { tap } = this.recorder;
       await Promise.allSettled([

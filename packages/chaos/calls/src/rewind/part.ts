@@ -10,4 +10,5 @@ export interface Part {
   restore(changes: readonly RowChange[], takenAtMs: number): Promise<void>;
 }
 
-export const cannotRewind = (name: string, why: string): Error => new Error(`${name} cannot be rewound: ${why}`);
+export const cannotRewind = (name: string, why: string, cause?: unknown): Error =>
+  new Error(`${name} cannot be rewound: ${why}`, { cause });

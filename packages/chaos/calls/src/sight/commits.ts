@@ -10,13 +10,22 @@ const mayCommit = (call: Point): boolean =>
   stores(call) &&
   !call.isInTransaction &&
   (call.isDurable || call.kind === 'commit' || call.kind === 'write' || call.mayWrite === true);
+const writesInTransaction = (call: Point): boolean =>
+  stores(call) && call.isInTransaction && (call.kind === 'write' || call.mayWrite === true);
 
 /**
  * Pauses a request before and after each call that may commit, and reads the stores. So the recorder learns the writes of stored
  * functions, triggers and views. Resolves with the changes that no call has made.
  */
 export async function observeCommits(harness: Harness, plain: Reference): Promise<readonly Change[]> {
-  const calls = callsOf(plain).filter((call) => mayCommit(call) && !call.isPoll);
+  const unexplained = await observe(harness, plain, mayCommit);
+  if (unexplained.length === 0 || !callsOf(plain).some(writesInTransaction)) return unexplained;
+  // A table without transactions, as under MyISAM, shows a write before its commit.
+  return observe(harness, plain, (call) => mayCommit(call) || writesInTransaction(call));
+}
+
+async function observe(harness: Harness, plain: Reference, pausesAt: (call: Point) => boolean) {
+  const calls = callsOf(plain).filter((call) => pausesAt(call) && !call.isPoll);
   // Only the calls of one caller have an order.
   const sequences = groupsOf(calls, ({ caller, isOfJob }) => `${caller} ${isOfJob}`);
   const unexplained: Change[] = [];

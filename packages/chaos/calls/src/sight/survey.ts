@@ -1,7 +1,7 @@
 import { basename } from 'node:path';
 import { whyUndecoded } from '@qflow/protocols';
 import { areEqual } from '../effects/compare.ts';
-import type { Scenario } from '../harness/execution.ts';
+import { recordedIn, type Scenario } from '../harness/execution.ts';
 import { callsOf, type Harness, type Reference } from '../harness/harness.ts';
 import { sqliteOf, watchFiles } from '../state/files.ts';
 import { hasData, keyOf } from '../trace/point.ts';
@@ -25,7 +25,11 @@ export async function survey(
   const { observed, filter } = harness.recorder;
   const { version } = observed;
   await observeTicks(harness, scenario);
-  const first = await harness.learn(scenario);
+  let first = await harness.learn(scenario);
+  if (gapsOf(harness, first).some(({ cause }) => cause === 'late-store') && recordedIn(scenario) === undefined) {
+    await harness.openStores();
+    first = await harness.learn(scenario);
+  }
   const { name, recorded } = scenario.requests[0]!.operation;
   const calls = callsOf(first).map(keyOf).join('\n');
   if (harness.learnt.surveyed.get(name) === calls) return first;
@@ -43,6 +47,9 @@ export async function survey(
   return plain;
 }
 
+const gapsOf = ({ stores }: Harness, { samples }: Reference) =>
+  stores.gapsOf(samples.flatMap(({ traces }) => traces[0]!));
+
 async function unseenIn(harness: Harness, plain: Reference): Promise<readonly Unseen[]> {
   const { name: operation, storesNothing } = plain.scenario.requests[0]!.operation;
   const { ignore = [] } = harness.application.requests;
@@ -55,17 +62,27 @@ async function unseenIn(harness: Harness, plain: Reference): Promise<readonly Un
     ...unconsumedIn(
       plain.samples.map(({ traces }) => traces[0]!),
       ignore,
-    ).map(({ writes, shape }): Unseen => ({ operation, cause: 'unconsumed', route: writes[0]!, call: shape })),
+    ).map(
+      ({ writes, shape, delayedIn }): Unseen => ({
+        operation,
+        cause: 'unconsumed',
+        route: writes[0]!,
+        call: shape,
+        ...(delayedIn && { delayedIn }),
+      }),
+    ),
     ...(await observeCommits(harness, plain)).map(
       ({ service, table }): Unseen => ({ operation, cause: 'past-proxies', service, table }),
     ),
   ];
   if (unseen.length > 0 || storesNothing) return unseen;
-  const { unread } = harness.stores;
-  const durable = callsOf(plain).filter(({ isDurable }) => isDurable);
-  const service = durable.find(({ dependency }) => unread.has(dependency))?.dependency;
-  if (hasChanges || (durable.length > 0 && (await showsInReads(harness, plain)))) return [];
-  if (service !== undefined) return [{ operation, cause: 'unread', service, why: unread.get(service)! }];
+  const gaps = gapsOf(harness, plain);
+  if (gaps.length === 0 && hasChanges) return [];
+  const isShown = callsOf(plain).some(({ isDurable }) => isDurable) && (await showsInReads(harness, plain));
+  // Without the consent to read a store, the reads of the operation stand for it.
+  const gap = gaps.find(({ cause }) => cause !== 'unread' || !isShown);
+  if (gap !== undefined) return [{ operation, ...gap }];
+  if (isShown) return [];
   return [{ operation, cause: 'no-change', files: files.slice(0, MOST_FILES) }];
 }
 

@@ -1,5 +1,6 @@
 import { type Checker, inconclusive, pass } from '@qflow/checkers';
 import { valuesOfEvents } from '@qflow/core';
+import type { Gap } from '../state/stores.ts';
 import { NO_PROXY } from '../trace/unscheduled.ts';
 
 /** The reasons why turns of bytes give no verdict. */
@@ -12,7 +13,7 @@ const obstacles = {
 /** A write that no case can hold, fail or compare. */
 export type Unseen = { readonly operation: string } & (
   | { readonly cause: 'no-change'; readonly files: readonly string[] }
-  | { readonly cause: 'unread'; readonly service: string; readonly why: string }
+  | Gap
   | { readonly cause: 'sqlite'; readonly file: string }
   | {
       readonly cause: 'undecoded';
@@ -20,7 +21,7 @@ export type Unseen = { readonly operation: string } & (
       readonly why: string;
       readonly obstacle?: keyof typeof obstacles;
     }
-  | { readonly cause: 'unconsumed'; readonly route: string; readonly call: string }
+  | { readonly cause: 'unconsumed'; readonly route: string; readonly call: string; readonly delayedIn?: string }
   | { readonly cause: 'past-proxies'; readonly service: string; readonly table: string }
   | { readonly cause: 'late'; readonly call: string; readonly table: string; readonly afterMs: number }
 );
@@ -40,11 +41,17 @@ export function describeUnseen(unseen: Unseen): string {
     }
     case 'unread':
       return `${operation} writes to ${unseen.service}, and no read shows that. Its data is not compared: ${unseen.why}`;
+    case 'late-store':
+      return `${operation} writes to ${unseen.service}, which showed only at its first call that it is a store, so its earlier data is unknown. Use a preset, or give its address as a URL with its scheme; ${orIgnore(unseen.service)}`;
+    case 'unread-part':
+      return `${operation} writes to ${unseen.part} in ${unseen.service}, and that data is not compared; ${orIgnore(unseen.service)}`;
     case 'sqlite':
       return `${operation} writes to the SQLite file ${unseen.file}, which passes no proxy. Use PostgreSQL or MySQL for the test; ${orIgnore(unseen.file)}`;
     case 'undecoded':
       return `the calls of ${operation} to ${unseen.service} give no verdict, since ${unseen.obstacle ? `${obstacles[unseen.obstacle]}, and ` : ''}${unseen.why}; ${orIgnore(unseen.service)}`;
     case 'unconsumed':
+      if (unseen.delayedIn !== undefined)
+        return `the queue ${unseen.delayedIn} delays the message of "${unseen.call}" in ${operation} until each case has ended. Shorten its x-message-ttl for the test; ${orIgnore(unseen.route)}`;
       return `no consumer gets the message of "${unseen.call}" in ${operation}, so its loss would not show. Name the consumer under "services"; ${orIgnore(unseen.route)}`;
     case 'past-proxies':
       return `${operation} changes ${unseen.table} in ${unseen.service} without a call that a proxy sees. Give every address of that store as {${unseen.service}}; ${orIgnore(unseen.table)}`;

@@ -12,7 +12,7 @@ import {
   StoreTooLarge,
 } from '@qflow/protocols/readers';
 import type { Application } from '@qflow/systems';
-import { isStartedByRun, protocolOf, storeUrlOf } from './dependencies.ts';
+import { isStartedByRun, protocolOf, storeUrlOf, trafficOf } from './dependencies.ts';
 
 export interface Change extends RowChange {
   readonly service: string;
@@ -20,6 +20,13 @@ export interface Change extends RowChange {
 }
 
 export type ForeignKey = Reference & { readonly service: string };
+
+/** The reason why the effect of a call is in no comparison. */
+export type Gap = { readonly service: string } & (
+  | { readonly cause: 'unread'; readonly why: string }
+  | { readonly cause: 'late-store' }
+  | { readonly cause: 'unread-part'; readonly part: string }
+);
 
 interface Source {
   readonly service: Service;
@@ -43,6 +50,9 @@ export class Stores {
   readonly #cluster: Cluster;
   readonly #open: OpenStore;
   #sources: Source[] = [];
+  /** The services that are not ignored, while the stores are open. */
+  #compared: readonly Service[] = [];
+  readonly #callersOfStores = new Set<string>();
 
   constructor(application: Application, cluster: Cluster, open = openReader) {
     this.#open = open;
@@ -54,18 +64,17 @@ export class Stores {
   async open(): Promise<ReadonlyMap<string, string>> {
     const { services, requests } = this.#application;
     const { ignore = [], readState = [] } = requests;
-    const traffic = (await this.#cluster.links?.calls?.traffic()) ?? [];
+    const traffic = await trafficOf(this.#cluster);
+    for (const { from, protocol } of traffic) if ((protocol ?? '') in readers) this.#callersOfStores.add(from);
     const unread = new Map<string, string>();
     for (const service of services) {
-      const { name, nodes } = service;
+      const { name } = service;
       const protocol = protocolOf(service, traffic);
       this.hasDatabase ||= protocol in readers && !traitsOf(protocol).usuallyCaches;
       if (ignore.includes(name)) continue;
       const source = { service, protocol, mirror: new Mirror() };
       const isOwn = isStartedByRun(service, this.#application);
-      // The effect of a service that has a store of its own shows there.
-      const hasStore = traffic.some((link) => nodes.includes(link.from) && (link.protocol ?? '') in readers);
-      if (traitsOf(protocol).effect === 'sends' && !whyUndecoded(protocol) && !hasStore) this.#sources.push(source);
+      if (this.#isOnlySent(service, protocol)) this.#sources.push(source);
       if (!(protocol in readers)) continue;
       if (!isOwn && !readState.includes(name)) {
         unread.set(name, `the run has not started it; "readState: [${name}]" consents to reading all its data`);
@@ -91,14 +100,37 @@ export class Stores {
       ((await store.references?.()) ?? []).map((key) => ({ service: service.name, ...key })),
     );
     [this.foreignKeys, this.unread] = [keys.flat(), unread];
+    this.#compared = services.filter(({ name }) => !ignore.includes(name));
     return unread;
   }
 
   onCall(call: TracedCall): void {
-    const { to, shape, id, http, isDurable } = call;
-    const source = this.#sources.find(({ service }) => service.nodes.includes(to));
+    const { from, protocol, shape, id, http, isDurable } = call;
+    if (protocol in readers) this.#callersOfStores.add(from);
+    const service = this.#calledBy(call);
+    // A service that a command starts shows its protocol only with its first call.
+    if (service && !this.#sourceOf(service) && this.#isOnlySent(service, protocol))
+      this.#sources.push({ service, protocol, mirror: new Mirror() });
+    const source = this.#sourceOf(service);
     source?.store?.onCall?.(call);
     if (source !== undefined && http !== undefined && isDurable) recordHttpWrite(source.mirror, shape, id, http);
+  }
+
+  /** The writes to stores among these calls that `changes` cannot show. A request with one must not pass on its rows. */
+  gapsOf(calls: readonly TracedCall[]): readonly Gap[] {
+    return calls.flatMap((call): Gap | [] => {
+      const { protocol, outcome, kind, isEmpty, isDurable, mayWrite } = call;
+      const called = this.#calledBy(call);
+      const writes = isDurable || (outcome === 'ok' && (mayWrite || (kind === 'write' && !isEmpty)));
+      if (!writes || !(protocol in readers) || called === undefined || this.#hasStore(called)) return [];
+      const { name: service } = called;
+      const why = this.unread.get(service);
+      if (why !== undefined) return isDurable ? { cause: 'unread', service, why } : [];
+      const { store } = this.#sourceOf(called) ?? {};
+      if (store === undefined) return { cause: 'late-store', service };
+      const part = store.lacks?.(call);
+      return part === undefined ? [] : { cause: 'unread-part', service, part };
+    });
   }
 
   get hasCache(): boolean {
@@ -164,7 +196,24 @@ export class Stores {
 
   async close(): Promise<void> {
     await this.#each((store) => store.close());
-    this.#sources = [];
+    [this.#sources, this.#compared] = [[], []];
+  }
+
+  #calledBy({ to }: TracedCall): Service | undefined {
+    return this.#compared.find(({ nodes }) => nodes.includes(to));
+  }
+
+  #sourceOf(service: Service | undefined): Source | undefined {
+    return this.#sources.find((source) => source.service === service);
+  }
+
+  /** The effect of a service that has a store of its own shows there. */
+  #hasStore({ nodes }: Service): boolean {
+    return nodes.some((node) => this.#callersOfStores.has(node));
+  }
+
+  #isOnlySent(service: Service, protocol: CallProtocol): boolean {
+    return traitsOf(protocol).effect === 'sends' && !whyUndecoded(protocol) && !this.#hasStore(service);
   }
 
   #each<Result>(use: (store: Store, source: Source) => Promise<Result>): Promise<Result[]> {

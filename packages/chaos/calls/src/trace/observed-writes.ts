@@ -5,8 +5,11 @@ export class ObservedWrites {
   /** Grows with each new table. */
   version = 0;
   readonly #tables = new Map<string, readonly string[]>();
+  /** The calls whose change shows before their transaction commits. */
+  readonly #immediate = new Set<string>();
 
   add(call: Point, tables: readonly string[]): void {
+    if (call.isInTransaction && tables.length > 0) this.#immediate.add(keyOf(call));
     const known = this.#tables.get(keyOf(call)) ?? [];
     const named = call.isDurable ? [...call.writes, ...known] : known;
     const more = [...new Set(tables)].filter((table) => !named.some((one) => isSameTable(one, table)));
@@ -20,12 +23,13 @@ export class ObservedWrites {
     if (tables === undefined) return call;
     if (call.kind === 'commit' && call.writes.length === 0 && !transactionOf(call, earlier).some(mayChange))
       return call;
+    const stays = call.isInTransaction ? this.#immediate.has(keyOf(call)) && !call.isEmpty : call.writes.length === 0;
     return {
       ...call,
       kind: call.kind === 'read' ? 'write' : call.kind,
       writes: [...new Set([...call.writes, ...tables])],
       touches: [...new Set([...call.touches, ...tables])],
-      isDurable: call.isDurable || (call.writes.length === 0 && call.outcome === 'ok' && !call.isInTransaction),
+      isDurable: call.isDurable || (stays && call.outcome === 'ok'),
     };
   }
 }

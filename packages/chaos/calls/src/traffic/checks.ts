@@ -1,10 +1,10 @@
 import { type Checker, fail, inconclusive, pass } from '@qflow/checkers';
-import { ENDPOINTS_TESTED, endpointsIn, hasVerdict, valuesOfEvents } from '@qflow/core';
+import { ENDPOINTS_TESTED, endpointsIn, hasVerdict, mayStayUntested, valuesOfEvents, WHOLE_TRAFFIC } from '@qflow/core';
 import { WARNING_EVENT } from '../recording/record.ts';
 import { isOfPart, isWanted, type TrafficSelection } from './selection.ts';
 
 export const wholeTraffic: Checker = {
-  name: 'whole-traffic',
+  name: WHOLE_TRAFFIC,
   meaning: 'The command of "traffic" succeeds, and all its requests are recorded.',
   onlyWarns: true,
   isFinalOnceFailed: true,
@@ -21,6 +21,8 @@ export const endpointsTested = (selection: TrafficSelection): Checker => ({
   check(history) {
     const all = endpointsIn(history).filter(({ requests }) => requests > 0);
     const open = all.filter(({ outcome, isKnown }) => outcome === 'untested' && !isKnown);
+    const broken = open.find((one) => !mayStayUntested(one));
+    if (broken !== undefined) return inconclusive(`${broken.name} is untested after an ${broken.why}`);
     if (open.length > 0)
       return inconclusive(
         `${open[0]!.name}${open.length > 1 ? ` and ${open.length - 1} more are` : ' is'} untested; fix the cause, or accept it by "traffic.skip" or --update-baseline`,
@@ -31,7 +33,7 @@ export const endpointsTested = (selection: TrafficSelection): Checker => ({
     return inconclusive(
       all.length > 0 && wanted.length === 0
         ? `--endpoint matches none of the traffic's endpoints, such as "${all[0]!.name}"; --try lists them`
-        : 'no endpoint was tested',
+        : 'no endpoint was tested, since no case ran',
     );
   },
 });

@@ -47,6 +47,12 @@ export const chooseHolds = (cases: readonly Case[]): readonly Case[] =>
     best(own, lanes.filter(([one]) => laneOf(one!) >= 0).length === 1 ? MOST_HOLDS : MOST_HOLDS - 1, rankOfHold),
   );
 
+/** A plain update is otherwise not held before its commit. Where it is the whole request, that is the one race to run. */
+export function atLeastOne(cases: readonly Case[]): readonly Case[] {
+  const only = cases.every(({ isEquivalent }) => isEquivalent) && cases.find(({ isBeforeCommit }) => isBeforeCommit);
+  return cases.map((one) => (one === only ? { ...one, isEquivalent: false } : one));
+}
+
 /** After the commits and the writes come the reads of written tables, whose errors may pass for "not found". */
 function rankOfFault(one: Case): number {
   const { point, fault, rank, isEquivalent } = one;

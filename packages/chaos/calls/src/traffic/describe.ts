@@ -2,8 +2,9 @@ import { describeForecast, sumOf } from '../forecast.ts';
 import type { Harness } from '../harness/harness.ts';
 import { matchesEndpoint } from '../recording/routes.ts';
 import { MOST_FAULTS, MOST_HOLDS } from './choice.ts';
+import type { Traffic } from './endpoints.ts';
 import { meetingsIn } from './meetings.ts';
-import { obstacleIn } from './plan.ts';
+import { obstacleIn, type Suite } from './plan.ts';
 import { withRecording } from './traffic.ts';
 import { explain } from './untested.ts';
 
@@ -12,9 +13,16 @@ const REPLAYS = { endpoint: 30, pair: 14, case: 2 };
 /** An estimate for the rewind, the readings of the stores and the rest around one replay. */
 const OVERHEAD_MS = 40;
 
+/** The output of `--try`. */
+export interface Preview {
+  readonly lines: readonly string[];
+  /** The reason why a run could not pass. */
+  readonly problem?: string | undefined;
+}
+
 /** Records the traffic, and lists its endpoints with their cases and their time, as lines for `--try`. */
-export const describeTraffic = (harness: Harness): Promise<readonly string[]> =>
-  withRecording(harness, async (_, traffic) => {
+export const describeTraffic = (harness: Harness, suites: readonly Suite[]): Promise<Preview> =>
+  withRecording(harness, async ({ timeline }, traffic) => {
     const { skip } = harness.application.requests.traffic!;
     const meetings = meetingsIn(traffic, harness.stores.foreignKeys);
     const rows = traffic.endpoints.map((endpoint) => {
@@ -23,8 +31,17 @@ export const describeTraffic = (harness: Harness): Promise<readonly string[]> =>
       if (sample === undefined)
         return { name, cases: 0, ms: 0, text: `untested: ${explain(obstacleIn(endpoint)).why}` };
       const pairs = meetings.filter(([nearest]) => traffic.endpointOf(nearest!.first) === endpoint).length;
-      const holds = Math.min(MOST_HOLDS, sample.touches.length + sample.commits);
-      const cases = holds * (1 + pairs) + Math.min(MOST_FAULTS, 3 * sample.commits + 2 * sample.writes.length);
+      const holds =
+        sample.isAtomic && !sample.hasJobs
+          ? 0
+          : Math.min(MOST_HOLDS, Math.max(1, sample.touches.length + sample.commits));
+      const counts = {
+        races: Math.max(pairs, holds * (1 + pairs)),
+        calls: Math.min(MOST_FAULTS, Math.max(1, 3 * sample.commits + 2 * sample.writes.length)),
+      };
+      const cases = suites.reduce((sum, suite) => sum + counts[suite], 0);
+      if (cases === 0)
+        return { name, cases, ms: 0, text: 'no race, since it makes one atomic call; "calls" tests it with faults' };
       const replayMs = [sample, ...traffic.readsOf(sample)].reduce((sum, { tookMs }) => sum + tookMs, OVERHEAD_MS);
       const ms = replayMs * (REPLAYS.endpoint + pairs * REPLAYS.pair + cases * REPLAYS.case);
       return {
@@ -35,12 +52,19 @@ export const describeTraffic = (harness: Harness): Promise<readonly string[]> =>
       };
     });
     const width = Math.max(...rows.map(({ name }) => name.length));
-    return [
+    const lines = [
       `Write endpoints of the traffic: ${rows.length}`,
       ...rows
         .sort((one, other) => one.name.localeCompare(other.name))
         .map(({ name, text }) => `  ${name.padEnd(width)}  ${text}`),
       ...(traffic.queries.length === 0 ? [] : [`These only query, and count as reads: ${traffic.queries.join(', ')}`]),
+      ...timeline.leftOut.map(({ what, why }) => `Left out: ${what}: ${why}`),
       `Expected: ${describeForecast(sumOf(rows))}. Findings, jobs and restarts add to that.`,
     ];
+    return { lines, problem: sumOf(rows).cases === 0 ? whyNoCase(traffic) : undefined };
   });
+
+const whyNoCase = ({ tape }: Traffic): string =>
+  tape.every(({ response }) => typeof response !== 'string' && response.status >= 500)
+    ? 'every request of the traffic got a 5xx, so no case would run; check "env" and "before", and read the log of the server'
+    : 'no case would run; the list of endpoints has the cause for each';

@@ -48,7 +48,7 @@ export class Traffic {
     );
     const onlyQueries = (group: readonly Exchange[]): boolean =>
       group.some((one) => this.#onlyQueries(one)) &&
-      group.every((one) => this.#onlyQueries(one) || (!isSuccess(one) && one.changes.length === 0));
+      group.every((one) => this.#onlyQueries(one) || (!isSuccess(one) && !one.gap && one.changes.length === 0));
     this.queries = groups.filter(onlyQueries).map(([first]) => first!.endpoint);
     const costOf = ({ sample }: Endpoint): number =>
       (sample?.tookMs ?? 0) / (sample !== undefined && (sample.commits > 1 || sample.hasChangedFiles) ? 4 : 1);
@@ -115,6 +115,7 @@ export class Traffic {
   /** Requests to one path that share no table are different operations. */
   #endpointsOf(exchanges: readonly Exchange[]): readonly Endpoint[] {
     const { endpoint: name } = exchanges[0]!;
+    if (exchanges.some(({ gap }) => gap)) return [{ name, exchanges, sample: undefined }];
     const writes = exchanges.filter(this.isWrite);
     const clean = writes.filter(({ response }) => !response.reportsError);
     const ranked = (clean.length > 0 ? clean : writes).sort(

@@ -86,11 +86,11 @@ export function meetingsIn(traffic: Traffic, foreignKeys: readonly ForeignKey[])
 }
 
 /** A refusal states a rule. Its cause is the latest write before which the refused request succeeds. */
-function refusalsIn({ tape }: Traffic, writes: readonly Write[]): readonly (readonly Meeting[])[] {
+function refusalsIn({ tape, queries }: Traffic, writes: readonly Write[]): readonly (readonly Meeting[])[] {
   const groups = new Map<string, readonly Meeting[]>();
   for (const second of tape) {
     const { response, isRead, place, endpoint } = second;
-    if (isRead || typeof response === 'string' || response.status >= 500) continue;
+    if (isRead || queries.includes(endpoint) || typeof response === 'string' || response.status >= 500) continue;
     if (response.status < 400 && (!response.reportsError || second.changes.length > 0)) continue;
     const causes = writes
       .filter((first) => first.place < place && first.changes.some((row) => hasTouched(second, row)))

@@ -12,7 +12,7 @@ import { variedPairs } from '../races/varied.ts';
 import { survey } from '../sight/survey.ts';
 import { hasData } from '../trace/point.ts';
 import type { Timer } from '../trace/timers.ts';
-import { chooseFaults, chooseHolds, chooseKills } from './choice.ts';
+import { atLeastOne, chooseFaults, chooseHolds, chooseKills } from './choice.ts';
 import { controlReplays } from './controls.ts';
 import { type Endpoint, isSuccess } from './endpoints.ts';
 import type { Meeting } from './meetings.ts';
@@ -29,7 +29,9 @@ export interface Plan {
 }
 
 /** The reason why no recorded request of an endpoint can stand for it. */
-export function obstacleIn({ exchanges }: Endpoint): Obstacle {
+export function obstacleIn({ name, exchanges }: Endpoint): Obstacle {
+  const { gap } = exchanges.find((one) => one.gap) ?? {};
+  if (gap !== undefined) return { cause: 'unseen', unseen: { operation: name, ...gap } };
   const successes = exchanges.filter(isSuccess);
   if (successes.length > 0) return { cause: successes.some((one) => one.hasChangedFiles) ? 'only-files' : 'no-change' };
   const responses = exchanges.map(({ response }) => response);
@@ -79,7 +81,8 @@ export async function planEndpoint(
       if (pair !== undefined) await race(pair, [0, 1]);
     }
   }
-  const all = suites.includes('calls') ? await faultsOfRecorded(harness, verifier, plain, timers) : [];
+  if (!suites.includes('calls')) return { plain, cases: atLeastOne(cases), kills: [] };
+  const all = await faultsOfRecorded(harness, verifier, plain, timers);
   const faults = all.filter(({ point }) => !point?.isOfTimer);
   cases.push(...chooseFaults(faults.filter(({ fault }) => !isKill(fault))));
   // A timer that has stopped needs a restart too.

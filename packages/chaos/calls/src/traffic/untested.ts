@@ -1,4 +1,5 @@
 import type { EndpointResult } from '@qflow/core';
+import { INTERNAL_ADVICE } from '../harness/internal-error.ts';
 import { describeUnseen, type Unseen } from '../sight/unseen.ts';
 
 /** The reason why an endpoint gets no verdict. */
@@ -12,7 +13,7 @@ export type Obstacle =
     }
   | { readonly cause: 'not-reached'; readonly call: string }
   | { readonly cause: 'unseen'; readonly unseen: Unseen }
-  | { readonly cause: 'error'; readonly message: string };
+  | { readonly cause: 'error' | 'internal-error'; readonly message: string };
 
 export class Untested extends Error {
   override readonly name = 'Untested';
@@ -85,6 +86,8 @@ export function explain(obstacle: Obstacle): Required<Pick<EndpointResult, 'why'
     case 'unseen':
       return { why: describeUnseen(obstacle.unseen), fix: SKIP };
     case 'error':
-      return { why: obstacle.message, fix: SKIP };
+      return { why: obstacle.message, fix: 'Remove that cause, and test it again with --endpoint.' };
+    case 'internal-error':
+      return { why: obstacle.message, fix: INTERNAL_ADVICE };
   }
 }

@@ -103,6 +103,10 @@ export async function openCluster(site: Site, closing: Closing): Promise<Cluster
       (await logs.read(named(name).id)).filter(({ timeNs }) => timeNs >= sinceNs),
     host: readHost(directory, probe, () => []),
 
+    ...(site.project.deployment && {
+      hasBothEnds: async ({ name }, port) => (await links.sidecar(name)).call('hasBothEnds', port),
+    }),
+
     async openFolders(own) {
       const folders = openVolumes(
         site,

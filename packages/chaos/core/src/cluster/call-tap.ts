@@ -25,6 +25,10 @@ export interface TracedCall {
   readonly touches: readonly string[];
   /** Of a commit: those of its transaction. */
   readonly writes: readonly string[];
+  /** The database of its connection or command, for PostgreSQL and MongoDB. */
+  readonly database?: string;
+  /** Of a publish: the queue that keeps its message for a time, and then passes it on. */
+  readonly delayedIn?: string;
   /** The dependency may keep it waiting until there is work, as with BRPOP. */
   readonly isBlocking: boolean;
   /** `error`: the dependency, or a trap in its place, responded with an error. */

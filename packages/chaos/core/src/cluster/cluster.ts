@@ -82,6 +82,12 @@ export interface Cluster extends ReleasedClusterControls {
   /** The volumes that the run has created for these nodes, where `locate` gives no folder. */
   openFolders?(nodes: readonly ClusterNode[]): Promise<Folders>;
 
+  /**
+   * Whether the node's container has both ends of the TCP connection from this port, and so does not forward it. Present where the run
+   * has made the containers and all their writable mounts.
+   */
+  hasBothEnds?(node: ClusterNode, clientPort: number): Promise<boolean>;
+
   /** Where a program on this machine finds the node, for the placeholders of commands. */
   locate?(node: ClusterNode): { readonly url: string | null; readonly dataDirectory?: string };
 

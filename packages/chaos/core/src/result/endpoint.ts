@@ -5,6 +5,9 @@ import { caseEvents, valuesOfEvents } from './case.ts';
 /** The check that an untested endpoint leaves open. */
 export const ENDPOINTS_TESTED = 'endpoints-tested';
 
+/** The check that warns of a broken recording. No update of a baseline file accepts it. */
+export const WHOLE_TRAFFIC = 'whole-traffic';
+
 /** One write endpoint of recorded traffic. */
 export const endpointSchema = z.strictObject({
   /** Such as `POST /orders/{id}/pay` or `POST /graphql createOrder`. */
@@ -13,7 +16,7 @@ export const endpointSchema = z.strictObject({
   requests: z.number(),
   cases: z.number(),
   outcome: z.enum(['passed', 'failed', 'untested', 'skipped']),
-  /** A kind, such as `status-differs`. Of a skipped one: `skip`, `not-selected`, `no-time` or `no-traffic`. */
+  /** A kind, such as `status-differs`. Of a skipped one: `skip`, `not-selected`, `no-time`, `cut-short`, `no-case` or `no-traffic`. */
   cause: z.string().optional(),
   why: z.string().optional(),
   fix: z.string().optional(),
@@ -25,6 +28,9 @@ export type EndpointResult = z.infer<typeof endpointSchema>;
 
 export const hasVerdict = ({ outcome }: EndpointResult): boolean => outcome === 'passed' || outcome === 'failed';
 
+/** A defect of this tool is no trait of an endpoint, so no baseline file excuses it. */
+export const mayStayUntested = ({ cause }: Pick<EndpointResult, 'cause'>): boolean => cause !== 'internal-error';
+
 /** The last event of a name counts. */
 export const endpointsIn = (history: History): EndpointResult[] => [
   ...new Map(valuesOfEvents<EndpointResult>(history, caseEvents.endpoint).map((one) => [one.name, one])).values(),
@@ -32,7 +38,17 @@ export const endpointsIn = (history: History): EndpointResult[] => [
 
 type WithEndpoints = { readonly endpoints?: readonly EndpointResult[] | undefined };
 
-const precedence = ['failed', 'untested', 'passed', 'no-time', 'skip', 'not-selected', 'no-traffic'];
+const precedence = [
+  'failed',
+  'untested',
+  'passed',
+  'no-time',
+  'cut-short',
+  'no-case',
+  'skip',
+  'not-selected',
+  'no-traffic',
+];
 const rankOf = ({ outcome, cause = '' }: EndpointResult): number =>
   precedence.indexOf(outcome === 'skipped' ? cause : outcome);
 

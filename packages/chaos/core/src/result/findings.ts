@@ -31,6 +31,7 @@ const ofCategories: Readonly<Record<NonNullable<CheckResult['category']>, Descri
 const ofChecks = new Map<string, Description>([
   ['drains', ['crash', 'requests are dropped']],
   ['whole-traffic', ['minor', 'the recording is incomplete']],
+  ['stores-used', ['minor', 'a described store is idle']],
   ['lives', ['crash', 'a process exits']],
   ['stays-up', ['crash', 'a node exits']],
 ]);

@@ -59,6 +59,8 @@ export class WatchedFolder {
     // One whole turn of the event loop delivers the events that the kernel has queued.
     await nextTurn();
     await nextTurn();
+    if (unless(gone, () => lstatSync(this.#path))?.isSymbolicLink())
+      throw new Error('it has become a link to another folder; copy those files into it instead');
     const isFull = open.length > 0 || events - this.#events > MOST_EVENTS;
     this.#events = -Infinity;
     this.#list(this.#root, { keeps, open: new Set(open), isFull });

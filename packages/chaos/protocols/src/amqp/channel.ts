@@ -2,9 +2,10 @@ import { clipped } from '../wire/framer.ts';
 import type { OpenCall, Session } from '../wire/session.ts';
 import { bounded, unique } from '../wire/shape.ts';
 import { type Description, housekeeping, type Result } from '../wire/tapped-connection.ts';
+import { delayingQueueOf, noteDelays } from './delays.ts';
 import { covered, Deliveries } from './deliveries.ts';
 import { encode, type Frame, frameTypes, integer, type Method, numberIn, shortString } from './frames.ts';
-import { describe, nameOf } from './shape.ts';
+import { describe, nameOf, routeOf } from './shape.ts';
 
 /** A call that has to fail goes to this queue, which does not exist. So the broker's numbers and the caller's stay in step. */
 const NOWHERE = shortString('qflow-chaos.unavailable');
@@ -38,6 +39,8 @@ export class Channel {
 
   fromCaller(method: Method): void {
     const { name, strings, awaitsResponse } = method;
+    const { tap } = this.#session;
+    if (tap && name?.startsWith('queue.')) noteDelays(tap.scope, method);
     if (name === 'confirm.select') this.#published ??= 0;
     if (name === 'tx.select') this.#uncommitted ??= [];
     if (name === 'basic.recover' || name === 'basic.recover-async') this.#deliveries?.remove(0, true);
@@ -84,7 +87,9 @@ export class Channel {
 
   /** Returns the function that takes the body. */
   #publish({ strings }: Method): (body: string) => void {
-    const description = describe('publish', 'write', strings.filter(Boolean).map(nameOf).join('/'));
+    const [route, { tap }] = [routeOf(strings), this.#session];
+    const delayedIn = tap && delayingQueueOf(tap.scope, route);
+    const description = { ...describe('publish', 'write', route), ...(delayedIn && { delayedIn }) };
     if (this.#published === undefined) return this.#oneWay(description);
     const call = this.#session.begin();
     this.#unconfirmed.set(++this.#published, call);

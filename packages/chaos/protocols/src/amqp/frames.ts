@@ -57,6 +57,8 @@ export interface Method {
   /** Its delivery tag, or its count of messages. */
   readonly number: number;
   readonly flags: number;
+  /** The bytes behind the flags, such as the arguments of a queue. */
+  readonly table: string;
   readonly awaitsResponse: boolean;
 }
 
@@ -96,7 +98,15 @@ export function methodIn({ payload }: Frame): Method {
     else number = numberIn(take(field === 't' ? 8 : 4));
   }
   const flags = numberIn(take(1));
-  return { id, name, strings, number, flags, awaitsResponse: noWait !== undefined && (flags & noWait) === 0 };
+  return {
+    id,
+    name,
+    strings,
+    number,
+    flags,
+    table: payload.slice(at),
+    awaitsResponse: noWait !== undefined && (flags & noWait) === 0,
+  };
 }
 
 export const integer = (value: number, bytes: number): string =>

@@ -5,6 +5,9 @@ import type { Description } from '../wire/tapped-connection.ts';
 export const nameOf = (name: string): string =>
   withoutIds(utf8(name).replace(/(\.gen-|^amq\.rabbitmq\.reply-to\.).+/s, '$1#'));
 
+/** An exchange with a routing key. Without the exchange, the key is a queue. */
+export const routeOf = (names: readonly string[]): string => names.filter(Boolean).map(nameOf).join('/');
+
 export const describe = (
   verb: string,
   kind: 'read' | 'write',

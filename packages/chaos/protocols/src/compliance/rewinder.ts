@@ -1,9 +1,9 @@
 // The contract of `Rewinder`, on real servers.
 import type { CallProtocol } from '@qflow/core';
 import { expect, onTestFinished, test } from 'vitest';
-import { Mirror, readers, rewinders } from '../readers/index.ts';
+import { Mirror, readers, verifyOwnership } from '../readers/index.ts';
 import { host } from '../testing/servers.ts';
-import { link, read } from './link.ts';
+import { link, read, server } from './link.ts';
 
 /** The commands that make a state, and those that change it. */
 type Story = readonly [before: string, change: string];
@@ -44,7 +44,8 @@ export function rewinderCompliance({ protocol, database, execute, stories }: Sub
 
   async function checkpoint(): Promise<() => Promise<void>> {
     const mirror = new Mirror();
-    const { refresh, restore, close } = await rewinders[protocol]!(url(), mirror);
+    const own = await verifyOwnership(protocol, url(), { folders: [server.folder] });
+    const { refresh, restore, close } = await own.openRewinder(mirror);
     onTestFinished(close);
     await refresh();
     mirror.forgetChanges();

@@ -29,6 +29,7 @@ export function mongodbTrace(session: Session, tap: TappedConnection) {
     const description = transaction
       ? within(transaction, described)
       : { ...described.description, isInTransaction: false };
+    tap.database = typeof command.$db === 'string' ? command.$db : undefined;
     session.describe(call, () => ({ ...description, ...(head.hasMore && { isOneWay: true, cannotFail: true }) }), {
       fail: head.isLegacy ? undefined : fail,
     });

@@ -1,6 +1,7 @@
 import { type Grammar, MAX_SQL } from '../wire/framer.ts';
 import { opaque } from '../wire/opaque.ts';
 import type { Decoder, Session } from '../wire/session.ts';
+import { utf8 } from '../wire/shape.ts';
 import { Batches } from './batches.ts';
 
 /** SSLRequest and GSSENCRequest, to which the server replies with one byte. */
@@ -9,6 +10,13 @@ const CANCEL_REQUEST = 80877102;
 
 const int32 = (text: string): number =>
   text.charCodeAt(0) * 2 ** 24 + ((text.charCodeAt(1) << 16) | (text.charCodeAt(2) << 8) | text.charCodeAt(3));
+
+/** A StartupMessage has its version, and then names and values in turn. The database defaults to the user. */
+function databaseIn(startup: string): string | undefined {
+  const words = utf8(startup.slice(4)).split('\0');
+  const option = (name: string) => words.find((_, at) => at % 2 === 1 && words[at - 1] === name);
+  return option('database') || option('user');
+}
 
 /** The frontend/backend protocol 3: a call ends with ReadyForQuery, and is a write where it has committed one. */
 export function decoder(session: Session): Decoder {
@@ -26,7 +34,10 @@ export function decoder(session: Session): Decoder {
       const body = yield int32(yield 4) - 4;
       isNegotiating = encryptionRequests.includes(int32(body));
       if (isNegotiating || int32(body) === CANCEL_REQUEST) tap?.requests.pass();
-      else batches.startup(startup, body);
+      else {
+        if (tap) tap.database = databaseIn(body);
+        batches.startup(startup, body);
+      }
     } while (isNegotiating);
     for (;;) {
       const first = yield* message();

@@ -25,6 +25,7 @@ export interface Store {
   references?(): Promise<readonly Reference[]>;
   /** Takes each call to this store that has ended. */
   onCall?(call: TracedCall): void;
+  lacks?(call: TracedCall): string | undefined;
   close(): Promise<void>;
 }
 

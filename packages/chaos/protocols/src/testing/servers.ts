@@ -10,6 +10,8 @@ export const run = promisify(execFile);
 
 export interface Server {
   readonly port: number;
+  /** It has all files of the server. */
+  readonly folder: string;
   stop(): Promise<void>;
 }
 
@@ -46,7 +48,7 @@ async function start(
     }
     exited.then(() => reject(new Error(`${program} did not start: ${output}`)), reject);
   });
-  return { port, stop: async () => void (await Promise.all([exited, child.kill(signal)])) };
+  return { port, folder: cwd, stop: async () => void (await Promise.all([exited, child.kill(signal)])) };
 }
 
 export const startPostgres = (): Promise<Server> =>

@@ -14,6 +14,7 @@ export type Description = Pick<TracedCall, 'protocol' | 'shape' | 'kind' | 'touc
       | 'mayWrite'
       | 'lockNames'
       | 'comment'
+      | 'delayedIn'
       | 'isOneWay'
       | 'cannotFail'
       | 'connection'
@@ -58,6 +59,8 @@ export class TappedConnection {
   readonly responses = new Outbox();
   /** The call that has ended last. */
   last: TracedCall | undefined;
+  /** The database of the next call, where the decoder knows it. */
+  database: string | undefined;
   /** The decoder has to change the next request, whatever the trap. */
   keepsRequests = false;
   /** The proxy plays a starting server, and the dependency gets no byte. */
@@ -149,6 +152,7 @@ export class TappedConnection {
       isEmpty: false,
       isDurable: false,
       isInTransaction: this.last?.isInTransaction ?? false,
+      ...(this.database !== undefined && { database: this.database }),
       ...(rewrites.split && { canHoldCommit: true }),
       ...description,
     };

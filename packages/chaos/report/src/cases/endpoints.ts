@@ -12,6 +12,8 @@ const skipWords: Readonly<Record<string, string>> = {
   skip: 'skipped',
   'not-selected': 'not selected',
   'no-time': 'left out for lack of time',
+  'cut-short': 'left out, since the run ended early',
+  'no-case': 'without a case',
   'no-traffic': 'never reached by the traffic',
 };
 
@@ -31,7 +33,7 @@ export const endpointCounts = (endpoints: readonly EndpointResult[]): string =>
 /** The endpoints without a verdict that the user has not left out, by cause. @param most names for each cause */
 export function endpointGaps(endpoints: readonly EndpointResult[], most: number) {
   const open = endpoints.filter(({ outcome, cause, isKnown }) =>
-    outcome === 'untested' ? !isKnown : cause === 'no-time' || cause === 'no-traffic',
+    outcome === 'untested' ? !isKnown : cause !== 'skip' && cause !== 'not-selected' && outcome === 'skipped',
   );
   return groupedBy(open, ({ cause }) => cause!).map(([cause, all]) => {
     const { outcome, fix } = all[0]!;

@@ -1,4 +1,10 @@
-import { type ChaosTestResults, ENDPOINTS_TESTED, type ExperimentResult, hasVerdict } from '@qflow/core';
+import {
+  type ChaosTestResults,
+  ENDPOINTS_TESTED,
+  type ExperimentResult,
+  hasVerdict,
+  mayStayUntested,
+} from '@qflow/core';
 import { detailsOf } from '@qflow/report';
 import { type Document, isSeq, type YAMLMap, type YAMLSeq } from 'yaml';
 import type { Baseline } from './read.ts';
@@ -15,7 +21,7 @@ export function updateUntested(document: Document, result: ChaosTestResults): vo
   const isWhole = !detailsOf(result).some(({ endpoints, isPartial }) => endpoints && isPartial);
   for (const one of result.endpoints) if (isWhole && hasVerdict(one) && one.cases > 0) nodes.delete(one.name);
   for (const { name, outcome, cause } of detailsOf(result).flatMap(({ endpoints = [] }) => endpoints)) {
-    if (outcome !== 'untested') continue;
+    if (outcome !== 'untested' || !mayStayUntested({ cause })) continue;
     if (!nodes.has(name)) nodes.set(name, document.createNode({ endpoint: name }));
     nodes.get(name)!.set('cause', cause);
   }
@@ -29,7 +35,11 @@ export function updateUntested(document: Document, result: ChaosTestResults): vo
 export function withKnownUntested(detail: ExperimentResult, baseline: Baseline | undefined): ExperimentResult {
   const open = detail.endpoints?.filter(({ outcome, isKnown }) => outcome === 'untested' && !isKnown) ?? [];
   const check = detail.checks.find(({ name }) => name === ENDPOINTS_TESTED);
-  if (check === undefined || open.length === 0 || !open.every(({ name }) => knowsUntested(baseline, name)))
+  if (
+    check === undefined ||
+    open.length === 0 ||
+    !open.every((one) => mayStayUntested(one) && knowsUntested(baseline, one.name))
+  )
     return detail;
   // The check comes last, so it gives the reason only where nothing else is open.
   const revised = ({ verdict, reason }: Pick<ExperimentResult, 'verdict' | 'reason'>) =>

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, realpathSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { type ChaosTestResults, namesBehind } from '@qflow/core';
+import { type ChaosTestResults, namesBehind, WHOLE_TRAFFIC } from '@qflow/core';
 import { type AcceptEntry, acceptancesOf, endpointsOfFindings, findingsOfRun, untestedOf } from '@qflow/report';
 import { type Document, isSeq, parseDocument, type YAMLMap, type YAMLSeq } from 'yaml';
 import { decode } from '../configuration/document.ts';
@@ -39,6 +39,7 @@ function entriesAfter(entries: readonly AcceptEntry[], result: ChaosTestResults)
   const isCovered = (id: string, experiment: string): boolean =>
     ofConfiguration.some(({ hides, experiments }) => hides.includes(id) && experiments.includes(experiment));
   const found = findingsOfRun(result)
+    .filter(({ id, check }) => open.has(id) || check !== WHOLE_TRAFFIC)
     .filter(({ id, experiments }) => open.has(id) || !experiments.every((name) => isCovered(id, name)))
     .map(({ id, title, experiments, occurrences }) => {
       const unsure = open.get(id) ?? [];

@@ -36,7 +36,7 @@ export const tryOnly: Mode = async (invocation) => {
   let problem: string | undefined;
   const inspect = async (cluster: Cluster, signal: AbortSignal): Promise<void> => {
     try {
-      calls = await describeCalls(request.target, cluster, signal, (line) => io.out(`\n${line}\n`));
+      ({ lines: calls, problem } = await describeCalls(request, cluster, signal, (line) => io.out(`\n${line}\n`)));
     } catch (thrown) {
       signal.throwIfAborted();
       problem = messageOf(thrown);

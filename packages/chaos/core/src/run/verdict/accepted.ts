@@ -1,5 +1,6 @@
 import type { Experiment } from '../../experiment/experiment.ts';
 import { byCause, idOfCause, joined } from '../../result/causes.ts';
+import { WHOLE_TRAFFIC } from '../../result/endpoint.ts';
 import { isInScope } from '../../result/experiment-id.ts';
 import { checkOfFinding } from '../../result/finding.ts';
 import type { CheckResult, ExperimentResult } from '../../result/result.ts';
@@ -27,7 +28,9 @@ export function acceptedIn(given: {
   );
   const wide = (name?: string) => entries.findLast(({ check, finding }) => check === name && finding === undefined);
   const entryFor = (id: string) =>
-    entries.find(({ finding }) => finding === id) ?? wide(checkOfFinding(id)) ?? wide(EVERY_CHECK);
+    entries.find(({ finding }) => finding === id) ??
+    wide(checkOfFinding(id)) ??
+    (checkOfFinding(id) === WHOLE_TRAFFIC ? undefined : wide(EVERY_CHECK));
   const entryOf = (cause: CheckResult) =>
     cause.verdict === 'fail' ? entryFor(idOfCause(experiment.name, cause)) : undefined;
   return {

@@ -16,7 +16,7 @@ import { listenForProbes, monotonicMs, probeMethods } from './probes.ts';
 import { callMethods } from './proxies.ts';
 import { openRelay, type Relay } from './relay.ts';
 import { emit, serialQueue, serve } from './serve.ts';
-import { listeningPorts, peers } from './sockets.ts';
+import { hasBothEnds, listeningPorts, peers } from './sockets.ts';
 import type { Counter } from './stages.ts';
 
 // The sidecar's agent: it runs in the network of one node.
@@ -47,6 +47,7 @@ async function commit(commands: readonly string[], hasFaults: boolean): Promise<
 const methods = {
   ...callMethods,
   ...probeMethods,
+  hasBothEnds,
   listeningPorts,
   peers,
   now: monotonicMs,

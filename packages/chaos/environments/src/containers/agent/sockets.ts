@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { PROBE_PORT } from './kernel.ts';
 
+const ESTABLISHED = '01';
 const LISTENING = '0A';
 
 function sockets() {
@@ -21,6 +22,16 @@ export const listeningPorts = (): readonly number[] =>
   sockets()
     .filter(({ local, state }) => state === LISTENING && !/7F$|^0{24}01000000$/.test(local))
     .map(({ port }) => port);
+
+/** Whether a connection from this port has reached a listener of the node, and none from it leaves the node. */
+export function hasBothEnds(clientPort: number): boolean {
+  const open = sockets().filter(({ state }) => state === ESTABLISHED);
+  const outgoing = open.filter(({ port }) => port === clientPort);
+  // A listener of both families lists an IPv4 address with a prefix.
+  const arrives = ({ peer, peerPort }: (typeof open)[number]): boolean =>
+    open.some((one) => one.peerPort === clientPort && one.port === peerPort && one.local.endsWith(peer));
+  return outgoing.length > 0 && outgoing.every(arrives);
+}
 
 /** The IPv4 peers of the node's connections. One of the two ends lists a closed connection for another minute. */
 export function peers(): readonly { readonly address: string; readonly isCaller: boolean }[] {
