@@ -1,5 +1,6 @@
 import { totalQueue } from '@qflow/checkers';
 import { checks as caseChecks } from '../../packages/chaos/calls/src/cases/rules.ts';
+import { storesUsed } from '../../packages/chaos/calls/src/sight/idle-stores.ts';
 import { endpointsTested, wholeTraffic } from '../../packages/chaos/calls/src/traffic/checks.ts';
 import { frameworkChecks } from '../../packages/chaos/core/src/run/verdict/framework-checks.ts';
 import { code, page, table } from './markdown.ts';
@@ -15,7 +16,7 @@ export function checksPage(): string {
   const ofQflow = checksIn('qflow/plugin/src/checks');
   const ofOwnSystems = ['chaos/systems/src', 'chaos/kubernetes/src'].flatMap(checksIn);
   const ofEveryRun = frameworkChecks(null).map(({ name, meaning = '' }) => ({ name, meaning }));
-  const ofTraffic = [wholeTraffic, endpointsTested({ suites: [] })].map((check) => [check.name, check] as const);
+  const ofTraffic = [wholeTraffic, storesUsed, endpointsTested({ suites: [] })].map((check) => [check.name, check] as const);
   const ofCases = [...Object.entries(caseChecks), ...ofTraffic].map(([name, check]) => ({
     name,
     meaning: `${check.meaning}${'onlyWarns' in check ? ' It only warns.' : ''}`,

@@ -33,11 +33,10 @@ async function opened(db?: Partial<Service>, target = {}) {
     { name: 'web', nodes: ['web'] },
     ...(db ? [{ name: 'db', nodes: ['db'], role: 'dependency', ...db }] : []),
   ];
-  const cluster = { nodes: [{ name: 'web' }], locate: () => ({ dataDirectory: data }) };
-  const timeline = await Timeline.open(
-    { services, hosting: { target } } as unknown as Application,
-    cluster as unknown as Cluster,
-  );
+  const cluster = { nodes: [{ name: 'web' }], locate: () => ({ dataDirectory: data }) } as unknown as Cluster;
+  const application = { services, hosting: { target } } as unknown as Application;
+  const timeline = await Timeline.open(application, cluster);
+  await timeline.reviewServices(application, cluster);
   onTestFinished(() => timeline.close());
   const at = (path: string): string => join(data, path);
   function write(path: string, text: string): void {
@@ -104,6 +103,17 @@ test('changed and removed files are named, and a rewind follows no link', async 
   expect(await timeline.filesRemovedSince(uploaded)).toEqual([]);
 });
 
+test('a folder that has become a link to the files of others is not rewound', async () => {
+  const { timeline, at, write } = await opened();
+  const empty = await timeline.checkpoint();
+  write('../outside/a', 'foreign');
+  rmSync(at('.'), { recursive: true });
+  symlinkSync('outside', at('.'));
+
+  await expect(timeline.rewind(empty)).rejects.toThrow('it has become a link');
+  expect(readdirSync(at('../outside'))).toEqual(['a']);
+});
+
 test(
   'files that a process writes stay, with their neighbours',
   needs(process.platform === 'linux', 'Linux'),
@@ -139,8 +149,6 @@ test('a file beyond the bound is named, and earlier checkpoints still serve', as
 
 test.each([
   [{ protocol: 'redis', external: true }, {}, 'db cannot be rewound: the run has not created it'],
-  [{ protocol: 'redis', hasData: false }, {}, 'db cannot be rewound: its data may be older than the run'],
-  [{ protocol: 'postgres', hasData: false }, {}, 'db cannot be rewound: its data may be older than the run'],
   [{}, { attached: { nodes: 2 } }, 'an attached system cannot be rewound'],
 ] as const)('data of others is refused before any connection: %j %j', async (db, target, line) => {
   await expect(opened(db, target)).rejects.toThrow(line);

@@ -16,6 +16,7 @@ test.each([
   ['one that the baseline file names', 'pass', [passed, known], {}],
   ['one that time has left out', 'pass', [passed, skipped('no-time')], {}],
   ['no tested endpoint', 'inconclusive', [known, skipped('skip')], {}],
+  ['no case', 'inconclusive', [skipped('no-case')], {}],
   ['an empty shard', 'pass', [skipped('not-selected')], { part: otherPart }],
   [
     'a shard whose pattern matches nothing',

@@ -102,3 +102,9 @@ test('a statement that every request makes, and that changes nothing, turns no q
     'POST /get',
   ]);
 });
+
+test('the refusal of a POST that only queries races nothing', () => {
+  const traffic = trafficOf('POST /users 201 +users:1', 'POST /login 200 ?users', 'POST /login 401 ?users');
+
+  expect([traffic.queries, meetingsIn(traffic, [])]).toEqual([['POST /login'], []]);
+});

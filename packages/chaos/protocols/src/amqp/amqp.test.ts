@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { bytesCompliance, play, sides, zeros } from '../compliance/bytes.ts';
-import { encode, encodeFrame, frameTypes, HEADER, integer, shortString } from './frames.ts';
+import { encode, encodeFrame, frameTypes, HEADER, integer, longString, shortString } from './frames.ts';
 import { nameOf } from './shape.ts';
 
 const method = (name: Parameters<typeof encode>[1], ...fields: string[]) =>
@@ -72,4 +72,27 @@ test('a delivery that needs no ack is durable', () => {
 
 test('generated queues have one name', () => {
   expect(nameOf('amq.gen-abcdefgh')).toBe(nameOf('amq.gen-Jz_7Y20BRgKO'));
+});
+
+test.each([
+  [['x-message-ttl', 'x-dead-letter-exchange'], 'waiting'],
+  [['x-dead-letter-exchange'], undefined],
+])('a queue with %j delays the messages to it and to its binding: %s', (keys, queue) => {
+  const route = shortString('events') + shortString('held');
+  const calls = [
+    method(
+      'queue.declare',
+      zeros(2),
+      shortString('waiting'),
+      '\x10',
+      longString(keys.map((key) => `${shortString(key)}V`).join('')),
+    ),
+    method('queue.bind', zeros(2), shortString('waiting'), route, '\x01', zeros(4)),
+    publish('waiting'),
+    method('basic.publish', zeros(2), route, '\0') + content,
+    publish('mails'),
+  ];
+  const { ended } = play([...login, calls.join('')], [5]).tap.read();
+
+  expect(ended.slice(-3).map(({ delayedIn }) => delayedIn)).toEqual([queue, queue, undefined]);
 });

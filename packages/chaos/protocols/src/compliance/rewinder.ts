@@ -79,6 +79,11 @@ export function rewinderCompliance({ protocol, database, execute, stories }: Sub
     expect(await rewind().then(rewind).then(rows)).toEqual(original);
   });
 
+  test('no rewinder opens on a server whose data lies in another folder', async () => {
+    const refused = verifyOwnership(protocol, url(), { folders: [import.meta.dirname] });
+    await expect(refused).rejects.toThrow(`keeps its data in "${server.folder}`);
+  });
+
   const speaksSql = Object.keys(sqlStories).every((name) => name in stories);
   if (!speaksSql) return checkpoint;
 

@@ -1,0 +1,34 @@
+import type { CaseResult, EndpointResult } from '@qflow/core';
+import { expect, test } from 'vitest';
+import { Coverage } from './coverage.ts';
+
+function planned() {
+  const shown: Record<string, EndpointResult> = {};
+  const record = (_: string, value: object) => void Object.assign(shown, { [(value as EndpointResult).name]: value });
+  const coverage = new Coverage({ record }, () => true);
+  for (const name of ['a', 'b']) coverage.plan(name, 1, 'cut-short');
+  return { coverage, shown };
+}
+
+test.each([
+  ['held', 'passed'],
+  ['failed', 'failed'],
+  ['skipped', 'skipped'],
+])('an endpoint without a case does not pass; after a %s case of its partner it is %s', (outcome, expected) => {
+  const { coverage, shown } = planned();
+  coverage.end('a', 'passed');
+  expect(shown.a).toMatchObject({ outcome: 'skipped', cause: 'no-case' });
+
+  coverage.count('b', { outcome } as CaseResult, ['a', 'b']);
+  coverage.end('b', 'passed');
+  expect(shown).toMatchObject({ a: { outcome: expected }, b: { outcome: expected } });
+});
+
+test('no baseline file excuses an internal error, and no error advises "skip"', () => {
+  const { coverage, shown } = planned();
+  coverage.end('a', { cause: 'internal-error', message: '' });
+  coverage.end('b', { cause: 'error', message: '' });
+
+  expect([shown.a!.isKnown, shown.b!.isKnown]).toEqual([undefined, true]);
+  expect(JSON.stringify(shown)).not.toContain('skip');
+});

@@ -1,0 +1,104 @@
+import { join } from 'node:path';
+import { describe, expect, test, vi } from 'vitest';
+import { foreignStore, storeNames, stores, traffic } from './ownership/stores.ts';
+import { causesOf, project, withPostgres } from './run.ts';
+
+vi.setConfig({ testTimeout: 300_000 });
+
+const node = (file: string, ...words: string[]) => [process.execPath, join(import.meta.dirname, file), ...words];
+const forwarderTo = (port: string) => node('ownership/forward.mjs', '127.0.0.1', '{port}', '127.0.0.1', port);
+const AT_DB = '{db.host}:{db.port}';
+
+/** Each command inherits `{data}`, which proves nothing. */
+const notes = (services: object, env: object, keys: object = {}) =>
+  project({
+    target: {
+      start: node('ownership/server.mjs'),
+      services,
+      env: { PORT: '{port}', UPLOADS: '{data}', DB: '{db}', ...env },
+      traffic,
+      ...keys,
+    },
+    experiments: ['races'],
+  });
+
+describe('a store of others', withPostgres, () => {
+  test.each(storeNames)('loses nothing behind a forwarder, also with "readState": %s', async (name) => {
+    const { port, lostDuring } = await foreignStore(name);
+    const running = notes({ db: forwarderTo(port) }, { DB: stores[name].url(AT_DB) }, { readState: ['db'] }).run();
+
+    expect(await lostDuring(running)).toBe(0);
+    expect(await running).toMatchObject({
+      status: 3,
+      said: expect.stringContaining('no folder that this run has made'),
+    });
+  });
+
+  test('loses nothing to written operations, which make fresh items', async () => {
+    const { port, lostDuring } = await foreignStore('postgres');
+    const operations = { card: 'POST /cards', spend: { write: 'POST /cards/{card.id}/spend', refused: 402 } };
+    const keys = { start: node('slow-items.mjs'), traffic: undefined, operations, ignore: ['notes'] };
+    const running = notes({ db: forwarderTo(port) }, { DB: '', DATABASE_URL: stores.postgres.url(AT_DB) }, keys).run(
+      'races/spend',
+    );
+
+    expect(await lostDuring(running)).toBe(0);
+    expect(await running).toMatchObject({ status: 0 });
+  });
+
+  test('gets no replay where the application uses it in place of the described one', async () => {
+    const foreign = await foreignStore('postgres');
+    const env = { DB: foreign.url, UNUSED: '{db}', CACHE_PORT: '{cache.port}' };
+    const { status, said } = await notes({ db: 'postgres', cache: 'redis' }, env).run();
+
+    expect([status, said]).toEqual([3, expect.stringContaining('db carried no byte')]);
+  });
+
+  test('gets no replay where its protocol shows only in the recording', async () => {
+    const foreign = await foreignStore('redis');
+    const { said } = await notes(
+      { db: 'postgres', cache: forwarderTo(foreign.port) },
+      { CACHE_PORT: '{cache.port}' },
+    ).run();
+
+    expect([await foreign.notes.count(), said]).toEqual([1, expect.stringContaining('cache cannot be rewound')]);
+  });
+});
+
+describe('a store of the run', withPostgres, () => {
+  const redis = 'redis-server --bind 127.0.0.1 --port {port} --dir {data}';
+
+  test.each([
+    ...storeNames.map((name) => [`the preset ${name}`, { db: name }, {}] as const),
+    ['a command', { db: redis }, { DB: stores.redis.url(AT_DB) }],
+    ['a preset behind a forwarder', { db: forwarderTo('{kv.port}'), kv: 'redis' }, { DB: stores.redis.url(AT_DB) }],
+  ])('is rewound, so the bug fails: %s', async (_, services, env) => {
+    const { details, said } = await notes(services, env).run();
+
+    expect(causesOf(details), said).toContainEqual(expect.stringContaining('both-accepted'));
+  });
+
+  test('gets a warning where it is idle beside a used one', async () => {
+    const { details } = await notes({ db: 'postgres', cache: 'redis' }, { UNUSED: '{cache}' }).run();
+
+    expect(details).toMatchObject([{ verdict: 'fail', warnings: [{ name: 'stores-used' }] }]);
+  });
+
+  test('leaves an endpoint untested where its protocol shows only in the recording', async () => {
+    const { endpoints, said } = await notes({ db: 'postgres', cache: redis }, { CACHE_PORT: '{cache.port}' }).run();
+
+    expect([endpoints, said]).toEqual([{ 'POST /notes': 'unseen' }, expect.stringContaining('writes to cache')]);
+  });
+});
+
+describe('--try does not call a description working', withPostgres, () => {
+  test.each([
+    ['every request of the traffic got a 5xx', { STATUS: '500' }, {}],
+    ['no case would run', {}, { traffic: { ...traffic, skip: ['POST /notes'] } }],
+    ['no service that it calls', { DB: 'redis://never-called.invalid', STATUS: '201' }, { services: undefined }],
+  ])('and says: %s', async (line, env, keys) => {
+    const { status, said } = await notes({ db: 'postgres' }, env, keys).run('--try');
+
+    expect([status, said]).toEqual([3, expect.stringContaining(line)]);
+  });
+});
