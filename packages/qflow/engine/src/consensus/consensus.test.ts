@@ -257,6 +257,23 @@ describe('a node whose disk', () => {
     expect(cluster.driver(2).core.observing).toBeNull();
   });
 
+  test('was lost waits for the reports of a quorum, however few peers it is connected with', () => {
+    const cluster = new SmallCluster({ nodes: 4 }).start();
+    cluster.wait(100);
+    expect(cluster.finalizes(3, 0)).toBe(true);
+    cluster.crash(2);
+    cluster.crash(3);
+    cluster.world.disk(2).wipe();
+    cluster.restart(2);
+    cluster.wait(2_000);
+    expect(cluster.driver(2).core.observing?.reports.size).toBe(2);
+    expect(valuesOf(cluster, 'observing', 2)).toEqual([]);
+
+    cluster.restart(3);
+    cluster.wait(2_000);
+    expect(valuesOf(cluster, 'observing', 2)).toEqual([{ untilView: expect.any(Number) }]);
+  });
+
   test('was lost does not vote again at the end of an epoch: it may have voted in the next one', () => {
     const cluster = new SmallCluster({ nodes: 4 }).start();
     cluster.crash(2);
