@@ -1,5 +1,5 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: this syntax is the subject
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { writtenSystemSchema } from '@qflow/systems';
@@ -54,6 +54,36 @@ test.each([
   const { before, warnings } = read(started(lines));
 
   expect([before?.map((words) => words.join(' ')), warnings]).toEqual([commands, []]);
+});
+
+function withSeedProgram(): void {
+  mkdirSync(join(directory, 'app/bin'), { recursive: true });
+  writeFileSync(join(directory, 'app/bin/seed-shop'), '', { mode: 0o755 });
+}
+
+test.each([
+  'directory: app\nbefore: "node a.js\\nbin/seed-shop"',
+  'directory: ${APP:-app}\nbefore: "node a.js\\nbin/seed-shop"',
+  'directory: app\nenv: ["PATH=bin:${PATH}"]\nbefore: "node a.js\\nseed-shop"',
+  'directory: app\ntraffic: "node a.js\\nbin/seed-shop"',
+  'directory: app\ntraffic: { run: "node a.js\\nseed-shop", env: { PATH: bin } }',
+])('the programs of %j are looked for where they will run', (lines) => {
+  withSeedProgram();
+  const { before, traffic, warnings } = read(started(lines));
+
+  expect([before ?? traffic?.run, warnings]).toEqual([[['node', 'a.js'], [expect.stringMatching(/seed-shop$/)]], []]);
+});
+
+test('with Compose, the programs of the traffic are looked for beside its file', () => {
+  withSeedProgram();
+  writeFileSync(
+    join(directory, 'c.yaml'),
+    'target: { compose: app/compose.yaml, entry: web:3000, traffic: "node a.js\\nbin/seed-shop" }',
+  );
+
+  expect(readConfiguration('c.yaml', directory, variables).target).toMatchObject({
+    traffic: [['node', 'a.js'], ['bin/seed-shop']],
+  });
 });
 
 test('a line that is no program stays an argument, with a warning', () => {

@@ -1,8 +1,8 @@
-import { findProgram } from '@qflow/host';
 import { wordsOf } from '@qflow/systems';
 import { mapPrograms, type Remarks } from './compose-forms.ts';
 import type { Path } from './document.ts';
 import { areCommandsAt, type Fields, isCommandAt, isFields } from './fields.ts';
+import type { IsProgram } from './program-search.ts';
 
 /** A line ends outside of quotes, and not after a backslash. A comment runs to the end of its line, whatever quotes it has. */
 const line = /^[ \t]*#.*|(?:"[^"]*"|'[^']*'|\\\r?\n|[^\n])+/gm;
@@ -14,13 +14,11 @@ const wrapper = /^(env|sudo|nice|nohup|exec|time|timeout|npx|setsid|runuser|dote
  * Makes a list of commands of a `before` or a `traffic` whose lines begin with programs. Every other command is a single one, and a second
  * program in it would only be an argument of the first.
  */
-export function withCommandLines(file: Fields, directory: string, path: string | undefined, remarks: Remarks): Fields {
-  const isProgram = (name: string): boolean => findProgram(name, path, directory) !== undefined;
-  const beginsWithProgram = (text: string): boolean => isProgram(text.split(/\s/)[0]!);
-
+export function withCommandLines(file: Fields, isProgram: IsProgram, remarks: Remarks): Fields {
   function read(command: unknown, place: Path): unknown {
+    const beginsWithProgram = (text: string): boolean => isProgram(text.split(/\s/)[0]!, place);
     const [first] = Array.isArray(command) ? command : [];
-    if (typeof first === 'string' && /\s/.test(first) && !isProgram(first) && beginsWithProgram(first)) {
+    if (typeof first === 'string' && /\s/.test(first) && !isProgram(first, place) && beginsWithProgram(first)) {
       const remedy = areCommandsAt(place)
         ? `; for several commands write "${place.at(-1)}: |", and one on each line`
         : '';

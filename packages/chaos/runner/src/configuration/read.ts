@@ -13,6 +13,7 @@ import { type Fields, isFields } from './fields.ts';
 import { guardedFile } from './guarded-file.ts';
 import { hostingKindOf, hostingKinds } from './hostings.ts';
 import { isPreset, presetSchemaOf } from './preset.ts';
+import { programSearch } from './program-search.ts';
 import { type Configuration, configurationSchema } from './schema.ts';
 import { withVariables } from './variables.ts';
 
@@ -58,7 +59,8 @@ function inPlainForm(
       `${text} is passed as typed, and 0.2.0 passed ${text.toLowerCase()}; write '${text}' or ${text.toLowerCase()}`,
     );
   }
-  const plain = withCommandLines(withoutComposeForms(said, remarks), directory, variables.PATH, remarks);
+  const file = withoutComposeForms(said, remarks);
+  const plain = withCommandLines(file, programSearch(file, directory, variables), remarks);
   const filled = withVariables({ said: plain, placeOf }, variables, warn) as Fields;
   return withEnvFiles(filled, directory, remarks.refuse, (place, text) => warn(`Warning: ${place}: ${text}`));
 }

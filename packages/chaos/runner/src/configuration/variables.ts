@@ -127,6 +127,12 @@ export function withVariables(
   return inValue(said, [], {});
 }
 
+/** For a text that is needed before `withVariables`, which reports its mistakes. */
+export const expandedQuietly = (text: string, variables: Io['environment']): string =>
+  text.replace(reference, (whole, escaped: string, name: string, fallback = '') =>
+    escaped === '' ? variables[name] || fallback : whole.slice(1),
+  );
+
 const isSeveral = (command: unknown): command is readonly unknown[] =>
   Array.isArray(command) && Array.isArray(command[0]);
 
