@@ -13,7 +13,14 @@ const echo: RequestListener = async (given, response) => response.end(await buff
 
 async function recording(listener: RequestListener, stallsMs = {}, isBusy = async () => false) {
   const upstream = await serving(listener);
-  const proxy = new RecordingProxy(() => upstream, { read: NEVER, write: NEVER, again: 0, busy: NEVER, ...stallsMs });
+  const proxy = new RecordingProxy(() => upstream, {
+    read: NEVER,
+    write: NEVER,
+    again: 0,
+    busy: NEVER,
+    open: 0,
+    ...stallsMs,
+  });
   await proxy.listen();
   onTestFinished(() => proxy.close());
   const [log, requests] = [[] as string[], [] as HttpRequest[]];
@@ -96,6 +103,46 @@ test.each([
 
   expect(await (await polled).text()).toBe('first news');
   expect(log).toEqual(['/poll', 'stream', '/write', '200']);
+});
+
+test.each([
+  ['GET', { read: 0 }, false],
+  ['GET', { read: 0 }, true],
+  ['POST', { read: 0 }, false],
+])(
+  'an open response to %s reaches a client that waits for its first line (%j, querying: %s)',
+  async (method, stallsMs, isBusy) => {
+    let open: ServerResponse;
+    const { proxy, log, post } = await recording(
+      ({ url }, response) => {
+        if (url === '/write') return open.write('2\n', () => response.end());
+        open = response.writeHead(200, { 'content-type': 'application/x-ndjson' });
+        return open.write('1\n');
+      },
+      stallsMs,
+      async () => isBusy,
+    );
+    const lines = (await fetch(`${proxy.url}/feed`, { method })).body!.pipeThrough(new TextDecoderStream()).getReader();
+
+    expect((await lines.read()).value).toBe('1\n');
+    await post('/write');
+    expect((await lines.read()).value).toBe('2\n');
+    await proxy.endRecording();
+    expect(log).toEqual(['/feed', 'stream', '/write', '200']);
+  },
+);
+
+test('a response that flows and then ends is recorded whole', async () => {
+  let open!: ServerResponse;
+  const { log, post } = await recording((_, response) => {
+    open = response;
+    open.write('half ');
+  });
+  const response = await post('/import');
+  open.end('done');
+
+  expect(await response.text()).toBe('half done');
+  expect(log).toEqual(['/import', '200 half done']);
 });
 
 test('a write that reads its own public address is recorded, and replays', async () => {

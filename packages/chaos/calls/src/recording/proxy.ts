@@ -8,8 +8,11 @@ import { Relay, tunnel } from './relay.ts';
 import { BodyReader, MOST_HEADER_BYTES, type Upstream } from './upstream.ts';
 
 const POLL_MS = 50;
-/** A request yields its turn after so long without a call, and after `busy` in any case. */
-const STALLS_MS = { read: 1_000, write: 5_000, again: 200, busy: 30_000 };
+/**
+ * A request yields its turn after so long without a call, and after `busy` in any case.
+ * A response that has been `open` for so long flows to its client, which may wait for a first line before it goes on.
+ */
+const STALLS_MS = { read: 1_000, write: 5_000, again: 200, busy: 30_000, open: 200 };
 
 export interface Recording {
   readonly onRequest: OnRequest;
@@ -117,16 +120,22 @@ export class RecordingProxy {
   async #forward(relay: Relay, { isBusy }: Recording): Promise<Forwarded> {
     const { method, url } = relay.request;
     const route = `${method} ${url.split('?')[0]}`;
-    const { read, write, again, busy } = this.#stallsMs;
+    const { read, write, again, busy, open } = this.#stallsMs;
     const isKnown = this.#longPolls.has(route);
-    const stallMs = isSafeMethod(method) ? (isKnown ? again : read) : isKnown ? read : write;
+    const [firstMs, againMs] = isSafeMethod(method) ? [read, again] : [write, read];
     const forwarded = relay.forward(this.#upstream());
     const sentMs = performance.now();
-    for (let activeMs = sentMs; ; ) {
+    for (let activeMs = sentMs, headMs = sentMs; ; ) {
       const response = await Promise.race([forwarded, sleep(POLL_MS)]);
       if (response !== undefined) return response;
       const nowMs = performance.now();
-      if (!isKnown && nowMs - sentMs < busy && (await isBusy())) activeMs = nowMs;
+      if (!relay.isOpenEnded) headMs = nowMs;
+      const isStream = nowMs - headMs > open;
+      if (isStream) relay.flow();
+      // A stream may poll its store for as long as it is open.
+      const mayWork = isStream ? nowMs - headMs < firstMs : nowMs - sentMs < busy;
+      if (!isKnown && mayWork && (await isBusy())) activeMs = nowMs;
+      const stallMs = isKnown ? againMs : isStream ? read : firstMs;
       const isInTheWay = this.#waiting.length > 0 || this.#recording === undefined;
       if (isInTheWay && nowMs - activeMs > stallMs) {
         this.#longPolls.add(route);

@@ -13,6 +13,7 @@ export class Relay {
   #isReleased = false;
   #hangUp: (() => void) | undefined;
   #deliver: (() => void) | undefined;
+  #flow: (() => void) | undefined;
 
   /** @param isWhole false: the client has more than `body` to send */
   constructor(client: ServerResponse, body: Buffer, isWhole: boolean) {
@@ -28,7 +29,7 @@ export class Relay {
     if (!isWhole) client.req.unshift(body);
   }
 
-  /** The client gets nothing before `release`. */
+  /** The client gets nothing before `flow` or `release`. */
   forward(upstream: Upstream | undefined): Promise<Forwarded> {
     const client = this.#client;
     return new Promise((resolve) => {
@@ -44,13 +45,22 @@ export class Relay {
       this.#hangUp = hangUp;
       sent.on('response', async (response) => {
         const reader = new BodyReader(response);
-        this.#onRelease(() => {
-          reader.stop();
+        const write = (bytes: Buffer) => client.write(bytes);
+        const begin = (): void => {
+          if (client.headersSent || client.destroyed) return;
           if (response.statusCode! < 100) return void client.destroy();
           client.writeHead(response.statusCode!, this.#headersOf(response, upstream)).flushHeaders();
-          if (response.readableEnded) return void client.end(reader.bytes);
-          client.write(reader.bytes);
-          pipeline(response, client, ignore);
+          write(reader.bytes);
+          response.on('data', write);
+        };
+        // A length would show the client the end before `release`.
+        if (response.headers['content-length'] === undefined) this.#flow = begin;
+        this.#onRelease(() => {
+          begin();
+          reader.stop();
+          response.off('data', write);
+          if (response.readableEnded) client.end();
+          else pipeline(response, client, ignore);
         });
         if (response.headers['content-type']?.startsWith('text/event-stream')) return resolve('stream');
         const end = await reader.ended;
@@ -60,6 +70,16 @@ export class Relay {
       if (this.#isWhole) sent.end(this.request.body);
       else pipeline(client.req, sent, ignore);
     });
+  }
+
+  /** Whether a response without a length has begun. It may never end. */
+  get isOpenEnded(): boolean {
+    return this.#flow !== undefined;
+  }
+
+  /** Passes such a response on as it comes, except for its end. */
+  flow(): void {
+    this.#flow?.();
   }
 
   release(): void {
