@@ -1,6 +1,15 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { chmodSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  existsSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -11,6 +20,7 @@ import { readUndoJournal } from '@qflow/host';
 import { formats } from '@qflow/report';
 import { readConfiguration } from '@qflow/runner';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { withPostgres } from '../../../../tests/calls/run.ts';
 import { owned, patiently } from '../../../../tests/production/servers.ts';
 import { unless } from '../../../../tests/support/needs.ts';
 import { main } from './command.ts';
@@ -182,6 +192,52 @@ describe('release 0f2b8094', () => {
     expect(code, output).toBe(1);
     expect(JSON.parse(readFileSync(join(directory, 'out/result.json'), 'utf8'))).toMatchObject({
       suites: [{ details: [{ cases: [{ id: '188194c0', outcome: 'failed' }] }] }],
+    });
+  });
+});
+
+describe('release d03ba6b6', () => {
+  const run = 'stored/20270101-030537-f0bd03';
+
+  test('its result is read whole, its reports name each finding, and its history is parsed', () => {
+    const { files } = unpack('d03ba6b6');
+    const stored = JSON.parse(readFileSync(files(/result\.json$/)[0]!, 'utf8'));
+    const history = gunzipSync(readFileSync(files(/history\.jsonl\.gz$/)[0]!)).toString();
+
+    const result = resultSchema.parse(stored);
+    const reports = new Map(formats.map((format) => [format.name, JSON.stringify(format.render(result))]));
+
+    expect(result).toMatchObject(stored);
+    for (const name of ['json', 'html', 'markdown', 'sarif'])
+      for (const id of ['all-or-nothing-292793fe', 'serial-order-5f79547b', 'serial-order-ba66079e'])
+        expect(reports.get(name), name).toContain(id);
+    expect(parseHistory(history).events).toHaveLength(history.trimEnd().split('\n').length);
+  });
+
+  test('its run is listed, and --last-failed finds its failure', withPostgres, async () => {
+    const { command } = unpack('d03ba6b6');
+
+    const runs = JSON.parse((await command('history stored --json')).output);
+    const { output } = await command(`run program/chaos.yaml --last-failed --out ${run} --dry-run`);
+
+    expect(runs).toMatchObject([{ experiments: [{ id: 'races+calls/traffic', verdict: 'fail' }] }]);
+    expect(output).toMatch(/Would run 1 experiment with cards.*races\+calls\/traffic/s);
+  });
+
+  test('the id of its case still names that case, and its baseline file accepts the finding', {
+    ...withPostgres,
+    timeout: 120_000,
+  }, async () => {
+    const { command, directory } = unpack('d03ba6b6');
+    symlinkSync(fileURLToPath(new URL('../../../../node_modules', import.meta.url)), join(directory, 'node_modules'));
+
+    const { code, output } = await command(
+      'run program/chaos.yaml --case 2b709d7b-513705c5 --baseline program/chaos-baseline.yaml --out out',
+    );
+
+    expect(code, output).toBe(0);
+    expect(JSON.parse(readFileSync(join(directory, 'out/result.json'), 'utf8'))).toMatchObject({
+      findings: [{ id: 'serial-order-ba66079e', status: 'accepted' }],
     });
   });
 });
