@@ -95,7 +95,7 @@ target.services.NAME:
   keepBraces: *keepBraces
   files: *files
   directory: *directory
-  port: *port
+  port: The port that a command always takes, or that the callers of a preset have [built in](../applications.md#a-port-that-is-built-in).
   ready: *ready
   startsWithin: *startsWithin
   stopSignal: *stopSignal

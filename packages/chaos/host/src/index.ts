@@ -15,6 +15,7 @@ export { type SchedulingProbe, startSchedulingProbe } from './machine/scheduling
 export { spareOfHost } from './machine/spare.ts';
 export { threadTimesOf, whyThreadsAreUnknown } from './machine/thread-times.ts';
 export { setWallClock, tryClockJump, wallClockOffset, whyNoClockJumps } from './machine/wall-clock/wall-clock.ts';
+export { diallersOf } from './processes/diallers.ts';
 export { entryFile, hostProgram } from './processes/entry-file.ts';
 export { findProgram } from './processes/find-program.ts';
 export {

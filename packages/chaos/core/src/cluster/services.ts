@@ -20,6 +20,8 @@ export interface Service {
   readonly calls?: readonly string[];
   /** The protocol that its callers speak, where the description tells. */
   readonly protocol?: DecodedProtocol;
+  /** A port on loopback that its callers have built in. It leads over their links, and the service listens elsewhere. */
+  readonly fixedPort?: number;
   /** A limit of faulty nodes that its operators have set. No experiment may exceed it. */
   readonly budget?: { readonly name: string; readonly nodes: number };
   /** It runs without the framework, so only its links can fail. */

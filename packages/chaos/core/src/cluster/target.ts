@@ -116,6 +116,8 @@ export interface PrepareRequest {
     readonly name: string;
     readonly command: Pick<CommandSpecification, 'executable' | 'arguments' | 'environment' | 'directory'>;
     readonly withinMs: number;
+    /** The index of the node whose links carry its connections to a `fixedPort`. Default: no links do. */
+    readonly actsAs?: number | undefined;
     /** Kills the job. */
     readonly signal?: AbortSignal | undefined;
     /** Receives standard output as it comes. */

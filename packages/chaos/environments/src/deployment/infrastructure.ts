@@ -3,6 +3,7 @@ import { type SchedulingProbe, startSchedulingProbe } from '@qflow/host';
 import { FuseVolume } from '../disks/fuse-volume.ts';
 import type { Closing } from './close-in-reverse.ts';
 import { directoryVolume } from './directory-volume.ts';
+import { FixedPorts } from './fixed-ports.ts';
 import { jobRunner } from './job.ts';
 import type { Network, OpenNetwork, Program } from './network.ts';
 import type { NodeProcess } from './node-process.ts';
@@ -40,10 +41,14 @@ export async function openInfrastructure(
   const { target, size, seed, history, runId, harmMs } = request;
   const net = await spreadSafetyNet(request, options, closing, () => runtime.killAll());
   const { directory, mark } = net;
-  const runtime: Runtime = openRuntime({ mark, size });
+  const fixedPorts = new FixedPorts();
+  const runtime: Runtime = fixedPorts.following(openRuntime({ mark, size }));
 
   const nodes = clusterNodesOf(target, size);
   const names = nodes.map(({ name }) => name);
+  closing.add('the fixed ports', async () => fixedPorts.close());
+  // Before the network, whose links take any free port.
+  await fixedPorts.listen(nodes, target.services);
   const [network, probe] = await Promise.all([
     closing.hold(
       'the network',
@@ -52,6 +57,7 @@ export async function openInfrastructure(
     ),
     closing.hold('the scheduling probe', startSchedulingProbe(), (started) => started.stop()),
   ]);
+  fixedPorts.leadInto(network);
 
   const { linkAddress, hostOf } = network;
   const run = jobRunner(runtime, net, request.signal);

@@ -7,12 +7,12 @@ import type { SafetyNet } from './safety-net.ts';
 /** Runs one-off commands, such as migrations, under the same watchdog as the nodes. */
 export const jobRunner =
   (runtime: Runtime, { logs, journal }: SafetyNet, ofRun?: AbortSignal): NonNullable<PrepareRequest['run']> =>
-  async ({ name, command, withinMs, signal = ofRun, onOutput = () => undefined }) => {
+  async ({ name, command, withinMs, actsAs = -1, signal = ofRun, onOutput = () => undefined }) => {
     signal?.throwIfAborted();
     const logPath = join(logs, name);
     const output = followOutput([`${logPath}.err`, `${logPath}.out`]);
     const job = await runtime
-      .start({ node: { name, index: -1 }, command, logPath, isJob: true, onOutput })
+      .start({ node: { name, index: actsAs }, command, logPath, isJob: true, onOutput })
       .catch((error: Error) => Promise.reject(new Error(`"${name}" failed: ${error.message}`)));
     const kill = (): void => void job.signal('SIGKILL');
     const timer = setTimeout(kill, withinMs);

@@ -1,3 +1,4 @@
+import type { Socket } from 'node:net';
 import type {
   CommandSpecification,
   DeployRequest,
@@ -27,6 +28,8 @@ export interface Network {
   lead(index: number, listening: Listening): Promise<string>;
   /** Where this process reaches the port of the node's peers, past every rule. Absent: where the node listens. */
   peerAddress?(index: number): Listening['link'];
+  /** Takes over a connection to the fixed port of node `to`. It passes the link of node `from`, or else no link. */
+  admit?(socket: Socket, from: number | undefined, to: number): Promise<void>;
   /** The node is down, and dialling it is refused. */
   leave(index: number): void;
   /** Where clients reach the API of this node, under the rules of their links, given what `lead` resolved with. */

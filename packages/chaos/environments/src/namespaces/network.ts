@@ -54,6 +54,8 @@ export const openNamespacedNetwork: OpenNetwork = async ({ names, services, mark
         peers: await serve(index, 'peers'),
       })),
     );
+    for (const { nodes, fixedPort } of services ?? [])
+      if (fixedPort !== undefined) await call('fixPort', names.indexOf(nodes[0]!), fixedPort);
     const peerWays = new Map<number, Way>();
     const base = (port: number): string => `127.0.0.1:${port}`;
     return {
@@ -72,6 +74,8 @@ export const openNamespacedNetwork: OpenNetwork = async ({ names, services, mark
         return moved(endpoint, base(ports[index]!.control));
       },
       peerAddress: (index) => ({ host: '127.0.0.1', port: ports[index]![peerWays.get(index) ?? 'control'] }),
+      // Only jobs and tests dial from outside the namespaces.
+      admit: (socket, _, to) => call('admit', to, socket),
       // Its ports are its own: nobody else ever listens there, and whoever survives it is still to be found.
       leave: () => undefined,
       forClients: (index, endpoint) => (endpoint === null ? null : moved(endpoint, base(ports[index]!.clients))),

@@ -1,4 +1,5 @@
 import { addressOf, through } from '../deployment/links/base-address.ts';
+import type { Address } from '../deployment/links/link.ts';
 import { linkControl } from '../deployment/links/link-control.ts';
 import { openLinks } from '../deployment/links/links.ts';
 import type { Network, OpenNetwork } from '../deployment/network.ts';
@@ -15,16 +16,24 @@ export const openProxiedNetwork: OpenNetwork = async ({
   const links = linkControl(proxies, history);
   /** Clients ask for the addresses of all nodes with each request. */
   const known = new Map<number, { readonly endpoint: string | null; readonly proxied: string | null }>();
+  const listening = new Map<number, Address>();
   return {
     links,
     linkAddress: proxies.address,
     hostOf: () => '127.0.0.1',
     wrap: (_, { executable, arguments: words }) => ({ executable, arguments: words }),
     async lead(index, { link, endpoint }) {
+      listening.set(index, link);
       await Promise.all([proxies.lead(index, link), proxies.leadClients(index, addressOf(endpoint))]);
       return endpoint;
     },
+    async admit(socket, from, to) {
+      const address = from === undefined ? listening.get(to) : proxies.address(from, to);
+      if (address === undefined) socket.resetAndDestroy();
+      else await proxies.forward(socket, address);
+    },
     leave(index) {
+      listening.delete(index);
       // Links that are closed already lead nowhere.
       proxies.lead(index, null).catch(() => undefined);
       proxies.leadClients(index, null).catch(() => undefined);

@@ -1,6 +1,6 @@
 import type { ChildProcess } from 'node:child_process';
 import { EventEmitter } from 'node:events';
-import { Server } from 'node:net';
+import { Server, Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import { Worker } from 'node:worker_threads';
 import type { Request, Response } from '../child/serve.ts';
@@ -10,7 +10,7 @@ type ResultOf<Method> = Method extends (...input: never[]) => infer Result ? Awa
 
 /** Calls the methods that a child process or a thread serves. */
 export interface Channel<Served> {
-  /** Over IPC, the last argument may be a listening server. Rejects when the method throws, and once the child has ended. */
+  /** Over IPC, the last argument may be a listening server or a socket. Rejects when the method throws, and once the child has ended. */
   call<Name extends keyof Served & string>(
     method: Name,
     ...input: InputOf<Served[Name]>
@@ -133,7 +133,7 @@ function toProcess(
     send(request) {
       const handle = request.input.at(-1);
       if (!hasIpc) child.stdin!.write(`${JSON.stringify(request)}\n`);
-      else if (handle instanceof Server)
+      else if (handle instanceof Server || handle instanceof Socket)
         child.send({ ...request, input: request.input.slice(0, -1) }, handle, () => {});
       else child.send(request, () => {});
     },

@@ -1,3 +1,4 @@
+import type { Socket } from 'node:net';
 import {
   type Call,
   type CallControl,
@@ -27,6 +28,8 @@ export interface Links {
   lead(to: number, upstream: Address | null): Promise<void>;
   /** The same for the link from clients to its API. */
   leadClients(to: number, upstream: Address | null): Promise<void>;
+  /** Hands a connection over to the process of the links, which leads it to that address. */
+  forward(socket: Socket, to: Address): Promise<void>;
   /** From now on, probes on every link lead there. */
   leadProbes(upstream: Address | null): Promise<void>;
 
@@ -103,6 +106,7 @@ export async function openLinks(
 
     lead: (to, upstream) => call('lead', nameOf(to), 'nodes', upstream),
     leadClients: (to, upstream) => call('lead', nameOf(to), CLIENTS, upstream),
+    forward: (socket, to) => call('forward', to, socket),
     leadProbes: (upstream) => call('leadProbes', upstream),
 
     apply: (request, links) => call('apply', request, links),

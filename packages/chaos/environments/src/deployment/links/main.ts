@@ -1,6 +1,8 @@
+import type { Socket } from 'node:net';
 import type { CLIENTS } from '@qflow/core';
 import { serve } from '@qflow/host/child';
 import { Tap } from '@qflow/protocols';
+import { forward } from '../gateway.ts';
 import { type Address, type Link, type LinkEnds, openLink } from './link.ts';
 import { proxyMethods } from './proxy-methods.ts';
 
@@ -29,6 +31,7 @@ const methods = {
         link.setUpstream(upstream);
     }
   },
+  forward: (to: Address, socket: Socket): void => forward(socket, to),
   leadProbes(upstream: Address | null): void {
     for (const link of links) link.setProbe(upstream);
   },

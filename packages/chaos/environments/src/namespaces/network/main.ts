@@ -1,13 +1,14 @@
-import type { Server } from 'node:net';
+import type { Server, Socket } from 'node:net';
 import type { AppliedRule, ProbeRequest } from '@qflow/core';
 import { serve } from '@qflow/host/child';
+import { forward, leadTo } from '../../deployment/gateway.ts';
 import type { Address } from '../address.ts';
 import { type ActiveRules, activeRules } from './active-rules.ts';
-import { leadTo } from './gateway.ts';
 import { type Namespaces, openNamespaces } from './namespaces.ts';
 import { apiPort, controlAddressOf, linkPort } from './places.ts';
 import { openProber, type Prober } from './prober.ts';
 import { openDetour } from './route-to-switch.ts';
+import { fixedPortRules } from './ruleset.ts';
 
 // The network of one cluster, in a user namespace of its own and in the network namespace of its clients. It holds all other
 // namespaces and all rules, which are gone with it and with what it started.
@@ -54,6 +55,12 @@ const methods = {
   serve(index: number, way: Way, server: Server): void {
     const host = way !== 'clients' ? controlAddressOf(index) : network().namespaces.places.nodes[index]!.address;
     leadTo(server, { host, port: way === 'peers' ? linkPort : apiPort });
+  },
+  admit: (index: number, socket: Socket): void => forward(socket, { host: controlAddressOf(index), port: linkPort }),
+  async fixPort(index: number, port: number): Promise<void> {
+    const { nodes, places } = network().namespaces;
+    const rules = fixedPortRules(port, places.nodes[index]!.address);
+    await Promise.all(nodes.filter((_, caller) => caller !== index).map((node) => node.change(rules)));
   },
   lead(index: number, link: Address, api: Address | null): Promise<void> {
     const ways = [[linkPort, link] as const, ...(api === null ? [] : [[apiPort, api] as const])];

@@ -1,5 +1,5 @@
 import type { AppliedRule, DirectedLink } from '@qflow/core';
-import { control, type Places } from './places.ts';
+import { control, linkPort, type Places } from './places.ts';
 
 /** A rule on one of its links. */
 export interface RuleOnLink {
@@ -129,6 +129,14 @@ export const receiverBase: readonly string[] = [
   // The framework is on this machine, which nodes ask before they take commands, and this is how it shows.
   'add chain ip ways arriving { type nat hook input priority 100 ; }',
   `add rule ip ways arriving ip saddr ${control.address} snat to 127.0.0.1`,
+];
+
+/** Leads a port on a caller's own loopback device over its link to the node at this address. */
+export const fixedPortRules = (port: number, address: string): readonly string[] => [
+  'add chain ip ways dialling { type nat hook output priority -100 ; }',
+  `add rule ip ways dialling ip daddr 127.0.0.1 tcp dport ${port} dnat to ${address}:${linkPort}`,
+  'add chain ip ways leaving { type nat hook postrouting priority srcnat ; }',
+  `add rule ip ways leaving ip saddr 127.0.0.1 ip daddr ${address} masquerade`,
 ];
 
 /** Every packet of a connection from there is answered by a reset. Resets themselves get through: they break the other end. */

@@ -96,7 +96,8 @@ export function servicesHosting(written: WrittenSystem, directory: string): Host
 function whyNotTwo(description: WrittenSystem, environment: string): string | null {
   for (const [name, service] of definitionsOf(description)) {
     if ('url' in service) return `all deployments would share ${name}, which is named by "url"`;
-    if ('start' in service && service.port !== undefined && environment !== 'namespaces')
+    // `before` and the tests dial the port of a preset from outside the namespaces.
+    if (service.port !== undefined && ('preset' in service || environment !== 'namespaces'))
       return `${name} has the fixed port ${service.port}`;
   }
   if (description.traffic?.port !== undefined) return `"traffic" has the fixed port ${description.traffic.port}`;

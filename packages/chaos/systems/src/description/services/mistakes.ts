@@ -125,11 +125,20 @@ function inServices(description: Processes): readonly Mistake[] {
       return needsPort && !hasPort ? { path, message } : [];
     }
     if (role === 'worker')
-      return { path, message: `no service is told its address; put {${name}} in "env" or in a command` };
+      return {
+        path,
+        message: `no service is told its address; put {${name}} in "env" or in a command${'preset' in service ? ', or give the "port" that the application has built in' : ''}`,
+      };
     if ('url' in service) return [];
+    const [rival] =
+      [...definitions, ['"traffic"', description.traffic ?? {}] as const].find(
+        ([other, one]) => other !== name && 'port' in one && one.port !== undefined && one.port === service.port,
+      ) ?? [];
+    if (rival !== undefined)
+      return { path: [...path, 'port'], message: `${rival} has this port too; give each its own` };
     const fixed = Object.keys(service.settings).find((key) => presets[service.preset].fixedSettings.test(key));
-    return fixed === undefined
-      ? []
-      : { path: [...path, 'settings', fixed], message: 'the preset sets this itself; remove it' };
+    if (fixed === undefined) return [];
+    const remedy = /(^|\.)port$/i.test(fixed) ? 'write "port" beside "preset"' : 'remove it';
+    return { path: [...path, 'settings', fixed], message: `the preset sets this itself; ${remedy}` };
   });
 }

@@ -119,12 +119,13 @@ export async function prepareServices(
   const { before = [], env, startsWithin = 0 } = description;
   const server = nodes[0]!;
   let output = '';
-  const runBefore = (index: number, fill: Fill, signal?: AbortSignal): Promise<void> =>
+  const runBefore = (index: number, fill: Fill, signal?: AbortSignal, actsAs?: number): Promise<void> =>
     run({
       name: index === 0 ? 'before' : `before.${index + 1}`,
       command: commandOf({ start: before[index]!, env }, fill),
       withinMs: Math.max(beforeWithinMs, startsWithin),
       signal,
+      actsAs,
       onOutput(text) {
         output = (output + text).slice(-MOST_PRINTED);
       },
@@ -144,7 +145,7 @@ export async function prepareServices(
       if (!isOver) onListening();
     })();
     try {
-      await run({ name: place.name, command, withinMs: SECOND_LIVES_MS, signal });
+      await run({ name: place.name, command, withinMs: SECOND_LIVES_MS, signal, actsAs: first.place.index });
     } finally {
       isOver = true;
       await listening;
@@ -167,7 +168,7 @@ export async function prepareServices(
     firstStart: {
       commands: before.length,
       initialize: () => initialize(),
-      run: (index, signal) => runBefore(index, overLinks(server), signal),
+      run: (index, signal) => runBefore(index, overLinks(server), signal, server.place.index),
       runSecond,
     },
 

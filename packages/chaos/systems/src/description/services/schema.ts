@@ -24,6 +24,8 @@ const commandService = z.strictObject(
 
 const presetService = z.strictObject({
   preset: presetName,
+  /** The port that its callers have built in. */
+  port: processKeys.port,
   /** Configuration of the server, by its own names. */
   settings: z
     .record(

@@ -14,6 +14,7 @@ export interface Processes extends Omit<CommandService, 'start'> {
   readonly upgrade?: readonly string[] | undefined;
   readonly before?: readonly (readonly string[])[] | undefined;
   readonly services?: Readonly<Record<string, WrittenService>> | undefined;
+  readonly traffic?: { readonly port?: number | undefined } | undefined;
   readonly tolerates?: number | undefined;
 }
 
@@ -41,7 +42,12 @@ export const textsOf = (service: WrittenService): readonly string[] =>
       ]
     : [];
 
-/** Derives roles and calls from the placeholders: a service that another one names is a dependency. */
+const fixedPortOf = (service: WrittenService): number | undefined => ('preset' in service ? service.port : undefined);
+
+/**
+ * Derives roles and calls from the placeholders: a service that another one names is a dependency.
+ * So is a preset with a fixed port, which any command may call.
+ */
 export function topologyOf(description: Processes): readonly Service[] {
   const { nodes, tolerates, before = [] } = description;
   const definitions = [...definitionsOf(description)];
@@ -50,7 +56,12 @@ export function topologyOf(description: Processes): readonly Service[] {
 
   return definitions.map(([name, service]): Service => {
     const others = definitions.filter(([other]) => other !== name);
-    const calls = others.map(([other]) => other).filter((other) => names(textsOf(service), other));
+    const calls = others
+      .filter(
+        ([other, callee]) =>
+          names(textsOf(service), other) || ('start' in service && fixedPortOf(callee) !== undefined),
+      )
+      .map(([other]) => other);
     const isShared = [...before.flat(), ...definitions.flatMap(([, one]) => textsOf(one))].some((text) =>
       text.includes(`{${name}.data}`),
     );
@@ -69,14 +80,16 @@ export function topologyOf(description: Processes): readonly Service[] {
     }
     const mentions = [...before.flat(), ...others.flatMap(([, other]) => textsOf(other))];
     const protocol = protocolBy(name, service, mentions);
+    const fixedPort = fixedPortOf(service);
     return {
       name,
       nodes: [name],
-      role: names(mentions, name) ? 'dependency' : 'worker',
+      role: names(mentions, name) || fixedPort !== undefined ? 'dependency' : 'worker',
       tolerance: 0,
       calls,
       hasData,
       ...(protocol === undefined ? {} : { protocol }),
+      ...(fixedPort === undefined ? {} : { fixedPort }),
       ...('url' in service ? { external: true } : {}),
     };
   });

@@ -1,19 +1,22 @@
 import { connect, type Server, type Socket } from 'node:net';
+import type { Address } from './links/gate.ts';
 
 /**
  * Lets what a server accepts go on to an address in the network namespace of this process. The server may have been made in
  * another: a socket stays in the namespace that it was made in, whoever holds it.
  */
-export function leadTo(server: Server, { host, port }: { readonly host: string; readonly port: number }): void {
-  // The end of a request is not the end of its answer.
-  (server as Server & { allowHalfOpen: boolean }).allowHalfOpen = true;
-  server.on('connection', (inner) => {
-    const outer = connect({ host, port, noDelay: true, allowHalfOpen: true });
-    inner.setNoDelay(true);
-    join(inner, outer);
-    join(outer, inner);
-  });
+export function leadTo(server: Server, address: Address): void {
+  server.on('connection', (socket) => forward(socket, address));
   server.on('error', () => undefined);
+}
+
+export function forward(inner: Socket, { host, port }: Address): void {
+  // The end of a request is not the end of its answer.
+  inner.allowHalfOpen = true;
+  const outer = connect({ host, port, noDelay: true, allowHalfOpen: true });
+  inner.setNoDelay(true);
+  join(inner, outer);
+  join(outer, inner);
 }
 
 /** What comes from one goes to the other, its end and its break too. */
