@@ -1,4 +1,12 @@
-import { credentialsIn, isCredentialName, isSecretField, maskedDocument, maskOf } from '@qflow/host/secrets';
+import {
+  credentialsIn,
+  growingMask,
+  isCredentialName,
+  isSecretField,
+  looksRandom,
+  maskedDocument,
+  quotedIfWord,
+} from '@qflow/host/secrets';
 import type { HttpRequest, HttpResponse } from './message.ts';
 
 type Message = HttpRequest | HttpResponse;
@@ -6,25 +14,25 @@ type Message = HttpRequest | HttpResponse;
 const MOST_CHARACTERS = 160;
 /** Credentials are looked for in so much of a body. */
 const MOST_READ_BYTES = 64 * 2 ** 10;
-/** Shorter values are hidden where they stand. Elsewhere they would match ordinary text. */
+/** Shorter values are hidden where they stand. Elsewhere they would match ordinary text. The quotes of a word count. */
 const LEAST_TAUGHT = 8;
 
 const multipartField = /; name="([^"]{1,64})"\r\n\r\n([^\r]{0,4096})/g;
-/** A link that resets a password has its token without a name. */
+/** A long value without a telling name may be a token too. */
 const opaque = /(?<![\w-])(?=[\w-]*\d)([\w-]{4})[\w-]{20,}/g;
 
 /** One masked line, such as `POST /orders {"n":1}` or `201 {"id":4}`. */
 export function excerptOf(message: Message): string {
   const { text, credentials } = redacted(message);
-  const masked = maskOf(credentials).text(text.slice(0, 20 * MOST_CHARACTERS));
+  const masked = growingMask(new Set(credentials), []).text(text.slice(0, 20 * MOST_CHARACTERS));
   const line = masked
-    .replace(opaque, '$1…')
+    .replace(opaque, (whole, start, at) => (masked[at - 1] === '/' && !looksRandom(whole) ? whole : `${start}…`))
     .replace(/[\s\p{Cc}]+/gu, ' ')
     .trim();
   return line.length > MOST_CHARACTERS ? `${line.slice(0, MOST_CHARACTERS)}…` : line;
 }
 
-/** The credentials in the headers, cookies, query and body. */
+/** The credentials in the headers, cookies, path, query and body. */
 export const credentialsOf = (message: Message): readonly string[] => redacted(message).credentials;
 
 function redacted(message: Message): { readonly text: string; readonly credentials: readonly string[] } {
@@ -34,7 +42,10 @@ function redacted(message: Message): { readonly text: string; readonly credentia
   const text = [head, bodyOf(message)]
     .map((part) => maskedDocument(part, !isRequest && message.status >= 400, (secret) => found.push(secret)))
     .join(' ');
-  return { text, credentials: found.filter(({ length }) => length >= LEAST_TAUGHT && length <= 4_096) };
+  return {
+    text,
+    credentials: found.map(quotedIfWord).filter(({ length }) => length >= LEAST_TAUGHT && length <= 4_096),
+  };
 }
 
 const inHeaders = ({ headers }: Message): readonly string[] =>

@@ -142,7 +142,7 @@ export const isWord = (text: string): boolean => text.length < 8 || /^([a-z-]{1,
 
 export function decoded(text: string): string {
   try {
-    return decodeURIComponent(text);
+    return text.includes('%') ? decodeURIComponent(text) : text;
   } catch {
     return text;
   }

@@ -1,7 +1,8 @@
+import { withoutCards } from './cards.ts';
 import { decoded, isSecretField } from './credentials.ts';
-import { secrecyOf } from './names.ts';
-
-export const MASKED = '***';
+import { isSecretByName, MASKED, secrecyOf } from './names.ts';
+import { withoutPairValues } from './pairs.ts';
+import { withoutPathTokens } from './paths.ts';
 
 /** Documents are shown as excerpts. A value of megabytes would overflow the stack of a regular expression. */
 const MOST_CHARACTERS = 65_536;
@@ -17,14 +18,19 @@ const fieldForms = [
   // An element of XML.
   /(<([\w:-]{1,64})>)([^<]+)(?=<\/|$)/g,
 ];
-const sentence = /^\p{L}[\p{L}']*( [\p{L}\d'(),]+)+[.!]?$|^(required|invalid|missing)$/iu;
+export const sentence = /^\p{L}[\p{L}']*( [\p{L}\d'(),]+)+[.!]?$|^(required|invalid|missing)$/iu;
 
 /**
- * The start of a body, with `***` for the value of each secret field. All else stays as it was written.
+ * The start of a body, with `***` for each secret. All else stays as it was written.
  * @param isRefusal a refusal lists its complaints by field, as in `{"password": "is too short"}`, and these stay
  */
 export function maskedDocument(document: string, isRefusal = false, onSecret?: (value: string) => void): string {
-  const body = document.slice(0, MOST_CHARACTERS);
+  // Pairs come first, since a name under `setting_key` would itself be masked.
+  const body = withoutPairValues(document.slice(0, MOST_CHARACTERS), onSecret);
+  return withoutCards(withoutPathTokens(withoutFields(body, isRefusal, onSecret), onSecret));
+}
+
+function withoutFields(body: string, isRefusal: boolean, onSecret?: (value: string) => void): string {
   const hides = (name: string, value: string): boolean => {
     const isSecret = isSecretField(name, value) && !(isRefusal && sentence.test(value));
     if (isSecret) onSecret?.(value);
@@ -48,7 +54,7 @@ export function maskedDocument(document: string, isRefusal = false, onSecret?: (
     else if ('[{'.includes(token)) around.push(name);
     else if (']}'.includes(token)) name = around.pop() ?? '';
     // A short number under such a name counts something, as in `"tokens": 12`.
-    else if (token.length > 3 && hides(name, token)) return `"${MASKED}"`;
+    else if ((token.length > 3 || isSecretByName(name)) && hides(name, token)) return `"${MASKED}"`;
     return token;
   });
 }

@@ -8,4 +8,7 @@ export {
 } from './credentials.ts';
 export { maskedDocument } from './document.ts';
 export { growingMask, type Mask, maskedError, maskOf } from './mask.ts';
-export { isCredentialName, secrecyOf } from './names.ts';
+export { isCredentialName, roleInPair, secrecyOf } from './names.ts';
+export { isSecretPair } from './pairs.ts';
+export { looksRandom } from './paths.ts';
+export { quotedIfWord } from './words.ts';

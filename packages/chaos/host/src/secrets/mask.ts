@@ -1,11 +1,18 @@
+import { withoutCards } from './cards.ts';
 import { decoded, isSecretField, isWord, looksGenerated } from './credentials.ts';
-import { MASKED } from './document.ts';
-import { isCredentialName } from './names.ts';
+import { sentence } from './document.ts';
+import { isCredentialName, isSecretByName, MASKED } from './names.ts';
+import { withoutPairValues } from './pairs.ts';
+import { withoutPathTokens } from './paths.ts';
+import { remembering } from './remembering.ts';
+import { isNoName, isQuotedWord, isValue, withoutWords } from './words.ts';
 
 /** Replaces credentials by `***`. Masking happens on the way out: checks always judge the unmasked history. */
 export interface Mask {
-  /** For text that the system under test may have written: errors, reasons, logs. */
+  /** For text that the system under test may have written: errors and reasons. */
   text(text: string): string;
+  /** For a node's log. It has no sentence of the tool, so a test's password is masked in prose too. */
+  log(text: string): string;
   /** For the tool's own text. A password that is a plain word stays, so that `pass` or `redis.yaml` is never masked. */
   ownText(text: string): string;
   /** A masked copy of plain data, with the same shape. */
@@ -31,29 +38,63 @@ const setting = /(?<![\w.-])([\w.-]{2,64})(=["']?|\\?["']?: ?\\?["'])([^\s"'\\&;
 const maskedSetting = (whole: string, name: string, sign: string, value: string): string =>
   isCredentialName(name) && looksGenerated(value) && /[A-Za-z]/.test(value) ? name + sign + MASKED : whole;
 
+/** A field with a quoted value, a number, or the value of a form. */
+const shortField =
+  /(?<![\w.%[\]-])([\w.%[\]-]{3,64})(?:(\\{0,7}["']|)(?:: ?| ?=> ?|=)(?:\\{0,7}["']([^"'\\\n&={[]{1,64})(?=\\{0,7}["'])|(\d{3,19})(?=\s?[,}]|$))|=([^\s"'\\&;,(){<$?]{1,64})(?![^\s"'\\&;,)]))/gm;
+
+function maskedShortField(
+  whole: string,
+  name: string,
+  quote = '',
+  quoted?: string,
+  number?: string,
+  plain?: string,
+): string {
+  const value = quoted ?? number ?? plain!;
+  if (!isSecretByName(decoded(name)) || sentence.test(value)) return whole;
+  return whole.slice(0, -value.length) + (number === undefined ? MASKED : quote + MASKED + quote);
+}
+
+/** Other paths in the tool's own text name files. */
+const route = /\b(?:GET|HEAD|POST|PUT|PATCH|DELETE) \/\S+/g;
+
 /** Fields that programs look up, compare or run, and text that an experiment's author wrote. */
 const ownFields: ReadonlySet<string> = new Set([
   ...['id', 'experiment', 'name', 'fault', 'node', 'nodes', 'components', 'run', 'version', 'artefacts', 'replay'],
   ...['verdict', 'type', 'f', 'key', 'process', 'phase', 'event', 'kind', 'stage', 'category', 'severity', 'by'],
   ...['at', 'startedAt', 'settings', 'configuration', 'unit', 'definition', 'question', 'expectation', 'marks'],
   ...['endpoint', 'check', 'status', 'outcome', 'consequence', 'experiments', 'finding', 'cases', 'again', 'places'],
-  ...['title', 'meaning', 'advice', 'cure', 'excuse', 'comparedWith'],
+  ...['title', 'meaning', 'advice', 'cure', 'excuse', 'comparedWith', 'fingerprint'],
 ]);
 
 /** A finding lists its endpoints by name, while those of a result quote responses. */
 const isOwnField = (name: string, value: unknown): boolean =>
   ownFields.has(name) || (name === 'endpoints' && typeof Object(value)[0] === 'string');
 
-/** @param declared values that the user has called secrets: these are masked in the tool's own text too, even if they are words */
-export function maskOf(credentials: readonly string[], declared: readonly string[] = []): Mask {
+/**
+ * @param declared values that the user has called secrets: these are masked in the tool's own text too, even if they are words
+ * @param words ordinary words that recorded traffic has used as credentials: these are masked where they stand as values
+ */
+export function maskOf(
+  credentials: readonly string[],
+  declared: readonly string[] = [],
+  words: ReadonlySet<string> = new Set(),
+): Mask {
   const all = [...new Set([...credentials, ...declared].flatMap(spellings))]
     .filter(({ length }) => length >= MIN_LENGTH)
     .sort((one, other) => other.length - one.length);
   const distinctive = all.filter((one) => !isWord(one) || /[ =]/.test(one) || declared.includes(one));
   // A credential with its name in front would mask that name wherever it stands alone.
   const long = all.filter((one) => one.length >= 2 * MIN_PREFIX && labelOf(decoded(one.replaceAll('+', ' '))) === '');
-  const [maskAll, ownText] = [replacing(all), remembering(replacing(distinctive))];
-  const text = (given: string): string => long.reduce(withoutPrefix, maskAll(given)).replace(setting, maskedSetting);
+  const [maskAll, maskDistinctive] = [replacing(all), replacing(distinctive)];
+  const ownText = remembering((given) => maskDistinctive(given).replace(route, (found) => withoutPathTokens(found)));
+  function foreignText(given: string): string {
+    // Known credentials come first: one that has lost a part to another rule would no longer be found.
+    const rest = withoutPairValues(long.reduce(withoutPrefix, maskAll(given)));
+    return withoutCards(withoutPathTokens(rest)).replace(setting, maskedSetting).replace(shortField, maskedShortField);
+  }
+  const text = (given: string): string => withoutWords(foreignText(given), words, isValue);
+  const log = (given: string): string => withoutWords(foreignText(given), words, isNoName);
 
   function data(value: unknown, isOwn: boolean): unknown {
     if (typeof value === 'string') return isOwn ? ownText(value) : text(value);
@@ -69,7 +110,7 @@ export function maskOf(credentials: readonly string[], declared: readonly string
       ]),
     );
   }
-  return { text, ownText, data: <Value>(value: Value) => data(value, false) as Value };
+  return { text, log, ownText, data: <Value>(value: Value) => data(value, false) as Value };
 }
 
 /** Also masks credentials that are learned during the run, such as the token of a login. */
@@ -80,12 +121,15 @@ export function growingMask(
 ): Mask {
   let built = { size: 0, mask: maskOf(credentials, declared) };
   const current = (): Mask => {
-    if (built.size !== learned.size)
-      built = { size: learned.size, mask: maskOf([...credentials, ...learned], declared) };
+    if (built.size === learned.size) return built.mask;
+    const words = new Set([...learned].filter(isQuotedWord).map((one) => one.slice(1, -1)));
+    const others = [...learned].filter((one) => !isQuotedWord(one));
+    built = { size: learned.size, mask: maskOf([...credentials, ...others], declared, words) };
     return built.mask;
   };
   return {
     text: (text) => current().text(text),
+    log: (text) => current().log(text),
     ownText: (text) => current().ownText(text),
     data: (value) => current().data(value),
   };
@@ -107,19 +151,6 @@ function labelOf(credential: string): string {
   const [label = '', name = ''] =
     /^([A-Za-z_.-][\w.-]*)[ =](?=[^=])/.exec(credential) ?? /^\\?"([\w.-]+)\\?"\s*:\s*\\?"/.exec(credential) ?? [];
   return /^(Bearer|Basic|key)$/.test(name) || isCredentialName(name) ? label : '';
-}
-
-const REMEMBERED = { texts: 1_024, length: 24 };
-
-/** Each line of a history repeats the same few names and words. */
-function remembering(mask: (text: string) => string): (text: string) => string {
-  const known = new Map<string, string>();
-  return (text) => {
-    if (text.length > REMEMBERED.length) return mask(text);
-    if (known.size >= REMEMBERED.texts) known.clear();
-    if (!known.has(text)) known.set(text, mask(text));
-    return known.get(text)!;
-  };
 }
 
 function replacing(credentials: readonly string[]): (text: string) => string {

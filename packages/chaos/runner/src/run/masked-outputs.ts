@@ -75,8 +75,8 @@ async function* maskedLines(chunks: AsyncIterable<string>, mask: Mask): AsyncGen
   let pending = '';
   for await (const chunk of chunks) {
     const end = pending.length > MAX_LINE_BYTES ? chunk.length : chunk.lastIndexOf('\n') + 1;
-    if (end > 0) yield mask.text(pending + chunk.slice(0, end));
+    if (end > 0) yield mask.log(pending + chunk.slice(0, end));
     pending = end > 0 ? chunk.slice(end) : pending + chunk;
   }
-  yield mask.text(pending);
+  yield mask.log(pending);
 }
