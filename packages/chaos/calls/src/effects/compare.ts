@@ -1,5 +1,5 @@
 import type { CaseDifference } from '@qflow/core';
-import { isSecretField, maskedDocument, secrecyOf } from '@qflow/host/secrets';
+import { isSecretField, isSecretPair, maskedDocument, roleInPair, secrecyOf } from '@qflow/host/secrets';
 import { traitsOf } from '@qflow/protocols';
 import { STATUS, STEP } from './facts.ts';
 import { spelt } from './generated.ts';
@@ -112,21 +112,36 @@ function isSecret({ store, subject }: Line['fact'], path: string, value: string)
   return path.split('.').some((name) => (name === 'key' ? isSecretField(name, value) : secrecyOf(name) !== 'none'));
 }
 
+/** A row of a settings table names its value in another column, which an update leaves unchanged. */
+function isOfSecretPair({ fields, before }: Line['fact'], path: string): boolean {
+  const row = [...fields, ...(before ?? [])];
+  const values = row.flatMap(([one, texts]) => (one === path ? texts : []));
+  return row.some(([other, names]) => {
+    const parent = other.slice(0, other.lastIndexOf('.') + 1);
+    const roleOf = (one: string) => roleInPair(one.slice(parent.length).split('.')[0]!);
+    if (!path.startsWith(parent) || roleOf(path) !== 'value' || roleOf(other) !== 'name') return false;
+    return names.some(
+      (name) => secrecyOf(name) !== 'none' && values.some((value) => isSecretPair(name, spelt(value, 'exact'))),
+    );
+  });
+}
+
 function fieldsText({ fact, fields }: Line, paths: readonly string[]): string {
   // Labels and plain values tell more than masked ones.
   const rank = (path: string): number =>
     fields.get(path)?.includes('‹') ? 0 : /^(#|\*|<[^>]+>|null)$/.test(fields.get(path) ?? '') ? 2 : 1;
   const texts = paths
     .toSorted((one, other) => rank(one) - rank(other))
+    .slice(0, MOST_FIELDS)
     .map((path) => {
       const [name, value] = [path || 'body', fields.get(path)];
       if (value === undefined)
         return `${name} ${{ changed: 'unchanged', shared: 'differs' }[fact.kind as string] ?? 'absent'}`;
-      if (isSecret(fact, path, value)) return `${name} = ***`;
+      if (isSecret(fact, path, value) || isOfSecretPair(fact, path)) return `${name} = ***`;
       if (value.startsWith(STEP)) return spelt(`${name} ${fact.before?.get(path)} → ${fact.fields.get(path)}`, 'exact');
       const shown = maskedDocument(value);
       // A part of a secret would pass the mask of the run.
       return `${name} = ${shown.length > LONGEST_VALUE ? `${shown.slice(0, LONGEST_VALUE).replace(/[^\s,]*$/, '')}…` : shown}`;
     });
-  return [...texts.slice(0, MOST_FIELDS), ...(texts.length > MOST_FIELDS ? ['…'] : [])].join('; ');
+  return [...texts, ...(paths.length > MOST_FIELDS ? ['…'] : [])].join('; ');
 }

@@ -85,3 +85,13 @@ test.each(['password_hash', 'pwd', 'signing_key', 'session'])(
     expect(differences([[]], [added('users', { [name]: 'hunter' })])).toEqual([`no such row / new row: ${name} = ***`]);
   },
 );
+
+test.each([
+  ['a new row', (name: string) => added('settings', { name, value: 'hunter' })],
+  ['an update', (key: string) => row('settings', { key, value: 'old' }, { key, value: 'hunter' })],
+  ['a document', (name: string) => added('options', { option_name: name, option_value: { v: 'hunter' } })],
+  ['JSON in a column', (name: string) => added('users', { settings: JSON.stringify([{ value: 'hunter', name }]) })],
+])('a difference in %s quotes a setting unless it is secret', (_, factOf) => {
+  expect(differences([[]], [factOf('smtp_password')]).join()).not.toContain('hunter');
+  expect(differences([[]], [factOf('theme')]).join()).toContain('hunter');
+});
