@@ -7,10 +7,11 @@ import {
 } from '@qflow/core';
 import { detailsOf } from '@qflow/report';
 import { type Document, isSeq, type YAMLMap, type YAMLSeq } from 'yaml';
+import { standsFor } from '../secrets/masked-name.ts';
 import type { Baseline } from './read.ts';
 
 export const knowsUntested = (baseline: Baseline | undefined, endpoint: string): boolean =>
-  baseline !== undefined && (baseline.isUpdated || baseline.untested.includes(endpoint));
+  baseline !== undefined && (baseline.isUpdated || baseline.untested.some((entry) => standsFor(entry, endpoint)));
 
 /** Adds the untested endpoints of a run to a baseline file, and removes those that it has tested. */
 export function updateUntested(document: Document, result: ChaosTestResults): void {

@@ -33,8 +33,8 @@ export async function lastFailed(names: readonly string[], flags: RunFlags, io: 
   }
   const failures = [...open.values()];
   if (failures.length === 0) return null;
-  // In a pattern, `*` would also match longer paths.
-  const patterns = failures.flatMap(({ endpoint }) => endpoint.replaceAll('*', '{id}') || []);
+  // In a pattern, `*` would also match longer paths. A masked token, `***`, has to match any text.
+  const patterns = failures.flatMap(({ endpoint }) => endpoint.replace(/(?<!\*)\*(?!\*)/g, '{id}') || []);
   return {
     names: [...new Set(failures.map(({ name }) => name))],
     seed: flags.seed ?? `${failures.at(-1)!.seed}`,
