@@ -1,6 +1,7 @@
 import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http';
 import { type Duplex, pipeline } from 'node:stream';
 import type { Forwarded, HttpRequest } from './message.ts';
+import { withPlainCookies } from './plain-client.ts';
 import { BodyReader, endToEnd, open, responseOf, type Upstream } from './upstream.ts';
 
 const ignore = (): void => undefined;
@@ -99,7 +100,8 @@ export class Relay {
     const [, host, path] = /^https?:\/\/([^/?#]+)(.*)$/.exec(location) ?? [];
     const [own, server] = [this.request.headers.host, new URL(upstream.url)];
     const isOwn = host !== undefined && [own, server.host, `localhost:${server.port}`].includes(host);
-    return endToEnd(isOwn ? { ...headers, location: `http://${own}${path}` } : headers);
+    const passed = endToEnd(isOwn ? { ...headers, location: `http://${own}${path}` } : headers);
+    return server.protocol === 'https:' ? withPlainCookies(passed) : passed;
   }
 }
 

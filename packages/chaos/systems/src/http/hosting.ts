@@ -18,6 +18,8 @@ export interface Hosting {
   storeUrlOf?(service: string, cluster: Cluster): string | Promise<string>;
   /** The port that this deployment was told as `{traffic.url}`. */
   trafficPortOf?(cluster: Cluster): number | undefined;
+  /** The description gives the application the plain HTTP address of the recording proxy. */
+  readonly tellsTrafficUrl?: boolean;
   /** Present where roles are guessed: the hosting as the connections of a trial show it, and a line for each change. Null: none. */
   revised?(
     connections: readonly DirectedLink[],
