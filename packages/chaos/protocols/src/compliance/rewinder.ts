@@ -87,15 +87,6 @@ export function rewinderCompliance({ protocol, database, execute, stories }: Sub
   const speaksSql = Object.keys(sqlStories).every((name) => name in stories);
   if (!speaksSql) return checkpoint;
 
-  test('a rewind names a table that has been altered or dropped', async () => {
-    await execute('create table shapes (a int)');
-    const rewind = await checkpoint();
-    await execute('alter table shapes rename column a to b');
-    await expect(rewind()).rejects.toThrow('shapes has been altered');
-    await execute('drop table shapes');
-    await expect(rewind()).rejects.toThrow('shapes has been dropped');
-  });
-
   test('a rewind gives up behind a lock, and leaves no transaction of its own', async () => {
     await execute('create table doors (id int primary key)');
     const rewind = await checkpoint();

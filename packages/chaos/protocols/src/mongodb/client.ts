@@ -3,6 +3,7 @@ import { loginOf, QUERY_TIMEOUT_MS } from '../state/store.ts';
 
 const UNAUTHORIZED = 13;
 const AUTHENTICATION_FAILED = 18;
+export const NAMESPACE_NOT_FOUND = 26;
 
 export const hasCode = (thrown: unknown, code: number): boolean => (thrown as { code?: unknown }).code === code;
 

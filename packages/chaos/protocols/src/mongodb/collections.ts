@@ -1,14 +1,16 @@
 import type { Collection, Document } from 'mongodb';
 import { checkSizes } from '../state/mirror.ts';
-import { loginOf, type StoreOptions } from '../state/store.ts';
+import { loginOf, READ_ATTEMPTS, type StoreOptions } from '../state/store.ts';
 import { isDocument } from './bson.ts';
-import { connectTo, unlessUnauthorized } from './client.ts';
+import { connectTo, hasCode, NAMESPACE_NOT_FOUND, unlessUnauthorized } from './client.ts';
 import { idOf, keyOf } from './documents.ts';
 import { followOplog, type Write } from './oplog.ts';
 
 const OF_SERVER = ['admin', 'config', 'local'];
 /** A commit during a reading may show in part. So the reading goes on until no write has come, at most so often. */
 const MOST_ROUNDS = 3;
+/** The errors of a reading whose collection goes: also QueryPlanKilled and DatabaseDropPending. */
+const OF_RESETS = [NAMESPACE_NOT_FOUND, 175, 215];
 
 export interface Table {
   readonly name: string;
@@ -31,19 +33,21 @@ export async function followCollections(
   const digests = new Map<string, string | undefined>();
   let tables: readonly Table[] = [];
   let isComplete = false;
+  const isRead = (db: string): boolean => db === database || (isOwn && !OF_SERVER.includes(db));
+  const nameOf = (db: string, name: string): string => (db === database ? name : `${db}.${name}`);
 
   async function databases(): Promise<readonly string[]> {
     if (!isOwn && database) return [database];
     if (!isOwn) throw new Error('its URL names no database; add one, as in mongodb://127.0.0.1/app');
     const listed = await client.db().admin().listDatabases({ nameOnly: true });
-    return listed.databases.map(({ name }) => name).filter((name) => name === database || !OF_SERVER.includes(name));
+    return listed.databases.map(({ name }) => name).filter(isRead);
   }
 
   async function tablesIn(db: string): Promise<readonly Table[]> {
     return (await client.db(db).listCollections({}, { nameOnly: true, authorizedCollections: true }).toArray())
       .filter(({ name, type }) => type !== 'view' && !name.startsWith('system.'))
       .map(({ name, type }) => ({
-        name: db === database ? name : `${db}.${name}`,
+        name: nameOf(db, name),
         collection: client.db(db).collection(name),
         isSeries: type === 'timeseries',
       }))
@@ -111,24 +115,34 @@ export async function followCollections(
     }
   }
 
+  async function readChanges(): Promise<boolean> {
+    const wasComplete = isComplete;
+    isComplete = false;
+    let writes: readonly Write[] | undefined;
+    for (let round = 0; round < MOST_ROUNDS; round++) {
+      writes = await newWrites();
+      if (!writes?.length) break;
+      await readWritten(writes);
+    }
+    const needsAll = writes === undefined || !wasComplete;
+    if (needsAll) await readAll();
+    isComplete = true;
+    return needsAll;
+  }
+
+  const retried = (left: number): Promise<boolean> =>
+    readChanges().catch((thrown) =>
+      left > 1 && OF_RESETS.some((code) => hasCode(thrown, code)) ? retried(left - 1) : Promise.reject(thrown),
+    );
+
   return {
     client,
+    databases,
+    isRead,
+    nameOf,
     tables: () => tables,
     /** Tells whether collections or indexes may have changed. */
-    async refresh(): Promise<boolean> {
-      const wasComplete = isComplete;
-      isComplete = false;
-      let writes: readonly Write[] | undefined;
-      for (let round = 0; round < MOST_ROUNDS; round++) {
-        writes = await newWrites();
-        if (!writes?.length) break;
-        await readWritten(writes);
-      }
-      const needsAll = writes === undefined || !wasComplete;
-      if (needsAll) await readAll();
-      isComplete = true;
-      return needsAll;
-    },
+    refresh: () => retried(READ_ATTEMPTS),
     close: () => client.close(),
   };
 }

@@ -1,9 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { tappedLink } from '@qflow/environments/testing';
-import { findProgram } from '@qflow/host';
-import { BSON, MongoClient, type MongoClientOptions } from 'mongodb';
+import { MongoClient, type MongoClientOptions } from 'mongodb';
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { parse } from 'yaml';
 import { needs } from '../../../../../tests/support/needs.ts';
 import {
   calls,
@@ -18,21 +16,18 @@ import {
   until,
   withServer,
 } from '../compliance/link.ts';
+import { execute, hasMongodb, urlAt } from '../compliance/mongodb.ts';
 import { readerCompliance } from '../compliance/reader.ts';
 import { rewinderCompliance } from '../compliance/rewinder.ts';
 import { tapCompliance } from '../compliance/tap.ts';
 import { MOST_ROWS } from '../state/mirror.ts';
 import { host, run, startMongodb } from '../testing/servers.ts';
 
-const withMongodb = needs(
-  Boolean(findProgram('mongod', process.env.PATH)),
-  'MongoDB: the package "mongodb" of conda-forge',
-);
+const withMongodb = needs(hasMongodb, 'MongoDB: the package "mongodb" of conda-forge');
 const withPymongo = needs(
   spawnSync('/usr/bin/python3', ['-c', 'import pymongo']).status === 0,
   'apt-get install python3-pymongo',
 );
-const urlAt = (port: number) => `mongodb://${host}:${port}/app`;
 
 async function open(port: number, options: MongoClientOptions = {}) {
   const impatient = { retryWrites: false, serverSelectionTimeoutMS: 2_000, minHeartbeatFrequencyMS: 10 };
@@ -54,21 +49,6 @@ async function open(port: number, options: MongoClientOptions = {}) {
     control: async (word: string) => (word === 'begin' ? session.startTransaction() : session.commitTransaction()),
     kill: () => link.tap.disconnect(['web']).then(() => link.tap.disconnect([])),
   };
-}
-
-/** Runs commands in YAML, with a semicolon between them. Resolves with the last reply. */
-async function execute(text: string, database = 'app') {
-  const client = new MongoClient(urlAt(server.port), { directConnection: true });
-  let reply: BSON.Document = {};
-  try {
-    for (const one of text.split('; ')) {
-      reply = await client.db(database).command(BSON.EJSON.deserialize(parse(`{${one}}`)));
-      expect(reply.writeErrors).toBeUndefined();
-    }
-  } finally {
-    await client.close();
-  }
-  return reply;
 }
 
 const stories = {
@@ -254,12 +234,10 @@ pages.delete_one(dict(n=9))`;
     },
   );
 
-  test('a rewind ends an open transaction, and names a dropped collection', async () => {
+  test('a rewind ends an open transaction', async () => {
     const rewind = await checkpoint();
     const { count } = await lock('rewound');
     await rewind();
     expect(await count('rewound')).toBe(0);
-    await execute('drop: notes');
-    await expect(rewind()).rejects.toThrow('notes has been dropped');
   });
 });

@@ -13,7 +13,7 @@ async function indexesOf({ name, collection }: Table): Promise<readonly string[]
 }
 
 export async function openMongodb(options: StoreOptions): Promise<Store> {
-  const { client, tables, refresh, close } = await followCollections(options, jsonOf);
+  const { client, isRead, nameOf, tables, refresh, close } = await followCollections(options, jsonOf);
   return {
     refresh: async () => void (await refresh()),
     hasLockWait: async () => (await currentOperations(client, WAITING)).length > 0,
@@ -21,6 +21,11 @@ export async function openMongodb(options: StoreOptions): Promise<Store> {
       await refresh();
       return (await Promise.all(tables().map(indexesOf))).flat();
     },
+    // Commits, bulk writes and renames go to "admin", whichever database they change.
+    lacks: ({ database = 'admin', writes }) =>
+      database === 'admin' || isRead(database) || writes.every((name) => options.isIgnored(nameOf(database, name)))
+        ? undefined
+        : `the database ${database}`,
     close,
   };
 }

@@ -1,8 +1,10 @@
-import type { AnyBulkWriteOperation, Collection, Document, MongoClient } from 'mongodb';
+import { type AnyBulkWriteOperation, BSON, type Collection, type Document, type MongoClient } from 'mongodb';
 import type { RowChange } from '../state/mirror.ts';
-import { editsOf, noteDefinitions, type OpenRewinder } from '../state/rewinder.ts';
+import { editsOf, type OpenRewinder, refusedRows } from '../state/rewinder.ts';
+import { schemaRewinder } from '../state/schema-rewinder.ts';
 import { currentOperations, hasCode } from './client.ts';
 import { followCollections, type Table } from './collections.ts';
+import { followDefinitions } from './definitions.ts';
 import { exactly, idOf } from './documents.ts';
 
 const DUPLICATE_KEY = 11_000;
@@ -49,40 +51,49 @@ async function refuseWatched(client: MongoClient, edited: readonly Table[]): Pro
     );
 }
 
-/** A row is the BSON of a document. Collections and indexes that came later stay, since applications create them on first use. */
+/** A transaction outlives its caller, and would block a rewind for a minute. */
+async function endTransactions(client: MongoClient): Promise<void> {
+  const open = await currentOperations(client, { type: 'idleSession', 'transaction.parameters.autocommit': false });
+  if (open.length > 0)
+    await client.db('admin').command({ killAllSessionsByPattern: open.map(({ lsid }) => ({ lsid })) });
+}
+
+/** A row is the BSON of a document. */
 export const rewindMongodb: OpenRewinder = async (url, mirror) => {
-  const { client, tables, refresh, close } = await followCollections(
+  const { client, databases, nameOf, tables, refresh, close } = await followCollections(
     { url, mirror, isOwn: true, isIgnored: () => false },
     (bytes) => bytes.toString('latin1'),
   );
+  const readSchema = followDefinitions(client, nameOf);
+  let isStale = true;
   return {
-    async refresh() {
-      if (await refresh())
-        noteDefinitions(
-          mirror,
-          tables().map(({ name }) => ({ name, definition: '' })),
-        );
-    },
-    async restore(changes) {
-      const edited = editsOf(changes);
-      if (edited.size === 0) return;
-      await refuseWatched(
-        client,
-        tables().filter(({ name }) => edited.has(name)),
-      );
-      // A transaction outlives its caller, and would block these writes for a minute.
-      const open = await currentOperations(client, { type: 'idleSession', 'transaction.parameters.autocommit': false });
-      if (open.length > 0)
-        await client.db('admin').command({ killAllSessionsByPattern: open.map(({ lsid }) => ({ lsid })) });
-      await Promise.all(
-        tables().map(({ name, collection }) =>
-          writeBack(
-            collection,
-            changes.filter(({ table }) => table === name),
+    ...schemaRewinder(mirror, {
+      async read() {
+        isStale = (await refresh()) || isStale;
+        const reading = isStale ? await readSchema(await databases()) : undefined;
+        isStale = false;
+        return reading;
+      },
+      async execute(commands, database) {
+        await endTransactions(client);
+        for (const command of commands) await client.db(database).command(BSON.EJSON.parse(command));
+      },
+      async write(changes) {
+        const edits = editsOf(changes);
+        const edited = tables().filter(({ name }) => edits.has(name));
+        if (edited.length === 0) return;
+        await refuseWatched(client, edited);
+        await endTransactions(client);
+        await Promise.all(
+          edited.map(({ name, collection }) =>
+            writeBack(
+              collection,
+              changes.filter(({ table }) => table === name),
+            ),
           ),
-        ),
-      );
-    },
+        ).catch((thrown) => Promise.reject(hasCode(thrown, DUPLICATE_KEY) ? refusedRows(thrown) : thrown));
+      },
+    }),
     close,
   };
 };

@@ -8,12 +8,13 @@ const NAMED_LOCKS = `select distinct object_name from performance_schema.metadat
   where object_type = 'USER LEVEL LOCK' and lock_status = 'GRANTED'`;
 
 export async function openMysql(options: StoreOptions): Promise<Store> {
-  const { query, status, scope, relationOf, tables, refresh, close } = await followTables(options);
+  const { retried, scope, relationOf, tables, refresh, close, ...once } = await followTables(options);
+  const query = (sql: string) => retried(() => once.query(sql));
   const lockNames = new Map<string, string>();
   return {
-    refresh,
+    refresh: () => retried(refresh),
     hasLockWait: async () =>
-      (await status('Innodb_row_lock_current_waits')) > 0 ||
+      (await retried(() => once.status('Innodb_row_lock_current_waits'))) > 0 ||
       (await query('show processlist')).some(({ State }) => /^(User|Waiting for .*) lock$/.test(State)),
     onCall(call) {
       // MySQL refuses a longer name, and only MariaDB executes the comment.

@@ -1,11 +1,15 @@
+import type { RowChange } from '../state/mirror.ts';
 import {
   editsOf,
   LOCK_TIMEOUT_SECONDS,
-  lockedOut,
-  noteDefinitions,
+  LockedOut,
   type OpenRewinder,
+  refusedRows,
   type TableEdit,
 } from '../state/rewinder.ts';
+import { schemaRewinder } from '../state/schema-rewinder.ts';
+import { followSequences } from '../state/sequences.ts';
+import { inPlainSession, readSchema } from './definitions.ts';
 import { followTables, isBinary, quoted, type Table } from './tables.ts';
 import { guardTriggers, REWINDING } from './triggers.ts';
 
@@ -16,6 +20,8 @@ const settings = Object.entries({
   lock_wait_timeout: LOCK_TIMEOUT_SECONDS,
 });
 const LOCK_WAIT_TIMEOUT = 1205;
+/** A duplicate key, and a failed check in MySQL and in MariaDB. */
+const VIOLATIONS = [1062, 3819, 4025];
 /** Far below the smallest usual `max_allowed_packet`. */
 const STATEMENT_BYTES = 256 * 1024;
 
@@ -65,12 +71,18 @@ function statementsOf({ relation, columns, hasKey, text }: Table, { removed, add
   ];
 }
 
+const explained = (thrown: unknown): Promise<never> =>
+  Promise.reject(Object(thrown).errno === LOCK_WAIT_TIMEOUT ? new LockedOut() : thrown);
+
 export const rewindMysql: OpenRewinder = async (url, mirror) => {
-  const { query, status, tables, refresh, close } = await followTables(
+  const { retried, query, status, tables, refresh, close } = await followTables(
     { url, mirror, isOwn: true, isIgnored: () => false },
     literalsOf,
   );
+  const restartedAmong = followSequences();
   let createdTriggers: number | undefined;
+  let known: { readonly tables: readonly Table[]; readonly sequences: readonly string[] } | undefined;
+  let restarted: ReadonlyMap<string, bigint> = new Map();
 
   async function withSettings(work: () => Promise<void>): Promise<void> {
     await query(`set ${REWINDING} = 1, ${settings.map(([name, value]) => `${name} = ${value}`)}`);
@@ -78,37 +90,54 @@ export const rewindMysql: OpenRewinder = async (url, mirror) => {
       await work();
     } catch (thrown) {
       await query('rollback');
-      throw Object(thrown).errno === LOCK_WAIT_TIMEOUT ? lockedOut() : thrown;
+      throw VIOLATIONS.includes(Object(thrown).errno) ? refusedRows(thrown) : thrown;
     } finally {
       await query(`set ${REWINDING} = null, ${settings.map(([name]) => `${name} = default`)}`);
     }
   }
 
+  async function sequenceOf(name: string) {
+    const [row] = await query(
+      `select concat(next_not_cached_value) as value, if(cycle_option, 0, if(increment < 0, -1, 1)) as direction from ${name}`,
+    );
+    return { name, value: row!.value, direction: row!.direction };
+  }
+
+  async function read() {
+    await withSettings(refresh);
+    const reading = known?.tables === tables() ? undefined : await inPlainSession(url, readSchema);
+    const { sequences } = (reading ?? known)!;
+    restarted = restartedAmong(await Promise.all(sequences.map(sequenceOf)));
+    known = { tables: tables(), sequences };
+    return reading;
+  }
+
+  async function write(changes: readonly RowChange[]): Promise<void> {
+    for (const [name, value] of restarted) await query(`do setval(${name}, ${value}, 0)`);
+    const edits = editsOf(changes);
+    if (edits.size === 0) return;
+    const statements = tables().flatMap((table) =>
+      edits.has(table.name) ? statementsOf(table, edits.get(table.name)!) : [],
+    );
+    await withSettings(async () => {
+      if (createdTriggers !== (await status('Com_create_trigger'))) {
+        await guardTriggers(url);
+        createdTriggers = await status('Com_create_trigger');
+      }
+      for (const statement of ['start transaction', ...statements, 'commit']) await query(statement);
+    });
+  }
+
   return {
-    async refresh() {
-      await withSettings(refresh);
-      noteDefinitions(
-        mirror,
-        tables().map(({ name, columns }) => ({
-          name,
-          definition: columns.map((one) => `${one.name} ${one.type}`).join(),
-        })),
-      );
-    },
-    async restore(changes) {
-      const edits = editsOf(changes);
-      if (edits.size === 0) return;
-      const statements = tables().flatMap((table) =>
-        edits.has(table.name) ? statementsOf(table, edits.get(table.name)!) : [],
-      );
-      await withSettings(async () => {
-        if (createdTriggers !== (await status('Com_create_trigger'))) {
-          await guardTriggers(url);
-          createdTriggers = await status('Com_create_trigger');
-        }
-        for (const statement of ['start transaction', ...statements, 'commit']) await query(statement);
-      });
-    },
+    ...schemaRewinder(mirror, {
+      read: () => retried(read).catch(explained),
+      write: (changes) => write(changes).catch(explained),
+      execute: (statements, database) =>
+        inPlainSession(url, async (run) => {
+          if (database !== undefined) await run(`use ${quoted(database)}`);
+          for (const statement of statements) await run(statement);
+        }).catch(explained),
+    }),
     close,
   };
 };

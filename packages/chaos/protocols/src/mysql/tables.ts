@@ -1,10 +1,19 @@
 import type { RowDataPacket } from 'mysql2/promise';
 import { checkSizes, type Mirror, MOST_ROWS } from '../state/mirror.ts';
-import { KEYLESS, LARGE_ROWS, loginOf, QUERY_TIMEOUT_MS, type StoreOptions } from '../state/store.ts';
+import { KEYLESS, LARGE_ROWS, loginOf, QUERY_TIMEOUT_MS, READ_ATTEMPTS, type StoreOptions } from '../state/store.ts';
 import { followBinlog } from './binlog.ts';
 
 /** MySQL has no version in its rows. So each table has so many checksums, and only the rows of those that differ are fetched. */
 const BUCKETS = 256;
+
+export const OF_SERVER = `('mysql', 'sys', 'information_schema', 'performance_schema')`;
+const DDL_COUNTERS = ['db', 'table', 'index', 'view', 'trigger', 'function', 'procedure', 'sequence', 'event']
+  .flatMap((kind) => ['create', 'alter', 'drop'].map((verb) => `Com_${verb}_${kind}`))
+  .concat('Com_rename_table');
+const UNKNOWN_DATABASE = 1049;
+/** The errors of a reading that meets a reset: also a column or table that has gone, a deadlock, and a table newer than the snapshot. */
+const OF_RESETS = [UNKNOWN_DATABASE, 1054, 1146, 1213, 1412];
+const CONNECTION_KILLED = 1927;
 
 export type Query = (sql: string) => Promise<RowDataPacket[]>;
 
@@ -26,13 +35,25 @@ export interface Table {
 export const isBinary = (type: string): boolean => /binary|blob|bit|geom|point|polygon|linestring|vector/.test(type);
 export const quoted = (name: string): string => `\`${name.replaceAll('`', '``')}\``;
 
+export const isRemote = (engine: string): boolean => /^(federated|connect|spider)$/i.test(engine);
+/** The same login without a database, which the tests may have dropped. */
+export const serverOf = (url: URL): URL => new URL('/', url);
+
 export async function connectTo(url: URL) {
   const { default: mysql } = await import('mysql2/promise');
   const login = loginOf(url);
   const connection = await mysql.createConnection({ ...login, user: login.user || 'root', flags: ['-LOCAL_FILES'] });
-  connection.on('error', () => undefined);
+  let isLost = false;
+  connection.on('error', () => {
+    isLost = true;
+  });
   const query: Query = async (sql) => (await connection.query<RowDataPacket[]>({ sql, timeout: QUERY_TIMEOUT_MS }))[0];
-  return { query, escape: mysql.escape, close: () => connection.end().catch(() => connection.destroy()) };
+  return {
+    query,
+    escape: mysql.escape,
+    isLost: () => isLost,
+    close: () => connection.end().catch(() => connection.destroy()),
+  };
 }
 
 /** @param exactly gives the expression for a row that takes the place of its JSON */
@@ -40,15 +61,19 @@ export async function followTables(
   { url, mirror, isOwn, isIgnored }: StoreOptions,
   exactly?: (columns: Table['columns']) => string,
 ) {
-  const { query, close, ...mysql } = await connectTo(url);
+  const connect = () =>
+    connectTo(url).catch((thrown) =>
+      isOwn && thrown.errno === UNKNOWN_DATABASE ? connectTo(serverOf(url)) : Promise.reject(thrown),
+    );
+  let mysql = await connect();
+  let isClosed = false;
+  const query: Query = (sql) => mysql.query(sql);
   const status = async (...names: string[]): Promise<number> =>
     (await query(`show global status where variable_name in (${mysql.escape(names)})`)).reduce(
       (sum, { Value }) => sum + Number(Value),
       0,
     );
-  const scope = isOwn
-    ? `table_schema not in ('mysql', 'sys', 'information_schema', 'performance_schema')`
-    : 'table_schema = database()';
+  const scope = isOwn ? `table_schema not in ${OF_SERVER}` : 'table_schema = database()';
   const relationOf = (db: string, name: string): string => `${quoted(db)}.${quoted(name)}`;
 
   async function listTables(): Promise<readonly Table[]> {
@@ -64,23 +89,25 @@ export async function followTables(
       isBinary(type) ? `hex(${quoted(name)})` : `convert(${quoted(name)} using utf8mb4)`;
     const joined = (columns: readonly RowDataPacket[]): string =>
       `concat_ws(',', ${columns.map((one) => `quote(${textOf(one)})`)})`;
-    return names.map(({ db, name, engine }): Table => {
-      const columns = all.filter((column) => column.db === db && column.owner === name);
-      const key = columns.filter(({ role }) => role === 'PRI');
-      return {
-        name: isOneDatabase ? name : `${db}.${name}`,
-        relation: relationOf(db, name),
-        logged: engine === 'InnoDB' && /^\w+$/.test(db + name) ? `${db}.${name}`.toLowerCase() : undefined,
-        columns,
-        hasKey: key.length > 0,
-        text: exactly?.(columns) ?? joined(columns),
-        key: key.length > 0 ? joined(key) : `crc32(${joined(columns)})`,
-        json:
-          exactly?.(columns) ??
-          `cast(json_object(${columns.map((column) => `${mysql.escape(column.name)}, ${textOf(column)}`)}) as binary)`,
-        sums: new Map(),
-      };
-    });
+    return names
+      .filter(({ engine }) => !(exactly && isRemote(engine)))
+      .map(({ db, name, engine }): Table => {
+        const columns = all.filter((column) => column.db === db && column.owner === name);
+        const key = columns.filter(({ role }) => role === 'PRI');
+        return {
+          name: isOneDatabase ? name : `${db}.${name}`,
+          relation: relationOf(db, name),
+          logged: engine === 'InnoDB' && /^\w+$/.test(db + name) ? `${db}.${name}`.toLowerCase() : undefined,
+          columns,
+          hasKey: key.length > 0,
+          text: exactly?.(columns) ?? joined(columns),
+          key: key.length > 0 ? joined(key) : `crc32(${joined(columns)})`,
+          json:
+            exactly?.(columns) ??
+            `cast(json_object(${columns.map((column) => `${mysql.escape(column.name)}, ${textOf(column)}`)}) as binary)`,
+          sums: new Map(),
+        };
+      });
   }
 
   let tables: readonly Table[] = [];
@@ -91,17 +118,15 @@ export async function followTables(
       : query(some.map((table, place) => `select ${place} as place, ${select(table)}`).join(' union all '));
 
   async function followSchema(): Promise<void> {
-    const count = await status(
-      'Com_create_table',
-      'Com_alter_table',
-      'Com_drop_table',
-      'Com_rename_table',
-      'Com_drop_db',
-    );
+    const count = await status(...DDL_COUNTERS);
     if (count === definitions) return;
+    // The server counts a statement at its start.
+    const isChanging = (await query('show processlist')).some(({ Info }) =>
+      /^\s*(create|alter|drop|rename)\b/i.test(Info),
+    );
     for (const { name } of tables) mirror.removeWhere(name, () => true);
     tables = (await listTables()).filter(({ name }) => !isIgnored(name));
-    definitions = count;
+    definitions = isChanging ? undefined : count;
     const sizes = await overAll(
       ({ relation, text }) =>
         `count(*) as count, sum(size) as bytes from (select length(${text}) as size from ${relation} limit ${MOST_ROWS + 1}) sized`,
@@ -120,7 +145,25 @@ export async function followTables(
     return written && isComplete ? tables.filter((one) => !large.includes(one) || written.has(one.logged!)) : tables;
   }
 
+  async function retried<Result>(read: () => Promise<Result>, left = READ_ATTEMPTS): Promise<Result> {
+    const used = mysql;
+    try {
+      return await read();
+    } catch (thrown) {
+      const { fatal, errno } = Object(thrown);
+      const isLost = fatal || errno === CONNECTION_KILLED || used.isLost();
+      if (left === 1 || isClosed || !(isLost || OF_RESETS.includes(errno))) throw thrown;
+      if (isLost) {
+        const next = await connect();
+        if (mysql === used && !isClosed) mysql = next;
+        await (mysql === next ? used : next).close();
+      } else definitions = undefined;
+      return retried(read, left - 1);
+    }
+  }
+
   return {
+    retried,
     query,
     status,
     scope,
@@ -144,10 +187,13 @@ export async function followTables(
         }
         isComplete = true;
       } finally {
-        await query('rollback').catch(close);
+        await query('rollback').catch(mysql.close);
       }
     },
-    close,
+    close() {
+      isClosed = true;
+      return mysql.close();
+    },
   };
 }
 

@@ -1,65 +1,35 @@
 import type { Client } from 'pg';
 import { loginOf, QUERY_TIMEOUT_MS } from '../state/store.ts';
 
-const OTHERS = `select datname from pg_database where not datistemplate and datname <> current_database()
-  and datallowconn and has_database_privilege(oid, 'connect') limit 16`;
+export const databaseOf = (url: URL): string => loginOf(url).database || 'postgres';
 
-export interface Database {
-  readonly client: Client;
-  /** The session ends with the connection. A pooler announces a process id of its own. */
-  readonly isDirect: boolean;
-  /** The name of a relation in the mirror. */
-  nameOf(relation: string): string;
-}
-
-/** Connects to the database of the URL, and on the run's own server to all others too. */
-export async function openDatabases(url: URL, isOwn: boolean) {
+/** One plain connection. */
+export async function connectTo(url: URL, database = databaseOf(url)): Promise<Client> {
   const { default: pg } = await import('pg');
   const login = loginOf(url);
-  const clients: Client[] = [];
-  const close = async (): Promise<void> => void (await Promise.allSettled(clients.map((client) => client.end())));
-  async function connect(database: string, prefix: string): Promise<Database> {
-    const client = new pg.Client({
-      ...login,
-      user: login.user || 'postgres',
-      database,
-      ssl: false,
-      connectionTimeoutMillis: QUERY_TIMEOUT_MS,
-      query_timeout: QUERY_TIMEOUT_MS,
-    });
-    clients.push(client.on('error', () => undefined));
-    await client.connect();
-    const [{ pid }] = (await client.query('select pg_backend_pid() as pid')).rows;
-    return {
-      client,
-      isDirect: pid === Reflect.get(client, 'processID'),
-      nameOf: (relation) => prefix + relation.replaceAll('"', ''),
-    };
-  }
-
-  try {
-    const first = await connect(login.database || 'postgres', '');
-    const databases = [first];
-    for (const { datname } of isOwn ? (await first.client.query(OTHERS)).rows : []) {
-      // A pooler serves only the databases that it lists.
-      const other = await connect(datname, `${datname}.`).catch((error) =>
-        first.isDirect ? Promise.reject(error) : undefined,
-      );
-      if (other) databases.push(other);
-    }
-    return { first, databases, close };
-  } catch (thrown) {
-    await close();
-    throw thrown;
-  }
+  const client = new pg.Client({
+    ...login,
+    user: login.user || 'postgres',
+    database,
+    ssl: false,
+    connectionTimeoutMillis: QUERY_TIMEOUT_MS,
+    query_timeout: QUERY_TIMEOUT_MS,
+  }).on('error', () => undefined);
+  await client.connect().catch((thrown) => client.end().then(() => Promise.reject(thrown)));
+  return client;
 }
 
 /** Leaves no transaction open, whatever happens. */
-export async function inTransaction(client: Client, begin: string, work: () => Promise<unknown>): Promise<void> {
+export async function inTransaction<Result>(
+  client: Client,
+  begin: string,
+  work: () => Promise<Result>,
+): Promise<Result> {
   try {
     await client.query(begin);
-    await work();
+    const result = await work();
     await client.query('commit');
+    return result;
   } catch (thrown) {
     await client.query('rollback').catch(() => client.end());
     throw thrown;

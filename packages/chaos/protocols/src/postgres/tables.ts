@@ -1,7 +1,9 @@
+import type { Client } from 'pg';
 import { checkSizes, MOST_ROWS } from '../state/mirror.ts';
 import { LOCK_TIMEOUT_SECONDS } from '../state/rewinder.ts';
 import { KEYLESS, LARGE_ROWS, QUERY_TIMEOUT_MS, type StoreOptions } from '../state/store.ts';
-import { type Database, inTransaction } from './databases.ts';
+import { catalogueOf, noCatalogue } from './catalogue.ts';
+import { inTransaction } from './databases.ts';
 import { followWal } from './wal.ts';
 
 export const OF_USERS = `relnamespace::regnamespace::text !~ '^(pg_|information_schema)'`;
@@ -15,9 +17,6 @@ const TABLES = `select c.oid::regclass::text as relation, relkind as kind, relfi
     select json_agg(json_build_object('id', id, 'relation', id::regclass::text, 'file', pg_relation_filenode(id)) order by id) from tree)
     else '[]' end as partitions
   from pg_class c where relkind in ('r', 'p', 'm') and relispopulated and not relispartition and ${OF_USERS} order by 1`;
-/** Changes with each table or column, and is far quicker than their list. */
-const CATALOGUE = `select (select sum(hashtext(xmin::text)) from pg_class where oid >= 16384) || ' ' ||
-  (select sum(hashtext(xmin::text)) from pg_attribute where attrelid >= 16384 and attnum > 0) as stamp`;
 /** The settings end with the transaction. */
 const BEGIN = `begin isolation level repeatable read, read only; set local jit = off; set local max_parallel_workers_per_gather = 0;
   set local statement_timeout = ${QUERY_TIMEOUT_MS}`;
@@ -50,16 +49,15 @@ export const idOf = ({ key, kind }: Table): string =>
  * @param isExact rows are literals of their type. JSON would not tell its own null from NULL.
  */
 export function followTables(
-  { client, isDirect, nameOf }: Database,
+  { isDirect, nameOf }: { readonly isDirect: boolean; nameOf(relation: string): string },
   { mirror, isIgnored }: Pick<StoreOptions, 'mirror' | 'isIgnored'>,
   isExact = false,
 ) {
   let tables: readonly Table[] = [];
   let horizon: string | null = null;
-  let lastSnapshot: string | undefined;
-  let lastCatalogue: string | undefined;
+  let catalogue = noCatalogue;
   let version = 0;
-  const wal = followWal(client);
+  const wal = followWal();
   /** The mirror has every change that the log has before this position. */
   let position: number | undefined;
   const largeFiles = () =>
@@ -71,18 +69,21 @@ export function followTables(
   /** The server computes only the columns that the outer query uses. */
   function rowsOf(table: Table): string {
     const { relation, kind, partitions } = table;
-    const ignored = partitions.filter((one) => isIgnored(nameOf(one.relation))).map(({ id }) => id);
+    const ignored = [
+      ...partitions.filter((one) => isIgnored(nameOf(one.relation))),
+      ...(isExact ? catalogue.foreignTables : []),
+    ].map(({ id }) => id);
     return `(select ${idOf(table)} as id, r.xmin as writer, ${isExact ? '' : 'to_json'}(r.*)::text as content, octet_length((r.*)::text) as size
       from ${kind === 'p' ? `${relation} r where r.tableoid <> all('{${ignored}}')` : `only ${relation} r`}) listed`;
   }
 
-  async function listTables(): Promise<void> {
-    const [{ stamp }] = (await client.query(CATALOGUE)).rows;
-    if (stamp === lastCatalogue) return;
+  async function listTables(client: Client): Promise<void> {
+    const now = await catalogueOf(client, catalogue, { isDirect, isExact });
+    if (now === catalogue) return;
     const listed = (await client.query(TABLES)).rows
       .map((row): Table => ({ ...row, name: nameOf(row.relation) }))
       .filter(({ name }) => !isIgnored(name));
-    lastCatalogue = stamp;
+    catalogue = now;
     if (JSON.stringify(listed) === JSON.stringify(tables)) return;
     for (const { name } of tables) mirror.removeWhere(name, () => true);
     [tables, horizon, version] = [listed, null, version + 1];
@@ -93,7 +94,7 @@ export function followTables(
     checkSizes((await client.query(sizes)).rows.map((row) => ({ ...row, name: tables[row.place]!.name })));
   }
 
-  async function removeDeleted(table: Table, count: number): Promise<void> {
+  async function removeDeleted(client: Client, table: Table, count: number): Promise<void> {
     const { name } = table;
     for (const most of [RECENT_ROWS, MOST_ROWS]) {
       if (mirror.rowsOf(name).size === count) return;
@@ -103,9 +104,9 @@ export function followTables(
     }
   }
 
-  async function readRows(): Promise<void> {
+  async function readRows(client: Client): Promise<void> {
     const large = largeFiles();
-    const unchanged = position && large.length > 0 ? await wal.unchangedSince(position, large) : [];
+    const unchanged = position && large.length > 0 ? await wal.unchangedSince(client, position, large) : [];
     const text = overAll(
       (table) => `count(*)::int as count, txid_snapshot_xmin(txid_current_snapshot()) % 4294967296 as horizon,
         json_agg(array[id, content])
@@ -122,29 +123,25 @@ export function followTables(
       const table = tables[row.place]!;
       if (unchanged.includes(table.file)) continue;
       for (const [id, json] of row.changed ?? []) mirror.set(table.name, mirrored(table, id), json);
-      await removeDeleted(table, row.count);
+      await removeDeleted(client, table, row.count);
     }
     horizon = rows[0].horizon;
   }
 
   return {
     tables: () => tables,
-    /** Tells whether anything may have changed. */
-    async refresh(): Promise<boolean> {
-      // Every commit of a write changes the snapshot.
-      const [{ snapshot }] = (await client.query('select txid_current_snapshot()::text as snapshot')).rows;
-      if (snapshot === lastSnapshot) return false;
-      const settled = largeFiles().length > 0 ? await wal.settledPosition() : undefined;
+    catalogue: () => catalogue,
+    async refresh(client: Client): Promise<void> {
+      const settled = largeFiles().length > 0 ? await wal.settledPosition(client) : undefined;
       await inTransaction(
         client,
         isExact ? `${BEGIN}; set local lock_timeout = '${LOCK_TIMEOUT_SECONDS}s'` : BEGIN,
         async () => {
-          await listTables();
-          if (tables.length > 0) await readRows();
+          await listTables(client);
+          if (tables.length > 0) await readRows(client);
         },
       );
-      [lastSnapshot, position] = [snapshot, settled ?? position];
-      return true;
+      position = settled ?? position;
     },
   };
 }

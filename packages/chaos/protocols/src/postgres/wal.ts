@@ -22,11 +22,11 @@ const lsnOf = (position: number): string =>
  * Each change of a logged table leaves a record with the ids of its database and its file, side by side. So a search for these
  * bytes needs no decoder, no slot and no setting. A match by chance only costs a scan.
  */
-export function followWal(client: Client) {
+export function followWal() {
   let isReadable: boolean | undefined;
   return {
     /** A position before which every later snapshot sees all commits. Undefined while a transaction writes. */
-    async settledPosition(): Promise<number | undefined> {
+    async settledPosition(client: Client): Promise<number | undefined> {
       isReadable ??= (await client.query(IS_READABLE)).rows[0].isReadable;
       if (!isReadable) return undefined;
       const [now, writers] = [await client.query(POSITION)].flat();
@@ -34,7 +34,7 @@ export function followWal(client: Client) {
     },
 
     /** The files among these that surely have no change since that position. */
-    async unchangedSince(position: number, files: readonly number[]): Promise<readonly number[]> {
+    async unchangedSince(client: Client, position: number, files: readonly number[]): Promise<readonly number[]> {
       const start = position - (position % PAGE_BYTES);
       const [{ size, pages, database } = {}] = (await client.query(PAGES, [lsnOf(start)])).rows;
       if (pages?.length !== Number(size)) return [];

@@ -34,6 +34,8 @@ describe('Redis', needs(Boolean(findProgram('redis-server')), 'Redis: apt-get in
         'append \xff \0; hset h b 2; lpop l; del s; zincrby z 1 a; xreadgroup group g c streams x >; set new 1',
       ],
       'a flush of several databases': ['set a 1; select 3; set a 2', 'flushall; select 4; set a 3'],
+      'a flush of one database, and as many new keys': ['select 5; set a 1', 'select 5; flushdb; set b 1'],
+      'a swap of databases of one size': ['select 6; set a 1; select 7; set b 2', 'swapdb 6 7; select 6; incr b'],
       'changed expiries': ['set kept 1; set lease 1 ex 9000', 'expire kept 9000; persist lease'],
     },
   });

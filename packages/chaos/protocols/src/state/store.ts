@@ -25,6 +25,7 @@ export interface Store {
   references?(): Promise<readonly Reference[]>;
   /** Takes each call to this store that has ended. */
   onCall?(call: TracedCall): void;
+  /** The place that a successful call has written and this reader does not read, as of the last refresh: `the database tenant`. */
   lacks?(call: TracedCall): string | undefined;
   close(): Promise<void>;
 }
@@ -39,6 +40,9 @@ export interface StoreOptions {
 
 /** A smaller table is scanned sooner than the server's log can show that it has not changed. */
 export const LARGE_ROWS = 5_000;
+
+/** A reading starts again when a reset ends its session, or drops a table under it. */
+export const READ_ATTEMPTS = 5;
 
 export const QUERY_TIMEOUT_MS = 30_000;
 
