@@ -75,12 +75,11 @@ export function followDefinitions(client: MongoClient, nameOf: (database: string
     const all = (await Promise.all(databases.map(collectionsIn))).flat();
     const dropped = known.filter(({ id }) => !all.some((one) => one.id === id));
     for (const { fields, definition } of dropped.flatMap(({ indexes }) => indexes))
-      if (definition.constrains) lost.set(fields, definition);
+      if (definition.constrains) lost.set(fields, { isLost: true, ...definition });
     for (const { fields } of all.flatMap(({ indexes }) => indexes)) lost.delete(fields);
     known = all;
     return {
-      definitions: all.flatMap(({ definitions }) => definitions),
-      lost: [...lost.values()],
+      definitions: [...all.flatMap(({ definitions }) => definitions), ...lost.values()],
       leftOut: all
         .filter(({ expires }) => expires)
         .map(({ shown }) => ({

@@ -58,12 +58,13 @@ describe.each([
     ],
   });
 
-  test('a unique index that went with its database before the checkpoint comes back', async () => {
-    const { checkpoint } = await open(users.index);
+  test('a unique index that went with its database before the checkpoint comes back, and is named', async () => {
+    const { checkpoint, leftOut } = await open(users.index);
     const rewind = await checkpoint().then(dropDatabase).then(checkpoint);
     await execute(users.add).then(rewind);
     await execute(users.add);
     await expect(execute(users.add)).rejects.toThrow();
+    expect(leftOut()).toEqual(['the loss of the index by_name of users']);
   });
 
   test('the reader names a written database that it does not read', async () => {

@@ -18,6 +18,8 @@ export interface Definition {
   readonly constrains?: string;
   /** The server prints it from a parse tree, and may print a copy in other words. */
   readonly isDeparsed?: boolean;
+  /** It is gone without the application's knowledge, and a rewind brings it back. */
+  readonly isLost?: true;
 }
 
 export type Schema = ReadonlyMap<string, Definition>;
@@ -50,12 +52,12 @@ export class SchemaHistory {
     this.#mirror = mirror;
   }
 
-  /** @param lost objects that are gone without the application's knowledge */
-  define(definitions: readonly Definition[], lost: readonly Definition[] = []): void {
+  define(all: readonly Definition[]): void {
+    const definitions = all.filter(({ isLost }) => !isLost);
     const known = this.#mirror.rowsOf(DEFINITIONS);
     if (known.size === definitions.length && definitions.every((one) => known.get(one.name) === JSON.stringify(one)))
       return;
-    [this.live, this.#granted] = [schemaOf(definitions), schemaOf([...lost, ...definitions])];
+    [this.live, this.#granted] = [schemaOf(definitions), schemaOf([...all, ...definitions])];
     this.#mirror.removeWhere(DEFINITIONS, (name) => !this.live.has(name));
     for (const one of definitions) {
       this.#mirror.set(DEFINITIONS, one.name, JSON.stringify(one));
@@ -89,13 +91,20 @@ export class SchemaHistory {
     };
   }
 
-  /** The constraints that a table of the checkpoint has now, and did not have then. */
-  keptBeyond({ checkpoint }: Target): readonly LeftOut[] {
-    return [...this.live.values()]
-      .filter(({ name, constrains = '' }) => !checkpoint.has(name) && checkpoint.has(constrains))
-      .map(({ name }) => ({
-        what: `the ${name}`,
-        why: 'it stays at checkpoints that lacked it, since the application may rely on having created it',
-      }));
+  /** The constraints that the cases have, although the recorded request began without them. */
+  keptBeyond({ checkpoint, wanted }: Target): readonly LeftOut[] {
+    return [...this.live.values()].flatMap(({ name, constrains = '' }) => {
+      if (wanted.get(name)?.isLost)
+        return {
+          what: `the loss of the ${name}`,
+          why: 'the tests dropped it with its data; a rewind creates it again, since the application relies on it',
+        };
+      return !checkpoint.has(name) && checkpoint.has(constrains)
+        ? {
+            what: `the ${name}`,
+            why: 'a rewind does not remove it, since the application may have created it on first use',
+          }
+        : [];
+    });
   }
 }

@@ -8,7 +8,7 @@ interface Server {
   execute(statements: readonly string[], database: string | undefined): Promise<void>;
 }
 
-const textOf = (definition: Definition | undefined): string => JSON.stringify(definition);
+const textOf = (definition: Definition | undefined): string => JSON.stringify({ ...definition, isLost: undefined });
 const byRank = (one: Definition, other: Definition): number => one.rank - other.rank;
 
 /** Leads from the live schema to that of a checkpoint, and touches only the objects that differ. */

@@ -6,8 +6,6 @@ import { DEFINITIONS, type Rewinder } from './rewinder.ts';
 
 export interface SchemaReading {
   readonly definitions: readonly Definition[];
-  /** Objects that are gone without the application's knowledge. A rewind brings them back. */
-  readonly lost?: readonly Definition[];
   readonly leftOut: readonly LeftOut[];
 }
 
@@ -51,7 +49,7 @@ export function schemaRewinder(mirror: Mirror, { read, execute, write }: Driver)
 
   async function refresh(): Promise<void> {
     const reading = await read();
-    if (reading) history.define(reading.definitions, reading.lost);
+    if (reading) history.define(reading.definitions);
     history.endReading();
     leaveOut(reading?.leftOut);
   }
