@@ -125,7 +125,8 @@ export async function followTables(
       /^\s*(create|alter|drop|rename)\b/i.test(Info),
     );
     for (const { name } of tables) mirror.removeWhere(name, () => true);
-    tables = (await listTables()).filter(({ name }) => !isIgnored(name));
+    // A table without columns was dropped during the listing.
+    tables = (await listTables()).filter(({ name, columns }) => columns.length > 0 && !isIgnored(name));
     definitions = isChanging ? undefined : count;
     const sizes = await overAll(
       ({ relation, text }) =>

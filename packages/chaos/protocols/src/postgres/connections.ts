@@ -3,8 +3,8 @@ import { connectTo, databaseOf } from './databases.ts';
 
 /** Further databases get a connection for each use, which leaves the server's slots to the application. */
 const MOST_KEPT = 17;
-/** A command that drops, copies or renames a database locks it, and then looks this often whether all sessions have left, for 5 s. */
-const WATCH_MS = 100;
+/** A command that drops, copies or renames a database locks it, and then waits up to 5 s for its sessions to leave. */
+const WATCH_MS = 200;
 const CLAIMED = `select datname from pg_locks join pg_database d on d.oid = objid
   where locktype = 'object' and classid = 'pg_database'::regclass and mode in ('ShareLock', 'AccessExclusiveLock')`;
 const SESSION = `select pg_backend_pid() as pid, current_setting('search_path') as path`;

@@ -7,19 +7,12 @@ import { followTables } from './tables.ts';
 /** Every commit of a write changes the snapshot, in whichever database. A limit of -2 marks a database that is half dropped. */
 const STATE = `select txid_current_snapshot()::text as snapshot, current_database() as current, oid as id, datname as name,
   datistemplate as "isTemplate", datallowconn and datconnlimit <> -2 and has_database_privilege(oid, 'connect') as "isOpen" from pg_database`;
-/** The errors of a reading that meets a reset: an ended session, a deadlock, and a table, column, schema or object that has just gone. */
-const OF_RESETS = [
-  ...UNAVAILABLE,
-  '57P01',
-  'ECONNRESET',
-  'EPIPE',
-  '40P01',
-  '42P01',
-  '42703',
-  '3F000',
-  '42704',
-  'XX000',
-];
+const ENDED = ['57P01', 'ECONNRESET', 'EPIPE'];
+const DEADLOCK = '40P01';
+/** A table, column, schema or other object has just gone. Its name may then print as a number, which is an error of syntax. */
+const GONE = ['42P01', '42703', '3F000', '42704', 'XX000', '42601'];
+/** The errors of a reading that meets a reset. */
+const OF_RESETS = [...UNAVAILABLE, ...ENDED, DEADLOCK, ...GONE];
 
 interface Listed {
   readonly id: number;
