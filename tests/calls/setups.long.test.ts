@@ -51,6 +51,7 @@ describe('a race fails, and its twin passes', withPostgres, () => {
     ['an open NDJSON stream', () => ({ traffic: { run: 'python3 buy.py {url} /feed', idleTimeout: '20s' } })],
     ['a Secure cookie and a check of Origin', withTls],
     ['a server with TLS that expects the origin of the proxy', () => withTls({ ORIGIN: '{traffic.url}' })],
+    ['a server with TLS that only builds links from that origin', () => withTls({ LINKS: '{traffic.url}' })],
   ])('with %s', async (_, keysOf) => {
     const keys = await keysOf();
 

@@ -1,4 +1,4 @@
-import { spawn } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { findProgram } from '@qflow/host';
@@ -11,6 +11,7 @@ vi.setConfig({ testTimeout: 300_000 });
 
 const fixtures = join(root, 'tests/calls/ownership');
 const PORT = '7000';
+const SMALL_LOG = '--innodb-log-file-size=8M';
 
 function runWith({ run, write }: ReturnType<typeof workspace>, name: keyof typeof stores, command: readonly string[]) {
   const mongodb = join(realpathSync(findProgram('mongod', process.env.PATH)!), '../..');
@@ -39,6 +40,7 @@ function runWith({ run, write }: ReturnType<typeof workspace>, name: keyof typeo
     db: {
       ...common,
       command,
+      volumes: [...common.volumes, './seed:/seed'],
       healthcheck: { test: ['CMD', 'node', '-e', listens], interval: '1s', start_period: '60s' },
     },
   };
@@ -63,10 +65,17 @@ test.each([
   ['mongodb', `/mongodb/bin/mongod --dbpath /data --bind_ip_all --port ${PORT} --quiet`],
   [
     'mysql',
-    `mkdir /data/test; /host/sbin/mariadbd --user=root --datadir=/data --socket= --skip-grant-tables --port=${PORT}`,
+    `/host/sbin/mariadbd --user=root --datadir=/seed ${SMALL_LOG} --init-file=/seed/init.sql --socket= --port=${PORT}`,
   ],
 ] as const)('a container that runs its own server is rewound, so the bug fails: %s', async (name, script) => {
-  const { output } = await runWith(workspace('application'), name, ['sh', '-c', script]);
+  const place = workspace('application');
+  if (name === 'mysql') {
+    execFileSync('mariadb-install-db', ['--no-defaults', `--datadir=${place.path('seed')}`, SMALL_LOG], {
+      stdio: 'pipe',
+    });
+    place.write('seed/init.sql', "create user root@'%';\ngrant all on *.* to root@'%';\n");
+  }
+  const { output } = await runWith(place, name, ['sh', '-c', script]);
 
   expect(output).toContain('1 write endpoint: 1 failed');
 });

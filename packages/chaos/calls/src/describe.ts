@@ -33,8 +33,6 @@ export async function describeCalls(
   signal: AbortSignal,
   tell = (_: string): void => undefined,
 ): Promise<Preview> {
-  // Other suites need no call, so they run without cases too.
-  const needsCases = experiments.length > 0 && experiments.every(({ cases }) => cases !== undefined);
   const { application, isApplication } = applicationOf(target) ?? {};
   if (
     application === undefined ||
@@ -42,12 +40,7 @@ export async function describeCalls(
     application.services.length === 1 ||
     cluster.links?.tap === undefined
   )
-    return {
-      lines: [],
-      problem: needsCases
-        ? `no case would run. ${experiments[0]!.notPromised ?? 'No proxy sees the calls here.'}`
-        : undefined,
-    };
+    return { lines: [] };
   const run: CaseRun = {
     ...rehearsal(cluster, target.timeoutMs ?? items(application).timeoutMs, signal),
     selection: 'none',
@@ -67,7 +60,8 @@ export async function describeCalls(
     if (application.operations.length > 0) {
       const written = await describeOperations(harness);
       lines.push(...written.lines);
-      if (needsCases) problem = written.problem;
+      // Other suites run without cases too.
+      if (experiments.every(({ cases }) => cases !== undefined)) problem = written.problem;
     }
     if (application.requests.traffic === undefined) return;
     const names = experiments.flatMap(({ name }) => namesBehind(name));

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { withPlainCookies, withSecureOrigin } from './plain-client.ts';
+import { ExpectedOrigin, withPlainCookies, withSecureOrigin } from './plain-client.ts';
 
 const host = 'localhost:8888';
 
@@ -13,6 +13,17 @@ test('the origin of the proxy becomes that of HTTPS', () => {
 
 test.each(['http://other.invalid', `http://${host}1`, 'null', undefined])('the origin %s stays', (origin) => {
   expect(withSecureOrigin({ host, origin })).toEqual({ host, origin });
+});
+
+test.each([
+  [[201, 403], 0, 'http'],
+  [[403, 201, 403], 1, 'https'],
+  [[403, 403, 201], 1, 'http'],
+])('a server that may know the proxy responds with %j: after %i retries it gets %s', (statuses, retries, scheme) => {
+  const [expected, headers] = [new ExpectedOrigin(true), { host, origin: `http://${host}` }];
+
+  expect(statuses.filter((status) => expected.needsRetry(headers, status))).toHaveLength(retries);
+  expect(expected.headersFor(headers).origin).toBe(`${scheme}://${host}`);
 });
 
 test('each Secure cookie gets a plain copy, after all originals', () => {

@@ -1,6 +1,6 @@
 import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http';
 import { type Duplex, pipeline } from 'node:stream';
-import type { Forwarded, HttpRequest } from './message.ts';
+import { type Forwarded, type HttpRequest, isSafeMethod } from './message.ts';
 import { withPlainCookies } from './plain-client.ts';
 import { BodyReader, endToEnd, open, responseOf, type Upstream } from './upstream.ts';
 
@@ -45,6 +45,11 @@ export class Relay {
       client.on('close', hangUp);
       this.#hangUp = hangUp;
       sent.on('response', async (response) => {
+        const { method, headers } = this.request;
+        if (this.#isWhole && !isSafeMethod(method) && upstream.origin?.needsRetry(headers, response.statusCode!)) {
+          response.on('error', ignore).resume();
+          return resolve(this.forward(upstream));
+        }
         const reader = new BodyReader(response);
         const write = (bytes: Buffer) => client.write(bytes);
         const begin = (): void => {

@@ -2,7 +2,7 @@ import { type ClientRequest, type IncomingHttpHeaders, type IncomingMessage, req
 import { request as secureRequest } from 'node:https';
 import { type Application, decompressed } from '@qflow/systems';
 import type { HttpRequest, HttpResponse } from './message.ts';
-import { withSecureOrigin } from './plain-client.ts';
+import type { ExpectedOrigin } from './plain-client.ts';
 
 /** Of one request or response. */
 export const MOST_BODY_BYTES = 16 * 2 ** 20;
@@ -12,8 +12,8 @@ export const MOST_HEADER_BYTES = 256 * 2 ** 10;
 /** One server of the application. */
 export interface Upstream extends Pick<Application, 'tls'> {
   readonly url: string;
-  /** It was told the plain address of the proxy, and expects that as the origin of requests. */
-  readonly knowsProxy?: boolean | undefined;
+  /** Only under TLS. */
+  readonly origin?: ExpectedOrigin | undefined;
 }
 
 const hopByHop = [
@@ -33,12 +33,12 @@ export const endToEnd = (headers: IncomingHttpHeaders): IncomingHttpHeaders =>
 
 /** Goes to that server, whatever host the request names. Each request has a connection of its own, which no earlier fault has broken. */
 export function open(
-  { url, tls, knowsProxy }: Upstream,
+  { url, tls, origin }: Upstream,
   { method, url: path, headers }: Omit<HttpRequest, 'body'>,
 ): ClientRequest {
   const options = { method, path, headers, agent: false, maxHeaderSize: MOST_HEADER_BYTES };
   if (!url.startsWith('https:')) return request(url, options);
-  return secureRequest(url, { ...options, ...tls, headers: knowsProxy ? headers : withSecureOrigin(headers) });
+  return secureRequest(url, { ...options, ...tls, headers: origin?.headersFor(headers) ?? headers });
 }
 
 /** Keeps a body in memory, until it ends or the rest is left to the stream. */

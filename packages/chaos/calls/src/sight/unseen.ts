@@ -44,7 +44,7 @@ export function describeUnseen(unseen: Unseen): string {
     case 'late-store':
       return `${operation} writes to ${unseen.service}, which showed only at its first call that it is a store, so its earlier data is unknown. Use a preset, or give its address as a URL with its scheme; ${orIgnore(unseen.service)}`;
     case 'unread-part':
-      return `${operation} writes to ${unseen.part} in ${unseen.service}, and that data is not compared; ${orIgnore(unseen.service)}`;
+      return `${operation} writes to ${unseen.part} in ${unseen.service}, and that data is not compared. Keep it in a plain table for the test; its table under "ignore" leaves it untested`;
     case 'sqlite':
       return `${operation} writes to the SQLite file ${unseen.file}, which passes no proxy. Use PostgreSQL or MySQL for the test; ${orIgnore(unseen.file)}`;
     case 'undecoded':

@@ -82,7 +82,12 @@ describe.each(['password', 'Password', 'secret', 'database', 'endpoint', 'postgr
       expectMasked(log, `POST /${word}/forgot-${word} { ${word}: 1 } ada tried «${word}».`);
     });
 
-    test('stays masked everywhere if the user has configured it too', () => {
+    test('leaves a route whole where the file has it too, unless "secrets" names it', () => {
+      expectMasked(maskOf([word]).text, `POST /${word}/forgot-${word}?a=«${word}» got «${word}»`);
+      expectMasked(maskOf([], [word]).text, `POST /forgot-«${word}»`);
+    });
+
+    test('stays masked elsewhere if the user has configured it too', () => {
       expectMasked(growingMask(learned, [word]).text, `no «${word}» at /a-«${word}»`);
       expectMasked(growingMask(learned, [], [word]).ownText, `no «${word}» at /a-«${word}»`);
     });

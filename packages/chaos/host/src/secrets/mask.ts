@@ -55,8 +55,9 @@ function maskedShortField(
   return whole.slice(0, -value.length) + (number === undefined ? MASKED : quote + MASKED + quote);
 }
 
+const METHOD = '\\b(?:GET|HEAD|POST|PUT|PATCH|DELETE)';
 /** Other paths in the tool's own text name files. */
-const route = /\b(?:GET|HEAD|POST|PUT|PATCH|DELETE) \/\S+/g;
+const route = new RegExp(`${METHOD} /\\S+`, 'g');
 
 /** Fields that programs look up, compare or run, and text that an experiment's author wrote. */
 const ownFields: ReadonlySet<string> = new Set([
@@ -86,7 +87,7 @@ export function maskOf(
   const distinctive = all.filter((one) => !isWord(one) || /[ =]/.test(one) || declared.includes(one));
   // A credential with its name in front would mask that name wherever it stands alone.
   const long = all.filter((one) => one.length >= 2 * MIN_PREFIX && labelOf(decoded(one.replaceAll('+', ' '))) === '');
-  const [maskAll, maskDistinctive] = [replacing(all), replacing(distinctive)];
+  const [maskAll, maskDistinctive] = [replacing(all, distinctive), replacing(distinctive)];
   const ownText = remembering((given) => maskDistinctive(given).replace(route, (found) => withoutPathTokens(found)));
   function foreignText(given: string): string {
     // Known credentials come first: one that has lost a part to another rule would no longer be found.
@@ -153,12 +154,15 @@ function labelOf(credential: string): string {
   return /^(Bearer|Basic|key)$/.test(name) || isCredentialName(name) ? label : '';
 }
 
-function replacing(credentials: readonly string[]): (text: string) => string {
+/** @param everywhere the others are plain words, which stay in the path of a route */
+function replacing(credentials: readonly string[], everywhere = credentials): (text: string) => string {
   const sources = credentials.map((one) => {
     const literal = one.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
     if (!isWord(one)) return literal;
+    const outsideRoutes =
+      everywhere.includes(one) || !/^[a-z-]+$/i.test(one) ? '' : `(?<!${METHOD} /[\\w/*{}.-]{0,256})`;
     // A word is no credential as part of a longer word, as the name of a field, or as the scheme of a URL.
-    return `(?<![A-Za-z0-9](?<!\\\\[nrt]|%[\\dA-F]{2}))${literal}(?![A-Za-z0-9]|\\\\?": ?\\\\?"|://)`;
+    return `(?<![A-Za-z0-9](?<!\\\\[nrt]|%[\\dA-F]{2}))${literal}(?![A-Za-z0-9]|\\\\?": ?\\\\?"|://)${outsideRoutes}`;
   });
   const known = new RegExp(sources.join('|') || '(?!)', 'g');
   const masked = (found: string): string => {

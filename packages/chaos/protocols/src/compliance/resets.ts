@@ -1,7 +1,7 @@
 // The contract of readers and rewinders for tests that reset their database, on real servers.
 import type { CallProtocol } from '@qflow/core';
 import { expect, onTestFinished, test } from 'vitest';
-import { Mirror, readers, rewinders } from '../readers/index.ts';
+import { Mirror, readers, verifyOwnership } from '../readers/index.ts';
 import { host } from '../testing/servers.ts';
 import { server, until } from './link.ts';
 
@@ -55,7 +55,7 @@ export function resetCompliance({
     await reset();
     for (const command of commands) await execute(command);
     const [url, exact, shown] = [new URL(`store://${host}:${server.port}/shop`), new Mirror(), new Mirror()];
-    const rewinder = await rewinders[protocol]!(url, exact);
+    const rewinder = await (await verifyOwnership(protocol, url, { folders: [server.folder] })).openRewinder(exact);
     onTestFinished(rewinder.close);
     const store = await readers[protocol]!({
       url,

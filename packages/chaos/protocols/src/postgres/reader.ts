@@ -40,7 +40,9 @@ export async function openPostgres(options: StoreOptions): Promise<Store> {
       const { foreignTables = [] } = databases().get(database)?.catalogue() ?? {};
       const foreign = tables.find((table) => foreignTables.some(({ names }) => names.includes(table)));
       if (foreign !== undefined) return `the foreign table ${foreign}`;
-      return WRITES_LARGE_OBJECT.test(shape) && !options.isIgnored('pg_largeobject') ? 'large objects' : undefined;
+      return WRITES_LARGE_OBJECT.test(shape) && !options.isIgnored('pg_largeobject')
+        ? 'large objects (pg_largeobject)'
+        : undefined;
     },
     close,
   };

@@ -127,7 +127,7 @@ describe('PostgreSQL', needs(existsSync(postgresProgram('initdb')), 'PostgreSQL:
       store.lacks!({ shape: '', writes: [], database: 'shop', ...call } as TracedCall);
     expect(lacks({ writes: ['remote'] })).toBe('the foreign table remote');
     expect(lacks({ writes: ['users'], database: 'template1' })).toBe('the database template1');
-    expect(lacks({ shape: 'select lo_put(?)' })).toBe('large objects');
+    expect(lacks({ shape: 'select lo_put(?)' })).toBe('large objects (pg_largeobject)');
     expect(lacks({ writes: ['ignored', 'shown', 'unknown'] })).toBeUndefined();
   });
 });

@@ -1,7 +1,7 @@
 /** Asks a server where it is, over one connection of its own. It only reads. */
 export interface Location {
   dataDirectory(): Promise<DataDirectory>;
-  /** The source port of this connection, as the server sees it. NaN where the connection arrives over a Unix socket. */
+  /** The source port of this connection, as the server sees it. */
   clientPort(): Promise<number>;
   close(): Promise<void>;
 }
@@ -13,4 +13,9 @@ export interface DataDirectory {
   readonly lockFile?: { readonly name: string; readonly content: string };
 }
 
-export const portIn = (address: unknown): number => Number(/:(\d+)$/.exec(String(address))?.[1]);
+/** @throws Error for a Unix socket, and under MySQL's `--skip-grant-tables` */
+export function portIn(address: unknown): number {
+  const [, port] = /:(\d+)$/.exec(String(address)) ?? [];
+  if (port === undefined) throw new Error('it shows no TCP port for its client');
+  return Number(port);
+}

@@ -1,6 +1,7 @@
 import { describeCalls } from '@qflow/calls';
 import { type Client, type Cluster, Misuse, messageOf, type Outcome, type PlannedOperation } from '@qflow/core';
 import { applicationOf } from '@qflow/systems';
+import { fitting } from '../request/fitting.ts';
 import { ifAdmitted } from './admission.ts';
 import type { Mode } from './mode.ts';
 import { onStage } from './stage.ts';
@@ -54,6 +55,8 @@ export const tryOnly: Mode = async (invocation) => {
       experiments: [],
       trial: { watched, inspect, onEnd: print },
       async perform({ note }) {
+        if (run.first === undefined)
+          problem = `no experiment would run: ${(await fitting(request)).obstacles[0]?.reason}`;
         if (problem === undefined) note('The description works. No fault was injected.');
         else io.error(`qflow-chaos: ${request.mask.text(problem)}\n`);
         return problem === undefined ? 0 : 3;

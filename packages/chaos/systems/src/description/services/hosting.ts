@@ -56,7 +56,7 @@ export function servicesHosting(written: WrittenSystem, directory: string): Host
       whyNotTwo: (environment) => whyNotTwo(description, environment),
     },
     trafficPortOf: (cluster) => trafficPorts.get(cluster.locate?.(cluster.nodes[0]!).dataDirectory),
-    tellsTrafficUrl: byIndex.flatMap(textsOf).some((text) => hasTrafficUrl(text, description.traffic?.port)),
+    tellsTrafficUrl: byIndex.flatMap(textsOf).some((text) => text.includes('{traffic.url}')),
     called: () => calledAt(places.slice(0, servers.nodes.length)),
     ...(program === undefined ? {} : { program }),
     target: {
@@ -93,9 +93,6 @@ export function servicesHosting(written: WrittenSystem, directory: string): Host
     },
   };
 }
-
-const hasTrafficUrl = (text: string, port: number | undefined): boolean =>
-  text.includes('{traffic.url}') || (port !== undefined && new RegExp(`http://[\\w.-]+:${port}\\b`).test(text));
 
 function whyNotTwo(description: WrittenSystem, environment: string): string | null {
   for (const [name, service] of definitionsOf(description)) {
