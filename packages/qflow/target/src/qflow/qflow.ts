@@ -12,7 +12,7 @@ export function qflow(options: QflowOptions = {}): Target {
   const digest = programDigest(options.entry);
   return {
     name: 'qflow',
-    version: '0.4.0',
+    version: '0.4.1',
     ...(digest === undefined ? {} : { digest }),
     workloads: [
       'register',
