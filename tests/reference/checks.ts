@@ -16,7 +16,9 @@ export function checksPage(): string {
   const ofQflow = checksIn('qflow/plugin/src/checks');
   const ofOwnSystems = ['chaos/systems/src', 'chaos/kubernetes/src'].flatMap(checksIn);
   const ofEveryRun = frameworkChecks(null).map(({ name, meaning = '' }) => ({ name, meaning }));
-  const ofTraffic = [wholeTraffic, storesUsed, endpointsTested({ suites: [] })].map((check) => [check.name, check] as const);
+  const ofTraffic = [wholeTraffic, storesUsed, endpointsTested({ suites: [] })].map(
+    (check) => [check.name, check] as const,
+  );
   const ofCases = [...Object.entries(caseChecks), ...ofTraffic].map(([name, check]) => ({
     name,
     meaning: `${check.meaning}${'onlyWarns' in check ? ' It only warns.' : ''}`,
