@@ -1,12 +1,13 @@
 import { join } from 'node:path';
 import { describe, expect, test, vi } from 'vitest';
 import { foreignStore, storeNames, stores, traffic } from './ownership/stores.ts';
-import { causesOf, project, withPostgres } from './run.ts';
+import { causesOf, ordersWith, project, withPostgres } from './run.ts';
 
 vi.setConfig({ testTimeout: 300_000 });
 
 const node = (file: string, ...words: string[]) => [process.execPath, join(import.meta.dirname, file), ...words];
 const forwarderTo = (port: string) => node('ownership/forward.mjs', '127.0.0.1', '{port}', '127.0.0.1', port);
+const redis = 'redis-server --bind 127.0.0.1 --port {port} --dir {data}';
 const AT_DB = '{db.host}:{db.port}';
 
 /** Each command inherits `{data}`, which proves nothing. */
@@ -46,12 +47,20 @@ describe('a store of others', withPostgres, () => {
     expect(await running).toMatchObject({ status: 0 });
   });
 
+  test('is judged by the reads of an operation, where it has a "url" and no consent', async () => {
+    const { url } = await foreignStore('postgres');
+    const { status, said } = await project(ordersWith('', { services: { db: { url } } })).run('races/order');
+
+    expect(status, said).toBe(0);
+  });
+
   test('gets no replay where the application uses it in place of the described one', async () => {
     const foreign = await foreignStore('postgres');
     const env = { DB: foreign.url, UNUSED: '{db}', CACHE_PORT: '{cache.port}' };
-    const { status, said } = await notes({ db: 'postgres', cache: 'redis' }, env).run();
+    const keys = { traffic: { ...traffic, run: traffic.run.map((word) => word.replace('/notes', '/more')) } };
+    const { status, said } = await notes({ db: 'postgres', cache: 'redis' }, env, keys).run();
 
-    expect([status, said]).toEqual([3, expect.stringContaining('db carried no byte')]);
+    expect([await foreign.notes.count(), status, said]).toEqual([1, 3, expect.stringContaining('db carried no byte')]);
   });
 
   test('gets no replay where its protocol shows only in the recording', async () => {
@@ -66,8 +75,6 @@ describe('a store of others', withPostgres, () => {
 });
 
 describe('a store of the run', withPostgres, () => {
-  const redis = 'redis-server --bind 127.0.0.1 --port {port} --dir {data}';
-
   test.each([
     ...storeNames.map((name) => [`the preset ${name}`, { db: name }, {}] as const),
     ['a command', { db: redis }, { DB: stores.redis.url(AT_DB) }],
@@ -88,6 +95,32 @@ describe('a store of the run', withPostgres, () => {
     const { endpoints, said } = await notes({ db: 'postgres', cache: redis }, { CACHE_PORT: '{cache.port}' }).run();
 
     expect([endpoints, said]).toEqual([{ 'POST /notes': 'unseen' }, expect.stringContaining('writes to cache')]);
+  });
+});
+
+describe('a written operation that also writes to a cache', withPostgres, () => {
+  const keys = { traffic: undefined, operations: { note: 'POST /more' } };
+  const run = (services: object, env = {}) =>
+    notes(services, { CACHE_PORT: '{cache.port}', ...env }, keys).run('races/note');
+
+  test('gets a warning where the described database is idle', async () => {
+    const { url } = await foreignStore('postgres');
+    const { details } = await run({ db: 'postgres', cache: 'redis' }, { DB: url, UNUSED: '{db}' });
+
+    expect(details).toMatchObject([{ warnings: [{ name: 'stores-used' }] }]);
+  });
+
+  test('is inconclusive where nothing shows its write to a database with a "url"', async () => {
+    const { url } = await foreignStore('postgres');
+    const { status, said } = await run({ db: { url }, cache: 'redis' });
+
+    expect([status, said]).toEqual([3, expect.stringContaining('writes to db, and no read shows that')]);
+  });
+
+  test('gets a verdict where the protocol of the cache shows late', async () => {
+    const { status, said } = await run({ db: 'postgres', cache: redis });
+
+    expect(status, said).toBe(0);
   });
 });
 

@@ -182,7 +182,7 @@ function startsTogether(application: Application): Definition {
 function experimentOf(
   application: Application,
   { checks, ...definition }: Definition,
-  ofCoverage = [writesSeen, callsReached],
+  ofCoverage = [storesUsed, writesSeen, callsReached],
 ): Experiment {
   const { name, question } = definition;
   const { services, hosting, invariant } = application;

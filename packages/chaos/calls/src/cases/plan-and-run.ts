@@ -1,6 +1,8 @@
 import { Masks } from '../effects/masks.ts';
 import { callsOf, type Harness, type Reference } from '../harness/harness.ts';
+import { IDLE_STORES_EVENT, idleStoresOf } from '../sight/idle-stores.ts';
 import { findLateWrites } from '../sight/late-writes.ts';
+import { trafficOf } from '../state/dependencies.ts';
 import { brief, keyOf, type Point } from '../trace/point.ts';
 import { IDLE_MS } from '../trace/recorder.ts';
 import { meets } from '../trace/timers.ts';
@@ -59,6 +61,9 @@ export async function planAndRun(
       cases.filter(({ call, fault }) => areBlind || !done.some((one) => one.call === call && one.fault === fault)),
     );
   } else if (lack !== undefined) throw lack;
+  // One operation need not call a database, so this only warns.
+  const idle = idleStoresOf(harness.application.services, await trafficOf(harness.run.cluster));
+  if (idle.hasNoDatabase) harness.record(IDLE_STORES_EVENT, idle);
   const [stray, ...others] = straysOf(harness, callsOf(plain));
   if (stray !== undefined)
     harness.leaveOut(

@@ -7,7 +7,7 @@ import { sqliteOf, watchFiles } from '../state/files.ts';
 import { hasData, keyOf } from '../trace/point.ts';
 import { observeCommits } from './commits.ts';
 import { observeTicks } from './ticks.ts';
-import { admitTurns } from './turns.ts';
+import { admitTurns, changesReads } from './turns.ts';
 import { unconsumedIn } from './unconsumed.ts';
 import { describeUnseen, UNSEEN_EVENT, type Unseen } from './unseen.ts';
 
@@ -77,12 +77,12 @@ async function unseenIn(harness: Harness, plain: Reference): Promise<readonly Un
   ];
   if (unseen.length > 0 || storesNothing) return unseen;
   const gaps = gapsOf(harness, plain);
-  if (gaps.length === 0 && hasChanges) return [];
-  const isShown = callsOf(plain).some(({ isDurable }) => isDurable) && (await showsInReads(harness, plain));
+  const gap = gaps.find(({ cause }) => cause !== 'unread') ?? gaps[0];
   // Without the consent to read a store, the reads of the operation stand for it.
-  const gap = gaps.find(({ cause }) => cause !== 'unread' || !isShown);
-  if (gap !== undefined) return [{ operation, ...gap }];
-  if (isShown) return [];
+  if (gap !== undefined)
+    return gap.cause === 'unread' && (await changesReads(harness, plain)) ? [] : [{ operation, ...gap }];
+  if (hasChanges || (callsOf(plain).some(({ isDurable }) => isDurable) && (await showsInReads(harness, plain))))
+    return [];
   return [{ operation, cause: 'no-change', files: files.slice(0, MOST_FILES) }];
 }
 

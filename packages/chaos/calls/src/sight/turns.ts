@@ -61,7 +61,7 @@ async function callsOfReads(harness: Harness, scenario: Scenario): Promise<reado
   return [...harness.recorder.trace];
 }
 
-async function changesReads(harness: Harness, plain: Reference): Promise<boolean> {
+export async function changesReads(harness: Harness, plain: Reference): Promise<boolean> {
   const none = await harness.reference(plain.scenario, [], 2);
   const readsOf = ({ samples }: Reference) => harness.linesOf(samples[0]!.facts).filter(isRead);
   return readsOf(plain).length > readsOf(none).length || !areEqual(readsOf(none), readsOf(plain));

@@ -2,7 +2,7 @@ import { describeForecast, sumOf } from '../forecast.ts';
 import type { Harness } from '../harness/harness.ts';
 import { matchesEndpoint } from '../recording/routes.ts';
 import { MOST_FAULTS, MOST_HOLDS } from './choice.ts';
-import type { Traffic } from './endpoints.ts';
+import type { Traffic, Write } from './endpoints.ts';
 import { meetingsIn } from './meetings.ts';
 import { obstacleIn, type Suite } from './plan.ts';
 import { withRecording } from './traffic.ts';
@@ -31,14 +31,7 @@ export const describeTraffic = (harness: Harness, suites: readonly Suite[]): Pro
       if (sample === undefined)
         return { name, cases: 0, ms: 0, text: `untested: ${explain(obstacleIn(endpoint)).why}` };
       const pairs = meetings.filter(([nearest]) => traffic.endpointOf(nearest!.first) === endpoint).length;
-      const holds =
-        sample.isAtomic && !sample.hasJobs
-          ? 0
-          : Math.min(MOST_HOLDS, Math.max(1, sample.touches.length + sample.commits));
-      const counts = {
-        races: Math.max(pairs, holds * (1 + pairs)),
-        calls: Math.min(MOST_FAULTS, Math.max(1, 3 * sample.commits + 2 * sample.writes.length)),
-      };
+      const counts = casesOf(sample, pairs);
       const cases = suites.reduce((sum, suite) => sum + counts[suite], 0);
       if (cases === 0)
         return { name, cases, ms: 0, text: 'no race, since it makes one atomic call; "calls" tests it with faults' };
@@ -63,6 +56,12 @@ export const describeTraffic = (harness: Harness, suites: readonly Suite[]): Pro
     ];
     return { lines, problem: sumOf(rows).cases === 0 ? whyNoCase(traffic) : undefined };
   });
+
+/** An estimate, which is 0 only where the suite has no case. */
+function casesOf({ isAtomic, hasJobs, touches, writes, commits }: Write, pairs: number): Record<Suite, number> {
+  const holds = isAtomic && !hasJobs ? 0 : Math.min(MOST_HOLDS, touches.length + commits || 1);
+  return { races: holds * (1 + pairs) || pairs, calls: Math.min(MOST_FAULTS, 3 * commits + 2 * writes.length || 1) };
+}
 
 const whyNoCase = ({ tape }: Traffic): string =>
   tape.every(({ response }) => typeof response !== 'string' && response.status >= 500)
