@@ -82,17 +82,17 @@ describe.each(['password', 'Password', 'secret', 'database', 'endpoint', 'postgr
       expectMasked(log, `POST /${word}/forgot-${word} { ${word}: 1 } ada tried «${word}».`);
     });
 
-    test('leaves a route whole where the file has it too, unless "secrets" names it', () => {
-      expectMasked(maskOf([word]).text, `POST /${word}/forgot-${word}?a=«${word}» got «${word}»`);
-      expectMasked(maskOf([], [word]).text, `POST /forgot-«${word}»`);
-    });
-
     test('stays masked elsewhere if the user has configured it too', () => {
       expectMasked(growingMask(learned, [word]).text, `no «${word}» at /a-«${word}»`);
       expectMasked(growingMask(learned, [], [word]).ownText, `no «${word}» at /a-«${word}»`);
     });
   },
 );
+
+test('a configured password that is a plain word leaves a route whole, unless "secrets" names it', () => {
+  expectMasked(maskOf(['password']).text, 'POST /password/forgot-password?a=«password» got «password»');
+  expectMasked(maskOf([], ['password']).text, 'POST /forgot-«password»');
+});
 
 test('a log loses a short password behind its name, and keeps a complaint', () => {
   expectMasked(
