@@ -322,9 +322,55 @@ const twins: Readonly<Record<RuleName, Twins>> = {
   ],
 };
 
+// Baseline files hold such ids since 0.4.0. A difference is a broken promise, and no reason to renew the values.
+const releasedIds: Readonly<Record<RuleName, readonly string[]>> = {
+  'both-accepted': ['serial-order-ff9a0b2c'],
+  'no-serial-order': ['serial-order-7f425b64'],
+  'both-won': ['serial-order-d20d0b39'],
+  'response-in-race': ['clean-responses-428dbb82'],
+  'minor-difference': ['exact-state-8808f5bc'],
+  'lost-files': ['all-or-nothing-6458fbdb'],
+  'stale-read': ['correct-reads-66d142a4'],
+  'vanishing-item': ['correct-reads-e3059e12'],
+  'error-in-race': ['clean-responses-ffd0501f'],
+  'late-job': ['across-systems-3d563ff4'],
+  'overlapping-jobs': ['serial-order-c4df6c88'],
+  'stuck-timer': ['serves-again-899ba91b'],
+  'paused-timer': ['across-systems-16aae025'],
+  'foreign-read': ['correct-reads-70dc0296'],
+  invariant: ['invariant-32533b7f'],
+  'wrong-read': ['correct-reads-4200b3c6'],
+  incomplete: ['all-or-nothing-884d1f6a'],
+  'lost-job': ['all-or-nothing-05fcfb1a'],
+  'half-done': ['all-or-nothing-950f1ef8'],
+  'half-done-across-systems': ['across-systems-abd867a1'],
+  'refused-but-done': ['all-or-nothing-0244478e'],
+  doubled: ['at-most-once-239ca512'],
+  'repeated-message': ['across-systems-32de6852'],
+  'stuck-retry': ['retry-completes-4c257b31'],
+  'blocked-retry': ['clean-responses-105fd892', 'clean-responses-ef1b7e49'],
+  'open-transaction': ['no-leaks-a5379997'],
+  'held-lock': ['no-leaks-559e597f'],
+  'endless-key': ['no-leaks-9c8f2a66'],
+  hang: ['serves-again-7d8f9991'],
+  'no-recovery': ['serves-again-e25f2cd0'],
+  crash: ['lives-8e9d926d'],
+  'misleading-response': ['clean-responses-d41a1851'],
+  unrepeated: ['same-outcome-e07f3bc7'],
+  'broken-start': ['start-resumes-df42c479'],
+  'racing-starts': ['starts-together-6cb7920f'],
+  'failed-first-use': ['serial-order-e50f63f3'],
+  'gave-up': ['keeps-trying-446e7451'],
+  'single-use-command': ['runs-twice-51812a52'],
+};
+
 describe.each(Object.entries(twins))('%s', (rule, [suite, program, alsoBroken = []]) => {
   test('is broken by its bug', async () => {
-    expect((await simulate(suite, program(true))).rules).toEqual([rule, ...alsoBroken].sort());
+    const { rules, findings } = await simulate(suite, program(true));
+    const ids = findings.filter(({ cause }) => cause.startsWith(`${rule}:`)).map(({ id }) => id);
+
+    expect(rules).toEqual([rule, ...alsoBroken].sort());
+    expect([...new Set(ids)].sort()).toEqual(releasedIds[rule as RuleName]);
   });
 
   test('holds for the twin, as every other rule does', async () => {
