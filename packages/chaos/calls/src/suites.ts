@@ -1,20 +1,17 @@
 import { CALL_TAP, type Cases, defaultStopConditions, type Experiment, FIRST_START, type Target } from '@qflow/core';
 import { type Application, appExperiment, applicationOf, type ItemOperation, items } from '@qflow/systems';
 import { callsReached, checkOf } from './cases/checks.ts';
-import type { CheckName } from './cases/rules.ts';
-import { runFaults } from './faults/faults.ts';
-import { Harness } from './harness/harness.ts';
-import { runRaces } from './races/races.ts';
+import { type CheckName, NEW_CASES } from './cases/rules.ts';
+import { instrumentsOf } from './harness/instruments.ts';
 import { isOfApplication } from './rewind/stores.ts';
 import { storesUsed } from './sight/idle-stores.ts';
 import { writesSeen } from './sight/unseen.ts';
-import { withFirstUse } from './start/first-use.ts';
-import { FIELDS_OF_ATTEMPT, runStart } from './start/start.ts';
-import { runStartsTogether } from './start/together.ts';
+import { testOperation } from './sources/operations/operations.ts';
+import { testStart } from './sources/start.ts';
+import { endpointsTested, wholeTraffic } from './sources/traffic/checks.ts';
+import { optionsFor, type TrafficSelection } from './sources/traffic/selection.ts';
+import { testTraffic } from './sources/traffic/traffic.ts';
 import { NO_PROXY } from './trace/unscheduled.ts';
-import { endpointsTested, wholeTraffic } from './traffic/checks.ts';
-import { optionsFor, type TrafficSelection } from './traffic/selection.ts';
-import { runTraffic } from './traffic/traffic.ts';
 
 type Definition = Pick<Experiment, 'name' | 'question' | 'expectation' | 'notPromised' | 'onlyByFullName'> & {
   readonly cases: Cases;
@@ -95,7 +92,7 @@ const races = (application: Application, operation: ItemOperation): Definition =
     description: `hold ${operation.name} after each call, and run another request`,
     needs: [...needs, 'processes.pause'],
     victims: Math.max(1, application.services.flatMap(({ role, nodes }) => (role === 'worker' ? nodes : [])).length),
-    run: async (run) => withFirstUse(new Harness(run, application), operation, 'races', runRaces),
+    run: async (run) => testOperation(instrumentsOf(run, application), operation.name, 'races'),
   },
 });
 
@@ -108,7 +105,7 @@ const faults = (application: Application, operation: ItemOperation): Definition 
     description: `cut each call of ${operation.name}, fail it, lose its response, and kill its caller`,
     needs,
     victims: 1,
-    run: async (run) => withFirstUse(new Harness(run, application), operation, 'calls', runFaults),
+    run: async (run) => testOperation(instrumentsOf(run, application), operation.name, 'calls'),
   },
 });
 
@@ -122,14 +119,14 @@ export function trafficExperiment(application: Application, selection: TrafficSe
     name: `${suites[0]}/traffic`,
     question: `Does each write endpoint stay right when ${suites.map((suite) => ofSuites[suite].when).join(', and when ')}?`,
     expectation: suites.map((suite) => ofSuites[suite].expectation).join(' '),
-    checks: ['lives', ...suites.flatMap((suite) => ofSuites[suite].checks), ...ofRequests],
+    checks: ['lives', ...suites.flatMap((suite) => ofSuites[suite].checks), ...ofRequests, NEW_CASES],
     cases: {
       description: `record ${source}; for each case, rewind the stores and replay a write`,
       needs: hasRaces ? [...needs, 'processes.pause'] : needs,
       victims: application.services.filter(isOfApplication).flatMap(({ nodes }) => nodes).length,
       rewinds: true,
       isPartial: isQuick || endsAtMs !== undefined,
-      run: async (run) => new Harness(run, application).use((harness) => runTraffic(harness, optionsFor(selection))),
+      run: async (run) => testTraffic(instrumentsOf(run, application), optionsFor(selection)),
     },
   };
   return {
@@ -137,13 +134,6 @@ export function trafficExperiment(application: Application, selection: TrafficSe
     name: `${suites.join('+')}/traffic${count > 1 ? `@${index + 1}-of-${count}` : ''}`,
   };
 }
-
-const ofStarts =
-  (application: Application, work: (harness: Harness) => Promise<void>): Cases['run'] =>
-  async (run) => {
-    const harness = new Harness(run, application, { unsteadyFields: FIELDS_OF_ATTEMPT });
-    await harness.use(work, harness.learnt.isSilent());
-  };
 
 function start(application: Application): Definition {
   const external = application.services.find((service) => service.external);
@@ -157,7 +147,7 @@ function start(application: Application): Definition {
       description: 'kill the first start after each durable call, and start again',
       needs: [...needs, FIRST_START],
       victims: application.services.flatMap(({ nodes }) => nodes).length,
-      run: ofStarts(application, runStart),
+      run: async (run) => testStart(instrumentsOf(run, application), 'calls'),
     },
   };
 }
@@ -174,7 +164,7 @@ function startsTogether(application: Application): Definition {
     cases: {
       ...alone.cases,
       description: 'hold the first start after each call, and start another instance',
-      run: ofStarts(application, runStartsTogether),
+      run: async (run) => testStart(instrumentsOf(run, application), 'races'),
     },
   };
 }

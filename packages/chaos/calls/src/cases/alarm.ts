@@ -20,7 +20,7 @@ export type Sender = 'A' | 'B' | 'request' | 'read' | 'retry' | 'plain';
 type HalfDone = Compared & { left: readonly Line[]; isLeftToJob: boolean };
 type FailedStart = Compared & { error?: string | undefined; exchange?: string | undefined };
 
-/** The evidence of each rule. A status of 0 is a broken connection. */
+/** The evidence of each rule. A status is only quoted, and 0 is a broken connection. */
 interface Evidence {
   'both-accepted': Compared & { loser: 'A' | 'B'; isOtherAccepted: boolean; expected: number; status: number };
   'both-won': Compared;
@@ -56,7 +56,7 @@ interface Evidence {
   'single-use-command': FailedStart;
   'late-job': Compared;
   'minor-difference': Compared & { excuse: Excuse };
-  'error-in-race': { sender: Sender; status: number };
+  'error-in-race': { sender: Sender; status: number; isOnPurpose: boolean };
   'response-in-race': Compared;
   'misleading-response': { sender: Sender; status: number; content?: 'other' | undefined };
   'gave-up': { failure: Alarm };

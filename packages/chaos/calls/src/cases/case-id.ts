@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { Point } from '../trace/point.ts';
-import type { Case } from './case.ts';
+import type { CaseSpec } from './case.ts';
 
 // Users have stored the names and ids of cases. So no text of this file may change, however calls are displayed.
 
@@ -22,7 +22,7 @@ export const isCaseOf = (endpoint: string, idOrName: string): boolean =>
   idOrName.startsWith(`${digestOf(endpoint)}-`) || idOrName.startsWith(`${endpoint}, `);
 
 /** The id, the name and the row of each case of one experiment. */
-export function identitiesOf(cases: readonly Pick<Case, 'call' | 'fault'>[], endpoint?: string) {
+export function identitiesOf(cases: readonly Pick<CaseSpec, 'call' | 'fault'>[], endpoint?: string) {
   const counts = new Map<string, number>();
   return cases.map(({ fault, call: given }) => {
     // Two long statements may begin alike.

@@ -16,33 +16,67 @@ export interface Attempt {
 
 /** A request of a case, as its findings need it. */
 export interface CaseRequest {
-  /** Of its operation, whatever its key and value are. It is part of the ids of findings. */
+  /** Of its entry, whatever its key and value are. It is part of the ids of findings. */
   readonly name: string;
+  /** Its name is that of no write endpoint, as with a read or a timer. */
+  readonly isNoEndpoint?: boolean;
   /** Without a fault. */
   readonly calls: readonly Point[];
   /** Sends it alone, with an error at this call. `watched` gets the function that does so, and runs it. */
-  failAt(call: Point, watched: (send: () => Promise<boolean>) => Promise<void>): Promise<void>;
+  failAt?(call: Point, watched: (send: () => Promise<boolean>) => Promise<void>): Promise<void>;
 }
 
-export interface Case {
-  /** Its row and column in the table of coverage, which together are its name. */
-  readonly call: string;
-  readonly fault: string;
-  readonly point?: Point;
-  /** It holds the implicit commit of that call, and not its response. */
-  readonly isBeforeCommit?: boolean;
-  /** One for each lane of a race, and otherwise one for both lanes. Absent: the case is the same for every operation. */
-  readonly requests?: readonly CaseRequest[];
-  /** Of a race: the calls of each request when it runs after the other. */
-  readonly callsAsSecond?: readonly (readonly Point[])[];
+export const NOTHING: Attempt = { event: '', alarms: [], lanes: [], steps: [] };
+
+/** Of the cases with one `of`, only so many run: those with the lowest ranks. `--all-cases` runs the others. */
+export interface Quota {
+  readonly of: string;
+  readonly most: number;
+  /** The result lists the others, with this reason. */
+  readonly why?: string;
+  /** The cases of all entries share it. */
+  readonly isForRun?: true;
+}
+
+export interface Priority {
   /** Lower ranks find more bugs, and run first. */
   readonly rank: number;
   /** Another case stands for it. */
   readonly isEquivalent?: boolean;
+  readonly quota?: Quota;
+}
+
+/** A case as plain JSON. Its kind may add fields. */
+export interface CaseSpec extends Priority {
+  /** Its row and column in the table of coverage, which together are its name. */
+  readonly call: string;
+  readonly fault: string;
+  readonly point?: Point;
+  /** Its priority under a brief budget, where that differs. */
+  readonly whenBrief?: Partial<Priority>;
+  /** It runs where its entry would otherwise have no case. */
+  readonly isFallback?: boolean;
+  /** The number of its faults in a row. */
+  readonly times?: number;
+}
+
+/** @param rank null: another case stands for it */
+export const priorityOf = (rank: number | null, quota?: Quota): Priority => ({
+  rank: rank ?? Number.MAX_VALUE,
+  isEquivalent: rank === null,
+  ...(quota && { quota }),
+});
+
+/** The means to run one spec. */
+export interface Case {
+  /** One for each lane of a race, and otherwise one for both lanes. Absent: the case is the same for every entry. */
+  readonly requests?: readonly CaseRequest[];
+  /** Of a race: the calls of each request when it runs after the other. */
+  readonly callsAsSecond?: readonly (readonly Point[])[];
   /** Null: its call was not made. */
   attempt(): Promise<Attempt | null>;
   /** Takes more fault-free samples, before a failure is believed. */
-  relearn(): Promise<void>;
+  relearn?(): Promise<unknown>;
   /** Takes one more after the failure has repeated, since a value that follows the clock may have moved on. */
-  readonly recheck?: () => Promise<void>;
+  recheck?(): Promise<void>;
 }

@@ -3,6 +3,9 @@ import type { RuleName } from './alarm.ts';
 
 type Check = Pick<Checker, 'meaning' | 'category' | 'onlyWarns'>;
 
+/** Has all findings of the kinds that are new to their source. */
+export const NEW_CASES = 'new-cases';
+
 /** The checks of `races` and `calls`, by the names that `accept` takes. */
 export const checks = {
   lives: { category: 'recovery', meaning: 'No process of the application exits by itself.' },
@@ -58,6 +61,11 @@ export const checks = {
     category: 'recovery',
     onlyWarns: true,
     meaning: 'A command of "before" that has finished can run again.',
+  },
+  [NEW_CASES]: {
+    category: 'recovery',
+    onlyWarns: true,
+    meaning: 'Recorded traffic also survives series of faults, broken connections, faults in reads, and first uses.',
   },
   'same-outcome': {
     category: 'safety',

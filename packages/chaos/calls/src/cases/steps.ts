@@ -1,6 +1,6 @@
 import type { CaseStep } from '@qflow/core';
 import { traitsOf } from '@qflow/protocols';
-import type { Reply } from '@qflow/systems';
+import type { Reply } from '../harness/entry.ts';
 import type { Words } from '../harness/words.ts';
 import { brief, type Point } from '../trace/point.ts';
 
@@ -13,22 +13,22 @@ export type Step = CaseStep & { readonly call?: Point; readonly isTelling?: bool
 const SHORT_RUN = 6;
 const MOST_SHOWN = 12;
 
-export const requestStep = (lane: Lane, { outcome }: Reply, words: Words): CaseStep => ({
+export const requestStep = (lane: Lane, { request }: Reply, words: Words): CaseStep => ({
   lane,
   kind: 'request',
-  text: words.labelled(String(outcome.exchange?.request)),
+  text: words.labelled(request),
 });
 
-export const responseStep = (lane: Lane, { outcome }: Reply, words: Words): CaseStep => ({
+export const responseStep = (lane: Lane, { response }: Reply, words: Words): CaseStep => ({
   lane,
   kind: 'response',
-  text: words.labelled(String(outcome.exchange?.response)),
+  text: words.labelled(response),
 });
 
 export const callSteps = (
   calls: readonly Point[],
   laneOf: (call: Point) => Lane,
-  tells: (call: Point) => boolean,
+  tells = (_: Point) => false,
 ): readonly Step[] =>
   calls.map((call) => ({
     lane: laneOf(call),

@@ -1,22 +1,21 @@
 import { runInvariant } from '@qflow/systems';
 import { storedIn } from '../effects/compare.ts';
-import { recordedIn } from '../harness/execution.ts';
-import { callsOf, type Harness, type Reference } from '../harness/harness.ts';
-import { exchangeOf, NotServed } from '../harness/requester.ts';
+import { exchangeOf, NotServed } from '../harness/entry.ts';
+import { callsOf, type Reference, type Sampling } from '../harness/sampler.ts';
 import { meets } from '../trace/timers.ts';
+import { WAITS } from '../trace/waits.ts';
 import { type Alarm, causeOf, compared } from './alarm.ts';
+import type { Budget } from './budget.ts';
 import type { Attempt, Case } from './case.ts';
 import { Leaks } from './leaks.ts';
 import { rules } from './rules.ts';
 
-/** Without workers, pollers and caches nothing repairs a wrong state, and this time only covers a late commit. */
-const SHORT_WAIT_MS = 300;
-const LONGEST_PAUSE_MS = 500;
+type Given = Sampling & { readonly budget: Budget };
 
 /** Gives the application time to put things right, and applies the rules that hold after every case. */
 export class Verifier {
-  readonly #harness: Harness;
-  readonly plain: Reference;
+  readonly #context: Given;
+  readonly #plain: Reference;
   readonly #leaks: Leaks;
   /** Causes that have had all of `promises.within` once. */
   readonly #waitedOut = new Set<string>();
@@ -25,19 +24,19 @@ export class Verifier {
   #invariantBreaches = 0;
 
   /** @param plain has just run, so the transactions and locks that are open now are the application's habit */
-  static async after(harness: Harness, plain: Reference): Promise<Verifier> {
-    return new Verifier(harness, plain, await Leaks.besideThePresent(harness));
+  static async after(context: Given, plain: Reference): Promise<Verifier> {
+    return new Verifier(context, plain, await Leaks.besideThePresent(context));
   }
 
-  private constructor(harness: Harness, plain: Reference, leaks: Leaks) {
-    this.#harness = harness;
-    this.plain = plain;
+  private constructor(context: Given, plain: Reference, leaks: Leaks) {
+    this.#context = context;
+    this.#plain = plain;
     this.#leaks = leaks;
   }
 
   /** Whether a half-done request has had all of `promises.within`, in an application that does nothing by itself. */
   get hasWaitedInVain(): boolean {
-    return this.#hasLeftHalfDone && this.#slowestRepairMs < SHORT_WAIT_MS && this.#harness.isSilent;
+    return this.#hasLeftHalfDone && this.#slowestRepairMs < WAITS.repair.leastMs && this.#context.requester.isSilent;
   }
 
   hasWaitedFor(alarm: Alarm): boolean {
@@ -49,26 +48,30 @@ export class Verifier {
    * @param isBrief a half-done request gets no more time than a known cause. The caller must not fail the case on it
    */
   async untilRight(look: () => Promise<readonly Alarm[]>, isBrief = false): Promise<readonly Alarm[]> {
-    const { recorder, processes } = this.#harness;
+    const { recorder, processes } = this.#context;
     await processes.revive();
     const beganMs = recorder.nowMs;
     const isCutShort = ({ rule }: Alarm): boolean => isBrief && rule === 'half-done';
-    for (let pauseMs = 20; ; pauseMs = Math.min(2 * pauseMs, LONGEST_PAUSE_MS)) {
+    for (
+      let pauseMs: number = WAITS.repair.firstPauseMs;
+      ;
+      pauseMs = Math.min(2 * pauseMs, WAITS.repair.longestPauseMs)
+    ) {
       const waitedMs = recorder.nowMs - beganMs;
       const alarms = await look();
       if (alarms.length === 0) this.#slowestRepairMs = Math.max(this.#slowestRepairMs, waitedMs);
       const limitMs = Math.max(0, ...alarms.map((alarm) => this.#limitMs(alarm, isCutShort(alarm))));
       if (waitedMs >= limitMs) {
         for (const alarm of alarms) if (!isCutShort(alarm)) this.#waitedOut.add(causeOf(alarm));
-        this.#hasLeftHalfDone ||= limitMs > SHORT_WAIT_MS && alarms.some(({ rule }) => rule === 'half-done');
+        this.#hasLeftHalfDone ||= limitMs > WAITS.repair.leastMs && alarms.some(({ rule }) => rule === 'half-done');
         return alarms;
       }
       recorder.tellWait(
         'the application to put a wrong state right (promises.within)',
         waitedMs,
-        this.#harness.requester.withinMs,
+        this.#context.requester.withinMs,
       );
-      await recorder.until(() => false, Math.min(pauseMs, beganMs + limitMs - recorder.nowMs + 1));
+      await recorder.listen('repair', Math.min(pauseMs, beganMs + limitMs - recorder.nowMs + 1));
       await processes.revive();
     }
   }
@@ -78,7 +81,7 @@ export class Verifier {
    * @param mayBreakService a plain request has to work after it, also where nothing else went wrong
    */
   checked(attempt: Case['attempt'], mayBreakService: boolean): Case['attempt'] {
-    const { recorder, requester, deferral } = this.#harness;
+    const { recorder, requester, deferral } = this.#context;
     return async () => {
       // The leak of a reference is not the doing of this case.
       if ((await this.#leaks.find()).length > 0) await this.#restart();
@@ -94,27 +97,15 @@ export class Verifier {
     };
   }
 
-  /** A case for the requests that the references have sent, since a bug that needs no fault would otherwise become the norm. */
-  get casesOfReferences(): readonly Case[] {
-    if (this.#harness.application.invariant === undefined) return [];
-    const attempt = async (): Promise<Attempt> => ({
-      event: 'requests ran one after the other, without a fault',
-      alarms: await this.#invariant(),
-      lanes: [],
-      steps: [],
-    });
-    return [{ call: 'requests in turn', fault: 'none', rank: -1, attempt, relearn: async () => undefined }];
-  }
-
   async #aftermath(attempt: Attempt, mayBreakService: boolean): Promise<readonly Alarm[]> {
-    const { processes } = this.#harness;
+    const { processes } = this.#context;
     const leaks = await this.#leaks.find();
     // A leak explains a later hang.
     const alarms =
       leaks.length > 0
         ? [...attempt.alarms.filter(({ rule }) => rules[rule].check !== 'serves-again'), ...leaks]
         : [...attempt.alarms];
-    const subject = this.#harness.requester.foreignReads.find();
+    const subject = this.#context.requester.foreignReads.find();
     // It explains every other difference of the reads.
     if (subject !== undefined)
       alarms.splice(
@@ -124,7 +115,7 @@ export class Verifier {
         ...alarms.filter(({ rule }) => rules[rule].check !== 'correct-reads'),
       );
     const needsRestart = (): boolean => alarms.some(({ rule }) => rules[rule].needsRestart);
-    const breach = await this.#invariant();
+    const breach = await this.invariant();
     if (!needsRestart() && (mayBreakService || alarms.length > 0)) alarms.push(...(await this.#plainRequest()));
     for (const { event, how } of (await processes.newExits()).slice(0, 1))
       alarms.unshift({ rule: 'crash', subject: event.node, exit: event, how });
@@ -136,19 +127,18 @@ export class Verifier {
 
   /** A request on a fresh item has to be acknowledged, and to change every table that it changes otherwise. */
   #plainRequest(): Promise<readonly Alarm[]> {
-    const harness = this.#harness;
-    const { scenario, samples } = this.plain;
+    const { sampler } = this.#context;
     const subject = 'a plain request';
     return this.untilRight(async () => {
       try {
-        const execution = await harness.begin(scenario);
+        const execution = await sampler.begin(this.#plain.scenario);
         const reply = await execution.send(0);
-        if (reply.kind !== 'accepted') throw new NotServed(reply);
+        if (reply.outcome !== 'accepted') throw new NotServed(reply);
         await execution.rest();
-        const whole = harness.linesOf(samples[0]!.facts);
-        const mismatch = harness
+        const whole = sampler.effectOf(this.#plain);
+        const mismatch = sampler
           .graderFor({ after: 'fault', outcomes: [whole] })
-          .grade(whole, harness.linesOf(await execution.observeStores()));
+          .grade(whole, sampler.linesOf(await execution.observeStores()));
         if (storedIn(mismatch.missing).length === 0) return [];
         return [{ rule: 'no-recovery', ...compared(mismatch), subject, sender: 'plain' }];
       } catch (thrown) {
@@ -159,8 +149,8 @@ export class Verifier {
   }
 
   /** Where the data of a breach stays, the command says nothing about the cases after the one that has repeated it. */
-  async #invariant(): Promise<readonly Alarm[]> {
-    const { application, run } = this.#harness;
+  async invariant(): Promise<readonly Alarm[]> {
+    const { application, run } = this.#context;
     if (application.invariant === undefined || this.#invariantBreaches > 1) return [];
     const alarms = await this.untilRight(async () => {
       const { code, summary } = await runInvariant(application, run.cluster);
@@ -173,39 +163,39 @@ export class Verifier {
 
   /** A lock in a store outlasts a restart. */
   async #restart(): Promise<void> {
-    await this.#harness.processes.restartAll();
+    await this.#context.processes.restartAll();
     if ((await this.#plainRequest()).length > 0) await this.startAnew();
   }
 
   async startAnew(): Promise<void> {
-    // The next rewind gives a recorded request its data anew.
-    if (this.#harness.run.cluster.firstStart === undefined || recordedIn(this.plain.scenario) !== undefined) return;
+    const { renew } = this.#plain.scenario.origin;
+    if (renew === undefined) return;
     this.#invariantBreaches = 0;
-    await this.#harness.startAnew();
+    await renew();
     await this.#plainRequest();
   }
 
   #limitMs(alarm: Alarm, isBrief: boolean): number {
-    const { requester, recorder, application } = this.#harness;
+    const { requester, recorder, application, budget } = this.#context;
     const { hasBackground, withinMs } = requester;
     if (alarm.rule === 'minor-difference' || alarm.rule === 'response-in-race' || alarm.rule === 'both-won') return 0;
-    // A recording has many findings. Where no worker takes a request up, only a pool or a cache heals by itself.
+    // Where no worker takes a request up, only a pool or a cache heals by itself.
     const isFinal =
-      recordedIn(this.plain.scenario) !== undefined &&
-      !recorder.background.mayLeaveWork(callsOf(this.plain)) &&
+      !budget.awaitsRepairs &&
+      !recorder.background.mayLeaveWork(callsOf(this.#plain)) &&
       !['no-recovery', 'stale-read'].includes(alarm.rule);
-    if (isFinal && application.requests.promises?.within === undefined) return SHORT_WAIT_MS;
-    const polls = recorder.timers.flatMap(({ calls }) => calls).filter((poll) => meets(poll, callsOf(this.plain)));
+    if (isFinal && application.requests.promises?.within === undefined) return WAITS.repair.leastMs;
+    const polls = recorder.timers.flatMap(({ calls }) => calls).filter((poll) => meets(poll, callsOf(this.#plain)));
     if (isBrief || this.hasWaitedFor(alarm))
       return Math.min(
         withinMs,
         Math.max(
           2 * this.#slowestRepairMs,
           2 * recorder.background.periodMs(polls),
-          rules[alarm.rule].mayHeal ? SHORT_WAIT_MS : 0,
+          rules[alarm.rule].mayHeal ? WAITS.repair.leastMs : 0,
         ),
       );
     const mayHeal = hasBackground || rules[alarm.rule].mayHeal || application.requests.promises?.within !== undefined;
-    return mayHeal ? withinMs : SHORT_WAIT_MS;
+    return mayHeal ? withinMs : WAITS.repair.leastMs;
   }
 }

@@ -20,7 +20,6 @@ const LONGEST_VALUE = 60;
 export const isRead = ({ fact }: Line): boolean => fact.kind === 'read';
 export const storedIn = (lines: readonly Line[]): readonly Line[] => lines.filter((line) => !isRead(line));
 export const linesIn = ({ missing, extra }: Mismatch): readonly Line[] => [...missing, ...extra];
-export const statusOf = ({ fact }: Line): number => Number(fact.fields.get(STATUS)?.[0]);
 
 /** The lines of `one` that `other` lacks, counting repeats. */
 function minus(one: readonly Line[], other: readonly Line[]): readonly Line[] {

@@ -1,10 +1,10 @@
 import type { CallProtocol } from '@qflow/core';
 import { traitsOf } from '@qflow/protocols';
 import { KEYLESS, type RowTraits } from '@qflow/protocols/readers';
-import type { Reply } from '@qflow/systems';
 import type { Change, ForeignKey } from '../state/stores.ts';
 import { type Fields, fieldsOf, isEarlier, labelsIn, type Names, withLabels } from './fields.ts';
 import { idToken, stepOfTime, uuidsIn, withoutTimes } from './generated.ts';
+import type { Status } from './status.ts';
 
 /** One part of the effect of a run: a row that it left, or a response. */
 export interface Fact extends RowTraits {
@@ -23,10 +23,13 @@ export interface Fact extends RowTraits {
   readonly before?: Fields;
   /** Of a read: the tables and keys that it has queried. */
   readonly touches?: readonly string[];
+  readonly status?: Status;
 }
 
 export const STEP = '±';
 export const STATUS = 'HTTP status';
+/** The field that holds the count of the promise `once`. */
+export const ONCE = 'entries of "once"';
 
 /** Sequences have gaps after a rollback, so the step of an id says nothing. */
 const isId = (path: string): boolean => /(^|[._])id$|Id$/.test(path);
@@ -150,9 +153,9 @@ export function sharedFactsOf(facts: readonly Fact[]): readonly Fact[] {
 }
 
 /** Error pages vary, so only a success has a body. */
-export function factOfRead(subject: string, { status, body }: Pick<Reply, 'status' | 'body'>, names: Names): Fact {
-  const content = status >= 200 && status < 300 ? fieldsOf(body, names) : [];
-  return { kind: 'read', subject, owner: '', fields: new Map([[STATUS, [String(status)]], ...content]) };
+export function factOfRead(subject: string, { meaning, code, body }: Status & { body: unknown }, names: Names): Fact {
+  const fields = new Map([[STATUS, [String(code)]], ...(meaning === 'ok' ? fieldsOf(body, names) : [])]);
+  return { kind: 'read', subject, owner: '', status: { meaning, code }, fields };
 }
 
 export function groupsOf<Item>(items: readonly Item[], keyOf: (item: Item) => string): readonly Item[][] {

@@ -2,14 +2,12 @@ import { traitsOf } from '@qflow/protocols';
 import { isSameTable } from '../trace/point.ts';
 import {
   compare,
-  isRead,
   type LinePair,
   linesIn,
   type Mismatch,
   mismatchOf,
   pairsIn,
   pathsThatDiffer,
-  statusOf,
   storedIn,
 } from './compare.ts';
 import { type Fact, STEP } from './facts.ts';
@@ -58,9 +56,7 @@ const shareTable = (one: Fact, other: Fact): boolean =>
 
 /** Whether a successful read among these lines has queried the table of a fact. */
 export const isQueried = ({ subject }: Fact, lines: readonly Line[]): boolean =>
-  lines.some(
-    (line) => isRead(line) && statusOf(line) < 300 && line.fact.touches?.some((table) => isSameTable(table, subject)),
-  );
+  lines.some(({ fact }) => fact.status?.meaning === 'ok' && fact.touches?.some((table) => isSameTable(table, subject)));
 
 /** Compares everything, and grades each difference by its consequence. A difference without an excuse fails. */
 export class Grader {

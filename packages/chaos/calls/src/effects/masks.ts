@@ -61,8 +61,7 @@ export class Masks {
   readonly #unsteady = new Map<string, Fact>();
 
   /** @param ignored the description's `ignore` */
-  constructor(ignored: readonly string[] = [], unsteadyFields?: RegExp) {
-    this.#unsteadyFields = unsteadyFields;
+  constructor(ignored: readonly string[] = []) {
     this.#ignored = ignored;
   }
 

@@ -1,8 +1,6 @@
 import { traitsOf } from '@qflow/protocols';
-import type { Instruments } from '../harness/execution.ts';
-
-/** A broker delivers a waiting message to a new consumer within this time. */
-const DELIVERED_MS = 100;
+import type { Instruments } from '../harness/instruments.ts';
+import { WAITS } from '../trace/waits.ts';
 
 /**
  * Notes the consumers that acknowledge their messages. The function that it returns waits until they are back after a fault, and
@@ -19,10 +17,11 @@ export function watchConsumers({ recorder, requester, processes }: Instruments):
     await processes.revive();
     const areBack = before.every(({ shape }) => consumers().some((one) => one.shape === shape));
     if (!areBack || (recorder.reading.unacknowledged ?? 0) > unacknowledged) awayAtMs = recorder.nowMs;
-    return recorder.nowMs - awayAtMs >= DELIVERED_MS;
+    return recorder.nowMs - awayAtMs >= WAITS.consumer.ms;
   }
   return async () => {
     awayAtMs = recorder.nowMs;
-    if (before.length > 0) await recorder.until(areDone, requester.withinMs, 'the consumers to come back, and to ack');
+    if (before.length > 0)
+      await recorder.until('consumer', areDone, requester.withinMs, 'the consumers to come back, and to ack');
   };
 }

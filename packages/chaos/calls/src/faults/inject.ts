@@ -1,20 +1,12 @@
 import type { CaseStep, Trap } from '@qflow/core';
-import type { Reply } from '@qflow/systems';
 import { callSteps, requestStep, responseStep } from '../cases/steps.ts';
-import type { Harness } from '../harness/harness.ts';
+import type { Reply } from '../harness/entry.ts';
+import type { Instruments } from '../harness/instruments.ts';
 import { sendIntoTrap } from '../harness/trapped.ts';
 import type { Words } from '../harness/words.ts';
-import { brief, type Point } from '../trace/point.ts';
+import { brief, isSame, type Point } from '../trace/point.ts';
+import { WAITS } from '../trace/waits.ts';
 import { type CallFault, isKill } from './plan.ts';
-
-/** A slow caller waits until the jobs have been silent for so long. */
-const SLOW_MS = 300;
-/** A caller that is not really killed is cut off until it has responded, and at most so long. */
-const DISCONNECTED_MS = 500;
-/** An outage ends after this time where the client queues its calls, or tries for ever. */
-const OUTAGE_MS = 800;
-/** An ack that its caller has written has reached the broker by then. */
-const SENT_MS = 100;
 
 const actions: Partial<Record<CallFault, Trap['action']>> = {
   cut: 'cut',
@@ -25,29 +17,29 @@ const actions: Partial<Record<CallFault, Trap['action']>> = {
 
 /** Sends a request, with a fault at one of its calls. Null: the call was not made. */
 export async function inject(
-  harness: Harness,
+  context: Instruments,
   point: Point,
   fault: CallFault,
   send: () => Promise<Reply>,
 ): Promise<Reply | null> {
-  const { recorder, processes, application, run } = harness;
+  const { recorder, processes, application, requester, waits } = context;
   const { tap } = recorder;
-  const { request, isTrapped } = await sendIntoTrap(harness, point, actions[fault] ?? 'hold', send);
+  const { request, isTrapped } = await sendIntoTrap(context, point, actions[fault] ?? 'hold', send);
   if (!isTrapped) return null;
   const { from, to } = recorder.trapped!;
-  if (fault === 'slow') await recorder.rest(SLOW_MS + harness.requester.longestQuietMs);
-  if (fault === 'killed before') await recorder.until(() => false, SENT_MS);
+  if (fault === 'slow') await recorder.rest(WAITS.fault.slowMs + requester.longestQuietMs, 'fault');
+  if (fault === 'killed before') await recorder.listen('fault', WAITS.fault.sentMs);
   if (fault === 'outage') {
     await tap.disconnect([from], { to: recorder.serviceOf(to).nodes, sparesIdle: true });
     await tap.release('lose');
-    await Promise.race([run.cluster.clock.sleep(OUTAGE_MS), request]);
+    await waits.sleep('fault', WAITS.fault.outageMs, request);
     await tap.disconnect([]);
   } else if (!isKill(fault)) {
     await tap.release(fault === 'lost' ? 'lose' : 'deliver');
   } else if (application.requests.restarts === false) {
     await tap.disconnect([from]);
     await tap.release('lose');
-    await Promise.race([run.cluster.clock.sleep(DISCONNECTED_MS), ...(point.isOfJob ? [] : [request])]);
+    await waits.sleep('fault', WAITS.fault.disconnectedMs, point.isOfJob ? undefined : request);
     await tap.disconnect([]);
   } else {
     await processes.kill(from, () => Promise.all([tap.release('lose'), ...(point.isOfJob ? [] : [request])]));
@@ -58,11 +50,16 @@ export async function inject(
 }
 
 /** @param calls those of the request without a fault */
-export function describeFault({ application }: Harness, point: Point, fault: CallFault, calls: readonly Point[] = []) {
+export function describeFault(
+  { application }: Instruments,
+  point: Point,
+  fault: CallFault,
+  calls: readonly Point[] = [],
+) {
   const { caller, dependency } = point;
   const call = `"${brief(point)}"`;
   const next = calls
-    .slice(calls.indexOf(point) + 1 || calls.length)
+    .slice(calls.findIndex((one) => isSame(one, point)) + 1 || calls.length)
     .find((one) => one.caller === caller && one.isDurable);
   const between = `after ${call}${next === undefined ? '' : `, before "${brief(next)}"`}`;
   const death = application.requests.restarts === false ? 'lost all its connections' : 'died';
@@ -78,7 +75,7 @@ export function describeFault({ application }: Harness, point: Point, fault: Cal
 }
 
 /** The present trace, with the request in one lane and its jobs in the other. */
-export function stepsOfRequest({ recorder }: Harness, reply: Reply, words: Words, mark = ''): readonly CaseStep[] {
+export function stepsOfRequest({ recorder }: Instruments, reply: Reply, words: Words, mark = ''): readonly CaseStep[] {
   const { trace, trapped } = recorder;
   const laneOf = ({ isOfJob }: Point) => (isOfJob ? 1 : 0);
   const faultAt = trapped === undefined ? 0 : trace.indexOf(trapped) + 1;

@@ -1,12 +1,11 @@
 import { traitsOf } from '@qflow/protocols';
 import { type Alarm, compared, minorAlarm, minorIn } from '../cases/alarm.ts';
-import { isRead, linesIn, type Mismatch, pairsIn, pathsThatDiffer, statusOf, storedIn } from '../effects/compare.ts';
-import { STEP } from '../effects/facts.ts';
+import { isRead, linesIn, type Mismatch, pairsIn, pathsThatDiffer, storedIn } from '../effects/compare.ts';
+import { ONCE, STEP } from '../effects/facts.ts';
 import { type Grader, isQueried } from '../effects/grader.ts';
 import type { Line } from '../effects/masks.ts';
 import { isWrittenBy } from '../effects/roles.ts';
-import { ONCE } from '../harness/execution.ts';
-import { isServerError } from '../harness/requester.ts';
+import { isError } from '../effects/status.ts';
 import { isSame, type Point } from '../trace/point.ts';
 import { isTurn } from '../trace/unscheduled.ts';
 
@@ -149,12 +148,10 @@ const isLeftToJob = (missing: readonly Line[], { calls }: Expected): boolean =>
   missing.length > 0 && missing.every(({ fact }) => calls.some((call) => call.isOfJob && isWrittenBy(fact, call)));
 
 function judgeService({ extra }: Mismatch, { none }: Expected): readonly Alarm[] {
-  const broken = extra.find(
-    (line) => isRead(line) && isServerError({ status: statusOf(line) }) && !none.some(({ text }) => text === line.text),
-  );
+  const broken = extra.find((line) => isError(line.fact.status) && !none.some(({ text }) => text === line.text));
   return broken === undefined
     ? []
-    : [{ rule: 'no-recovery', subject: 'the read', sender: 'read', status: statusOf(broken) }];
+    : [{ rule: 'no-recovery', subject: 'the read', sender: 'read', status: broken.fact.status!.code }];
 }
 
 /** One row more, a counter that has moved further, or a greater count of `once`. */
@@ -179,7 +176,7 @@ export function isRenumbered(mismatch: Mismatch): boolean {
   const shapeOf = ({ text }: Line): string => text.replace(/\d+/g, '#');
   const isAlike = (expected: Line, found: Line): boolean =>
     shapeOf(expected) === shapeOf(found) &&
-    (isRead(found) ? statusOf(found) === statusOf(expected) : found.fact.kind === 'added');
+    (isRead(found) ? found.fact.status?.code === expected.fact.status?.code : found.fact.kind === 'added');
   return (
     storedIn(mismatch.extra).length > 0 &&
     pairsIn(mismatch).every(([expected, found]) => expected && found && isAlike(expected, found))

@@ -8,6 +8,9 @@ import { isTurn } from '../trace/unscheduled.ts';
  */
 export type CallFault = 'error' | 'cut' | 'lost' | 'killed' | 'slow' | 'killed before' | 'outage';
 
+/** The number of faults in a row: more than the connections of the usual pools, which have up to 20. */
+export const SERIES = 21;
+
 export const isKill = (fault: string): boolean => fault === 'killed' || fault === 'killed before';
 
 export interface PlannedFault {
@@ -78,19 +81,3 @@ const mayFollowOneWay = (point: Point, calls: readonly Point[]): boolean =>
   !point.isPoll &&
   !point.isOneWay &&
   calls.some((call) => call.isOneWay && call.caller === point.caller && call.isOfJob === point.isOfJob);
-
-/** The calls that fail many times in a row: the first call, the first write and the first durable call to each service. */
-export function pointsOfSeries(calls: readonly Point[]): ReadonlySet<Point> {
-  const own = calls.filter((call) => !call.isOfJob && hasData(call));
-  const firstTo = ({ dependency }: Point, isWanted: (call: Point) => boolean) =>
-    own.find((call) => call.dependency === dependency && isWanted(call)) ?? [];
-  return new Set(
-    own
-      .flatMap((call) => [
-        firstTo(call, () => true),
-        firstTo(call, ({ kind }) => kind === 'write'),
-        firstTo(call, ({ isDurable }) => isDurable),
-      ])
-      .flat(),
-  );
-}

@@ -1,24 +1,23 @@
 import type { CaseStep } from '@qflow/core';
 import { traitsOf } from '@qflow/protocols';
-import type { Reply } from '@qflow/systems';
 import { type Alarm, compared, minorAlarm, minorIn } from '../cases/alarm.ts';
 import type { Attempt } from '../cases/case.ts';
+import type { Context } from '../cases/context.ts';
 import { onlyWarns } from '../cases/rules.ts';
-import { isRead, linesIn, statusOf, storedIn } from '../effects/compare.ts';
+import { linesIn, storedIn } from '../effects/compare.ts';
 import type { Fact } from '../effects/facts.ts';
 import { isLease, isQueued, isWrittenBy } from '../effects/roles.ts';
-import { type Execution, recordedIn } from '../harness/execution.ts';
-import { isServerError } from '../harness/requester.ts';
+import { blamesCaller, isError } from '../effects/status.ts';
+import type { Reply } from '../harness/entry.ts';
+import type { Execution } from '../harness/execution.ts';
 import type { Point } from '../trace/point.ts';
 import { isTurn } from '../trace/unscheduled.ts';
+import { WAITS } from '../trace/waits.ts';
 import { watchConsumers } from './consumers.ts';
 import { describeFault, inject, LANES, stepsOfRequest } from './inject.ts';
 import type { FaultContext } from './model.ts';
 import { isRenumbered, judgeAcknowledged, judgeRepeats, judgeUnacknowledged, WITHOUT_REQUEST } from './oracle.ts';
 import type { CallFault } from './plan.ts';
-
-/** A worker that repeats a call after a pause has mostly done so by then. */
-const BACKOFF_MS = 1_200;
 
 /**
  * One fault at one call of a write. The client retries where that is safe.
@@ -30,19 +29,19 @@ export async function faultWrite(
   fault: CallFault,
   isBrief = context.verifier.hasWaitedInVain,
 ): Promise<Attempt | null> {
-  const { harness, model } = context;
-  const execution = await harness.begin(model.plain.scenario);
-  const untilConsumed = watchConsumers(harness);
-  const reply = await inject(harness, point, fault, () => execution.send(0));
+  const { sampler, plain, model } = context;
+  const execution = await sampler.begin(plain.scenario);
+  const untilConsumed = watchConsumers(context);
+  const reply = await inject(context, point, fault, execution.send);
   if (reply === null) return null;
   await untilConsumed();
   await execution.rest();
-  if (point.isOfJob && !point.isPoll) await harness.recorder.rest(BACKOFF_MS);
-  const { event, mark } = describeFault(harness, point, fault, model.expected().calls);
-  const steps = [...stepsOfRequest(harness, reply, execution.words, mark)];
+  if (point.isOfJob && !point.isPoll) await context.recorder.rest(WAITS.job.backoffMs, 'job');
+  const { event, mark } = describeFault(context, point, fault, model.expected().calls);
+  const steps = [...stepsOfRequest(context, reply, execution.words, mark)];
   const attempt = (alarms: readonly Alarm[]): Attempt => ({ event, alarms, steps, lanes: LANES });
-  if (reply.kind === 'silent') return attempt([{ rule: 'hang', subject: point.dependency, sender: 'request' }]);
-  const alarms = await (reply.kind === 'accepted'
+  if (reply.meaning === 'timeout') return attempt([{ rule: 'hang', subject: point.dependency, sender: 'request' }]);
+  const alarms = await (reply.outcome === 'accepted'
     ? afterSuccess(context, execution, point)
     : afterFailure(context, execution, reply, steps, isBrief));
   if (alarms === undefined) return faultWrite(context, point, fault, false);
@@ -51,28 +50,14 @@ export async function faultWrite(
   return attempt(endless.length > 0 ? endless : alarms);
 }
 
-/** Without any fault. A request that clients repeat must count once, and the refusal of any other must leak nothing. */
-export async function sendTwice(context: FaultContext): Promise<Attempt> {
-  const { harness, model, verifier } = context;
-  const execution = await harness.begin(model.plain.scenario);
-  const steps = [...(await sendAndRest(context, execution)), ...(await sendAndRest(context, execution))];
-  const { whole, grader } = model.expected();
-  const alarms = await verifier.untilRight(async () =>
-    model.isRetried ? judgeRepeats(grader.grade(whole, (await look(context, execution)).found), grader) : [],
-  );
-  return { event: 'the client sent the request twice, without any fault', alarms, steps, lanes: LANES };
+export async function sendAndRest(context: Context, execution: Execution): Promise<readonly CaseStep[]> {
+  await context.recorder.begin();
+  return stepsOfRequest(context, await execution.complete(), execution.words);
 }
 
-async function sendAndRest({ harness }: FaultContext, execution: Execution): Promise<readonly CaseStep[]> {
-  await harness.recorder.begin();
-  const reply = await execution.send(0);
-  await execution.rest();
-  return stepsOfRequest(harness, reply, execution.words);
-}
-
-async function look({ harness }: FaultContext, execution: Execution) {
+async function look({ sampler }: FaultContext, execution: Execution) {
   const facts = await execution.observe();
-  return { facts, found: harness.linesOf(facts) };
+  return { facts, found: sampler.linesOf(facts) };
 }
 
 export async function afterSuccess(
@@ -80,14 +65,14 @@ export async function afterSuccess(
   execution: Execution,
   point: Point,
 ): Promise<readonly Alarm[]> {
-  const { harness, model, verifier } = context;
+  const { plain, model, verifier } = context;
   const jobs = model.expected().calls.filter(({ isOfJob, protocol }) => isOfJob && !traitsOf(protocol).usuallyCaches);
   const mayBeJob = (fact: Fact): boolean =>
     isQueued(fact) || (fact.kind === 'added' && jobs.some((call) => isWrittenBy(fact, call)));
-  const usual = model.plain.samples[0]!.facts.filter(mayBeJob);
+  const usual = plain.samples[0]!.facts.filter(mayBeJob);
   const isUnfinished = (fact: Fact): boolean =>
     mayBeJob(fact) && !usual.some(({ subject }) => subject === fact.subject);
-  const isOptional = harness.application.requests.promises?.without?.[point.dependency]?.includes('write') === true;
+  const isOptional = context.application.requests.promises?.without?.[point.dependency]?.includes('write') === true;
   const waiting: Alarm = { rule: 'late-job', ...compared({ missing: [], extra: [] }) };
   const alarms = await verifier.untilRight(async () => {
     const { facts, found } = await look(context, execution);
@@ -108,10 +93,10 @@ async function afterFailure(
   steps: CaseStep[],
   isBrief: boolean,
 ): Promise<readonly Alarm[] | undefined> {
-  const { harness, model, verifier } = context;
+  const { model, verifier } = context;
   const expected = model.expected();
   const { none, whole, grader } = expected;
-  const trace = [...harness.recorder.trace];
+  const trace = [...context.recorder.trace];
   let isUntouched = false;
   async function judge(): Promise<readonly Alarm[]> {
     const { found } = await look(context, execution);
@@ -119,15 +104,13 @@ async function afterFailure(
     const isWhole = grader.matches(whole, found);
     const files = isWhole ? [] : await execution.removedFiles();
     if (files.length > 0) return [{ rule: 'lost-files', subject: 'files', files }];
-    if (reply.kind !== 'refused' || isUntouched || !isWhole) return judgeUnacknowledged(found, expected, trace);
-    return [
-      { rule: 'refused-but-done', status: reply.status, ...compared(grader.grade(none, found), WITHOUT_REQUEST) },
-    ];
+    if (reply.outcome !== 'refused' || isUntouched || !isWhole) return judgeUnacknowledged(found, expected, trace);
+    return [{ rule: 'refused-but-done', status: reply.code, ...compared(grader.grade(none, found), WITHOUT_REQUEST) }];
   }
   // The job has run by the time of a retry, which may then be too late.
-  if (harness.requester.precedesJob(reply.use.operation)) return verifier.untilRight(judge);
+  if (context.requester.gateBefore(reply.entry)) return verifier.untilRight(judge);
   // A client that retries has no need of a clean state in between.
-  const alarms = model.isRetried && reply.kind !== 'refused' ? [] : await verifier.untilRight(judge, isBrief);
+  const alarms = model.isRetried && reply.outcome !== 'refused' ? [] : await verifier.untilRight(judge, isBrief);
   const [first] = alarms;
   if (first?.rule === 'half-done' && (await isHealedByRetry(context, execution, first)))
     return [minorAlarm('retry', { missing: [], extra: storedIn(first.left) }, WITHOUT_REQUEST)];
@@ -137,22 +120,9 @@ async function afterFailure(
   const isSafe = model.isRetried || expected.isIdempotent || isUntouched;
   const ofRetry = isSafe ? await retry(context, execution, isUntouched, steps) : [];
   if (ofRetry.some(({ rule }) => !onlyWarns(rule))) return ofRetry;
-  const isMisleading =
-    !isServerError(reply) && reply.status >= 400 && ![408, 409, 423, 424, 429].includes(reply.status);
-  const warnings: readonly Alarm[] = [
-    ...alarms,
-    ...ofRetry,
-    ...(isMisleading
-      ? [
-          {
-            rule: 'misleading-response' as const,
-            subject: String(reply.status),
-            sender: 'request' as const,
-            status: reply.status,
-          },
-        ]
-      : []),
-  ];
+  const warnings = [...alarms, ...ofRetry];
+  if (blamesCaller(reply))
+    warnings.push({ rule: 'misleading-response', subject: String(reply.code), sender: 'request', status: reply.code });
   return [
     ...warnings.filter((one) => !isMinor(one)).slice(0, 1),
     ...(alarms.length > 0 ? alarms : ofRetry).filter(isMinor),
@@ -168,11 +138,10 @@ async function isHealedByRetry(
   { left, mismatch }: Alarm<'half-done'>,
 ): Promise<boolean> {
   const { whole, grader } = context.model.expected();
-  if (storedIn(left).length === 0 || left.some((line) => isRead(line) && isServerError({ status: statusOf(line) })))
-    return false;
+  if (storedIn(left).length === 0 || left.some(({ fact }) => isError(fact.status))) return false;
   if ([...left, ...mismatch.missing].some((line) => grader.isInsistedOn(line))) return false;
   await sendAndRest(context, execution);
-  return execution.replies[0]!.kind === 'accepted' && grader.matches(whole, (await look(context, execution)).found);
+  return execution.replies[0]!.outcome === 'accepted' && grader.matches(whole, (await look(context, execution)).found);
 }
 
 /** Repeats the request until it is acknowledged, or gets the response of a duplicate with its effect in place. */
@@ -182,13 +151,13 @@ async function retry(
   wasUntouched: boolean,
   steps: CaseStep[],
 ): Promise<readonly Alarm[]> {
-  const { model, verifier } = context;
+  const { plain, model, verifier } = context;
   const expected = model.expected();
   let ofRetry: readonly CaseStep[] = [];
   const alarms = await verifier.untilRight(async () => {
-    if (execution.replies[0]!.kind !== 'accepted') ofRetry = await sendAndRest(context, execution);
+    if (execution.replies[0]!.outcome !== 'accepted') ofRetry = await sendAndRest(context, execution);
     const reply = execution.replies[0]!;
-    if (reply.kind === 'silent') return [{ rule: 'hang', subject: 'a retry', sender: 'retry' }];
+    if (reply.meaning === 'timeout') return [{ rule: 'hang', subject: 'a retry', sender: 'retry' }];
     const { facts, found } = await look(context, execution);
     const { grader } = expected;
     const [mismatch, ofTwice] = [grader.grade(expected.whole, found), grader.grade(expected.twice, found)];
@@ -196,32 +165,29 @@ async function retry(
       .filter((one) => linesIn(one).length === 0)
       .sort((one, other) => one.minor.length - other.minor.length);
     const isDone = done !== undefined;
-    if (isDone && (reply.kind === 'accepted' || reply.status === model.repeatStatus))
+    if (isDone && (reply.outcome === 'accepted' || reply.code === model.repeatCode))
       return minorIn(done).map((alarm) => ({ ...alarm, when: 'retried' }));
-    if (reply.kind === 'accepted') {
+    if (reply.outcome === 'accepted') {
       // A rewind also sets back a counter of ids that is no sequence, so no reference has shown its gaps.
-      const isGap = wasUntouched && recordedIn(model.plain.scenario) !== undefined && isRenumbered(mismatch);
+      const isGap = wasUntouched && plain.scenario.origin.isRewound && isRenumbered(mismatch);
       if (isGap && !mismatch.extra.some((line) => grader.isInsistedOn(line))) return [minorAlarm('gap', mismatch)];
       // A request that seemed to have left nothing may have been waiting in a queue.
       if (!model.isRetried && !expected.isIdempotent && judgeRepeats(mismatch, grader).length > 0) return [];
       return judgeAcknowledged(found, expected).map((alarm) =>
         alarm.rule === 'incomplete' || alarm.rule === 'lost-job'
-          ? {
-              ...alarm,
-              rule: 'stuck-retry',
-            }
+          ? { ...alarm, rule: 'stuck-retry' }
           : { ...alarm, when: 'retried' },
       );
     }
-    const evidence = { status: reply.status, ...compared(mismatch) };
+    const evidence = { status: reply.code, ...compared(mismatch) };
     // A lock that expires only delays the retry. A store that is not decoded may hide one.
-    const usual = model.plain.samples[0]!.facts.filter(isLease);
+    const usual = plain.samples[0]!.facts.filter(isLease);
     const isLocked = facts.some((fact) => isLease(fact) && !usual.some(({ subject }) => subject === fact.subject));
     if (isLocked || expected.calls.some(isTurn) || isDone || !(model.isRetried || wasUntouched))
       return [{ rule: 'blocked-retry', ...evidence }];
     return [
-      isServerError(reply)
-        ? { rule: 'no-recovery', subject: 'a retry', sender: 'retry', status: reply.status }
+      isError(reply)
+        ? { rule: 'no-recovery', subject: 'a retry', sender: 'retry', status: reply.code }
         : { rule: 'stuck-retry', ...evidence },
     ];
   });
@@ -231,12 +197,12 @@ async function retry(
 
 /** A lock or a rate limit that has lost its expiry, and does not get it back from the next request. */
 async function endlessKeys(context: FaultContext, execution: Execution): Promise<readonly Alarm[]> {
-  const { harness, model, verifier } = context;
-  const usual = model.plain.samples.flatMap(({ facts }) => facts.map(({ subject }) => subject));
+  const { plain, verifier } = context;
+  const usual = plain.samples.flatMap(({ facts }) => facts.map(({ subject }) => subject));
   const find = async (): Promise<readonly Alarm[]> =>
-    (await harness.stores.changes())
+    (await context.stores.changes())
       .filter(
-        ({ table, before }) => before === undefined && harness.stores.usuallyExpires(table) && !usual.includes(table),
+        ({ table, before }) => before === undefined && context.stores.usuallyExpires(table) && !usual.includes(table),
       )
       .slice(0, 1)
       .map(({ table }) => ({ rule: 'endless-key', subject: table }));

@@ -1,14 +1,9 @@
 import type { CaseRun, Trap } from '@qflow/core';
-import type { Reply } from '@qflow/systems';
 import { hasData, keyOf, type Point } from '../trace/point.ts';
 import type { Recorder } from '../trace/recorder.ts';
+import { WAITS } from '../trace/waits.ts';
 import type { Processes } from './processes.ts';
 import type { Profile } from './profile.ts';
-
-/** A request that takes so long waits for the job that is put off, or for its connection. */
-const BLOCKED_MS = 3_000;
-/** Beyond its usual silence, a job may take so long to reach its first call. */
-const LATE_MS = 1_000;
 
 /** A way to keep a job from beginning: its workers are paused, or one call is held. */
 export type Gate = 'workers' | { readonly point: Point; readonly action: Trap['action'] };
@@ -54,7 +49,7 @@ export class Deferral {
   }
 
   /** Sends a request as the first of its trace. Afterwards `isIntact` tells whether its job waits. */
-  async send(gate: Gate, profile: Profile, send: () => Promise<Reply>): Promise<Reply> {
+  async send<Result>(gate: Gate, profile: Profile, send: () => Promise<Result>): Promise<Result> {
     const recorder = this.#recorder;
     if (gate === 'workers') {
       this.#active = { profile, resume: await this.#processes.pauseWorkers() };
@@ -75,12 +70,12 @@ export class Deferral {
   }
 
   /** Lets the job go on where the request seems to wait for it. */
-  async guard(request: Promise<Reply>): Promise<Reply> {
+  async guard<Result extends object>(request: Promise<Result>): Promise<Result> {
     const active = this.#active;
     if (active === undefined) return request;
     const ended = new AbortController();
     const timeout = this.#run.cluster.clock
-      .sleep(BLOCKED_MS + 2 * active.profile.tookMs, ended.signal)
+      .sleep(WAITS.hold.behindJobMs + 2 * active.profile.tookMs, ended.signal)
       .catch(() => undefined);
     const reply = await Promise.race([request, timeout]).finally(() => ended.abort());
     if (reply === undefined) await this.resume();
@@ -98,13 +93,14 @@ export class Deferral {
   async finish(): Promise<void> {
     const quietMs = this.#active?.profile.quietMs;
     await this.resume();
-    if (quietMs !== undefined) await this.#recorder.rest(quietMs);
+    if (quietMs !== undefined) await this.#recorder.rest(quietMs, 'job');
   }
 
   async #park({ tookMs, quietMs, poll }: Profile): Promise<boolean> {
     const recorder = this.#recorder;
     const dueMs = Math.max(quietMs, poll === undefined ? 0 : recorder.background.periodMs([poll]));
-    const isParked = (await recorder.until(() => recorder.trapped, 2 * tookMs + dueMs + LATE_MS)) && this.isActive;
+    const isParked =
+      (await recorder.until('call', () => recorder.trapped, 2 * tookMs + dueMs + WAITS.job.ms)) && this.isActive;
     if (isParked) await recorder.tap.park?.(true);
     await recorder.tap.release('deliver');
     return isParked && recorder.tap.park !== undefined;

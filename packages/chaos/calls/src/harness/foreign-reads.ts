@@ -1,8 +1,8 @@
-import { allHolesOf, type Reply } from '@qflow/systems';
+import type { Json } from '@qflow/checkers';
 
 const toolValue = /qc[0-9a-f]{12}v\d/g;
 
-interface Read {
+interface Shown {
   readonly subject: string;
   /** The fields with which it has asked. Reads of one shared record have the same. */
   readonly address: string;
@@ -16,15 +16,10 @@ export class ForeignReads {
   readonly #addresses = new Map<string, string>();
   /** Reads that list other items beside their own. */
   readonly #lists = new Set<string>();
-  readonly #reads: Read[] = [];
+  readonly #reads: Shown[] = [];
 
-  note({ kind, body, use: { operation, item } }: Reply): void {
-    if (kind !== 'accepted') return;
-    const { subject, read } = operation;
-    const address = allHolesOf(read)
-      .map((hole) => item.fields[hole] ?? item.fields[`${subject}:${hole}`])
-      .join('\n');
-    const own = JSON.stringify(item);
+  /** @param own a text with all values of the item that was read */
+  note(subject: string, address: string, own: string, body: Json): void {
     const shown = [...new Set(JSON.stringify(body).match(toolValue))];
     const others = shown.filter((value) => !own.includes(value));
     for (const value of shown) if (own.includes(value)) this.#addresses.set(`${subject} ${value}`, address);
@@ -44,7 +39,7 @@ export class ForeignReads {
     return reads.find(({ subject }) => !this.#lists.has(subject))?.subject;
   }
 
-  #take(): readonly Read[] {
+  #take(): readonly Shown[] {
     return this.#reads
       .splice(0)
       .filter(({ subject, address, others }) =>

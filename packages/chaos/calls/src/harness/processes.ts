@@ -1,4 +1,5 @@
 import type { CaseRun, ClusterNode, Service } from '@qflow/core';
+import type { Waits } from '../trace/waits.ts';
 
 export type Exit = ReturnType<CaseRun['exits']>[number];
 
@@ -7,12 +8,14 @@ export class Processes {
   /** One for each kill. */
   readonly downtimes: { readonly fromMs: number; readonly toMs: number }[] = [];
   readonly #run: CaseRun;
+  readonly #waits: Waits;
   readonly #services: readonly Service[];
   #revived = 0;
   #reported = 0;
 
-  constructor(run: CaseRun, services: readonly Service[]) {
+  constructor(run: CaseRun, services: readonly Service[], waits: Waits) {
     this.#run = run;
+    this.#waits = waits;
     this.#services = services;
   }
 
@@ -45,7 +48,7 @@ export class Processes {
     try {
       await meanwhile?.();
     } finally {
-      await scope.now();
+      await this.#waits.during('start', () => scope.now());
       this.downtimes.push({ fromMs, toMs: cluster.clock.nowNs() / 1e6 });
     }
     signal.throwIfAborted();
@@ -80,7 +83,8 @@ export class Processes {
   async revive(): Promise<void> {
     const exits = this.#run.exits().slice(this.#revived);
     this.#revived += exits.length;
-    for (const { event } of exits) await this.#run.cluster.undo({ undo: 'processes.start', node: event.node });
+    for (const { event } of exits)
+      await this.#waits.during('start', () => this.#run.cluster.undo({ undo: 'processes.start', node: event.node }));
   }
 
   /** The exits since the last call. */

@@ -1,9 +1,7 @@
-import type { Reply } from '@qflow/systems';
 import type { Background } from '../trace/background.ts';
 import { commonTo, findsNoMore, isSame, keyOf, type Point } from '../trace/point.ts';
-
-/** Silence on all links that counts as rest: after an operation without jobs, and while the first use of one is watched for them. */
-export const QUIET_MS = { withoutJobs: 8, withJobs: 60, atFirst: 400, atFirstWithWorkers: 1_300 };
+import { WAITS } from '../trace/waits.ts';
+import type { Reply } from './entry.ts';
 
 /** One use of an operation, with the calls that have followed it. */
 export interface Observation {
@@ -42,7 +40,7 @@ export function profileWithJobs(all: readonly Observation[], lateMs: number, bac
   const callsOfJobs = common.filter(({ isOfJob }) => isOfJob);
   const jobs = callsOfJobs.filter(isJob);
   const last = all.at(-1)!;
-  if (jobs.length === 0) return { ...last, callsOfJobs: [], jobs, quietMs: Math.max(lateMs, QUIET_MS.withJobs) };
+  if (jobs.length === 0) return { ...last, callsOfJobs: [], jobs, quietMs: Math.max(lateMs, WAITS.silence.withJobsMs) };
   const gapsMs = all.flatMap(({ calls, respondedMs }) =>
     calls
       .filter((call) => common.some((one) => isSame(one, call)))
@@ -63,6 +61,6 @@ export function profileWithJobs(all: readonly Observation[], lateMs: number, bac
     callsOfJobs,
     jobs: counted.length > 0 ? counted : jobs,
     poll: poll && { ...poll, occurrence: 1, isOfTimer: true },
-    quietMs: Math.max(lateMs, 1.5 * Math.max(periodMs, ...gapsMs) + QUIET_MS.withJobs),
+    quietMs: Math.max(lateMs, 1.5 * Math.max(periodMs, ...gapsMs) + WAITS.silence.withJobsMs),
   };
 }

@@ -1,29 +1,26 @@
-import type { Reply, Use } from '@qflow/systems';
 import { keyOf } from '../trace/point.ts';
-import { IDLE_MS, type Recorder } from '../trace/recorder.ts';
+import type { Recorder } from '../trace/recorder.ts';
+import { WAITS } from '../trace/waits.ts';
 import { type Deferral, type Gate, gatesOf } from './deferral.ts';
+import type { Entry, Reply } from './entry.ts';
 import type { Learnt } from './learnt.ts';
-import { causedIn, isJob, type Observation, type Profile, profileWithJobs, QUIET_MS } from './profile.ts';
+import { causedIn, isJob, type Observation, type Profile, profileWithJobs } from './profile.ts';
 import { learnQuickJobs } from './quick-jobs.ts';
-import type { Operation } from './recorded.ts';
 
 /** The members of `Requester` that learning needs. */
 interface Sender {
   readonly listensMs: number;
-  fresh(operation: Operation): Promise<() => Promise<Reply>>;
+  fresh(entry: Entry): Promise<() => Promise<Reply>>;
   listen(listensMs: number): Promise<void>;
-  untilPromised(use: Use): Promise<boolean>;
-  profileOf(operation: Operation): Promise<Profile>;
+  profileOf(entry: Entry): Promise<Profile>;
 }
 
-const LATE_TICK_MS = 250;
+export const isServed = ({ reply }: Observation): boolean => reply.outcome !== 'unknown';
 
-export const isServed = ({ reply: { kind } }: Observation): boolean => kind === 'accepted' || kind === 'refused';
-
-/** Learns the calls and the jobs of an operation, on items of its own. */
+/** Learns the calls and the jobs of an entry, in states of its own. */
 export class Profiler {
-  /** Of each operation that works only while the job of the one before it waits, as a cancellation does. */
-  readonly gates = new Map<string, Gate>();
+  /** Of each entry that works only while the job of the one before it waits, as a cancellation does. */
+  readonly gates = new Map<Entry, Gate>();
   readonly #sender: Sender;
   readonly #recorder: Recorder;
   readonly #deferral: Deferral;
@@ -36,29 +33,29 @@ export class Profiler {
     this.#deferral = deferral;
   }
 
-  async learn(operation: Operation, parent: Operation | undefined): Promise<Profile> {
+  async learn(entry: Entry): Promise<Profile> {
     const recorder = this.#recorder;
-    const listensMs = operation.recorded?.listensMs ?? this.#sender.listensMs;
+    const listensMs = entry.hasJobs === false ? WAITS.firstJob.whereNoneWasSeenMs : this.#sender.listensMs;
     const { size } = recorder.background.shared.keys;
-    const first = await this.#observeFirst(operation, parent, listensMs);
+    const first = await this.#observeFirst(entry, listensMs);
     const firstEndMs = recorder.nowMs;
-    if (recorder.background.shared.keys.size > size) return this.learn(operation, parent);
-    const isLate = first.reply.kind === 'accepted' && (await this.#sender.untilPromised(first.reply.use));
+    if (recorder.background.shared.keys.size > size) return this.learn(entry);
+    const isLate = first.reply.outcome === 'accepted' && (await first.reply.untilShown?.());
     const lateMs = isLate ? 1.5 * (recorder.nowMs - first.respondedMs) : 0;
     if (!isServed(first) || (!isLate && !first.calls.some(isJob))) {
-      const isWatched = !operation.recorded && recorder.background.mayLeaveWork(first.calls);
-      if (!operation.recorded && !isWatched && first.reply.kind === 'accepted')
-        this.#learnt.withoutJobsMs.set(operation.name, listensMs);
-      return { ...first, callsOfJobs: [], jobs: [], quietMs: isWatched ? QUIET_MS.withJobs : QUIET_MS.withoutJobs };
+      const isWatched = entry.hasJobs === undefined && recorder.background.mayLeaveWork(first.calls);
+      if (entry.isShared && !isWatched && first.reply.outcome === 'accepted')
+        this.#learnt.withoutJobsMs.set(entry.name, listensMs);
+      return { ...first, callsOfJobs: [], jobs: [], quietMs: isWatched ? WAITS.silence.withJobsMs : WAITS.silence.ms };
     }
-    if (!this.gates.has(operation.name))
+    if (!this.gates.has(entry))
       await learnQuickJobs(recorder, this.#deferral, profileWithJobs([first], lateMs, recorder.background), () =>
-        this.#sender.fresh(operation),
+        this.#sender.fresh(entry),
       );
-    const second = await this.#observe(operation, Math.max(listensMs, lateMs));
+    const second = await this.#observe(entry, Math.max(listensMs, lateMs));
     const profile = profileWithJobs(isLate ? [second] : [first, second], lateMs, recorder.background);
-    const roundMs = Math.min(recorder.nowMs - firstEndMs, IDLE_MS.withoutPolls);
-    return (await this.#findsTimerIn(profile, roundMs, listensMs)) ? this.learn(operation, parent) : profile;
+    const roundMs = Math.min(recorder.nowMs - firstEndMs, WAITS.idle.slowTimerMs);
+    return (await this.#findsTimerIn(profile, roundMs, listensMs)) ? this.learn(entry) : profile;
   }
 
   /**
@@ -72,41 +69,42 @@ export class Profiler {
     const { length } = recorder.timers;
     await recorder.begin();
     const comesAgain = () => recorder.trace.some((call) => keys.includes(keyOf(call)));
-    if (!(await recorder.until(comesAgain, roundMs - silentMs + LATE_TICK_MS))) return false;
-    await recorder.listenWhileIdle(IDLE_MS.least + roundMs);
+    if (!(await recorder.until('tick', comesAgain, roundMs - silentMs + WAITS.tick.whenSuspectedMs))) return false;
+    await recorder.listenWhileIdle(WAITS.idle.ms + roundMs);
     return recorder.timers.length > length;
   }
 
-  /** An operation that does nothing after the job of the one before it is tried again, while that job waits. */
-  async #observeFirst(operation: Operation, parent: Operation | undefined, listensMs: number): Promise<Observation> {
+  /** An entry that does nothing after the job of the one before it is tried again, while that job waits. */
+  async #observeFirst(entry: Entry, listensMs: number): Promise<Observation> {
     const works = ({ reply, calls }: Observation): boolean =>
-      reply.kind === 'accepted' && calls.some(({ isDurable }) => isDurable);
-    const usual = await this.#observe(operation, listensMs);
-    if (works(usual) || parent === undefined || this.gates.has(operation.name)) return usual;
+      reply.outcome === 'accepted' && calls.some(({ isDurable }) => isDurable);
+    const { parent } = entry;
+    const usual = await this.#observe(entry, listensMs);
+    if (works(usual) || parent === undefined || this.gates.has(entry)) return usual;
     for (const gate of gatesOf(await this.#sender.profileOf(parent))) {
-      this.gates.set(operation.name, gate);
-      const early = await this.#observe(operation, listensMs);
+      this.gates.set(entry, gate);
+      const early = await this.#observe(entry, listensMs);
       if (works(early) && this.#deferral.isActive) return early;
     }
-    this.gates.delete(operation.name);
+    this.gates.delete(entry);
     return usual;
   }
 
-  async #observe(operation: Operation, listensMs: number): Promise<Observation> {
+  async #observe(entry: Entry, listensMs: number): Promise<Observation> {
     const recorder = this.#recorder;
-    const send = await this.#sender.fresh(operation);
+    const send = await this.#sender.fresh(entry);
     const sentMs = recorder.nowMs;
     const reply = await send();
     const respondedMs = recorder.nowMs;
-    const isKnown = listensMs <= (this.#learnt.withoutJobsMs.get(operation.name) ?? 0);
-    if (isKnown) await recorder.rest(QUIET_MS.withJobs);
-    if (reply.kind !== 'accepted' || operation.recorded?.listensMs !== undefined)
-      await recorder.rest(Math.min(listensMs, QUIET_MS.atFirst));
+    const isKnown = listensMs <= (this.#learnt.withoutJobsMs.get(entry.name) ?? 0);
+    if (isKnown) await recorder.rest(WAITS.silence.withJobsMs);
+    if (reply.outcome !== 'accepted' || entry.hasJobs === false)
+      await recorder.rest(Math.min(listensMs, WAITS.firstJob.ms), 'firstJob');
     else if (!isKnown || recorder.background.mayLeaveWork(recorder.trace)) await this.#sender.listen(listensMs);
     // An unacknowledged message explains any silence.
     const calls = recorder.trace.some(({ isBlocking }) => isBlocking)
       ? [...recorder.trace]
-      : causedIn(recorder.trace, respondedMs, listensMs + QUIET_MS.withJobs);
+      : causedIn(recorder.trace, respondedMs, listensMs + WAITS.silence.withJobsMs);
     return { reply, calls, tookMs: respondedMs - sentMs, respondedMs };
   }
 }

@@ -1,8 +1,9 @@
-import type { Reply } from '@qflow/systems';
 import { countOf, keyOf, type Point } from '../trace/point.ts';
 import type { Recorder } from '../trace/recorder.ts';
+import { WAITS } from '../trace/waits.ts';
 import type { Deferral } from './deferral.ts';
-import { type Profile, QUIET_MS } from './profile.ts';
+import type { Reply } from './entry.ts';
+import type { Profile } from './profile.ts';
 
 /** So many of the last calls before a response are tried. */
 const MOST_CALLS = 4;
@@ -53,8 +54,9 @@ async function respondsWithout(
   const request = send().then((one) => (reply = one));
   request.catch(() => undefined);
   const responds = await recorder.until(
-    () => reply?.kind === 'accepted' && recorder.trapped,
-    2 * tookMs + QUIET_MS.withJobs,
+    'hold',
+    () => reply?.outcome === 'accepted' && recorder.trapped,
+    2 * tookMs + WAITS.silence.withJobsMs,
   );
   await recorder.tap.release('deliver');
   await request;

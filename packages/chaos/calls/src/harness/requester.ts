@@ -1,51 +1,21 @@
 import { type ClusterNode, serversOf, type WorkloadRun } from '@qflow/core';
-import {
-  type Application,
-  canSend,
-  type ItemOperation,
-  operationNamed,
-  type Reply,
-  sendSingle,
-  showsPromised,
-  type Use,
-  useOf,
-  WITHIN_MS,
-} from '@qflow/systems';
+import { type Application, WITHIN_MS } from '@qflow/systems';
 import { Times } from '../effects/generated.ts';
 import { brief, countOf, isSame, type Point } from '../trace/point.ts';
 import type { Recorder } from '../trace/recorder.ts';
 import { sees, type Timer } from '../trace/timers.ts';
+import { WAITS } from '../trace/waits.ts';
 import type { Deferral, Gate } from './deferral.ts';
+import { type Entry, NotServed, type Reply } from './entry.ts';
 import { ForeignReads } from './foreign-reads.ts';
 import type { Learnt } from './learnt.ts';
-import { type Profile, QUIET_MS } from './profile.ts';
+import type { Profile } from './profile.ts';
 import { isServed, Profiler } from './profiler.ts';
-import type { Operation } from './recorded.ts';
 import { Words } from './words.ts';
 
-/** A job that has come in plain runs is waited for at least so long, and so many times longer where it is sure to come. */
-const JOBS_WITHIN_MS = 1_000;
-const PLAIN_FACTOR = 4;
+const originalOf = (entry: Entry): Entry => entry.original ?? entry;
 
-/** A request without a fault was not acknowledged. */
-export class NotServed extends Error {
-  override readonly name = 'NotServed';
-  readonly reply: Reply;
-
-  constructor(reply: Reply) {
-    super(`without a fault, ${reply.use.operation.name} was not acknowledged: ${exchangeOf(reply)}`);
-    this.reply = reply;
-  }
-}
-
-export const exchangeOf = ({ outcome: { exchange } }: Reply): string => `${exchange?.request} → ${exchange?.response}`;
-
-export const isServerError = ({ status }: Pick<Reply, 'status'>): boolean => status === 0 || status >= 500;
-
-export const ancestorsOf = (application: Application, { chain }: ItemOperation): readonly ItemOperation[] =>
-  chain.slice(0, -1).map((name) => operationNamed(application, name)!);
-
-/** Sends one request at a time, and knows when the work that it caused has ended. */
+/** Invokes entries, and knows when the work that they have caused has ended. */
 export class Requester {
   /** The first two, since a race has two requests. */
   readonly servers: readonly ClusterNode[];
@@ -61,7 +31,7 @@ export class Requester {
   readonly #recorder: Recorder;
   readonly #issued = new Set<string>();
   readonly #times = new Times();
-  readonly #profiles = new Map<ItemOperation, Profile>();
+  readonly #profiles = new Map<Entry, Profile>();
   readonly #profiler: Profiler;
   /** Deliveries that a consumer has never acknowledged. */
   #abandoned = 0;
@@ -91,9 +61,14 @@ export class Requester {
     );
   }
 
-  /** The silence in which the first use of an operation is watched for jobs. */
+  /** Whether no call has come between requests so far. */
+  get isSilent(): boolean {
+    return !this.hasBackground && this.#recorder.background.strays.length === 0;
+  }
+
+  /** The silence in which the first use of an entry is watched for jobs. */
   get listensMs(): number {
-    return this.hasBackground ? QUIET_MS.atFirstWithWorkers : QUIET_MS.atFirst;
+    return this.hasBackground ? WAITS.firstJob.withWorkersMs : WAITS.firstJob.ms;
   }
 
   get longestQuietMs(): number {
@@ -108,18 +83,19 @@ export class Requester {
     ]);
   }
 
-  precedesJob({ name }: ItemOperation): boolean {
-    return this.#profiler.gates.has(name);
+  /** Of an entry that works only while the job of its parent waits: the way to put that job off. */
+  gateBefore(entry: Entry): Gate | undefined {
+    return this.#profiler.gates.get(originalOf(entry));
   }
 
-  /** @param poll the call with which the timer finds the work of this operation */
-  async awaitTimer(operation: Operation, timer: Timer, poll: Point): Promise<void> {
-    const profile = await this.profileOf(operation);
+  /** @param poll the call with which the timer finds the work of this entry */
+  async awaitTimer(entry: Entry, timer: Timer, poll: Point): Promise<void> {
+    const profile = await this.profileOf(entry);
     this.#awaitedTimers.set(timer.calls[0]!, timer);
-    if (profile.jobs.length === 0) this.#profiles.set(operation, { ...profile, poll });
+    if (profile.jobs.length === 0) this.#profiles.set(originalOf(entry), { ...profile, poll });
   }
 
-  /** A timer that was found late may give an operation a job. */
+  /** A timer that was found late may give an entry a job. */
   forgetProfiles(): void {
     this.#profiles.clear();
   }
@@ -128,58 +104,15 @@ export class Requester {
     return new Words(this.#issued, this.#times);
   }
 
-  async send(use: Use, request: 'write' | 'read' | 'count' = 'write', server = 0): Promise<Reply> {
+  /** Every invocation passes here, so that its calls count as its own. */
+  send<Result extends object>(invoke: () => Promise<Result>): Promise<Result> {
     this.firstSentMs = Math.min(this.firstSentMs, this.#recorder.nowMs);
-    const to = this.servers[server % this.servers.length]!;
-    const { recorded }: Operation = use.operation;
-    const sent = this.#recorder.during(async () =>
-      recorded === undefined
-        ? sendSingle(this.#application, this.#run, { use, request, to, withinMs: this.timeoutMs })
-        : { ...(await recorded.send(to, this.timeoutMs)), use },
-    );
-    const reply = await this.#deferral.guard(sent);
-    if (request === 'read') this.foreignReads.note(reply);
-    return reply;
-  }
-
-  /**
-   * Takes a fresh item through these operations.
-   * @param shared the first uses of another item, which this one branches off from
-   * @param next the operation that will follow. The job of the last one waits where that needs it
-   * @throws NotServed
-   */
-  async prepare(
-    operations: readonly ItemOperation[],
-    words: Words,
-    shared?: readonly Use[],
-    next?: ItemOperation,
-  ): Promise<readonly Use[]> {
-    const uses = [...(shared ?? [])];
-    for (const operation of operations) await this.profileOf(operation);
-    await this.#deferral.finish();
-    for (const operation of operations.slice(uses.length)) {
-      const follower = operations[uses.length + 1] ?? next;
-      const gate = follower?.chain.at(-2) === operation.name ? this.#profiler.gates.get(follower.name) : undefined;
-      const reply = await this.#write(
-        operation,
-        words,
-        uses.at(-1),
-        `${shared ? 'other ' : ''}${operation.name}`,
-        gate,
-      );
-      if (reply.outcome.type !== 'ok') throw new NotServed(reply);
-      uses.push(reply.use);
-      if (gate !== undefined) continue;
-      await this.#deferral.finish();
-      await this.rest([reply], true);
-      if (operation.becomes !== undefined) await this.untilPromised(reply.use);
-    }
-    return uses;
+    return this.#deferral.guard(this.#recorder.during(invoke));
   }
 
   /** Whether the jobs of these requests have made their calls in this trace. A request may make a call of the same shape itself. */
   areJobsDone(replies: readonly Reply[], trace = this.#recorder.trace): boolean {
-    const profiles = this.#profilesOf(replies.filter(({ kind }) => kind === 'accepted'));
+    const profiles = this.#profilesOf(replies.filter(({ outcome }) => outcome === 'accepted'));
     const made = trace.filter(({ isDurable }) => isDurable);
     const due = profiles.flatMap(({ calls, jobs }) => [
       ...calls.filter((call) => call.isDurable && !call.isOfJob && !jobs.some((job) => isSame(job, call))),
@@ -203,21 +136,24 @@ export class Requester {
 
   async #untilJobsEnd(replies: readonly Reply[], isPlain: boolean): Promise<void> {
     const recorder = this.#recorder;
-    const quietMs = Math.max(QUIET_MS.withoutJobs, ...this.#profilesOf(replies).map((profile) => profile.quietMs));
-    const job = this.#profilesOf(replies.filter(({ kind }) => kind === 'accepted'))
+    const quietMs = Math.max(WAITS.silence.ms, ...this.#profilesOf(replies).map((profile) => profile.quietMs));
+    const job = this.#profilesOf(replies.filter(({ outcome }) => outcome === 'accepted'))
       .flatMap(({ jobs }) => jobs)
       .at(-1);
     if (job === undefined) return recorder.rest(quietMs).then(() => this.#untilAcknowledged());
     await recorder.until(
+      'job',
       () =>
         this.areJobsDone(replies) ||
-        recorder.quietMs > Math.max(quietMs, JOBS_WITHIN_MS) * (isPlain ? PLAIN_FACTOR : 1),
+        recorder.quietMs > Math.max(1, quietMs / WAITS.job.ms) * WAITS.job[isPlain ? 'whenSureMs' : 'ms'],
       this.withinMs,
       `a job's "${brief(job)}", as after each such request; a shorter delay makes the test faster`,
     );
     await this.#untilAcknowledged();
     await recorder.rest(
-      recorder.trace.some(({ isPoll, isBlocking }) => isPoll && !isBlocking) ? QUIET_MS.withJobs : QUIET_MS.withoutJobs,
+      recorder.trace.some(({ isPoll, isBlocking }) => isPoll && !isBlocking)
+        ? WAITS.silence.withJobsMs
+        : WAITS.silence.ms,
     );
   }
 
@@ -229,51 +165,30 @@ export class Requester {
       recorder.trace.some(
         (call) => call.isDurable && sees(poll, call) && recorder.background.lastMsOf(poll) < call.startNs / 1e6,
       );
-    await recorder.rest(listensMs);
+    await recorder.rest(listensMs, 'firstJob');
     await this.#untilAcknowledged();
     const due = polls.filter(isDue);
     if (due.length === 0) return;
     await recorder.until(
+      'tick',
       () => !due.some(isDue),
       2 * recorder.background.periodMs(due),
       `the timer of "${brief(due[0]!)}"`,
     );
     recorder.touch();
-    await recorder.rest(listensMs);
+    await recorder.rest(listensMs, 'firstJob');
   }
 
-  /** Reads until the write shows as promised. Resolves with whether the first look was too early. */
-  async untilPromised(use: Use): Promise<boolean> {
-    let looks = 0;
-    await this.#deferral.finish();
-    const requests = (['read', 'count'] as const).filter((request) => canSend(use, request));
-    await this.#recorder.until(
-      async () => {
-        looks += 1;
-        const shown = requests.map(async (request) => showsPromised(await this.send(use, request), request));
-        return (await Promise.all(shown)).every(Boolean);
-      },
-      this.withinMs,
-      `the read to show ${use.operation.name}`,
-    );
-    return looks > 1;
-  }
-
-  /** Learnt at the first call, on items of its own. @throws NotServed */
-  async profileOf(operation: Operation): Promise<Profile> {
-    const { original } = operation;
-    const profile =
-      this.#profiles.get(operation) ??
-      (await (original
-        ? this.profileOf(original)
-        : this.#profiler.learn(operation, ancestorsOf(this.#application, operation).at(-1))));
+  /** Learnt at the first call, in states of its own. @throws NotServed */
+  async profileOf(entry: Entry): Promise<Profile> {
+    const profile = this.#profiles.get(originalOf(entry)) ?? (await this.#profiler.learn(originalOf(entry)));
     if (!isServed(profile)) throw new NotServed(profile.reply);
-    this.#profiles.set(operation, profile);
+    this.#profiles.set(originalOf(entry), profile);
     return profile;
   }
 
   #profilesOf(replies: readonly Reply[]): readonly Profile[] {
-    return replies.flatMap(({ use }) => this.#profiles.get(use.operation) ?? []);
+    return replies.flatMap(({ entry }) => this.#profiles.get(originalOf(entry)) ?? []);
   }
 
   async #untilAcknowledged(): Promise<void> {
@@ -281,33 +196,20 @@ export class Requester {
     const count = (): number => recorder.reading.unacknowledged ?? 0;
     if (this.#deferral.isActive) return;
     if (count() > this.#abandoned)
-      await recorder.until(() => count() <= this.#abandoned, this.withinMs, 'a consumer to acknowledge its message');
+      await recorder.until(
+        'consumer',
+        () => count() <= this.#abandoned,
+        this.withinMs,
+        'a consumer to acknowledge its message',
+      );
     this.#abandoned = count();
   }
 
-  /** Makes an item, and gives the function that sends the operation for it. */
-  async fresh(operation: Operation): Promise<() => Promise<Reply>> {
-    const words = this.newWords();
-    const uses = await this.prepare(ancestorsOf(this.#application, operation), words, undefined, operation);
-    await operation.recorded?.rewind();
+  /** Restores the state before an entry, and gives the function that invokes it there. No store is read. */
+  async fresh(entry: Entry): Promise<() => Promise<Reply>> {
+    await this.#deferral.finish();
+    const state = await entry.origin.restore([entry]);
     await this.#recorder.begin();
-    return () => this.send(newUse(operation, words, uses.at(-1), operation.name));
+    return () => this.send(() => entry.invoke(state, 0));
   }
-
-  async #write(
-    operation: ItemOperation,
-    words: Words,
-    after: Use | undefined,
-    label: string,
-    gate?: Gate,
-  ): Promise<Reply> {
-    const send = () => this.send(newUse(operation, words, after, label));
-    await this.#recorder.begin();
-    return gate === undefined ? send() : this.#deferral.send(gate, await this.profileOf(operation), send);
-  }
-}
-
-function newUse(operation: ItemOperation, words: Words, after: Use | undefined, label: string): Use {
-  const key = words.key(label);
-  return useOf(operation, key, words.value(key, label), after);
 }

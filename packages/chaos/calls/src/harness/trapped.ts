@@ -1,10 +1,8 @@
 import type { Trap } from '@qflow/core';
-import type { Reply } from '@qflow/systems';
 import type { Point } from '../trace/point.ts';
-import type { Instruments } from './execution.ts';
-
-/** The silence after a response in which a call of the request itself, and one of a job, may still come. */
-const LATE_MS = { request: 100, job: 2_000 };
+import { WAITS } from '../trace/waits.ts';
+import type { Reply } from './entry.ts';
+import type { Instruments } from './instruments.ts';
 
 /** Waits until the trap has caught its call. Where that does not come, it removes the trap and resolves with false. */
 export async function untilTrapped(
@@ -13,15 +11,15 @@ export async function untilTrapped(
   request: Promise<Reply>,
 ): Promise<boolean> {
   let lateMs = Number.POSITIVE_INFINITY;
-  const responded = request.then(async ({ use }) => {
+  const responded = request.then(async ({ entry }) => {
     recorder.touch();
     lateMs = point.isOfJob
-      ? LATE_MS.job +
-        Math.max(recorder.background.periodMs([point]), (await requester.profileOf(use.operation)).quietMs)
-      : LATE_MS.request;
+      ? WAITS.call.ofJobMs + Math.max(recorder.background.periodMs([point]), (await requester.profileOf(entry)).quietMs)
+      : WAITS.call.ms;
   });
   responded.catch(() => undefined);
   await recorder.until(
+    'call',
     () => recorder.trapped !== undefined || recorder.quietMs > lateMs,
     requester.timeoutMs + requester.withinMs,
   );

@@ -1,4 +1,25 @@
-import { findsNoMore, hasData, type Point } from '../trace/point.ts';
+import type { Pair } from '../cases/subject.ts';
+import { countOf, findsNoMore, hasData, type Point } from '../trace/point.ts';
+import { meets } from '../trace/timers.ts';
+
+export interface Hold {
+  /** The lane that is held after `point`. */
+  readonly held: 0 | 1;
+  readonly point: Point;
+  /** `hold-commit`: the statement has run, and its implicit commit waits. */
+  readonly action: 'hold' | 'hold-commit';
+  /** The first entry has ended, and its job waits. That job then runs in place of an entry. */
+  readonly isBeforeJob?: boolean;
+}
+
+export interface PairOutline extends Pick<Pair, 'names' | 'held' | 'isVaried'> {
+  /** The calls of each entry when it runs first. */
+  readonly calls: readonly (readonly Point[])[];
+  /** The second entry needs the reply of the first. */
+  readonly follows?: boolean | undefined;
+  /** The calls of the second entry while the job of the first waits, and the call with which a timer finds that job. */
+  readonly beforeJob?: { readonly second: readonly Point[]; readonly poll: Point | undefined } | undefined;
+}
 
 /**
  * How much a hold after this call can show: the lower, the more. Null: the other request finds the same as at another hold.
@@ -36,4 +57,60 @@ export function holdsAt(point: Point, calls: readonly Point[], written: Readonly
   const isPlain =
     point.touches.length === 1 && /^(update|delete) /.test(point.shape) && !/\b(select|join)\b/.test(point.shape);
   return isContested ? [after, { action: 'hold-commit', rank: isPlain ? null : 1 } as const] : [after];
+}
+
+/** The rank of a hold where only few can run. First the last read before each write, when all checks have passed; then the commits that others follow. */
+function briefRankOf({ point, action }: Hold, rank: number | null, all: readonly Point[]): number | null {
+  const changes = ({ kind, isEmpty }: Point): boolean => kind === 'write' && !isEmpty;
+  const calls = all.filter(hasData);
+  const place = calls.indexOf(point);
+  const [earlier, later] = [calls.slice(0, place + 1), calls.slice(place + 1)];
+  const { kind, isDurable, isOfJob, isInTransaction } = point;
+  const holdsLocks =
+    isInTransaction && earlier.slice(earlier.findLastIndex((call) => call.isDurable) + 1).some(changes);
+  if (kind === 'read' && later[0]?.kind === 'write' && !holdsLocks) return earlier.some(changes) ? 1 : 0;
+  if (rank === null) return null;
+  if (action === 'hold-commit') return 3;
+  const precedesCommit = later.some((call) => call.isDurable);
+  if (isDurable) return precedesCommit || isOfJob ? 2 : null;
+  // Of the other reads, a later one has more checks behind it.
+  return precedesCommit ? 2.5 + rank - place / (2 * calls.length) : null;
+}
+
+type Ranked = Hold & { readonly rank: number | null; readonly briefRank: number | null; readonly isOfJobsLast?: true };
+
+export const writtenBy = (calls: readonly Point[]): ReadonlySet<string> =>
+  new Set(calls.flatMap(({ writes }) => writes));
+
+/** Every hold of a pair. */
+export function holdsIn({ held: lanes, calls, follows, isVaried, beforeJob }: PairOutline): readonly Ranked[] {
+  const plain = lanes.flatMap((held) => {
+    const [own, written] = [calls[held]!, writtenBy(calls[1 - held]!)];
+    const isFirstLock = (point: Point) =>
+      isVaried && hasData(point) && point.occurrence === 1 && countOf(point, own) > 1;
+    return own
+      .filter(({ isOfJob }) => isOfJob || !follows)
+      .flatMap((point) =>
+        holdsAt(point, own, written).map(({ action, rank }) => ({
+          held,
+          point,
+          action,
+          rank: rank ?? (isFirstLock(point) && action === 'hold' ? 1 : null),
+          briefRank: briefRankOf({ held, point, action }, rank, own),
+        })),
+      );
+  });
+  if (beforeJob === undefined) return plain;
+  const { second, poll } = beforeJob;
+  const job = calls[0]!.filter(({ isOfJob, isBlocking }) => isOfJob && !isBlocking);
+  const holdOf = (held: 0 | 1, point: Point, rank: number | null) =>
+    ({ held, point, rank, briefRank: rank, action: 'hold', isBeforeJob: held === 1, isOfJobsLast: true }) as const;
+  return [
+    ...plain,
+    ...second
+      .filter((point) => meets(point, job) && (point !== second.findLast(hasData) || !point.isDurable))
+      .map((point) => holdOf(1, point, rankOfHold(point, second, writtenBy(job)))),
+    // A read that finds rows in every tick is in no trace.
+    ...(poll !== undefined && countOf(poll, job) === 0 ? [holdOf(0, poll, 0)] : []),
+  ];
 }

@@ -1,8 +1,8 @@
+import type { Pair } from '../cases/subject.ts';
 import { firstWorkOf, type Gate, gatesOf } from '../harness/deferral.ts';
-import type { Harness, Reference, Sample } from '../harness/harness.ts';
 import type { Profile } from '../harness/profile.ts';
+import type { Reference, Sample, Sampling } from '../harness/sampler.ts';
 import { keyOf, type Point } from '../trace/point.ts';
-import type { Pair } from './pairs.ts';
 
 /** Runs in which both requests have ended before the job of the first begins. */
 export interface JobsLast extends Reference {
@@ -11,18 +11,18 @@ export interface JobsLast extends Reference {
   extend(): Promise<void>;
 }
 
-/** A gate that fails takes seconds, so the one that has worked for an operation is tried first. */
+/** A gate that fails takes seconds, so the one that has worked for an entry is tried first. */
 const proven = new WeakMap<Profile, Gate>();
 
 /** Undefined: the job cannot be put off. */
 export async function learnJobsLast(
-  harness: Harness,
+  context: Sampling,
   pair: Pair,
   order: readonly number[],
 ): Promise<JobsLast | undefined> {
-  const { requester, processes } = harness;
-  const { operation } = pair.requests[order[0]!]!;
-  const profile = await requester.profileOf(operation);
+  const { requester, processes, sampler } = context;
+  const entry = pair.entries[order[0]!]!;
+  const profile = await requester.profileOf(entry);
   if (profile.jobs.length === 0 && profile.poll === undefined) return undefined;
   const isOfWorker = ({ from }: Point): boolean => processes.workers.some(({ name }) => name === from);
   const gates = [
@@ -30,38 +30,38 @@ export async function learnJobsLast(
     profile.callsOfJobs.some(isOfWorker) ? ('workers' as const) : [],
     gatesOf(profile),
   ].flat();
-  for (const gate of requester.precedesJob(pair.requests[0]!.operation) ? [] : gates) {
+  for (const gate of requester.gateBefore(pair.entries[0]!) ? [] : gates) {
     const samples: Sample[] = [];
     const extend = async (): Promise<void> => {
-      samples.push(...(await sampleOf(harness, pair, order, gate)));
-      // The first runs of a recorded request may lack their reads.
+      samples.push(...(await sampleOf(context, pair, order, gate)));
+      // The first runs may lack their reads.
       if (samples[0]?.lacksReads && !samples.at(-1)!.lacksReads) samples.splice(0, samples.length - 1);
-      harness.masks.learn(samples.map(({ facts, responses }) => [...facts, ...responses]));
+      sampler.masks.learn(samples.map(({ facts, responses }) => [...facts, ...responses]));
     };
     for (let time = 0; time < 2; time++) if (samples.length === 0 || order[0] === 0) await extend();
     if (samples.length === 0) continue;
     proven.set(profile, gate);
     return { scenario: pair, order, samples, gate, poll: profile.poll, extend };
   }
-  harness.leaveOut(`requests before the job of ${operation.name}`, 'the job cannot be put off, so its races only warn');
+  context.log.leaveOut(`requests before the job of ${entry.name}`, 'the job cannot be put off, so its races only warn');
   return undefined;
 }
 
 /** The second job waits for the first, or a race between them would become the norm. */
 async function sampleOf(
-  harness: Harness,
+  context: Sampling,
   pair: Pair,
   order: readonly number[],
   gate: Gate,
 ): Promise<readonly Sample[]> {
-  const { recorder, requester, deferral } = harness;
+  const { recorder, requester, deferral, sampler } = context;
   const [first, second] = order as [number, number];
-  const profileOf = (index: number) => requester.profileOf(pair.requests[index]!.operation);
-  const execution = await harness.begin(pair);
+  const profileOf = (index: number) => requester.profileOf(pair.entries[index]!);
+  const execution = await sampler.begin(pair);
   const profile = await profileOf(first);
   const [work, nextWork] = [
     firstWorkOf(profile),
-    pair.requests[second]!.isRead ? undefined : firstWorkOf(await profileOf(second)),
+    pair.entries[second]!.effect === 'read' ? undefined : firstWorkOf(await profileOf(second)),
   ];
   const isPastTrap = gate !== 'workers' && gate.point === work;
   const reply = await deferral.send(gate, profile, () => execution.send(first));
@@ -78,13 +78,14 @@ async function sampleOf(
   const traces: (readonly Point[])[] = [];
   traces[second] = recorder.trace.filter(({ isOfJob }) => !isOfJob);
   await deferral.resume();
-  await recorder.until(() => requester.areJobsDone([reply]) || recorder.quietMs > profile.quietMs, requester.withinMs);
+  await recorder.until(
+    'job',
+    () => requester.areJobsDone([reply]) || recorder.quietMs > profile.quietMs,
+    requester.withinMs,
+  );
   await recorder.tap.release('deliver');
   recorder.touch();
   await execution.rest(nextWork === undefined ? [second] : [first, second]);
-  const facts = await execution.observe();
-  const { replies } = execution;
-  return isIntact
-    ? [{ facts, traces, replies, responses: execution.responses(), lacksReads: harness.sparesReads }]
-    : [];
+  const sample = await sampler.sampleOf(execution, traces);
+  return isIntact ? [sample] : [];
 }

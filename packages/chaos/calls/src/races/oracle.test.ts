@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import type { Fact } from '../effects/facts.ts';
 import { Grader } from '../effects/grader.ts';
 import { Masks } from '../effects/masks.ts';
+import { httpStatus } from '../entries/http.ts';
 import { added, calls, read, row } from '../testing/shorthand.ts';
 import { rankOfHold } from './holds.ts';
 import { type Expected, judgeState, judgeStatuses } from './oracle.ts';
@@ -13,7 +14,9 @@ const ending = (facts: readonly Fact[], ...statuses: (number | undefined)[]) => 
   responses: [],
   lines: new Masks().linesOf(facts),
   replies: statuses.map((status) =>
-    status === undefined ? undefined : ({ status, kind: status < 300 ? 'accepted' : 'failed' } as const),
+    status === undefined
+      ? undefined
+      : ({ ...httpStatus(status), outcome: status < 300 ? 'accepted' : 'unknown' } as const),
   ),
 });
 const expecting = (endings: Expected['endings'], kind: 'write' | 'delete' = 'write'): Expected => ({

@@ -1,4 +1,3 @@
-import type { Reply } from '@qflow/systems';
 import { type Alarm, compared, minorIn } from '../cases/alarm.ts';
 import {
   areEqual,
@@ -13,14 +12,15 @@ import {
 import { STATUS } from '../effects/facts.ts';
 import { type Graded, type Grader, type Grounds, isQueried } from '../effects/grader.ts';
 import type { Line } from '../effects/masks.ts';
+import { findsNothing, isError } from '../effects/status.ts';
+import type { Entry, Reply } from '../harness/entry.ts';
 import { LETTERS } from '../harness/execution.ts';
-import { isServerError } from '../harness/requester.ts';
 import { isSoundMix, type MidJob } from './mid-job.ts';
 
 /** The end of a race, or of a run without one. A request that was not sent has no reply. */
 export interface Ending {
   readonly lines: readonly Line[];
-  readonly replies: readonly (Pick<Reply, 'kind' | 'status'> | undefined)[];
+  readonly replies: readonly (Pick<Reply, 'outcome' | 'meaning' | 'code'> | undefined)[];
   /** The bodies of the acknowledged writes. */
   readonly responses: readonly Line[];
 }
@@ -29,7 +29,7 @@ export interface Ending {
 export type Order = Ending & { readonly name: string; readonly order: readonly number[] };
 
 export interface Expected {
-  readonly requests: readonly ('read' | 'write' | 'delete')[];
+  readonly requests: readonly Entry['effect'][];
   /** Both orders, each request alone, and neither. */
   readonly endings: readonly Order[];
   /** The tables that both requests write, which name the cause. */
@@ -39,7 +39,7 @@ export interface Expected {
   graderFor(grounds: Grounds): Grader;
 }
 
-const isAccepted = ({ replies }: Ending, index: number): boolean => replies[index]?.kind === 'accepted';
+const isAccepted = ({ replies }: Ending, index: number): boolean => replies[index]?.outcome === 'accepted';
 const isSerial = ({ order }: Order): boolean => order.length === 2;
 
 /** The state has to be that of a run which has acknowledged every request that the race has. */
@@ -77,7 +77,7 @@ export function judgeState(race: Ending, expected: Expected, midJob?: MidJob): r
   if (isMix() || isBeforeJob) return [{ rule: 'late-job', ...evidence }];
   if (possible.length === 0) {
     const loser = isAccepted(ending, 0) ? 1 : 0;
-    const statuses = { expected: ending.replies[loser]!.status, status: race.replies[loser]!.status };
+    const statuses = { expected: ending.replies[loser]!.code, status: race.replies[loser]!.code };
     return [
       {
         rule: 'both-accepted',
@@ -106,8 +106,7 @@ export function judgeState(race: Ending, expected: Expected, midJob?: MidJob): r
 function permits(ending: Ending, race: Ending, index: number, { requests }: Expected): boolean {
   const reply = ending.replies[index];
   // The item is gone either way, unless the description counts on the refusal.
-  const isSecondDelete =
-    requests[index] === 'delete' && [404, 410].includes(reply?.status ?? 0) && reply?.kind !== 'refused';
+  const isSecondDelete = requests[index] === 'delete' && findsNothing(reply) && reply?.outcome !== 'refused';
   return requests[index] === 'read' || isSecondDelete || isAccepted(ending, index) || !isAccepted(race, index);
 }
 
@@ -150,12 +149,16 @@ export function judgeStatuses(
   { requests, endings, contested: subject }: Expected,
 ): readonly Alarm[] {
   return replies.flatMap((reply, index): Alarm[] => {
-    const usual = endings.flatMap((ending) => ending.replies[index]?.status ?? []);
+    const usual = endings.flatMap((ending) => ending.replies[index] ?? []);
     const sender = LETTERS[index]!;
-    if (reply?.kind === 'silent') return [{ rule: 'hang', subject, sender }];
-    if (reply === undefined || usual.includes(reply.status)) return [];
-    if (isServerError(reply)) return [{ rule: 'error-in-race', subject, sender, status: reply.status }];
-    const hasVanished = requests[index] === 'read' && reply.status === 404 && usual.every((status) => status < 300);
+    if (reply?.meaning === 'timeout') return [{ rule: 'hang', subject, sender }];
+    if (reply === undefined || usual.some(({ code }) => code === reply.code)) return [];
+    if (isError(reply))
+      return [
+        { rule: 'error-in-race', subject, sender, status: reply.code, isOnPurpose: reply.meaning === 'unavailable' },
+      ];
+    const hasVanished =
+      requests[index] === 'read' && reply.meaning === 'absent' && usual.every(({ meaning }) => meaning === 'ok');
     return hasVanished ? [{ rule: 'vanishing-item', subject }] : [];
   });
 }

@@ -1,20 +1,20 @@
+import type { Pair } from '../cases/subject.ts';
 import { isWrittenBy } from '../effects/roles.ts';
+import type { Gate } from '../harness/deferral.ts';
 import { LETTERS } from '../harness/execution.ts';
-import { callsOf, type Harness, type Reference } from '../harness/harness.ts';
+import { callsOf, type Reference, type Sampling } from '../harness/sampler.ts';
 import type { Point } from '../trace/point.ts';
+import { type PairOutline, writtenBy } from './holds.ts';
 import { type JobsLast, learnJobsLast } from './jobs-last.ts';
 import type { Expected } from './oracle.ts';
-import type { Pair } from './pairs.ts';
 
 /** The ways in which a pair may end, from runs without a race. */
-export interface Orders {
+export interface Orders extends Pair, PairOutline {
   readonly serial: readonly Reference[];
-  /** The calls of each request when it runs first. */
-  readonly calls: readonly (readonly Point[])[];
-  /** The same when it runs second. */
+  /** The calls of each entry when it runs second. */
   readonly callsAsSecond: readonly (readonly Point[])[];
-  /** Both requests, and then the job of the first. Absent: it has no job that can be put off. */
-  readonly jobsLast: JobsLast | undefined;
+  /** Puts the job of the first entry off. */
+  readonly gate: Gate | undefined;
   /** Most races end in a serial order, so the runs of one request alone wait until one does not. */
   isComplete(): boolean;
   complete(): Promise<void>;
@@ -28,18 +28,20 @@ const nameOf = (order: readonly number[]): string =>
     ? 'neither request'
     : order.map((index) => LETTERS[index]).join(', then ') + (order.length === 1 ? ' alone' : '');
 
-/** @param lanes the requests that will be held. Two runs show which of their calls always come @throws NotServed */
-export async function learnOrders(harness: Harness, pair: Pair, lanes: readonly number[] = [0, 1]): Promise<Orders> {
-  const { follows, isRead } = pair.requests[1]!;
-  const serial = [await harness.reference(pair, [0, 1], 2)];
-  if (!follows) serial.push(await harness.reference(pair, [1, 0], lanes.includes(1) ? 2 : 1));
+/** Two runs show which calls of a held entry always come. @throws NotServed */
+export async function learnOrders(context: Sampling, pair: Pair): Promise<Orders> {
+  const { sampler } = context;
+  const { follows, effect } = pair.entries[1]!;
+  const isRead = effect === 'read';
+  const serial = [await sampler.reference(pair, [0, 1], 2)];
+  if (!follows) serial.push(await sampler.reference(pair, [1, 0], pair.held.includes(1) ? 2 : 1));
   const deferred: JobsLast[] = [];
   const undeferred: Point[] = [];
   for (const reference of serial) {
     const { order } = reference;
     const jobs = callsOf(reference, order[0]).filter(({ isOfJob }) => isOfJob);
-    if (pair.requests[order[0]!]!.isRead) continue;
-    const jobsLast = await learnJobsLast(harness, pair, order);
+    if (pair.entries[order[0]!]!.effect === 'read') continue;
+    const jobsLast = await learnJobsLast(context, pair, order);
     if (jobsLast === undefined) undeferred.push(...jobs);
     else deferred.push(jobsLast);
   }
@@ -48,10 +50,7 @@ export async function learnOrders(harness: Harness, pair: Pair, lanes: readonly 
   // A cancellation writes only before the job.
   if (follows && jobsLast !== undefined && !calls[1]!.some(({ isDurable }) => isDurable))
     calls[1] = callsOf(jobsLast, 1);
-  const [ofFirst, ofSecond] = calls.map((own) => [...new Set(own.flatMap(({ writes }) => writes))].sort()) as [
-    string[],
-    string[],
-  ];
+  const [ofFirst, ofSecond] = calls.map((own) => [...writtenBy(own)].sort()) as [string[], string[]];
   const partial: Reference[] = [];
   const due = follows ? [[0]] : isRead ? [[]] : [[0], [1], []];
   const endingsOf = ({ order, samples }: Reference, suffix = '') =>
@@ -59,25 +58,26 @@ export async function learnOrders(harness: Harness, pair: Pair, lanes: readonly 
       name: nameOf(order) + suffix,
       order,
       replies,
-      responses: harness.linesOf(responses),
-      lines: harness.linesOf(facts),
+      responses: sampler.linesOf(responses),
+      lines: sampler.linesOf(facts),
     }));
 
   return {
+    ...pair,
     serial,
     calls,
-    jobsLast,
+    follows,
+    gate: jobsLast?.gate,
+    beforeJob: jobsLast && { second: callsOf(jobsLast, 1), poll: jobsLast.poll },
     callsAsSecond: [callsOf(serial.at(-1)!, 0), callsOf(serial[0]!, 1)],
     isComplete: () => partial.length === due.length,
     async complete() {
-      for (const reference of serial) if (reference.samples.length === 1) await harness.extend(reference, 1);
-      for (const order of due.slice(partial.length)) partial.push(await harness.reference(pair, order, 1));
+      for (const reference of serial) if (reference.samples.length === 1) await sampler.extend(reference, 1);
+      for (const order of due.slice(partial.length)) partial.push(await sampler.reference(pair, order, 1));
     },
     expected: () => ({
-      requests: pair.requests.map((one) =>
-        one.isRead ? 'read' : one.operation.write.method === 'DELETE' ? 'delete' : 'write',
-      ),
-      graderFor: (grounds) => harness.graderFor(grounds),
+      requests: pair.entries.map((entry) => entry.effect),
+      graderFor: sampler.graderFor,
       endings: [
         ...[...serial, ...partial].flatMap((one) => endingsOf(one)),
         // A read before a job must leave nothing behind, such as a stale copy.
@@ -87,9 +87,9 @@ export async function learnOrders(harness: Harness, pair: Pair, lanes: readonly 
         ofFirst.filter((table) => ofSecond.includes(table)).join(', ') || [...ofFirst, ...ofSecond].sort().join(', '),
       isOfUnpausedJob: ({ fact }) => undeferred.some((call) => isWrittenBy(fact, call)),
     }),
-    recheck: () => harness.extend(serial[0]!, 1),
+    recheck: () => sampler.extend(serial[0]!, 1),
     async relearn() {
-      for (const reference of [...serial, ...partial]) await harness.extend(reference, 2);
+      for (const reference of [...serial, ...partial]) await sampler.extend(reference, 2);
       for (const reference of deferred) await reference.extend();
     },
   };

@@ -1,6 +1,6 @@
-import type { Reply } from '@qflow/systems';
 import { callSteps, requestStep, responseStep, type Step } from '../cases/steps.ts';
-import type { Harness } from '../harness/harness.ts';
+import type { Reply } from '../harness/entry.ts';
+import type { Instruments } from '../harness/instruments.ts';
 import type { Words } from '../harness/words.ts';
 import type { Point } from '../trace/point.ts';
 
@@ -8,13 +8,13 @@ type Lane = Step['lane'];
 
 /** Collects the steps of a race in which one actor runs at a time. */
 export class Script {
-  readonly #harness: Harness;
+  readonly #context: Instruments;
   readonly #words: Words;
   readonly #parts: (Step | Promise<Step>)[] = [];
   #drawn = 0;
 
-  constructor(harness: Harness, words: Words) {
-    this.#harness = harness;
+  constructor(context: Instruments, words: Words) {
+    this.#context = context;
     this.#words = words;
   }
 
@@ -36,7 +36,7 @@ export class Script {
 
   /** Adds the calls since the last ones. @param ofJobs the lane of those in the background */
   calls(lane: Lane, ofJobs = lane): this {
-    const { trace, trapped } = this.#harness.recorder;
+    const { trace, trapped } = this.#context.recorder;
     const tells = (call: Point): boolean => call === trapped || call.kind === 'write';
     this.#parts.push(...callSteps(trace.slice(this.#drawn), ({ isOfJob }) => (isOfJob ? ofJobs : lane), tells));
     this.#drawn = trace.length;
@@ -45,16 +45,16 @@ export class Script {
 
   /** Keeps the trapped call held until the other actor has ended, or waits for it. */
   async hold(lane: Lane, isOver: () => unknown, withinMs: number, what: string): Promise<void> {
-    const { recorder, stores } = this.#harness;
+    const { recorder, stores } = this.#context;
     this.#parts.push({ lane, kind: 'fault', text: 'held' });
     const waits = async () =>
       recorder.reading.isQueuedBehind ||
       (recorder.reading.open.some(({ isBlocking }) => !isBlocking) && stores.hasLockWait());
-    await recorder.until(async () => (await isOver()) || waits(), withinMs, what);
+    await recorder.until('hold', async () => (await isOver()) || waits(), withinMs, what);
   }
 
   async release(lane: Lane): Promise<void> {
-    const { recorder } = this.#harness;
+    const { recorder } = this.#context;
     this.#parts.push({ lane, kind: 'fault', text: 'released' });
     await recorder.tap.release('deliver');
     recorder.touch();

@@ -3,6 +3,9 @@
 const smallNumber = /(?<=[/=]|":\s*"?|\w:\s)\d{1,2}(?=["/?&,})\s]|$)/g;
 const string = /"(?:[^"\\]|\\.)*"/;
 
+export const partsOf = (text: string) =>
+  [text.slice(0, text.indexOf('\n')), text.slice(text.indexOf('\n') + 1)] as const;
+
 /** For each small number, the texts with its two neighbours. The last in the path comes first, and those in the body follow. */
 export function withNeighbours(text: string): readonly (readonly string[])[] {
   const all = [...text.matchAll(smallNumber)];

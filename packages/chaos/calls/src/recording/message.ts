@@ -22,3 +22,12 @@ export type Forwarded = HttpResponse | 'stream' | 'too-large' | 'broken';
 export type OnRequest = (request: HttpRequest, forward: () => Promise<Forwarded>) => Promise<void>;
 
 export const isSafeMethod = (method: string): boolean => ['GET', 'HEAD', 'OPTIONS', 'TRACE'].includes(method);
+
+export function jsonIn(body: Buffer | string): Record<string, unknown> | undefined {
+  try {
+    const value = JSON.parse(String(body));
+    return typeof value === 'object' && value !== null ? value : undefined;
+  } catch {
+    return undefined;
+  }
+}

@@ -1,6 +1,6 @@
 import { traitsOf } from '@qflow/protocols';
 import { groupsOf } from '../effects/facts.ts';
-import { callsOf, type Harness, type Reference } from '../harness/harness.ts';
+import { callsOf, type Reference, type Sampling } from '../harness/sampler.ts';
 import { untilTrapped } from '../harness/trapped.ts';
 import type { Change } from '../state/stores.ts';
 import { keyOf, type Point } from '../trace/point.ts';
@@ -17,32 +17,36 @@ const writesInTransaction = (call: Point): boolean =>
  * Pauses a request before and after each call that may commit, and reads the stores. So the recorder learns the writes of stored
  * functions, triggers and views. Resolves with the changes that no call has made.
  */
-export async function observeCommits(harness: Harness, plain: Reference): Promise<readonly Change[]> {
-  const unexplained = await observe(harness, plain, mayCommit);
+export async function observeCommits(context: Sampling, plain: Reference): Promise<readonly Change[]> {
+  const unexplained = await observe(context, plain, mayCommit);
   if (unexplained.length === 0 || !callsOf(plain).some(writesInTransaction)) return unexplained;
   // A table without transactions, as under MyISAM, shows a write before its commit.
-  return observe(harness, plain, (call) => mayCommit(call) || writesInTransaction(call));
+  return observe(context, plain, (call) => mayCommit(call) || writesInTransaction(call));
 }
 
-async function observe(harness: Harness, plain: Reference, pausesAt: (call: Point) => boolean) {
+async function observe(context: Sampling, plain: Reference, pausesAt: (call: Point) => boolean) {
   const calls = callsOf(plain).filter((call) => pausesAt(call) && !call.isPoll);
   // Only the calls of one caller have an order.
   const sequences = groupsOf(calls, ({ caller, isOfJob }) => `${caller} ${isOfJob}`);
   const unexplained: Change[] = [];
   for (const sequence of sequences.length > 0 ? sequences : [[]])
-    unexplained.push(...(await stepThrough(harness, plain, sequence)));
+    unexplained.push(...(await stepThrough(context, plain, sequence)));
   return unexplained;
 }
 
-async function stepThrough(harness: Harness, plain: Reference, sequence: readonly Point[]): Promise<readonly Change[]> {
-  const { recorder } = harness;
-  const tables = harness.linesOf(plain.samples[0]!.facts).flatMap(({ fact }) => (fact.expires ? [] : fact.subject));
-  const execution = await harness.begin(plain.scenario);
+async function stepThrough(
+  context: Sampling,
+  plain: Reference,
+  sequence: readonly Point[],
+): Promise<readonly Change[]> {
+  const { recorder, sampler } = context;
+  const tables = sampler.effectOf(plain).flatMap(({ fact }) => (fact.expires ? [] : fact.subject));
+  const execution = await sampler.begin(plain.scenario);
   let judged = 0;
 
   /** The changes since the last look, unless another call may have made them. */
   async function look(): Promise<readonly Change[]> {
-    const changes = await harness.stores.take();
+    const changes = await context.stores.take();
     const from = judged;
     // A call that ends during the reading may show in this one or in the next.
     judged = recorder.trace.length;
@@ -65,10 +69,10 @@ async function stepThrough(harness: Harness, plain: Reference, sequence: readonl
     const made = recorder.trace.filter((call) => keyOf(call) === keyOf(point)).length;
     await recorder.aim({ ...point, occurrence: point.occurrence - made }, 'hold-request');
     request ??= execution.send(0);
-    if (!(await untilTrapped(harness, point, request))) break;
+    if (!(await untilTrapped(context, point, request))) break;
     unexplained.push(...(await look()));
     await recorder.aim({ ...point, occurrence: 1 }, 'hold');
-    if (!(await untilTrapped(harness, point, request))) break;
+    if (!(await untilTrapped(context, point, request))) break;
     const written = (await look()).map(({ table }) => table);
     if (traitsOf(point.protocol).hasTransactions) recorder.observed.add(point, written);
   }

@@ -1,41 +1,64 @@
-import { recordedIn } from '../harness/execution.ts';
-import { callsOf, type Harness, type Reference } from '../harness/harness.ts';
+import { Execution } from '../harness/execution.ts';
+import type { Instruments } from '../harness/instruments.ts';
+import { callsOf, entryIn, type Reference } from '../harness/sampler.ts';
 import { brief, isSameTable, keyOf, type Point } from '../trace/point.ts';
-import { UNSEEN_EVENT, type Unseen } from './unseen.ts';
+import { WAITS } from '../trace/waits.ts';
+import type { Unseen } from './unseen.ts';
 
-/** The silence after the last case in which the late writes of its requests show. */
-const LISTEN_MS = 500;
-/** A write is looked for so long after its request, or for `promises.within` if that is longer. */
-const LATEST_MS = 6_000;
+const { ms: LATEST_MS, silenceMs: LISTEN_MS } = WAITS.lateWrite;
 const REQUESTS = 2;
+/** So many entries are sent once more, to find the one behind a late write. */
+const MOST_PROBES = 4;
 
-/**
- * Finds a write that each request causes after its case has ended. It runs last: the requests of all cases are its first probe, so
- * an application without such writes is not waited for.
- */
-export async function findLateWrites(harness: Harness, plain: Reference): Promise<void> {
-  const { recorder, requester, learnt } = harness;
-  const { operation } = plain.scenario.requests[0]!;
-  if (learnt.isSilent(operation.name) && harness.isSilent) return;
-  const { unrelated = [] } = learnt.watched.get(operation.name) ?? {};
-  // The writes of many requests follow each other closely, unlike those of a slow timer.
-  const isRare = (call: Point): boolean =>
-    recorder.background.shortestGapMsOf(call) > LATEST_MS && recorder.nowMs - call.startNs / 1e6 > LATEST_MS;
-  const suspects = (await lateSuspects(harness, [plain])).filter(
-    (call) => !isRare(call) && !unrelated.includes(keyOf(call)),
-  );
-  const unseen = suspects.length === 0 ? undefined : await lateWriteOf(harness, plain, suspects);
-  if (unseen !== undefined) return harness.record(UNSEEN_EVENT, unseen);
-  const { calls } = await requester.profileOf(operation);
-  learnt.watched.set(operation.name, { calls, unrelated: suspects.map(keyOf), isSilent: harness.isSilent });
+/** An entry whose cases have run in this time. */
+export interface Tried {
+  readonly plain: Reference;
+  readonly fromMs: number;
+  readonly toMs: number;
 }
 
-export const latestMsOf = ({ application }: Harness): number =>
+/**
+ * Finds the writes that an entry causes after its case has ended. The requests of all cases are its first probe, so an application
+ * without such writes is not waited for. Resolves with the writes in the background that no entry explains.
+ * @param probe runs the search for one entry, unless that has its verdict already
+ */
+export async function findLateWrites<One extends Tried>(
+  context: Instruments,
+  tried: readonly One[],
+  probe: (one: One, search: () => Promise<Unseen | undefined>) => Promise<void>,
+): Promise<readonly Point[]> {
+  const { recorder, requester, learnt } = context;
+  if (requester.isSilent && tried.every(({ plain }) => learnt.isSilent(entryIn(plain).name))) return [];
+  // The writes of many requests follow each other closely, unlike those of a slow timer.
+  const isRare = (call: Point): boolean =>
+    Math.min(recorder.background.shortestGapMsOf(call), recorder.nowMs - call.startNs / 1e6) > LATEST_MS;
+  let suspects = await lateSuspects(context, tried);
+  let probes = 0;
+  for (const one of tried) {
+    const entry = entryIn(one.plain);
+    const { unrelated = [] } = learnt.watched.get(entry.name) ?? {};
+    // The entry behind such a write was being tested shortly before it first came.
+    const isNear = ({ startNs }: Point): boolean =>
+      tried.length === 1 || (startNs / 1e6 > one.fromMs && startNs / 1e6 < one.toMs + latestMsOf(context));
+    const own = suspects.filter((call) => isNear(call) && !isRare(call) && !unrelated.includes(keyOf(call)));
+    await probe(one, async () => {
+      const unseen = own.length > 0 && ++probes <= MOST_PROBES ? await lateWriteOf(context, one.plain, own) : undefined;
+      suspects = suspects.filter((call) => brief(call) !== unseen?.call);
+      const { calls } = await requester.profileOf(entry);
+      if (unseen === undefined && entry.isShared)
+        learnt.watched.set(entry.name, { calls, unrelated: own.map(keyOf), isSilent: requester.isSilent });
+      return unseen;
+    });
+  }
+  return suspects;
+}
+
+export const latestMsOf = ({ application }: Instruments): number =>
   Math.max(LATEST_MS, application.requests.promises?.within ?? 0);
 
 /** The writes in the background that no reference has waited for. */
-export async function lateSuspects(harness: Harness, references: readonly Reference[]): Promise<readonly Point[]> {
-  const { recorder, requester, application, processes } = harness;
+async function lateSuspects(context: Instruments, tried: readonly Tried[]): Promise<readonly Point[]> {
+  const { recorder, requester, application, processes } = context;
   const { ignore = [] } = application.requests;
   // A kill ends the writes that wait in its process, and a request follows each.
   const sinceMs = processes.downtimes.reduce(
@@ -44,8 +67,12 @@ export async function lateSuspects(harness: Harness, references: readonly Refere
   );
   await recorder.begin();
   recorder.afterResponse();
-  await recorder.until(() => recorder.quietMs > LISTEN_MS && recorder.nowMs > sinceMs + LATEST_MS, LATEST_MS);
-  const usual = new Set([...requester.usualCalls, ...references.flatMap((one) => callsOf(one))].map(keyOf));
+  await recorder.until(
+    'lateWrite',
+    () => recorder.quietMs > LISTEN_MS && recorder.nowMs > sinceMs + LATEST_MS,
+    LATEST_MS,
+  );
+  const usual = new Set([...requester.usualCalls, ...tried.flatMap(({ plain }) => callsOf(plain))].map(keyOf));
   const isIgnored = ({ dependency, shape, writes }: Point): boolean =>
     ignore.includes(dependency) ||
     ignore.includes(shape) ||
@@ -60,21 +87,21 @@ export async function lateSuspects(harness: Harness, references: readonly Refere
 }
 
 /** Sends two requests into silence, and looks whether each is followed by one of these writes. */
-export async function lateWriteOf(harness: Harness, plain: Reference, suspects: readonly Point[]) {
-  const { recorder } = harness;
+async function lateWriteOf(context: Instruments, plain: Reference, suspects: readonly Point[]) {
+  const { recorder } = context;
   const listen = async (): Promise<readonly Point[]> => {
-    harness.run.heartbeat?.();
+    context.run.heartbeat?.();
     await recorder.begin();
-    await recorder.until(() => false, latestMsOf(harness), `a late "${brief(suspects[0]!)}"`);
+    await recorder.listen('lateWrite', latestMsOf(context), `a late "${brief(suspects[0]!)}"`);
     return recorder.trace;
   };
   const executions = [];
-  for (let count = 0; count < REQUESTS; count++) executions.push(await harness.begin(plain.scenario));
+  for (let count = 0; count < REQUESTS; count++) executions.push(await Execution.begin(context, plain.scenario));
   // The writes of earlier requests end in this time.
   await listen();
   const sentMs = recorder.nowMs;
   for (const execution of executions) {
-    await recordedIn(plain.scenario)?.rewind();
+    if (plain.scenario.origin.isRewound) await plain.scenario.origin.restore(plain.scenario.entries);
     await execution.send(0);
   }
   const tookMs = recorder.nowMs - sentMs;
@@ -85,7 +112,7 @@ export async function lateWriteOf(harness: Harness, plain: Reference, suspects: 
     const lastMs = ((more.at(-1) ?? second)?.startNs ?? Number.NaN) / 1e6;
     if (first === undefined || !(lastMs - first.startNs / 1e6 < tookMs + LISTEN_MS)) continue;
     return {
-      operation: plain.scenario.requests[0]!.operation.name,
+      operation: entryIn(plain).name,
       cause: 'late',
       call: brief(first),
       table: first.http === undefined ? first.writes.join(', ') : first.shape,

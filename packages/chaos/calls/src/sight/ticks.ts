@@ -1,27 +1,27 @@
 import { compare, pairsIn, pathsThatDiffer } from '../effects/compare.ts';
 import type { Fact } from '../effects/facts.ts';
 import { Masks } from '../effects/masks.ts';
-import type { Scenario } from '../harness/execution.ts';
-import type { Harness } from '../harness/harness.ts';
+import type { Scenario } from '../harness/entry.ts';
+import type { Sampling } from '../harness/sampler.ts';
 import { sees } from '../trace/timers.ts';
 
 /**
  * A timer that writes in every tick, as one that adds up a total does, has no call that tells of a request's work. So the stores tell:
  * a field that only the next tick changes is waited for, and one that every tick changes is masked.
  */
-export async function observeTicks(harness: Harness, scenario: Scenario): Promise<void> {
-  const { recorder, requester, application } = harness;
-  const { operation } = scenario.requests[0]!;
-  const { calls, jobs } = await requester.profileOf(operation);
+export async function observeTicks(context: Sampling, scenario: Scenario): Promise<void> {
+  const { recorder, requester, application, sampler } = context;
+  const entry = scenario.entries[0]!;
+  const { calls, jobs } = await requester.profileOf(entry);
   const masks = new Masks(application.requests.ignore);
   const changedIn = (before: readonly Fact[], after: readonly Fact[]): readonly string[] =>
     pairsIn(compare(masks.linesOf(before), masks.linesOf(after))).flatMap((pair) =>
       pathsThatDiffer(...pair).map((path) => `${(pair[0] ?? pair[1])!.name} ${path}`),
     );
-  for (const timer of requester.precedesJob(operation) ? [] : recorder.timers) {
+  for (const timer of requester.gateBefore(entry) ? [] : recorder.timers) {
     const poll = timer.calls.find((one) => !one.isEmpty && calls.some((call) => call.isDurable && sees(one, call)));
     if (poll === undefined || !timer.calls.some(({ isDurable }) => isDurable)) continue;
-    const execution = await harness.begin(scenario);
+    const execution = await sampler.begin(scenario);
     const afterTick = () => recorder.untilTick(timer).then(() => execution.observeStores());
     await recorder.untilTick(timer);
     await execution.send(0);
@@ -29,7 +29,7 @@ export async function observeTicks(harness: Harness, scenario: Scenario): Promis
     const [atOnce, first, second] = [await execution.observeStores(), await afterTick(), await afterTick()];
     const ofEachTick = changedIn(first, second);
     const isAwaited = changedIn(atOnce, first).some((field) => !ofEachTick.includes(field));
-    if (isAwaited) await requester.awaitTimer(operation, timer, poll);
-    harness.masks.learn([first, second]);
+    if (isAwaited) await requester.awaitTimer(entry, timer, poll);
+    sampler.masks.learn([first, second]);
   }
 }

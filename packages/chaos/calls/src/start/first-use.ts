@@ -1,142 +1,135 @@
-import { canSend, type ItemOperation, openSession } from '@qflow/systems';
-import type { Case } from '../cases/case.ts';
-import { NoSuchCase, runCases } from '../cases/run-cases.ts';
+import type { TracedCall } from '@qflow/core';
+import { traitsOf } from '@qflow/protocols';
+import type { Alarm } from '../cases/alarm.ts';
+import { quotaOfStarts, WHOLE_START } from '../cases/budget.ts';
+import type { Attempt, Case, CaseSpec } from '../cases/case.ts';
+import { type Context, once } from '../cases/context.ts';
 import { Verifier } from '../cases/verifier.ts';
 import { type Fact, nameOfFact } from '../effects/facts.ts';
-import type { Scenario } from '../harness/execution.ts';
-import type { Harness, Reference } from '../harness/harness.ts';
-import { ancestorsOf, NotServed } from '../harness/requester.ts';
-import { brief, hasData, isSame, type Point } from '../trace/point.ts';
-import { mostTelling, SLOW_START_MS, WHOLE_START } from './choice.ts';
-import { type FirstUse, faultsOfFirstUse, racesOfFirstUse } from './first-use-cases.ts';
-import { readsCatalogue, resultOf, type Signs, tablesWithOddRow, watchTrial } from './signs.ts';
-import { QUIET_MS } from './stages.ts';
-import { FIELDS_OF_ATTEMPT } from './start.ts';
+import { alone, type Entry } from '../harness/entry.ts';
+import { callsOf, entryIn, type Reference, type Sampler } from '../harness/sampler.ts';
+import { brief, hasData, isOneOf, isSame, type Point } from '../trace/point.ts';
+import { FIELDS_OF_ATTEMPT } from './oracle.ts';
 
-type Suite = 'races' | 'calls';
-
-/** Runs the usual cases of an operation, and then those of its first use. These come last, since each replaces the deployment. */
-export function withFirstUse(
-  harness: Harness,
-  operation: ItemOperation,
-  suite: Suite,
-  runUsual: (harness: Harness, operation: ItemOperation) => Promise<void>,
-): Promise<void> {
-  const { selection } = harness.run;
-  const findSigns = watchTrial(harness, operation);
-  return harness.use(async () => {
-    const signs = await findSigns();
-    const isUnknown = await runUsual(harness, operation).then(
-      () => false,
-      (thrown) => thrown instanceof NoSuchCase || Promise.reject(thrown),
-    );
-    if (selection === 'none' || (typeof selection === 'object' && !isUnknown)) return;
-    await runCases(harness, await plan(harness, operation, suite, signs));
-  }, harness.learnt.isSilent(operation.name));
+/** A write or a read that differs on a fresh deployment. */
+export interface FirstUse {
+  /** Its plain runs and its read are those on fresh deployments. */
+  readonly context: Context;
+  readonly fresh: Reference;
+  /** The calls of `fresh` that have data, and those among them that later requests do not make with the same result. */
+  readonly trace: readonly Point[];
+  readonly differing: readonly Point[];
+  /** The same without the reads that only find something else. */
+  readonly setUp: readonly Point[];
+  /** The tables in which its row differs from later ones. */
+  readonly tables: readonly string[];
+  /** Effects that every new process has again, such as the fetching of a token. */
+  readonly ofEachProcess: readonly Fact[];
 }
 
-async function plan(harness: Harness, operation: ItemOperation, suite: Suite, signs: Signs): Promise<readonly Case[]> {
-  const { calls, tables } = signs;
+/** The names that servers reserve for their catalogues. */
+const CATALOGUE = /^(pg_|(information_schema|performance_schema|mysql|sys)\.)/i;
+
+/** Drivers and mappers make many such reads, once in each process. */
+export const readsCatalogue = ({ kind, touches, shape, protocol }: TracedCall): boolean =>
+  kind === 'read' &&
+  traitsOf(protocol).effect === 'stores' &&
+  (touches.length === 0 || touches.some((table) => CATALOGUE.test(table)) || /^(show|describe) /.test(shape));
+
+/** A cache may miss at any time, so only a database's empty result tells. */
+export const resultOf = ({ outcome, isEmpty, protocol }: TracedCall): string =>
+  `${outcome} ${isEmpty && !traitsOf(protocol).usuallyCaches}`;
+
+const nounOf = ({ subject }: Context): string => `the first use of ${subject.name}`;
+const startMsOf = ({ context }: FirstUse): number =>
+  Math.min(...context.plain.samples.map(({ originMs = 0 }) => originMs));
+
+/** Lists a first use that gets no cases. @throws NotServed */
+export async function firstUsesOf(context: Context, suite: 'races' | 'calls'): Promise<readonly FirstUse[]> {
+  const { subject, plain, log, run, budget } = context;
+  const { calls = [], tables = [] } = subject.firstUse?.(plain) ?? {};
   if (calls.length === 0 && (tables.length === 0 || suite === 'calls')) return [];
-  const subject = `the first use of ${operation.name}`;
   const call = calls.find(({ kind }) => kind === 'write') ?? calls[0];
-  const leaveOut = (why: string): readonly Case[] => {
-    harness.leaveOut(`${subject} (${call === undefined ? `its row in ${tables[0]}` : `"${brief(call)}"`})`, why);
+  const leaveOut = (why: string, part = '') => {
+    log.leaveOut(`${part}${nounOf(context)} (${call ? `"${brief(call)}"` : `its row in ${tables[0]}`})`, why);
     return [];
   };
-  const obstacle = obstacleTo(harness, signs);
-  if (obstacle !== undefined) return leaveOut(obstacle);
-  if (!harness.hasTimeToPlan(subject)) return [];
-
-  const startsMs: number[] = [];
-  async function deploy(): Promise<void> {
-    const beganMs = harness.recorder.nowMs;
-    await harness.startAnew();
-    await harness.recorder.rest(QUIET_MS);
-    await openSession(harness.run.cluster);
-    startsMs.push(harness.recorder.nowMs - beganMs);
-  }
-  try {
-    harness.run.onCase(`${subject}, on fresh deployments`, 0, 0);
-    const uses = await firstUsesOf(harness, operation, signs, deploy);
-    if (uses.length === 0) return leaveOut('a fresh deployment did not show it again');
-    // Many frameworks load settings once, and the references of a race alone take several starts.
-    const onlyLoads =
-      tables.length === 0 &&
-      uses.every(({ differing }) => differing.every(({ kind, isEmpty }) => kind === 'read' && !isEmpty));
-    if (suite === 'races' && onlyLoads && Math.min(...startsMs) > SLOW_START_MS && harness.run.selection === undefined)
-      return leaveOut(`it only loads data, and ${WHOLE_START}`);
-    const cases: Case[] = [];
-    for (const use of uses) cases.push(...(await (suite === 'races' ? racesOfFirstUse : faultsOfFirstUse)(use)));
-    return mostTelling(harness, cases, subject, Math.min(...startsMs));
-  } catch (thrown) {
-    if (!(thrown instanceof NotServed)) throw thrown;
-    return leaveOut(`on a fresh deployment and ${thrown.message}`);
-  }
-}
-
-function obstacleTo({ application, run }: Harness, { calls, tables }: Signs): string | undefined {
-  const external = application.services.find((service) => service.external);
-  const needs = 'each case needs a fresh deployment';
-  if (external !== undefined) return `${needs}, and the run has not started ${external.name}`;
-  if (run.cluster.firstStart === undefined) return `${needs}, which this environment cannot make`;
-  if (application.requests.restarts === false) return `${needs}, and the file says "restarts: false"`;
-  if (run.selection === 'all' || typeof run.selection === 'object') return undefined;
-  if (run.selection === 'quick') return `${needs}, which --quick has no time for`;
-  const isOfDriver = tables.length === 0 && calls.every(readsCatalogue);
-  return isOfDriver ? `it only reads the store's catalogue, and ${WHOLE_START}` : undefined;
+  const mayBeSpared = run.selection === undefined && tables.length === 0;
+  if (run.selection === 'quick') return leaveOut('each case needs a fresh deployment, which --quick has no time for');
+  if (mayBeSpared && calls.every(readsCatalogue))
+    return leaveOut(`it only reads the store's catalogue, and ${WHOLE_START}`);
+  if (!log.hasTimeToPlan(nounOf(context))) return [];
+  const uses = await observed(context);
+  if (uses.length === 0) return leaveOut('a fresh deployment did not show it again');
+  // Many frameworks load settings once, and the references of a race alone take several starts.
+  const onlyLoads = uses.every(({ differing }) => differing.every(({ kind, isEmpty }) => kind === 'read' && !isEmpty));
+  return suite === 'races' && mayBeSpared && onlyLoads && startMsOf(uses[0]!) > budget.slowStartMs
+    ? leaveOut(`it only loads data, and ${WHOLE_START}`, 'races of ')
+    : uses;
 }
 
 /** Compares the write on a fresh deployment with later ones, and its read too where the write does not explain every sign. */
-async function firstUsesOf(
-  harness: Harness,
-  operation: ItemOperation,
-  signs: Signs,
-  deploy: () => Promise<void>,
-): Promise<readonly FirstUse[]> {
+const observed = once(async (given): Promise<readonly FirstUse[]> => {
+  const { run, sampler, subject, plain } = given;
+  const signs = subject.firstUse!(plain);
+  run.onCase(`${nounOf(given)}, on fresh deployments`, 0, 0);
   // References on fresh deployments all have the same ids, and a rollback skips some.
-  harness.masks.hideFields(FIELDS_OF_ATTEMPT);
-  const prefix = ancestorsOf(harness.application, operation);
-  async function compare(scenario: Scenario) {
-    const fresh = await harness.reference({ ...scenario, deploy }, [0], 1);
-    const usual = await harness.reference(scenario, [0], 2);
-    const trace = fresh.samples[0]!.traces[0]!.filter((call) => hasData(call) && !call.isPoll);
-    const later = usual.samples.flatMap(({ traces }) => traces[0]!);
-    const differing = trace.filter(
-      (call) => !later.some((one) => isSame(one, call) && resultOf(one) === resultOf(call)),
-    );
-    return { fresh, usual, trace, differing };
-  }
-
-  const write = await compare({ prefix, requests: [{ operation }] });
-  const { use } = write.fresh.samples[0]!.replies[0]!;
-  const tables = signs.tables.length === 0 ? [] : await tablesWithOddRow(harness, operation, use);
-  const shared = { harness, verifier: await Verifier.after(harness, write.usual), write: write.fresh };
-  const ofEachProcess = await factsOfEachProcess(harness, write.usual, write.differing);
-  const uses: FirstUse[] = [{ ...shared, ...write, tables, ofEachProcess }];
-
-  const unexplained = signs.calls.filter(
-    (call) => !readsCatalogue(call) && !write.trace.some(({ shape }) => shape === call.shape),
-  );
-  if (unexplained.length > 0 && canSend(use, 'read')) {
-    const read = await compare({
-      prefix: [...prefix, operation],
-      requests: [{ operation, isRead: true, key: 'existing' }],
-    });
-    const ofRead = await factsOfEachProcess(harness, read.usual, read.differing);
-    uses.push({ ...shared, ...read, tables: [], ofEachProcess: ofRead });
+  sampler.masks.hideFields(FIELDS_OF_ATTEMPT);
+  const write = await compareUses(sampler, entryIn(plain));
+  const tables = signs.tables.length === 0 ? [] : await signs.tablesOf!(write.fresh.samples[0]!.replies[0]!);
+  const read = subject.read?.(plain);
+  const context: Context = {
+    ...given,
+    plain: write.fresh,
+    subject: { ...subject, read: () => read && { ...read, origin: read.origin.fresh!() } },
+    verifier: await Verifier.after(given, write.usual),
+  };
+  const uses = [{ context, tables, ofEachProcess: await factsOfEachProcess(context, write), ...write }];
+  const isUnexplained = (call: TracedCall) =>
+    !readsCatalogue(call) && !write.trace.some((one) => one.shape === call.shape);
+  if (signs.read !== undefined && signs.calls.some(isUnexplained)) {
+    const ofRead = await compareUses(sampler, signs.read);
+    uses.push({ context, tables: [], ofEachProcess: await factsOfEachProcess(context, ofRead), ...ofRead });
   }
   return uses.filter((one) => one.differing.length + one.tables.length > 0);
+});
+
+async function compareUses(sampler: Sampler, entry: Entry) {
+  const fresh = await sampler.reference(alone(entry, entry.origin.fresh!()), [0], 1);
+  const usual = await sampler.reference(alone(entry), [0], 2);
+  const trace = fresh.samples[0]!.traces[0]!.filter((call) => hasData(call) && !call.isPoll);
+  const later = usual.samples.flatMap(({ traces }) => traces[0]!);
+  const differing = trace.filter((call) => !later.some((one) => isSame(one, call) && resultOf(one) === resultOf(call)));
+  const setUp = differing.filter((call) => call.kind !== 'read' || !isOneOf(call, callsOf(usual)));
+  return { fresh, usual, trace, differing, setUp };
 }
 
 async function factsOfEachProcess(
-  harness: Harness,
-  usual: Reference,
-  differing: readonly Point[],
+  { processes, sampler }: Context,
+  { usual, differing }: Awaited<ReturnType<typeof compareUses>>,
 ): Promise<readonly Fact[]> {
   if (!differing.some(({ isDurable }) => isDurable)) return [];
-  await harness.processes.restartAll();
-  const { samples } = await harness.reference(usual.scenario, [0], 1);
+  await processes.restartAll();
+  const { samples } = await sampler.reference(usual.scenario, [0], 1);
   const known = usual.samples[0]!.facts.map(nameOfFact);
   return samples[0]!.facts.filter((fact) => fact.store !== undefined && !known.includes(nameOfFact(fact)));
 }
+
+export const specOfFirstUse = <Spec extends CaseSpec>(use: FirstUse, spec: Spec): Spec => ({
+  ...spec,
+  call: `(first use) ${spec.call}`,
+  quota: quotaOfStarts(nounOf(use.context), startMsOf(use), use.context.budget),
+  whenBrief: {},
+  isFallback: false,
+});
+
+/** Names its findings apart from those of later requests. */
+export const caseOfFirstUse = (one: Case, revise: (alarm: Alarm, attempt: Attempt) => readonly Alarm[]): Case => ({
+  ...one,
+  requests: one.requests!.map((request) => ({ ...request, name: `${request.name} (first use)`, isNoEndpoint: true })),
+  async attempt() {
+    const found = await one.attempt();
+    const alarms = found?.alarms.flatMap((alarm) => revise(alarm, found)) ?? [];
+    return found && { ...found, alarms, event: `on a fresh deployment, ${found.event}` };
+  },
+});

@@ -1,9 +1,7 @@
-import type { Harness } from '../harness/harness.ts';
+import type { Instruments } from '../harness/instruments.ts';
 import type { Point } from '../trace/point.ts';
-
-/** A server may go on with its migrations after it has opened its port. */
-export const QUIET_MS = 300;
-const POLL_MS = 20;
+import { unscheduledIn } from '../trace/unscheduled.ts';
+import { WAITS } from '../trace/waits.ts';
 
 /** One command of `before`, or the start of one process. */
 export interface Stage {
@@ -28,8 +26,8 @@ export interface StageEnd {
   readonly isTrapped: boolean;
 }
 
-export function stagesOf(harness: Harness): readonly Stage[] {
-  const { cluster } = harness.run;
+export function stagesOf(context: Instruments): readonly Stage[] {
+  const { cluster } = context.run;
   const [firstStart, control] = [cluster.firstStart!, cluster.processes!];
   function commandAt(index: number): Stage {
     const name = index === 0 ? 'before' : `before.${index + 1}`;
@@ -46,21 +44,21 @@ export function stagesOf(harness: Harness): readonly Stage[] {
       second: () => ({ ...commandAt(index), name: `another "${name}"` }),
     };
   }
-  const nodes = harness.processes.own.map((node) => {
+  const nodes = context.processes.own.map((node) => {
     const stage: Stage = {
       name: node.name,
       service: node.service ?? node.name,
       isCommand: false,
       start: (isUntimed = false) => control.start(node, { mayGoOn: () => isUntimed }),
       kill: async () => ((await control.state(node)) === 'gone' ? undefined : control.kill(node)),
-      second: () => secondOf(harness, stage),
+      second: () => secondOf(context, stage),
     };
     return stage;
   });
   return [...Array.from({ length: firstStart.commands }, (_, index) => commandAt(index)), ...nodes];
 }
 
-function secondOf({ run: { cluster }, recorder }: Harness, first: Stage): Stage {
+function secondOf({ run: { cluster }, recorder }: Instruments, first: Stage): Stage {
   let running = new AbortController();
   let ended: Promise<unknown> | undefined;
   let exit: string | undefined;
@@ -79,7 +77,7 @@ function secondOf({ run: { cluster }, recorder }: Harness, first: Stage): Stage 
       // A worker has no port, and a server may open its port first. The first call shows that the code is loaded.
       const hasCalled = (): boolean => recorder.trace.length > calls;
       while (exit === undefined && !(isListening && hasCalled()) && (isUntimed || recorder.nowMs < endMs))
-        await cluster.clock.sleep(POLL_MS);
+        await cluster.clock.sleep(WAITS.start.pollMs);
       if (exit !== undefined || !isListening) throw new Error(exit ?? `${name} did not open its port`);
       if (!hasCalled()) throw new Error(`${name} made no call`);
     },
@@ -92,7 +90,7 @@ function secondOf({ run: { cluster }, recorder }: Harness, first: Stage): Stage 
 }
 
 /** Starts a stage, and does not wait for it. */
-export function launch({ recorder, run }: Harness, stage: Stage, isUntimed = false) {
+export function launch({ recorder, run }: Instruments, stage: Stage, isUntimed = false) {
   const exits = run.exits().length;
   let error: string | undefined;
   let isOver = false;
@@ -122,23 +120,43 @@ export function launch({ recorder, run }: Harness, stage: Stage, isUntimed = fal
 
 /** Runs a stage to its end, or kills it after `point`. Without `withinMs` its own timeout holds. */
 export async function runStage(
-  harness: Harness,
+  context: Instruments,
   stage: Stage,
   { point, withinMs = Number.POSITIVE_INFINITY }: { readonly point?: Point; readonly withinMs?: number } = {},
 ): Promise<StageEnd> {
-  const { recorder } = harness;
+  const { recorder } = context;
   await recorder.begin(point);
   const beganMs = recorder.nowMs;
-  const { isOver, end } = launch(harness, stage);
+  const { isOver, end } = launch(context, stage);
   const isTrapped = (): boolean => recorder.trapped !== undefined;
   let error: string | undefined;
   try {
-    await recorder.until(() => isOver() || isTrapped(), withinMs);
-    if (isOver()) await recorder.rest(stage.isCommand ? 0 : QUIET_MS);
+    await recorder.until('start', () => isOver() || isTrapped(), withinMs);
+    // A server may go on with its migrations after it has opened its port.
+    if (isOver()) await recorder.rest(stage.isCommand ? 0 : WAITS.silence.afterStartMs);
   } finally {
     if (isOver() && isTrapped()) await stage.kill();
     error = await end(withinMs);
   }
   await recorder.tap.release('lose');
   return { trace: [...recorder.trace], tookMs: recorder.nowMs - beganMs, error, isTrapped: isTrapped() };
+}
+
+export async function runAll(context: Instruments, stages: readonly Stage[]): Promise<readonly StageEnd[]> {
+  const ends: StageEnd[] = [];
+  for (const stage of stages) {
+    const end = await runStage(context, stage);
+    if (end.error !== undefined) throw new Error(`a start on new data fails without a fault: ${end.error}`);
+    ends.push(end);
+  }
+  return ends;
+}
+
+/** Lists the cases of a start that writes nothing. @throws where its writes may only be hidden */
+export async function hasWrites({ run, log }: Instruments, calls: readonly Point[], cases: string): Promise<boolean> {
+  if (calls.some(({ isDurable }) => isDurable)) return true;
+  const [opaque] = await unscheduledIn(run.cluster);
+  if (opaque !== undefined) throw new Error(`${opaque.what} cannot be held, since ${opaque.why}`);
+  log.leaveOut(cases, 'the start writes to no dependency');
+  return false;
 }

@@ -1,5 +1,6 @@
 import { factOfRead, factsOf } from '../effects/facts.ts';
 import { Times } from '../effects/generated.ts';
+import { httpStatus } from '../entries/http.ts';
 import type { Change } from '../state/stores.ts';
 import type { Point } from '../trace/point.ts';
 
@@ -21,7 +22,7 @@ export function row(table: string, before: object | undefined, after: object | u
 
 export const added = (table: string, fields: object = {}) => row(table, undefined, fields);
 export const read = (body: object, status = 200) =>
-  factOfRead('the read', { status, body: JSON.stringify(body) }, names);
+  factOfRead('the read', { ...httpStatus(status), body: JSON.stringify(body) }, names);
 
 /** Calls such as `begin`, `read cards`, `write cards` and `commit` on one connection, and `POST /charges`. */
 export function calls(...shapes: readonly string[]): readonly Point[] {

@@ -4,35 +4,34 @@ import { join } from 'node:path';
 import type { History, NodeEvent } from '@qflow/checkers';
 import { type CaseFinding, type CaseRun, caseEvents, casesIn, valuesOfEvents } from '@qflow/core';
 import { onTestFinished } from 'vitest';
-import { runFaults } from '../faults/faults.ts';
-import { Harness } from '../harness/harness.ts';
-import { runRaces } from '../races/races.ts';
-import { withFirstUse } from '../start/first-use.ts';
-import { runStart } from '../start/start.ts';
-import { runStartsTogether } from '../start/together.ts';
+import { type Instruments, instrumentsOf } from '../harness/instruments.ts';
+import { testOperation } from '../sources/operations/operations.ts';
+import { testStart } from '../sources/start.ts';
 import { type Program, type Request, SimulatedApplication } from './simulated-application.ts';
 import { runTrial } from './simulated-trial.ts';
 
-const suites = { races: runRaces, calls: runFaults, start: runStart, together: runStartsTogether };
-const afterTrial = { 'first-races': 'races', 'first-calls': 'calls' } as const;
+/** `first-…` begins with a trial, which shows first uses. */
+export type Suite = 'races' | 'calls' | 'first-races' | 'first-calls' | 'start' | 'together';
 
-export type Suite = keyof typeof suites | keyof typeof afterTrial;
-
-async function runSuite(suite: Suite, harness: Harness, tested = 'spend'): Promise<void> {
-  const operation = harness.application.operations.find(({ name }) => name === tested)!;
-  if (suite !== 'first-races' && suite !== 'first-calls') return harness.use(() => suites[suite](harness, operation));
-  await runTrial(harness);
-  await withFirstUse(harness, operation, afterTrial[suite], suites[afterTrial[suite]]);
+async function runSuite(suite: Suite, instruments: Instruments, tested = 'spend'): Promise<void> {
+  if (suite === 'start' || suite === 'together') return testStart(instruments, suite === 'start' ? 'calls' : 'races');
+  if (suite.startsWith('first-')) await runTrial(instruments);
+  await testOperation(instruments, tested, suite.endsWith('races') ? 'races' : 'calls');
 }
 
 /** Runs a whole experiment on the operation `spend` of a program, without a server. */
-export async function simulate(suite: Suite, program: Program, given: Partial<CaseRun> = {}) {
+export async function simulate(
+  suite: Suite | ((instruments: Instruments) => Promise<unknown>),
+  program: Program,
+  given: Partial<CaseRun> = {},
+) {
   const simulated = new SimulatedApplication(program);
   const { application, time, openStore } = simulated;
   const events: NodeEvent[] = [];
   const run = simulated.runWith({ nodeEvent: (event) => void events.push({ type: 'event', ...event } as NodeEvent) });
-  const harness = new Harness({ ...run, ...given }, application, { openStore });
-  const tookMs = await time.run(runSuite(suite, harness, program.tested).then(() => time.nowNs() / 1e6));
+  const instruments = instrumentsOf({ ...run, ...given }, application, openStore);
+  const work = typeof suite === 'string' ? runSuite(suite, instruments, program.tested) : suite(instruments);
+  const tookMs = await time.run(work.then(() => time.nowNs() / 1e6));
   const history = { events } as unknown as History;
   const findings = valuesOfEvents<CaseFinding>(history, caseEvents.finding);
   const cases = casesIn(history);

@@ -109,6 +109,7 @@ export class SimulatedApplication {
       locate: ({ name }: { name: string }) => ({ url: `store://${name}`, dataDirectory }),
       processes: { state: async () => 'running', kill: async () => this.#kill(), start: nothing },
       undo: nothing,
+      client: () => ({ apply: async () => ({ type: 'ok', value: {} }), close: nothing }),
       commands: { query: async () => ({ code: Number(!invariant!(this.#data)), summary: 'exited with 1' }) },
       firstStart: {
         commands: Number(migrate !== undefined),

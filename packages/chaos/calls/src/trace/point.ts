@@ -25,6 +25,8 @@ export const keyOf = ({ caller, dependency, shape }: Pick<Point, 'caller' | 'dep
 export const isSame = (one: Point, other: Point): boolean =>
   keyOf(one) === keyOf(other) && one.occurrence === other.occurrence;
 
+export const isOneOf = (call: Point, calls: readonly Point[]): boolean => calls.some((one) => isSame(one, call));
+
 /** A statement may name a table without its schema, and in any case. */
 export const isSameTable = (one: string, other: string): boolean =>
   one.toLowerCase().split('.').at(-1) === other.toLowerCase().split('.').at(-1);

@@ -5,19 +5,12 @@ import { ObservedWrites } from './observed-writes.ts';
 import { brief, keyOf, mayTakeBacklog, type Point } from './point.ts';
 import type { Timer } from './timers.ts';
 import { CallFilter } from './unscheduled.ts';
+import { WAITS, type Wait, type Waits } from './waits.ts';
 
 const POLL_MS = 3;
-/** An application that never stops calling is taken as it is after this time. */
-const RESTS_WITHIN_MS = 5_000;
 /** The user is told about a wait that lasts so long. */
 const LONG_WAIT_MS = 3_000;
-/** Beside two periods, for a tick itself and for a new connection. */
-const TICK_WITHIN_MS = 1_000;
 const MOST_CALLS = 20_000;
-/** The time to listen for pollers: at least one period of most, and at most two of a slow one. */
-export const IDLE_MS = { least: 1_100, most: 11_000, withoutPolls: 5_500 };
-/** The work of a start that is still under way shows within this time. */
-const SILENT_MS = 100;
 /** More jobs than this in the idle time are a backlog, and the listening starts anew, at most so often. */
 const BACKLOG = 2;
 const IDLE_ROUNDS = 10;
@@ -42,9 +35,10 @@ export class Recorder {
   /** Calls that belong to a job once `after` was made, beyond the number that the request makes itself. */
   readonly quickJobs = new Map<string, { readonly after: Point; readonly ofRequest: number }>();
   readonly filter = new CallFilter();
-  onCall: (call: TracedCall) => void = () => undefined;
+  readonly listeners = new Set<(call: TracedCall) => void>();
 
   readonly #run: CaseRun;
+  readonly #waits: Waits;
   #services: readonly Service[];
   readonly #told = new Set<string>();
   readonly #occurrences = new Map<string, number>();
@@ -55,11 +49,12 @@ export class Recorder {
   #activeAtMs = 0;
   #respondedAtNs = Number.POSITIVE_INFINITY;
 
-  constructor(run: CaseRun, services: readonly Service[]) {
+  constructor(run: CaseRun, services: readonly Service[], waits: Waits) {
     const tap = run.cluster.links?.tap;
     if (tap === undefined) throw new Error('no proxy stands between this application and its dependencies');
     this.tap = tap;
     this.#run = run;
+    this.#waits = waits;
     this.#services = services;
   }
 
@@ -97,7 +92,7 @@ export class Recorder {
   }
 
   /** Learns the calls that need no request. It listens until each poll has come twice, and each worker has shown how it waits. */
-  async listenWhileIdle(leastMs = IDLE_MS.least, roundsLeft = IDLE_ROUNDS): Promise<void> {
+  async listenWhileIdle(leastMs: number = WAITS.idle.ms, roundsLeft = IDLE_ROUNDS): Promise<void> {
     await this.begin();
     this.#respondedAtNs = 0;
     const beganMs = this.nowMs;
@@ -107,21 +102,22 @@ export class Recorder {
       ({ role, isTool, calls = [] }) => role === 'worker' && !isTool && calls.length > 0,
     );
     await this.until(
+      'idle',
       () => {
         const calls = [...this.trace, ...this.reading.open];
         const areSeen = workers.every(({ nodes }) => calls.some(({ from }) => nodes.includes(from)));
-        const { single, ...sorted } = sortIdleCalls(this.trace, open(), beganMs + IDLE_MS.least / 2, this.nowMs);
+        const { single, ...sorted } = sortIdleCalls(this.trace, open(), beganMs + WAITS.idle.ms / 2, this.nowMs);
         repeated = sorted.repeated;
-        if (single !== undefined) return this.nowMs - single.startNs / 1e6 > IDLE_MS.withoutPolls;
-        return this.nowMs - beganMs > (areSeen || leastMs > IDLE_MS.least ? leastMs : IDLE_MS.withoutPolls);
+        if (single !== undefined) return this.nowMs - single.startNs / 1e6 > WAITS.idle.slowTimerMs;
+        return this.nowMs - beganMs > (areSeen || leastMs > WAITS.idle.ms ? leastMs : WAITS.idle.slowTimerMs);
       },
-      IDLE_MS.most,
+      WAITS.idle.mostMs,
       'the timers and workers to show their calls',
     );
     // The calls of a backlog would pass for noise.
     if (roundsLeft > 1 && this.trace.filter((call) => mayTakeBacklog(call) && !call.isEmpty).length > BACKLOG)
       return this.listenWhileIdle(leastMs, roundsLeft - 1);
-    if (leastMs === IDLE_MS.least) {
+    if (leastMs === WAITS.idle.ms) {
       this.#joinReplicas(workers);
       // The last jobs of the trial may be those of any operation.
       this.forgetDurableCalls();
@@ -134,7 +130,7 @@ export class Recorder {
   async isStillSilent(): Promise<boolean> {
     await this.begin();
     this.forgetDurableCalls();
-    return !(await this.until(() => this.trace.length + this.reading.open.length > 0, SILENT_MS));
+    return !(await this.until('idle', () => this.trace.length + this.reading.open.length > 0, WAITS.idle.whenKnownMs));
   }
 
   /** Starts a new trace, with a trap at one of its calls or without any. */
@@ -198,17 +194,19 @@ export class Recorder {
    * Reads the tap until the condition holds, and resolves with whether it did in time.
    * @param what is waited for. The first long wait for it is told to the user
    */
-  async until(holds: () => unknown, withinMs: number, what?: string): Promise<boolean> {
+  until(wait: Wait, holds: () => unknown, withinMs: number, what?: string): Promise<boolean> {
     const { cluster, signal } = this.#run;
-    for (const beganMs = this.nowMs; ; ) {
-      // Taken first, so that a pause of this process cannot end the wait without a last look.
-      const waitedMs = this.nowMs - beganMs;
-      await this.#read();
-      if (await holds()) return true;
-      if (waitedMs >= withinMs) return false;
-      if (what !== undefined) this.tellWait(what, waitedMs, withinMs);
-      await cluster.clock.sleep(Math.min(100, Math.max(POLL_MS, waitedMs / 10)), signal);
-    }
+    return this.#waits.during(wait, async () => {
+      for (const beganMs = this.nowMs; ; ) {
+        // Taken first, so that a pause of this process cannot end the wait without a last look.
+        const waitedMs = this.nowMs - beganMs;
+        await this.#read();
+        if (await holds()) return true;
+        if (waitedMs >= withinMs) return false;
+        if (what !== undefined) this.tellWait(what, waitedMs, withinMs);
+        await cluster.clock.sleep(Math.min(100, Math.max(POLL_MS, waitedMs / 10)), signal);
+      }
+    });
   }
 
   /** Waits until a timer has made each of its calls since then, and resolves with whether it has. */
@@ -220,8 +218,9 @@ export class Recorder {
       background.lastMsOf(timer.calls.at(-1)!) >= background.lastMsOf(timer.calls[0]!) ||
       this.nowMs > background.lastMsOf(timer.calls[0]!) + timer.periodMs / 2;
     return this.until(
+      'tick',
       () => !background.lackingIn(timer, sinceMs) && isWhole(),
-      2 * timer.periodMs + TICK_WITHIN_MS,
+      2 * timer.periodMs + WAITS.tick.ms,
       what,
     );
   }
@@ -232,8 +231,14 @@ export class Recorder {
     this.#run.tell?.(`Waiting up to ${Math.ceil(withinMs / 1_000)} s for ${what}`);
   }
 
-  async rest(quietMs: number): Promise<void> {
-    await this.until(() => this.quietMs >= quietMs, RESTS_WITHIN_MS + quietMs, 'the calls in the background to end');
+  async rest(quietMs: number, wait: Wait = 'silence'): Promise<void> {
+    const withinMs = WAITS.silence.mostMs + quietMs;
+    await this.until(wait, () => this.quietMs >= quietMs, withinMs, 'the calls in the background to end');
+  }
+
+  /** Follows the calls for this whole time, since no event tells of an absence. */
+  async listen(wait: Wait, ms: number, what?: string): Promise<void> {
+    await this.until(wait, () => false, ms, what);
   }
 
   /** Workers that wait with the same calls count as one service, since either may take a job. */
@@ -263,7 +268,7 @@ export class Recorder {
     this.#run.signal.throwIfAborted();
     this.reading = this.filter.apply(await this.tap.read());
     for (const call of this.reading.ended) {
-      this.onCall(call);
+      for (const listener of this.listeners) listener(call);
       const point = this.#pointOf(call);
       if (!this.#hasTrap) this.background.shared.note(point, this.#isInRequest(call));
       this.background.note(point, point.isOfJob && !this.#hasTrap);

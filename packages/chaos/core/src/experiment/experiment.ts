@@ -11,6 +11,11 @@ import type { TimelineEntry } from './timeline.ts';
 export interface LeftOut {
   readonly what: string;
   readonly why: string;
+  /** Of a kind of case: its name, and the ability that the source of the requests lacks. */
+  readonly kind?: string | undefined;
+  readonly lacks?: string | undefined;
+  /** The check whose findings may therefore be missing. */
+  readonly check?: string | undefined;
 }
 
 /** A question put to a distributed system, and what must hold for the answer to be yes. Data and values, no control flow. */

@@ -68,6 +68,7 @@ export const caseEvents = {
   /** Some cases were not even planned. */
   partial: 'cases-partial',
   endpoint: 'endpoint',
+  waits: 'case-waits',
 } as const;
 
 export const valuesOfEvents = <Value>({ events }: History, name: string): readonly Value[] =>

@@ -211,7 +211,19 @@ export const detailSchema = z.strictObject({
   /** Only some of its cases gave an answer, so a finding that is absent may still exist. */
   isPartial: z.literal(true).optional(),
   /** What of the experiment could not be had of this target, though its question was answered without, and why. Absent: nothing. */
-  leftOut: z.array(z.strictObject({ what: z.string(), why: z.string() })).optional(),
+  leftOut: z
+    .array(
+      z.strictObject({
+        what: z.string(),
+        why: z.string(),
+        kind: z.string().optional(),
+        lacks: z.string().optional(),
+        check: z.string().optional(),
+      }),
+    )
+    .optional(),
+  /** Of cases: the time of their waits, by name. */
+  waitsMs: z.record(z.string(), z.number()).optional(),
   /** Of an inconclusive experiment: the system did not start, serve or give its data back, and no starved host explains that. */
   isCausedBySystem: z.literal(true).optional(),
   /** The experiments that its deployment had served, and both attempts if it was repeated on a fresh one. Absent: neither. */

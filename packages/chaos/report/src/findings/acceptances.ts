@@ -25,7 +25,7 @@ export function untestedOf(
     detail.isPartial !== true &&
     result.run.settings.failureRate !== 0 &&
     !detail.checks.some(({ name, verdict }) => name === check && verdict === 'inconclusive') &&
-    !detail.leftOut?.some(({ what }) => what === check) &&
+    !detail.leftOut?.some((part) => (part.check ?? part.what) === check) &&
     // A failure that did not repeat may be this one.
     (detail.endpoints !== undefined ||
       ![...(detail.warnings ?? []), ...(detail.accepted ?? [])].some(({ name }) => name === 'same-outcome'));

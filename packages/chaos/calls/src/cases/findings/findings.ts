@@ -1,21 +1,27 @@
 import { caseEvents } from '@qflow/core';
-import type { Harness } from '../../harness/harness.ts';
+import type { Instruments } from '../../harness/instruments.ts';
+import { WAITS } from '../../trace/waits.ts';
 import { type Alarm, causeOf } from '../alarm.ts';
-import type { Attempt, Case } from '../case.ts';
+import type { Attempt } from '../case.ts';
 import type { RecordedFinding } from '../checks.ts';
-import { TIMER } from '../request.ts';
-import { onlyWarns, rules } from '../rules.ts';
+import { onlyWarns } from '../rules.ts';
 import { condensed } from '../steps.ts';
 import { differencesIn, excuseOf, sentenceOf } from '../wording.ts';
 import { decisiveCalls } from './decisive-calls.ts';
 import { diagnose } from './diagnosis.ts';
 import { idOf } from './identity.ts';
-import { LOG_LAG_MS, Locator } from './locator.ts';
-import { isRace, operationsOf, type Sighting } from './sighting.ts';
+import { Locator } from './locator.ts';
+import { checkNameOf, fails, isRace, type Sighting } from './sighting.ts';
 
-type Context = Pick<Harness, 'run' | 'application' | 'record'>;
+type Context = Pick<Instruments, 'run' | 'application' | 'log' | 'waits'>;
 
-export const sightingOf = (one: Case, { steps }: Attempt, alarm: Alarm): Sighting => ({ ...one, steps, alarm });
+const NEW_CASE = 'Only a warning, since earlier versions ran no such case here. --fail-on warning fails the run on it.';
+
+export const sightingOf = (one: Omit<Sighting, 'alarm' | 'steps'>, { steps }: Attempt, alarm: Alarm): Sighting => ({
+  ...one,
+  steps,
+  alarm,
+});
 
 /** The findings of one experiment. Each change goes into the history at once, so that an abort loses none. */
 export class Findings {
@@ -29,25 +35,27 @@ export class Findings {
     this.#locator = new Locator(context);
   }
 
-  has(id: string): boolean {
-    return this.#all.has(id);
+  has(sighting: Sighting): boolean {
+    return this.#all.has(this.#idOf(sighting));
   }
 
   /** @param attempt has just ended, and began at `time` */
   add(sighting: Sighting, attempt: Attempt & { readonly time: number }, caseId: string, endpoint?: string): void {
-    const id = idOf(sighting);
+    const id = this.#idOf(sighting);
     const first = this.#all.get(id) ?? { sighting, finding: this.#described(sighting, attempt) };
     const { run } = this.#context;
     const { cases, endpoints = [], title } = first.finding;
+    const writers = (sighting.requests ?? []).flatMap(({ name, isNoEndpoint }) => (isNoEndpoint ? [] : name));
     // The summary of recorded traffic may be an hour away.
-    if (endpoint !== undefined && !this.has(id) && !run.accepts?.(id))
-      run.tell?.(`${onlyWarns(sighting.alarm.rule) ? 'Warning' : 'Found'}: ${title} (--case ${caseId})`);
+    if (endpoint !== undefined && !this.#all.has(id) && !run.accepts?.(id))
+      run.tell?.(`${fails(sighting) ? 'Found' : 'Warning'}: ${title} (--case ${caseId})`);
     this.#record(first.sighting, {
       ...first.finding,
       cases: [...new Set([...cases, caseId])],
-      ...(endpoint !== undefined && {
-        endpoints: [...new Set([...endpoints, endpoint, ...operationsOf(sighting).filter((name) => name !== TIMER)])],
-      }),
+      ...(endpoint !== undefined &&
+        id === idOf(sighting) && {
+          endpoints: [...new Set([...endpoints, endpoint, ...writers.sort()])],
+        }),
     });
   }
 
@@ -57,7 +65,6 @@ export class Findings {
     const fresh = [...this.#all.values()].slice(this.#located);
     this.#located = this.#all.size;
     if (fresh.length === 0 || cluster.logs === undefined) return;
-    await cluster.clock.sleep(LOG_LAG_MS, signal);
     for (const { sighting, finding } of fresh) {
       const { rule } = sighting.alarm;
       const hasOwnError = isRace(sighting) && (rule === 'error-in-race' || rule === 'crash');
@@ -75,10 +82,16 @@ export class Findings {
     }
   }
 
+  /** A new kind of case may only show a known cause once more. */
+  #idOf(sighting: Sighting): string {
+    const known = idOf({ ...sighting, isNew: false });
+    return this.#all.has(known) ? known : idOf(sighting);
+  }
+
   #described(sighting: Sighting, { event, lanes, steps, time }: Attempt & { readonly time: number }): RecordedFinding {
     const { alarm } = sighting;
     const shown = alarm.rule === 'unrepeated' ? alarm.failure : alarm;
-    const excuse = excuseOf(alarm);
+    const excuse = sighting.isNew && !onlyWarns(alarm.rule) ? NEW_CASE : excuseOf(alarm);
     return {
       type: 'finding',
       id: idOf(sighting),
@@ -91,15 +104,15 @@ export class Findings {
       steps: condensed(steps, decisiveCalls(sighting)),
       comparedWith: shown.comparedWith ?? '',
       differences: differencesIn(alarm),
-      check: rules[alarm.rule].check,
+      check: checkNameOf(sighting),
       time,
-      until: this.#context.run.cluster.clock.nowNs() + LOG_LAG_MS * 1e6,
+      until: this.#context.run.cluster.clock.nowNs() + WAITS.log.ms * 1e6,
       ...(shown.rule === 'crash' && { exit: shown.exit }),
     };
   }
 
   #record(sighting: Sighting, finding: RecordedFinding): void {
     this.#all.set(finding.id, { sighting, finding });
-    this.#context.record(caseEvents.finding, finding);
+    this.#context.log.record(caseEvents.finding, finding);
   }
 }

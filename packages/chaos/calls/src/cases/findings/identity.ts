@@ -1,13 +1,12 @@
 import { findingId, withoutNumber } from '@qflow/core';
-import { rules } from '../rules.ts';
 import { damageIn, isAmong, isDoubled, isLostUpdate, lastWriter, traitOf } from './damage.ts';
-import { deadlockIn, faultedLane, isRace, operationsOf, requestIn, type Sighting } from './sighting.ts';
+import { checkNameOf, deadlockIn, faultedLane, isRace, operationsOf, requestIn, type Sighting } from './sighting.ts';
 
 // Baseline files hold these ids. A trait is the name of an operation, a service, a table or a column, or a status: never the text of a
 // statement, a value, a line of code or the kind of fault.
 
 export const idOf = (sighting: Sighting): string =>
-  findingId(rules[sighting.alarm.rule].check, [sighting.alarm.rule, ...traitsOf(sighting)]);
+  findingId(checkNameOf(sighting), [sighting.alarm.rule, ...traitsOf(sighting)]);
 
 function traitsOf(sighting: Sighting): readonly string[] {
   const { alarm, point } = sighting;

@@ -4,20 +4,19 @@ import { watchFiles } from '../../code/log-files.ts';
 import { Sources } from '../../code/sources.ts';
 import { type Stack, stacksIn } from '../../code/stacks.ts';
 import { frameOfComment } from '../../code/tags.ts';
-import type { Harness } from '../../harness/harness.ts';
+import type { Instruments } from '../../harness/instruments.ts';
 import { hasData, keyOf, type Point } from '../../trace/point.ts';
+import { WAITS } from '../../trace/waits.ts';
 import type { CaseRequest } from '../case.ts';
 import type { Step } from '../steps.ts';
 import { decisiveCalls } from './decisive-calls.ts';
 import { isRace, requestIn, type Sighting } from './sighting.ts';
 
-/** A log line has the time at which it was read. This pause keeps the lines of two requests apart. */
-export const LOG_LAG_MS = 150;
 const MOST_CALLERS = 4;
 /** So many distinct statements show which frames they all pass through. */
 const COMPARED_CALLS = 3;
 
-type Context = Pick<Harness, 'run' | 'application'>;
+type Context = Pick<Instruments, 'run' | 'application' | 'waits'>;
 
 /** Finds the code behind a call: it fails the call once, and reads the stack that the application logs. */
 export class Locator {
@@ -78,16 +77,15 @@ export class Locator {
   }
 
   async #probe(request: CaseRequest, call: Point): Promise<readonly Frame[]> {
-    const { cluster, signal } = this.#context.run;
+    const { cluster } = this.#context.run;
     const key = `${request.name} ${keyOf(call)} ${call.occurrence}`;
     if (this.#probes.has(key)) return this.#probes.get(key)!;
     this.#probes.set(key, []);
-    await request.failAt(call, async (send) => {
+    await request.failAt?.(call, async (send) => {
       const gained = await watchFiles((await this.#files()).logs);
       const fromNs = cluster.clock.nowNs();
-      const isReached = await send();
-      await cluster.clock.sleep(LOG_LAG_MS, signal);
-      if (!isReached) return;
+      if (!(await send())) return;
+      await this.#context.waits.sleep('log', WAITS.log.ms);
       const [logged] = await this.#own(await this.#logged(fromNs, Infinity));
       // Other deployments may write into the same files, so a second stack there leaves both in doubt.
       const filed = logged === undefined ? await this.#own(stacksIn(await gained())) : [];

@@ -1,12 +1,21 @@
+import type { Point } from '../../trace/point.ts';
 import type { Alarm, RuleName } from '../alarm.ts';
 import type { Case } from '../case.ts';
+import { type CheckName, NEW_CASES, onlyWarns, rules } from '../rules.ts';
 import type { Step } from '../steps.ts';
 
 /** An alarm in the attempt of a case. */
-export interface Sighting<Rule extends RuleName = RuleName> extends Pick<Case, 'point' | 'requests' | 'callsAsSecond'> {
+export interface Sighting<Rule extends RuleName = RuleName> extends Pick<Case, 'requests' | 'callsAsSecond'> {
+  readonly point?: Point | undefined;
+  /** The kind of its case came after files with its source were released, so it fails none of them. */
+  readonly isNew?: boolean;
   readonly alarm: Alarm<Rule>;
   readonly steps: readonly Step[];
 }
+
+export const checkNameOf = ({ isNew, alarm }: Sighting): CheckName => (isNew ? NEW_CASES : rules[alarm.rule].check);
+
+export const fails = ({ isNew, alarm }: Sighting): boolean => !isNew && !onlyWarns(alarm.rule);
 
 export const isRace = ({ requests = [] }: Sighting): boolean => requests.length > 1;
 

@@ -121,7 +121,10 @@ export function closing(
     phases: phasesOf(history, run, stage.history.startNs()),
     faults,
     underFaults: underFaults(history, stage.history.startNs(), faults),
-    ...(experiment.cases && { cases: casesIn(history) }),
+    ...(experiment.cases && {
+      cases: casesIn(history),
+      waitsMs: valuesOfEvents<Record<string, number>>(history, caseEvents.waits)[0] ?? {},
+    }),
     ...(experiment.cases?.rewinds && { endpoints: endpointsIn(history) }),
     ...(isPartial(stage, history) && { isPartial: true }),
     ...leftOutOf(stage, history),

@@ -1,0 +1,58 @@
+import type { TracedCall } from '@qflow/core';
+import type { Entry, Reply, Scenario } from '../harness/entry.ts';
+import type { Reference, Sampler } from '../harness/sampler.ts';
+import type { Words } from '../harness/words.ts';
+import type { Timer } from '../trace/timers.ts';
+
+/** An entry under test, with all that its source knows to meet it. */
+export interface Subject {
+  /** That of its entry, or that of another state. */
+  readonly name: string;
+  readonly scenario: Scenario;
+  /** The same entry from other states. */
+  readonly others?: readonly Subject[];
+  /** Shows that the origin restores all that the entry depends on. @throws where its cases would compare nothing */
+  verify?(): Promise<void>;
+  pairs(plain: Reference, sampler: Sampler): AsyncIterable<Pair>;
+  twoItems?(): readonly TwoItems[];
+  /** A read whose origin has the effect of the entry. */
+  read?(plain: Reference): Entry | undefined;
+  /** Whether a timer gets its faults with this entry. */
+  hasTimer?(timer: Timer, plain: Reference): boolean;
+  firstUse?(plain: Reference): Signs;
+}
+
+/** Two entries that are worth a race. */
+export interface Pair extends Scenario {
+  readonly names: readonly [string, string];
+  /** The lanes that are held. */
+  readonly held: readonly (0 | 1)[];
+  /** The second entry varies the input of the first, so it may take the same locks in another order. */
+  readonly isVaried?: true;
+  /** Its state may be impossible, and it is then left out. */
+  readonly isOptional?: boolean;
+  /** A reason to leave it out that takes time to find. */
+  whyNot?(): Promise<string | undefined>;
+}
+
+type Send = () => Promise<Reply>;
+
+/** A request, and the read of another item. Both go to one server, since they can only meet in its memory. */
+export interface TwoItems {
+  readonly name: string;
+  /** The name of that read in a finding. */
+  readonly subject: string;
+  fresh(): Promise<{ readonly words: Words; readonly held: Send; readonly read: Send; readonly readOther: Send }>;
+}
+
+/** The ways in which the first use of an entry has differed from later ones. */
+export interface Signs {
+  /** Calls that have not come again, or only with another result. */
+  readonly calls: readonly TracedCall[];
+  /** Tables in which its row differs from later ones, as where the first user becomes the administrator. */
+  readonly tables: readonly string[];
+  /** The same for the reply of another first use. */
+  tablesOf?(reply: Reply): Promise<readonly string[]>;
+  /** The read that has followed it, and that may have made some of the calls. */
+  readonly read?: Entry | undefined;
+}

@@ -1,0 +1,72 @@
+import type { Alarm } from '../cases/alarm.ts';
+import type { Attempt, Case } from '../cases/case.ts';
+import { sightingOf } from '../cases/findings/findings.ts';
+import { idOf } from '../cases/findings/identity.ts';
+import type { Sighting } from '../cases/findings/sighting.ts';
+import { onlyWarns } from '../cases/rules.ts';
+import type { Instruments } from '../harness/instruments.ts';
+import type { Sampler } from '../harness/sampler.ts';
+import { WAITS } from '../trace/waits.ts';
+
+export type Timed = Attempt & { readonly time: number; readonly durationMs: number };
+
+type Given = Pick<Instruments, 'run' | 'waits'> & { readonly sampler: Pick<Sampler, 'masks'> };
+type Opened = Case & Pick<Sighting, 'point' | 'isNew'>;
+
+/** Null: no try has met its call. A case that decides no verdict gets one further try. */
+export async function reached({ run: { cluster }, waits }: Given, one: Opened): Promise<Timed | null> {
+  for (const pauseMs of [0, ...WAITS.missedCall.pausesMs.slice(0, one.isNew ? 1 : undefined)]) {
+    await waits.sleep('missedCall', pauseMs);
+    const time = cluster.clock.nowNs();
+    const attempt = await one.attempt();
+    if (attempt !== null) return { time, durationMs: (cluster.clock.nowNs() - time) / 1e6, ...attempt };
+  }
+  return null;
+}
+
+/** A failure stands only if the runs without a fault are still as they were. */
+export async function confirmed(context: Given, one: Opened, first: Timed): Promise<Timed | null> {
+  const counted = await repeated(context, one, first);
+  if (!counted?.alarms.some(({ rule, mismatch }) => mismatch !== undefined && !onlyWarns(rule))) return counted;
+  const { version } = context.sampler.masks;
+  await one.recheck?.();
+  if (context.sampler.masks.version === version) return counted;
+  const again = await reached(context, one);
+  return again === null || again.alarms.length === 0 ? again : repeated(context, one, again);
+}
+
+/** A new cause counts if two of up to three attempts have it. A failure that neither repeats nor is explained by new masks is a warning. */
+async function repeated(context: Given, one: Opened, first: Timed): Promise<Timed | null> {
+  const [{ masks }, { clock }] = [context.sampler, context.run.cluster];
+  const { version } = masks;
+  if (first.alarms.some(({ rule, mismatch }) => mismatch !== undefined || !onlyWarns(rule))) await one.relearn?.();
+  const sinceMs = (clock.nowNs() - first.time) / 1e6 - first.durationMs;
+  if (sinceMs < WAITS.log.ms) await context.waits.sleep('log', WAITS.log.ms - sinceMs);
+  const isExplained = ({ mismatch }: Alarm): boolean => mismatch !== undefined && masks.version > version;
+  const isFailure = ({ rule }: Alarm): boolean => !onlyWarns(rule);
+  const idsIn = (attempt: Timed) => attempt.alarms.map((alarm) => idOf(sightingOf(one, attempt, alarm)));
+  const attempts = [first];
+  let confirmed: Timed | null = null;
+  for (let count = 0; count < 2; count++) {
+    const next = await reached(context, one);
+    if (next === null) return confirmed;
+    const earlier = attempts.flatMap(({ alarms }) => alarms);
+    const alarms = next.alarms.filter(({ rule }) => earlier.some((alarm) => alarm.rule === rule));
+    const isRepeated = alarms.some(isFailure) || (alarms.length > 0 && ![...earlier, ...next.alarms].some(isFailure));
+    // A chance difference would give the finding another id, so a third attempt decides where two differ.
+    const isSteady = idsIn({ ...next, alarms }).every((id) => idsIn(first).includes(id));
+    if (isRepeated) confirmed = { ...next, alarms };
+    if (isRepeated && isSteady) return confirmed;
+    attempts.push(next);
+  }
+  if (confirmed !== null) return confirmed;
+  const failureIn = (attempt: Timed) =>
+    attempt.alarms.find((alarm) => isFailure(alarm) && !(attempt === first && isExplained(alarm)));
+  const failed = attempts.find(failureIn);
+  if (failed === undefined) return { ...first, alarms: [] };
+  const alarm = failureIn(failed)!;
+  return {
+    ...failed,
+    alarms: [{ rule: 'unrepeated', subject: alarm.subject, failure: alarm, attempts: attempts.length }],
+  };
+}

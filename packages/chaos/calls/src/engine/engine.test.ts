@@ -1,0 +1,162 @@
+import { caseEvents, endpointsIn, type LeftOut, valuesOfEvents, wasInjected } from '@qflow/core';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { budgets } from '../cases/budget.ts';
+import type { Subject } from '../cases/subject.ts';
+import { alone, type Entry, type Origin, type State } from '../harness/entry.ts';
+import { type Instruments, observing, openStores } from '../harness/instruments.ts';
+import { series } from '../kinds/series.ts';
+import { charge, simulate } from '../testing/simulate.ts';
+import type { Session } from '../testing/simulated-session.ts';
+import { WAITS } from '../trace/waits.ts';
+import { Coverage } from './coverage.ts';
+import { runSource } from './engine.ts';
+import type { Source } from './source.ts';
+
+type Task = (db: Session, id: number, pool: { free: number }) => Promise<unknown>;
+type Card = State & { readonly id: number };
+
+const IN_PROCESS = 'the tests run in its process';
+
+/** A source that the product lacks. Its entries are functions with an exit code, and each works only during its turn. */
+async function runTasks(tasks: Record<string, Task>, more: Partial<Source> = {}) {
+  let connect: () => Session;
+  const pool = { free: 0 };
+  function* subjectsOf({ requester }: Instruments): Iterable<Subject> {
+    const origin: Origin = {
+      async restore(): Promise<Card> {
+        const card = await requester.send(async () => (await connect().insert('cards', { cents: 100 }))!);
+        return { id: card.id, words: requester.newWords(), removedFiles: async () => [] };
+      },
+    };
+    for (const [name, task] of Object.entries(tasks)) {
+      let isOver = false;
+      const entry: Entry = {
+        name,
+        origin,
+        effect: 'write',
+        async invoke({ id }: Card) {
+          if (isOver) throw new Error(`${name} was invoked after its turn`);
+          const code = await task(connect(), id, pool).then(
+            () => 0,
+            () => 1,
+          );
+          const end =
+            code === 0
+              ? ({ outcome: 'accepted', meaning: 'ok' } as const)
+              : ({ outcome: 'unknown', meaning: 'error' } as const);
+          return { entry, code, body: null, request: name, response: `exit code ${code}`, ...end };
+        },
+      };
+      yield {
+        name,
+        scenario: alone(entry),
+        async *pairs() {
+          yield { names: [name, 'itself'], origin, entries: [entry, entry], held: [0] };
+        },
+      };
+      isOver = true;
+    }
+  }
+  async function work(instruments: Instruments): Promise<void> {
+    const coverage = new Coverage(instruments.log);
+    for (const name of Object.keys(tasks)) coverage.plan(name, 1, 'cut-short');
+    const source: Source = {
+      abilities: {
+        concurrency: true,
+        background: true,
+        kills: IN_PROCESS,
+        connections: IN_PROCESS,
+        deployments: IN_PROCESS,
+      },
+      budget: budgets.brief,
+      entriesLastFor: 'turn',
+      coverage,
+      subjects: () => subjectsOf(instruments),
+      ...more,
+    };
+    await openStores(instruments);
+    await runSource(instruments, source, ['races', 'calls']);
+  }
+  const end = await simulate((instruments) => observing(instruments, () => work(instruments)), {
+    spend: async () => 500,
+    boot: async (process) => ([connect, pool.free] = [process.connect, 10]),
+  });
+  const outcomes = Object.fromEntries(
+    endpointsIn(end.history).map(({ name, outcome, cause }) => [name, cause ?? outcome]),
+  );
+  return { ...end, outcomes, leftOut: valuesOfEvents<LeftOut>(end.history, caseEvents.leftOut) };
+}
+
+const sound: Task = (db, id) => charge({ db, id });
+const racy: Task = (db, id) =>
+  db.select('cards', id).then((card) => db.update('cards', id, () => ({ cents: card!.cents - 10 })));
+const torn: Task = (db, id) => charge({ db, id }).then(() => db.insert('lines'));
+
+/** Each error keeps one connection of the pool. */
+const leak: Task = async (db, id, pool) => {
+  if (pool.free === 0) throw new Error('the pool is empty');
+  pool.free -= 1;
+  await charge({ db, id });
+  pool.free += 1;
+};
+
+describe('a source without HTTP, whose entries last for their turn', () => {
+  test('gets a verdict for each entry', async () => {
+    const { outcomes, rules, cases } = await runTasks({ racy, sound, torn });
+
+    expect(outcomes).toEqual({ racy: 'failed', sound: 'passed', torn: 'failed' });
+    expect(rules).toEqual(['half-done', 'no-serial-order']);
+    expect(cases.filter((one) => !wasInjected(one))).toEqual([]);
+  });
+
+  test('gets no case that it is unable to run, and the result lists each such kind', async () => {
+    const { leftOut, cases } = await runTasks({ torn });
+
+    expect(cases.map(({ fault }) => fault)).not.toContain('killed');
+    expect(leftOut.map(({ kind, lacks }) => `${kind}: ${lacks}`)).toEqual([
+      'kills: kills',
+      'timer-faults: kills',
+      'idle-connections: connections',
+      'refused-logins: connections',
+      'first-use-races: deployments',
+      'first-use-faults: kills',
+    ]);
+    expect(leftOut[0]!.why).toBe(`each case needs a process that may be killed, and ${IN_PROCESS}`);
+  });
+
+  test('goes on after an entry that cannot be tested', async () => {
+    const { outcomes } = await runTasks({ broken: () => Promise.reject(), sound });
+
+    expect(outcomes).toEqual({ broken: 'status-differs', sound: 'passed' });
+  });
+});
+
+describe('a kind that is new to its source', () => {
+  test('only warns where it would fail', async () => {
+    const [usual, fresh] = [await runTasks({ leak }), await runTasks({ leak }, { newKinds: [series] })];
+
+    expect([usual.outcomes.leak, fresh.outcomes.leak]).toEqual(['failed', 'passed']);
+    expect(usual.findings.at(-1)).toMatchObject({ check: 'serves-again' });
+    expect(fresh.findings.at(-1)).toMatchObject({ check: 'new-cases', title: usual.findings.at(-1)!.title });
+  });
+
+  test('leaves the verdict alone where it misses its call', async () => {
+    const missing = vi.spyOn(series, 'caseOf').mockReturnValue({ attempt: async () => null });
+    onTestFinished(() => missing.mockRestore());
+    const [usual, fresh] = [await runTasks({ sound }), await runTasks({ sound }, { newKinds: [series] })];
+
+    expect([usual.outcomes.sound, fresh.outcomes.sound]).toEqual(['not-reached', 'passed']);
+    expect(fresh.leftOut.at(-1)).toMatchObject({ what: expect.stringContaining('21 errors'), check: 'new-cases' });
+  });
+});
+
+test('the result sums the waits by name, and counts no moment twice', async () => {
+  const { history, tookMs } = await simulate('calls', {
+    spend: async ({ db, id }) => void (await torn(db, id, { free: 0 })),
+  });
+  const [sumsMs = {}] = valuesOfEvents<Record<string, number>>(history, caseEvents.waits);
+
+  expect(Object.keys(sumsMs)[0]).toBe('repair');
+  expect(sumsMs.idle).toBeGreaterThanOrEqual(WAITS.idle.ms);
+  expect(Object.values(sumsMs).reduce((sum, ms) => sum + ms) / tookMs).toSatisfy((share) => share > 0.9 && share <= 1);
+});

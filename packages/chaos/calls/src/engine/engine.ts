@@ -1,0 +1,228 @@
+import { caseEvents } from '@qflow/core';
+import type { Context } from '../cases/context.ts';
+import { NEW_CASES } from '../cases/rules.ts';
+import type { Subject } from '../cases/subject.ts';
+import { NO_TIME } from '../harness/case-log.ts';
+import { NotServed } from '../harness/entry.ts';
+import type { Instruments } from '../harness/instruments.ts';
+import { callsOf, entryIn } from '../harness/sampler.ts';
+import { kinds } from '../kinds/catalogue.ts';
+import { casesOf, type Kind, outlineOf, type Suite } from '../kinds/kind.ts';
+import { findLateWrites, type Tried } from '../sight/late-writes.ts';
+import { listenForSlowTimers, listStrays } from '../sight/slow-timers.ts';
+import { UNSEEN_EVENT } from '../sight/unseen.ts';
+import { brief } from '../trace/point.ts';
+import { Planner } from './planner.ts';
+import { profile, untested, verifyReplay } from './profile.ts';
+import { CaseRunner, type Selected } from './run-cases.ts';
+import type { Source } from './source.ts';
+import { explain, type Obstacle, obstacleOf } from './untested.ts';
+
+/** Runs the cases of these suites for each entry of a source. */
+export const runSource = (instruments: Instruments, source: Source, suites: readonly Suite[]): Promise<void> =>
+  new Engine(instruments, source, suites).run();
+
+interface Plan {
+  readonly context: Context;
+  readonly cases: readonly Selected[];
+  /** They wait for the last entry. */
+  readonly kills: readonly Selected[];
+}
+
+type Tested = Plan & Tried;
+
+const NOT_REPLAYED =
+  'it does not replay after a restart, as with a login in memory; "restarts: false" cuts the connections instead';
+
+class Engine {
+  readonly #instruments: Instruments;
+  readonly #source: Source;
+  readonly #planner: Planner;
+  readonly #runner: CaseRunner;
+  readonly #kinds: readonly Kind[];
+  #hasListenedAgain = false;
+
+  constructor(instruments: Instruments, source: Source, suites: readonly Suite[]) {
+    this.#instruments = instruments;
+    this.#source = source;
+    this.#planner = new Planner(source, instruments.run.selection, instruments.log);
+    this.#runner = new CaseRunner(instruments, source.coverage);
+    this.#kinds = this.#planner.kindsOf(kinds, suites);
+  }
+
+  async run(): Promise<void> {
+    const tested: Tested[] = [];
+    for await (const subject of this.#source.subjects()) {
+      await this.#guarded(subject, async () => void tested.push(await this.#test(subject)));
+      if (this.#source.entriesLastFor !== 'restart') await this.#finish(tested.splice(0));
+    }
+    await this.#finish(tested);
+    this.#runner.verifySelection();
+  }
+
+  async #test(subject: Subject): Promise<Tested> {
+    const { recorder, log } = this.#instruments;
+    const fromMs = recorder.nowMs;
+    const first = await this.#plan(subject);
+    const { context, cases, kills } = (await this.#planForSlowTimer(first)) ?? first;
+    await this.#runner.run(context, cases);
+    // Until they have run, none of their findings counts as fixed.
+    for (const { result } of kills) log.record(caseEvents.case, result);
+    await verifyReplay(context);
+    this.#source.coverage?.end(subject.name, 'passed');
+    return { context, cases, kills, fromMs, plain: context.plain, toMs: recorder.nowMs };
+  }
+
+  /** The phases that follow the first cases of these entries. */
+  async #finish(tested: readonly Tested[]): Promise<void> {
+    if (tested.length === 0) return;
+    await this.#findLateWrites(tested);
+    const plans: Plan[] = [];
+    for (const one of tested) plans.push(await this.#runForSlowTimer(one));
+    const open = new Set(plans);
+    if (!this.#isOver && plans.some(({ kills }) => kills.length > 0)) {
+      await this.#instruments.processes.restartAll();
+      await this.#runLate('the kills', open, async ({ kills }) => kills);
+    }
+    for (const kind of this.#kinds.filter((one) => this.#phaseOf(one) === 'last'))
+      await this.#runLate(kind.noun, open, ({ context }) => this.#planLast(kind, context), this.#isNew(kind));
+    for (const { context } of plans) context.sampler.listUnsteadyRows();
+  }
+
+  #phaseOf(kind: Kind): 'first' | 'kills' | 'last' {
+    if (kind.breaks === 'deployment' || this.#isNew(kind)) return 'last';
+    if (kind.breaks === undefined || this.#source.entriesLastFor !== 'restart') return 'first';
+    if (kind.breaks === 'connections') return 'last';
+    return this.#instruments.application.requests.restarts === false ? 'first' : 'kills';
+  }
+
+  #isNew(kind: Kind): boolean {
+    return this.#source.newKinds?.includes(kind) === true;
+  }
+
+  get #isOver(): boolean {
+    const { selection } = this.#instruments.run;
+    return (
+      selection === 'none' || this.#runner.hasRunOnlyCase || (selection === 'quick' && this.#source.budget.isBrief)
+    );
+  }
+
+  async #plan(subject: Subject): Promise<Plan> {
+    const contexts: Context[] = [];
+    const all = [];
+    for await (const context of profile(this.#instruments, this.#source, subject)) {
+      contexts.push(context);
+      for (const kind of this.#kinds)
+        if (this.#phaseOf(kind) !== 'last' && (context.subject === subject || kind.dependsOnState))
+          all.push(...(await this.#candidatesOf(kind, context)));
+    }
+    const selected = this.#planner.select(all, this.#source.coverage && subject.name);
+    const inPhase = (wanted: 'first' | 'kills') => selected.filter(({ phase }) => phase === wanted);
+    return { context: contexts[0]!, cases: inPhase('first'), kills: inPhase('kills') };
+  }
+
+  async #planLast(kind: Kind, context: Context): Promise<readonly Selected[]> {
+    const [{ coverage }, { name }] = [this.#source, context.subject];
+    if (coverage?.outcomeOf(name) === 'untested') return [];
+    try {
+      return this.#planner.select(await this.#candidatesOf(kind, context), coverage && name);
+    } catch (thrown) {
+      if (!(thrown instanceof NotServed)) throw thrown;
+      context.log.leaveOut(`${kind.noun} of ${name}`, thrown.message);
+      return [];
+    }
+  }
+
+  async #candidatesOf(kind: Kind, context: Context) {
+    const { application, subject, plain } = context;
+    const outline = outlineOf(application, entryIn(plain).name, callsOf(plain), subject.name);
+    const marks = { phase: this.#phaseOf(kind), isNew: this.#isNew(kind) };
+    return (await casesOf(kind, context, outline)).map((one) => ({ ...marks, ...one }));
+  }
+
+  /** A timer that is found only now may give the entry a job, so all is learnt anew. */
+  async #planForSlowTimer({ context }: Plan): Promise<Plan | undefined> {
+    const { recorder, requester, budget, plain, subject } = context;
+    const { length } = recorder.timers;
+    if (!budget.awaitsSlowTimers || this.#hasListenedAgain || this.#runner.hasRunOnlyCase) return undefined;
+    this.#hasListenedAgain = await listenForSlowTimers(context, plain);
+    if (recorder.timers.length <= length) return undefined;
+    requester.forgetProfiles();
+    return this.#plan(subject);
+  }
+
+  async #runForSlowTimer(done: Plan): Promise<Plan> {
+    const { requester, budget, plain } = done.context;
+    if (!budget.awaitsSlowTimers) return done;
+    const countJobs = async () => (await requester.profileOf(entryIn(plain))).jobs.length;
+    const jobs = await countJobs();
+    const plan = (await this.#planForSlowTimer(done)) ?? done;
+    // The first cases have not waited for a job of that timer.
+    const counted = (await countJobs()) > jobs ? [] : done.cases.map(({ result }) => result.id);
+    const due = plan.cases.filter(({ result }) => !counted.includes(result.id));
+    await this.#runner.run(plan.context, due);
+    listStrays(plan.context, plan.context.plain);
+    return plan;
+  }
+
+  async #findLateWrites(tested: readonly Tested[]): Promise<void> {
+    const [{ coverage, budget, isLate }, { log }] = [this.#source, this.#instruments];
+    const others = await findLateWrites(this.#instruments, tested, ({ context: { subject } }, search) =>
+      this.#guarded(subject, async () => {
+        const isOpen = (coverage?.outcomeOf(subject.name) ?? 'passed') === 'passed' && !isLate?.();
+        const unseen = isOpen && (await search());
+        if (unseen) return coverage ? untested(unseen) : log.record(UNSEEN_EVENT, unseen);
+      }),
+    );
+    // Otherwise they may still prove to be timers.
+    for (const call of budget.awaitsSlowTimers ? [] : others)
+      log.leaveOut(`"${brief(call)}"`, 'it is made in the background, and no case has waited for it');
+  }
+
+  /** @param open loses each entry that can have no further case @param isNew no obstacle changes a verdict */
+  async #runLate(noun: string, open: Set<Plan>, casesFor: (plan: Plan) => Promise<readonly Selected[]>, isNew = false) {
+    const [{ coverage, isLate }, { run, log }, all] = [this.#source, this.#instruments, [...open]];
+    const leaveOut = (whose: string, why: string) =>
+      log.leaveOut(`${noun} of ${whose}, and the kinds of case after them`, why, { check: NEW_CASES });
+    for (const [place, plan] of all.entries()) {
+      const [{ context }, { name }] = [plan, plan.context.subject];
+      if (this.#isOver) return;
+      if (isLate?.()) {
+        open.clear();
+        return leaveOut(`${all.length - place} endpoints`, NO_TIME);
+      }
+      const obstacle = await this.#obstacleTo(async () => {
+        const cases = await casesFor(plan);
+        if (cases.length === 0) return;
+        if (coverage) run.onCase(`${noun} of ${name}`, place + 1, all.length);
+        if (await this.#obstacleTo(() => verifyReplay(context))) {
+          open.delete(plan);
+          return leaveOut(name, NOT_REPLAYED);
+        }
+        await this.#runner.run(context, cases);
+        coverage?.end(name, 'passed');
+      });
+      if (obstacle === undefined) continue;
+      open.delete(plan);
+      if (isNew) leaveOut(name, explain(obstacle).why);
+      else coverage!.end(name, obstacle);
+    }
+  }
+
+  async #guarded({ name }: Subject, work: () => Promise<void>): Promise<void> {
+    const obstacle = await this.#obstacleTo(work);
+    if (obstacle !== undefined) this.#source.coverage!.end(name, obstacle);
+  }
+
+  /** With a verdict for each entry, one that cannot be tested does not end the others. */
+  async #obstacleTo(work: () => Promise<void>): Promise<Obstacle | undefined> {
+    try {
+      return void (await work());
+    } catch (thrown) {
+      if (this.#source.coverage === undefined) throw thrown;
+      this.#instruments.run.signal.throwIfAborted();
+      await this.#instruments.recorder.tap.release('deliver');
+      return obstacleOf(thrown);
+    }
+  }
+}

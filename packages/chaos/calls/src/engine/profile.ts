@@ -1,0 +1,39 @@
+import type { Context } from '../cases/context.ts';
+import type { Subject } from '../cases/subject.ts';
+import { Verifier } from '../cases/verifier.ts';
+import type { Instruments } from '../harness/instruments.ts';
+import { callsOf, Sampler } from '../harness/sampler.ts';
+import { repeatAfterRewind } from '../sight/rewinds.ts';
+import { survey } from '../sight/survey.ts';
+import type { Unseen } from '../sight/unseen.ts';
+import { hasData } from '../trace/point.ts';
+import type { Source } from './source.ts';
+import { Untested } from './untested.ts';
+
+/**
+ * Verifies the origin of a subject, and takes its runs without a fault. Gives a context for each of its states.
+ * @throws Untested where the source gives each entry a verdict of its own, and NotServed
+ */
+export async function* profile(instruments: Instruments, { budget, coverage }: Source, first: Subject) {
+  await first.verify?.();
+  const sampler = new Sampler(instruments, budget.sparesReads && !instruments.stores.hasCache);
+  const given = { ...instruments, sampler, budget };
+  let verifier: Verifier | undefined;
+  for (const subject of [first, ...(first.others ?? [])]) {
+    const plain = await survey(given, subject.scenario, coverage && untested);
+    if (coverage && !callsOf(plain).some(hasData)) throw new Untested({ cause: 'no-call' });
+    verifier ??= await Verifier.after(given, plain);
+    yield Object.freeze<Context>({ ...given, subject, plain, verifier });
+  }
+}
+
+export function untested(unseen: Unseen): never {
+  throw new Untested({ cause: 'unseen', unseen });
+}
+
+/** An expired token or a rate limit would let every case pass. @throws Untested */
+export async function verifyReplay({ sampler, plain }: Context): Promise<void> {
+  if (!plain.scenario.origin.isRewound) return;
+  const { isWhole, replies } = await repeatAfterRewind(sampler, plain, await sampler.begin(plain.scenario));
+  if (!isWhole) throw new Untested({ cause: 'stopped-replaying', response: replies[0]!.response });
+}

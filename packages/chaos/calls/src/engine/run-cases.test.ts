@@ -1,0 +1,98 @@
+import type { History } from '@qflow/checkers';
+import { type CaseSelection, casesIn } from '@qflow/core';
+import { expect, test } from 'vitest';
+import { compared } from '../cases/alarm.ts';
+import { budgets } from '../cases/budget.ts';
+import type { Case } from '../cases/case.ts';
+import { callsReached, checkOf } from '../cases/checks.ts';
+import { Masks } from '../effects/masks.ts';
+import type { Sampling } from '../harness/sampler.ts';
+import type { Candidate } from '../kinds/kind.ts';
+import { added } from '../testing/shorthand.ts';
+import { Waits } from '../trace/waits.ts';
+import { Planner } from './planner.ts';
+import { CaseRunner } from './run-cases.ts';
+import type { Offer } from './source.ts';
+
+/** Each script gives the attempts of one case: `x` fails, `.` holds, and any other misses its call. */
+async function historyOf(
+  scripts: readonly string[],
+  { selection, learnsMask }: { selection?: CaseSelection; learnsMask?: 'relearn' | 'recheck' } = {},
+) {
+  const events: object[] = [];
+  const masks = new Masks();
+  const run = {
+    selection,
+    onCase: () => undefined,
+    cluster: { clock: { nowNs: () => 0, sleep: async () => undefined } },
+  };
+  const cases = scripts.map((script, place): Candidate => {
+    const left = [...script];
+    const one: Case = {
+      async attempt() {
+        const next = left.shift();
+        const alarms =
+          next === 'x'
+            ? [
+                {
+                  rule: 'incomplete' as const,
+                  ...compared({ missing: new Masks().linesOf([added('lines')]), extra: [] }),
+                },
+              ]
+            : [];
+        return next === 'x' || next === '.' ? { event: `cut ${place}`, alarms, lanes: [], steps: [] } : null;
+      },
+      ...(learnsMask && { [learnsMask]: async () => masks.hideRows(added('lines')) }),
+    };
+    return { spec: { call: `call ${place}`, fault: 'cut', rank: 0 }, open: () => one };
+  });
+  const log = { record: (event: string, value: object) => events.push({ type: 'event', event, value }) };
+  const context = { run, log, sampler: { masks }, waits: new Waits(run as never) } as unknown as Sampling;
+  const runner = new CaseRunner(context);
+  await runner.run(context, new Planner({ budget: budgets.thorough } as Offer, selection).select(cases));
+  runner.verifySelection();
+  return { events } as History;
+}
+
+const outcomesOf = (history: History) => casesIn(history).map(({ outcome }) => outcome);
+
+test('cases with one cause are one finding, and only the first is repeated', async () => {
+  const history = await historyOf(['.', 'x.x', 'x']);
+
+  expect(outcomesOf(history)).toEqual(['held', 'failed', 'failed']);
+  expect(checkOf('all-or-nothing').check(history)).toMatchObject({
+    verdict: 'fail',
+    reason: 'cut 1: the request was acknowledged without its whole effect on lines',
+    evidence: [{ cases: { length: 2 } }],
+  });
+});
+
+test('a failure that does not repeat is a warning', async () => {
+  const history = await historyOf(['x..']);
+
+  expect(checkOf('all-or-nothing').check(history).verdict).toBe('pass');
+  expect(checkOf('same-outcome').check(history)).toMatchObject({
+    reason: 'cut 0: in one of 3 attempts, the request was acknowledged without its whole effect on lines',
+  });
+});
+
+test('a failure that goes away with a new mask is none', async () => {
+  expect(outcomesOf(await historyOf(['x..'], { learnsMask: 'relearn' }))).toEqual(['held']);
+});
+
+test('a repeated failure is none if the runs without a fault have changed meanwhile, and it then goes away', async () => {
+  expect(outcomesOf(await historyOf(['xx.'], { learnsMask: 'recheck' }))).toEqual(['held']);
+  expect(outcomesOf(await historyOf(['xxxx'], { learnsMask: 'recheck' }))).toEqual(['failed']);
+});
+
+test('a call that is never met leaves the experiment inconclusive, also in the repeat of a failure', async () => {
+  const history = await historyOf(['--.', '', 'x']);
+
+  expect(outcomesOf(history)).toEqual(['held', 'not-reached', 'not-reached']);
+  expect(callsReached.check(history).verdict).toBe('inconclusive');
+});
+
+test('one case runs by its name, and an unknown name is an error', async () => {
+  expect(outcomesOf(await historyOf(['xx', '.'], { selection: { only: 'cut: call 1' } }))).toEqual(['held']);
+  await expect(historyOf(['.'], { selection: { only: 'abc' } })).rejects.toThrow('there is no case "abc"');
+});

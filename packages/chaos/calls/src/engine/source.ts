@@ -1,0 +1,38 @@
+import type { Application } from '@qflow/systems';
+import type { Budget } from '../cases/budget.ts';
+import type { Subject } from '../cases/subject.ts';
+import type { Ability, Kind } from '../kinds/kind.ts';
+import type { Coverage } from './coverage.ts';
+
+/** The part of a source that decides on the plan. */
+export interface Offer {
+  /** True, or the reason why it lacks this one. */
+  readonly abilities: Readonly<Record<Ability, true | string>>;
+  readonly budget: Budget;
+}
+
+/** Gives the entries of one experiment. */
+export interface Source extends Offer {
+  /** The engine has run the cases of one subject when it asks for the next. */
+  subjects(): AsyncIterable<Subject> | Iterable<Subject>;
+  /**
+   * `turn`: an entry works only until the next is asked for, as in a paused test. `restart`: a restart or an open circuit breaker may
+   * end all entries, as with recorded logins, so such cases wait for the last one. `run`: an entry works whatever has happened.
+   */
+  readonly entriesLastFor: 'turn' | 'restart' | 'run';
+  /** The kinds that came after its release. They run last, and only warn. */
+  readonly newKinds?: readonly Kind[];
+  /** With it each entry has a verdict of its own, and an obstacle ends only that entry. */
+  readonly coverage?: Coverage;
+  /** Whether its time is over. */
+  isLate?(): boolean;
+}
+
+/** Of an application that the run has started. @param whyNoDeployments beyond `restarts: false`, where kills only cut connections */
+export const abilitiesOfServer = ({ requests }: Application, whyNoDeployments?: string): Offer['abilities'] => ({
+  concurrency: true,
+  kills: true,
+  connections: true,
+  background: true,
+  deployments: whyNoDeployments ?? (requests.restarts !== false || 'the file says "restarts: false"'),
+});

@@ -1,0 +1,47 @@
+import type { Json } from '@qflow/checkers';
+import type { Entry } from '../harness/entry.ts';
+import type { Instruments } from '../harness/instruments.ts';
+import { partsOf } from '../races/varied-text.ts';
+import { excerptOf } from '../recording/excerpt.ts';
+import { type HttpRequest, type HttpResponse, jsonIn } from '../recording/message.ts';
+import { replay } from '../recording/replay.ts';
+import { httpStatus } from './http.ts';
+
+/** A larger body is an upload. */
+const MOST_VARIED_BYTES = 16_384;
+
+/** The second lane goes to the second server, where there is one. */
+export async function sendRecorded({ run, application, requester }: Instruments, request: HttpRequest, lane = 0) {
+  const { servers, timeoutMs } = requester;
+  const response = await replay(run, application, servers[lane % servers.length]!, request, timeoutMs);
+  if (typeof response === 'string')
+    return { body: null, response: undefined, ...httpStatus(0, response === 'timeout') };
+  // A page has tokens, relative times and the order of rewound rows in it, so only its status counts.
+  return { body: (jsonIn(response.body) ?? null) as Json, response, ...httpStatus(response.status) };
+}
+
+/** Sends the same bytes each time. No description names its refusals, so any other response leaves its outcome unknown. */
+export function recordedEntry(
+  instruments: Instruments,
+  given: Omit<Entry, 'invoke'>,
+  request: HttpRequest,
+  accepts: (response: HttpResponse) => boolean,
+): Entry {
+  const [{ method, url, headers, body }, excerpt] = [request, excerptOf(request)];
+  function entryWith(text: string): Entry {
+    const [path, content] = partsOf(text);
+    const length = 'content-length' in headers && { 'content-length': String(content.length) };
+    const varied = { method, url: path, headers: { ...headers, ...length }, body: Buffer.from(content, 'latin1') };
+    return recordedEntry(instruments, { original: entry, ...given }, varied, accepts);
+  }
+  const entry: Entry = {
+    ...given,
+    input: body.length > MOST_VARIED_BYTES ? undefined : { text: `${url}\n${body.toString('latin1')}`, entryWith },
+    async invoke(_, lane) {
+      const { response, ...end } = await sendRecorded(instruments, request, lane);
+      const outcome = response && accepts(response) ? 'accepted' : 'unknown';
+      return { entry, outcome, request: excerpt, response: response ? excerptOf(response) : 'no response', ...end };
+    },
+  };
+  return entry;
+}

@@ -1,0 +1,107 @@
+import type { Json } from '@qflow/checkers';
+import type { Status } from '../effects/status.ts';
+import type { Words } from './words.ts';
+
+/** One way into the application, such as a request. */
+export interface Entry {
+  /** It is part of the ids of findings. */
+  readonly name: string;
+  readonly effect: 'read' | 'write' | 'delete';
+  /** The state in which it succeeds. */
+  readonly origin: Origin;
+  /** A second invocation in one state is an exact repeat. @param lane its place among the entries of its scenario */
+  invoke(state: State, lane: number): Promise<Reply>;
+  /** The entry whose jobs it shares, since it only varies or reads that one. */
+  readonly original?: Entry | undefined;
+  /** The last entry that its origin invokes. This one may work only while the job of that one waits. */
+  readonly parent?: Entry | undefined;
+  /** It takes fields of the first entry's reply. */
+  readonly follows?: true;
+  /** Its callers repeat it. */
+  readonly isRetried?: boolean;
+  /** Its work has ended only when `Reply.untilShown` has. */
+  readonly isAwaited?: boolean;
+  readonly storesNothing?: boolean | undefined;
+  /** Absent where its source has not watched it. */
+  readonly hasJobs?: boolean;
+  /** Its name means the same in every experiment of a run, so these share what they have learnt. */
+  readonly isShared?: true;
+  /** Reads that may show its effect, beside those of its state. */
+  readonly reads?: readonly Read[];
+  readonly input?: Input | undefined;
+}
+
+export interface Reply extends Status {
+  /** `refused` promises that nothing has happened. After `unknown`, the caller cannot tell. */
+  readonly outcome: 'accepted' | 'refused' | 'unknown';
+  readonly entry: Entry;
+  readonly body: Json;
+  /** Masked excerpts. */
+  readonly request: string;
+  readonly response: string;
+  /** Reads until the write shows as promised. Resolves with whether the first look was too early. */
+  untilShown?(): Promise<boolean>;
+}
+
+export interface Read {
+  readonly name: string;
+  /** It shows one number, so its queries excuse no row. */
+  readonly isCount?: true;
+  invoke(): Promise<Status & Pick<Reply, 'body'>>;
+}
+
+/** The input of an entry as text: its address, a line break, and its body. */
+export interface Input {
+  readonly text: string;
+  /** The texts in which two ids of one kind have changed places, where the entry knows its ids. */
+  readonly swapped?: readonly string[];
+  entryWith(text: string): Entry;
+}
+
+/** Gives the state before an entry, as often as cases need it. */
+export interface Origin {
+  /** @throws NotServed */
+  restore(entries: readonly Entry[]): Promise<State>;
+  /** Each state has the very same rows, and replaces the one before. Otherwise each has new rows beside the earlier ones. */
+  readonly isRewound?: boolean;
+  /** Each state has new processes, and so costs a start. */
+  readonly isFresh?: boolean;
+  /** It makes an item, which later entries change. */
+  readonly makesItem?: boolean;
+  /** The item is read before any entry, so that caches hold it. */
+  readonly isCached?: boolean;
+  /** The same with new processes. Only a source with the ability `deployments` is asked for it. */
+  fresh?(): Origin;
+  /** Removes damage that `restore` would leave in place. */
+  readonly renew?: (() => Promise<void>) | undefined;
+}
+
+export interface State {
+  readonly words: Words;
+  /** The reads that can be sent by now. */
+  reads?(): readonly Read[];
+  removedFiles(): Promise<readonly string[]>;
+  /** The state as it was given, once the stores have been rewound to that moment. */
+  again?(): State;
+}
+
+/** One or two entries that start from one state. */
+export interface Scenario {
+  readonly origin: Origin;
+  readonly entries: readonly Entry[];
+}
+
+export const alone = (entry: Entry, origin = entry.origin): Scenario => ({ origin, entries: [entry] });
+
+export const exchangeOf = ({ request, response }: Reply): string => `${request} → ${response}`;
+
+/** An entry was not accepted, although it had no fault. */
+export class NotServed extends Error {
+  override readonly name = 'NotServed';
+  readonly reply: Reply;
+
+  constructor(reply: Reply) {
+    super(`without a fault, ${reply.entry.name} was not acknowledged: ${exchangeOf(reply)}`);
+    this.reply = reply;
+  }
+}

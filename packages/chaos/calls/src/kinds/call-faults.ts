@@ -1,0 +1,40 @@
+import { priorityOf, type Quota } from '../cases/case.ts';
+import { nameOfCall } from '../cases/case-id.ts';
+import { requestOf } from '../cases/request.ts';
+import { faultCase, type Model, modelOf } from '../faults/model.ts';
+import { type CallFault, faultsAt, isKill, type PlannedFault } from '../faults/plan.ts';
+import { faultWrite } from '../faults/write.ts';
+import type { AtCall, Kind, Outline } from './kind.ts';
+
+export const quotaOfFaults: Quota = { of: 'faults', most: 12 };
+
+export type FaultKind = Kind<AtCall<{ fault: CallFault }>, Model>;
+
+export const specsOfFaults = ({ label, calls, afterPause = [] }: Outline & Partial<Model>) =>
+  [...faultsAt(calls), ...faultsAt(afterPause)].map((one) => ({ call: label + nameOfCall(one.point), ...one }));
+
+/** Fails each call of an entry and of its jobs. */
+export const callFaults: FaultKind = {
+  name: 'call-faults',
+  noun: 'faults at single calls',
+  suites: ['calls'],
+  needs: [],
+  dependsOnState: true,
+  learn: modelOf,
+  plan(outline) {
+    const written = outline.calls.flatMap(({ writes }) => writes);
+    /** After the commits and the writes come the reads of written tables, whose errors may pass for "not found". */
+    function briefRankOf({ point, fault, rank, isEquivalent }: PlannedFault): number | null {
+      if (isEquivalent) return null;
+      if (point.isDurable) return rank;
+      return fault === 'error' && point.touches.some((table) => written.includes(table)) ? Math.min(rank, 2) : null;
+    }
+    return specsOfFaults(outline)
+      .filter(({ fault }) => !isKill(fault))
+      .map((spec) => ({ whenBrief: priorityOf(briefRankOf(spec), quotaOfFaults), ...spec }));
+  },
+  caseOf: ({ point, fault }, context, model) => ({
+    requests: [requestOf(context)],
+    ...faultCase(context, model, (faulted) => faultWrite(faulted, point, fault)),
+  }),
+};

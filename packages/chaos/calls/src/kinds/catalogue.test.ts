@@ -1,0 +1,48 @@
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { reminders } from '../testing/actors.ts';
+import { charge, simulate } from '../testing/simulate.ts';
+import type { Program } from '../testing/simulated-application.ts';
+import { kinds, kindsOfStart } from './catalogue.ts';
+
+/** Gives every kind something to do. */
+const program = (): Program => ({
+  ...reminders(true),
+  operation: { write: 'POST /cards/{card.id}/spend/1 {"note": {value}}' },
+  async spend({ db, id, value }) {
+    if ((await db.list('plans')).length === 0) await db.insert('plans');
+    await charge({ db, id });
+    await db.insert('lines', { value });
+    return 200;
+  },
+  migrate: (db) => db.insert('settings', { id: 1 }),
+  invariant: () => true,
+});
+
+async function outcomesOfAll() {
+  const all = [];
+  for (const suite of ['first-races', 'first-calls', 'start', 'together'] as const) {
+    const { cases, findings } = await simulate(suite, program());
+    all.push(
+      ...cases.map(({ id, outcome }) => `${id} ${outcome}`),
+      ...findings.map(({ id, summary }) => `${id} ${summary}`),
+    );
+  }
+  return all;
+}
+
+test('every kind plans cases that run alike from their JSON', async () => {
+  const usual = await outcomesOfAll();
+  const idle = new Set([...kinds, ...kindsOfStart]);
+  for (const kind of idle) {
+    const { plan } = kind;
+    const spy = vi.spyOn(kind, 'plan').mockImplementation((outline) => {
+      const specs = JSON.parse(JSON.stringify(plan(outline)));
+      if (specs.length > 0) idle.delete(kind);
+      return specs;
+    });
+    onTestFinished(() => spy.mockRestore());
+  }
+
+  expect(await outcomesOfAll()).toEqual(usual);
+  expect([...idle].map(({ name }) => name)).toEqual([]);
+});

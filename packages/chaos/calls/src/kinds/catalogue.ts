@@ -1,0 +1,44 @@
+import type { CaseSpec } from '../cases/case.ts';
+import type { Starting } from '../start/oracle.ts';
+import { callFaults } from './call-faults.ts';
+import { firstUseFaults } from './first-use-faults.ts';
+import { firstUseRaces } from './first-use-races.ts';
+import { idleConnections } from './idle-connections.ts';
+import { invariant } from './invariant.ts';
+import { killedStart } from './killed-start.ts';
+import { kills } from './kills.ts';
+import type { Kind } from './kind.ts';
+import { otherItem } from './other-item.ts';
+import { overlappingJobs } from './overlapping-jobs.ts';
+import { pairRaces } from './pair-races.ts';
+import { racingStarts } from './racing-starts.ts';
+import { readFaults } from './read-faults.ts';
+import { refusedLogins } from './refused-logins.ts';
+import { repeat } from './repeat.ts';
+import { series } from './series.ts';
+import { timerFaults } from './timer-faults.ts';
+import { timerRaces } from './timer-races.ts';
+import { variantRaces } from './variant-races.ts';
+
+/** The kinds for an entry. Cases of one rank run in this order. */
+export const kinds: readonly Kind[] = [
+  invariant,
+  pairRaces,
+  variantRaces,
+  otherItem,
+  timerRaces,
+  overlappingJobs,
+  callFaults,
+  kills,
+  readFaults,
+  repeat,
+  timerFaults,
+  series,
+  idleConnections,
+  refusedLogins,
+  firstUseRaces,
+  firstUseFaults,
+];
+
+/** The kinds for the first start, which has no entry. Each is an experiment of its own. */
+export const kindsOfStart: readonly Kind<CaseSpec, object, Starting>[] = [racingStarts, killedStart];

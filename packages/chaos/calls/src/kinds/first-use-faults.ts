@@ -1,0 +1,56 @@
+import type { Alarm } from '../cases/alarm.ts';
+import { type CaseSpec, priorityOf } from '../cases/case.ts';
+import { storedIn } from '../effects/compare.ts';
+import type { Line } from '../effects/masks.ts';
+import { isWrittenBy } from '../effects/roles.ts';
+import { callsOf, entryIn } from '../harness/sampler.ts';
+import { caseOfFirstUse, type FirstUse, firstUsesOf, readsCatalogue, specOfFirstUse } from '../start/first-use.ts';
+import { isOneOf, isSame } from '../trace/point.ts';
+import { callFaults } from './call-faults.ts';
+import { kills } from './kills.ts';
+import { type Candidate, casesOf, type Kind, outlineOf } from './kind.ts';
+import { readFaults } from './read-faults.ts';
+
+/** A usual fault, on a fresh deployment. */
+type Part = Candidate & { readonly use: FirstUse };
+
+/** Faults at the calls that only a first request makes, and at the next commit, which may roll them back. */
+export const firstUseFaults: Kind<CaseSpec & { readonly part: number }, { parts: readonly Part[] }> = {
+  name: 'first-use-faults',
+  noun: 'faults in first uses',
+  suites: ['calls'],
+  needs: ['kills', 'deployments'],
+  breaks: 'deployment',
+  async learn(context) {
+    const parts: Part[] = [];
+    for (const use of (await firstUsesOf(context, 'calls')).filter(({ setUp }) => setUp.length > 0)) {
+      const { application, sampler, plain } = use.context;
+      for (const fact of use.ofEachProcess) sampler.masks.hideRows(fact);
+      await sampler.extend(plain, 1);
+      const outline = outlineOf(application, entryIn(plain).name, callsOf(plain));
+      for (const kind of use.fresh === plain ? [callFaults, kills] : [readFaults])
+        for (const one of await casesOf(kind, use.context, outline)) parts.push({ use, ...one });
+    }
+    return { parts };
+  },
+  plan: ({ parts = [] }) =>
+    parts.flatMap(({ spec, use }, part) => {
+      const [{ setUp, trace }, point] = [use, spec.point!];
+      const rest = setUp.at(-1)!.isInTransaction ? trace.slice(trace.indexOf(setUp.at(-1)!)) : [];
+      if (!isOneOf(point, setUp.concat(rest.find(({ isDurable }) => isDurable) ?? []))) return [];
+      // An error of the first call shows a failure that the process remembers.
+      const isFirst = spec.fault === 'error' && isSame(point, setUp[0]!);
+      const priority = isFirst ? priorityOf(-1) : readsCatalogue(point) && { isEquivalent: true };
+      return specOfFirstUse(use, { part, ...spec, ...priority });
+    }),
+  caseOf({ part }, _, { parts }) {
+    const { open, use } = parts[part]!;
+    // A finished set-up may stay although its request has failed.
+    const isSetUp = (lines: readonly Line[]): boolean =>
+      storedIn(lines).every(({ fact }) => use.setUp.some((call) => isWrittenBy(fact, call)));
+    const isHarmless = (alarm: Alarm): boolean =>
+      (alarm.rule === 'half-done-across-systems' && isSetUp(alarm.left)) ||
+      (alarm.rule === 'minor-difference' && alarm.mismatch.missing.length === 0 && isSetUp(alarm.mismatch.extra));
+    return caseOfFirstUse(open(), (alarm) => (isHarmless(alarm) ? [] : [alarm]));
+  },
+};

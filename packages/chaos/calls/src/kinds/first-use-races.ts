@@ -1,0 +1,69 @@
+import type { Alarm } from '../cases/alarm.ts';
+import { type Attempt, priorityOf } from '../cases/case.ts';
+import type { Pair } from '../cases/subject.ts';
+import { nameOfFact } from '../effects/facts.ts';
+import type { Line } from '../effects/masks.ts';
+import { isSent } from '../effects/roles.ts';
+import { entryIn } from '../harness/sampler.ts';
+import { learnOrders, type Orders } from '../races/orders.ts';
+import { raceOf } from '../races/race.ts';
+import { caseOfFirstUse, type FirstUse, firstUsesOf, specOfFirstUse } from '../start/first-use.ts';
+import { isOneOf, type Point } from '../trace/point.ts';
+import type { Kind } from './kind.ts';
+import { type RaceSpec, specsOfPairs } from './pair-races.ts';
+
+/** Two first requests, on items that have nothing else in common. */
+export const firstUseRaces: Kind<RaceSpec, { uses: readonly FirstUse[]; orders: readonly Orders[] }> = {
+  name: 'first-use-races',
+  noun: 'races of first uses',
+  suites: ['races'],
+  needs: ['concurrency', 'deployments'],
+  breaks: 'deployment',
+  async learn(context) {
+    const uses = await firstUsesOf(context, 'races');
+    const orders: Orders[] = [];
+    for (const { fresh } of uses) {
+      const entry = entryIn(fresh);
+      const name = entry.effect === 'read' ? 'read' : entry.name;
+      const pair: Pair = { ...fresh.scenario, names: [name, `another ${name}`], entries: [entry, entry], held: [0] };
+      orders.push(await learnOrders(context, pair));
+    }
+    return { uses, orders };
+  },
+  plan: ({ name, uses = [], orders = [] }) =>
+    specsOfPairs(name, orders).flatMap((spec) => {
+      const use = uses[spec.pair]!;
+      const { trace, differing, tables } = use;
+      // The read before a write of the set-up has decided on it.
+      const checks = trace.filter(
+        ({ kind }, at) => kind === 'read' && trace[at + 1]?.kind === 'write' && differing.includes(trace[at + 1]!),
+      );
+      const ofOddRows = trace.filter(({ touches }) => touches.some((table) => tables.includes(table)));
+      if (!isOneOf(spec.point, [...checks, ...differing, ...ofOddRows])) return [];
+      const isTelling = spec.action === 'hold' && isOneOf(spec.point, [...checks, ...differing.slice(0, 1)]);
+      return specOfFirstUse(use, { ...spec, ...(isTelling && priorityOf(0)) });
+    }),
+  caseOf(spec, _, { uses, orders }) {
+    const use = uses[spec.pair]!;
+    const race = raceOf(use.context, orders[spec.pair]!, spec);
+    // A set-up that ran twice may leave its damage in memory, where only the next request meets it.
+    const attempt = use.context.verifier.checked(race.attempt, true);
+    return caseOfFirstUse({ ...race, attempt }, (alarm, found) => [revised(use, alarm, found)]);
+  },
+};
+
+function revised({ context, differing, ofEachProcess }: FirstUse, alarm: Alarm, { steps }: Attempt): Alarm {
+  if (alarm.rule === 'error-in-race') {
+    // A request may be turned away on purpose while no call fails, and any two transactions may conflict.
+    const failed = steps.flatMap(({ call }) => (call?.outcome === 'error' ? call : []));
+    const isOfSetUp = ({ shape, touches }: Point): boolean =>
+      differing.some((one) => one.shape === shape || touches.some((table) => one.writes.includes(table)));
+    const hasFailed = failed.length === 0 ? !alarm.isOnPurpose : failed.some(isOfSetUp);
+    return hasFailed ? { ...alarm, rule: 'failed-first-use' } : alarm;
+  }
+  if (alarm.rule !== 'no-serial-order' || alarm.mismatch.missing.length > 0) return alarm;
+  const grader = context.sampler.graderFor({ after: 'race', outcomes: [] });
+  const mayRepeat = (line: Line): boolean =>
+    isSent(line.fact) && !grader.isInsistedOn(line) && ofEachProcess.map(nameOfFact).includes(line.name);
+  return alarm.mismatch.extra.every(mayRepeat) ? { ...alarm, rule: 'minor-difference', excuse: 'each-process' } : alarm;
+}

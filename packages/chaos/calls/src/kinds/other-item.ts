@@ -1,0 +1,90 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { Attempt } from '../cases/case.ts';
+import { nameOfCall } from '../cases/case-id.ts';
+import type { Context } from '../cases/context.ts';
+import type { TwoItems } from '../cases/subject.ts';
+import type { Reply } from '../harness/entry.ts';
+import { callsOf } from '../harness/sampler.ts';
+import { sendIntoTrap } from '../harness/trapped.ts';
+import { Script } from '../races/script.ts';
+import { brief, commonTo, hasData, type Point } from '../trace/point.ts';
+import { WAITS } from '../trace/waits.ts';
+import type { AtCall, Kind, Outline } from './kind.ts';
+
+type Known = { twoItems: readonly (TwoItems & { readonly calls: readonly Point[] })[] };
+
+/** A variable that two requests share may be set before any call and used after any, so the first two and the last are held. */
+export const otherItem: Kind<AtCall<{ items: number }>, Known> = {
+  name: 'other-item',
+  noun: 'races with the read of another item',
+  suites: ['races'],
+  needs: ['concurrency'],
+  async learn({ subject, plain, recorder }) {
+    const twoItems = [];
+    for (const items of subject.twoItems?.() ?? []) {
+      const traces = items.name === subject.name ? [callsOf(plain), callsOf(plain)] : [];
+      while (traces.length < 2) {
+        const { held, readOther } = await items.fresh();
+        await recorder.begin();
+        await held();
+        await recorder.rest(0);
+        traces.push([...recorder.trace]);
+        await readOther();
+      }
+      twoItems.push({ ...items, calls: commonTo(traces) });
+    }
+    return { twoItems };
+  },
+  plan: ({ twoItems }: Outline) =>
+    twoItems.flatMap(({ name, calls }, items) =>
+      calls
+        .filter((call) => hasData(call) && !call.isOfJob)
+        .map((point, place, { length }) => ({
+          call: `(${name}) ${nameOfCall(point)}`,
+          fault: 'with the read of another item',
+          point,
+          items,
+          rank: 2,
+          isEquivalent: place > 1 && place < length - 1,
+        })),
+    ),
+  caseOf: ({ point, items }, context, { twoItems }) => ({
+    requests: [twoItems[items]!],
+    attempt: context.verifier.checked(() => race(context, twoItems[items]!, point), false),
+  }),
+};
+
+async function race(context: Context, { name, subject, fresh }: TwoItems, point: Point): Promise<Attempt | null> {
+  const { recorder, requester } = context;
+  const { words, held, read, readOther } = await fresh();
+  const { request, isTrapped } = await sendIntoTrap(context, point, 'hold', held);
+  if (!isTrapped) return null;
+  const script = new Script(context, words).request(0, request).calls(0);
+  let early: Reply | undefined;
+  const second = readOther().then((reply) => (early = reply));
+  second.catch(() => undefined);
+  await script.hold(
+    0,
+    () => early ?? recorder.quietMs > WAITS.hold.stalledMs,
+    requester.timeoutMs,
+    'the read of another item',
+  );
+  await script.request(1, second).calls(1).release(0);
+  const raced = await Promise.all([request, second]);
+  await (held === read ? recorder.rest(0) : requester.rest([raced[0]]));
+  const steps = await script.calls(0).response(0, raced[0]).response(1, raced[1]).steps;
+  // The verifier looks for the values of other items. This also covers items without one.
+  const alone = [await read(), await readOther()];
+  const isSwapped = (lane: number): boolean =>
+    isDeepStrictEqual(raced[lane]!.body, alone[1 - lane]!.body) &&
+    !isDeepStrictEqual(raced[lane]!.body, alone[lane]!.body);
+  const isWrong =
+    held === read && [...raced, ...alone].every(({ outcome }) => outcome === 'accepted') && [0, 1].some(isSwapped);
+  return {
+    event: `${name} was held after "${brief(point)}" while another item was read`,
+    alarms:
+      isWrong && isDeepStrictEqual((await read()).body, alone[0]!.body) ? [{ rule: 'foreign-read', subject }] : [],
+    lanes: [`A: ${name}`, 'B: the read of another item'],
+    steps,
+  };
+}

@@ -1,0 +1,124 @@
+import { type Alarm, compared } from '../cases/alarm.ts';
+import type { Attempt } from '../cases/case.ts';
+import { nameOfCall } from '../cases/case-id.ts';
+import { type Context, once } from '../cases/context.ts';
+import { caseRequest } from '../cases/request.ts';
+import { compare, linesIn, type Mismatch } from '../effects/compare.ts';
+import { type Fact, factOfRead, STATUS } from '../effects/facts.ts';
+import { labelsIn } from '../effects/fields.ts';
+import type { Line } from '../effects/masks.ts';
+import { isError } from '../effects/status.ts';
+import { describeFault, inject, LANES, stepsOfRequest } from '../faults/inject.ts';
+import { type CallFault, faultsAt } from '../faults/plan.ts';
+import { alone, type Reply, type Scenario } from '../harness/entry.ts';
+import { commonTo, hasData, type Point } from '../trace/point.ts';
+import type { AtCall, Kind } from './kind.ts';
+
+export const ITS_READ = '(its read) ';
+const SUBJECT = 'the read';
+
+/** The first read after the write, without a fault. */
+export interface ReadModel {
+  readonly read: readonly Point[];
+  /** Absent where the subject has no read. */
+  readonly ofRead?: { readonly scenario: Scenario; readonly facts: readonly Fact[]; extend(): Promise<void> };
+}
+
+export const readModelOf = once(async ({ subject, plain, sampler, recorder }): Promise<ReadModel> => {
+  const entry = subject.read?.(plain);
+  if (entry === undefined) return { read: [] };
+  const [scenario, facts, traces] = [alone(entry), [] as Fact[], [] as Point[][]];
+  async function extend(): Promise<void> {
+    for (let time = 0; time < 2; time++) {
+      const { send, words } = await sampler.begin(scenario);
+      const reply = await send();
+      await recorder.rest(0);
+      if (isError(reply)) continue;
+      facts.push(factOfRead(SUBJECT, reply, words));
+      traces.push([...recorder.trace]);
+    }
+    sampler.masks.learn(facts.map((fact) => [fact]));
+  }
+  await extend();
+  return {
+    read: commonTo(traces).filter((call) => hasData(call) && !call.isOfJob),
+    ofRead: { scenario, facts, extend },
+  };
+});
+
+/** A read may fail with its dependency. It may not succeed with other content, then or afterwards. */
+export const readFaults: Kind<AtCall<{ fault: CallFault }>, ReadModel> = {
+  name: 'read-faults',
+  noun: 'faults in reads',
+  suites: ['calls'],
+  needs: [],
+  learn: readModelOf,
+  plan({ read, calls }) {
+    const written = calls.flatMap(({ writes }) => writes);
+    return faultsAt(read)
+      .filter(({ fault }) => fault === 'cut' || fault === 'error')
+      .map(({ point, fault, isEquivalent }) => ({
+        call: ITS_READ + nameOfCall(point),
+        fault,
+        point,
+        isEquivalent,
+        rank: fault === 'error' && read.indexOf(point) < 3 ? 1 : 4,
+        // The first calls of a framework only check the login.
+        whenBrief: {
+          rank: fault === 'cut' ? 4 : point.touches.some((table) => written.includes(table)) ? 1 : 2,
+          quota: { of: 'faults in reads', most: 2 },
+        },
+      }));
+  },
+  caseOf: ({ point, fault }, context, { read, ofRead }) => ({
+    requests: [caseRequest(context, ofRead!.scenario, read)],
+    attempt: context.verifier.checked(() => faultRead(context, ofRead!, point, fault), true),
+    relearn: ofRead!.extend,
+    recheck: () => context.sampler.extend(context.plain, 1),
+  }),
+};
+
+async function faultRead(
+  context: Context,
+  { scenario, facts }: NonNullable<ReadModel['ofRead']>,
+  point: Point,
+  fault: CallFault,
+): Promise<Attempt | null> {
+  const { sampler, recorder, verifier } = context;
+  const { send, words } = await sampler.begin(scenario);
+  const reply = await inject(context, point, fault, send);
+  if (reply === null) return null;
+  await recorder.rest(0);
+  const { event, mark } = describeFault(context, point, fault);
+  const steps = stepsOfRequest(context, reply, words, mark);
+  const alarmsOf = (one: Reply) =>
+    judge(
+      context,
+      one,
+      compare(sampler.linesOf([facts[0]!]), sampler.linesOf([factOfRead(SUBJECT, one, words)])),
+      point,
+    );
+  async function afterwards(): Promise<readonly Alarm[]> {
+    const again = await send();
+    if (isError(again)) return [{ rule: 'no-recovery', subject: SUBJECT, sender: 'read', status: again.code }];
+    return alarmsOf(again).map((alarm) => ({ ...alarm, when: 'afterwards' }));
+  }
+  const during = alarmsOf(reply);
+  return { event, steps, lanes: LANES, alarms: during.length > 0 ? during : await verifier.untilRight(afterwards) };
+}
+
+function judge({ application }: Context, reply: Reply, mismatch: Mismatch, { dependency }: Point): readonly Alarm[] {
+  const { without, honestErrors } = application.requests.promises ?? {};
+  if (reply.meaning === 'timeout') return [{ rule: 'hang', subject: dependency, sender: 'read' }];
+  const isAccepted = reply.outcome === 'accepted';
+  const [expected, found] = linesIn(mismatch);
+  if (!(isAccepted || reply.meaning === 'denied') || expected === undefined || found === undefined) return [];
+  const labelsOf = (line: Line) => labelsIn([...line.fields.values()].join());
+  const isEmpty = [...found.fields].every(([path, value]) => path === STATUS || value === 'null');
+  const lacksData = isAccepted && (isEmpty || labelsOf(expected).some((label) => !labelsOf(found).includes(label)));
+  const evidence = { sender: 'read', status: reply.code, ...compared(mismatch) } as const;
+  if (lacksData) return [{ rule: 'wrong-read', content: 'lacking', ...evidence }];
+  if (without?.[dependency]?.includes('read')) return [];
+  const content = isAccepted ? 'other' : undefined;
+  return [{ rule: honestErrors ? 'wrong-read' : 'misleading-response', content, ...evidence }];
+}

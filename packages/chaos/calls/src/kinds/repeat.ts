@@ -1,0 +1,30 @@
+import type { Attempt, CaseSpec } from '../cases/case.ts';
+import { requestOf } from '../cases/request.ts';
+import { LANES } from '../faults/inject.ts';
+import { type FaultContext, faultCase, type Model, modelOf } from '../faults/model.ts';
+import { judgeRepeats } from '../faults/oracle.ts';
+import { sendAndRest } from '../faults/write.ts';
+import { quotaOfFaults } from './call-faults.ts';
+import type { Kind } from './kind.ts';
+
+/** Without any fault. A request that clients repeat must count once, and the refusal of any other must leak nothing. */
+export const repeat: Kind<CaseSpec, Model> = {
+  name: 'repeat',
+  noun: 'requests that are sent twice',
+  suites: ['calls'],
+  needs: [],
+  learn: modelOf,
+  plan: () => [{ call: 'the request, sent twice', fault: 'none', rank: 0, whenBrief: { quota: quotaOfFaults } }],
+  caseOf: (_, context, model) => ({ requests: [requestOf(context)], ...faultCase(context, model, sendTwice) }),
+};
+
+async function sendTwice(context: FaultContext): Promise<Attempt> {
+  const { sampler, plain, model, verifier } = context;
+  const execution = await sampler.begin(plain.scenario);
+  const steps = [...(await sendAndRest(context, execution)), ...(await sendAndRest(context, execution))];
+  const { whole, grader } = model.expected();
+  const alarms = await verifier.untilRight(async () =>
+    model.isRetried ? judgeRepeats(grader.grade(whole, sampler.linesOf(await execution.observe())), grader) : [],
+  );
+  return { event: 'the client sent the request twice, without any fault', alarms, steps, lanes: LANES };
+}

@@ -1,0 +1,102 @@
+import { type Alarm, minorAlarm } from '../cases/alarm.ts';
+import { type Attempt, type Case, NOTHING } from '../cases/case.ts';
+import { type Context, once } from '../cases/context.ts';
+import { caseRequest } from '../cases/request.ts';
+import { onlyWarns } from '../cases/rules.ts';
+import type { Verifier } from '../cases/verifier.ts';
+import type { Line } from '../effects/masks.ts';
+import { type Execution, LETTERS } from '../harness/execution.ts';
+import { brief } from '../trace/point.ts';
+import { holdWhileJobRuns } from './before-job.ts';
+import type { Hold } from './holds.ts';
+import { interleave } from './interleave.ts';
+import { type Expected, judgeState, judgeStatuses } from './oracle.ts';
+import type { Orders } from './orders.ts';
+import { RewoundRaces } from './rewound.ts';
+
+const rewoundRacesOf = once((context) => new RewoundRaces(context));
+
+export function raceOf(context: Context, orders: Orders, hold: Hold): Case {
+  const { calls, callsAsSecond, serial, relearn, recheck } = orders;
+  const passed = rewoundRacesOf(context).add(serial, (execution) => passesOn(context, execution, orders, hold));
+  return {
+    requests: calls.map((own, lane) => caseRequest(context, orders, own, lane)),
+    attempt: async () => (await passed()) ?? context.verifier.checked(() => race(context, orders, hold), false)(),
+    callsAsSecond,
+    relearn,
+    recheck,
+  };
+}
+
+/** Runs the race, and gives the means to judge it. Null: its call was not made. */
+async function raced(context: Context, execution: Execution, orders: Orders, hold: Hold) {
+  const { sampler, requester, log } = context;
+  const interleaving = await (hold.isBeforeJob ? holdWhileJobRuns : interleave)(context, execution, orders, hold);
+  if (interleaving === null) return null;
+  const { wait, midJob, steps } = interleaving;
+  if (wait === 'process' && !hold.point.isOfJob && requester.servers.length === 1)
+    log.leaveOut(
+      'races between two servers',
+      'a request waited inside the server, for a lock or a thread; "nodes: 2" tests beyond that',
+    );
+  const [expected, { replies }] = [orders.expected(), execution];
+  async function look(): Promise<readonly Alarm[]> {
+    const lines = sampler.linesOf(await execution.observe());
+    return judgeState({ replies, lines, responses: sampler.linesOf(execution.responses()) }, expected, midJob);
+  }
+  return { steps, expected, look, ofResponses: judgeStatuses(execution, expected) };
+}
+
+/** With one look, and no wait for repairs. */
+async function passesOn(context: Context, execution: Execution, orders: Orders, hold: Hold): Promise<boolean> {
+  const found = await context.verifier.checked(async () => {
+    const end = await raced(context, execution, orders, hold);
+    return end && { ...NOTHING, alarms: end.ofResponses.length > 0 ? end.ofResponses : await end.look() };
+  }, false)();
+  return found?.alarms.length === 0;
+}
+
+async function race(context: Context, orders: Orders, hold: Hold): Promise<Attempt | null> {
+  const { sampler, verifier, requester } = context;
+  const { held, point, action, isBeforeJob } = hold;
+  const execution = await sampler.begin(orders);
+  const end = await raced(context, execution, orders, hold);
+  if (end === null) return null;
+  const { steps, expected, look, ofResponses } = end;
+  const hangs = ofResponses.some(({ rule }) => rule === 'hang');
+  if (!hangs && !orders.isComplete() && (await look()).length > 0) {
+    await orders.complete();
+    return race(context, orders, hold);
+  }
+  const ofState = hangs || !orders.isComplete() ? [] : await judgeEnd(verifier, execution, expected, look);
+  const names = orders.names.map((name, lane) => `${LETTERS[lane]} (${name})`);
+  const placeOf = (lane: number) => (requester.servers.length > 1 ? ` at ${requester.servers[lane]!.name}` : '');
+  return {
+    event: `${point.isOfJob ? 'the job of ' : ''}${names[held]} was held ${action === 'hold' ? 'after' : 'before the commit of'} "${brief(point)}" while ${isBeforeJob ? 'the job of ' : ''}${names[1 - held]} ran`,
+    alarms: ofState.every(({ rule }) => onlyWarns(rule)) ? [...ofResponses, ...ofState] : ofState,
+    lanes: orders.names.map((name, lane) => `${LETTERS[lane]}: ${name}${placeOf(lane)}`),
+    steps,
+  };
+}
+
+/** The loser of a race may leave rows that its retry uses, such as an empty cart. */
+async function judgeEnd(
+  verifier: Verifier,
+  execution: Execution,
+  expected: Expected,
+  look: () => Promise<readonly Alarm[]>,
+): Promise<readonly Alarm[]> {
+  const { replies } = execution;
+  const alarms = await verifier.untilRight(look);
+  const [first] = alarms;
+  const loser = replies.findIndex((reply) => reply?.outcome !== 'accepted');
+  if (first?.rule !== 'no-serial-order' || loser < 0) return alarms;
+  const { mismatch, comparedWith } = first;
+  const grader = expected.graderFor({ after: 'race', outcomes: [] });
+  const isLeftover = ({ fact }: Line): boolean => fact.kind === 'added' || fact.kind === 'shared';
+  if (mismatch.missing.length > 0 || !mismatch.extra.every((line) => isLeftover(line) && !grader.isInsistedOn(line)))
+    return alarms;
+  const { outcome } = await execution.complete(loser);
+  const isHealed = outcome === 'accepted' && (await look()).every(({ rule }) => onlyWarns(rule));
+  return isHealed ? [minorAlarm('retry', mismatch, comparedWith)] : alarms;
+}

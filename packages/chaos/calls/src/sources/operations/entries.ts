@@ -1,0 +1,74 @@
+import { type Application, holesIn, type ItemOperation, operationNamed } from '@qflow/systems';
+import { groupsOf } from '../../effects/facts.ts';
+import type { OperationEntry } from '../../entries/operation.ts';
+import type { Entry } from '../../harness/entry.ts';
+import type { Instruments } from '../../harness/instruments.ts';
+import { type Item, itemOrigin } from '../../origins/item.ts';
+import { partsOf, withSwapped } from '../../races/varied-text.ts';
+
+export interface Written extends OperationEntry {
+  /** The operations that come first on its item. */
+  readonly prefix: readonly Written[];
+}
+
+/** One for each written operation. Profiles are kept by entry, so an experiment calls this once. */
+export function entriesOf(instruments: Instruments): readonly Written[] {
+  const { application } = instruments;
+  const made = new Map<string, Written>();
+  function make(operation: ItemOperation): Written {
+    const { name, chain, write, isRetried, becomes, storesNothing } = operation;
+    const prefix = chain.slice(0, -1).map(named);
+    const headers = Object.entries({ ...application.requests.headers, ...write.headers });
+    return {
+      name,
+      operation,
+      prefix,
+      storesNothing,
+      effect: write.method === 'DELETE' ? 'delete' : 'write',
+      origin: itemOrigin(instruments, prefix),
+      parent: prefix.at(-1),
+      isRetried: isRetried || headers.some(([header, value]) => /idempoten/i.test(header) && holesIn(value).length > 0),
+      isAwaited: becomes !== undefined,
+      isShared: true,
+      invoke: (item: Item, lane) => item.send(lane),
+    };
+  }
+  const named = (name: string): Written =>
+    made.get(name) ?? made.set(name, make(operationNamed(application, name)!)).get(name)!;
+  return application.operations.map(({ name }) => named(name));
+}
+
+export const variantOf = (entry: Written, changes: Partial<OperationEntry>): Written => ({
+  original: entry,
+  ...entry,
+  ...changes,
+});
+
+/** Alone it reads an item that has been through the operation. Beside a write it reads the item of that one. */
+export const readOf = (instruments: Instruments, entry: Written): Written =>
+  variantOf(entry, {
+    name: `the read of ${entry.operation.subject}`,
+    effect: 'read',
+    origin: itemOrigin(instruments, [...entry.prefix, entry]),
+  });
+
+export function withInput({ operations, requests }: Application, entry: Written): Written {
+  const { operation } = entry;
+  const text = `${operation.write.path}\n${operation.write.body ?? ''}`;
+  const routes = new Map([
+    ...operations.map(({ name, write }) => [name, write.path] as const),
+    ...(requests.setup ?? []).map(({ as, send }) => [as, send.path] as const),
+  ]);
+  // Two placeholders name items of one kind if they take the same field from the same route.
+  const kindOf = (hole: string): string => hole.replace(/^[^.]+/, (source) => routes.get(source) ?? source);
+  const swapped = groupsOf([...new Set(holesIn(text))], kindOf).flatMap(
+    (same) => withSwapped(text, `{${same[0]}}`, `{${same.at(-1)}}`) ?? [],
+  );
+  function entryWith(varied: string): Entry {
+    const [path, body] = partsOf(varied);
+    return variantOf(entry, {
+      operation: { ...operation, write: { ...operation.write, path, ...(body && { body }) } },
+    });
+  }
+  return variantOf(entry, { input: { text, swapped, entryWith } });
+}

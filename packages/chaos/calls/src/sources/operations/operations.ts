@@ -1,0 +1,87 @@
+import { canSend, type Use } from '@qflow/systems';
+import { budgets } from '../../cases/budget.ts';
+import type { Subject, TwoItems } from '../../cases/subject.ts';
+import { runSource } from '../../engine/engine.ts';
+import { abilitiesOfServer, type Offer } from '../../engine/source.ts';
+import { sendUse, useIn } from '../../entries/operation.ts';
+import { alone, type Reply } from '../../harness/entry.ts';
+import { type Instruments, observing, openStores } from '../../harness/instruments.ts';
+import { callsOf } from '../../harness/sampler.ts';
+import type { Suite } from '../../kinds/kind.ts';
+import { whyNoDeployments } from '../../origins/deployment.ts';
+import { itemOrigin, newUse, prepare } from '../../origins/item.ts';
+import { IDLE_STORES_EVENT, idleStoresOf } from '../../sight/idle-stores.ts';
+import { trafficOf } from '../../state/dependencies.ts';
+import { meets } from '../../trace/timers.ts';
+import { entriesOf, readOf, variantOf, type Written, withInput } from './entries.ts';
+import { pairsOf } from './pairs.ts';
+import { watchTrial } from './signs.ts';
+
+export const offerOfOperations = (instruments: Instruments): Offer => ({
+  abilities: abilitiesOfServer(instruments.application, whyNoDeployments(instruments)),
+  budget: budgets.thorough,
+});
+
+/** Runs one suite on one written operation. */
+export function testOperation(instruments: Instruments, name: string, suite: Suite): Promise<void> {
+  const { application, run, log, learnt } = instruments;
+  const all = entriesOf(instruments);
+  const entry = all.find((one) => one.name === name)!;
+  const findSigns = watchTrial(instruments, entry);
+  async function work(): Promise<void> {
+    const signs = await findSigns();
+    await openStores(instruments);
+    const subjects = () => [{ ...subjectOf(instruments, all, entry, suite), firstUse: () => signs }];
+    await runSource(instruments, { ...offerOfOperations(instruments), entriesLastFor: 'run', subjects }, [suite]);
+    // One operation need not call a database, so this only warns.
+    const idle = idleStoresOf(application.services, await trafficOf(run.cluster));
+    if (idle.hasNoDatabase) log.record(IDLE_STORES_EVENT, idle);
+  }
+  return observing(instruments, work, learnt.isSilent(name));
+}
+
+/** A write that can replace its key is tested on a new key, and on one that exists. */
+export function subjectOf(instruments: Instruments, all: readonly Written[], entry: Written, suite?: Suite): Subject {
+  const { name, operation } = entry;
+  const after = (prefix: readonly Written[], name: string, first: Written): Subject => ({
+    name,
+    scenario: alone(
+      withInput(instruments.application, first),
+      itemOrigin(instruments, prefix, { isCached: suite === 'calls' && prefix.length > 0 }),
+    ),
+    pairs: (plain, sampler) => pairsOf({ ...instruments, sampler }, plain, { name, prefix, first, entry, all }),
+  });
+  return {
+    ...after(entry.prefix, name, entry),
+    others: operation.overwrites ? [after([entry], 'overwrite', variantOf(entry, { key: 'existing' }))] : [],
+    twoItems: () => twoItemsOf(instruments, entry),
+    read: ({ samples }) =>
+      canSend(useIn(samples[0]!.replies[0]!), 'read') && operation.effect !== 'gone'
+        ? readOf(instruments, entry)
+        : undefined,
+    // A timer that meets no operation gets its faults with the first.
+    hasTimer: ({ calls }, plain) => entry === all[0] || calls.some((call) => meets(call, callsOf(plain))),
+  };
+}
+
+/** The read of an operation, and its write. */
+function twoItemsOf(instruments: Instruments, entry: Written): readonly TwoItems[] {
+  const [{ requester }, { name, prefix, operation }] = [instruments, entry];
+  const { subject } = operation;
+  if (operation.read === undefined || operation.effect !== 'stored' || requester.gateBefore(entry)) return [];
+  const send = (use: Use, request: 'read' | 'write') => requester.send(() => sendUse(instruments, entry, use, request));
+  const fresh = (isRead: boolean) => async () => {
+    const words = requester.newWords();
+    const other = (await prepare(instruments, [...prefix, entry], words, [])).at(-1)!;
+    let own = (await prepare(instruments, isRead ? [...prefix, entry] : prefix, words)).at(-1);
+    const read = () => send(canSend(own!, 'read') ? own! : other, 'read');
+    async function write(): Promise<Reply> {
+      const reply = await send(newUse(entry, words, 'A', own), 'write');
+      own = reply.use;
+      return reply;
+    }
+    return { words, read, held: isRead ? read : write, readOther: () => send(other, 'read') };
+  };
+  const ofRead = { name: `the read of ${name}`, subject, fresh: fresh(true) };
+  return [...(subject === name ? [ofRead] : []), { name, subject, fresh: fresh(false) }];
+}

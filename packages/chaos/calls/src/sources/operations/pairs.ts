@@ -1,0 +1,99 @@
+import { type Application, canSend, holesIn, holesOf, type ItemOperation, useOf } from '@qflow/systems';
+import type { Pair } from '../../cases/subject.ts';
+import type { Entry } from '../../harness/entry.ts';
+import type { Instruments } from '../../harness/instruments.ts';
+import { callsOf, type Reference, type Sampling } from '../../harness/sampler.ts';
+import { itemOrigin } from '../../origins/item.ts';
+import { isSameTable, type Point } from '../../trace/point.ts';
+import { meets } from '../../trace/timers.ts';
+import { readOf, variantOf, type Written } from './entries.ts';
+
+/** @property first is `entry`, or its variant for an item that has been through `prefix` */
+interface Tested {
+  readonly name: string;
+  readonly prefix: readonly Written[];
+  readonly first: Written;
+  readonly entry: Written;
+  readonly all: readonly Written[];
+}
+
+/** Two operations can race only where one touches a table that the other writes, or one that refers to it. */
+async function whyApart({ requester, stores, run }: Instruments, plain: Reference, other: Entry) {
+  if (run.selection === 'all' || typeof run.selection === 'object') return undefined;
+  const { calls, reply } = await requester.profileOf(other);
+  const related = (table: string) =>
+    stores.foreignKeys.flatMap((key) => (isSameTable(key.target, table) ? key.table : []));
+  const widened = (call: Point): Point => ({ ...call, writes: [...call.writes, ...call.writes.flatMap(related)] });
+  const others = calls.map(widened);
+  if (
+    reply.outcome !== 'accepted' ||
+    others.some(({ mayWrite }) => mayWrite) ||
+    callsOf(plain).some((call) => meets(widened(call), others))
+  )
+    return undefined;
+  return 'they share no table; --all-cases races them too';
+}
+
+export async function* pairsOf(context: Sampling, plain: Reference, tested: Tested): AsyncIterable<Pair> {
+  const [{ application, requester, sampler }, { prefix, first, entry, all }] = [context, tested];
+  const { operation } = entry;
+  function pair(name: string, second: Written, before = prefix, options?: { sharedPrefix: number }): Pair {
+    // The operations before the two requests may exclude each other.
+    const isOptional = before.length > prefix.length || options !== undefined;
+    return {
+      names: [tested.name, name],
+      origin: itemOrigin(context, before, options),
+      entries: [first, second],
+      // Another operation is held in its own experiment. A read has none, and is held here.
+      held: second.effect === 'read' ? [0, 1] : [0],
+      isOptional,
+      async whyNot() {
+        if (isOptional && requester.gateBefore(entry)) return 'only one job can be put off at a time';
+        return second.operation === operation ? undefined : whyApart(context, plain, second);
+      },
+    };
+  }
+  const { jobs } = await requester.profileOf(entry);
+  // Operations on other items may meet it in a row that was there before.
+  const changesRows = sampler.effectOf(plain).some(({ fact }) => fact.kind === 'changed');
+  for (const [name, variant] of variantsOf(application, first)) yield pair(name, variantOf(entry, variant));
+  if (canSend(useOf(operation, '', ''), 'read') || prefix.some((one) => one.operation.read !== undefined))
+    yield pair('its read', readOf(context, entry));
+  if (first !== entry) return;
+
+  for (const other of all.filter((one) => one !== entry)) {
+    if (other.prefix.length + prefix.length === 0 ? changesRows : other.prefix.some((one) => prefix.includes(one)))
+      yield pair(other.name, other, [...new Set([...prefix, ...other.prefix])]);
+    if (jobs.length > 0 && other.operation.chain.slice(0, -1).join() === operation.chain.join())
+      yield pair(`its ${other.name}`, variantOf(other, { follows: true }));
+  }
+  // Two items may meet in a stock or in the next free number: as strangers, or under one parent.
+  for (const sharedPrefix of new Set(prefix.length === 0 ? [] : [0, prefix.length - 1]))
+    yield pair(`${entry.name} on another ${prefix[sharedPrefix]!.name}`, entry, prefix, { sharedPrefix });
+}
+
+/** The same operation, with each choice of key and value that makes another request of it. */
+function variantsOf(
+  { requests }: Application,
+  { operation, key }: Written,
+): readonly (readonly [string, Pick<Written, 'key' | 'value'>])[] {
+  const { name, write, hasValue } = operation;
+  if (key === 'existing') return [['another overwrite', { key }]];
+  const isKey = (hole: string): boolean => hole === 'key' || hole === 'uuid';
+  const hasKey = holesOf(write).some(isKey);
+  const varies =
+    hasKey || hasValue || headerHolesOf(requests.headers, operation).some((hole) => isKey(hole) || hole === 'value');
+  return [
+    [`another ${name}`, {}],
+    ...(varies ? [['its duplicate', { key: 'shared', value: 'shared' }] as const] : []),
+    ...(hasKey && hasValue
+      ? ([
+          ['the same key', { key: 'shared' }],
+          ['the same value', { value: 'shared' }],
+        ] as const)
+      : []),
+  ];
+}
+
+const headerHolesOf = (headers: Readonly<Record<string, string>>, { write }: ItemOperation): readonly string[] =>
+  Object.values({ ...headers, ...write.headers }).flatMap(holesIn);

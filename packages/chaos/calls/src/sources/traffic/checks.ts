@@ -1,0 +1,39 @@
+import { type Checker, fail, inconclusive, pass } from '@qflow/checkers';
+import { ENDPOINTS_TESTED, endpointsIn, hasVerdict, mayStayUntested, valuesOfEvents, WHOLE_TRAFFIC } from '@qflow/core';
+import { WARNING_EVENT } from '../../recording/record.ts';
+import { isOfPart, isWanted, type TrafficSelection } from './selection.ts';
+
+export const wholeTraffic: Checker = {
+  name: WHOLE_TRAFFIC,
+  meaning: 'The command of "traffic" succeeds, and all its requests are recorded.',
+  onlyWarns: true,
+  isFinalOnceFailed: true,
+  advice: () => 'The command gets PATH, HOME and "traffic.env", and its requests pass one at a time.',
+  check(history) {
+    const [warning] = valuesOfEvents<string>(history, WARNING_EVENT);
+    return warning === undefined ? pass() : fail(warning, []);
+  },
+};
+
+export const endpointsTested = (selection: TrafficSelection): Checker => ({
+  name: ENDPOINTS_TESTED,
+  meaning: 'Each selected write endpoint has a verdict, unless "traffic.skip" or the baseline file names it.',
+  check(history) {
+    const all = endpointsIn(history).filter(({ requests }) => requests > 0);
+    const open = all.filter(({ outcome, isKnown }) => outcome === 'untested' && !isKnown);
+    const broken = open.find((one) => !mayStayUntested(one));
+    if (broken !== undefined) return inconclusive(`${broken.name} is untested after an ${broken.why}`);
+    if (open.length > 0)
+      return inconclusive(
+        `${open[0]!.name}${open.length > 1 ? ` and ${open.length - 1} more are` : ' is'} untested; fix the cause, or accept it by "traffic.skip" or --update-baseline`,
+      );
+    const wanted = all.filter(({ name }) => isWanted(selection, name));
+    if (all.some(hasVerdict) || wanted.some(({ name, cause }) => cause !== 'skip' && !isOfPart(selection, name)))
+      return pass();
+    return inconclusive(
+      all.length > 0 && wanted.length === 0
+        ? `--endpoint matches none of the traffic's endpoints, such as "${all[0]!.name}"; --try lists them`
+        : 'no endpoint was tested, since no case ran',
+    );
+  },
+});

@@ -1,0 +1,154 @@
+import { isNamedRecord } from '../../effects/names.ts';
+import { jsonIn } from '../../recording/message.ts';
+import type { Change, ForeignKey } from '../../state/stores.ts';
+import { isSameTable } from '../../trace/point.ts';
+import { isDeletion } from './endpoint-names.ts';
+import type { Endpoint, Traffic, Write } from './endpoints.ts';
+import type { Exchange } from './tape.ts';
+
+/** Two writes may be so many writes apart. Further off, the second mostly needs a later state. */
+const FARTHEST = 40;
+/** So many pairs of the same two endpoints are kept, in case the nearest cannot run from one checkpoint. */
+const CANDIDATES = 3;
+/** The cause of a refusal is looked for among so many writes before it. */
+const CAUSES = 5;
+
+/** Two recorded requests that are worth a race. Both are sent from the checkpoint before the first. */
+export interface Meeting {
+  readonly first: Write;
+  readonly second: Exchange;
+  readonly why: 'same row' | 'parent and child' | 'refusal';
+}
+
+const idOf = ({ service, table, key }: Change): string => `${service} ${table} ${key}`;
+const isRepeat = ({ request: one }: Exchange, { request: other }: Exchange): boolean =>
+  one.method === other.method &&
+  one.url === other.url &&
+  one.body.equals(other.body) &&
+  one.headers.authorization === other.headers.authorization &&
+  one.headers.cookie === other.headers.cookie;
+
+/** Lists of alternatives: the first of each list that replays is raced. */
+export function meetingsIn(traffic: Traffic, foreignKeys: readonly ForeignKey[]): readonly (readonly Meeting[])[] {
+  const writes = traffic.tape.filter(traffic.isWrite);
+  const rowsOf = new Map(
+    writes.map((write) => {
+      const tables = traffic
+        .tablesOf(write)
+        .filter((subject, _, all) => all.length === 1 || !isNamedRecord({ subject }));
+      return [write, write.changes.filter(({ table }) => tables.includes(table))];
+    }),
+  );
+  const groups = new Map<string, Meeting[]>();
+  function add(key: string, meeting: Meeting): void {
+    if (!groups.has(key)) groups.set(key, []);
+    groups.get(key)!.push(meeting);
+  }
+
+  for (const [at, first] of writes.entries()) {
+    // A request on a row that is made in between cannot run before that.
+    const made = new Set<string>();
+    let previous = first;
+    for (const second of writes.slice(at + 1, at + 1 + FARTHEST)) {
+      for (const row of rowsOf.get(previous)!) if (row.before === undefined) made.add(idOf(row));
+      previous = second;
+      const isOld = (row: Change): boolean => row.before !== undefined && !made.has(idOf(row));
+      const orphans = (remover: Write, maker: Write): boolean =>
+        rowsOf
+          .get(maker)!
+          .some(
+            (child) =>
+              child.before === undefined &&
+              rowsOf
+                .get(remover)!
+                .some(
+                  (parent) =>
+                    isOld(parent) &&
+                    takesAway(remover, parent, child) &&
+                    hasTouched(maker, parent) &&
+                    isChildOf(child, parent, foreignKeys),
+                ),
+          );
+      const own = new Set(rowsOf.get(first)!.filter(isOld).map(idOf));
+      const why =
+        orphans(first, second) || orphans(second, first)
+          ? 'parent and child'
+          : rowsOf.get(second)!.some((row) => own.has(idOf(row))) && 'same row';
+      if (why && !isRepeat(first, second))
+        add([first.endpoint, second.endpoint].sort().join('\n'), { first, second, why });
+    }
+  }
+  const distanceOf = ({ first, second, why }: Meeting): number =>
+    second.place - first.place + (why === 'same row' ? traffic.tape.length : 0);
+  const nearest = [...groups.values()].map((group) =>
+    group.sort((one, other) => distanceOf(one) - distanceOf(other)).slice(0, CANDIDATES),
+  );
+  return [...nearest, ...refusalsIn(traffic, writes)];
+}
+
+/** A pair runs with the later of its endpoints, when the controls of both are known. @param order of the endpoints that are tested */
+export const dueWith = (
+  endpoint: Endpoint,
+  order: readonly Endpoint[],
+  traffic: Traffic,
+  meetings: ReturnType<typeof meetingsIn>,
+) =>
+  meetings.filter(([nearest]) => {
+    const both = [nearest!.first, nearest!.second].map((one) => traffic.endpointOf(one));
+    return both.includes(endpoint) && !both.some((one) => one.sample && order.indexOf(one) > order.indexOf(endpoint));
+  });
+
+/** A refusal states a rule. Its cause is the latest write before which the refused request succeeds. */
+function refusalsIn({ tape, queries }: Traffic, writes: readonly Write[]): readonly (readonly Meeting[])[] {
+  const groups = new Map<string, readonly Meeting[]>();
+  for (const second of tape) {
+    const { response, isRead, place, endpoint } = second;
+    if (isRead || queries.includes(endpoint) || typeof response === 'string' || response.status >= 500) continue;
+    if (response.status < 400 && (!response.reportsError || second.changes.length > 0)) continue;
+    const causes = writes
+      .filter((first) => first.place < place && first.changes.some((row) => hasTouched(second, row)))
+      .slice(-CAUSES)
+      .reverse();
+    const key = `${endpoint} ${response.status} ${causes[0]?.endpoint}`;
+    if (causes.length > 0 && !groups.has(key))
+      groups.set(
+        key,
+        causes.map((first) => ({ first, second, why: 'refusal' })),
+      );
+  }
+  return [...groups.values()];
+}
+
+const hasTouched = ({ touches }: Exchange, { table }: Change): boolean =>
+  touches.some((one) => isSameTable(one, table));
+
+/** It deletes the parent, marks it as deleted, or changes it together with its children. */
+const takesAway = (remover: Exchange, parent: Change, child: Change): boolean =>
+  parent.after === undefined ||
+  isDeletion(remover.endpoint) ||
+  (remover.writes.some((table) => isSameTable(table, child.table)) &&
+    !remover.changes.some(({ table, before }) => table === child.table && before === undefined));
+
+/** By a declared foreign key, or else by the values of the parent's key. A small number also needs a column that is named after the parent. */
+function isChildOf(child: Change, parent: Change, foreignKeys: readonly ForeignKey[]): boolean {
+  const [cells, ofParent] = [jsonIn(child.after!) ?? {}, jsonIn(parent.before!) ?? {}];
+  const declared = foreignKeys.filter(({ table, target }) => table === child.table && target === parent.table);
+  if (declared.length > 0) return declared.some(({ column, targetColumn }) => cells[column] === ofParent[targetColumn]);
+  const parts = parent.key.split(/[(),'"]+/);
+  const key = [...new Set(Object.values(ofParent).map(String))].filter(
+    (value) => value !== '' && parts.includes(value),
+  );
+  const refers = (column: string): boolean =>
+    column
+      .toLowerCase()
+      .split('_')
+      .some((word) => word.length > 2 && parent.table.toLowerCase().includes(word.replace(/id$/, '')));
+  return (
+    key.length > 0 &&
+    key.every((value) =>
+      Object.entries(cells).some(
+        ([column, cell]) => String(cell) === value && (!/^\d+$/.test(value) || refers(column)),
+      ),
+    )
+  );
+}

@@ -1,0 +1,182 @@
+import { createHash } from 'node:crypto';
+import { traitsOf } from '@qflow/protocols';
+import { reportsError } from '@qflow/systems';
+import { groupsOf } from '../../effects/facts.ts';
+import type { Instruments } from '../../harness/instruments.ts';
+import { type HttpRequest, type HttpResponse, jsonIn } from '../../recording/message.ts';
+import type { TrafficRecorder } from '../../recording/record.ts';
+import { documentedRouteOf } from '../../recording/routes.ts';
+import type { Checkpoint, Timeline } from '../../rewind/timeline.ts';
+import type { Change, Gap } from '../../state/stores.ts';
+import { keyOf, type Point } from '../../trace/point.ts';
+import { WAITS } from '../../trace/waits.ts';
+import { covers, EndpointNames, isQuery, withoutIds } from './endpoint-names.ts';
+
+/** Rows that one request keeps for the choice of pairs. */
+const MOST_CHANGES = 200;
+const MOST_CALLS = 50_000;
+
+/** The parts of a response that tell an acknowledgement from a refusal. */
+export interface Verdict {
+  readonly status: number;
+  /** The path of a redirect, without its ids. */
+  readonly location: string;
+  readonly reportsError: boolean;
+  /** A page may be a form that shows its errors. */
+  readonly isPage?: boolean;
+}
+
+/** One recorded request, and its effect. */
+export interface Exchange {
+  readonly place: number;
+  readonly endpoint: string;
+  readonly request: HttpRequest;
+  readonly response: Verdict | 'stream' | 'too-large' | 'broken' | 'uncompared';
+  /** The reason for `uncompared`. Such a request is never replayed. */
+  readonly gap?: Gap | undefined;
+  readonly isRead: boolean;
+  readonly tookMs: number;
+  /** The recording has waited for its jobs, so `changes` has theirs too. */
+  readonly isAtRest: boolean;
+  readonly before: Checkpoint;
+  readonly changes: readonly Change[];
+  readonly hasChangedFiles: boolean;
+  /** Tables, as its own calls name them. */
+  readonly touches: readonly string[];
+  readonly writes: readonly string[];
+  readonly commits: number;
+  /** The shapes of its calls to other services that have succeeded. */
+  readonly sent: readonly string[];
+  readonly hasJobs: boolean;
+  /** With those of its jobs. Requests with the same calls share them. */
+  readonly calls: readonly Point[];
+}
+
+export const verdictOf = ({ status, headers, body }: HttpResponse): Verdict => ({
+  status,
+  location: status >= 300 ? withoutIds(headers.location ?? '') : '',
+  isPage: headers['content-type']?.includes('html') === true,
+  reportsError: reportsError(jsonIn(body) ?? {}),
+});
+
+/** Runs the traffic, one request at a time, with a checkpoint before each write. The recording stays in memory. */
+export async function recordTape(
+  context: Instruments,
+  timeline: Timeline,
+  source: TrafficRecorder,
+): Promise<readonly Exchange[]> {
+  const { run, application, recorder, requester, stores } = context;
+  const tape: Exchange[] = [];
+  const names = new EndpointNames();
+  names.learnSeeds(await stores.take());
+  const traces = new Traces();
+  const quietsMs = new Map<string, number>();
+  let before = await timeline.checkpoint();
+
+  /** A checkpoint inside a job would lose that job. The first success of an endpoint shows how long its jobs stay silent. */
+  async function rest(endpoint: string): Promise<void> {
+    const respondedMs = recorder.nowMs;
+    if (!requester.hasBackground || !recorder.trace.some(({ isDurable }) => isDurable))
+      return recorder.rest(WAITS.silence.ms);
+    await recorder.rest(quietsMs.get(endpoint) ?? WAITS.firstJob.ms);
+    if (!quietsMs.has(endpoint) && recorder.background.mayLeaveWork(recorder.trace)) await requester.listen();
+    const ends = recorder.trace.flatMap(({ isOfJob, endNs }) => (isOfJob ? endNs! / 1e6 : []));
+    const gapsMs = ends.map((endMs, at) =>
+      Math.max(WAITS.silence.withRecordedJobsMs, 2 * (endMs - (ends[at - 1] ?? respondedMs))),
+    );
+    const periodMs = 1.2 * recorder.background.periodMs(recorder.trace.filter(({ isBlocking }) => !isBlocking));
+    quietsMs.set(endpoint, Math.max(quietsMs.get(endpoint) ?? WAITS.silence.ms, periodMs, ...gapsMs));
+  }
+
+  const isBusy = () => recorder.until('silence', () => recorder.quietMs < WAITS.silence.withRecordedJobsMs, 0);
+  await source.record(async (request, forward) => {
+    const mayWrite = !isQuery(request);
+    await recorder.begin();
+    if (mayWrite) [before] = await Promise.all([timeline.checkpoint(), stores.mark()]);
+    const sentMs = recorder.nowMs;
+    const response = await forward();
+    const tookMs = recorder.nowMs - sentMs;
+    recorder.afterResponse();
+    await recorder.rest(0);
+    const calls = summaryOf(recorder.trace.filter(({ isOfJob }) => !isOfJob));
+    // Such a read is a script, a style or a picture, and shows no state.
+    if (
+      !mayWrite &&
+      (typeof response === 'string' || (calls.touches.length === 0 && jsonIn(response.body) === undefined))
+    )
+      return;
+    if (mayWrite) names.learn(await stores.changes());
+    const endpoint = names.of(request, calls.touches, documentedRouteOf(application, request));
+    if (mayWrite) await rest(endpoint);
+    const changes = mayWrite ? await stores.changes() : [];
+    const after = mayWrite ? await timeline.checkpoint() : before;
+    const hasChangedFiles = mayWrite && timeline.filesChanged(before, after).length > 0;
+    const [gap] = stores.gapsOf(recorder.trace);
+    tape.push({
+      place: tape.length,
+      endpoint,
+      request,
+      gap,
+      response: gap ? 'uncompared' : typeof response === 'string' ? response : verdictOf(response),
+      isRead: !mayWrite,
+      tookMs,
+      isAtRest: requester.hasBackground,
+      before,
+      changes: groupsOf(changes, ({ table }) => table).flatMap((rows, _, { length }) =>
+        rows.slice(0, Math.ceil(MOST_CHANGES / length)),
+      ),
+      hasChangedFiles,
+      hasJobs: recorder.trace.some(({ isOfJob, isDurable }) => isOfJob && isDurable),
+      calls: traces.keep(endpoint, recorder.trace),
+      ...calls,
+    });
+    before = after;
+    run.onCase(`recording: ${tape.length} requests`, 0, 0);
+  }, isBusy);
+  return withJoinedNames(tape);
+}
+
+/** Keeps each distinct trace once. Beyond a bound, the first of its endpoint stands for a new one. */
+class Traces {
+  readonly #all = new Map<string, readonly Point[]>();
+  #calls = 0;
+
+  keep(endpoint: string, trace: readonly Point[]): readonly Point[] {
+    const key = createHash('sha1')
+      .update(trace.map((call) => `${keyOf(call)} ${call.isEmpty}`).join())
+      .digest('hex');
+    const known = this.#all.get(key) ?? (this.#calls > MOST_CALLS ? this.#all.get(endpoint) : undefined);
+    const kept = known ?? trace.map(({ http, ...call }) => call);
+    this.#calls += known ? 0 : kept.length;
+    for (const name of known ? [endpoint] : [endpoint, key]) if (!this.#all.has(name)) this.#all.set(name, kept);
+    return kept;
+  }
+}
+
+/** A value that was never stored, as in a refused request, is a parameter too where another request has one in its place. */
+function withJoinedNames(tape: readonly Exchange[]): readonly Exchange[] {
+  const groups = groupsOf(
+    tape.filter(({ isRead }) => !isRead),
+    ({ endpoint }) => endpoint,
+  );
+  const callsOf = ({ touches, writes }: Exchange): string => `${touches} ${writes}`;
+  const names = new Map<string, string>();
+  for (const own of groups) {
+    const isAlike = (others: readonly Exchange[]): boolean =>
+      own.every((one) => one.commits === 0 || others.some((other) => callsOf(other) === callsOf(one)));
+    let { endpoint: name } = own[0]!;
+    for (const others of groups) if (covers(others[0]!.endpoint, name) && isAlike(others)) name = others[0]!.endpoint;
+    names.set(own[0]!.endpoint, name);
+  }
+  return tape.map((one) => ({ ...one, endpoint: names.get(one.endpoint) ?? one.endpoint }));
+}
+
+function summaryOf(calls: readonly Point[]): Pick<Exchange, 'touches' | 'writes' | 'commits' | 'sent'> {
+  const durable = calls.filter(({ isDurable }) => isDurable);
+  return {
+    touches: [...new Set(calls.flatMap(({ touches }) => touches))],
+    writes: [...new Set(calls.flatMap(({ writes }) => writes))],
+    commits: durable.length,
+    sent: durable.flatMap(({ protocol, shape }) => (traitsOf(protocol).effect === 'sends' ? shape : [])),
+  };
+}
