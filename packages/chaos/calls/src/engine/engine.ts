@@ -32,7 +32,7 @@ interface Plan {
 type Tested = Plan & Tried;
 
 const NOT_REPLAYED =
-  'it does not replay after a restart, as with a login in memory; "restarts: false" cuts the connections instead';
+  'it does not replay any more, as where a restart has ended a login in memory; "restarts: false" cuts the connections instead';
 
 class Engine {
   readonly #instruments: Instruments;
@@ -84,8 +84,11 @@ class Engine {
       await this.#instruments.processes.restartAll();
       await this.#runLate('the kills', open, async ({ kills }) => kills);
     }
-    for (const kind of this.#kinds.filter((one) => this.#phaseOf(one) === 'last'))
-      await this.#runLate(kind.noun, open, ({ context }) => this.#planLast(kind, context), this.#isNew(kind));
+    for (const kind of this.#kinds.filter((one) => this.#phaseOf(one) === 'last')) {
+      const [{ supervisor }, isNew] = [this.#instruments.run, this.#isNew(kind)];
+      const work = () => this.#runLate(kind.noun, open, ({ context }) => this.#planLast(kind, context), isNew);
+      await (isNew && supervisor ? supervisor.excusingRestarts(work) : work());
+    }
     for (const { context } of plans) context.sampler.listUnsteadyRows();
   }
 
@@ -187,9 +190,10 @@ class Engine {
     for (const [place, plan] of all.entries()) {
       const [{ context }, { name }] = [plan, plan.context.subject];
       if (this.#isOver) return;
-      if (isLate?.()) {
+      const whyNone = isLate?.() ? NO_TIME : run.supervisor?.excusedRestart()?.message;
+      if (whyNone !== undefined) {
         open.clear();
-        return leaveOut(`${all.length - place} endpoints`, NO_TIME);
+        return leaveOut(`${all.length - place} endpoints`, whyNone);
       }
       const obstacle = await this.#obstacleTo(async () => {
         const cases = await casesFor(plan);

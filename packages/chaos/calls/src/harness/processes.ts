@@ -52,6 +52,8 @@ export class Processes {
       this.downtimes.push({ fromMs, toMs: cluster.clock.nowNs() / 1e6 });
     }
     signal.throwIfAborted();
+    const failed = this.#run.supervisor?.excusedRestart();
+    if (failed !== undefined) throw failed;
   }
 
   /** Clears whatever a failed case has left in memory. */

@@ -36,6 +36,11 @@ export interface CaseRun extends WorkloadRun {
   readonly healing: Pick<Healing, 'scope'>;
   /** The exits so far that no fault has caused. */
   exits(): readonly { readonly event: NodeEvent; readonly how: string }[];
+  readonly supervisor?: {
+    /** For cases that only warn: a node that fails to restart meanwhile stays down, and decides no verdict. */
+    excusingRestarts(work: () => Promise<void>): Promise<void>;
+    excusedRestart(): Error | undefined;
+  };
   /** Whether the user accepts the finding with this id. */
   accepts?(finding: string): boolean;
   /** Shows a line to the user at once. */

@@ -29,6 +29,9 @@ export class Supervisor {
   /** Nodes whose start is in progress. */
   readonly #starting = new Set<string>();
   readonly #revivals = new Map<string, Promise<boolean>>();
+  /** The nodes that have failed to restart within `excusingRestarts`. */
+  readonly #excused = new Set<string>();
+  #isExcusing = false;
 
   constructor(cluster: Cluster, options: SupervisorOptions) {
     this.#cluster = cluster;
@@ -88,7 +91,17 @@ export class Supervisor {
 
   /** The first node that failed to restart, even if the run had been cut short by then. */
   failedRestart(): NodeDidNotStart | undefined {
-    return [...this.#failedRestarts.values()][0];
+    return [...this.#failedRestarts].find(([node]) => !this.#excused.has(node))?.[1];
+  }
+
+  /** A node that fails to restart during this work stays down, and neither ends nor fails the experiment. */
+  async excusingRestarts(work: () => Promise<void>): Promise<void> {
+    this.#isExcusing = true;
+    await work().finally(() => (this.#isExcusing = false));
+  }
+
+  excusedRestart(): NodeDidNotStart | undefined {
+    return [...this.#failedRestarts].find(([node]) => this.#excused.has(node))?.[1];
   }
 
   /** A deployed node that does not restart is no leftover: the run would have ended it anyway. */
@@ -100,7 +113,8 @@ export class Supervisor {
 
   /** Starts every node that is gone. */
   async restartExited(): Promise<void> {
-    await Promise.all(this.#cluster.nodes.map(({ name }) => this.#undo({ undo: 'processes.start', node: name })));
+    const nodes = this.#cluster.nodes.filter(({ name }) => !this.#excused.has(name));
+    await Promise.all(nodes.map(({ name }) => this.#undo({ undo: 'processes.start', node: name })));
   }
 
   #isPlanned(name: string, atNs: number): boolean {
@@ -143,7 +157,8 @@ export class Supervisor {
     } catch (error) {
       if (error instanceof NodeDidNotStart && error.failure !== null && (cluster.uncared?.() ?? null) === null) {
         this.#failedRestarts.set(undo.node, error);
-        this.#options.onFailedRestart(error);
+        if (this.#isExcusing) this.#excused.add(undo.node);
+        else this.#options.onFailedRestart(error);
       }
       throw error;
     }

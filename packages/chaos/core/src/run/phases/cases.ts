@@ -37,6 +37,7 @@ export async function runCases(stage: Stage, cases: Cases): Promise<void> {
     selection: stage.schedule.isControlRun ? 'none' : cases.selection,
     healing: stage.healing,
     exits: () => supervisor.unexpectedExits(history.soFar()),
+    supervisor,
     accepts: (finding) => acceptedIn(stage).entryFor(finding) !== undefined,
     tell: (note) => stage.onProgress({ kind: 'case', id: experiment.name, name: '', position: 0, of: 0, note }),
     heartbeat: progress,
