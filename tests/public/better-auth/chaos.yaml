@@ -1,0 +1,9 @@
+target:
+  name: better-auth
+  start: node server.js
+  before: node migrate.js
+  reuse: true
+  env: { PORT: "{port}", DATABASE_URL: "{db}", MAIL_URL: "{mail}", PUBLIC_URL: "{traffic.url}" }
+  services: { db: postgres, mail: "node mail.js {port}" }
+  traffic: { run: node traffic.js, env: { BASE_URL: "{url}", MAIL_URL: "{mail}" } }
+experiments: [races, calls]
