@@ -1,0 +1,181 @@
+# Model-labelled failures, by application and finding id. README.md explains the labels.
+
+# Paths start at better-auth/dist/.
+better-auth:
+  serial-order-a51665d4:
+    endpoint: POST /api/auth/organization/accept-invitation
+    label: worth fixing
+    reason: >-
+      acceptInvitation in plugins/organization/routes/crud-invites.mjs counts the members without a lock, so two
+      invitees exceed the limit.
+  all-or-nothing-64d46134:
+    endpoint: POST /api/auth/organization/accept-invitation
+    label: worth fixing
+    reason: >-
+      acceptInvitation in plugins/organization/routes/crud-invites.mjs spends the invitation before the transaction that
+      adds the member, and refuses a retry.
+  all-or-nothing-6f08a4f8:
+    endpoint: POST /api/auth/organization/create
+    label: worth fixing
+    reason: >-
+      createOrganization in plugins/organization/routes/crud-org.mjs has no transaction, so an organization without an
+      owner keeps the slug.
+  serial-order-1b3c99da:
+    endpoint: POST /api/auth/organization/invite-member
+    label: worth fixing
+    reason: >-
+      createInvitation in plugins/organization/routes/crud-invites.mjs checks for a pending invitation without a lock,
+      and acceptInvitation would add the same member for each.
+  serial-order-f4055962:
+    endpoint: POST /api/auth/organization/leave
+    label: worth fixing
+    reason: >-
+      leaveOrganization in plugins/organization/routes/crud-members.mjs counts the owners without a lock, so the last
+      two both leave.
+  serial-order-77ed5b5e:
+    endpoint: POST /api/auth/organization/leave
+    label: harmless
+    reason: >-
+      leaveOrganization in plugins/organization/routes/crud-members.mjs deletes by id, so the duplicate gets 200 and
+      deletes nothing more.
+  all-or-nothing-71652cfe:
+    endpoint: POST /api/auth/request-password-reset
+    label: harmless
+    reason: >-
+      requestPasswordReset in api/routes/password.mjs hides who has an account by one fixed response, and the user can
+      ask for another mail.
+  all-or-nothing-688c93ca:
+    endpoint: POST /api/auth/sign-out
+    label: worth fixing
+    reason: >-
+      signOut in api/routes/sign-out.mjs only logs a failed delete, so it reports success while the token stays valid.
+
+kinto: {}
+
+# Paths start at parse-server/lib/.
+parse-server:
+  all-or-nothing-77ebb953:
+    endpoint: POST /parse/classes/Post
+    label: worth fixing
+    reason: >-
+      create in Controllers/DatabaseController.js commits the object before handleRelationUpdates, so a failed request
+      leaves it without its relation.
+  all-or-nothing-bcfdeb1d:
+    endpoint: POST /parse/roles
+    label: worth fixing
+    reason: >-
+      create in Controllers/DatabaseController.js commits the role before handleRelationUpdates, so a failed request
+      leaves it without its users.
+  serial-order-3f16751d:
+    endpoint: POST /parse/installations
+    label: worth fixing
+    reason: >-
+      handleInstallation in RestWrite.js merges the rows of one installationId only by an unlocked lookup, so one device
+      gets two.
+  correct-reads-8950adc3:
+    endpoint: POST /parse/login
+    label: worth fixing
+    reason: >-
+      No read is stale, but handleLogIn in Routers/UsersRouter.js creates a session from the old password after
+      RestWrite.handleFollowup has revoked all sessions.
+  serial-order-bd43d4a5:
+    endpoint: POST /parse/logout
+    label: harmless
+    reason: >-
+      handleLogOut in Routers/UsersRouter.js also reports success for a session that is gone, which both clients wanted.
+
+# Paths start at placement/.
+placement:
+  serial-order-7ad66b1d:
+    endpoint: POST /allocations
+    label: worth fixing
+    reason: >-
+      set_allocations in handlers/allocation.py deletes its new consumers after a conflict, which hides the winner's
+      allocations.
+  serial-order-e488a5f9:
+    endpoint: PUT /allocations/*
+    label: worth fixing
+    reason: >-
+      _set_allocations_for_consumer in handlers/allocation.py deletes its new consumer after a conflict, which hides the
+      winner's allocations.
+  all-or-nothing-4b4271b8:
+    endpoint: DELETE /allocations/*
+    label: worth fixing
+    reason: >-
+      delete_all in objects/allocation.py commits twice, and ensure_consumer then refuses new allocations without the
+      generation of a consumer that no GET shows.
+  serial-order-294cea2f:
+    endpoint: PUT /resource_providers/*/inventories
+    label: worth fixing
+    reason: >-
+      _destroy in objects/resource_class.py counts inventories without a lock or a foreign key, so an inventory outlives
+      its class.
+  serial-order-cd0c188b:
+    endpoint: PUT /resource_providers/*/traits
+    label: harmless
+    reason: >-
+      _set_traits in objects/resource_provider.py skips the check of the generation only where the stored traits are the
+      wanted ones.
+
+# Paths start at @vendure/core/dist/service/.
+vendure:
+  serial-order-132ae66a:
+    endpoint: POST /shop-api addPaymentToOrder
+    label: worth fixing
+    reason: >-
+      addPaymentToOrder in services/order.service.js computes the open amount without locking the order, so the customer
+      pays twice.
+  serial-order-ddee4221:
+    endpoint: POST /admin-api refundOrder
+    label: worth fixing
+    reason: >-
+      createRefund in services/payment.service.js checks the refundable balance without a lock, so it creates two full
+      refunds.
+  serial-order-e548006b:
+    endpoint: POST /admin-api addFulfillmentToOrder
+    label: worth fixing
+    reason: >-
+      createFulfillment in services/order.service.js checks quantities and stock without a lock, so a line ships twice
+      and the stock falls to -1.
+  serial-order-60c01520:
+    endpoint: POST /shop-api setCustomerForOrder
+    label: worth fixing
+    reason: >-
+      createOrUpdate in services/customer.service.js looks up the email address without a lock, so one address gets two
+      customers.
+  serial-order-38b0c306:
+    endpoint: POST /shop-api setCustomerForOrder
+    label: worth fixing
+    reason: >-
+      addCustomerToOrder in services/order.service.js saves the order with its stale lines, which detaches an item that
+      was just added.
+  serial-order-04e51a3c:
+    endpoint: POST /shop-api setCustomerForOrder
+    label: worth fixing
+    reason: >-
+      addCustomerToOrder in services/order.service.js saves the order with its stale shipping lines, which detaches the
+      chosen shipping.
+  serial-order-0481012b:
+    endpoint: POST /shop-api addItemToOrder
+    label: worth fixing
+    reason: >-
+      applyPriceAdjustments in services/order.service.js omits customer from its save but not the stale customerId, so
+      the order loses its customer.
+  serial-order-ad65d5e3:
+    endpoint: POST /shop-api setOrderShippingMethod
+    label: worth fixing
+    reason: >-
+      setShippingMethod in services/order.service.js saves a stale customerId through applyPriceAdjustments, so the
+      order loses its customer.
+  serial-order-cb514a8e:
+    endpoint: POST /shop-api setOrderShippingMethod
+    label: harmless
+    reason: >-
+      applyChangesToShippingLines in services/order.service.js detaches the surplus line, so the total is right and only
+      an unused row stays.
+  serial-order-2e03036a:
+    endpoint: POST /shop-api transitionOrderToState
+    label: harmless
+    reason: >-
+      transitionToState in services/order.service.js sets ArrangingPayment twice, which only doubles an entry of the
+      history.
