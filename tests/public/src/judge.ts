@@ -1,0 +1,79 @@
+import * as z from 'zod';
+import { type Labels, labelNames } from './labels.ts';
+
+/** A part of the published `result.json`. The judge imports nothing of the tool that it judges. */
+const resultSchema = z.object({
+  run: z.object({ durationMs: z.number() }),
+  summary: z.object({ aborted: z.number() }),
+  exitCode: z.number(),
+  endpoints: z.array(z.object({ outcome: z.string(), cases: z.number() })).default([]),
+  findings: z
+    .array(
+      z.object({
+        id: z.string(),
+        status: z.string(),
+        check: z.string(),
+        title: z.string(),
+        places: z.array(z.object({ line: z.number().optional() })),
+      }),
+    )
+    .default([]),
+});
+
+/** Passed, failed and inconclusive. */
+const exitCodesOfVerdicts = [0, 1, 3];
+
+export const labelColumns = [...labelNames, 'unlabelled'] as const;
+
+export interface Figures {
+  /** Skipped endpoints count too. */
+  readonly endpoints: number;
+  readonly verdicts: number;
+  readonly cases: number;
+  readonly failures: readonly { readonly label: (typeof labelColumns)[number]; readonly namesLine: boolean }[];
+  readonly warnings: number;
+  readonly durationMs: number;
+}
+
+export interface Judgement {
+  readonly figures?: Figures;
+  /** Each problem fails the run, and no note does. */
+  readonly problems: readonly string[];
+  readonly notes: readonly string[];
+}
+
+export function judge(result: unknown, labels: Labels): Judgement {
+  const { data } = resultSchema.safeParse(result);
+  if (data === undefined) return { problems: ['the run ended without a readable result'], notes: [] };
+
+  const { run, summary, exitCode, endpoints, findings } = data;
+  const failures = findings.filter(({ status }) => status === 'new');
+  const verdicts = endpoints.filter(({ outcome }) => outcome === 'passed' || outcome === 'failed').length;
+  const problems: string[] = [];
+  const notes: string[] = [];
+
+  if (summary.aborted > 0 || !exitCodesOfVerdicts.includes(exitCode)) problems.push('the run did not end cleanly');
+  if (verdicts === 0) problems.push('no endpoint has a verdict');
+  if (findings.some(({ check }) => check === 'whole-traffic')) problems.push('the recording is incomplete');
+  for (const { id, title } of failures) {
+    if (labels[id] === undefined) problems.push(`${id} has no label: ${title}`);
+  }
+  for (const [id, { label, endpoint }] of Object.entries(labels)) {
+    if (failures.some((failure) => failure.id === id)) continue;
+    if (label === 'worth fixing') problems.push(`${id} of ${endpoint} is worth fixing, and was lost`);
+    else notes.push(`${id} of ${endpoint} is ${label}, and did not fail`);
+  }
+
+  const figures: Figures = {
+    endpoints: endpoints.length,
+    verdicts,
+    cases: endpoints.reduce((sum, { cases }) => sum + cases, 0),
+    failures: failures.map(({ id, places }) => ({
+      label: labels[id]?.label ?? 'unlabelled',
+      namesLine: places.some(({ line }) => line !== undefined),
+    })),
+    warnings: findings.filter(({ status }) => status === 'warning').length,
+    durationMs: run.durationMs,
+  };
+  return { figures, problems, notes };
+}

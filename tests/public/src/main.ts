@@ -1,0 +1,64 @@
+import { spawnSync } from 'node:child_process';
+import { closeSync, existsSync, mkdirSync, openSync, readdirSync, readFileSync } from 'node:fs';
+import { loadavg } from 'node:os';
+import { join } from 'node:path';
+import { install } from './install.ts';
+import { type Figures, type Judgement, judge } from './judge.ts';
+import { type Labels, parseTable } from './labels.ts';
+import { summaryOf } from './summary.ts';
+
+const folder = join(import.meta.dirname, '..');
+const command = join(folder, '../../packages/chaos/command/dist/main.js');
+/** This limit only ends a run that hangs. */
+const RUN_WITHIN_MS = 30 * 60_000;
+
+function run(name: string, labels: Labels, out: string): Judgement {
+  mkdirSync(out, { recursive: true });
+  const log = openSync(join(out, 'run.log'), 'w');
+  try {
+    const { error } = spawnSync(
+      process.execPath,
+      [command, 'run', 'chaos.yaml', '--seed=1', '--verbose', '--out', out],
+      {
+        cwd: install(join(folder, name)),
+        stdio: ['ignore', log, log],
+        timeout: RUN_WITHIN_MS,
+      },
+    );
+    if (error !== undefined) throw error;
+    const file = join(out, 'result.json');
+    return judge(existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : undefined, labels);
+  } catch (error) {
+    return { problems: [(error as Error).message], notes: [] };
+  } finally {
+    closeSync(log);
+  }
+}
+
+function main(chosen: readonly string[]): void {
+  const all = readdirSync(folder).filter((name) => existsSync(join(folder, name, 'chaos.yaml')));
+  const unknown = chosen.find((name) => !all.includes(name));
+  if (unknown !== undefined) throw new Error(`There is no application "${unknown}"; there are: ${all.join(' ')}`);
+  const table = parseTable(readFileSync(join(folder, 'labels.yaml'), 'utf8'), all);
+  const results = join(folder, '../../results/public', new Date().toISOString().replaceAll(':', '-'));
+
+  const runs = new Map<string, Figures>();
+  for (const name of new Set(chosen.length > 0 ? chosen : all)) {
+    const out = join(results, name);
+    console.log(`${name}: result and run.log go to ${out}`);
+    const { figures, problems, notes } = run(name, table[name]!, out);
+    for (const note of notes) console.log(`  note: ${note}`);
+    for (const problem of problems) console.log(`  problem: ${problem}`);
+    console.log(`  ${problems.length > 0 ? 'failed' : 'passed'}, at a load average of ${loadavg()[0]!.toFixed(1)}`);
+    if (figures !== undefined) runs.set(name, figures);
+    if (problems.length > 0) process.exitCode = 1;
+  }
+  console.log(`\n${summaryOf(runs)}`);
+}
+
+try {
+  main(process.argv.slice(2));
+} catch (error) {
+  console.error((error as Error).message);
+  process.exitCode = 2;
+}
