@@ -14,7 +14,8 @@ const RUN_WITHIN_MS = 30 * 60_000;
 
 function run(name: string, labels: Labels, out: string): Judgement {
   mkdirSync(out, { recursive: true });
-  const log = openSync(join(out, 'run.log'), 'w');
+  // The tool refuses a folder that holds other files.
+  const log = openSync(`${out}.log`, 'w');
   try {
     const { error } = spawnSync(
       process.execPath,
@@ -45,7 +46,7 @@ function main(chosen: readonly string[]): void {
   const runs = new Map<string, Figures>();
   for (const name of new Set(chosen.length > 0 ? chosen : all)) {
     const out = join(results, name);
-    console.log(`${name}: result and run.log go to ${out}`);
+    console.log(`${name}: the result goes to ${out}, and the log to ${name}.log beside it`);
     const { figures, problems, notes } = run(name, table[name]!, out);
     for (const note of notes) console.log(`  note: ${note}`);
     for (const problem of problems) console.log(`  problem: ${problem}`);
