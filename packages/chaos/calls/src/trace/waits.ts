@@ -75,10 +75,12 @@ export class Waits {
     }
   }
 
-  /** @param event ends it sooner */
+  /** @param event ends it sooner, also after an abort. A sleep that outlasts it would keep its listener on the signal */
   async sleep(wait: Wait, ms: number, event?: Promise<unknown>): Promise<void> {
     const { cluster, signal } = this.#run;
-    await this.during(wait, () => Promise.race([cluster.clock.sleep(ms, signal), ...(event ? [event] : [])]));
+    await this.during(wait, () =>
+      event ? Promise.race([cluster.clock.sleep(ms), event]) : cluster.clock.sleep(ms, signal),
+    );
   }
 
   #count(): void {
