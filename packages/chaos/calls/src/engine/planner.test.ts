@@ -16,7 +16,9 @@ const plannerFor = (selection?: CaseSelection) => new Planner({ abilities, budge
 
 function outlineWith(shapes: readonly string[]): Outline {
   const own = calls(...shapes);
-  const pairs = [{ names: ['POST /orders', 'its duplicate'], calls: [own, own], held: [0] }] as const;
+  const pairs = [
+    { names: ['POST /orders', 'its duplicate'], first: 'POST /orders', calls: [own, own], held: [0] },
+  ] as const;
   return { name: 'POST /orders', label: '', calls: own, read: [], twoItems: [], hasInvariant: false, pairs };
 }
 
@@ -29,6 +31,18 @@ const chosen = (kind: Kind, shapes: readonly string[], planner = plannerFor()) =
 const shapesOf = (specs: readonly CaseSpec[]) => specs.map(({ point }) => point!.shape);
 
 const request = ['read users', 'read plans', 'read stock', 'write stock', 'read prices', 'write orders', 'read news'];
+
+test('a pair that runs with its second endpoint keeps the names of 0.4.0', () => {
+  const own = calls('write stock');
+  const pairs = [
+    { names: ['PUT /stock', 'POST /orders'], first: 'PUT /stock', calls: [own, own], held: [0, 1] },
+  ] as const;
+
+  expect(pairRaces.plan({ ...outlineWith([]), pairs }).map(({ fault, call }) => `${fault}: ${call}`)).toEqual([
+    'with POST /orders: server → db: write stock',
+    'with PUT /stock: (POST /orders) server → db: write stock',
+  ]);
+});
 
 describe('under a brief budget', () => {
   test('the last read before each write is held first, and then the commit between the writes', () => {

@@ -30,8 +30,8 @@ export const firstUseRaces: Kind<RaceSpec, { uses: readonly FirstUse[]; orders: 
     }
     return { uses, orders };
   },
-  plan: ({ name, uses = [], orders = [] }) =>
-    specsOfPairs(name, orders).flatMap((spec) => {
+  plan: ({ uses = [], orders = [] }) =>
+    specsOfPairs(orders).flatMap((spec) => {
       const use = uses[spec.pair]!;
       const { trace, differing, tables } = use;
       // The read before a write of the set-up has decided on it.

@@ -11,14 +11,14 @@ import type { AtCall, Kind } from './kind.ts';
 /** @property pair its place among the pairs of the subject */
 export type RaceSpec = AtCall<Hold & { pair: number }>;
 
-export const specsOfPairs = (name: string, pairs: readonly PairOutline[]): readonly RaceSpec[] =>
+export const specsOfPairs = (pairs: readonly PairOutline[]): readonly RaceSpec[] =>
   pairs.flatMap((one, pair) => {
-    const { names, held: lanes, isVaried } = one;
+    const { names, first, held: lanes, isVaried } = one;
     return holdsIn(one).map(({ rank, briefRank, isOfJobsLast, ...hold }) => {
       const { held, point, action, isBeforeJob } = hold;
       const quota = { of: `holds ${pair} ${isOfJobsLast ?? held}`, most: lanes.length === 1 ? 4 : 3 };
       return {
-        call: `${names[held] === name ? '' : `(${names[held]}) `}${nameOfCall(point)}${action === 'hold' ? '' : ', before its commit'}`,
+        call: `${names[held] === first ? '' : `(${names[held]}) `}${nameOfCall(point)}${action === 'hold' ? '' : ', before its commit'}`,
         fault: `with ${isBeforeJob ? 'the job of ' : ''}${names[1 - held]}`,
         pair,
         // A plain update is otherwise not held before its commit. Where it is the whole request, that is the one race to run.
@@ -59,6 +59,6 @@ export const pairRaces: Kind<RaceSpec, { pairs: readonly Orders[] }> = {
   learn: async (context) => ({
     pairs: await learnPairs(context, context.subject.pairs(context.plain, context.sampler), 1),
   }),
-  plan: ({ name, pairs }) => specsOfPairs(name, pairs),
+  plan: ({ pairs }) => specsOfPairs(pairs),
   caseOf: (spec, context, { pairs }) => raceOf(context, pairs[spec.pair]!, spec),
 };

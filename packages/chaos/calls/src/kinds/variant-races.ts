@@ -24,7 +24,7 @@ export const variantRaces: Kind<RaceSpec, { variants: readonly Orders[] }> = {
   needs: ['concurrency'],
   dependsOnState: true,
   learn: async (context) => ({ variants: await learnPairs(context, await variedPairs(context)) }),
-  plan: ({ name, variants = [] }) => specsOfPairs(name, variants),
+  plan: ({ variants = [] }) => specsOfPairs(variants),
   caseOf: (spec, context, { variants }) => raceOf(context, variants[spec.pair]!, spec),
 };
 

@@ -13,6 +13,8 @@ export interface Hold {
 }
 
 export interface PairOutline extends Pick<Pair, 'names' | 'held' | 'isVaried'> {
+  /** The name of its first entry, which need not be the one under test. The names of cases leave it out. */
+  readonly first: string;
   /** The calls of each entry when it runs first. */
   readonly calls: readonly (readonly Point[])[];
   /** The second entry needs the reply of the first. */

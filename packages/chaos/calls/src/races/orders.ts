@@ -64,6 +64,7 @@ export async function learnOrders(context: Sampling, pair: Pair): Promise<Orders
 
   return {
     ...pair,
+    first: pair.entries[0]!.name,
     serial,
     calls,
     follows,

@@ -74,7 +74,7 @@ async function estimate(context: Sampling, subject: Subject, plain: Reference): 
     if (await pair.whyNot?.()) continue;
     const second = pair.entries[1]!;
     const ofSecond = second.effect === 'read' ? await callsAlone(pair, 1) : (await requester.profileOf(second)).calls;
-    pairs.push({ ...pair, follows: second.follows, calls: [calls, ofSecond] });
+    pairs.push({ ...pair, first: entryIn(plain).name, follows: second.follows, calls: [calls, ofSecond] });
   }
   const twoItems = (subject.twoItems?.() ?? []).map(({ name }) => ({
     name,

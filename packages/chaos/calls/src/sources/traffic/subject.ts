@@ -52,6 +52,7 @@ export class Subjects {
     const callsIn = (one: Exchange) => (isSuccess(one) ? one : (traffic.endpointOf(one).sample ?? one)).calls;
     const pairOf = (both: readonly Exchange[], held: Pair['held']): PairOutline => ({
       names: [both[0]!.endpoint, both[1]!.endpoint],
+      first: both[0]!.endpoint,
       calls: both.map(callsIn),
       held,
     });
