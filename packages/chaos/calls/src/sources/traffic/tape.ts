@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto';
 import { traitsOf } from '@qflow/protocols';
 import { reportsError } from '@qflow/systems';
 import { groupsOf } from '../../effects/facts.ts';
@@ -8,13 +7,13 @@ import type { TrafficRecorder } from '../../recording/record.ts';
 import { documentedRouteOf } from '../../recording/routes.ts';
 import type { Checkpoint, Timeline } from '../../rewind/timeline.ts';
 import type { Change, Gap } from '../../state/stores.ts';
-import { keyOf, type Point } from '../../trace/point.ts';
+import type { Point } from '../../trace/point.ts';
 import { WAITS } from '../../trace/waits.ts';
 import { covers, EndpointNames, isQuery, withoutIds } from './endpoint-names.ts';
+import { Traces } from './traces.ts';
 
 /** Rows that one request keeps for the choice of pairs. */
 const MOST_CHANGES = 200;
-const MOST_CALLS = 50_000;
 
 /** The parts of a response that tell an acknowledgement from a refusal. */
 export interface Verdict {
@@ -134,23 +133,6 @@ export async function recordTape(
     run.onCase(`recording: ${tape.length} requests`, 0, 0);
   }, isBusy);
   return withJoinedNames(tape);
-}
-
-/** Keeps each distinct trace once. Beyond a bound, the first of its endpoint stands for a new one. */
-class Traces {
-  readonly #all = new Map<string, readonly Point[]>();
-  #calls = 0;
-
-  keep(endpoint: string, trace: readonly Point[]): readonly Point[] {
-    const key = createHash('sha1')
-      .update(trace.map((call) => `${keyOf(call)} ${call.isEmpty}`).join())
-      .digest('hex');
-    const known = this.#all.get(key) ?? (this.#calls > MOST_CALLS ? this.#all.get(endpoint) : undefined);
-    const kept = known ?? trace.map(({ http, ...call }) => call);
-    this.#calls += known ? 0 : kept.length;
-    for (const name of known ? [endpoint] : [endpoint, key]) if (!this.#all.has(name)) this.#all.set(name, kept);
-    return kept;
-  }
 }
 
 /** A value that was never stored, as in a refused request, is a parameter too where another request has one in its place. */
