@@ -13,9 +13,9 @@ import { ChaosTestSuite } from './library/suite.ts';
 
 vi.setConfig({ testTimeout: 120_000 });
 
-const verdicts = { x: fail('the row holds 4711', []), '?': inconclusive('no evidence'), '.': pass() };
+const verdicts = { x: fail('the row holds 4711', []), '?': inconclusive('no evidence'), '.': pass(), '-': pass() };
 
-/** `{ a: 'x.' }`: in own/a the check c0 fails, and c1 passes. */
+/** `{ a: 'x.' }`: in own/a the check c0 fails, and c1 passes. With `-` a check passes, and some of its cases are left out. */
 const experimentsOf = (scripts: Readonly<Record<string, string>>) =>
   Object.entries(scripts).map(([name, script]) =>
     experiment({
@@ -26,6 +26,9 @@ const experimentsOf = (scripts: Readonly<Record<string, string>>) =>
       workload: register({ ratePerSecond: 10 }),
       timeline: [at(seconds(0.1), crash({ nodes: 'leader' }), { lastsMs: seconds(0.1) })],
       recovery: { withinMs: seconds(10) },
+      ...(script.includes('-') && {
+        leftOut: [{ what: 'some cases', why: 'no time', check: `c${script.indexOf('-')}` }],
+      }),
       checks: [...script].map((sign, place) => ({ name: `c${place}`, check: () => verdicts[sign as 'x'] })),
     }),
   );
@@ -69,6 +72,14 @@ test('only a finding that the baseline file lacks fails, and neither that file n
   expect(await new ChaosTestSuite({ ...options, experiments: experimentsOf({ a: 'x' }) }).run()).toMatchObject({
     exitCode: 0,
   });
+});
+
+test('a finding does not count as fixed while cases of its check are left out', async () => {
+  const { ran, read } = project();
+  await ran({ a: 'xx' }, update);
+  await ran({ a: '.-' }, update);
+
+  expect(read().match(/finding: c\d/g)).toEqual(['finding: c1']);
 });
 
 test('an update keeps reasons, dates and comments, and removes only the entries that it has shown to be fixed', async () => {

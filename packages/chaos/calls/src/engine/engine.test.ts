@@ -148,6 +148,15 @@ describe('a kind that is new to its source', () => {
     expect([usual.outcomes.sound, fresh.outcomes.sound]).toEqual(['not-reached', 'passed']);
     expect(fresh.leftOut.at(-1)).toMatchObject({ what: expect.stringContaining('21 errors'), check: 'new-cases' });
   });
+
+  test('leaves the verdict alone after a defect of the tool, and the result names that', async () => {
+    const broken = vi.spyOn(series, 'caseOf').mockReturnValue({ attempt: () => Promise.reject(new TypeError('slip')) });
+    onTestFinished(() => broken.mockRestore());
+    const { outcomes, leftOut } = await runTasks({ sound }, { newKinds: [series] });
+
+    expect(outcomes.sound).toBe('passed');
+    expect(leftOut.at(-1)).toMatchObject({ why: expect.stringMatching(/^internal error.*slip/), check: 'new-cases' });
+  });
 });
 
 test('the result sums the waits by name, and counts no moment twice', async () => {
