@@ -6,7 +6,7 @@ import { project, withPostgres } from './run.ts';
 vi.setConfig({ testTimeout: 300_000 });
 
 const client = `fetch(process.env.AT + '/notes', { method: 'POST' }).then(() => fetch(process.env.AT + '/notes/1'))`;
-const notes = (env: object, keys: object = {}) =>
+const notes = (env: object, keys: object = {}, suite = 'calls') =>
   project({
     target: {
       start: [process.execPath, join(import.meta.dirname, 'new-cases.mjs')],
@@ -16,7 +16,7 @@ const notes = (env: object, keys: object = {}) =>
       promises: { within: '1s' },
       ...keys,
     },
-    experiments: ['calls'],
+    experiments: [suite],
   });
 
 const warningsIn = ([detail]: readonly ExperimentResult[]) => (detail!.warnings ?? []).flatMap(findingsOf);
@@ -63,6 +63,25 @@ describe('the kinds of case that traffic of 0.4.0 lacked', withPostgres, () => {
 
     expect(status, said).toBe(0);
     expect(details[0]!.leftOut).toContainEqual(expect.objectContaining({ check: 'new-cases' }));
+  });
+
+  test.each([
+    ['first-race', ['failed-first-use']],
+    ['none', []],
+  ])('race two first uses (bug: %s)', async (BUG, rules) => {
+    const { status, details, said } = await notes({ BUG }, {}, 'races').run('--all-cases');
+
+    expect([status, warningsIn(details).map(({ cause }) => cause?.split(':')[0])], said).toEqual([0, rules]);
+    expect(details[0]!.cases!.map(({ name }) => name).join(), said).toContain('(first use)');
+  });
+
+  test('leave out the first uses of a server that starts slowly', async () => {
+    const { status, details, said } = await notes({ START_MS: '4100' }).run();
+
+    expect(status, said).toBe(0);
+    expect(details[0]!.leftOut, said).toMatchObject([
+      { why: expect.stringContaining('a start takes'), check: 'new-cases' },
+    ]);
   });
 
   test('are as many as --try expects, and those that the file rules out are listed', async () => {

@@ -1,8 +1,10 @@
 // Notes that survive each single fault of a write. BUG names a defect that only another kind of case shows.
 import { createServer } from 'node:http';
+import { setTimeout as sleep } from 'node:timers/promises';
 import pg from 'pg';
 
-const { PORT, DB, BUG, STARTS_ONCE } = process.env;
+const { PORT, DB, BUG, STARTS_ONCE, START_MS = 0 } = process.env;
+await sleep(Number(START_MS));
 const pool = new pg.Pool({ connectionString: DB, connectionTimeoutMillis: 200 });
 if (BUG !== 'idle') pool.on('error', () => undefined);
 pool.on('connect', (client) => client.on('error', () => undefined));
@@ -18,8 +20,10 @@ function loadSettings() {
   return settings;
 }
 
+let loaded;
 async function add() {
-  const { greeting } = (await loadSettings()).rows[0];
+  if (BUG !== 'first-race' || settings === undefined) loaded = await loadSettings();
+  const { greeting } = loaded.rows[0];
   const client = await pool.connect();
   try {
     const { rows } = await client.query('insert into notes (text) values ($1) returning id', [greeting]);
@@ -42,6 +46,6 @@ createServer(async ({ method, url }, response) => {
     response.writeHead(body ? 200 : 404).end(JSON.stringify(body));
   } catch (error) {
     if (BUG === 'logins' && error.code === '57P03') process.exit(1);
-    response.writeHead(503).end();
+    response.writeHead(error instanceof TypeError ? 500 : 503).end();
   }
 }).listen(PORT, '127.0.0.1');

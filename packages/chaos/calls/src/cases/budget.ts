@@ -14,12 +14,28 @@ export interface Budget {
   readonly sparesReads: boolean;
   /** From this time for a start on, only the fewest cases take one. */
   readonly slowStartMs: number;
+  /** From this time on a first use gets no case, since its references and its fewest cases take about eight starts. */
+  readonly tooSlowStartMs: number;
 }
 
 /** A framework makes a hundred calls for one request, and a test suite has a hundred endpoints. Those get `brief`. */
 export const budgets = {
-  thorough: { isBrief: false, awaitsSlowTimers: true, awaitsRepairs: true, sparesReads: false, slowStartMs: 8_000 },
-  brief: { isBrief: true, awaitsSlowTimers: false, awaitsRepairs: false, sparesReads: true, slowStartMs: 0 },
+  thorough: {
+    isBrief: false,
+    awaitsSlowTimers: true,
+    awaitsRepairs: true,
+    sparesReads: false,
+    slowStartMs: 8_000,
+    tooSlowStartMs: Infinity,
+  },
+  brief: {
+    isBrief: true,
+    awaitsSlowTimers: false,
+    awaitsRepairs: false,
+    sparesReads: true,
+    slowStartMs: 0,
+    tooSlowStartMs: 4_000,
+  },
 } as const satisfies Record<string, Budget>;
 
 /** The time for the cases of one timer in one experiment, each of which waits for about two ticks. */

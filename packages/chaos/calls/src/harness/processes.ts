@@ -23,6 +23,11 @@ export class Processes {
     return this.downtimes.length + this.#revived;
   }
 
+  /** The longest of the latest restarts, and 0 before the first. */
+  get restartMs(): number {
+    return Math.max(0, ...this.downtimes.slice(-this.own.length).map(({ fromMs, toMs }) => toMs - fromMs));
+  }
+
   /** Servers first, with those behind a reverse proxy. */
   get own(): readonly ClusterNode[] {
     return [...this.#withRole('server'), ...this.workers];

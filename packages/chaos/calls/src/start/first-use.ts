@@ -4,6 +4,7 @@ import type { Alarm } from '../cases/alarm.ts';
 import { quotaOfStarts, WHOLE_START } from '../cases/budget.ts';
 import type { Attempt, Case, CaseSpec } from '../cases/case.ts';
 import { type Context, once } from '../cases/context.ts';
+import { NEW_CASES } from '../cases/rules.ts';
 import { Verifier } from '../cases/verifier.ts';
 import { type Fact, nameOfFact } from '../effects/facts.ts';
 import { alone, type Entry } from '../harness/entry.ts';
@@ -46,18 +47,24 @@ const startMsOf = ({ context }: FirstUse): number =>
 
 /** Lists a first use that gets no cases. @throws NotServed */
 export async function firstUsesOf(context: Context, suite: 'races' | 'calls'): Promise<readonly FirstUse[]> {
-  const { subject, plain, log, run, budget } = context;
+  const { subject, plain, log, run, budget, processes } = context;
   const { calls = [], tables = [] } = subject.firstUse?.(plain) ?? {};
   if (calls.length === 0 && (tables.length === 0 || suite === 'calls')) return [];
   const call = calls.find(({ kind }) => kind === 'write') ?? calls[0];
-  const leaveOut = (why: string, part = '') => {
-    log.leaveOut(`${part}${nounOf(context)} (${call ? `"${brief(call)}"` : `its row in ${tables[0]}`})`, why);
+  const leaveOut = (why: string, part = '', check?: string) => {
+    log.leaveOut(
+      `${part}${nounOf(context)} (${call ? `"${brief(call)}"` : `its row in ${tables[0]}`})`,
+      why,
+      check ? { check } : {},
+    );
     return [];
   };
   const mayBeSpared = run.selection === undefined && tables.length === 0;
   if (run.selection === 'quick') return leaveOut('each case needs a fresh deployment, which --quick has no time for');
   if (mayBeSpared && calls.every(readsCatalogue))
     return leaveOut(`it only reads the store's catalogue, and ${WHOLE_START}`);
+  if (mayBeSpared && processes.restartMs > budget.tooSlowStartMs)
+    return leaveOut(`a start takes ${Math.round(processes.restartMs / 1_000)} s, and ${WHOLE_START}`, '', NEW_CASES);
   if (!log.hasTimeToPlan(nounOf(context))) return [];
   const uses = await observed(context);
   if (uses.length === 0) return leaveOut('a fresh deployment did not show it again');
