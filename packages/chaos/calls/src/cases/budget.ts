@@ -15,19 +15,12 @@ export interface Budget {
   /** From this time for a start on, only the fewest cases take one. */
   readonly slowStartMs: number;
   /** From this time on a first use gets no case, since its references and its fewest cases take about eight starts. */
-  readonly tooSlowStartMs: number;
+  readonly tooSlowStartMs?: number;
 }
 
 /** A framework makes a hundred calls for one request, and a test suite has a hundred endpoints. Those get `brief`. */
 export const budgets = {
-  thorough: {
-    isBrief: false,
-    awaitsSlowTimers: true,
-    awaitsRepairs: true,
-    sparesReads: false,
-    slowStartMs: 8_000,
-    tooSlowStartMs: Infinity,
-  },
+  thorough: { isBrief: false, awaitsSlowTimers: true, awaitsRepairs: true, sparesReads: false, slowStartMs: 8_000 },
   brief: {
     isBrief: true,
     awaitsSlowTimers: false,

@@ -23,11 +23,6 @@ export class Processes {
     return this.downtimes.length + this.#revived;
   }
 
-  /** The longest of the latest restarts, and 0 before the first. */
-  get restartMs(): number {
-    return Math.max(0, ...this.downtimes.slice(-this.own.length).map(({ fromMs, toMs }) => toMs - fromMs));
-  }
-
   /** Servers first, with those behind a reverse proxy. */
   get own(): readonly ClusterNode[] {
     return [...this.#withRole('server'), ...this.workers];
@@ -64,6 +59,12 @@ export class Processes {
   /** Clears whatever a failed case has left in memory. */
   async restartAll(): Promise<void> {
     for (const { name } of this.own) await this.kill(name);
+  }
+
+  /** The longest of the latest restarts. It makes them where there has been none. */
+  async measureRestartMs(): Promise<number> {
+    if (this.downtimes.length === 0) await this.restartAll();
+    return Math.max(0, ...this.downtimes.slice(-this.own.length).map(({ fromMs, toMs }) => toMs - fromMs));
   }
 
   async whileAllAreDown(meanwhile: () => Promise<void>): Promise<void> {

@@ -51,21 +51,19 @@ export async function firstUsesOf(context: Context, suite: 'races' | 'calls'): P
   const { calls = [], tables = [] } = subject.firstUse?.(plain) ?? {};
   if (calls.length === 0 && (tables.length === 0 || suite === 'calls')) return [];
   const call = calls.find(({ kind }) => kind === 'write') ?? calls[0];
-  const leaveOut = (why: string, part = '', check?: string) => {
-    log.leaveOut(
-      `${part}${nounOf(context)} (${call ? `"${brief(call)}"` : `its row in ${tables[0]}`})`,
-      why,
-      check ? { check } : {},
-    );
+  const leaveOut = (why: string, part = '', more = {}) => {
+    log.leaveOut(`${part}${nounOf(context)} (${call ? `"${brief(call)}"` : `its row in ${tables[0]}`})`, why, more);
     return [];
   };
   const mayBeSpared = run.selection === undefined && tables.length === 0;
   if (run.selection === 'quick') return leaveOut('each case needs a fresh deployment, which --quick has no time for');
   if (mayBeSpared && calls.every(readsCatalogue))
     return leaveOut(`it only reads the store's catalogue, and ${WHOLE_START}`);
-  if (mayBeSpared && processes.restartMs > budget.tooSlowStartMs)
-    return leaveOut(`a start takes ${Math.round(processes.restartMs / 1_000)} s, and ${WHOLE_START}`, '', NEW_CASES);
   if (!log.hasTimeToPlan(nounOf(context))) return [];
+  if (mayBeSpared && budget.tooSlowStartMs && (await processes.measureRestartMs()) > budget.tooSlowStartMs)
+    return leaveOut(`a start takes over ${budget.tooSlowStartMs / 1_000} s, and ${WHOLE_START}`, '', {
+      check: NEW_CASES,
+    });
   const uses = await observed(context);
   if (uses.length === 0) return leaveOut('a fresh deployment did not show it again');
   // Many frameworks load settings once, and the references of a race alone take several starts.
