@@ -14,7 +14,7 @@ export interface Budget {
   readonly sparesReads: boolean;
   /** From this time for a start on, only the fewest cases take one. */
   readonly slowStartMs: number;
-  /** From this time on a first use gets no case, since its references and its fewest cases take about eight starts. */
+  /** From this time on a first use gets no case, since each of its references and cases takes a start. */
   readonly tooSlowStartMs?: number;
 }
 
