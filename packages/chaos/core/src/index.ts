@@ -191,6 +191,8 @@ export {
 } from './result/case.ts';
 export { categoriesOf } from './result/categories-of.ts';
 export { byCause, withoutNumber } from './result/causes.ts';
+export { type Damage, damageSchema, type Pairing, pairingSchema } from './result/damage.ts';
+export type { PathResult } from './result/endpoint.ts';
 export {
   ENDPOINTS_TESTED,
   type EndpointResult,

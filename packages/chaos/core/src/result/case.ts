@@ -1,5 +1,6 @@
 import { type History, isNodeEvent } from '@qflow/checkers';
 import * as z from 'zod';
+import type { Damage, Pairing } from './damage.ts';
 import type { CodePlace, Consequence } from './finding.ts';
 
 /** One fault at one call, or one race. */
@@ -9,6 +10,8 @@ export const caseSchema = z.strictObject({
   name: z.string(),
   /** Of recorded traffic. */
   endpoint: z.string().optional(),
+  /** The id of that endpoint's path. */
+  path: z.string().optional(),
   /** Its row and its column in the table of coverage. */
   call: z.string(),
   fault: z.string(),
@@ -51,6 +54,16 @@ export type CaseFinding = {
   readonly cases: readonly string[];
   /** Of recorded traffic: those whose requests its cases send. */
   readonly endpoints?: readonly string[];
+  readonly seenIn?: readonly Pairing[];
+  /** Of all its cases. Absent in results up to 0.4.0. */
+  readonly damage?: readonly Damage[];
+  /** The ids that 0.4.0 gave to it, where they differ. */
+  readonly formerIds?: readonly string[];
+  /** 0.4.0 would not have failed on it, since only a further path, pair or read shows it. */
+  readonly isOfNewPath?: boolean;
+  /** Findings that share it have one cause, and are shown together. It is no lasting id. */
+  readonly group?: string;
+  readonly whyNew?: string;
   readonly summary: string;
   readonly cure: string;
   readonly lanes: readonly string[];

@@ -8,10 +8,7 @@ export const ENDPOINTS_TESTED = 'endpoints-tested';
 /** The check that warns of a broken recording. No update of a baseline file accepts it. */
 export const WHOLE_TRAFFIC = 'whole-traffic';
 
-/** One write endpoint of recorded traffic. */
-export const endpointSchema = z.strictObject({
-  /** Such as `POST /orders/{id}/pay` or `POST /graphql createOrder`. */
-  name: z.string(),
+const outcomeFields = {
   /** In the recording. */
   requests: z.number(),
   cases: z.number(),
@@ -22,11 +19,39 @@ export const endpointSchema = z.strictObject({
   fix: z.string().optional(),
   /** Of an untested one: the baseline file names it, so it decides nothing. */
   isKnown: z.literal(true).optional(),
+  /** 0.4.0 did not test it. */
+  isNew: z.literal(true).optional(),
+  /** The name that 0.4.0 gave to the endpoint, where that differs. */
+  formerName: z.string().optional(),
+};
+
+/** The requests to one endpoint that have the same effect. */
+const pathSchema = z.strictObject({
+  /** Follows from the effect. */
+  id: z.string(),
+  /** Such as `adds lines; raises carts.total`. */
+  effect: z.string(),
+  /** A short digest of the request that stands for the others. */
+  request: z.string(),
+  ...outcomeFields,
+  /** The other requests of its cases. */
+  partners: z.array(z.strictObject({ endpoint: z.string(), path: z.string().optional() })).optional(),
+});
+
+/** One write endpoint of recorded traffic. It has the worst outcome of its paths. */
+export const endpointSchema = z.strictObject({
+  /** Such as `POST /orders/{id}/pay` or `POST /graphql createOrder`. */
+  name: z.string(),
+  ...outcomeFields,
+  /** Absent where no request has had an effect, and in results up to 0.4.0. */
+  paths: z.array(pathSchema).optional(),
 });
 
 export type EndpointResult = z.infer<typeof endpointSchema>;
+export type PathResult = z.infer<typeof pathSchema>;
 
-export const hasVerdict = ({ outcome }: EndpointResult): boolean => outcome === 'passed' || outcome === 'failed';
+export const hasVerdict = ({ outcome }: Pick<EndpointResult, 'outcome'>): boolean =>
+  outcome === 'passed' || outcome === 'failed';
 
 /** A defect of this tool is no trait of an endpoint, so no baseline file excuses it. */
 export const mayStayUntested = ({ cause }: Pick<EndpointResult, 'cause'>): boolean => cause !== 'internal-error';

@@ -39,6 +39,8 @@ export const findingSchema = z.strictObject({
   cure: z.string().optional(),
   /** The line of the configuration that would excuse it, or the reason why it only warns. */
   excuse: z.string().optional(),
+  /** The damage that the baseline file lacks, and whether its path was tested before. It holds no value. */
+  whyNew: z.string().optional(),
   /** The user's reason to accept it. */
   why: z.string().optional(),
   again: z.string(),

@@ -75,6 +75,7 @@ function findingFrom(id: string, occurrences: FindingWithEvidence['occurrences']
     places: [...(ofCase?.places ?? [])],
     ...(cure !== undefined && { cure }),
     ...(ofCase?.excuse !== undefined && { excuse: ofCase.excuse }),
+    ...(ofCase?.whyNew !== undefined && { whyNew: ofCase.whyNew }),
     ...(check.why !== undefined && { why: check.why }),
     again:
       ofCase === undefined || needsOthers
