@@ -191,16 +191,28 @@ export {
 } from './result/case.ts';
 export { categoriesOf } from './result/categories-of.ts';
 export { byCause, withoutNumber } from './result/causes.ts';
-export { type Damage, damageSchema, type Pairing, pairingSchema } from './result/damage.ts';
+export {
+  type Damage,
+  damageSchema,
+  joinedDamage,
+  joinedPairings,
+  lackingDamage,
+  type Pairing,
+  pairingSchema,
+} from './result/damage.ts';
 export type { PathResult } from './result/endpoint.ts';
 export {
   ENDPOINTS_TESTED,
   type EndpointResult,
+  endpointFrom,
   endpointsIn,
   endpointsOf,
   hasVerdict,
   mayStayUntested,
+  type Unit,
+  unitsOf,
   WHOLE_TRAFFIC,
+  whyUntested,
 } from './result/endpoint.ts';
 export { isInScope, namesBehind } from './result/experiment-id.ts';
 export {
@@ -213,8 +225,11 @@ export {
   findingId,
 } from './result/finding.ts';
 export { type FindingWithEvidence, findingsIn } from './result/findings.ts';
+export { entryOfFinding, namesFinding, newDamageOf } from './result/known-damage.ts';
+export { type KnownCoverage, KnownTraffic, testedSchema, untestedSchema } from './result/known-traffic.ts';
 export type { Progress, Reporter } from './result/reporter.ts';
 export * from './result/result.ts';
+export { type NameMatcher, nameMatcher } from './result/written-names.ts';
 export type { Deployments, Lease } from './run/attempts.ts';
 export { choose } from './run/choose.ts';
 export { armStops } from './run/injection/armed-stop.ts';

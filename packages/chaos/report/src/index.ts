@@ -1,9 +1,9 @@
-export { endpointsOfFindings } from './cases/endpoints.ts';
 export type { ConsoleOptions, ConsoleReporter } from './console/console.ts';
 export { consoleReporter } from './console/console.ts';
 export { idle, logLine, next, type Status } from './console/status.ts';
 export { detailsOf } from './details.ts';
-export { type AcceptEntry, acceptancesOf, untestedOf } from './findings/acceptances.ts';
+export { acceptancesOf, untestedOf } from './findings/acceptances.ts';
+export { type AcceptEntry, matchEntries } from './findings/matching.ts';
 export { findingsOfRun } from './findings/wording.ts';
 export { formats } from './formats/catalogue.ts';
 export type { ReportFile, ReportFormat } from './formats/format.ts';

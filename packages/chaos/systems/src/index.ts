@@ -25,6 +25,7 @@ export { withStorageSuite } from './experiments/storage/suite.ts';
 export { type RollingUpgradeOptions, rollingUpgrade } from './experiments/upgrade/rolling-upgrade.ts';
 export { reportsError } from './http/envelope.ts';
 export { decompressed } from './http/exchange.ts';
+export { leavesOf } from './http/fields.ts';
 export type { Hosting, HostingKind } from './http/hosting.ts';
 export type { WrittenOperation } from './http/operations.ts';
 export { placeholders } from './http/placeholders.ts';

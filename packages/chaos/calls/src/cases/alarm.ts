@@ -1,9 +1,20 @@
 import type { NodeEvent } from '@qflow/checkers';
 import type { TracedCall } from '@qflow/core';
-import { type Mismatch, mismatchOf, subjectsOf } from '../effects/compare.ts';
-import { groupsOf } from '../effects/facts.ts';
-import type { Excuse, Graded } from '../effects/grader.ts';
+import { traitsOf } from '@qflow/protocols';
+import {
+  factOf,
+  isRead,
+  isStored,
+  type LinePair,
+  linesIn,
+  type Mismatch,
+  mismatchOf,
+  subjectsOf,
+} from '../effects/compare.ts';
+import { type Fact, groupsOf } from '../effects/facts.ts';
+import { allPairsIn, type Excuse, type Graded, isQueried } from '../effects/grader.ts';
 import type { Line } from '../effects/masks.ts';
+import { isError } from '../effects/status.ts';
 
 /** The difference of a case from the nearest sound outcome. */
 export interface Compared {
@@ -16,13 +27,30 @@ export interface Compared {
 /** One of the requests of a case. */
 export type Sender = 'A' | 'B' | 'request' | 'read' | 'retry' | 'plain';
 
-/** @property left the changes that a failed request has left */
-type HalfDone = Compared & { left: readonly Line[]; isLeftToJob: boolean };
+/** All that a case has left, whichever part of it an alarm is about. */
+export interface Effect {
+  readonly after: 'race' | 'success' | 'failure';
+  /** From the whole request, or from the nearest serial order. */
+  readonly differences: Graded;
+  /** Of a request that has stopped halfway: from the state without it. */
+  readonly left?: Graded;
+}
+
+/** @property left the changes that a failed request has left @property retry the end of a retry that has not healed it */
+type HalfDone = Compared & { left: readonly Line[]; isLeftToJob: boolean; retry?: 'stuck-retry' | 'blocked-retry' };
+type BothAccepted = Compared & {
+  loser: 'A' | 'B';
+  isOtherAccepted: boolean;
+  expected: number;
+  status: number;
+  isDataRight: boolean;
+};
 type FailedStart = Compared & { error?: string | undefined; exchange?: string | undefined };
 
 /** The evidence of each rule. A status is only quoted, and 0 is a broken connection. */
 interface Evidence {
-  'both-accepted': Compared & { loser: 'A' | 'B'; isOtherAccepted: boolean; expected: number; status: number };
+  'both-accepted': BothAccepted;
+  'deleted-twice': BothAccepted;
   'both-won': Compared;
   'no-serial-order': Compared;
   'stale-read': Compared & { after: 'race' | 'success' | 'failure' };
@@ -34,14 +62,15 @@ interface Evidence {
   'wrong-read': Compared & { status: number; content?: 'lacking' | 'other' | undefined };
   incomplete: Compared;
   'lost-job': Compared;
+  'lost-message': Compared;
   'lost-files': { files: readonly string[] };
   'half-done': HalfDone;
   'half-done-across-systems': HalfDone;
   'refused-but-done': Compared & { status: number };
   doubled: Compared & { repeats: readonly Line[] };
   'repeated-message': Compared & { repeats: readonly Line[] };
-  /** Without a status, the retry was acknowledged. */
-  'stuck-retry': Compared & { status?: number };
+  /** Without a status, the retry was acknowledged. `leftover` is the warning about the state before it. */
+  'stuck-retry': Compared & { status?: number; leftover?: Alarm };
   'blocked-retry': Compared & { status: number };
   invariant: { summary: string };
   'open-transaction': { last: TracedCall };
@@ -74,6 +103,11 @@ export type Alarm<Name extends RuleName = RuleName> = {
       readonly subject: string;
       /** It showed only after the client's retry, or in a later read. */
       readonly when?: 'retried' | 'afterwards';
+      readonly effect?: Effect | undefined;
+      /** A recorded read that fails over the effect, beyond those that are compared. */
+      readonly brokenRead?: { readonly name: string; readonly status: number };
+      /** The alarms that 0.4.0 raised in its place. Users' files hold their ids. */
+      readonly formerly?: readonly Alarm[];
     };
 }[Name];
 
@@ -96,3 +130,24 @@ export const minorIn = ({ minor }: Graded, comparedWith?: string): readonly Alar
   groupsOf(minor, ({ excuse }) => excuse).map((group) =>
     minorAlarm(group[0]!.excuse, mismatchOf(group.map(({ pair }) => pair)), comparedWith),
   );
+
+export const withEffect = (effect: Effect, alarms: readonly Alarm[]): readonly Alarm[] =>
+  alarms.map((alarm) => ({ ...alarm, effect }));
+
+/** The rows in which an effect differs from the nearest sound state. */
+export const storedDifferences = ({ effect }: Alarm): readonly LinePair[] =>
+  effect === undefined ? [] : allPairsIn(effect.left ?? effect.differences).filter(isStored);
+
+export function brokenReadIn({ brokenRead, effect }: Alarm): Alarm['brokenRead'] {
+  const failed = effect?.differences.extra.find(
+    (line) => isError(line.fact.status) && effect.left?.extra.includes(line) !== false,
+  );
+  return brokenRead ?? (failed && { name: failed.fact.subject, status: failed.fact.status!.code });
+}
+
+/** Where only reads differ without an excuse: the excused rows that they have queried. Those reads are right, and the rows are not. */
+export function shownByReads(alarm: Alarm): readonly LinePair[] {
+  const lines = alarm.mismatch === undefined ? [] : linesIn(alarm.mismatch);
+  const isShown = (fact: Fact): boolean => !traitsOf(fact.store!.protocol).usuallyCaches && isQueried(fact, lines);
+  return lines.every(isRead) ? storedDifferences(alarm).filter((pair) => isShown(factOf(pair))) : [];
+}

@@ -15,7 +15,7 @@ export function nameOfCall({ caller, dependency, shape, occurrence }: Point): st
   return `${caller} → ${dependency}: ${clipped}${occurrence > 1 ? ` (no. ${occurrence})` : ''}`;
 }
 
-const digestOf = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 8);
+export const digestOf = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 8);
 
 /** Whether the id or the name of a case belongs to this endpoint. */
 export const isCaseOf = (endpoint: string, idOrName: string): boolean =>

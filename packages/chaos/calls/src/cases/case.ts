@@ -1,3 +1,4 @@
+import type { Entry, Scenario } from '../harness/entry.ts';
 import type { Point } from '../trace/point.ts';
 import type { Alarm } from './alarm.ts';
 import type { Step } from './steps.ts';
@@ -15,7 +16,7 @@ export interface Attempt {
 }
 
 /** A request of a case, as its findings need it. */
-export interface CaseRequest {
+export interface CaseRequest extends Pick<Entry, 'formerName' | 'path' | 'stateFields'>, Pick<Scenario, 'isOfNewPath'> {
   /** Of its entry, whatever its key and value are. It is part of the ids of findings. */
   readonly name: string;
   /** Its name is that of no write endpoint, as with a read or a timer. */

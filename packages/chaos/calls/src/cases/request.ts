@@ -7,9 +7,13 @@ import type { Context } from './context.ts';
 
 /** One entry of a scenario, with its calls. */
 export function caseRequest(context: Context, scenario: Scenario, calls: readonly Point[], lane = 0): CaseRequest {
-  const { name, effect, follows } = scenario.entries[lane]!;
+  const { name, formerName = name, path, stateFields = [], effect, follows } = scenario.entries[lane]!;
   return {
     name,
+    formerName,
+    stateFields,
+    ...(path && { path }),
+    isOfNewPath: scenario.isOfNewPath,
     calls,
     isNoEndpoint: effect === 'read',
     async failAt(call, watched) {

@@ -87,11 +87,18 @@ interface Rule {
   readonly needsNewData?: true;
 }
 
+export const OUTBOX =
+  'If this call must not get lost, store it with the data (an outbox), and let a job repeat it until it succeeds.';
+
 /** The ways in which a case can go wrong. */
 export const rules: Readonly<Record<RuleName, Rule>> = {
   'both-accepted': {
     check: 'serial-order',
-    cure: 'Check and write in one step: lock the row with SELECT … FOR UPDATE, put the condition into the UPDATE, or add a unique constraint.',
+    cure: 'Check and write in one step: lock the row with SELECT … FOR UPDATE, or put the condition into the write.',
+  },
+  'deleted-twice': {
+    check: 'clean-responses',
+    cure: 'If a client relies on being the one that has deleted it, respond by the number of rows affected.',
   },
   'both-won': {
     check: 'serial-order',
@@ -135,13 +142,14 @@ export const rules: Readonly<Record<RuleName, Rule>> = {
   incomplete: {
     check: 'all-or-nothing',
     mayHeal: true,
-    cure: 'Make all writes in one transaction, and respond only after its commit. If this part is optional, add it to "ignore".',
+    cure: 'Make all writes in one transaction, and respond only after its commit.',
   },
   'lost-job': {
     check: 'all-or-nothing',
     mayHeal: true,
     cure: 'Store the job in the transaction of its data (an outbox), and remove it only when it is done. If a retry comes later, state promises.within.',
   },
+  'lost-message': { check: 'across-systems', cure: OUTBOX },
   'lost-files': { check: 'all-or-nothing', cure: 'Remove files only after the commit.' },
   'half-done': { check: 'all-or-nothing', mayHeal: true, cure: 'Make these writes in one transaction.' },
   'refused-but-done': {

@@ -1,5 +1,5 @@
 import type { TracedCall } from '@qflow/core';
-import type { Entry, Reply, Scenario } from '../harness/entry.ts';
+import type { Entry, Read, Reply, Scenario } from '../harness/entry.ts';
 import type { Reference, Sampler } from '../harness/sampler.ts';
 import type { Words } from '../harness/words.ts';
 import type { Timer } from '../trace/timers.ts';
@@ -9,6 +9,8 @@ export interface Subject {
   /** That of its entry, or that of another state. */
   readonly name: string;
   readonly scenario: Scenario;
+  /** Every distinct read of a recording. */
+  readonly allReads?: readonly Read[];
   /** The same entry from other states. */
   readonly others?: readonly Subject[];
   /** Shows that the origin restores all that the entry depends on. @throws where its cases would compare nothing */
@@ -22,9 +24,14 @@ export interface Subject {
   firstUse?(plain: Reference): Signs;
 }
 
+/** The name of a subject in the coverage, and in the names of its cases. */
+export const titleOf = ({ name, scenario }: Subject): string => scenario.entries[0]!.path?.title ?? name;
+
 /** Two entries that are worth a race. */
 export interface Pair extends Scenario {
   readonly names: readonly [string, string];
+  /** The name that its cases leave out. Default: that of its first entry. */
+  readonly first?: string;
   /** The lanes that are held. */
   readonly held: readonly (0 | 1)[];
   /** The second entry varies the input of the first, so it may take the same locks in another order. */

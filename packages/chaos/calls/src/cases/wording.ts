@@ -2,8 +2,11 @@ import type { CaseDifference } from '@qflow/core';
 import {
   differencesOf,
   isRead,
+  isStored,
+  type LinePair,
   linesIn,
   type Mismatch,
+  mismatchOf,
   pairsIn,
   pathsThatDiffer,
   subjectsOf,
@@ -12,8 +15,8 @@ import { STATUS } from '../effects/facts.ts';
 import type { Excuse } from '../effects/grader.ts';
 import type { Line } from '../effects/masks.ts';
 import { tableOf } from '../effects/names.ts';
-import { brief } from '../trace/point.ts';
-import type { Alarm, RuleName, Sender } from './alarm.ts';
+import { brief, isAmong } from '../trace/point.ts';
+import { type Alarm, brokenReadIn, type RuleName, type Sender, shownByReads } from './alarm.ts';
 import { onlyWarns } from './rules.ts';
 
 const senders: Readonly<Record<Sender, string>> = {
@@ -52,18 +55,23 @@ function noRecovery({ sender, status, exchange }: Alarm<'no-recovery'>): string 
   return `afterwards ${senders[sender]} ${exchange === undefined ? 'lacks part of its effect' : `fails: ${exchange}`}`;
 }
 
+const bothAccepted = ({ loser, isOtherAccepted, expected, status }: Alarm<'both-accepted' | 'deleted-twice'>): string =>
+  `${isOtherAccepted ? 'both were' : `${loser} was`} acknowledged, although one after the other ${loser} ${expected === status ? 'is refused' : `gets ${expected}`}`;
+
 const sentences: { readonly [Rule in RuleName]: (alarm: Alarm<Rule>) => string } = {
-  'both-accepted': ({ loser, isOtherAccepted, expected, status }) =>
-    `${isOtherAccepted ? 'both were' : `${loser} was`} acknowledged, although one after the other ${loser} ${expected === status ? 'is refused' : `gets ${expected}`}`,
+  'both-accepted': bothAccepted,
+  'deleted-twice': bothAccepted,
   'both-won': () =>
     'both got the response of the first, although one after the other the second gets another and changes nothing',
   'no-serial-order': ({ mismatch }) => `no serial order leaves this state of ${subjectsOf(mismatch)}`,
-  'stale-read': ({ after, mismatch }) =>
-    ({
-      race: `the stored data is right, and ${subjectsOf(mismatch)} does not show it`,
-      success: `the request was acknowledged and is stored, but ${missingIn(mismatch)} does not show it`,
-      failure: `nothing is stored, and yet ${subjectsOf(mismatch)} has changed`,
-    })[after],
+  'stale-read': (alarm, { after, mismatch } = alarm) =>
+    shownByReads(alarm).length > 0
+      ? `${subjectsOf(mismatch)} shows a state of ${subjectsOf(mismatchOf(shownByReads(alarm)))} that no sound outcome has`
+      : {
+          race: `the stored data is right, and ${subjectsOf(mismatch)} does not show it`,
+          success: `the request was acknowledged and is stored, but ${missingIn(mismatch)} does not show it`,
+          failure: `nothing is stored, and yet ${subjectsOf(mismatch)} has changed`,
+        }[after],
   'overlapping-jobs': ({ mismatch }) => `the two runs leave another state of ${subjectsOf(mismatch)} than one does`,
   'foreign-read': ({ subject }) => `the read of ${subject} showed another item in place of its own`,
   'stuck-timer': ({ lacking }) => `afterwards the timer never carries out "${brief(lacking)}" again`,
@@ -72,6 +80,8 @@ const sentences: { readonly [Rule in RuleName]: (alarm: Alarm<Rule>) => string }
   'wrong-read': wrongRead,
   incomplete: ({ mismatch }) => `the request was acknowledged without its whole effect on ${missingIn(mismatch)}`,
   'lost-job': ({ mismatch }) => `the request was acknowledged, and its job never finishes ${missingIn(mismatch)}`,
+  'lost-message': ({ mismatch }) =>
+    `the request was acknowledged and is stored, but ${missingIn(mismatch)} is never called`,
   'lost-files': ({ files: [first, ...others] }) =>
     `the request failed, and has removed the file ${first}${others.length > 0 ? ` and ${others.length} more` : ''}`,
   'half-done': halfDone,
@@ -111,13 +121,30 @@ const sentences: { readonly [Rule in RuleName]: (alarm: Alarm<Rule>) => string }
 /** Follows the attempt's `event` and a colon. */
 export function sentenceOf<Rule extends RuleName>(alarm: Alarm<Rule>): string {
   const openings = { retried: 'after a retry, ', afterwards: 'afterwards ' };
-  return `${alarm.when === undefined ? '' : openings[alarm.when]}${sentences[alarm.rule](alarm)}`;
+  const written = ofErrorPath(alarm as Alarm);
+  const broken = alarm.rule === 'no-recovery' ? undefined : brokenReadIn(alarm as Alarm);
+  return [
+    `${alarm.when === undefined ? '' : openings[alarm.when]}${sentences[alarm.rule](alarm)}`,
+    ...(written.length > 0 ? [`its error path has written ${subjectsOf(mismatchOf(written))}`] : []),
+    ...(broken ? [`afterwards ${broken.name} gets ${broken.status || 'no response'}`] : []),
+  ].join('; ');
 }
+
+/** Such a row may be a job that repairs the rest later, which only the reader can tell. */
+const ofErrorPath = ({ rule, effect }: Alarm): readonly LinePair[] =>
+  rule === 'minor-difference'
+    ? []
+    : (effect?.differences.minor.flatMap(({ pair, excuse }) =>
+        excuse === 'error-path' && isStored(pair) ? [pair] : [],
+      ) ?? []);
 
 export function differencesIn(alarm: Alarm): readonly CaseDifference[] {
   if (alarm.rule === 'unrepeated') return differencesIn(alarm.failure);
-  const ofState = alarm.mismatch === undefined ? [] : differencesOf(alarm.mismatch);
-  if (alarm.rule !== 'both-accepted' || alarm.expected === alarm.status) return ofState;
+  const ofState =
+    alarm.mismatch === undefined
+      ? []
+      : differencesOf(mismatchOf([...pairsIn(alarm.mismatch), ...shownByReads(alarm), ...ofErrorPath(alarm)]));
+  if (!('loser' in alarm) || alarm.expected === alarm.status) return ofState;
   const { loser, expected, status } = alarm;
   return [{ subject: `the response to ${loser}`, expected: String(expected), found: String(status) }, ...ofState];
 }
@@ -149,14 +176,15 @@ function listOf(mismatch: Mismatch): string {
   return `[${widest.map((name) => (/^\w[\w./ -]*$/.test(name) ? name : `'${name.replaceAll("'", "''")}'`)).join(', ')}]`;
 }
 
-/** For a warning, its reason. For a failure that no read shows, the line that would excuse it. */
-export function excuseOf(alarm: Alarm): string | undefined {
+/** For a warning, its reason. For a failure that no read shows, the line that would excuse it. @param unsent the tables of recorded reads that are not compared */
+export function excuseOf(alarm: Alarm, unsent: readonly string[] = []): string | undefined {
   const { rule, mismatch } = alarm;
-  if (rule === 'minor-difference' || rule === 'repeated-message')
+  if (rule === 'minor-difference' || rule === 'repeated-message' || rule === 'lost-message')
     return `Only a warning, since ${excuses[rule === 'minor-difference' ? alarm.excuse : 'name']}. To fail on it, add under "target": compare: ${listOf(mismatch)}`;
-  if (mismatch === undefined || onlyWarns(rule) || rule === 'both-accepted') return undefined;
+  if (mismatch === undefined || onlyWarns(rule) || rule === 'both-accepted' || brokenReadIn(alarm)) return undefined;
   const ways = rule === 'half-done' ? [mismatch, { missing: [], extra: alarm.left }] : [mismatch];
-  const unread = ways.find((one) => linesIn(one).length > 0 && !linesIn(one).some(isRead));
+  const mayShow = (line: Line): boolean => isRead(line) || isAmong(line.fact.subject, unsent);
+  const unread = ways.find((one) => linesIn(one).length > 0 && !linesIn(one).some(mayShow));
   return (
     unread &&
     `The reads that were sent do not show this. If it does no harm, add under "target": ignore: ${listOf(unread)}`

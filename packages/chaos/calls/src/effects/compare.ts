@@ -1,7 +1,7 @@
 import type { CaseDifference } from '@qflow/core';
 import { isSecretField, isSecretPair, maskedDocument, roleInPair, secrecyOf } from '@qflow/host/secrets';
 import { traitsOf } from '@qflow/protocols';
-import { STATUS, STEP } from './facts.ts';
+import { type Fact, STATUS, STEP } from './facts.ts';
 import { spelt } from './generated.ts';
 import type { Line } from './masks.ts';
 import { isSent } from './roles.ts';
@@ -19,6 +19,8 @@ const LONGEST_VALUE = 60;
 
 export const isRead = ({ fact }: Line): boolean => fact.kind === 'read';
 export const storedIn = (lines: readonly Line[]): readonly Line[] => lines.filter((line) => !isRead(line));
+export const factOf = ([expected, found]: LinePair): Fact => (expected ?? found)!.fact;
+export const isStored = (pair: LinePair): boolean => factOf(pair).store !== undefined;
 export const linesIn = ({ missing, extra }: Mismatch): readonly Line[] => [...missing, ...extra];
 
 /** The lines of `one` that `other` lacks, counting repeats. */

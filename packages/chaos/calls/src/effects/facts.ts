@@ -32,7 +32,7 @@ export const STATUS = 'HTTP status';
 export const ONCE = 'entries of "once"';
 
 /** Sequences have gaps after a rollback, so the step of an id says nothing. */
-const isId = (path: string): boolean => /(^|[._])id$|Id$/.test(path);
+export const isIdColumn = (path: string): boolean => /(^|[._])id$|Id$/.test(path);
 const numberIn = (values: readonly string[] = []): number =>
   /^-?\d+(\.\d+)?$/.test(values.join()) ? Number(values[0]) : Number.NaN;
 
@@ -100,13 +100,13 @@ function changedFields(before: Fields, after: Fields): Fields {
     if (minutes === 0 || old.join('\0') === now.join('\0')) continue;
     fields.set(path, now.length === 0 ? ['(none)'] : now);
     const step = minutes || Number((numberIn(now) - numberIn(old)).toFixed(6));
-    if (!Number.isNaN(step) && !isId(path)) fields.set(path + STEP, [String(step)]);
+    if (!Number.isNaN(step) && !isIdColumn(path)) fields.set(path + STEP, [String(step)]);
   }
   return fields;
 }
 
 /** Without a primary key, an update shows as one row that went and one that came. */
-function withKeylessUpdates(changes: readonly Change[]): readonly Change[] {
+export function withKeylessUpdates(changes: readonly Change[]): readonly Change[] {
   const keyless = changes.filter(({ key }) => key.startsWith(KEYLESS));
   const paired = groupsOf(keyless, ({ service, table }) => `${service} ${table}`).flatMap((group) => {
     const came = group.filter(({ before }) => before === undefined);

@@ -78,6 +78,8 @@ export const spelt = (text: string, spelling: 'exact' | 'renamed' | 'erased'): s
     return spelling === 'exact' && value !== 'now' ? value : `<${name}>`;
   });
 
+export const hasTime = (text: string): boolean => withoutTimes(text) !== text;
+
 /** Two rows may have the same time by chance, but not the same id. */
 export const withoutTimes = (text: string): string =>
   text.replace(token, (whole, kind) => (kind === 'id' ? whole : ''));

@@ -2,6 +2,7 @@ import { traitsOf } from '@qflow/protocols';
 import { isSameTable } from '../trace/point.ts';
 import {
   compare,
+  factOf,
   type LinePair,
   linesIn,
   type Mismatch,
@@ -32,6 +33,11 @@ export interface Graded extends Mismatch {
   readonly minor: readonly { readonly pair: LinePair; readonly excuse: Excuse }[];
 }
 
+export const allPairsIn = (graded: Graded): readonly LinePair[] => [
+  ...pairsIn(graded),
+  ...graded.minor.map(({ pair }) => pair),
+];
+
 export interface Grounds {
   readonly after: 'race' | 'fault';
   /** The lines of the outcomes that the case may have. */
@@ -50,7 +56,6 @@ export interface Grounds {
 
 const isNumber = (text = ''): boolean => /^-?\d+(\.\d+)?$/.test(text);
 const isStep = (text = ''): boolean => text.startsWith(STEP);
-const factOf = ([expected, found]: LinePair): Fact => (expected ?? found)!.fact;
 const shareTable = (one: Fact, other: Fact): boolean =>
   one.subject === other.subject && one.store?.service === other.store?.service;
 

@@ -12,6 +12,8 @@ const record = anyOf(
 );
 const counter = anyOf('seq|sequences?|next ?id|attempts|rate ?limit\\w*|throttl\\w+');
 const message = anyOf('(e|send)?mail(s|er)?|sms|notif\\w+|push|(web)?hooks?|messages?|events?|search|query');
+const notice = anyOf('(e|send)?mail(s|er)?|sms|notif\\w+|push');
+const amount = anyOf('amount|cents|total|price|quantity|sum');
 const note = endsIn(
   'attempts?( ?(made|count))?|retries|retry ?count|tries|deliveries|(last)?errors?|version|rev|revision|lease( \\w+)?|' +
     '(locked|claimed|leased) ?(by|at|until)|worker ?(id)?|next ?(attempt|try|retry)( \\w+)?',
@@ -42,6 +44,17 @@ export const isNamedRecord = (fact: Pick<Fact, 'subject' | 'store'>): boolean =>
 /** Most senders deliver such a call at least once, on purpose. */
 export const isNamedMessage = ({ store, subject }: Fact): boolean =>
   message.test(wordsOf(`${store?.service} ${subject}`));
+
+/** A message to a person. Many applications answer alike whether it has gone out or not. */
+export const isNamedNotice = ({ store, subject }: Fact): boolean =>
+  notice.test(wordsOf(`${store?.service} ${subject}`));
+
+/** It only chooses the advice. */
+export const isNamedAmount = (path: string): boolean => amount.test(wordsOf(path));
+
+/** The column of a field, as a baseline file may hold it. The keys within a document or a hash may be data. */
+export const columnName = (path: string): string =>
+  path.split(/[.[]/)[0]!.replace(/^\d+$|^.*(\d{3}|\d\D+\d|[@‹<#]).*$/s, '*');
 
 /** In such a column a sound application notes that it has tried before. */
 export const isNamedNote = (path: string): boolean => note.test(wordsOf(path.replace(/(errors?)\[\].*/, '$1')));

@@ -1,5 +1,6 @@
 import type { Alarm } from '../cases/alarm.ts';
 import type { Attempt, Case } from '../cases/case.ts';
+import { damageOf } from '../cases/findings/damage.ts';
 import { sightingOf } from '../cases/findings/findings.ts';
 import { idOf } from '../cases/findings/identity.ts';
 import type { Sighting } from '../cases/findings/sighting.ts';
@@ -44,7 +45,10 @@ async function repeated(context: Given, one: Opened, first: Timed): Promise<Time
   if (sinceMs < WAITS.log.ms) await context.waits.sleep('log', WAITS.log.ms - sinceMs);
   const isExplained = ({ mismatch }: Alarm): boolean => mismatch !== undefined && masks.version > version;
   const isFailure = ({ rule }: Alarm): boolean => !onlyWarns(rule);
-  const idsIn = (attempt: Timed) => attempt.alarms.map((alarm) => idOf(sightingOf(one, attempt, alarm)));
+  const idsIn = (attempt: Timed) =>
+    attempt.alarms
+      .map((alarm) => sightingOf(one, attempt, alarm))
+      .map((own) => JSON.stringify([idOf(own), damageOf(own).filter(({ incidental }) => !incidental)]));
   const attempts = [first];
   let confirmed: Timed | null = null;
   for (let count = 0; count < 2; count++) {
@@ -53,7 +57,7 @@ async function repeated(context: Given, one: Opened, first: Timed): Promise<Time
     const earlier = attempts.flatMap(({ alarms }) => alarms);
     const alarms = next.alarms.filter(({ rule }) => earlier.some((alarm) => alarm.rule === rule));
     const isRepeated = alarms.some(isFailure) || (alarms.length > 0 && ![...earlier, ...next.alarms].some(isFailure));
-    // A chance difference would give the finding another id, so a third attempt decides where two differ.
+    // A chance difference would give the finding another id or other damage, so a third attempt decides where two differ.
     const isSteady = idsIn({ ...next, alarms }).every((id) => idsIn(first).includes(id));
     if (isRepeated) confirmed = { ...next, alarms };
     if (isRepeated && isSteady) return confirmed;

@@ -1,4 +1,13 @@
-import { type CaseResult, caseEvents, type EndpointResult, mayStayUntested, wasInjected } from '@qflow/core';
+import {
+  type CaseResult,
+  caseEvents,
+  type EndpointResult,
+  endpointFrom,
+  type KnownTraffic,
+  type Pairing,
+  type PathResult,
+  wasInjected,
+} from '@qflow/core';
 import type { CaseLog } from '../harness/case-log.ts';
 import { explain, type Obstacle } from './untested.ts';
 
@@ -9,75 +18,107 @@ const WITHOUT_CASE = {
   fix: 'The suite "calls" tests it with faults.',
 } as const;
 
-/** The outcome of each endpoint. Each change goes into the history at once, and a failure stays one. */
+/** The parts of a result that no case changes. */
+interface Planned extends Pick<EndpointResult, 'isNew' | 'formerName'> {
+  readonly endpoint: Pick<EndpointResult, 'name' | 'requests'>;
+  readonly path?: Pick<PathResult, 'id' | 'effect' | 'request' | 'requests'>;
+}
+
+interface Row {
+  readonly planned: Planned;
+  verdict: Pick<EndpointResult, 'outcome' | 'cause' | 'why' | 'fix'>;
+  cases: number;
+  /** It has taken part in a case. No other one passes. */
+  hasCase: boolean;
+  readonly partners: Map<string, NonNullable<PathResult['partners']>[number]>;
+}
+
+/** The outcome of each path, by its title. Each change goes into the history at once, and a failure stays one. */
 export class Coverage {
   readonly #log: Pick<CaseLog, 'record'>;
-  readonly #results = new Map<string, EndpointResult>();
-  /** The endpoints that have taken part in a case. No other one passes. */
-  readonly #withCases = new Set<string>();
-  readonly #isKnown: (endpoint: string) => boolean;
+  readonly #rows = new Map<string, Row>();
+  readonly #known: Pick<KnownTraffic, 'excuses'> | undefined;
 
-  constructor(log: Pick<CaseLog, 'record'>, isKnown = (_: string) => false) {
-    this.#isKnown = isKnown;
+  constructor(log: Pick<CaseLog, 'record'>, known?: Pick<KnownTraffic, 'excuses'>) {
+    this.#known = known;
     this.#log = log;
   }
 
-  /** Undefined for an actor that is no write endpoint, such as a read or a timer. */
-  outcomeOf(name: string): EndpointResult['outcome'] | undefined {
-    return this.#results.get(name)?.outcome;
+  /** Undefined for an actor that is no write, such as a read or a timer. */
+  outcomeOf(title: string): EndpointResult['outcome'] | undefined {
+    return this.#rows.get(title)?.verdict.outcome;
   }
 
-  get results(): readonly EndpointResult[] {
-    return [...this.#results.values()];
+  get results(): readonly Pick<EndpointResult, 'outcome' | 'cases'>[] {
+    return [...this.#rows.values()].map(({ verdict, cases }) => ({ ...verdict, cases }));
   }
 
-  lineOf(name: string): string {
-    const { outcome, why } = this.#shown(name);
-    return `${outcome}: ${name}${why === undefined ? '' : ` (${why})`}`;
+  /** A later pair or kill may still fail it, so no line says that it has passed. */
+  lineOf(title: string): string {
+    const { verdict, cases } = this.#rows.get(title)!;
+    if (verdict.outcome === 'passed') return `ran ${cases} ${cases === 1 ? 'case' : 'cases'}: ${title}`;
+    return `${verdict.outcome}: ${title}${verdict.why === undefined ? '' : ` (${verdict.why})`}`;
   }
 
   /** @param cause holds unless it is tested */
-  plan(name: string, requests: number, cause: 'skip' | 'not-selected' | 'no-time' | 'cut-short'): void {
-    this.#record({ name, requests, cases: 0, outcome: 'skipped', cause });
+  plan(title: string, planned: Planned, cause: 'skip' | 'not-selected' | 'no-time' | 'cut-short'): void {
+    this.#rows.set(title, {
+      planned,
+      verdict: { outcome: 'skipped', cause },
+      cases: 0,
+      hasCase: false,
+      partners: new Map(),
+    });
+    this.#record(planned);
   }
 
-  /** @param actors the names of all requests in the case */
-  count(name: string, result: CaseResult, actors: readonly string[]): void {
-    const known = this.#results.get(name)!;
-    if (result.outcome === 'not-reached') this.end(name, { cause: 'not-reached', call: result.call });
-    else this.#results.set(name, { ...known, cases: known.cases + 1 });
+  /** @param actors the titles of all requests in the case */
+  count(
+    title: string,
+    result: CaseResult,
+    actors: readonly string[],
+    { partner, partnerPath }: Partial<Pairing> = {},
+  ): void {
+    const row = this.#rows.get(title)!;
+    if (result.outcome === 'not-reached') this.end(title, { cause: 'not-reached', call: result.call });
+    else row.cases += 1;
     if (!wasInjected(result)) return;
+    if (partner)
+      row.partners.set(`${partner} ${partnerPath}`, { endpoint: partner, ...(partnerPath && { path: partnerPath }) });
     // A partner that has not had its own controls stays as it is.
     const partners = actors.filter((one) => this.outcomeOf(one) === 'passed');
-    const fresh = partners.filter((one) => !this.#withCases.has(one));
-    for (const one of [name, ...partners]) this.#withCases.add(one);
-    if (result.outcome === 'failed') for (const one of [name, ...partners]) this.end(one, 'failed');
+    const fresh = partners.filter((one) => !this.#rows.get(one)!.hasCase);
+    for (const one of [title, ...partners]) this.#rows.get(one)!.hasCase = true;
+    if (result.outcome === 'failed') for (const one of [title, ...partners]) this.end(one, 'failed');
     else for (const one of fresh) this.end(one, 'passed');
   }
 
-  end(name: string, end: 'passed' | 'failed' | Obstacle): void {
-    const known = this.#results.get(name)!;
-    const { requests, cases, outcome } = known;
+  end(title: string, end: 'passed' | 'failed' | Obstacle): void {
+    const row = this.#rows.get(title)!;
+    const { outcome } = row.verdict;
     const isSettled = outcome === 'failed' || (outcome === 'untested' && end !== 'failed');
-    const verdict =
-      typeof end === 'string'
-        ? { outcome: end }
-        : ({
-            outcome: 'untested',
-            cause: end.cause,
-            ...explain(end),
-            ...(mayStayUntested(end) && this.#isKnown(name) && { isKnown: true as const }),
-          } as const);
-    this.#record(isSettled ? known : { name, requests, cases, ...verdict });
+    if (!isSettled)
+      row.verdict =
+        typeof end === 'string' ? { outcome: end } : { outcome: 'untested', cause: end.cause, ...explain(end) };
+    this.#record(row.planned);
   }
 
-  #record(result: EndpointResult): void {
-    this.#results.set(result.name, result);
-    this.#log.record(caseEvents.endpoint, this.#shown(result.name));
+  #record({ endpoint, path }: Planned): void {
+    const rows = [...this.#rows.values()].filter(({ planned }) => planned.endpoint.name === endpoint.name);
+    const pathOf = (row: Row): PathResult => ({
+      ...row.planned.path!,
+      ...this.#shown(row),
+      ...(row.partners.size > 0 && { partners: [...row.partners.values()] }),
+    });
+    this.#log.record(
+      caseEvents.endpoint,
+      path ? endpointFrom(endpoint, rows.map(pathOf)) : { ...endpoint, ...this.#shown(rows[0]!) },
+    );
   }
 
-  #shown(name: string): EndpointResult {
-    const result = this.#results.get(name)!;
-    return result.outcome === 'passed' && !this.#withCases.has(name) ? { ...result, ...WITHOUT_CASE } : result;
+  #shown({ planned: { endpoint, path, ...marks }, verdict, cases, hasCase }: Row) {
+    const shown = { cases, ...(verdict.outcome === 'passed' && !hasCase ? WITHOUT_CASE : verdict), ...marks };
+    const isKnown = verdict.outcome === 'untested' && this.#known?.excuses({ ...endpoint, ...path, ...shown });
+    return { ...shown, ...(isKnown && { isKnown: true as const }) };
   }
 }

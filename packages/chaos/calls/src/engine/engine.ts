@@ -1,13 +1,13 @@
 import { caseEvents } from '@qflow/core';
 import type { Context } from '../cases/context.ts';
 import { NEW_CASES } from '../cases/rules.ts';
-import type { Subject } from '../cases/subject.ts';
+import { type Subject, titleOf } from '../cases/subject.ts';
 import { NO_TIME } from '../harness/case-log.ts';
 import { NotServed } from '../harness/entry.ts';
 import type { Instruments } from '../harness/instruments.ts';
 import { callsOf, entryIn } from '../harness/sampler.ts';
 import { kinds } from '../kinds/catalogue.ts';
-import { casesOf, type Kind, outlineOf, type Suite } from '../kinds/kind.ts';
+import { type Candidate, casesOf, type Kind, outlineOf, type Suite } from '../kinds/kind.ts';
 import { findLateWrites, type Tried } from '../sight/late-writes.ts';
 import { listenForSlowTimers, listStrays } from '../sight/slow-timers.ts';
 import { UNSEEN_EVENT } from '../sight/unseen.ts';
@@ -51,13 +51,18 @@ class Engine {
   }
 
   async run(): Promise<void> {
+    await this.#testAll(this.#source.subjects());
+    await this.#testAll(this.#source.subjectsAfterRestart?.() ?? []);
+    this.#runner.verifySelection();
+  }
+
+  async #testAll(subjects: ReturnType<Source['subjects']>): Promise<void> {
     const tested: Tested[] = [];
-    for await (const subject of this.#source.subjects()) {
+    for await (const subject of subjects) {
       await this.#guarded(subject, async () => void tested.push(await this.#test(subject)));
       if (this.#source.entriesLastFor !== 'restart') await this.#finish(tested.splice(0));
     }
     await this.#finish(tested);
-    this.#runner.verifySelection();
   }
 
   async #test(subject: Subject): Promise<Tested> {
@@ -69,7 +74,7 @@ class Engine {
     // Until they have run, none of their findings counts as fixed.
     for (const { result } of kills) log.record(caseEvents.case, result);
     await verifyReplay(context);
-    this.#source.coverage?.end(subject.name, 'passed');
+    this.#source.coverage?.end(titleOf(subject), 'passed');
     return { context, cases, kills, fromMs, plain: context.plain, toMs: recorder.nowMs };
   }
 
@@ -119,21 +124,28 @@ class Engine {
         if (this.#phaseOf(kind) !== 'last' && (context.subject === subject || kind.dependsOnState))
           all.push(...(await this.#candidatesOf(kind, context)));
     }
-    const selected = this.#planner.select(all, this.#source.coverage && subject.name);
+    const selected = this.#select(all, subject);
     const inPhase = (wanted: 'first' | 'kills') => selected.filter(({ phase }) => phase === wanted);
     return { context: contexts[0]!, cases: inPhase('first'), kills: inPhase('kills') };
   }
 
   async #planLast(kind: Kind, context: Context): Promise<readonly Selected[]> {
-    const [{ coverage }, { name }] = [this.#source, context.subject];
+    const [{ coverage }, name] = [this.#source, titleOf(context.subject)];
     if (coverage?.outcomeOf(name) === 'untested') return [];
     try {
-      return this.#planner.select(await this.#candidatesOf(kind, context), coverage && name);
+      return this.#select(await this.#candidatesOf(kind, context), context.subject);
     } catch (thrown) {
       if (!(thrown instanceof NotServed)) throw thrown;
       context.log.leaveOut(`${kind.noun} of ${name}`, thrown.message);
       return [];
     }
+  }
+
+  #select<One extends Candidate>(all: readonly One[], subject: Subject) {
+    const { name: endpoint, path } = subject.scenario.entries[0]!;
+    return this.#planner
+      .select(all, this.#source.coverage && titleOf(subject))
+      .map((one) => ({ ...one, subject, result: { ...one.result, ...(path && { endpoint, path: path.id }) } }));
   }
 
   async #candidatesOf(kind: Kind, context: Context) {
@@ -172,7 +184,7 @@ class Engine {
     const [{ coverage, budget, isLate }, { log }] = [this.#source, this.#instruments];
     const others = await findLateWrites(this.#instruments, tested, ({ context: { subject } }, search) =>
       this.#guarded(subject, async () => {
-        const isOpen = (coverage?.outcomeOf(subject.name) ?? 'passed') === 'passed' && !isLate?.();
+        const isOpen = (coverage?.outcomeOf(titleOf(subject)) ?? 'passed') === 'passed' && !isLate?.();
         const unseen = isOpen && (await search());
         if (unseen) return coverage ? untested(unseen) : log.record(UNSEEN_EVENT, unseen);
       }),
@@ -188,7 +200,7 @@ class Engine {
     const leaveOut = (whose: string, why: string) =>
       log.leaveOut(`${noun} of ${whose}, and the kinds of case after them`, why, { check: NEW_CASES });
     for (const [place, plan] of all.entries()) {
-      const [{ context }, { name }] = [plan, plan.context.subject];
+      const [{ context }, name] = [plan, titleOf(plan.context.subject)];
       if (this.#isOver) return;
       const whyNone = isLate?.() ? NO_TIME : run.supervisor?.excusedRestart()?.message;
       if (whyNone !== undefined) {
@@ -213,9 +225,9 @@ class Engine {
     }
   }
 
-  async #guarded({ name }: Subject, work: () => Promise<void>): Promise<void> {
+  async #guarded(subject: Subject, work: () => Promise<void>): Promise<void> {
     const obstacle = await this.#obstacleTo(work);
-    if (obstacle !== undefined) this.#source.coverage!.end(name, obstacle);
+    if (obstacle !== undefined) this.#source.coverage!.end(titleOf(subject), obstacle);
   }
 
   /** With a verdict for each entry, one that cannot be tested does not end the others. */

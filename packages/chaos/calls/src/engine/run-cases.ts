@@ -1,9 +1,9 @@
 import { type CaseResult, caseEvents, wasInjected } from '@qflow/core';
 import type { Attempt, Case } from '../cases/case.ts';
 import { Findings, sightingOf } from '../cases/findings/findings.ts';
-import { idOf } from '../cases/findings/identity.ts';
-import { fails } from '../cases/findings/sighting.ts';
+import { fails, pairingOf } from '../cases/findings/sighting.ts';
 import { NEW_CASES } from '../cases/rules.ts';
+import { type Subject, titleOf } from '../cases/subject.ts';
 import { groupsOf } from '../effects/facts.ts';
 import { NO_TIME } from '../harness/case-log.ts';
 import type { Instruments } from '../harness/instruments.ts';
@@ -17,7 +17,11 @@ const QUICK_CASES = 12;
 /** So many run whatever the time is, since a pass without cases would say nothing. */
 const LEAST_CASES = 3;
 
-export type Selected = Candidate & { readonly result: CaseResult; readonly isNew?: boolean };
+export type Selected = Candidate & {
+  readonly result: CaseResult;
+  readonly isNew?: boolean;
+  readonly subject?: Subject;
+};
 
 /** Runs the cases of one experiment, and records each outcome and finding. */
 export class CaseRunner {
@@ -63,33 +67,32 @@ export class CaseRunner {
         break;
       }
       if (!this.#coverage) run.onCase(one.result.name, place + 1, most);
-      const failures = await this.#runOne(context, one, this.#findings);
-      if (isQuick && failures.some((id) => !run.accepts?.(id))) break;
+      const isRed = await this.#runOne(context, one, this.#findings);
+      if (isQuick && isRed) break;
     }
     await this.#findings.locate();
   }
 
-  /** Resolves with the ids of the findings that fail it. */
-  async #runOne(context: Sampling, one: Selected & Case, findings: Findings): Promise<readonly string[]> {
+  /** Resolves with whether it fails the run. */
+  async #runOne(context: Sampling, one: Selected & Case, findings: Findings): Promise<boolean> {
     const first = await reached(context, one);
     const sightingsIn = (attempt: Attempt) => attempt.alarms.map((alarm) => sightingOf(one, attempt, alarm));
     const isKnown = first === null || sightingsIn(first).every((sighting) => findings.has(sighting));
     const counted = isKnown ? first : await confirmed(context, one, first);
     if (first === null || counted === null) {
       this.#end(one, { ...one.result, outcome: 'not-reached' });
-      return [];
+      return false;
     }
     const sightings = sightingsIn(counted);
-    for (const sighting of sightings) findings.add(sighting, counted, one.result.id, one.result.endpoint);
-    const failures = sightings.filter(fails);
-    const outcome = failures.length > 0 ? 'failed' : sightings.length > 0 ? 'warned' : 'held';
+    const areNew = sightings.map((sighting) => findings.add(sighting, counted, one.result.id, one.result.endpoint));
+    const outcome = sightings.some(fails) ? 'failed' : sightings.length > 0 ? 'warned' : 'held';
     const durationMs = Math.round(first.durationMs);
     this.#end(one, { ...one.result, outcome: counted.isSkipped ? 'skipped' : outcome, durationMs });
     if (!isKnown) await context.waits.sleep('log', WAITS.log.ms);
-    return failures.map(idOf);
+    return areNew.includes(true);
   }
 
-  #end({ isNew, requests = [] }: Selected & Case, result: CaseResult): void {
+  #end({ isNew, subject, requests = [] }: Selected & Case, result: CaseResult): void {
     const { log } = this.#instruments;
     this.#hasRun = true;
     // As a case without an answer it would leave its endpoint untested.
@@ -98,8 +101,8 @@ export class CaseRunner {
       return;
     }
     log.record(caseEvents.case, result);
-    const actors = requests.map(({ name }) => name);
-    this.#coverage?.count(result.endpoint!, result, actors);
+    const actors = requests.map(({ name, path }) => path?.title ?? name);
+    this.#coverage?.count(titleOf(subject!), result, actors, pairingOf({ subject, requests }));
   }
 }
 

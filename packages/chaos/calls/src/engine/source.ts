@@ -15,6 +15,8 @@ export interface Offer {
 export interface Source extends Offer {
   /** The engine has run the cases of one subject when it asks for the next. */
   subjects(): AsyncIterable<Subject> | Iterable<Subject>;
+  /** Subjects that need new processes. They follow all other cases, since a restart may end the other entries. */
+  subjectsAfterRestart?(): AsyncIterable<Subject>;
   /**
    * `turn`: an entry works only until the next is asked for, as in a paused test. `restart`: a restart or an open circuit breaker may
    * end all entries, as with recorded logins, so such cases wait for the last one. `run`: an entry works whatever has happened.

@@ -1,9 +1,10 @@
 import { traitsOf } from '@qflow/protocols';
-import { type Alarm, compared, minorAlarm, minorIn } from '../cases/alarm.ts';
-import { isRead, linesIn, type Mismatch, pairsIn, pathsThatDiffer, storedIn } from '../effects/compare.ts';
+import { type Alarm, compared, minorAlarm, minorIn, withEffect } from '../cases/alarm.ts';
+import { isRead, isStored, linesIn, type Mismatch, pairsIn, pathsThatDiffer, storedIn } from '../effects/compare.ts';
 import { ONCE, STEP } from '../effects/facts.ts';
-import { type Grader, isQueried } from '../effects/grader.ts';
+import { allPairsIn, type Graded, type Grader, isQueried } from '../effects/grader.ts';
 import type { Line } from '../effects/masks.ts';
+import { isNamedNotice } from '../effects/names.ts';
 import { isWrittenBy } from '../effects/roles.ts';
 import { isError } from '../effects/status.ts';
 import { isSame, type Point } from '../trace/point.ts';
@@ -27,8 +28,12 @@ const sends = ({ protocol }: Point): boolean => traitsOf(protocol).effect === 's
 
 /** An acknowledged request has its whole effect, once. */
 export function judgeAcknowledged(found: readonly Line[], expected: Expected): readonly Alarm[] {
-  const { whole, none, grader } = expected;
-  const mismatch = grader.grade(whole, found);
+  const differences = expected.grader.grade(expected.whole, found);
+  return withEffect({ after: 'success', differences }, judgeWhole(found, expected, differences));
+}
+
+function judgeWhole(found: readonly Line[], expected: Expected, mismatch: Graded): readonly Alarm[] {
+  const { none, grader } = expected;
   const alarms = [...judgeService(mismatch, expected), ...judgeRepeats(mismatch, grader)];
   if (alarms.some(isGrave)) return alarms;
   if (mismatch.missing.length === 0 && alarms.length > 0) return alarms;
@@ -49,11 +54,25 @@ export function judgeUnacknowledged(
   expected: Expected,
   trace: readonly Point[],
 ): readonly Alarm[] {
-  const { whole, none, calls, grader } = expected;
-  const [left, mismatch] = [grader.grade(none, found), grader.grade(whole, found)];
-  if (linesIn(mismatch).length === 0 && mismatch.minor.length === 0) return [];
-  if (linesIn(left).length === 0) return minorIn(left, WITHOUT_REQUEST);
-  if (mismatch.missing.length === 0) return judgeAcknowledged(found, expected);
+  const { whole, none, grader } = expected;
+  const [left, differences] = [grader.grade(none, found), grader.grade(whole, found)];
+  if (allPairsIn(differences).length === 0) return [];
+  // Excused rows count, or the chosen reads would decide whether it has stopped halfway.
+  const isHalfway = allPairsIn(differences).some((pair) => isStored(pair) && pair[0] !== undefined);
+  const effect = { after: 'failure', differences, ...(isHalfway && { left }) } as const;
+  if (linesIn(left).length === 0) return withEffect({ ...effect, left }, minorIn(left, WITHOUT_REQUEST));
+  if (differences.missing.length === 0) return withEffect(effect, judgeWhole(found, expected, differences));
+  return withEffect(effect, judgePart(found, expected, trace, left, differences));
+}
+
+function judgePart(
+  found: readonly Line[],
+  expected: Expected,
+  trace: readonly Point[],
+  left: Graded,
+  mismatch: Graded,
+): readonly Alarm[] {
+  const { calls, grader } = expected;
   const repeats = judgeRepeats(mismatch, grader).filter(isGrave);
   const outage = judgeService(mismatch, expected);
   const [stays, missing] = [storedIn(left.extra), storedIn(mismatch.missing)];
@@ -181,4 +200,13 @@ export function isRenumbered(mismatch: Mismatch): boolean {
     storedIn(mismatch.extra).length > 0 &&
     pairsIn(mismatch).every(([expected, found]) => expected && found && isAlike(expected, found))
   );
+}
+
+/** A request whose data is whole may spare its client the failure of a mail. A job or a broker exists so that none gets lost. */
+export function withBestEffort(alarm: Alarm, { whole, grader }: Expected): Alarm {
+  const isNotice = (line: Line): boolean =>
+    grader.isMessage(line) && isNamedNotice(line.fact) && !traitsOf(line.fact.store!.protocol).isBroker;
+  if (alarm.rule !== 'incomplete' || alarm.mismatch.extra.length > 0 || !alarm.mismatch.missing.every(isNotice))
+    return alarm;
+  return storedIn(whole).every(isNotice) ? alarm : { ...alarm, rule: 'lost-message', formerly: [alarm] };
 }

@@ -16,7 +16,14 @@ import { WAITS } from '../trace/waits.ts';
 import { watchConsumers } from './consumers.ts';
 import { describeFault, inject, LANES, stepsOfRequest } from './inject.ts';
 import type { FaultContext } from './model.ts';
-import { isRenumbered, judgeAcknowledged, judgeRepeats, judgeUnacknowledged, WITHOUT_REQUEST } from './oracle.ts';
+import {
+  isRenumbered,
+  judgeAcknowledged,
+  judgeRepeats,
+  judgeUnacknowledged,
+  WITHOUT_REQUEST,
+  withBestEffort,
+} from './oracle.ts';
 import type { CallFault } from './plan.ts';
 
 /**
@@ -31,12 +38,8 @@ export async function faultWrite(
 ): Promise<Attempt | null> {
   const { sampler, plain, model } = context;
   const execution = await sampler.begin(plain.scenario);
-  const untilConsumed = watchConsumers(context);
-  const reply = await inject(context, point, fault, execution.send);
+  const reply = await sendWithFault(context, execution, point, fault);
   if (reply === null) return null;
-  await untilConsumed();
-  await execution.rest();
-  if (point.isOfJob && !point.isPoll) await context.recorder.rest(WAITS.job.backoffMs, 'job');
   const { event, mark } = describeFault(context, point, fault, model.expected().calls);
   const steps = [...stepsOfRequest(context, reply, execution.words, mark)];
   const attempt = (alarms: readonly Alarm[]): Attempt => ({ event, alarms, steps, lanes: LANES });
@@ -48,6 +51,22 @@ export async function faultWrite(
   const mayLoseExpiry = traitsOf(point.protocol).usuallyCaches && alarms.every(({ rule }) => onlyWarns(rule));
   const endless = mayLoseExpiry ? await endlessKeys(context, execution) : [];
   return attempt(endless.length > 0 ? endless : alarms);
+}
+
+/** Waits for the work that follows, too. Null: the call was not made. */
+export async function sendWithFault(
+  context: Context,
+  execution: Execution,
+  point: Point,
+  fault: CallFault,
+): Promise<Reply | null> {
+  const untilConsumed = watchConsumers(context);
+  const reply = await inject(context, point, fault, execution.send);
+  if (reply === null) return null;
+  await untilConsumed();
+  await execution.rest();
+  if (point.isOfJob && !point.isPoll) await context.recorder.rest(WAITS.job.backoffMs, 'job');
+  return reply;
 }
 
 export async function sendAndRest(context: Context, execution: Execution): Promise<readonly CaseStep[]> {
@@ -82,7 +101,7 @@ export async function afterSuccess(
     // A job that its queue still holds may run a second time.
     return wrong.every(isMinor) && point.isOfJob && facts.some(isUnfinished) ? [waiting] : wrong;
   });
-  return alarms.filter((alarm) => alarm !== waiting);
+  return alarms.filter((alarm) => alarm !== waiting).map((alarm) => withBestEffort(alarm, model.expected()));
 }
 
 /** Undefined: the wait was too brief for a verdict, and the retry has spoilt the item. @param steps gets those of the retry */
@@ -113,13 +132,19 @@ async function afterFailure(
   const alarms = model.isRetried && reply.outcome !== 'refused' ? [] : await verifier.untilRight(judge, isBrief);
   const [first] = alarms;
   if (first?.rule === 'half-done' && (await isHealedByRetry(context, execution, first)))
-    return [minorAlarm('retry', { missing: [], extra: storedIn(first.left) }, WITHOUT_REQUEST)];
+    return [
+      { ...minorAlarm('retry', { missing: [], extra: storedIn(first.left) }, WITHOUT_REQUEST), effect: first.effect },
+    ];
   if (!alarms.every((alarm) => verifier.hasWaitedFor(alarm))) return undefined;
+  const [last] = execution.replies;
+  if (first?.rule === 'half-done' && last !== reply && expected.isIdempotent)
+    return [{ ...first, retry: last!.outcome === 'accepted' ? 'stuck-retry' : 'blocked-retry' }];
   if (alarms.some(({ rule }) => !onlyWarns(rule))) return alarms;
 
   const isSafe = model.isRetried || expected.isIdempotent || isUntouched;
   const ofRetry = isSafe ? await retry(context, execution, isUntouched, steps) : [];
-  if (ofRetry.some(({ rule }) => !onlyWarns(rule))) return ofRetry;
+  if (ofRetry.some(({ rule }) => !onlyWarns(rule)))
+    return ofRetry.map((alarm) => (alarm.rule === 'stuck-retry' && first ? { ...alarm, leftover: first } : alarm));
   const warnings = [...alarms, ...ofRetry];
   if (blamesCaller(reply))
     warnings.push({ rule: 'misleading-response', subject: String(reply.code), sender: 'request', status: reply.code });
@@ -175,7 +200,7 @@ async function retry(
       if (!model.isRetried && !expected.isIdempotent && judgeRepeats(mismatch, grader).length > 0) return [];
       return judgeAcknowledged(found, expected).map((alarm) =>
         alarm.rule === 'incomplete' || alarm.rule === 'lost-job'
-          ? { ...alarm, rule: 'stuck-retry' }
+          ? { ...alarm, rule: 'stuck-retry', effect: undefined }
           : { ...alarm, when: 'retried' },
       );
     }

@@ -6,6 +6,10 @@ import type { Words } from './words.ts';
 export interface Entry {
   /** It is part of the ids of findings. */
   readonly name: string;
+  /** Its name in 0.4.0, where that differs. */
+  readonly formerName?: string;
+  /** Of a recorded write. Its duplicate and its variants share this very object, and another request does not. */
+  readonly path?: { readonly title: string; readonly id: string | undefined };
   readonly effect: 'read' | 'write' | 'delete';
   /** The state in which it succeeds. */
   readonly origin: Origin;
@@ -21,6 +25,8 @@ export interface Entry {
   readonly isRetried?: boolean;
   /** Its work has ended only when `Reply.untilShown` has. */
   readonly isAwaited?: boolean;
+  /** The fields of its read that tell the state of its job. */
+  readonly stateFields?: readonly string[];
   readonly storesNothing?: boolean | undefined;
   /** Absent where its source has not watched it. */
   readonly hasJobs?: boolean;
@@ -47,6 +53,8 @@ export interface Read {
   readonly name: string;
   /** It shows one number, so its queries excuse no row. */
   readonly isCount?: true;
+  /** The tables that it has queried in the recording. */
+  readonly touches?: readonly string[];
   invoke(): Promise<Status & Pick<Reply, 'body'>>;
 }
 
@@ -89,6 +97,8 @@ export interface State {
 export interface Scenario {
   readonly origin: Origin;
   readonly entries: readonly Entry[];
+  /** 0.4.0 did not test it. Absent: as for the subject. */
+  readonly isOfNewPath?: boolean | undefined;
 }
 
 export const alone = (entry: Entry, origin = entry.origin): Scenario => ({ origin, entries: [entry] });

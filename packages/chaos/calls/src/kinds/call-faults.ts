@@ -1,9 +1,11 @@
+import { withBrokenReads } from '../cases/broken-reads.ts';
 import { priorityOf, type Quota } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
 import { requestOf } from '../cases/request.ts';
 import { faultCase, type Model, modelOf } from '../faults/model.ts';
 import { type CallFault, faultsAt, isKill, type PlannedFault } from '../faults/plan.ts';
-import { faultWrite } from '../faults/write.ts';
+import { faultWrite, sendWithFault } from '../faults/write.ts';
+import type { Execution } from '../harness/execution.ts';
 import type { AtCall, Kind, Outline } from './kind.ts';
 
 export const quotaOfFaults: Quota = { of: 'faults', most: 12 };
@@ -33,8 +35,14 @@ export const callFaults: FaultKind = {
       .filter(({ fault }) => !isKill(fault))
       .map((spec) => ({ whenBrief: priorityOf(briefRankOf(spec), quotaOfFaults), ...spec }));
   },
-  caseOf: ({ point, fault }, context, model) => ({
-    requests: [requestOf(context)],
-    ...faultCase(context, model, (faulted) => faultWrite(faulted, point, fault)),
-  }),
+  caseOf({ point, fault }, context, model) {
+    const { attempt, ...rest } = faultCase(context, model, (faulted) => faultWrite(faulted, point, fault));
+    const disturb = (execution: Execution) => sendWithFault(context, execution, point, fault);
+    const repeat = { scenario: context.plain.scenario, orders: [[], [0]], disturb };
+    return {
+      ...rest,
+      requests: [requestOf(context)],
+      attempt: async () => withBrokenReads(context, await attempt(), repeat),
+    };
+  },
 };

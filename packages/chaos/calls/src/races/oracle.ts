@@ -1,4 +1,4 @@
-import { type Alarm, compared, minorIn } from '../cases/alarm.ts';
+import { type Alarm, compared, minorIn, withEffect } from '../cases/alarm.ts';
 import {
   areEqual,
   compare,
@@ -55,7 +55,8 @@ export function judgeState(race: Ending, expected: Expected, midJob?: MidJob): r
   const { ending, mismatch } = candidates
     .map((one) => ({ ending: one, mismatch: grader.grade(one.lines, race.lines) }))
     .reduce((nearest, next) => (distanceOf(next.mismatch) < distanceOf(nearest.mismatch) ? next : nearest));
-  const evidence = { ...compared(mismatch, ending.name), subject };
+  const effect = { after: 'race', differences: mismatch } as const;
+  const evidence = { ...compared(mismatch, ending.name), subject, effect };
   const isMix = (): boolean =>
     midJob !== undefined &&
     storedIn(linesIn(mismatch)).length > 0 &&
@@ -78,18 +79,25 @@ export function judgeState(race: Ending, expected: Expected, midJob?: MidJob): r
   if (possible.length === 0) {
     const loser = isAccepted(ending, 0) ? 1 : 0;
     const statuses = { expected: ending.replies[loser]!.code, status: race.replies[loser]!.code };
-    return [
-      {
-        rule: 'both-accepted',
-        loser: LETTERS[loser],
-        isOtherAccepted: isAccepted(race, 1 - loser),
-        ...statuses,
-        ...evidence,
-      },
-    ];
+    // A store that is not read may hold anything.
+    const isDataRight = linesIn(mismatch).length === 0 && storedIn(race.lines).length > 0;
+    const alarm = {
+      rule: 'both-accepted',
+      loser: LETTERS[loser],
+      isOtherAccepted: isAccepted(race, 1 - loser),
+      isDataRight,
+      ...statuses,
+      ...evidence,
+    } as const;
+    // Any other duplicate may stand for a second person, as with a ticket. So may a deletion whose 404 the description counts on.
+    const isHarmless =
+      isDataRight && expected.requests.every((one) => one === 'delete') && !findsNothing(ending.replies[loser]);
+    return [isHarmless ? { ...alarm, rule: 'deleted-twice', formerly: [alarm] } : alarm];
   }
+
   const differing = linesIn(mismatch);
-  if (differing.length === 0) return [...judgeBodies(race, expected, grader), ...minorIn(mismatch, ending.name)];
+  if (differing.length === 0)
+    return [...judgeBodies(race, expected, grader), ...withEffect(effect, minorIn(mismatch, ending.name))];
   const stored = storedIn(differing);
   if (mismatch.missing.length === 0 && mismatch.extra.every(grader.isMessage))
     return [{ rule: 'repeated-message', repeats: mismatch.extra, ...evidence }];

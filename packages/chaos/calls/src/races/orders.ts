@@ -9,7 +9,7 @@ import { type JobsLast, learnJobsLast } from './jobs-last.ts';
 import type { Expected } from './oracle.ts';
 
 /** The ways in which a pair may end, from runs without a race. */
-export interface Orders extends Pair, PairOutline {
+export interface Orders extends Omit<Pair, 'first'>, PairOutline {
   readonly serial: readonly Reference[];
   /** The calls of each entry when it runs second. */
   readonly callsAsSecond: readonly (readonly Point[])[];
@@ -64,7 +64,7 @@ export async function learnOrders(context: Sampling, pair: Pair): Promise<Orders
 
   return {
     ...pair,
-    first: pair.entries[0]!.name,
+    first: pair.first ?? pair.entries[0]!.name,
     serial,
     calls,
     follows,

@@ -1,4 +1,5 @@
 import { type Alarm, minorAlarm } from '../cases/alarm.ts';
+import { withBrokenReads } from '../cases/broken-reads.ts';
 import { type Attempt, type Case, NOTHING } from '../cases/case.ts';
 import { type Context, once } from '../cases/context.ts';
 import { caseRequest } from '../cases/request.ts';
@@ -19,9 +20,12 @@ const rewoundRacesOf = once((context) => new RewoundRaces(context));
 export function raceOf(context: Context, orders: Orders, hold: Hold): Case {
   const { calls, callsAsSecond, serial, relearn, recheck } = orders;
   const passed = rewoundRacesOf(context).add(serial, (execution) => passesOn(context, execution, orders, hold));
+  const attempt = context.verifier.checked(() => race(context, orders, hold), false);
+  const disturb = (execution: Execution) => raced(context, execution, orders, hold);
+  const repeat = { scenario: orders, orders: serial.map(({ order }) => order), disturb };
   return {
     requests: calls.map((own, lane) => caseRequest(context, orders, own, lane)),
-    attempt: async () => (await passed()) ?? context.verifier.checked(() => race(context, orders, hold), false)(),
+    attempt: async () => (await passed()) ?? withBrokenReads(context, await attempt(), repeat),
     callsAsSecond,
     relearn,
     recheck,
@@ -98,5 +102,5 @@ async function judgeEnd(
     return alarms;
   const { outcome } = await execution.complete(loser);
   const isHealed = outcome === 'accepted' && (await look()).every(({ rule }) => onlyWarns(rule));
-  return isHealed ? [minorAlarm('retry', mismatch, comparedWith)] : alarms;
+  return isHealed ? [{ ...minorAlarm('retry', mismatch, comparedWith), effect: first.effect }] : alarms;
 }

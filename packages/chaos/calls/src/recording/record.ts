@@ -18,6 +18,8 @@ type Stop = 'idle' | 'full' | 'late' | 'done' | { readonly thrown: unknown };
 
 /** Runs the traffic through a proxy. The proxy serves on until `close`, since the application may call its own public address. */
 export class TrafficRecorder {
+  /** False after a warning that endpoints may be missing. */
+  isWhole = true;
   readonly #run: CaseRun;
   readonly #application: Application;
   readonly #bounds: typeof BOUNDS;
@@ -105,6 +107,7 @@ export class TrafficRecorder {
     const { requests, routes } = this.#tally;
     const warning = this.#warningFor(reason, exit);
     if (requests === 0) throw new Error(reason === 'idle' ? warning : whyEmpty(exit));
+    this.isWhole = warning === undefined;
     if (warning !== undefined) this.#note(WARNING_EVENT, warning);
     if (this.#proxy.webSockets > 0)
       this.#note(caseEvents.leftOut, { what: 'the messages of WebSockets', why: 'they pass, and are not recorded' });

@@ -20,11 +20,13 @@ const loaded = new WeakMap<Application, readonly Route[]>();
 const parameter = /\{[^{}]*\}/g;
 const literal = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
 
+export const withStars = (name: string): string => name.replace(parameter, '*');
+
 /** `*` stands for any text, and `{id}` for one parameter. `POST /graphql` also has the operations of that path. */
 export function matchesEndpoint(patterns: readonly string[], name: string): boolean {
-  const plain = name.replace(parameter, '*');
+  const plain = withStars(name);
   return patterns.some((pattern) => {
-    const parts = pattern.split(/\*+/).map((part) => literal(part.replace(parameter, '*')));
+    const parts = pattern.split(/\*+/).map((part) => literal(withStars(part)));
     return new RegExp(`^${parts.join('.*')}( .+)?$`).test(plain);
   });
 }

@@ -31,6 +31,9 @@ export const isOneOf = (call: Point, calls: readonly Point[]): boolean => calls.
 export const isSameTable = (one: string, other: string): boolean =>
   one.toLowerCase().split('.').at(-1) === other.toLowerCase().split('.').at(-1);
 
+export const isAmong = (table: string, names: readonly string[]): boolean =>
+  names.some((name) => isSameTable(table, name));
+
 /** Calls that only some runs make, as after a cache miss, cannot be aimed at. A quick job precedes the response in some runs. */
 export const commonTo = (traces: readonly (readonly Point[])[]): readonly Point[] =>
   (traces.at(-1) ?? []).flatMap((point) => {

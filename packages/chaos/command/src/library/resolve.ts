@@ -51,11 +51,17 @@ export function resolved(options: ChaosOptions): Resolved {
   const known = { ...builtIn, registry: overridden(registry, { name: 'options.target', targets }) };
   const chosen = registeredTarget(targetName, known);
   const named = [...names, ...experiments.map(nameOf)];
-  const { accept } = acceptRules(baselineOf(options.baseline, false, process.cwd())?.entries ?? []);
+  const file = baselineOf(options.baseline, false, process.cwd());
+  const { accept = [], baseline } = acceptRules(file?.entries ?? [], file?.coverage);
   const complete = {
     ...options,
-    ...(accept && {
-      rules: { ...defaultSafetyRules, ...options.rules, accept: [...(options.rules?.accept ?? []), ...accept] },
+    ...(baseline && {
+      rules: {
+        ...defaultSafetyRules,
+        ...options.rules,
+        baseline,
+        accept: [...(options.rules?.accept ?? []), ...accept],
+      },
     }),
     target: chosen.target,
     environment: registry.environment(nameOf(environment ?? chosen.target.environment ?? 'processes')),

@@ -1,6 +1,9 @@
 import type { NodeEvent } from '@qflow/checkers';
 import type { Capability } from '../cluster/harms/table.ts';
 import type { Healing } from '../cluster/healing.ts';
+import type { Finding } from '../result/finding.ts';
+import type { Gated } from '../result/known-damage.ts';
+import type { KnownCoverage } from '../result/known-traffic.ts';
 import type { WorkloadRun } from '../workloads/workload-run.ts';
 
 /** The capabilities behind `LinkControl.tap` and `Cluster.firstStart`. */
@@ -43,6 +46,9 @@ export interface CaseRun extends WorkloadRun {
   };
   /** Whether the user accepts the finding with this id. */
   accepts?(finding: string): boolean;
+  /** The same by its damage. */
+  statusOf?(finding: Gated): Finding['status'];
+  readonly baseline?: KnownCoverage | undefined;
   /** Shows a line to the user at once. */
   tell?(text: string): void;
   /** Work that goes past `apply` calls this, or the phase counts as stuck. */

@@ -54,10 +54,11 @@ export type CaseFinding = {
   readonly cases: readonly string[];
   /** Of recorded traffic: those whose requests its cases send. */
   readonly endpoints?: readonly string[];
-  readonly seenIn?: readonly Pairing[];
+  readonly seenIn?: readonly (Pairing & { readonly damage: readonly Damage[] })[];
+  readonly onlyWarns?: boolean;
   /** Of all its cases. Absent in results up to 0.4.0. */
   readonly damage?: readonly Damage[];
-  /** The ids that 0.4.0 gave to it, where they differ. */
+  /** The ids that 0.4.0 gave to its cases' findings. */
   readonly formerIds?: readonly string[];
   /** 0.4.0 would not have failed on it, since only a further path, pair or read shows it. */
   readonly isOfNewPath?: boolean;

@@ -74,22 +74,63 @@ const precedence = [
   'not-selected',
   'no-traffic',
 ];
-const rankOf = ({ outcome, cause = '' }: EndpointResult): number =>
+const rankOf = ({ outcome, cause = '' }: EndpointResult | PathResult): number =>
   precedence.indexOf(outcome === 'skipped' ? cause : outcome);
+
+/** A path that the baseline file allows to be untested leaves the verdict to the others. */
+export function endpointFrom(
+  { name, requests }: Pick<EndpointResult, 'name' | 'requests'>,
+  paths: PathResult[],
+): EndpointResult {
+  const deciding = paths.filter(({ isKnown }) => !isKnown || !paths.some(hasVerdict));
+  const { id, effect, request, partners, isNew, formerName, ...worst } = deciding.sort(
+    (a, b) => rankOf(a) - rankOf(b),
+  )[0]!;
+  return { name, ...worst, requests, cases: paths.reduce((sum, { cases }) => sum + cases, 0), paths };
+}
+
+/** A path with the name of its endpoint, or an endpoint that has none. */
+export type Unit = Omit<EndpointResult, 'paths'> & Partial<PathResult>;
+
+export const unitsOf = (endpoint: EndpointResult): readonly Unit[] =>
+  endpoint.paths?.map((path) => ({ ...path, name: endpoint.name })) ?? [endpoint];
+
+/** The reason why these endpoints leave a run inconclusive. */
+export function whyUntested(endpoints: readonly EndpointResult[]): string | undefined {
+  const open = endpoints.flatMap(unitsOf).filter(({ outcome, isKnown }) => outcome === 'untested' && !isKnown);
+  const broken = open.find((one) => !mayStayUntested(one));
+  if (broken !== undefined) return `${broken.name} is untested after an ${broken.why}`;
+  const gone = open.filter(({ cause }) => cause === 'gone');
+  const [first, ...others] = gone.length > 0 ? gone : open;
+  if (first === undefined) return undefined;
+  const isOneOfMany = endpoints.some(({ name, paths = [] }) => name === first.name && paths.length > 1);
+  const subject = `${isOneOfMany ? 'a path of ' : ''}${first.name}${others.length > 0 ? ` and ${others.length} more are` : ' is'}`;
+  return gone.length > 0
+    ? `${subject} tested in the baseline file, and gone from the traffic`
+    : `${subject} untested; fix the cause, or accept it by "traffic.skip" or --update-baseline`;
+}
+
+/** The worst of those with one key, with the cases of all. */
+function worstOfEach<One extends EndpointResult | PathResult>(all: readonly One[], keyOf: (one: One) => string): One[] {
+  const worst = new Map<string, One>();
+  for (const one of all.toSorted((a, b) => rankOf(a) - rankOf(b) || (keyOf(a) < keyOf(b) ? -1 : 1))) {
+    const known = worst.get(keyOf(one));
+    worst.set(keyOf(one), known === undefined ? one : { ...known, cases: known.cases + one.cases });
+  }
+  return [...worst.values()];
+}
 
 /** Each endpoint of a run once, the worst first. Every part of the run lists them all, and tests its own. */
 export function endpointsOf(details: readonly WithEndpoints[]): EndpointResult[] {
   const all = details.flatMap(({ endpoints = [] }) => endpoints);
-  const byName = new Map<string, EndpointResult>();
-  for (const one of all.sort((a, b) => rankOf(a) - rankOf(b) || (a.name < b.name ? -1 : 1))) {
-    const known = byName.get(one.name);
-    byName.set(one.name, known === undefined ? one : { ...known, cases: known.cases + one.cases });
-  }
-  return [...byName.values()];
+  return worstOfEach(all, ({ name }) => name).map((one) => {
+    const paths = all.flatMap(({ name, paths: own = [] }) => (name === one.name ? own : []));
+    return one.paths === undefined ? one : { ...one, paths: worstOfEach(paths, ({ id }) => id) };
+  });
 }
 
 /** A part may pass without an endpoint of its own, and the whole may not. */
 export function hasTestedNothing(details: readonly WithEndpoints[]): boolean {
   const all = endpointsOf(details);
-  return all.length > 0 && !all.some((one) => hasVerdict(one) || one.cause === 'not-selected');
+  return all.length > 0 && !all.flatMap(unitsOf).some((one) => hasVerdict(one) || one.cause === 'not-selected');
 }

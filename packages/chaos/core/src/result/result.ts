@@ -2,6 +2,7 @@ import * as z from 'zod';
 import { runConfigurationSchema } from '../experiment/configuration.ts';
 import { obstacleKinds } from '../experiment/obstacle.ts';
 import { caseSchema } from './case.ts';
+import { damageSchema, pairingSchema } from './damage.ts';
 import { endpointSchema } from './endpoint.ts';
 import { findingSchema } from './finding.ts';
 import { patternSchema } from './pattern.ts';
@@ -332,6 +333,8 @@ const auditSchema = z.strictObject({
         finding: z.string().optional(),
         experiments: z.array(z.string()).optional(),
         endpoints: z.array(z.string()).optional(),
+        damage: z.array(damageSchema).optional(),
+        seenIn: z.array(pairingSchema).optional(),
         title: z.string().optional(),
         /** The baseline file that has it. */
         file: z.string().optional(),

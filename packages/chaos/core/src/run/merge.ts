@@ -24,6 +24,7 @@ interface WholeRun {
   readonly strict: boolean;
   /** Beside the entries that the parts ran with. */
   readonly accept?: SafetyRules['accept'];
+  readonly baseline?: SafetyRules['baseline'];
   /** In their order. One that no part holds is inconclusive, for `reason`. */
   readonly experiments: readonly Pick<
     ExperimentResult,
@@ -34,7 +35,7 @@ interface WholeRun {
 /** One result from those of one or more parts of a run. The parts ran side by side, so the longest gives the duration. */
 export function mergeResults(
   parts: readonly Part[],
-  { runId, strict, experiments, accept }: WholeRun,
+  { runId, strict, experiments, ...rules }: WholeRun,
 ): ChaosTestResults {
   const first = parts[0]!.result;
   const runs = parts.map(({ result }) => result.run);
@@ -45,7 +46,7 @@ export function mergeResults(
     const { id, replay } = planned;
     const absent = unharmed({ ...planned, seed: first.run.seed, verdict: 'inconclusive' }, first.run.settings as never);
     const stored = categories.flatMap(({ details }) => details).find((detail) => detail.id === id);
-    const found = stored && withAcceptedFindings(stored, accept);
+    const found = stored && withAcceptedFindings(stored, rules);
     const raw = parts.flatMap(({ figures }) => figures).find((figures) => figures.id === id);
     const isOwn = ({ experiment }: { readonly experiment: string }) => experiment === id;
     return {

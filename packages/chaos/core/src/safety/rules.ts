@@ -1,5 +1,7 @@
 import * as z from 'zod';
 import { stopConditionSchema } from '../experiment/stop-condition.ts';
+import { damageSchema } from '../result/damage.ts';
+import { coverageSchema } from '../result/known-traffic.ts';
 
 const labels = z.record(z.string().min(1), z.string());
 
@@ -11,6 +13,9 @@ const acceptedSchema = z.strictObject({
   check: z.string(),
   /** Absent: all findings of the check. */
   finding: z.string().optional(),
+  /** With it the entry accepts this damage, whatever the id of its finding is, and no other. */
+  damage: z.array(damageSchema).optional(),
+  isExpired: z.literal(true).optional(),
   why: z.string(),
   /** Names of experiments and suites. Absent: all. */
   in: z.array(z.string()).optional(),
@@ -27,6 +32,7 @@ export const safetyRulesSchema = z.strictObject({
   /** After so many experiments in a row that were aborted for safety, nothing more is injected in the run. */
   stopAfterAborts: z.int().positive().default(2),
   accept: z.array(acceptedSchema).optional(),
+  baseline: coverageSchema.optional(),
 });
 
 export type SafetyRules = Readonly<z.infer<typeof safetyRulesSchema>>;

@@ -1,10 +1,17 @@
-import { type ChaosTestResults, type ExperimentResult, endpointsOf, isInScope, namesBehind } from '@qflow/core';
+import {
+  type ChaosTestResults,
+  type ExperimentResult,
+  endpointsOf,
+  hasVerdict,
+  isInScope,
+  namesBehind,
+  namesFinding,
+  type Pairing,
+  unitsOf,
+} from '@qflow/core';
 import { fullyTested } from '../cases/endpoints.ts';
 import { detailsOf } from '../details.ts';
-import { findingsOfRun } from './wording.ts';
-
-/** An entry of `accept`, or of the baseline file. */
-export type AcceptEntry = NonNullable<NonNullable<ChaosTestResults['run']['audit']>['accept']>[number];
+import { type AcceptEntry, matchEntries, matcherFor } from './matching.ts';
 
 /** An entry, and its use in one run. */
 export interface Acceptance extends AcceptEntry {
@@ -16,10 +23,9 @@ export interface Acceptance extends AcceptEntry {
 }
 
 /** The experiments of an entry in which this run could have missed its finding. */
-export function untestedOf(
-  { check, experiments = [], endpoints }: AcceptEntry,
-  result: ChaosTestResults,
-): readonly string[] {
+export function untestedOf(entry: AcceptEntry, result: ChaosTestResults): readonly string[] {
+  const { check, experiments = [], endpoints, seenIn } = entry;
+  const isSame = matcherFor([entry], result);
   const isTested = (detail: ExperimentResult): boolean =>
     (detail.withoutFindings ?? detail).verdict === 'pass' &&
     detail.isPartial !== true &&
@@ -32,19 +38,37 @@ export function untestedOf(
   return experiments.filter((name) => {
     const parts = detailsOf(result).filter(({ id }) => namesBehind(id).includes(name));
     if (parts.every((part) => part.endpoints === undefined)) return !parts.some(isTested);
-    const tested = parts.filter(isTested).flatMap(fullyTested);
+    const tested = parts.filter(isTested).flatMap((part) => {
+      const whole = fullyTested(part);
+      return (part.endpoints ?? []).flatMap(unitsOf).filter((one) => whole.includes(one.name) && hasVerdict(one));
+    });
+    const hasRun = (endpoint: string, path?: string, partner?: string, partnerPath?: string): boolean =>
+      tested.some(
+        ({ name: own, id, partners = [] }) =>
+          isSame(endpoint, own) &&
+          id === path &&
+          (partner === undefined || partners.some((one) => isSame(partner, one.endpoint) && one.path === partnerPath)),
+      );
+    if (seenIn !== undefined)
+      return !seenIn.every(
+        ({ endpoint, path, partner, partnerPath }) =>
+          hasRun(endpoint, path, partner, partnerPath) ||
+          (partner !== undefined && hasRun(partner, partnerPath, endpoint, path)),
+      );
     const needed = endpoints ?? endpointsOf(parts).flatMap((one) => (one.requests > 0 ? one.name : []));
-    return tested.length === 0 || !needed.every((one) => tested.includes(one));
+    const names = tested.flatMap(({ name: own, formerName = own }) => [own, formerName]);
+    return tested.length === 0 || !needed.every((one) => names.includes(one));
   });
 }
 
 export function acceptancesOf(result: ChaosTestResults): readonly Acceptance[] {
-  const findings = findingsOfRun(result);
-  return (result.run.audit?.accept ?? []).map((entry): Acceptance => {
+  const entries = result.run.audit?.accept ?? [];
+  const { findings, isStillThere } = matchEntries(entries, result);
+  return entries.map((entry): Acceptance => {
     const { finding, check, experiments = [] } = entry;
     const covers = (detail: ExperimentResult): boolean => entry.in === undefined || isInScope(detail.id, entry.in);
     const matches = findings
-      .filter((one) => (finding === undefined ? one.check === check : one.id === finding))
+      .filter((one) => (finding === undefined ? one.check === check : one.entry === entry || namesFinding(entry, one)))
       .flatMap(({ id, occurrences }) =>
         occurrences.filter(({ detail }) => covers(detail)).map(({ detail }) => ({ id, name: detail.id })),
       );
@@ -55,6 +79,8 @@ export function acceptancesOf(result: ChaosTestResults): readonly Acceptance[] {
       )
       .map(({ id }) => id);
     const unused = { ...entry, experiments: finding === undefined ? judged : experiments, hides: [] };
+    if (matches.length === 0 && isStillThere(entry))
+      return { ...unused, status: entry.isExpired ? 'expired' : 'matched' };
     if (matches.length === 0 && experiments.length > 0 && untestedOf(entry, result).length === 0)
       return { ...unused, status: 'fixed' };
     if (entry.isExpired) return { ...unused, status: 'expired' };
@@ -65,13 +91,20 @@ export function acceptancesOf(result: ChaosTestResults): readonly Acceptance[] {
   });
 }
 
+const hasLostPath = ({ endpoint, path }: Pairing, { endpoints = [] }: ChaosTestResults): boolean =>
+  endpoints.some(
+    ({ name, paths }) => name === endpoint && paths?.some(hasVerdict) && paths.every(({ id }) => id !== path),
+  );
+
 /** A sentence for each entry that has expired, or whose failure the run has looked for and not found. */
 export const staleAcceptances = (result: ChaosTestResults): readonly string[] =>
   acceptancesOf(result).flatMap(
-    ({ check, finding = check, why, title = why, file = 'accept', until, status, experiments }) => {
+    ({ check, finding = check, why, title = why, file = 'accept', until, status, experiments, seenIn = [] }) => {
       const entry = `the entry of ${file} for ${finding} (${title})`;
       if (status === 'expired') return `${entry} expired on ${until}, and accepts nothing`;
       if (status === 'fixed') return `${entry} is fixed`;
+      if (status === 'not tested' && seenIn.some((one) => hasLostPath(one, result)))
+        return `${entry} stays, since no request takes its path any more; remove it if a fix has changed that path`;
       return status === 'matched nothing' ? `${entry} matched nothing in ${experiments.join(', ')}` : [];
     },
   );

@@ -1,6 +1,14 @@
 import { accessSync, constants, existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { checkOfFinding, Misuse } from '@qflow/core';
+import {
+  checkOfFinding,
+  damageSchema,
+  type KnownCoverage,
+  Misuse,
+  pairingSchema,
+  testedSchema,
+  untestedSchema,
+} from '@qflow/core';
 import type { AcceptEntry } from '@qflow/report';
 import * as z from 'zod';
 import { expiryOf, findingField, untilField } from '../configuration/accept.ts';
@@ -12,19 +20,19 @@ const entrySchema = z.strictObject({
   title: z.string().optional(),
   /** Those that have shown it. The entry also accepts it in others. */
   experiments: z.array(z.string()).optional(),
+  /** Of 0.4.0, in place of the next two. */
   endpoints: z.array(z.string()).optional(),
+  damage: z.array(damageSchema).nullish(),
+  seenIn: z.array(pairingSchema).nullish(),
   why: z.string().nullish(),
-  until: untilField.optional(),
+  until: untilField.nullish(),
 });
 
-const untestedSchema = z.strictObject({
-  endpoint: z.string(),
-  cause: z.string().optional(),
-  why: z.string().nullish(),
+const fileSchema = z.strictObject({
+  findings: z.array(entrySchema).nullish(),
+  tested: z.array(testedSchema).nullish(),
+  untested: z.array(untestedSchema.extend({ why: z.string().nullish() })).nullish(),
 });
-
-const fileSchema = z.strictObject({ findings: z.array(entrySchema), untested: z.array(untestedSchema).nullish() });
-
 const EMPTY = { entries: [], untested: [] };
 
 export interface Baseline {
@@ -33,8 +41,7 @@ export interface Baseline {
   /** The run writes its findings into it. */
   readonly isUpdated: boolean;
   readonly entries: readonly AcceptEntry[];
-  /** The endpoints of the traffic that are known to get no verdict. */
-  readonly untested: readonly string[];
+  readonly coverage: KnownCoverage;
 }
 
 /** The baseline file of a run, if it has one. Only an update may find it missing. @throws Misuse */
@@ -52,7 +59,8 @@ export function baselineOf(
   const path = resolve(workingDirectory, file);
   if (isUpdated && !isWritable(dirname(path))) throw refusal('its directory is missing or read-only');
   if (!isUpdated && !existsSync(path)) throw refusal('there is no such file; --update-baseline writes it');
-  return { file, isUpdated, ...(existsSync(path) ? entriesIn(file, workingDirectory) : EMPTY) };
+  const { entries, ...lists } = existsSync(path) ? entriesIn(file, workingDirectory) : EMPTY;
+  return { file, isUpdated, entries, coverage: { ...lists, isUpdated } };
 }
 
 function isWritable(directory: string): boolean {
@@ -64,16 +72,23 @@ function isWritable(directory: string): boolean {
   }
 }
 
-function entriesIn(file: string, workingDirectory: string): Pick<Baseline, 'entries' | 'untested'> {
+function entriesIn(
+  file: string,
+  workingDirectory: string,
+): Pick<Baseline, 'entries'> & Omit<KnownCoverage, 'isUpdated'> {
   const { said, isEmpty, placeOf } = openConfiguration(file, workingDirectory, 'baseline file');
   if (isEmpty) return EMPTY;
-  if (!Array.isArray(Object(said).findings))
+  // People remove the last entry, or the whole list.
+  if (
+    !Object.keys(fileSchema.shape).some((name) => name in Object(said)) ||
+    !Array.isArray(Object(said).findings ?? [])
+  )
     throw new Misuse(file, `${placeOf(['findings'])}: a baseline file must have a list under "findings"`);
   const wrong = wrongIn(fileSchema, said, []);
   if (wrong !== undefined) throw new Misuse(file, `${placeOf(wrong.path, wrong.isKey)}: ${wrong.message}`);
   const ids = new Set<string>();
-  const { findings, untested } = fileSchema.parse(said);
-  const entries = findings.map(({ finding, why, until, ...known }, place) => {
+  const { findings, tested, untested } = fileSchema.parse(said);
+  const entries = (findings ?? []).map(({ finding, why, until, damage, seenIn, ...known }, place) => {
     if (ids.has(finding))
       throw new Misuse(file, `${placeOf(['findings', place])}: ${finding} stands twice; remove one entry`);
     ids.add(finding);
@@ -83,8 +98,14 @@ function entriesIn(file: string, workingDirectory: string): Pick<Baseline, 'entr
       why: why || 'in the baseline file',
       file,
       ...known,
-      ...expiryOf(until),
+      ...(damage !== undefined && { damage: damage ?? [] }),
+      ...(seenIn && { seenIn }),
+      ...expiryOf(until ?? undefined),
     };
   });
-  return { entries, untested: untested?.map(({ endpoint }) => endpoint) ?? [] };
+  return {
+    entries,
+    ...(tested !== undefined && { tested: tested ?? [] }),
+    untested: untested?.map(({ why, ...entry }) => entry) ?? [],
+  };
 }

@@ -3,6 +3,7 @@ import {
   EVERY_CHECK,
   type Experiment,
   frameworkChecks,
+  type KnownCoverage,
   Misuse,
   namesBehind,
   type Registry,
@@ -70,15 +71,18 @@ export function withExperiments(
   return { ...entry, experiments: covered.map(({ name }) => name) };
 }
 
-/** @param recordsAll the run writes a baseline file, so no finding may fail it or end its search */
-export function acceptRules(entries: readonly AcceptEntry[], recordsAll = false): Pick<SafetyRules, 'accept'> {
+/** No finding may fail a run that writes a baseline file, or end its search. */
+export function acceptRules(
+  entries: readonly AcceptEntry[],
+  baseline?: KnownCoverage,
+): Pick<SafetyRules, 'accept' | 'baseline'> {
   const accept = [
     ...entries
-      .filter(({ isExpired }) => !isExpired)
-      .map(({ until, isExpired, experiments, endpoints, title, file, ...rule }) => rule),
-    ...(recordsAll ? [{ check: EVERY_CHECK, why: 'recorded by --update-baseline' }] : []),
+      .filter(({ isExpired, damage }) => !isExpired || damage !== undefined)
+      .map(({ until, experiments, endpoints, seenIn, title, file, ...rule }) => rule),
+    ...(baseline?.isUpdated ? [{ check: EVERY_CHECK, why: 'recorded by --update-baseline' }] : []),
   ];
-  return accept.length === 0 ? {} : { accept };
+  return { ...(accept.length > 0 && { accept }), ...(baseline && { baseline }) };
 }
 
 /** @throws Misuse for a check or an experiment that does not exist */

@@ -7,7 +7,11 @@ const textMaps: ReadonlySet<unknown> = new Set(['env', 'headers', 'labels', 'req
 /** The keys of these maps are names of the user's, which may well be `env`. */
 const namedParts: ReadonlySet<unknown> = new Set(['services', 'faults', 'probes']);
 
+/** A reason may be the number of a ticket, and the id of a path may have only digits. */
+const ofBaseline = /^(accept|findings|tested|untested)\..*\.(why|title|id|path|partnerPath|request)$/;
+
 const isText = (path: Path): boolean =>
+  ofBaseline.test(path.join('.')) ||
   (textMaps.has(path.at(-2)) && !namedParts.has(path.at(-3))) ||
   (typeof path.at(-1) === 'number' && isCommandAt(path.slice(0, -1))) ||
   ['target.version', 'target.name', 'target.before', 'target.traffic', 'target.traffic.run'].includes(path.join('.'));

@@ -35,6 +35,9 @@ export function openConfiguration(file: string, workingDirectory: string, label 
     const { line, col } = lines.linePos(offset);
     return `${file}:${line}:${col}`;
   };
+  const conflictAt = text.search(/^(<{7}|>{7})( |$)/m);
+  if (conflictAt >= 0)
+    throw new Misuse(file, `${place(conflictAt)}: the file has a merge conflict; resolve it, and remove its markers`);
   const broken = document.errors[0];
   if (broken !== undefined) throw new Misuse(file, `${place(broken.pos[0])}: ${inWords(broken, text)}`);
   const said = toValue(document, file, text);

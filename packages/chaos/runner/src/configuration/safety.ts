@@ -74,7 +74,7 @@ const objectivesSchema = z
 /** What a configuration file may say of safety, beside the settings. */
 export const safetyFields = {
   production: z.boolean().optional().describe('The target has real users: turns on guards that no flag turns off.'),
-  safety: safetyRulesSchema.omit({ accept: true }).extend(productionFields).partial().optional(),
+  safety: safetyRulesSchema.omit({ accept: true, baseline: true }).extend(productionFields).partial().optional(),
   alerts: z.array(alertSchema).optional(),
   probes: z.record(z.string().min(1), probeSchema).optional(),
   objectives: objectivesSchema.optional().describe('For the audit record. They change no verdict.'),

@@ -1,8 +1,6 @@
 import { trafficExperiment } from '@qflow/calls';
 import { type Experiment, isInScope, Misuse, type SafetyRules, suiteOf, type Target } from '@qflow/core';
 import { applicationOf } from '@qflow/systems';
-import type { Baseline } from '../baseline/read.ts';
-import { knowsUntested } from '../baseline/untested.ts';
 import type { RunFlags } from '../terminal/run-flags.ts';
 import type { Exploration } from './exploration.ts';
 import type { ShardNumber } from './shard.ts';
@@ -10,7 +8,6 @@ import type { ShardNumber } from './shard.ts';
 interface Run extends Pick<Exploration, 'jobs' | 'budgetMs'> {
   readonly target: Target;
   readonly shard: ShardNumber | undefined;
-  readonly baseline: Baseline | undefined;
   readonly rules: SafetyRules;
 }
 
@@ -21,7 +18,7 @@ interface Run extends Pick<Exploration, 'jobs' | 'budgetMs'> {
 export function withSelectedEndpoints(
   experiments: readonly Experiment[],
   flags: RunFlags,
-  { target, shard, jobs, budgetMs, baseline, rules }: Run,
+  { target, shard, jobs, budgetMs, rules }: Run,
 ): readonly Experiment[] {
   const chosen = experiments.filter(({ cases }) => cases?.rewinds);
   if (chosen.length === 0) {
@@ -45,7 +42,6 @@ export function withSelectedEndpoints(
         part: { index, count },
         isQuick: flags.quick === true,
         endsAtMs: shareMs && performance.now() + (place + 1) * shareMs,
-        isKnown: (endpoint) => knowsUntested(baseline, endpoint),
       }),
     ),
   );

@@ -142,7 +142,7 @@ export async function resolveRequest(
   const accept = acceptancesOf(file.accept);
   const baseline = baselineOf(baselineFileOf(flags, file), flags.updateBaseline === true, io.workingDirectory);
   const entries = [...accept, ...(baseline?.entries ?? [])];
-  const rules = { ...rulesOf(file.safety), ...acceptRules(entries, baseline?.isUpdated) };
+  const rules = { ...rulesOf(file.safety), ...acceptRules(entries, baseline?.coverage) };
   const production = productionOf(file, flags, io.workingDirectory, { target, settings, rules });
   const seed = flags.seed === undefined ? (file.seed ?? randomInt(greatestSeed + 1)) : seedOf(flags.seed);
   const inFiles = new Map(
@@ -214,7 +214,7 @@ export async function resolveRequest(
   // A range configures each of its runs on its own.
   const configuredOnes = withSelectedCases(
     seeds === null && !exploration.isRealSearch
-      ? withSelectedEndpoints(experiments, flags, { ...exploration, target, shard, baseline, rules }).map((own) =>
+      ? withSelectedEndpoints(experiments, flags, { ...exploration, target, shard, rules }).map((own) =>
           configuredFor({ configuration: how, settings, seed }, own, target, registry),
         )
       : experiments,

@@ -26,7 +26,7 @@ export function mergeExperiments(
   }));
   const merged = mergeResults(
     shards.map((shard) => seenFrom(out, shard, baseline)),
-    { runId, strict: run.strict, experiments, ...acceptRules(baseline?.entries ?? [], baseline?.isUpdated) },
+    { runId, strict: run.strict, experiments, ...acceptRules(baseline?.entries ?? [], baseline?.coverage) },
   );
   const { audit } = merged.run;
   if (baseline === undefined || audit === undefined) return merged;
@@ -40,7 +40,7 @@ export function mergeExperiments(
 function seenFrom(out: string, { part, directory }: FoundShard<ExperimentsPart>, baseline?: Baseline): ExperimentsPart {
   const result = structuredClone(part.result);
   for (const detail of categoriesOf(result).flatMap(({ details }) => details)) {
-    Object.assign(detail, withKnownUntested(detail, baseline));
+    Object.assign(detail, withKnownUntested(detail, baseline?.coverage));
     const paths = Object.entries(detail.artefacts);
     detail.artefacts = directory
       ? Object.fromEntries(paths.map(([name, path]) => [name, relative(out, join(directory, path))]))

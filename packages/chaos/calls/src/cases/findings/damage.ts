@@ -1,94 +1,227 @@
-import { pairsIn, pathsThatDiffer } from '../../effects/compare.ts';
-import { STEP } from '../../effects/facts.ts';
-import { labelsIn } from '../../effects/fields.ts';
-import type { Line } from '../../effects/masks.ts';
-import { isSameTable, type Point } from '../../trace/point.ts';
-import { faultedLane, requestIn, type Sighting } from './sighting.ts';
+import { type Damage, joinedDamage, withoutNumber } from '@qflow/core';
+import { factOf, isStored, type LinePair, linesIn, pairsIn, pathsThatDiffer } from '../../effects/compare.ts';
+import { hasTime } from '../../effects/generated.ts';
+import { allPairsIn } from '../../effects/grader.ts';
+import { columnName } from '../../effects/names.ts';
+import { isSent } from '../../effects/roles.ts';
+import { isAmong } from '../../trace/point.ts';
+import { brokenReadIn, type RuleName, shownByReads } from '../alarm.ts';
+import { digestOf } from '../case-id.ts';
+import { onlyWarns } from '../rules.ts';
+import { conditionOf, lastChangeIn, statesIn } from './identity.ts';
+import { deadlockIn, faultedLane, isRace, requestIn, type Sighting } from './sighting.ts';
+import { isDoubled, isOrphaned, lastWriter } from './wrong-rows.ts';
 
-/** One way in which stored data differs from the sound outcome, without any value. */
-export interface Damage {
-  /** `extra` and `missing` rows, `changed` rows that were there before, and new rows with `wrong` content. */
-  readonly kind: 'extra' | 'missing' | 'changed' | 'wrong';
-  readonly table: string;
-  /** Only numbers and the values that requests have sent: other columns, such as times, differ by chance. */
-  readonly columns: readonly string[];
+// Baseline files hold these words. They must not depend on the reads that were chosen, or on the rule that these have led to.
+
+type Piece = Omit<Damage, 'trigger'>;
+
+/** These rules only tell how the stored data differs. */
+const ofData: readonly RuleName[] = [
+  'no-serial-order',
+  'stale-read',
+  'incomplete',
+  'half-done',
+  'half-done-across-systems',
+  'doubled',
+  'repeated-message',
+  'lost-message',
+  'late-job',
+  'minor-difference',
+];
+
+/** All damage that one case shows. */
+export function damageOf(sighting: Sighting): readonly Damage[] {
+  const { alarm } = sighting;
+  if (alarm.rule === 'unrepeated') return damageOf({ ...sighting, alarm: alarm.failure });
+  const trigger = triggerOf(sighting);
+  const stored = storedPieces(sighting);
+  const breaksRead = alarm.effect !== undefined && stored.length > 0 && brokenReadIn(alarm) !== undefined;
+  const isToldByData = breaksRead
+    ? alarm.rule === 'no-recovery' || ofData.includes(alarm.rule)
+    : ofData.includes(alarm.rule) && stored.some(({ incidental }) => !incidental);
+  const pieces = [
+    ...stored,
+    ...(breaksRead ? atEach(sighting, { kind: 'broken read' }) : []),
+    ...(isToldByData ? [] : piecesOfRule(sighting)),
+    ...statesIn(sighting).flatMap(([field, state]) => atEach(sighting, { kind: 'job state', columns: [field], state })),
+  ];
+  // With other reads this leftover is a warning, and its retry a finding of its own.
+  const ofRetry =
+    alarm.rule === 'half-done' && alarm.retry ? atEach(sighting, { kind: wordsOf(alarm.retry), incidental: true }) : [];
+  const mark = isLastingWarning(sighting) && { warning: true as const };
+  return joinedDamage([
+    ...pieces.map((one) => ({ ...one, trigger, ...mark })),
+    ...(alarm.rule === 'stuck-retry' && alarm.leftover ? damageOf({ ...sighting, alarm: alarm.leftover }) : []),
+    ...ofRetry.map((one): Damage => ({ ...one, trigger: 'retry', ...mark })),
+  ]);
 }
 
-export function damageIn({ alarm: { mismatch } }: Sighting): readonly Damage[] {
-  const all = (mismatch === undefined ? [] : pairsIn(mismatch)).flatMap(([expected, found]): Damage[] => {
-    const { kind, subject: table, store } = (expected ?? found)!.fact;
-    if (store === undefined) return [];
-    if (kind === 'changed') return [{ kind, table, columns: columnsOf(expected, found) }];
-    if (kind === 'shared' || (expected && found)) return [{ kind: 'wrong', table, columns: [] }];
-    return [{ kind: (kind === 'added') === (found !== undefined) ? 'extra' : 'missing', table, columns: [] }];
+function triggerOf(sighting: Sighting): Damage['trigger'] {
+  const { rule, when, effect } = sighting.alarm;
+  if (isRace(sighting) || ['racing-starts', 'overlapping-jobs', 'foreign-read'].includes(rule)) return 'race';
+  if (when === 'retried' || rule === 'stuck-retry' || rule === 'blocked-retry') return 'retry';
+  if (sighting.point === undefined && sighting.requests !== undefined) return 'retry';
+  return effect?.after === 'success' ? 'acknowledged fault' : 'fault';
+}
+
+/** Most small differences become failures once a read shows them. */
+const isLastingWarning = ({ isNew, alarm }: Sighting): boolean =>
+  isNew ||
+  (alarm.rule === 'minor-difference' ? ['retry', 'gap', 'each-process'].includes(alarm.excuse) : onlyWarns(alarm.rule));
+
+const wordsOf = (rule: RuleName): string => rule.replaceAll('-', ' ');
+
+function atEach({ requests = [] }: Sighting, piece: Piece): readonly Piece[] {
+  const writers = requests.filter(({ isNoEndpoint }) => !isNoEndpoint);
+  const names = (writers.length > 0 ? writers : requests).map(({ name }) => name);
+  return names.length === 0 ? [piece] : names.map((endpoint) => ({ endpoint, ...piece }));
+}
+
+/** A failed request is compared both with the whole request and with none, excused differences included. */
+function storedPieces(sighting: Sighting): readonly Piece[] {
+  const { alarm } = sighting;
+  const { rule, effect, mismatch = effect?.differences } = alarm;
+  if (mismatch === undefined || (effect === undefined && !ofData.includes(rule) && rule !== 'overlapping-jobs'))
+    return [];
+  const left = effect?.left === undefined ? [] : allPairsIn(effect.left).filter(isStored);
+  if (effect?.left !== undefined && left.length === 0) return [];
+  const differences = (effect === undefined ? pairsIn(mismatch) : allPairsIn(effect.differences)).filter(isStored);
+  const own = new Set([...linesIn(mismatch), ...('left' in alarm ? alarm.left : []), ...shownByReads(alarm).flat()]);
+  const kinds = [
+    ...left.map((pair) => ({ pair, kind: 'partial write' })),
+    ...differences.map((pair) => ({ pair, kind: kindOf(pair, sighting) })),
+  ];
+
+  const pieces = kinds.flatMap(({ pair, kind }) => {
+    const fact = factOf(pair);
+    // Numbers and equal fields follow from the other damage of their table.
+    const isCause = (other: LinePair): boolean =>
+      factOf(other).subject === fact.subject &&
+      (fact.kind === 'shared' ? factOf(other).kind !== 'shared' : isWholeRow(other));
+    const follows = fact.kind !== 'changed' && !isWholeRow(pair) && differences.some(isCause);
+    if (follows && fact.kind === 'shared') return [];
+    const decides = !follows && pair.some((line) => line && own.has(line));
+    const isTime = (path: string): boolean => pair.some((line) => hasTime(line?.fact.fields.get(path)?.join() ?? ''));
+    return (isWholeRow(pair) ? [''] : pathsThatDiffer(...pair)).map((path) => ({
+      fact,
+      kind,
+      decides,
+      column: columnName(path),
+      isTime: isTime(path),
+    }));
   });
-  // Numbers and equal fields follow from the other damage of their table.
-  const follows = ({ kind, table }: Damage): boolean =>
-    kind === 'wrong' && all.some((one) => one.table === table && one.kind !== 'wrong');
-  const distinct = new Map(all.filter((one) => !follows(one)).map((one) => [traitOf(one), one]));
-  return [...distinct.keys()].sort().map((trait) => distinct.get(trait)!);
+  // Whether a time differs is often chance.
+  const hasMoreThanTimes = pieces.some(({ decides, isTime }) => decides && !isTime);
+  return pieces.flatMap(({ fact, kind, column, decides, isTime }) => {
+    const piece: Piece = {
+      kind,
+      service: fact.store!.service,
+      table: fact.subject,
+      ...(column !== '' && { columns: [column] }),
+      ...((!decides || (isTime && hasMoreThanTimes)) && { incidental: true }),
+    };
+    // The request that writes last has gone by an old read. Its partner may be sound.
+    const endpoint =
+      isRace(sighting) &&
+      (kind === 'wrong column' || kind === 'duplicate row') &&
+      lastWriter(sighting, [{ table: fact.subject }]);
+    return endpoint ? { endpoint, ...piece } : atEach(sighting, piece);
+  });
 }
 
-function columnsOf(expected: Line | undefined, found: Line | undefined): readonly string[] {
-  // From one checkpoint, every value but an id or a time is the same in each run.
-  const isRewound = Boolean((expected ?? found)!.fact.row);
-  const tells = (text = ''): boolean =>
-    (isRewound && /^[^<#*]+$/.test(text)) ||
-    labelsIn(text).length > 0 ||
-    (text.startsWith(STEP) && Number.isFinite(Number(text.slice(STEP.length))));
-  return (
-    pathsThatDiffer(expected, found)
-      .filter((path) => tells(expected?.fields.get(path)) || tells(found?.fields.get(path)))
-      // The keys within a document may be data.
-      .map((path) => path.split(/[.[]/)[0]!)
-      .filter((column, place, all) => column !== '' && all.indexOf(column) === place)
-      .sort()
+const isWholeRow = (pair: LinePair): boolean =>
+  pair.includes(undefined) && ['added', 'removed'].includes(factOf(pair).kind);
+
+function kindOf(pair: LinePair, sighting: Sighting): string {
+  const [fact, [, found]] = [factOf(pair), pair];
+  if (!isWholeRow(pair))
+    return isRace(sighting) || pathsThatDiffer(...pair).some((path) => found?.fields.has(path))
+      ? 'wrong column'
+      : 'missing change';
+  if (isSent(fact)) return found === undefined ? 'missing call' : 'extra call';
+  if ((fact.kind === 'added') !== (found !== undefined)) return 'missing row';
+  const rows = [{ kind: 'extra', table: fact.subject, columns: [] }] as const;
+  if (!isRace(sighting)) return 'extra row';
+  return isDoubled(sighting, rows) ? 'duplicate row' : isOrphaned(sighting, rows) ? 'orphaned row' : 'extra row';
+}
+
+/** The name of the rule, with the traits that tell two of its causes apart. */
+function piecesOfRule(sighting: Sighting): readonly Piece[] {
+  const { alarm } = sighting;
+  const point = isRace(sighting) ? undefined : sighting.point;
+  const piece = (service?: string, table?: string, kind = wordsOf(alarm.rule)): Piece => ({
+    kind,
+    ...(service && { service }),
+    ...(table && { table }),
+  });
+  const atCall = piece(point?.dependency, point?.writes[0] ?? point?.touches[0]);
+  switch (alarm.rule) {
+    case 'both-accepted':
+    case 'deleted-twice': {
+      const [table, column] = conditionOf(sighting, Number(alarm.loser === 'B'));
+      return atEach(sighting, { ...piece(undefined, table, 'extra success'), ...(column && { columns: [column] }) });
+    }
+    case 'both-won':
+      return atEach(sighting, { kind: 'extra success' });
+    case 'lost-job':
+      return atEach(sighting, { kind: `job lost by its ${point?.isOfJob ? 'worker' : 'request'}` });
+    case 'error-in-race':
+      return atEach(sighting, { kind: deadlockIn(sighting).length > 0 ? 'deadlock' : 'server error' });
+    case 'misleading-response':
+    case 'broken-start':
+    case 'single-use-command':
+      return [atCall];
+    case 'racing-starts':
+      return [
+        piece(
+          withoutNumber(alarm.subject),
+          undefined,
+          alarm.error === undefined ? 'wrong state of start' : 'failed start',
+        ),
+      ];
+    case 'gave-up':
+      return [piece(alarm.subject)];
+    case 'endless-key':
+    case 'stuck-timer':
+    case 'paused-timer':
+      return [piece(undefined, alarm.subject)];
+    case 'foreign-read':
+      return [{ endpoint: alarm.subject, ...piece() }];
+    case 'wrong-read':
+      return atEach(sighting, atCall);
+    case 'invariant':
+      return atEach(sighting, piece(undefined, point && lastChangeIn(sighting)[0]));
+    case 'crash':
+      return atEach(sighting, piece(point?.dependency, undefined, `crash of ${withoutNumber(alarm.subject)}`));
+    case 'open-transaction':
+      return atEach(sighting, piece(alarm.subject));
+    case 'hang':
+    case 'no-recovery':
+      return atEach(sighting, piece(point?.dependency));
+    case 'stale-read':
+      return [
+        { ...piece(), endpoint: requestIn(sighting, faultedLane(sighting))?.name ?? '' },
+        ...atEach(sighting, piece()),
+      ];
+    default:
+      return atEach(sighting, piece());
+  }
+}
+
+/** Findings are shown as one cause where one statement does the same damage, and small differences where they are in the same tables. */
+export function groupOf(sighting: Sighting, all: readonly Damage[]): string | undefined {
+  const { alarm, steps, point } = sighting;
+  const deciding = all.filter(({ incidental }) => !incidental);
+  const left = deciding.filter(({ kind }) => kind === 'partial write');
+  const damage = left.length > 0 ? left : deciding;
+  const tables = [...new Set(damage.flatMap(({ table }) => table ?? []))].sort();
+  if (alarm.rule === 'minor-difference' && tables.length > 0) return digestOf(tables.join());
+  const writes = steps.flatMap(({ call }) =>
+    call?.kind === 'write' && tables.some((one) => isAmong(one, call.writes)) ? call.shape : [],
   );
-}
-
-export const traitOf = ({ kind, table, columns }: Damage): string => `${kind} ${table} ${columns.join()}`;
-
-export const isAmong = (table: string, names: readonly string[]): boolean =>
-  names.some((name) => isSameTable(table, name));
-
-export const writesAny = ({ writes }: Point, damage: readonly Damage[]): boolean =>
-  damage.some(({ table }) => isAmong(table, writes));
-
-export const isLostUpdate = (damage: readonly Damage[]): boolean =>
-  damage.length > 0 && damage.every(({ kind }) => kind === 'changed');
-
-/** The request that has written the damaged data last. In a lost update it is the one that went by an old read. */
-export function lastWriter(sighting: Sighting): string | undefined {
-  const damage = damageIn(sighting);
-  const last = sighting.steps.findLast(({ call }) => call?.isDurable && writesAny(call, damage));
-  return requestIn(sighting, last?.lane ?? faultedLane(sighting))?.name;
-}
-
-/** The calls of each request that inserts none of the extra rows. Undefined: there is other damage. */
-function bystanders(sighting: Sighting): readonly (readonly Point[])[] | undefined {
-  const damage = damageIn(sighting);
-  if (damage.length === 0 || damage.some(({ kind }) => kind !== 'extra')) return undefined;
-  const inserts = (call: Point): boolean => /\binsert /.test(call.shape) && writesAny(call, damage);
-  return sighting.requests?.map(({ calls }) => calls).filter((calls) => !calls.some(inserts));
-}
-
-/** Both requests of a race have inserted a row that may exist once. */
-export const isDoubled = (sighting: Sighting): boolean => bystanders(sighting)?.length === 0;
-
-/** Rows stay that one request of a race adds, and the other deletes. */
-export function isOrphaned(sighting: Sighting): boolean {
-  const [calls = [], other] = bystanders(sighting) ?? [];
-  return other === undefined && calls.some(({ shape }) => /\bdelete /.test(shape));
-}
-
-/** The one wrong column is counted anew from its rows before each write, so the next request puts it right. */
-export function isLaggingCount(sighting: Sighting): boolean {
-  const [only, ...others] = damageIn(sighting);
-  if (only?.kind !== 'changed' || only.columns.length !== 1 || others.length > 0) return false;
-  return (sighting.requests ?? []).some(({ calls }) => {
-    const earlier = calls.slice(0, calls.findLastIndex((call) => call.kind === 'write' && writesAny(call, [only])) + 1);
-    const source = earlier.findLast(({ touches }) => touches.length > 0 && !isAmong(only.table, touches));
-    const isOwn = (table: string): boolean => earlier.some(({ writes }) => writes.includes(table));
-    return source !== undefined && /^select count ?\(/.test(source.shape) && source.touches.some(isOwn);
-  });
+  const failed = steps.find(({ call }) => call?.outcome === 'error')?.call ?? point;
+  const statements = writes.length > 0 ? writes : failed?.touches.length ? [failed.shape] : [];
+  const traits = [...statements, ...damage.map(({ endpoint, ...one }) => JSON.stringify(one))];
+  return statements.length === 0 ? undefined : digestOf([alarm.rule, ...new Set(traits.sort())].join());
 }

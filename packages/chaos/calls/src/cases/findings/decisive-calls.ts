@@ -1,12 +1,12 @@
 import { hasData } from '../../trace/point.ts';
 import type { Step } from '../steps.ts';
-import { damageIn, writesAny } from './damage.ts';
 import { deadlockIn, faultedLane, isRace, type Sighting } from './sighting.ts';
+import { writesAny, wrongRowsIn } from './wrong-rows.ts';
 
 /** The few calls that explain a finding. The first is the likeliest place for its fix. */
 export function decisiveCalls(sighting: Sighting): readonly Step[] {
   const { steps } = sighting;
-  const damage = damageIn(sighting);
+  const damage = wrongRowsIn(sighting);
   const faultAt = Math.max(
     0,
     steps.findIndex(({ kind }) => kind === 'fault'),

@@ -1,22 +1,13 @@
 import type { Consequence } from '@qflow/core';
-import { traitsOf } from '@qflow/protocols';
+import { mismatchOf, subjectsOf } from '../../effects/compare.ts';
 import { isSent } from '../../effects/roles.ts';
 import { brief } from '../../trace/point.ts';
-import { isTurn } from '../../trace/unscheduled.ts';
+import { brokenReadIn, shownByReads, storedDifferences } from '../alarm.ts';
 import { onlyWarns, rules } from '../rules.ts';
-import {
-  damageIn,
-  isAmong,
-  isDoubled,
-  isLaggingCount,
-  isLostUpdate,
-  isOrphaned,
-  lastWriter,
-  writesAny,
-} from './damage.ts';
-import { decisiveCalls } from './decisive-calls.ts';
-import { deadlockIn, type Sighting } from './sighting.ts';
+import { cureOfFault, cureOfRace } from './cures.ts';
+import { deadlockIn, isRace, type Sighting } from './sighting.ts';
 import { phrasesOf, titles } from './titles.ts';
+import { isDoubled, isLaggingCount, isLostUpdate, isOrphaned, lastWriter, wrongRowsIn } from './wrong-rows.ts';
 
 interface Diagnosis {
   readonly title: string;
@@ -35,13 +26,15 @@ export function diagnose(sighting: Sighting, uncaught?: string): Diagnosis {
     consequence,
     title: titleOf(phrasesOf(sighting)),
     cure: rules[rule].cure,
+    ...cureOfFault(sighting),
     ...particular(sighting, uncaught),
+    ...ofBrokenRead(sighting),
   };
 }
 
 function particular(sighting: Sighting, uncaught: string | undefined): Partial<Diagnosis> {
   const { alarm } = sighting;
-  const { who, race, what } = phrasesOf(sighting);
+  const { who, race, both, what } = phrasesOf(sighting);
   if (alarm.rule === 'error-in-race') return ofServerError(sighting, uncaught);
   if (onlyWarns(alarm.rule)) return {};
   if (['no-serial-order', 'incomplete', 'half-done'].includes(alarm.rule) && isLaggingCount(sighting))
@@ -51,13 +44,44 @@ function particular(sighting: Sighting, uncaught: string | undefined): Partial<D
       cure: 'The next request counts anew. For an exact count, change it by one in the transaction that changes the rows.',
     };
   if (alarm.rule === 'no-serial-order') return { ...ofRaceDamage(sighting), ...cureOfRace(sighting) };
-  if (alarm.rule === 'both-accepted') return cureOfRace(sighting);
+  if (alarm.rule === 'both-accepted' && alarm.isDataRight)
+    return {
+      title: `${both} succeed, and the data is right`,
+      consequence: 'other',
+      cure: 'If a success grants something, such as an admission, put the condition into the write, and respond by the number of rows affected.',
+    };
+  if (alarm.rule === 'both-accepted') return { ...ofSecondSuccess(sighting), ...cureOfRace(sighting) };
+  if (alarm.rule === 'stale-read' && shownByReads(alarm).length > 0)
+    return {
+      title: `${race} leaves a wrong state of ${subjectsOf(mismatchOf(shownByReads(alarm)))}, which a read shows`,
+      cure: rules[isRace(sighting) ? 'no-serial-order' : 'half-done'].cure,
+    };
   const isStray =
     alarm.rule === 'half-done' &&
     alarm.left.length > 0 &&
     alarm.left.every(({ fact }) => fact.kind === 'added' && !isSent(fact));
   // A row whose counterpart is the change of another row, such as an order without its debit, is more than a leftover.
-  return isStray && damageIn(sighting).every(({ kind }) => kind === 'missing') ? { consequence: 'leftover' } : {};
+  return isStray && wrongRowsIn(sighting).every(({ kind }) => kind === 'missing') ? { consequence: 'leftover' } : {};
+}
+
+function ofBrokenRead(sighting: Sighting): Partial<Diagnosis> {
+  const { alarm } = sighting;
+  const [read, rows] = [brokenReadIn(alarm), storedDifferences(alarm)];
+  if (read === undefined || rows.length === 0 || alarm.rule === 'no-recovery') return {};
+  const how = { race: '', success: 'reports success, and ', failure: 'fails halfway, and ' }[alarm.effect!.after];
+  return {
+    title: `${phrasesOf(sighting).race} ${how}leaves data in ${subjectsOf(mismatchOf(rows))} that breaks ${read.name}`,
+    consequence: 'crash',
+  };
+}
+
+function ofSecondSuccess(sighting: Sighting): Partial<Diagnosis> {
+  const [phrases, rows] = [phrasesOf(sighting), wrongRowsIn(sighting)];
+  if (rows.length === 0) return {};
+  const end = rows.every(({ kind }) => kind === 'extra')
+    ? `write ${phrases.what} once too often`
+    : `leave a wrong state of ${phrases.what}`;
+  return { title: `${titles['both-accepted'][1](phrases)}, and ${end}` };
 }
 
 function ofServerError(sighting: Sighting, uncaught: string | undefined): Partial<Diagnosis> {
@@ -80,55 +104,11 @@ function ofServerError(sighting: Sighting, uncaught: string | undefined): Partia
 
 function ofRaceDamage(sighting: Sighting): Partial<Diagnosis> {
   const { race, what } = phrasesOf(sighting);
-  const damage = damageIn(sighting);
+  const damage = wrongRowsIn(sighting);
   if (isLostUpdate(damage)) return { title: `${lastWriter(sighting)} loses a concurrent update of ${what}` };
   if (isOrphaned(sighting)) return { title: `${race} leaves an orphan in ${what}`, consequence: 'leftover' };
   if (isDoubled(sighting)) return { title: `${lastWriter(sighting)} inserts a duplicate into ${what} in a race` };
   const kinds = [...new Set(damage.map(({ kind }) => kind))].join();
   if (kinds === 'extra') return { title: `${race} writes ${what} once too often` };
   return kinds === 'missing' ? { title: `${race} loses a row of ${what}` } : {};
-}
-
-/** The cure of the rule locks a row, which takes SQL and a row that exists. */
-function cureOfRace(sighting: Sighting): Partial<Diagnosis> {
-  const { point, alarm } = sighting;
-  const damage = damageIn(sighting);
-  const { protocol } = decisiveCalls(sighting)[0]?.call ?? point ?? {};
-  const traits = protocol && traitsOf(protocol);
-  if (protocol && isTurn({ protocol }))
-    return { cure: 'Check and write in one step: an atomic command, a compare-and-set, or a lock around both.' };
-  if (traits?.usuallyCaches)
-    return {
-      cure: 'Check and write in one step: one command such as INCRBY or SET NX, a script, or WATCH with MULTI.',
-    };
-  if (traits?.effect === 'sends')
-    return { cure: 'Claim the work with a conditional write before this call, or send an idempotency key with it.' };
-  if (isOrphaned(sighting))
-    return {
-      cure: traits?.storesDocuments
-        ? 'Write to the parent in the transaction that adds its child, so that the two requests conflict.'
-        : 'Add a foreign key, so that the database refuses or deletes a row whose parent is gone.',
-    };
-  if (sighting.steps.some(({ call }) => call?.isOfJob && writesAny(call, damage)) && !isDoubled(sighting))
-    return {
-      cure: 'A job and a request may both change this row. Put the expected state into the condition of each write, and act on the number of rows affected.',
-    };
-  const isOfNewRows = damage.length > 0 && damage.every(({ kind }) => kind === 'extra' || kind === 'wrong');
-  const hasFoundNothing = sighting.steps.some(
-    ({ call }) =>
-      call?.kind === 'read' &&
-      call.isEmpty &&
-      damage.some(({ kind, table }) => kind === 'extra' && isAmong(table, call.touches)),
-  );
-  if (traits?.storesDocuments)
-    return {
-      cure:
-        isOfNewRows || hasFoundNothing
-          ? 'Neither request sees the new document of the other. Add a unique index, and handle its conflict.'
-          : 'Change the document in one update, as with $inc, or put its old value into the filter and act on matchedCount.',
-    };
-  if (!isOfNewRows && !hasFoundNothing) return {};
-  return {
-    cure: `Neither request sees the new row of the other. Add a unique constraint and ${alarm.rule === 'both-accepted' ? 'refuse on' : 'handle'} its conflict, or use SERIALIZABLE.`,
-  };
 }

@@ -1,4 +1,4 @@
-import { caseEvents } from '@qflow/core';
+import { type CaseFinding, caseEvents, joinedDamage, joinedPairings, lackingDamage } from '@qflow/core';
 import type { Instruments } from '../../harness/instruments.ts';
 import { WAITS } from '../../trace/waits.ts';
 import { type Alarm, causeOf } from '../alarm.ts';
@@ -7,15 +7,20 @@ import type { RecordedFinding } from '../checks.ts';
 import { onlyWarns } from '../rules.ts';
 import { condensed } from '../steps.ts';
 import { differencesIn, excuseOf, sentenceOf } from '../wording.ts';
+import { damageOf, groupOf } from './damage.ts';
 import { decisiveCalls } from './decisive-calls.ts';
 import { diagnose } from './diagnosis.ts';
-import { idOf } from './identity.ts';
+import { formerIdsOf, idOf } from './identity.ts';
 import { Locator } from './locator.ts';
-import { checkNameOf, fails, isRace, type Sighting } from './sighting.ts';
+import { checkNameOf, fails, isRace, pairingOf, type Sighting } from './sighting.ts';
 
 type Context = Pick<Instruments, 'run' | 'application' | 'log' | 'waits'>;
 
 const NEW_CASE = 'Only a warning, since earlier versions ran no such case here. --fail-on warning fails the run on it.';
+
+const STATUSES = ['new', 'warning', 'accepted'];
+
+const distinct = (texts: readonly string[]): string[] => [...new Set(texts)];
 
 export const sightingOf = (one: Omit<Sighting, 'alarm' | 'steps'>, { steps }: Attempt, alarm: Alarm): Sighting => ({
   ...one,
@@ -28,42 +33,54 @@ export class Findings {
   readonly #context: Context;
   readonly #locator: Locator;
   readonly #all = new Map<string, { readonly sighting: Sighting; readonly finding: RecordedFinding }>();
-  #located = 0;
+  readonly #unlocated = new Set<string>();
 
   constructor(context: Context) {
     this.#context = context;
     this.#locator = new Locator(context);
   }
 
+  /** Whether a finding has all its damage already. */
   has(sighting: Sighting): boolean {
-    return this.#all.has(this.#idOf(sighting));
+    const known = this.#all.get(this.#idOf(sighting))?.finding;
+    return (
+      known !== undefined &&
+      (known.id !== idOf(sighting) || lackingDamage(damageOf(sighting), known.damage!).length === 0)
+    );
   }
 
-  /** @param attempt has just ended, and began at `time` */
-  add(sighting: Sighting, attempt: Attempt & { readonly time: number }, caseId: string, endpoint?: string): void {
-    const id = this.#idOf(sighting);
-    const first = this.#all.get(id) ?? { sighting, finding: this.#described(sighting, attempt) };
+  /** Tells whether this case alone would fail the run. @param attempt has just ended, and began at `time` */
+  add(sighting: Sighting, attempt: Attempt & { readonly time: number }, caseId: string, endpoint?: string): boolean {
     const { run } = this.#context;
-    const { cases, endpoints = [], title } = first.finding;
-    const writers = (sighting.requests ?? []).flatMap(({ name, isNoEndpoint }) => (isNoEndpoint ? [] : name));
+    const first = this.#all.get(this.#idOf(sighting));
+    const own = { ...this.#described(sighting, attempt), cases: [caseId] };
+    if (first !== undefined && first.finding.id !== own.id) {
+      this.#record(first.sighting, { ...first.finding, cases: distinct([...first.finding.cases, caseId]) });
+      return false;
+    }
+    const statusOf = (one: RecordedFinding) => run.statusOf?.(one) ?? (one.onlyWarns ? 'warning' : 'new');
+    const status = statusOf(own);
+    // The steps and `again` have to show the damage that is new.
+    const isShown = first === undefined || STATUSES.indexOf(status) < STATUSES.indexOf(statusOf(first.finding));
     // The summary of recorded traffic may be an hour away.
-    if (endpoint !== undefined && !this.#all.has(id) && !run.accepts?.(id))
-      run.tell?.(`${fails(sighting) ? 'Found' : 'Warning'}: ${title} (--case ${caseId})`);
-    this.#record(first.sighting, {
-      ...first.finding,
-      cases: [...new Set([...cases, caseId])],
-      ...(endpoint !== undefined &&
-        id === idOf(sighting) && {
-          endpoints: [...new Set([...endpoints, endpoint, ...writers.sort()])],
-        }),
+    if (isShown && endpoint !== undefined && status !== 'accepted')
+      run.tell?.(`${status === 'new' ? 'Found' : 'Warning'}: ${own.title} (--case ${caseId})`);
+    if (isShown) this.#unlocated.add(own.id);
+    const writers = (sighting.requests ?? []).flatMap(({ name, isNoEndpoint }) => (isNoEndpoint ? [] : name));
+    this.#record(isShown ? sighting : first.sighting, {
+      ...(isShown ? joined(own, first?.finding) : joined(first.finding, own)),
+      ...(endpoint !== undefined && {
+        endpoints: distinct([...(first?.finding.endpoints ?? []), endpoint, ...writers.sort()]),
+      }),
     });
+    return status === 'new';
   }
 
   /** Adds the places in the code. Its errors change data, so it comes after the last case. */
   async locate(): Promise<void> {
     const { cluster, signal } = this.#context.run;
-    const fresh = [...this.#all.values()].slice(this.#located);
-    this.#located = this.#all.size;
+    const fresh = [...this.#unlocated].map((id) => this.#all.get(id)!);
+    this.#unlocated.clear();
     if (fresh.length === 0 || cluster.logs === undefined) return;
     for (const { sighting, finding } of fresh) {
       const { rule } = sighting.alarm;
@@ -91,11 +108,18 @@ export class Findings {
   #described(sighting: Sighting, { event, lanes, steps, time }: Attempt & { readonly time: number }): RecordedFinding {
     const { alarm } = sighting;
     const shown = alarm.rule === 'unrepeated' ? alarm.failure : alarm;
-    const excuse = sighting.isNew && !onlyWarns(alarm.rule) ? NEW_CASE : excuseOf(alarm);
+    const excuse =
+      sighting.isNew && !onlyWarns(alarm.rule)
+        ? NEW_CASE
+        : excuseOf(
+            alarm,
+            sighting.subject?.allReads?.flatMap(({ touches = [] }) => touches),
+          );
     return {
       type: 'finding',
       id: idOf(sighting),
       ...diagnose(sighting),
+      ...forGate(sighting),
       cause: causeOf(alarm),
       cases: [],
       summary: `${event}: ${sentenceOf(alarm)}`,
@@ -115,4 +139,33 @@ export class Findings {
     this.#all.set(finding.id, { sighting, finding });
     this.#context.log.record(caseEvents.finding, finding);
   }
+}
+
+function forGate(sighting: Sighting): Partial<CaseFinding> {
+  const { alarm, requests, subject } = sighting;
+  const [damage, pairing] = [damageOf(sighting), pairingOf(sighting)];
+  const isOfNewPath = requests?.[0]?.isOfNewPath ?? subject?.scenario.isOfNewPath ?? false;
+  const group = groupOf(sighting, damage);
+  return {
+    damage,
+    onlyWarns: !fails(sighting),
+    formerIds: isOfNewPath ? [] : formerIdsOf(sighting),
+    isOfNewPath: isOfNewPath || alarm.formerly?.every(({ rule }) => onlyWarns(rule)) === true,
+    ...(pairing && { seenIn: [{ ...pairing, damage }] }),
+    ...(group && { group }),
+  };
+}
+
+/** One finding with the cases and the damage of both. */
+function joined(shown: RecordedFinding, other = shown): RecordedFinding {
+  const both = [shown, other];
+  const seenIn = joinedPairings(both.flatMap((one) => one.seenIn ?? []));
+  return {
+    ...shown,
+    cases: distinct(both.flatMap(({ cases }) => cases)),
+    damage: joinedDamage(both.flatMap(({ damage = [] }) => damage)),
+    formerIds: distinct(both.flatMap(({ formerIds = [] }) => formerIds)),
+    isOfNewPath: both.every(({ isOfNewPath }) => isOfNewPath),
+    ...(seenIn.length > 0 && { seenIn }),
+  };
 }

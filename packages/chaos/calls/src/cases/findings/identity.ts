@@ -1,26 +1,60 @@
 import { findingId, withoutNumber } from '@qflow/core';
-import { damageIn, isAmong, isDoubled, isLostUpdate, lastWriter, traitOf } from './damage.ts';
+import { looksRandom, secrecyOf } from '@qflow/host/secrets';
+import { isStored, pairsIn, pathsThatDiffer } from '../../effects/compare.ts';
+import { isAmong } from '../../trace/point.ts';
 import { checkNameOf, deadlockIn, faultedLane, isRace, operationsOf, requestIn, type Sighting } from './sighting.ts';
+import { isDoubled, isLostUpdate, lastWriter, traitOf, wrongRowsIn } from './wrong-rows.ts';
 
 // Baseline files hold these ids. A trait is the name of an operation, a service, a table or a column, or a status: never the text of a
 // statement, a value, a line of code or the kind of fault.
 
-export const idOf = (sighting: Sighting): string =>
-  findingId(checkNameOf(sighting), [sighting.alarm.rule, ...traitsOf(sighting)]);
+export const idOf = (sighting: Sighting): string => idWith(sighting, laterTraitsOf(sighting));
+
+/** The ids that 0.4.0 gave to the same case. */
+export function formerIdsOf(sighting: Sighting): readonly string[] {
+  const requests = sighting.requests?.map((one) => ({ ...one, name: one.formerName ?? one.name }));
+  return (sighting.alarm.formerly ?? [sighting.alarm]).map((alarm) =>
+    idWith({ ...sighting, ...(requests && { requests }), alarm }),
+  );
+}
+
+const idWith = (sighting: Sighting, more: readonly string[] = []): string =>
+  findingId(checkNameOf(sighting), [sighting.alarm.rule, ...traitsOf(sighting), ...more]);
+
+/** They tell apart causes that had one id in 0.4.0. */
+function laterTraitsOf(sighting: Sighting): readonly string[] {
+  const { alarm, point } = sighting;
+  if (alarm.rule === 'both-accepted') return alarm.isDataRight ? ['right data'] : [];
+  return [...(alarm.rule === 'lost-job' && !point?.isOfJob ? ['by its request'] : []), ...statesIn(sighting).flat()];
+}
+
+/** The fields of `becomes` in which an acknowledged request has stopped short. A value that is no plain name is masked. */
+export function statesIn({ alarm, requests }: Sighting): readonly (readonly [field: string, state: string])[] {
+  if (alarm.rule !== 'lost-job' && alarm.rule !== 'incomplete') return [];
+  return (requests?.[0]?.stateFields ?? []).flatMap((field) => {
+    const [, found] =
+      pairsIn(alarm.mismatch).find((pair) => !isStored(pair) && pathsThatDiffer(...pair).includes(field)) ?? [];
+    const state = found?.fields.get(field);
+    if (state === undefined) return [];
+    const isName = /^([a-z][a-z_ -]{0,30}|\d)$/i.test(state) && !looksRandom(state) && secrecyOf(field) === 'none';
+    return [[field, isName ? state : '*'] as const];
+  });
+}
 
 function traitsOf(sighting: Sighting): readonly string[] {
   const { alarm, point } = sighting;
   const operations = operationsOf(sighting);
-  const damage = damageIn(sighting);
+  const damage = wrongRowsIn(sighting);
   const dependency = isRace(sighting) ? '' : (point?.dependency ?? '');
   const table = isRace(sighting) ? '' : (point?.writes[0] ?? point?.touches[0] ?? '');
   // Each commit of one preparation leaves a little more.
   if (alarm.rule === 'minor-difference' && alarm.excuse === 'retry') return [...operations, alarm.excuse];
   switch (alarm.rule) {
     case 'unrepeated':
-      return [idOf({ ...sighting, alarm: alarm.failure })];
+      return [idWith({ ...sighting, alarm: alarm.failure })];
     // The damage is all that the second request writes, so it tells nothing.
     case 'both-accepted':
+    case 'deleted-twice':
       return [...operations, String(alarm.expected), ...conditionOf(sighting, Number(alarm.loser === 'B'))];
     case 'failed-first-use':
     case 'both-won':
@@ -72,7 +106,7 @@ function traitsOf(sighting: Sighting): readonly string[] {
 }
 
 /** The table and the column by which a request is refused after the other. They tell two conditions of one operation apart. */
-function conditionOf({ requests, callsAsSecond }: Sighting, loser: number): readonly string[] {
+export function conditionOf({ requests, callsAsSecond }: Sighting, loser: number): readonly string[] {
   const written = requests?.[1 - loser]?.calls.flatMap(({ writes }) => writes) ?? [];
   const isWritten = (table: string): boolean => isAmong(table, written);
   const last = callsAsSecond?.[loser]?.findLast(
@@ -82,7 +116,7 @@ function conditionOf({ requests, callsAsSecond }: Sighting, loser: number): read
   return [last?.touches.find(isWritten) ?? '', / where (?:\w*\()*(?:\w+\.)*(\w+)/.exec(last?.shape ?? '')?.[1] ?? ''];
 }
 
-function lastChangeIn({ steps }: Sighting): readonly string[] {
+export function lastChangeIn({ steps }: Sighting): readonly string[] {
   const beforeFault = steps.slice(0, steps.findIndex(({ kind }) => kind === 'fault') + 1);
   return beforeFault.findLast(({ call }) => call?.isDurable)?.call?.writes.slice(0, 1) ?? [];
 }

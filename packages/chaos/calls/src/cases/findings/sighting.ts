@@ -1,14 +1,18 @@
+import type { Pairing } from '@qflow/core';
 import type { Point } from '../../trace/point.ts';
 import type { Alarm, RuleName } from '../alarm.ts';
 import type { Case } from '../case.ts';
 import { type CheckName, NEW_CASES, onlyWarns, rules } from '../rules.ts';
 import type { Step } from '../steps.ts';
+import type { Subject } from '../subject.ts';
 
 /** An alarm in the attempt of a case. */
 export interface Sighting<Rule extends RuleName = RuleName> extends Pick<Case, 'requests' | 'callsAsSecond'> {
   readonly point?: Point | undefined;
   /** The kind of its case came after files with its source were released, so it fails none of them. */
   readonly isNew?: boolean;
+  /** Absent for a first start. */
+  readonly subject?: Subject | undefined;
   readonly alarm: Alarm<Rule>;
   readonly steps: readonly Step[];
 }
@@ -23,6 +27,21 @@ export const requestIn = ({ requests = [] }: Sighting, lane: number) => requests
 
 export const operationsOf = ({ requests = [] }: Sighting): readonly string[] =>
   [...new Set(requests.map(({ name }) => name))].sort();
+
+/** The recorded path of a case, and the other request in it. */
+export function pairingOf({ subject, requests = [] }: Pick<Sighting, 'subject' | 'requests'>): Pairing | undefined {
+  const { name, path } = subject?.scenario.entries[0] ?? {};
+  if (name === undefined || path?.id === undefined) return undefined;
+  const own =
+    requests.find((one) => one.name === name && one.path?.id === path.id) ?? requests.find((one) => one.name === name);
+  const partner = requests.find((one) => one.name !== name || (one.path !== undefined && one.path !== own?.path));
+  return {
+    endpoint: name,
+    path: path.id,
+    ...(partner && { partner: partner.name }),
+    ...(partner?.path?.id && { partnerPath: partner.path.id }),
+  };
+}
 
 /** The lane of the request that was held, or that got the fault. */
 export const faultedLane = ({ steps }: Sighting): number => steps.find(({ kind }) => kind === 'fault')?.lane ?? 0;

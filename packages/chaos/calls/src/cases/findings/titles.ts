@@ -1,7 +1,7 @@
 import type { Consequence } from '@qflow/core';
 import type { RuleName } from '../alarm.ts';
-import { damageIn } from './damage.ts';
 import { isRace, operationsOf, type Sighting } from './sighting.ts';
+import { wrongRowsIn } from './wrong-rows.ts';
 
 const MOST_NAMES = 3;
 
@@ -10,7 +10,7 @@ export function phrasesOf(sighting: Sighting) {
   const { point, requests } = sighting;
   const operations = operationsOf(sighting);
   const who = operations.join(' and ') || 'a request';
-  const names = damageIn(sighting).map(({ table, columns }) =>
+  const names = wrongRowsIn(sighting).map(({ table, columns }) =>
     columns.length === 1 ? `${table}.${columns[0]}` : table,
   );
   const distinct = [...new Set(names)];
@@ -54,7 +54,8 @@ export const titles: Readonly<
   'stuck-retry': ['data', ({ who, what }) => `a retry of ${who} never finishes its work on ${what}`],
   invariant: ['data', ({ race }) => `the invariant breaks in ${race}`],
   'both-accepted': ['data', ({ both }) => `${both} succeed, although only one may`],
-  'both-won': ['data', ({ race }) => `${race} tells both clients that they were first`],
+  'deleted-twice': ['minor', ({ both }) => `${both} succeed, and the data is right`],
+  'both-won': ['other', ({ race }) => `${race} tells both clients that they were first, and the data is right`],
   'no-serial-order': ['data', ({ race, what }) => `${race} leaves a wrong state of ${what}`],
   crash: ['crash', ({ failure }) => `a process exits when ${failure}`],
   hang: ['crash', ({ who, failure }) => `${who} never responds when ${failure}`],
@@ -72,6 +73,7 @@ export const titles: Readonly<
     'minor',
     ({ who, what }) => `${who} fails between two steps, and leaves its change of ${what} unfinished`,
   ],
+  'lost-message': ['minor', ({ who, what }) => `${who} reports success without its call of ${what}`],
   'repeated-message': ['minor', ({ who, what }) => `${who} calls ${what} twice`],
   'late-job': ['minor', ({ race }) => `a job sees the other request in ${race}`],
   'minor-difference': ['minor', ({ race, what }) => `${race} leaves a small difference in ${what}`],

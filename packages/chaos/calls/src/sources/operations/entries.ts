@@ -1,4 +1,5 @@
-import { type Application, holesIn, type ItemOperation, operationNamed } from '@qflow/systems';
+import type { Json } from '@qflow/checkers';
+import { type Application, holesIn, type ItemOperation, leavesOf, operationNamed } from '@qflow/systems';
 import { groupsOf } from '../../effects/facts.ts';
 import type { OperationEntry } from '../../entries/operation.ts';
 import type { Entry } from '../../harness/entry.ts';
@@ -29,6 +30,7 @@ export function entriesOf(instruments: Instruments): readonly Written[] {
       parent: prefix.at(-1),
       isRetried: isRetried || headers.some(([header, value]) => /idempoten/i.test(header) && holesIn(value).length > 0),
       isAwaited: becomes !== undefined,
+      stateFields: leavesOf((becomes ?? {}) as Json).map(([path]) => path),
       isShared: true,
       invoke: (item: Item, lane) => item.send(lane),
     };

@@ -1,5 +1,13 @@
 import { type Checker, fail, inconclusive, pass } from '@qflow/checkers';
-import { ENDPOINTS_TESTED, endpointsIn, hasVerdict, mayStayUntested, valuesOfEvents, WHOLE_TRAFFIC } from '@qflow/core';
+import {
+  ENDPOINTS_TESTED,
+  endpointsIn,
+  hasVerdict,
+  unitsOf,
+  valuesOfEvents,
+  WHOLE_TRAFFIC,
+  whyUntested,
+} from '@qflow/core';
 import { WARNING_EVENT } from '../../recording/record.ts';
 import { isOfPart, isWanted, type TrafficSelection } from './selection.ts';
 
@@ -17,17 +25,17 @@ export const wholeTraffic: Checker = {
 
 export const endpointsTested = (selection: TrafficSelection): Checker => ({
   name: ENDPOINTS_TESTED,
-  meaning: 'Each selected write endpoint has a verdict, unless "traffic.skip" or the baseline file names it.',
+  meaning:
+    'Each path of the selected write endpoints has a verdict, unless "traffic.skip" or the baseline file names it.',
   check(history) {
-    const all = endpointsIn(history).filter(({ requests }) => requests > 0);
-    const open = all.filter(({ outcome, isKnown }) => outcome === 'untested' && !isKnown);
-    const broken = open.find((one) => !mayStayUntested(one));
-    if (broken !== undefined) return inconclusive(`${broken.name} is untested after an ${broken.why}`);
-    if (open.length > 0)
-      return inconclusive(
-        `${open[0]!.name}${open.length > 1 ? ` and ${open.length - 1} more are` : ' is'} untested; fix the cause, or accept it by "traffic.skip" or --update-baseline`,
-      );
-    const wanted = all.filter(({ name }) => isWanted(selection, name));
+    const why = whyUntested(endpointsIn(history));
+    if (why !== undefined) return inconclusive(why);
+    const all = endpointsIn(history)
+      .filter(({ requests }) => requests > 0)
+      .flatMap(unitsOf);
+    const wanted = all.filter(
+      ({ name, formerName = name }) => isWanted(selection, name) || isWanted(selection, formerName),
+    );
     if (all.some(hasVerdict) || wanted.some(({ name, cause }) => cause !== 'skip' && !isOfPart(selection, name)))
       return pass();
     return inconclusive(

@@ -3,10 +3,9 @@ import { Planner } from '../../engine/planner.ts';
 import { explain } from '../../engine/untested.ts';
 import type { Instruments } from '../../harness/instruments.ts';
 import type { Suite } from '../../kinds/kind.ts';
-import { matchesEndpoint } from '../../recording/routes.ts';
 import { obstacleIn, type Traffic } from './endpoints.ts';
-import { dueWith, meetingsIn } from './meetings.ts';
-import { withRecording } from './recording.ts';
+import type { Path } from './paths.ts';
+import { dueWith, withRecording } from './recording.ts';
 import { Subjects } from './subject.ts';
 import { offerOfTraffic } from './traffic.ts';
 
@@ -16,35 +15,36 @@ const OVERHEAD_MS = 40;
 /** Records the traffic, and lists its endpoints with their cases and their time, as lines for `--try`. */
 export const describeTraffic = (instruments: Instruments, suites: readonly Suite[]): Promise<Preview> =>
   withRecording(instruments, async (recording) => {
-    const [{ application, stores }, { timeline, traffic }] = [instruments, recording];
-    const { skip } = application.requests.traffic!;
-    const [planner, subjects] = [new Planner(offerOfTraffic(application)), new Subjects(recording)];
-    const meetings = meetingsIn(traffic, stores.foreignKeys).filter(
-      ([one]) => ![one!.first, one!.second].some((either) => matchesEndpoint(skip, traffic.endpointOf(either).name)),
-    );
-    const rows = traffic.endpoints.map((endpoint) => {
-      const { name, sample } = endpoint;
-      if (matchesEndpoint(skip, name)) return { name, cases: 0, ms: 0, text: 'skipped' };
-      if (sample === undefined)
-        return { name, cases: 0, ms: 0, text: `untested: ${explain(obstacleIn(endpoint)).why}` };
-      const due = dueWith(endpoint, traffic.endpoints, traffic, meetings);
-      const pace = { originMs: OVERHEAD_MS, requestsMs: OVERHEAD_MS + sample.tookMs };
-      const { cases, ms } = forecastOf(planner, suites, [subjects.outlineOf(endpoint, sample, due)], pace);
-      if (cases === 0)
-        return { name, cases, ms: 0, text: 'no race, since it makes one atomic call; "calls" tests it with faults' };
-      return {
-        name,
-        cases,
-        ms,
-        text: `${describeForecast({ cases, ms })}; writes ${traffic.tablesOf(sample).join(', ') || 'keys that expire'}`,
-      };
+    const { timeline, traffic, paths } = recording;
+    const [planner, subjects] = [new Planner(offerOfTraffic(instruments.application)), new Subjects(recording)];
+    const without = (text: string) => ({ cases: 0, ms: 0, text });
+    function rowOf(path: Path) {
+      if (paths.isSkipped(path.sample)) return without('skipped');
+      const pace = { originMs: OVERHEAD_MS, requestsMs: OVERHEAD_MS + path.sample.tookMs };
+      const forecast = forecastOf(
+        planner,
+        suites,
+        [subjects.outlineOf(path, dueWith(path, paths.all, recording))],
+        pace,
+      );
+      if (forecast.cases === 0) return without('no race, since it makes one atomic call; "calls" tests it with faults');
+      return { ...forecast, text: `${describeForecast(forecast)}; ${path.effect}` };
+    }
+    const rows = traffic.endpoints.flatMap((endpoint) => {
+      const own = paths.all.filter((path) => path.endpoint === endpoint).map(rowOf);
+      if (own.length === 0)
+        own.push(
+          without(
+            endpoint.exchanges.every(paths.isSkipped) ? 'skipped' : `untested: ${explain(obstacleIn(endpoint)).why}`,
+          ),
+        );
+      return own.map((row, place) => ({ ...row, name: place === 0 ? endpoint.name : '' }));
     });
+    const { length } = traffic.endpoints;
     const width = Math.max(...rows.map(({ name }) => name.length));
     const lines = [
-      `Write endpoints of the traffic: ${rows.length}`,
-      ...rows
-        .sort((one, other) => one.name.localeCompare(other.name))
-        .map(({ name, text }) => `  ${name.padEnd(width)}  ${text}`),
+      `Write endpoints of the traffic: ${length}${rows.length > length ? `, with ${rows.length} paths` : ''}`,
+      ...rows.map(({ name, text }) => `  ${name.padEnd(width)}  ${text}`),
       ...(traffic.queries.length === 0 ? [] : [`These only query, and count as reads: ${traffic.queries.join(', ')}`]),
       ...timeline.leftOut.map(({ what, why }) => `Left out: ${what}: ${why}`),
       `Expected: ${describeForecast(sumOf(rows))}. Findings, jobs and restarts add to that.`,

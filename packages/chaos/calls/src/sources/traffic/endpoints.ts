@@ -1,5 +1,6 @@
 import { groupsOf } from '../../effects/facts.ts';
 import type { Obstacle } from '../../engine/untested.ts';
+import { withStars } from '../../recording/routes.ts';
 import { isSameTable } from '../../trace/point.ts';
 import type { Exchange, Verdict } from './tape.ts';
 
@@ -10,8 +11,8 @@ export interface Endpoint {
   readonly name: string;
   /** In the order of the recording. */
   readonly exchanges: readonly Exchange[];
-  /** The first request that changes the most tables stands for all. Absent: none has changed any. */
-  readonly sample: Write | undefined;
+  /** The requests that can stand for a path. */
+  readonly writes: readonly Write[];
 }
 
 export type Write = Exchange & { readonly response: Verdict };
@@ -43,45 +44,55 @@ const writtenByMost = (exchanges: readonly Exchange[]): readonly string[] =>
 /** A recording, with the meaning of its requests. */
 export class Traffic {
   readonly tape: readonly Exchange[];
-  /** The cheapest first. */
+  /** By name. */
   readonly endpoints: readonly Endpoint[];
   /** Endpoints that only query, although their method is POST. */
   readonly queries: readonly string[];
+  readonly #exceedsRead: (exchange: Exchange) => boolean;
   readonly #writtenByReads: readonly string[];
 
-  constructor(tape: readonly Exchange[]) {
+  /** @param exceedsRead whether a request writes, whatever its method says */
+  constructor(tape: readonly Exchange[], exceedsRead: (exchange: Exchange) => boolean) {
     this.tape = tape;
+    this.#exceedsRead = exceedsRead;
+    const writingReads = new Set(
+      tape.flatMap((one) => (one.isRead && isSuccess(one) && exceedsRead(one) ? one.endpoint : [])),
+    );
+    const onlyReads = ({ isRead, endpoint }: Exchange): boolean => isRead && !writingReads.has(endpoint);
     const changed = [...new Set(tape.flatMap(({ changes }) => changes.map(({ table }) => table)))];
     // Such a statement is like CREATE TABLE IF NOT EXISTS.
     const withoutEffect = writtenByMost(tape).filter((table) => !changed.some((one) => isSameTable(one, table)));
-    this.#writtenByReads = [
-      ...writtenByMost(tape.filter(({ isRead }) => isRead)),
-      ...(changed.length > 0 ? withoutEffect : []),
-    ];
+    this.#writtenByReads = [...writtenByMost(tape.filter(onlyReads)), ...(changed.length > 0 ? withoutEffect : [])];
     const groups = groupsOf(
-      tape.filter(({ isRead }) => !isRead),
+      tape.filter((one) => !onlyReads(one)),
       ({ endpoint }) => endpoint,
     );
     const onlyQueries = (group: readonly Exchange[]): boolean =>
       group.some((one) => this.#onlyQueries(one)) &&
       group.every((one) => this.#onlyQueries(one) || (!isSuccess(one) && !one.gap && one.changes.length === 0));
     this.queries = groups.filter(onlyQueries).map(([first]) => first!.endpoint);
-    const costOf = ({ sample }: Endpoint): number =>
-      (sample?.tookMs ?? 0) / (sample !== undefined && (sample.commits > 1 || sample.hasChangedFiles) ? 4 : 1);
     this.endpoints = groups
       .filter((group) => !onlyQueries(group))
-      .flatMap((group) => this.#endpointsOf(group))
-      .sort((one, other) => costOf(one) - costOf(other));
+      .map((group) => this.#endpointFrom(group))
+      .sort((one, other) => (withStars(one.name) < withStars(other.name) ? -1 : 1));
   }
 
-  endpointOf(exchange: Exchange): Endpoint {
-    return this.endpoints.find(
-      ({ exchanges }) => exchanges[0]!.endpoint === exchange.endpoint && exchanges.includes(exchange),
-    )!;
+  /** Undefined for a read. */
+  endpointOf({ endpoint }: Exchange): Endpoint | undefined {
+    return this.endpoints.find(({ name }) => name === endpoint);
   }
 
   readonly isWrite = (exchange: Exchange): exchange is Write =>
-    isSuccess(exchange) && !exchange.isRead && exchange.changes.length > 0 && !this.queries.includes(exchange.endpoint);
+    isSuccess(exchange) &&
+    (!exchange.isRead || this.#exceedsRead(exchange)) &&
+    exchange.changes.length > 0 &&
+    !this.queries.includes(exchange.endpoint);
+
+  /** A GET that also writes still shows the state. */
+  readonly isRead = (exchange: Exchange): boolean =>
+    (exchange.isRead || this.queries.includes(exchange.endpoint)) &&
+    isSuccess(exchange) &&
+    exchange.response.status < 300;
 
   /** The tables that it has changed, beside those that most reads change too, such as the last use of a token. */
   tablesOf({ changes }: Exchange): readonly string[] {
@@ -96,9 +107,7 @@ export class Traffic {
     const tables = this.tablesOf(write);
     const near = this.tape
       .slice(Math.max(0, write.place - NEAR), write.place + NEAR)
-      .filter(
-        (one) => (one.isRead || this.queries.includes(one.endpoint)) && isSuccess(one) && one.response.status < 300,
-      );
+      .filter((one) => this.isRead(one) && !(write.isRead && this.isWrite(one)));
     const scoreOf = ({ touches, place }: Exchange): number =>
       tables.filter((table) => touches.some((one) => isSameTable(one, table))).length -
       Math.abs(place - write.place) / (NEAR + 1);
@@ -123,30 +132,15 @@ export class Traffic {
       isPlain &&
       touches.length > 0 &&
       !hasChangedFiles &&
+      !this.#exceedsRead(exchange) &&
       writes.every((one) => this.#isWrittenByReads(one)) &&
       this.tablesOf(exchange).length === 0
     );
   }
 
-  /** Requests to one path that share no table are different operations. */
-  #endpointsOf(exchanges: readonly Exchange[]): readonly Endpoint[] {
-    const { endpoint: name } = exchanges[0]!;
-    if (exchanges.some(({ gap }) => gap)) return [{ name, exchanges, sample: undefined }];
-    const writes = exchanges.filter(this.isWrite);
+  #endpointFrom(exchanges: readonly Exchange[]): Endpoint {
+    const writes = exchanges.some(({ gap }) => gap) ? [] : exchanges.filter(this.isWrite);
     const clean = writes.filter(({ response }) => !response.reportsError);
-    const ranked = (clean.length > 0 ? clean : writes).sort(
-      (one, other) => this.tablesOf(other).length - this.tablesOf(one).length,
-    );
-    const shares = (one: Exchange, other: Exchange): boolean =>
-      this.tablesOf(one).some((table) => this.tablesOf(other).includes(table));
-    const samples = ranked.slice(0, 1);
-    for (const write of ranked)
-      if (this.tablesOf(write).length > 0 && !samples.some((one) => shares(one, write))) samples.push(write);
-    if (samples.length < 2) return [{ name, exchanges, sample: samples[0] }];
-    return samples.map((sample) => ({
-      name: `${name} [${this.tablesOf(sample)[0]}]`,
-      exchanges: exchanges.filter((one) => (samples.find((other) => shares(one, other)) ?? samples[0]) === sample),
-      sample,
-    }));
+    return { name: exchanges[0]!.endpoint, exchanges, writes: clean.length > 0 ? clean : writes };
   }
 }

@@ -3,12 +3,12 @@ import { jsonIn } from '../../recording/message.ts';
 import type { Change, ForeignKey } from '../../state/stores.ts';
 import { isSameTable } from '../../trace/point.ts';
 import { isDeletion } from './endpoint-names.ts';
-import type { Endpoint, Traffic, Write } from './endpoints.ts';
+import type { Traffic, Write } from './endpoints.ts';
 import type { Exchange } from './tape.ts';
 
 /** Two writes may be so many writes apart. Further off, the second mostly needs a later state. */
 const FARTHEST = 40;
-/** So many pairs of the same two endpoints are kept, in case the nearest cannot run from one checkpoint. */
+/** So many pairs of the same two paths are kept, in case the nearest cannot run from one checkpoint. */
 const CANDIDATES = 3;
 /** The cause of a refusal is looked for among so many writes before it. */
 const CAUSES = 5;
@@ -28,8 +28,12 @@ const isRepeat = ({ request: one }: Exchange, { request: other }: Exchange): boo
   one.headers.authorization === other.headers.authorization &&
   one.headers.cookie === other.headers.cookie;
 
-/** Lists of alternatives: the first of each list that replays is raced. */
-export function meetingsIn(traffic: Traffic, foreignKeys: readonly ForeignKey[]): readonly (readonly Meeting[])[] {
+/** Lists of alternatives: the first of each list that replays is raced. @param kindOf one pair stands for all of the same two kinds */
+export function meetingsIn(
+  traffic: Traffic,
+  foreignKeys: readonly ForeignKey[],
+  kindOf = ({ endpoint }: Exchange) => endpoint,
+): readonly (readonly Meeting[])[] {
   const writes = traffic.tape.filter(traffic.isWrite);
   const rowsOf = new Map(
     writes.map((write) => {
@@ -74,8 +78,7 @@ export function meetingsIn(traffic: Traffic, foreignKeys: readonly ForeignKey[])
         orphans(first, second) || orphans(second, first)
           ? 'parent and child'
           : rowsOf.get(second)!.some((row) => own.has(idOf(row))) && 'same row';
-      if (why && !isRepeat(first, second))
-        add([first.endpoint, second.endpoint].sort().join('\n'), { first, second, why });
+      if (why && !isRepeat(first, second)) add([first, second].map(kindOf).sort().join('\n'), { first, second, why });
     }
   }
   const distanceOf = ({ first, second, why }: Meeting): number =>
@@ -83,33 +86,25 @@ export function meetingsIn(traffic: Traffic, foreignKeys: readonly ForeignKey[])
   const nearest = [...groups.values()].map((group) =>
     group.sort((one, other) => distanceOf(one) - distanceOf(other)).slice(0, CANDIDATES),
   );
-  return [...nearest, ...refusalsIn(traffic, writes)];
+  return [...nearest, ...refusalsIn(traffic, writes, kindOf)];
 }
 
-/** A pair runs with the later of its endpoints, when the controls of both are known. @param order of the endpoints that are tested */
-export const dueWith = (
-  endpoint: Endpoint,
-  order: readonly Endpoint[],
-  traffic: Traffic,
-  meetings: ReturnType<typeof meetingsIn>,
-) =>
-  meetings.filter(([nearest]) => {
-    const both = [nearest!.first, nearest!.second].map((one) => traffic.endpointOf(one));
-    return both.includes(endpoint) && !both.some((one) => one.sample && order.indexOf(one) > order.indexOf(endpoint));
-  });
-
 /** A refusal states a rule. Its cause is the latest write before which the refused request succeeds. */
-function refusalsIn({ tape, queries }: Traffic, writes: readonly Write[]): readonly (readonly Meeting[])[] {
+function refusalsIn(
+  traffic: Traffic,
+  writes: readonly Write[],
+  kindOf: (exchange: Exchange) => string,
+): readonly (readonly Meeting[])[] {
   const groups = new Map<string, readonly Meeting[]>();
-  for (const second of tape) {
-    const { response, isRead, place, endpoint } = second;
-    if (isRead || queries.includes(endpoint) || typeof response === 'string' || response.status >= 500) continue;
+  for (const second of traffic.tape) {
+    const { response, place, endpoint } = second;
+    if (traffic.endpointOf(second) === undefined || typeof response === 'string' || response.status >= 500) continue;
     if (response.status < 400 && (!response.reportsError || second.changes.length > 0)) continue;
     const causes = writes
       .filter((first) => first.place < place && first.changes.some((row) => hasTouched(second, row)))
       .slice(-CAUSES)
       .reverse();
-    const key = `${endpoint} ${response.status} ${causes[0]?.endpoint}`;
+    const key = `${endpoint} ${response.status} ${causes[0] && kindOf(causes[0])}`;
     if (causes.length > 0 && !groups.has(key))
       groups.set(
         key,

@@ -1,17 +1,28 @@
+import { KnownTraffic } from '@qflow/core';
 import { type Instruments, openStores } from '../../harness/instruments.ts';
 import { TrafficRecorder } from '../../recording/record.ts';
 import { Timeline } from '../../rewind/timeline.ts';
 import { describeIdle, IDLE_ADVICE, IDLE_STORES_EVENT, idleStoresOf } from '../../sight/idle-stores.ts';
 import { trafficOf } from '../../state/dependencies.ts';
+import { isAmong } from '../../trace/point.ts';
+import { Effects } from './effects.ts';
 import { Traffic } from './endpoints.ts';
-import { Replayer } from './replayer.ts';
+import { FormerTraffic } from './former.ts';
+import { type Meeting, meetingsIn } from './meetings.ts';
+import { type Path, Paths } from './paths.ts';
 import { recordTape } from './tape.ts';
 
 export interface Recording {
   readonly instruments: Instruments;
   readonly traffic: Traffic;
   readonly timeline: Timeline;
-  readonly replayer: Replayer;
+  readonly former: FormerTraffic;
+  readonly paths: Paths;
+  /** Lists of alternatives. */
+  readonly meetings: readonly (readonly Meeting[])[];
+  readonly known: KnownTraffic | undefined;
+  /** Its command has succeeded. */
+  readonly isWhole: boolean;
   /** Written in the background while the traffic ran. */
   readonly tablesOfJobs: readonly string[];
 }
@@ -20,9 +31,9 @@ export interface Recording {
 export async function withRecording<Result>(
   instruments: Instruments,
   use: (recording: Recording) => Promise<Result>,
-  recordsMs = Number.POSITIVE_INFINITY,
+  { recordsMs = Number.POSITIVE_INFINITY, isPartial = false } = {},
 ): Promise<Result> {
-  const { application, run, log, recorder } = instruments;
+  const { application, run, log, recorder, stores } = instruments;
   const timeline = await Timeline.open(application, run.cluster);
   const source = new TrafficRecorder(run, application, { ms: recordsMs });
   const tellLeftOut = (): void => {
@@ -30,7 +41,14 @@ export async function withRecording<Result>(
   };
   try {
     await openStores(instruments);
-    const traffic = new Traffic(await recordTape(instruments, timeline, source));
+    const tape = await recordTape(instruments, timeline, source);
+    const tablesOfJobs = recorder.durableCalls.flatMap(({ isOfJob, writes }) => (isOfJob ? writes : []));
+    const effects = new Effects(tape, {
+      hasDatabase: stores.hasDatabase,
+      isOfBackground: (table, { isRead, isAtRest }) =>
+        recorder.background.writes(table) || ((isRead || !isAtRest) && isAmong(table, tablesOfJobs)),
+    });
+    const traffic = new Traffic(tape, (one) => effects.exceedsRead(one));
     await timeline.reviewServices(application, run.cluster);
     tellLeftOut();
     if (traffic.endpoints.length === 0)
@@ -39,12 +57,42 @@ export async function withRecording<Result>(
     const idle = idleStoresOf(application.services, await trafficOf(run.cluster));
     if (idle.hasNoDatabase) throw new Error(`${describeIdle(idle)}, so no request was replayed. ${IDLE_ADVICE}`);
     if (idle.names.length > 0) log.record(IDLE_STORES_EVENT, idle);
-    const tablesOfJobs = recorder.durableCalls.flatMap(({ isOfJob, writes }) => (isOfJob ? writes : []));
-    const replayer = new Replayer(instruments, timeline, traffic);
-    const result = await use({ instruments, traffic, timeline, tablesOfJobs, replayer });
+    if (effects.habits.length > 0)
+      log.leaveOut(
+        `the writes that most reads make (${effects.habits.join('; ')})`,
+        'they make no GET a write endpoint',
+      );
+
+    const known =
+      run.baseline && new KnownTraffic(run.baseline, [...new Set(tape.map(({ endpoint }) => endpoint))], isPartial);
+    const former = new FormerTraffic(tape, stores.foreignKeys);
+    const only = typeof run.selection === 'object' ? run.selection.only : undefined;
+    const paths = new Paths(traffic, effects, former, { skip: application.requests.traffic!.skip, known, only });
+    const meetings = meetingsIn(traffic, stores.foreignKeys, (one) => `${one.endpoint} ${paths.of(one)?.id}`);
+    const result = await use({
+      instruments,
+      traffic,
+      timeline,
+      tablesOfJobs,
+      former,
+      paths,
+      meetings,
+      known,
+      isWhole: source.isWhole,
+    });
     tellLeftOut();
     return result;
   } finally {
     await Promise.all([source.close(), timeline.close()]);
   }
 }
+
+/** A pair runs with the later of its paths, when the controls of both are known. @param order of the paths that are tested */
+export const dueWith = (path: Path, order: readonly Path[], { meetings, paths }: Recording) =>
+  meetings
+    .filter(([nearest]) => {
+      const both = [nearest!.first, nearest!.second].map(paths.nearestTo);
+      return both.includes(path) && !both.some((one) => one && order.indexOf(one) > order.indexOf(path));
+    })
+    .map((all) => all.filter(({ first, second }) => ![first, second].some(paths.isSkipped)))
+    .filter(({ length }) => length > 0);

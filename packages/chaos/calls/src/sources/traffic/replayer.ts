@@ -1,11 +1,10 @@
+import { groupsOf } from '../../effects/facts.ts';
 import { recordedEntry, sendRecorded } from '../../entries/recorded.ts';
-import type { Entry, Origin } from '../../harness/entry.ts';
-import type { Instruments } from '../../harness/instruments.ts';
+import type { Entry, Origin, Read } from '../../harness/entry.ts';
 import { checkpointOrigin } from '../../origins/checkpoint.ts';
 import type { HttpResponse } from '../../recording/message.ts';
-import type { Timeline } from '../../rewind/timeline.ts';
 import { isDeletion } from './endpoint-names.ts';
-import type { Traffic } from './endpoints.ts';
+import type { Recording } from './recording.ts';
 import { type Exchange, type Verdict, verdictOf } from './tape.ts';
 
 const SUCCESS: Verdict = { status: 200, location: '', reportsError: false };
@@ -21,15 +20,35 @@ const parentOf = (path: string): string => path.replace(/(?<=.\/)[^/]+\/?$/, '*'
 
 /** Turns recorded requests into entries. */
 export class Replayer {
-  readonly #instruments: Instruments;
-  readonly #timeline: Timeline;
-  readonly #traffic: Traffic;
+  readonly #recording: Recording;
+  readonly #restarts: boolean;
   readonly #entries = new Map<string, Entry>();
 
-  constructor(instruments: Instruments, timeline: Timeline, traffic: Traffic) {
-    this.#instruments = instruments;
-    this.#timeline = timeline;
-    this.#traffic = traffic;
+  /** @param restarts the processes are down during each rewind */
+  constructor(recording: Recording, restarts: boolean) {
+    this.#recording = recording;
+    this.#restarts = restarts;
+  }
+
+  /** Each distinct read, in rounds with one of every endpoint. A logout by GET would spoil the others. */
+  allReads(): readonly Read[] {
+    const { traffic, paths } = this.#recording;
+    const removes = (one: Exchange): boolean =>
+      one.changes.some(({ after }) => after === undefined) && traffic.isWrite(one);
+    const reads = traffic.tape.filter((one) => traffic.isRead(one) && !paths.isSkipped(one) && !removes(one));
+    const distinct = groupsOf(
+      reads,
+      ({ request: { url, headers, body } }) => `${url} ${headers.authorization} ${headers.cookie} ${body}`,
+    );
+    return groupsOf(distinct, ([first]) => first!.endpoint)
+      .flatMap((all) =>
+        all.map((same, round) => ({
+          round,
+          ...this.#readFrom(same[0]!),
+          touches: [...new Set(same.flatMap(({ touches }) => touches))],
+        })),
+      )
+      .sort((one, other) => one.round - other.round || (one.name < other.name ? -1 : 1));
   }
 
   /** @param from the request before which it is sent */
@@ -40,30 +59,42 @@ export class Replayer {
   }
 
   readOf(read: Exchange, write: Exchange): Entry {
-    const given = { name: read.endpoint, origin: this.#originOf(read), original: this.entryOf(write) };
+    const given = {
+      name: read.endpoint,
+      formerName: read.formerEndpoint,
+      origin: this.#originOf(read),
+      original: this.entryOf(write),
+    };
     // A missing item is an answer too.
     const accepts = (response: HttpResponse) => response.status === 404 || acknowledges(SUCCESS, verdictOf(response));
-    return recordedEntry(this.#instruments, { effect: 'read', ...given }, read.request, accepts);
+    return recordedEntry(this.#recording.instruments, { effect: 'read', ...given }, read.request, accepts);
+  }
+
+  #readFrom({ endpoint, request }: Exchange): Read {
+    return { name: endpoint, invoke: () => sendRecorded(this.#recording.instruments, request) };
   }
 
   #make(exchange: Exchange, from: Exchange): Entry {
-    const [instruments, traffic, { request }] = [this.#instruments, this.#traffic, exchange];
-    const { name, sample, exchanges } = traffic.endpointOf(exchange);
+    const [{ instruments, traffic, paths, former }, { request, endpoint: name }] = [this.#recording, exchange];
+    const { exchanges = [] } = traffic.endpointOf(exchange) ?? {};
+    const { sample, title = name } = paths.nearestTo(exchange) ?? {};
     const usual = traffic.isWrite(exchange) ? exchange.response : (sample?.response ?? SUCCESS);
     const reads = traffic.readsOf(exchange);
     const given = {
       name,
+      formerName: former.nameOf(exchange),
+      path: { title, id: paths.of(exchange)?.id },
       effect: isDeletion(name) ? 'delete' : 'write',
       origin: this.#originOf(from),
       isRetried: Object.keys(request.headers).some((header) => header.includes('idempoten')),
       hasJobs: sample === undefined || exchanges.some((one) => one.hasJobs),
-      reads: reads.map((read) => ({ name: read.endpoint, invoke: () => sendRecorded(instruments, read.request) })),
+      reads: reads.map((read) => this.#readFrom(read)),
     } as const;
     return recordedEntry(instruments, given, request, (response) => acknowledges(usual, verdictOf(response)));
   }
 
   #originOf({ before, hasChangedFiles }: Exchange): Origin {
-    const restarts = this.#instruments.application.requests.traffic!.restartOnRewind;
-    return checkpointOrigin(this.#instruments, this.#timeline, before, { restarts, hasFiles: hasChangedFiles });
+    const { instruments, timeline } = this.#recording;
+    return checkpointOrigin(instruments, timeline, before, { restarts: this.#restarts, hasFiles: hasChangedFiles });
   }
 }

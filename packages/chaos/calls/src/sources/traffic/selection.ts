@@ -7,7 +7,7 @@ const QUICK_MS = { recording: 60_000, cases: 30_000 };
 const LEAST_RECORDING_MS = 5_000;
 
 /** The part of the traffic that one experiment tests, as the command line chooses it. */
-export interface TrafficSelection extends Pick<TrafficOptions, 'suites' | 'isKnown'> {
+export interface TrafficSelection extends Pick<TrafficOptions, 'suites'> {
   readonly patterns?: readonly string[] | undefined;
   /** One of the shards and jobs, from 0. */
   readonly part?: { readonly index: number; readonly count: number };
@@ -29,7 +29,10 @@ export function optionsFor(selection: TrafficSelection): TrafficOptions {
   const hasFixedTimes = isQuick && endsAtMs === undefined;
   return {
     ...selection,
-    isSelected: (endpoint) => isWanted(selection, endpoint) && isOfPart(selection, endpoint),
+    isPartial: isQuick === true || endsAtMs !== undefined,
+    hasPatterns: selection.patterns !== undefined,
+    isSelected: (endpoint, formerName) =>
+      [endpoint, formerName].some((name) => isWanted(selection, name)) && isOfPart(selection, endpoint),
     recordsMs: hasFixedTimes ? QUICK_MS.recording : Math.max(LEAST_RECORDING_MS, leftMs() / 2),
     budgetMs: hasFixedTimes ? () => QUICK_MS.cases : leftMs,
   };

@@ -1,37 +1,50 @@
 import type { Pair, Subject, TwoItems } from '../../cases/subject.ts';
-import { alone, NotServed } from '../../harness/entry.ts';
+import { alone, NotServed, type Read } from '../../harness/entry.ts';
 import { callsOf } from '../../harness/sampler.ts';
 import { type Outline, outlineOf } from '../../kinds/kind.ts';
 import type { PairOutline } from '../../races/holds.ts';
 import { hasData } from '../../trace/point.ts';
 import { controlReplays } from './controls.ts';
-import { type Endpoint, isSuccess, type Write } from './endpoints.ts';
+import { isSuccess, type Write } from './endpoints.ts';
 import type { Meeting } from './meetings.ts';
+import { nameOfPath, type Path } from './paths.ts';
 import type { Recording } from './recording.ts';
+import { Replayer } from './replayer.ts';
 import type { Exchange } from './tape.ts';
 
-/** Makes a subject of each endpoint. Many share a read or a set-up, and the first to ask for one gets its cases. */
+/** Makes a subject of each path. Many share a read or a set-up, and the first to ask for one gets its cases. */
 export class Subjects {
   readonly #recording: Recording;
+  readonly #replayer: Replayer;
+  readonly #allReads: readonly Read[];
+  readonly #isRetry: boolean;
   readonly #owners = new Map<string, Write>();
 
-  constructor(recording: Recording) {
+  /** @param retry for paths that have failed their controls: whether each rewind now restarts the application */
+  constructor(recording: Recording, retry?: { readonly restarts: boolean }) {
     this.#recording = recording;
+    this.#replayer = new Replayer(
+      recording,
+      retry?.restarts ?? recording.instruments.application.requests.traffic!.restartOnRewind,
+    );
+    this.#allReads = this.#replayer.allReads();
+    this.#isRetry = retry !== undefined;
   }
 
   /** @param meetings lists of alternatives */
-  of({ name, exchanges }: Endpoint, sample: Write, meetings: readonly (readonly Meeting[])[]): Subject {
-    const { replayer } = this.#recording;
-    const scenario = alone(replayer.entryOf(sample));
-    const firstThatReplays = (candidates: readonly Meeting[]) => this.#firstThatReplays(candidates);
+  of({ endpoint: { name, exchanges }, sample }: Path, meetings: readonly (readonly Meeting[])[]): Subject {
+    const [replayer, { former }] = [this.#replayer, this.#recording];
+    const scenario = { ...alone(replayer.entryOf(sample)), isOfNewPath: this.#isRetry || !former.isSample(sample) };
+    const others = () => this.#pairsOf(sample, meetings);
     return {
       name,
       scenario,
+      allReads: this.#allReads,
       verify: () => controlReplays(this.#recording, scenario, sample),
       async *pairs() {
         const { origin, entries } = scenario;
         yield { names: [name, 'its duplicate'], origin, entries: [...entries, ...entries], held: [0] };
-        for (const candidates of meetings) yield* await firstThatReplays(candidates);
+        yield* others();
       },
       twoItems: () => this.#readsOfTwoItems(sample).map(([own, other]) => this.#twoItemsOf(sample, own, other)),
       read: () => this.#faultedRead(sample).map((read) => replayer.readOf(read, sample))[0],
@@ -46,10 +59,10 @@ export class Subjects {
   }
 
   /** From the recorded calls, so that a trial replays nothing. */
-  outlineOf({ name }: Endpoint, sample: Write, meetings: readonly (readonly Meeting[])[]): Outline {
-    const { instruments, traffic } = this.#recording;
+  outlineOf({ endpoint: { name }, sample }: Path, meetings: readonly (readonly Meeting[])[]): Outline {
+    const { instruments, paths } = this.#recording;
     // A refused request has stopped before its writes.
-    const callsIn = (one: Exchange) => (isSuccess(one) ? one : (traffic.endpointOf(one).sample ?? one)).calls;
+    const callsIn = (one: Exchange) => (isSuccess(one) ? one : (paths.nearestTo(one)?.sample ?? one)).calls;
     const pairOf = (both: readonly Exchange[], held: Pair['held']): PairOutline => ({
       names: [both[0]!.endpoint, both[1]!.endpoint],
       first: both[0]!.endpoint,
@@ -65,7 +78,10 @@ export class Subjects {
   }
 
   #owns(write: Write, shared: string): boolean {
-    if (!this.#owners.has(shared)) this.#owners.set(shared, write);
+    const [owner, { isSample }] = [this.#owners.get(shared), this.#recording.former];
+    // Under a file of 0.4.0 the cases of a further path only warn, so it keeps none from a path that was tested then.
+    if (owner === undefined || (this.#recording.known?.isOld && isSample(write) && !isSample(owner)))
+      this.#owners.set(shared, write);
     return this.#owners.get(shared) === write;
   }
 
@@ -87,7 +103,7 @@ export class Subjects {
   }
 
   #twoItemsOf(write: Write, own: Exchange, other: Exchange): TwoItems {
-    const { instruments, replayer } = this.#recording;
+    const [{ instruments }, replayer] = [this.#recording, this.#replayer];
     const entries = [own, other].map((read) => replayer.readOf(read, write));
     return {
       name: own.endpoint,
@@ -100,21 +116,61 @@ export class Subjects {
     };
   }
 
-  /** The second request has to succeed, and to change something, without the first. */
-  async #firstThatReplays(candidates: readonly Meeting[]): Promise<readonly Pair[]> {
-    const { instruments, replayer } = this.#recording;
-    for (const { first, second } of candidates) {
-      const [one, other] = [replayer.entryOf(first), replayer.entryOf(second, first)];
-      try {
-        if (!(await instruments.requester.profileOf(other)).calls.some(({ isDurable }) => isDurable)) continue;
-        await instruments.requester.profileOf(one);
-      } catch (thrown) {
-        if (thrown instanceof NotServed) continue;
-        throw thrown;
-      }
-      const names = [one.name, one.name === other.name ? `another ${other.name}` : other.name] as const;
-      return [{ names, origin: one.origin, entries: [one, other], held: [0, 1] }];
+  /** A pair that 0.4.0 raced keeps the names of its cases, and any other has its paths in them. */
+  async *#pairsOf(sample: Write, meetings: readonly (readonly Meeting[])[]): AsyncIterable<Pair> {
+    const { former, paths, instruments } = this.#recording;
+    const isSame = (one: Meeting, other?: Meeting): boolean =>
+      one.first === other?.first && one.second === other.second;
+    const labelled = (one: Exchange): string =>
+      paths.of(one) ? nameOfPath(one.endpoint, paths.of(one)!.id) : one.endpoint;
+    const unchanged: Meeting[] = [];
+    for (const candidates of meetings) {
+      const meeting = await this.#firstThatReplays(candidates);
+      if (meeting === undefined) continue;
+      const listed = former.meetings.find((all) => all.some((one) => isSame(one, meeting))) ?? [];
+      const isFormer = isSame(meeting, await this.#firstThatReplays(listed));
+      if (isFormer && [meeting.first, meeting.second].every((one) => former.nameOf(one) === one.endpoint))
+        unchanged.push(meeting);
+      yield this.#pairOf(meeting, unchanged.includes(meeting) ? ({ endpoint }) => endpoint : labelled, isFormer);
     }
-    return [];
+    // `--case` may name a pair that has another name or another owner now.
+    if (typeof instruments.run.selection !== 'object' || !former.isSample(sample)) return;
+    for (const all of former.meetings) {
+      if (![all[0]!.first, all[0]!.second].some((one) => former.nameOf(one) === former.nameOf(sample))) continue;
+      const meeting = await this.#firstThatReplays(all);
+      if (meeting && !unchanged.some((one) => isSame(one, meeting)))
+        yield this.#pairOf(meeting, (one) => former.nameOf(one), true);
+    }
+  }
+
+  #pairOf({ first, second }: Meeting, nameOf: (exchange: Exchange) => string, isFormer: boolean): Pair {
+    const [one, other] = [nameOf(first), nameOf(second)];
+    const entries = [this.#replayer.entryOf(first), this.#replayer.entryOf(second, first)];
+    return {
+      names: [one, one === other ? `another ${other}` : other],
+      first: one,
+      origin: entries[0]!.origin,
+      entries,
+      held: [0, 1],
+      isOfNewPath: this.#isRetry || !isFormer,
+    };
+  }
+
+  /** The second request has to succeed, and to change something, without the first. */
+  async #firstThatReplays(candidates: readonly Meeting[]): Promise<Meeting | undefined> {
+    const [{ instruments, paths }, replayer] = [this.#recording, this.#replayer];
+    for (const meeting of candidates) {
+      const { first, second } = meeting;
+      if ([first, second].some(paths.isSkipped)) continue;
+      try {
+        const { calls } = await instruments.requester.profileOf(replayer.entryOf(second, first));
+        if (!calls.some(({ isDurable }) => isDurable)) continue;
+        await instruments.requester.profileOf(replayer.entryOf(first));
+        return meeting;
+      } catch (thrown) {
+        if (!(thrown instanceof NotServed)) throw thrown;
+      }
+    }
+    return undefined;
   }
 }

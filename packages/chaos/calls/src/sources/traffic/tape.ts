@@ -14,6 +14,9 @@ import { Traces } from './traces.ts';
 
 /** Rows that one request keeps for the choice of pairs. */
 const MOST_CHANGES = 200;
+/** A checkpoint reads every store. A route that has written nothing so often in a row uses the latest one, as a script or a picture does. */
+const QUIET_READS = 3;
+const asset = /\.([cm]?[jt]sx?|css|map|png|jpe?g|svg|webp|ico|woff2?|vue|svelte)$/;
 
 /** The parts of a response that tell an acknowledgement from a refusal. */
 export interface Verdict {
@@ -29,10 +32,13 @@ export interface Verdict {
 export interface Exchange {
   readonly place: number;
   readonly endpoint: string;
+  /** Its name in 0.4.0. */
+  readonly formerEndpoint: string;
   readonly request: HttpRequest;
   readonly response: Verdict | 'stream' | 'too-large' | 'broken' | 'uncompared';
   /** The reason for `uncompared`. Such a request is never replayed. */
   readonly gap?: Gap | undefined;
+  /** By its method. It may write all the same. */
   readonly isRead: boolean;
   readonly tookMs: number;
   /** The recording has waited for its jobs, so `changes` has theirs too. */
@@ -68,6 +74,8 @@ export async function recordTape(
   const tape: Exchange[] = [];
   const names = new EndpointNames();
   names.learnSeeds(await stores.take());
+  const finalNames: (() => string)[] = [];
+  const quietReads = new Map<string, number>();
   const traces = new Traces();
   const quietsMs = new Map<string, number>();
   let before = await timeline.checkpoint();
@@ -89,35 +97,39 @@ export async function recordTape(
 
   const isBusy = () => recorder.until('silence', () => recorder.quietMs < WAITS.silence.withRecordedJobsMs, 0);
   await source.record(async (request, forward) => {
-    const mayWrite = !isQuery(request);
+    const [isRead, route] = [isQuery(request), withoutIds(request.url)];
     await recorder.begin();
-    if (mayWrite) [before] = await Promise.all([timeline.checkpoint(), stores.mark()]);
+    if (!isRead || ((quietReads.get(route) ?? 0) < QUIET_READS && !asset.test(route)))
+      [before] = await Promise.all([timeline.checkpoint(), stores.take().then((rows) => names.learnKeys(rows))]);
     const sentMs = recorder.nowMs;
     const response = await forward();
     const tookMs = recorder.nowMs - sentMs;
     recorder.afterResponse();
     await recorder.rest(0);
     const calls = summaryOf(recorder.trace.filter(({ isOfJob }) => !isOfJob));
+    const mayWrite = !isRead || recorder.trace.some((call) => !call.isOfJob && (call.isDurable || call.mayWrite));
+    if (isRead) quietReads.set(route, mayWrite ? 0 : (quietReads.get(route) ?? 0) + 1);
     // Such a read is a script, a style or a picture, and shows no state.
-    if (
-      !mayWrite &&
-      (typeof response === 'string' || (calls.touches.length === 0 && jsonIn(response.body) === undefined))
-    )
+    if (isRead && (typeof response === 'string' || (calls.touches.length === 0 && jsonIn(response.body) === undefined)))
       return;
-    if (mayWrite) names.learn(await stores.changes());
-    const endpoint = names.of(request, calls.touches, documentedRouteOf(application, request));
-    if (mayWrite) await rest(endpoint);
-    const changes = mayWrite ? await stores.changes() : [];
+    const early = mayWrite ? await stores.changes() : [];
+    names[isRead ? 'learnKeys' : 'learn'](early);
+    const { name, former } = names.of(request, calls.touches, documentedRouteOf(application, request));
+    const endpoint = name();
+    finalNames.push(name);
+    if (!isRead || early.length > 0) await rest(endpoint);
+    const changes = mayWrite ? await stores.take() : [];
     const after = mayWrite ? await timeline.checkpoint() : before;
     const hasChangedFiles = mayWrite && timeline.filesChanged(before, after).length > 0;
     const [gap] = stores.gapsOf(recorder.trace);
     tape.push({
       place: tape.length,
       endpoint,
+      formerEndpoint: former,
       request,
       gap,
       response: gap ? 'uncompared' : typeof response === 'string' ? response : verdictOf(response),
-      isRead: !mayWrite,
+      isRead,
       tookMs,
       isAtRest: requester.hasBackground,
       before,
@@ -132,25 +144,26 @@ export async function recordTape(
     before = after;
     run.onCase(`recording: ${tape.length} requests`, 0, 0);
   }, isBusy);
-  return withJoinedNames(tape);
+  const named = tape.map((one) => ({ ...one, endpoint: finalNames[one.place]!() }));
+  return withJoinedNames(withJoinedNames(named, 'endpoint'), 'formerEndpoint');
 }
 
 /** A value that was never stored, as in a refused request, is a parameter too where another request has one in its place. */
-function withJoinedNames(tape: readonly Exchange[]): readonly Exchange[] {
+function withJoinedNames(tape: readonly Exchange[], key: 'endpoint' | 'formerEndpoint'): readonly Exchange[] {
   const groups = groupsOf(
     tape.filter(({ isRead }) => !isRead),
-    ({ endpoint }) => endpoint,
+    (one) => one[key],
   );
   const callsOf = ({ touches, writes }: Exchange): string => `${touches} ${writes}`;
   const names = new Map<string, string>();
   for (const own of groups) {
     const isAlike = (others: readonly Exchange[]): boolean =>
       own.every((one) => one.commits === 0 || others.some((other) => callsOf(other) === callsOf(one)));
-    let { endpoint: name } = own[0]!;
-    for (const others of groups) if (covers(others[0]!.endpoint, name) && isAlike(others)) name = others[0]!.endpoint;
-    names.set(own[0]!.endpoint, name);
+    let name = own[0]![key];
+    for (const others of groups) if (covers(others[0]![key], name) && isAlike(others)) name = others[0]![key];
+    names.set(own[0]![key], name);
   }
-  return tape.map((one) => ({ ...one, endpoint: names.get(one.endpoint) ?? one.endpoint }));
+  return tape.map((one) => ({ ...one, [key]: names.get(one[key]) ?? one[key] }));
 }
 
 function summaryOf(calls: readonly Point[]): Pick<Exchange, 'touches' | 'writes' | 'commits' | 'sent'> {

@@ -1,4 +1,4 @@
-import { hasVerdict } from '@qflow/core';
+import { caseEvents, hasVerdict, mayStayUntested } from '@qflow/core';
 import type { Application } from '@qflow/systems';
 import { type Budget, budgets } from '../../cases/budget.ts';
 import { isCaseOf } from '../../cases/case-id.ts';
@@ -6,7 +6,7 @@ import type { Subject } from '../../cases/subject.ts';
 import { Coverage } from '../../engine/coverage.ts';
 import { runSource } from '../../engine/engine.ts';
 import { abilitiesOfServer, type Offer, type Source } from '../../engine/source.ts';
-import { Untested } from '../../engine/untested.ts';
+import { type Obstacle, obstacleOf, Untested } from '../../engine/untested.ts';
 import { type Instruments, observing } from '../../harness/instruments.ts';
 import { firstUseFaults } from '../../kinds/first-use-faults.ts';
 import { firstUseRaces } from '../../kinds/first-use-races.ts';
@@ -16,24 +16,38 @@ import { readFaults } from '../../kinds/read-faults.ts';
 import { refusedLogins } from '../../kinds/refused-logins.ts';
 import { series } from '../../kinds/series.ts';
 import { matchesEndpoint } from '../../recording/routes.ts';
-import { brief, isSameTable } from '../../trace/point.ts';
+import { brief, isAmong } from '../../trace/point.ts';
 import type { Timer } from '../../trace/timers.ts';
-import { type Endpoint, obstacleIn, type Traffic } from './endpoints.ts';
-import { dueWith, type Meeting, meetingsIn } from './meetings.ts';
-import { type Recording, withRecording } from './recording.ts';
+import { type Endpoint, obstacleIn } from './endpoints.ts';
+import type { Meeting } from './meetings.ts';
+import type { Path } from './paths.ts';
+import { dueWith, type Recording, withRecording } from './recording.ts';
 import { Subjects } from './subject.ts';
+import type { Exchange } from './tape.ts';
 
 /** From so many endpoints on, a majority that writes numbers back is a trait of the server. */
 const LEAST_WRITTEN_BACK = 3;
+/** After so many paths in a row that no restart has helped, the others get none. */
+const MOST_VAIN_RESTARTS = 3;
+/** The memory of a server may be behind these. */
+const ofMemory: readonly Obstacle['cause'][] = [
+  'status-differs',
+  'rows-differ',
+  'written-back',
+  'numbers-differ',
+  'read-differs',
+];
 
 export interface TrafficOptions {
   readonly suites: readonly Suite[];
-  isSelected(endpoint: string): boolean;
-  /** Whether the baseline file allows the endpoint to be untested. */
-  isKnown?(endpoint: string): boolean;
+  isSelected(endpoint: string, formerName: string): boolean;
+  /** It tests only as much as its time allows. */
+  readonly isPartial?: boolean;
+  /** The user has chosen the endpoints, so others may be missing. */
+  readonly hasPatterns?: boolean;
   /** After this time the recording ends. */
   readonly recordsMs?: number;
-  /** Called when the recording has ended. After so long no further endpoint begins. */
+  /** Called when the recording has ended. After so long no further path begins. */
   budgetMs(): number;
 }
 
@@ -42,10 +56,10 @@ export const offerOfTraffic = (application: Application): Offer => ({
   budget: budgets.brief,
 });
 
-/** Tests each write endpoint of the traffic. */
+/** Tests each path of the traffic. */
 export function testTraffic(instruments: Instruments, options: TrafficOptions): Promise<void> {
   const test = (recording: Recording) => runSource(instruments, new TrafficSource(recording, options), options.suites);
-  return observing(instruments, () => withRecording(instruments, test, options.recordsMs));
+  return observing(instruments, () => withRecording(instruments, test, options));
 }
 
 class TrafficSource implements Source {
@@ -55,100 +69,163 @@ class TrafficSource implements Source {
   readonly entriesLastFor = 'restart';
   readonly newKinds = [readFaults, series, idleConnections, refusedLogins, firstUseRaces, firstUseFaults];
   readonly isLate: () => boolean;
-  readonly #instruments: Instruments;
-  readonly #traffic: Traffic;
-  readonly #subjects: Subjects;
+  readonly #recording: Recording;
   readonly #options: TrafficOptions;
   readonly #writtenBack: Untested[] = [];
+  /** The paths whose controls have failed. */
+  readonly #remembered: Path[] = [];
 
   constructor(recording: Recording, options: TrafficOptions) {
     const { application, recorder, log } = recording.instruments;
     const endMs = recorder.nowMs + options.budgetMs();
     ({ abilities: this.abilities, budget: this.budget } = offerOfTraffic(application));
-    this.coverage = new Coverage(log, options.isKnown);
+    this.coverage = new Coverage(log, recording.known);
     this.isLate = () => recorder.nowMs > endMs;
-    this.#instruments = recording.instruments;
-    this.#traffic = recording.traffic;
-    this.#subjects = new Subjects(recording);
+    this.#recording = recording;
     this.#options = options;
   }
 
   *subjects(): Iterable<Subject> {
-    const [{ run, log, recorder, stores }, { coverage }] = [this.#instruments, this];
+    const [{ run, log, recorder }, { coverage }] = [this.#recording.instruments, this];
     const chosen = this.#choose();
-    const meetings = meetingsIn(this.#traffic, stores.foreignKeys);
-    for (const name of this.#traffic.queries) log.leaveOut(name, 'it only queries, so it counts as a read');
+    const subjects = new Subjects(this.#recording);
+    for (const name of this.#recording.traffic.queries) log.leaveOut(name, 'it only queries, so it counts as a read');
     recorder.forgetDurableCalls();
-    for (const [place, endpoint] of chosen.entries()) {
-      const { name, sample, exchanges } = endpoint;
+    for (const [place, path] of chosen.entries()) {
       if (this.isLate() && coverage.results.some(({ cases }) => cases > 0)) {
-        coverage.plan(name, exchanges.length, 'no-time');
+        this.#plan(path, 'no-time');
         continue;
       }
-      run.onCase(name, place + 1, chosen.length);
-      const due = dueWith(endpoint, chosen, this.#traffic, meetings).map((all) =>
-        all.filter((one) => this.#mayRace(one)),
-      );
-      const subject = sample && this.#subjects.of(endpoint, sample, due);
-      const hasTimer = (timer: Timer): boolean => this.#endpointOf(timer) === endpoint;
-      if (subject === undefined) coverage.end(name, obstacleIn(endpoint));
-      else yield { ...subject, hasTimer, verify: () => this.#verify(subject) };
-      run.tell?.(`[${place + 1}/${chosen.length}] ${coverage.lineOf(name)}`);
+      run.onCase(path.title, place + 1, chosen.length);
+      const subject = this.#subjectOf(subjects, path, chosen);
+      yield { ...subject, verify: () => this.#verify(subject, path) };
+      run.tell?.(`[${place + 1}/${chosen.length}] ${coverage.lineOf(path.title)}`);
+    }
+  }
+
+  async *subjectsAfterRestart(): AsyncIterable<Subject> {
+    const [{ instruments, known }, { coverage }] = [this.#recording, this];
+    const { run, log, recorder, application } = instruments;
+    const { restarts = true, traffic } = application.requests;
+    let vain = 0;
+    for (const path of restarts && !traffic!.restartOnRewind ? this.#remembered : []) {
+      if (this.isLate() && known?.testedPath(path.endpoint.name, path.id)) this.#plan(path, 'no-time');
+      if (this.isLate() || vain === MOST_VAIN_RESTARTS) continue;
+      const subject = await this.#afterRestart(path);
+      vain = subject === undefined ? vain + 1 : 0;
+      if (subject === undefined) continue;
+      this.#plan(path, 'cut-short');
+      yield subject;
+      run.tell?.(`[after a restart] ${coverage.lineOf(path.title)}`);
     }
     for (const timer of this.#options.suites.includes('calls') ? recorder.timers : []) {
-      const { name = '' } = this.#endpointOf(timer) ?? {};
-      if (coverage.outcomeOf(name) === 'untested')
+      const { title = '' } = this.#pathOf(timer) ?? {};
+      if (coverage.outcomeOf(title) === 'untested')
         log.leaveOut(
           `the faults of the timer of "${brief(timer.calls[0]!)}"`,
-          `they run with ${name}, which is untested`,
+          `they run with ${title}, which is untested`,
         );
     }
   }
 
-  #isSkipped(name: string): boolean {
-    return matchesEndpoint(this.#instruments.application.requests.traffic!.skip, name);
+  /** One restart clears what the recording has left in memory. Where each replay leaves something, each rewind needs one. */
+  async #afterRestart(path: Path): Promise<Subject | undefined> {
+    const { run, log, processes } = this.#recording.instruments;
+    run.onCase(`${path.title}, after a restart`, this.#remembered.indexOf(path) + 1, this.#remembered.length);
+    for (const restarts of [false, true]) {
+      const { verify, ...subject } = this.#subjectOf(new Subjects(this.#recording, { restarts }), path, [path]);
+      const { origin, entries } = subject.scenario;
+      try {
+        if (!restarts) await origin.fresh!().restore(entries);
+        else if ((await processes.measureRestartMs()) > budgets.brief.tooSlowStartMs) {
+          log.leaveOut(
+            'a restart before each case of untested paths',
+            'a start takes too long; "traffic.restartOnRewind" asks for it',
+          );
+          return undefined;
+        }
+        await verify!();
+        return subject;
+      } catch (thrown) {
+        run.signal.throwIfAborted();
+        if (!mayStayUntested(obstacleOf(thrown))) throw thrown;
+      }
+    }
+    return undefined;
   }
 
-  #choose(): readonly Endpoint[] {
-    const { selection } = this.#instruments.run;
-    const isWanted = (name: string): boolean =>
-      typeof selection === 'object'
-        ? isCaseOf(name, selection.only)
-        : selection !== 'none' && this.#options.isSelected(name);
-    return this.#traffic.endpoints.filter(({ name, exchanges }) => {
-      const cause = this.#isSkipped(name) ? 'skip' : isWanted(name) ? 'cut-short' : 'not-selected';
-      this.coverage.plan(name, exchanges.length, cause);
-      return cause === 'cut-short';
-    });
+  #subjectOf(subjects: Subjects, path: Path, order: readonly Path[]): Subject {
+    const mayRace = ({ first, second }: Meeting): boolean =>
+      [first, second]
+        .map(this.#recording.paths.nearestTo)
+        .every((one) => one === undefined || one === path || this.coverage.outcomeOf(one.title) !== 'untested');
+    const due = dueWith(path, order, this.#recording).map((all) => all.filter(mayRace));
+    return { ...subjects.of(path, due), hasTimer: (timer) => this.#pathOf(timer) === path };
   }
 
-  /** A timer gets its faults with the first endpoint that writes where it looks, or else with the first of all. */
-  #endpointOf({ calls }: Timer): Endpoint | undefined {
+  /** Lists every endpoint and path, and gives the paths that this experiment tests. */
+  #choose(): readonly Path[] {
+    const { instruments, traffic, paths, former, known, isWhole } = this.#recording;
+    const { run, log, application } = instruments;
+    const { selection } = run;
+    const causeFor = (title: string, one: Exchange) => {
+      const isWanted =
+        typeof selection === 'object'
+          ? isCaseOf(title, selection.only)
+          : selection !== 'none' && this.#options.isSelected(one.endpoint, former.nameOf(one));
+      return paths.isSkipped(one) ? 'skip' : isWanted ? 'cut-short' : 'not-selected';
+    };
+    for (const endpoint of traffic.endpoints.filter(({ writes }) => writes.length === 0)) {
+      const { name, exchanges } = endpoint;
+      const first = exchanges.find((one) => !paths.isSkipped(one)) ?? exchanges[0]!;
+      const cause = causeFor(name, first);
+      this.coverage.plan(name, this.#about(endpoint, first, !former.isUntested(first)), cause);
+      if (cause === 'cut-short') this.coverage.end(name, obstacleIn(endpoint));
+    }
+    const isFull = typeof selection !== 'object' && !this.#options.hasPatterns;
+    for (const gone of (isFull && known?.gone(isWhole)) || [])
+      if (!matchesEndpoint(application.requests.traffic!.skip, gone.name)) log.record(caseEvents.endpoint, gone);
+    for (const path of paths.all) this.#plan(path, causeFor(path.title, path.sample));
+    return paths.all.filter(({ title, sample }) => causeFor(title, sample) === 'cut-short');
+  }
+
+  #about({ name, exchanges }: Endpoint, one: Exchange, isNew: boolean) {
+    const formerName = this.#recording.former.nameOf(one);
+    return {
+      endpoint: { name, requests: exchanges.length },
+      ...(isNew && { isNew }),
+      ...(!isNew && formerName !== name && { formerName }),
+    };
+  }
+
+  #plan({ title, endpoint, sample, writes, ...path }: Path, cause: Parameters<Coverage['plan']>[2]): void {
+    const about = this.#about(endpoint, sample, !this.#recording.former.isSample(sample));
+    this.coverage.plan(title, { ...about, path: { ...path, requests: writes.length } }, cause);
+  }
+
+  /** A timer gets its faults with the first path that writes where it looks, or else with the first of all. */
+  #pathOf({ calls }: Timer): Path | undefined {
+    const { paths, instruments } = this.#recording;
+    const { selection } = instruments.run;
+    if (typeof selection === 'object') return paths.all.find(({ title }) => isCaseOf(title, selection.only));
     const tables = calls.flatMap(({ touches }) => touches);
-    const all = this.#traffic.endpoints
-      .filter(({ name, sample }) => sample !== undefined && !this.#isSkipped(name))
-      .sort((one, other) => one.sample!.place - other.sample!.place);
-    return (
-      all.find(({ sample }) => sample!.writes.some((table) => tables.some((one) => isSameTable(one, table)))) ?? all[0]
-    );
-  }
-
-  #mayRace({ first, second }: Meeting): boolean {
-    return [first, second]
-      .map((one) => this.#traffic.endpointOf(one))
-      .every(
-        ({ name, sample }) =>
-          !this.#isSkipped(name) && (sample === undefined || this.coverage.outcomeOf(name) !== 'untested'),
-      );
+    const writesThere = ({ sample }: Path): boolean => sample.writes.some((table) => isAmong(table, tables));
+    const addsThere = ({ sample }: Path): boolean =>
+      sample.changes.some(({ table, before }) => !before && isAmong(table, tables));
+    const all = paths.all.filter(({ sample }) => !paths.isSkipped(sample));
+    return all.find(addsThere) ?? all.find(writesThere) ?? all[0];
   }
 
   /** Once most endpoints have written numbers back, that holds for the rest. */
-  async #verify(subject: Subject): Promise<void> {
+  async #verify(subject: Subject, path: Path): Promise<void> {
     const tested = this.coverage.results.filter(hasVerdict).length;
-    if (this.#writtenBack.length >= Math.max(LEAST_WRITTEN_BACK, tested + 1)) throw this.#writtenBack[0];
-    await subject.verify?.().catch((thrown) => {
+    try {
+      if (this.#writtenBack.length >= Math.max(LEAST_WRITTEN_BACK, tested + 1)) throw this.#writtenBack[0];
+      await subject.verify?.();
+    } catch (thrown) {
       if (thrown instanceof Untested && thrown.obstacle.cause === 'written-back') this.#writtenBack.push(thrown);
+      if (ofMemory.includes(obstacleOf(thrown).cause)) this.#remembered.push(path);
       throw thrown;
-    });
+    }
   }
 }

@@ -1,4 +1,5 @@
 import type { Cases } from '../../experiment/cases.ts';
+import { endpointsIn } from '../../result/endpoint.ts';
 import { conditionsOf } from '../../safety/conditions.ts';
 import { monitor } from '../../safety/monitor.ts';
 import { Tally } from '../../workloads/tally.ts';
@@ -38,7 +39,12 @@ export async function runCases(stage: Stage, cases: Cases): Promise<void> {
     healing: stage.healing,
     exits: () => supervisor.unexpectedExits(history.soFar()),
     supervisor,
-    accepts: (finding) => acceptedIn(stage).entryFor(finding) !== undefined,
+    baseline: rules.baseline,
+    accepts: (id) => acceptedIn(stage).decide({ id }).entry !== undefined,
+    statusOf(finding) {
+      const { entry, excuse } = acceptedIn(stage, endpointsIn(history.soFar())).decide(finding);
+      return entry ? 'accepted' : excuse || finding.onlyWarns ? 'warning' : 'new';
+    },
     tell: (note) => stage.onProgress({ kind: 'case', id: experiment.name, name: '', position: 0, of: 0, note }),
     heartbeat: progress,
     onCase(name, position, of) {

@@ -8,8 +8,10 @@ const POLL_MS = 500;
 
 function acceptsExits(stage: Stage): boolean {
   const { experiment, cluster } = stage;
-  const { entryFor } = acceptedIn(stage);
-  return cluster.nodes.some(({ name }) => entryFor(idOfExit(experiment.name, policyOf(experiment).checks.exits, name)));
+  const { decide } = acceptedIn(stage);
+  return cluster.nodes.some(
+    ({ name }) => decide({ id: idOfExit(experiment.name, policyOf(experiment).checks.exits, name) }).entry,
+  );
 }
 
 /** Whether the removal of the faults also starts the nodes that have exited by themselves. */

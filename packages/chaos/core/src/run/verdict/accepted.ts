@@ -1,63 +1,95 @@
 import type { Experiment } from '../../experiment/experiment.ts';
+import { findingsOf } from '../../result/case.ts';
 import { byCause, idOfCause, joined } from '../../result/causes.ts';
-import { WHOLE_TRAFFIC } from '../../result/endpoint.ts';
+import type { EndpointResult } from '../../result/endpoint.ts';
 import { isInScope } from '../../result/experiment-id.ts';
-import { checkOfFinding } from '../../result/finding.ts';
+import type { Gated } from '../../result/known-damage.ts';
+import { KnownTraffic } from '../../result/known-traffic.ts';
 import type { CheckResult, ExperimentResult } from '../../result/result.ts';
-import { EVERY_CHECK, type SafetyRules } from '../../safety/rules.ts';
+import type { SafetyRules } from '../../safety/rules.ts';
+import { type Decision, decide, type Entry } from './gate.ts';
 
-type Entry = NonNullable<SafetyRules['accept']>[number];
+type Rules = Pick<SafetyRules, 'accept' | 'baseline'>;
 
 /** The failures that the user accepts in one experiment. */
 export interface Accepted {
-  entryFor(finding: string): Entry | undefined;
+  decide(finding: Gated): Decision;
   hasWholeCheck(name: string): boolean;
-  /** Takes the accepted causes out of the checks. */
+  /** Takes the accepted causes out of the checks, and those that the baseline file lowers to warnings. */
   split<Check extends CheckResult>(
     checks: readonly Check[],
-  ): { readonly others: Check[]; readonly accepted: (Check & Pick<Entry, 'why' | 'finding'>)[] };
+  ): {
+    readonly others: Check[];
+    readonly lowered: Check[];
+    readonly accepted: (Check & Pick<Entry, 'why' | 'finding'>)[];
+  };
 }
 
-export function acceptedIn(given: {
-  readonly experiment: Pick<Experiment, 'name'>;
-  readonly rules: Pick<SafetyRules, 'accept'>;
-}): Accepted {
+export function acceptedIn(
+  given: {
+    readonly experiment: Pick<Experiment, 'name'> & {
+      readonly cases?: { readonly isPartial?: boolean | undefined } | undefined;
+    };
+    readonly rules: Rules;
+  },
+  endpoints: readonly EndpointResult[] = [],
+): Accepted {
   const { experiment, rules } = given;
   const entries = (rules.accept ?? []).filter(
     (entry) => entry.in === undefined || isInScope(experiment.name, entry.in),
   );
-  const wide = (name?: string) => entries.findLast(({ check, finding }) => check === name && finding === undefined);
-  const entryFor = (id: string) =>
-    entries.find(({ finding }) => finding === id) ??
-    wide(checkOfFinding(id)) ??
-    (checkOfFinding(id) === WHOLE_TRAFFIC ? undefined : wide(EVERY_CHECK));
-  const entryOf = (cause: CheckResult) =>
-    cause.verdict === 'fail' ? entryFor(idOfCause(experiment.name, cause)) : undefined;
+  const names = endpoints.flatMap(({ name, requests }) => (requests > 0 ? name : []));
+  const traffic = rules.baseline && new KnownTraffic(rules.baseline, names, experiment.cases?.isPartial === true);
+
+  function decided<Check extends CheckResult>(cause: Check): Decision & { readonly cause: Check } {
+    if (cause.verdict !== 'fail') return { cause };
+    const [ofCase] = findingsOf(cause);
+    const { entry, ...notes } = decide({ ...ofCase, id: idOfCause(experiment.name, cause) }, entries, traffic);
+    const { whyNew: _, ...found } = ofCase ?? {};
+    const evidence = cause.evidence.map((line: unknown) =>
+      line === ofCase && traffic ? { ...found, ...notes } : line,
+    );
+    return { ...notes, ...(entry && { entry }), cause: { ...cause, evidence } };
+  }
+
   return {
-    entryFor,
-    hasWholeCheck: (name) => wide(name) !== undefined,
-    split: (checks) => ({
-      others: checks.flatMap((check) => joined(byCause(check).filter((cause) => entryOf(cause) === undefined))),
-      accepted: checks.flatMap(byCause).flatMap((cause) => {
-        const { why, finding } = entryOf(cause) ?? {};
-        return why === undefined ? [] : [{ ...cause, why, ...(finding !== undefined && { finding }) }];
-      }),
-    }),
+    decide: (finding) => decide(finding, entries, traffic),
+    hasWholeCheck: (name) => entries.some(({ check, finding }) => check === name && finding === undefined),
+    split(checks) {
+      const all = checks.map((check) => byCause(check).map(decided));
+      const where = (fits: (one: Decision) => unknown) =>
+        all.flatMap((own) => joined(own.filter(fits).map(({ cause }) => cause)));
+      return {
+        others: where(({ entry, excuse }) => !entry && !excuse),
+        lowered: where(({ excuse }) => excuse),
+        accepted: all
+          .flat()
+          .flatMap(({ cause, entry }) =>
+            entry === undefined
+              ? []
+              : [{ ...cause, why: entry.why, ...(entry.finding !== undefined && { finding: entry.finding }) }],
+          ),
+      };
+    },
   };
 }
 
 /** A finished experiment under further entries. */
-export function withAcceptedFindings(detail: ExperimentResult, accept: SafetyRules['accept']): ExperimentResult {
-  const { split } = acceptedIn({ experiment: { name: detail.id }, rules: { accept } });
-  const { warnings = [], accepted = [], withoutFindings, ...rest } = detail;
-  const [ofChecks, ofWarnings] = [split(detail.checks), split(warnings)];
-  if (ofChecks.accepted.length + ofWarnings.accepted.length === 0) return detail;
+export function withAcceptedFindings(detail: ExperimentResult, rules: Rules): ExperimentResult {
+  if (rules.accept === undefined && rules.baseline === undefined) return detail;
+  const { split } = acceptedIn({ experiment: { name: detail.id, cases: detail }, rules }, detail.endpoints);
+  const { warnings: given = [], accepted: earlier = [], withoutFindings, ...rest } = detail;
+  const [ofChecks, ofWarnings] = [split(detail.checks), split(given)];
+  const warnings = [...ofChecks.lowered, ...ofWarnings.lowered, ...ofWarnings.others];
+  const accepted = [...earlier, ...ofChecks.accepted, ...ofWarnings.accepted];
   const failed = ofChecks.others.find(({ verdict }) => verdict === 'fail');
+  const hasChanged = ofChecks.accepted.length + ofChecks.lowered.length > 0;
   return {
     ...rest,
-    ...(failed === undefined ? withoutFindings : { withoutFindings, reason: `${failed.name}: ${failed.reason}` }),
+    ...(withoutFindings && (failed === undefined ? withoutFindings : { withoutFindings })),
+    ...(failed && hasChanged && { reason: `${failed.name}: ${failed.reason}` }),
     checks: ofChecks.others,
-    ...(ofWarnings.others.length > 0 && { warnings: ofWarnings.others }),
-    accepted: [...accepted, ...ofChecks.accepted, ...ofWarnings.accepted],
+    ...(warnings.length > 0 && { warnings }),
+    ...(accepted.length > 0 && { accepted }),
   };
 }

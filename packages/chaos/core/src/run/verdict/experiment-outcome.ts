@@ -76,7 +76,7 @@ export function closing(
   const found = judge({
     experiment,
     history,
-    accepted: acceptedIn(stage),
+    accepted: acceptedIn(stage, experiment.cases?.rewinds && endpointsIn(history)),
     isControlRun: stage.schedule.isControlRun,
     faults: stage.injector.usedRecords().map(checked),
     exits: supervisor.unexpectedExits(history),

@@ -131,8 +131,8 @@ export function judge(findings: Findings): Judgement {
     ...found.filter(({ name }) => name === STARTS_AGAIN),
   ];
 
-  const { others, accepted } = findings.accepted?.split(judged) ?? { others: judged, accepted: [] };
-  const warnings = others.filter(({ verdict, onlyWarns }) => verdict === 'fail' && onlyWarns === true);
+  const { others = judged, lowered = [], accepted = [] } = findings.accepted?.split(judged) ?? {};
+  const warnings = [...lowered, ...others.filter(({ verdict, onlyWarns }) => verdict === 'fail' && onlyWarns === true)];
   const deciding = others
     .filter(({ onlyWarns }) => onlyWarns !== true)
     .map((check) => (findings.accepted?.hasWholeCheck(check.name) ? { ...check, isSpare: true } : check));

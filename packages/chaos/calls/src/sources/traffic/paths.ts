@@ -1,0 +1,124 @@
+import type { KnownTraffic } from '@qflow/core';
+import { looksRandom } from '@qflow/host/secrets';
+import { digestOf, isCaseOf } from '../../cases/case-id.ts';
+import { groupsOf } from '../../effects/facts.ts';
+import { excerptOf } from '../../recording/excerpt.ts';
+import { matchesEndpoint } from '../../recording/routes.ts';
+import { changedCells, type Effects } from './effects.ts';
+import { withoutIds } from './endpoint-names.ts';
+import type { Endpoint, Traffic, Write } from './endpoints.ts';
+import type { FormerTraffic } from './former.ts';
+import type { Exchange } from './tape.ts';
+
+const UPKEEP = 'changes only caches, queues or sessions';
+const ID_DIGITS = 6;
+const HALF = 4;
+
+/** The requests to one endpoint that have the same effect. */
+export interface Path {
+  readonly endpoint: Endpoint;
+  readonly id: string;
+  readonly effect: string;
+  readonly writes: readonly Write[];
+  /** It stands for the others. */
+  readonly sample: Write;
+  /** The digest by which a baseline file remembers the sample. */
+  readonly request: string;
+  /** The names of its cases begin with it. It tells the sample, so that `--case` sends the same request. */
+  readonly title: string;
+}
+
+interface Choice {
+  readonly skip: readonly string[];
+  readonly known?: KnownTraffic | undefined;
+  /** The case of `--case`. */
+  readonly only?: string | undefined;
+}
+
+export const nameOfPath = (endpoint: string, id: string, request?: string): string =>
+  `${endpoint} (path ${id}${request === undefined ? '' : `, request ${request}`})`;
+
+/** Divides the requests of each endpoint into paths, and chooses one request of each. */
+export class Paths {
+  /** One of each endpoint comes first, and among those the ones with several commits. No time and no order of tests changes that. */
+  readonly all: readonly Path[];
+  readonly #former: FormerTraffic;
+  readonly #choice: Choice;
+  readonly #ofWrites: ReadonlyMap<Exchange, Path>;
+
+  constructor(traffic: Traffic, effects: Effects, former: FormerTraffic, choice: Choice) {
+    this.#former = former;
+    this.#choice = choice;
+    const isAtomic = ({ writes }: Path): number =>
+      Number(writes.some((one) => one.commits <= 1 && !one.hasChangedFiles));
+    this.all = traffic.endpoints
+      .flatMap((endpoint) => this.#pathsOf(endpoint, effects).map((path, round) => ({ path, round })))
+      .sort((one, other) => one.round - other.round || isAtomic(one.path) - isAtomic(other.path))
+      .map(({ path }) => path);
+    this.#ofWrites = new Map(this.all.flatMap((path) => path.writes.map((write) => [write, path])));
+  }
+
+  /** Undefined for a request without an effect, such as a refused one. */
+  readonly of = (exchange: Exchange): Path | undefined => this.#ofWrites.get(exchange);
+
+  /** Its own path, or else the first of its endpoint. */
+  readonly nearestTo = (exchange: Exchange): Path | undefined =>
+    this.of(exchange) ?? this.all.find(({ endpoint }) => endpoint.name === exchange.endpoint);
+
+  readonly isSkipped = (exchange: Exchange): boolean =>
+    [exchange.endpoint, this.#former.nameOf(exchange)].some((name) => matchesEndpoint(this.#choice.skip, name));
+
+  #pathsOf(endpoint: Endpoint, effects: Effects): readonly Path[] {
+    const groups = groupsOf(endpoint.writes, (one) => effects.of(one))
+      .map((writes) => ({ writes, effect: effects.of(writes[0]!) }))
+      .filter(
+        ({ writes, effect }, _, { length }) => effect !== '' || length === 1 || writes.some(this.#former.isSample),
+      )
+      .sort((one, other) => other.effect.length - one.effect.length || (one.effect < other.effect ? -1 : 1));
+    return groups.map(({ writes, effect }) => {
+      const id = digestOf(effect).slice(0, ID_DIGITS);
+      return { endpoint, id, writes, effect: effect || UPKEEP, ...this.#sampleOf(writes, id, groups.length === 1) };
+    });
+  }
+
+  /** Two requests of one path may differ in what a race shows. So the one of the baseline file wins over the first. */
+  #sampleOf(all: readonly Write[], id: string, isAlone: boolean): Pick<Path, 'sample' | 'request' | 'title'> {
+    const [former, { known, only }, { endpoint: name }] = [this.#former, this.#choice, all[0]!];
+    const writes = all.every(this.isSkipped) ? all : all.filter((one) => !this.isSkipped(one));
+    const usual = writes.find(former.isSample) ?? writes[0]!;
+    const isPlain = former.hasName(name) ? former.isSample(usual) && former.nameOf(usual) === name : isAlone;
+    const candidates = [usual, ...writes].map((sample, place) => {
+      const request = digestOfRequest(sample);
+      return {
+        sample,
+        request,
+        title: place > 0 ? nameOfPath(name, id, request) : isPlain ? name : nameOfPath(name, id),
+      };
+    });
+    if (only !== undefined) {
+      const old = candidates.flatMap((one) =>
+        former.isSample(one.sample) ? { ...one, title: former.nameOf(one.sample) } : [],
+      );
+      const labelled = { ...candidates[0]!, title: nameOfPath(name, id) };
+      return [...candidates, labelled, ...old].find(({ title }) => isCaseOf(title, only)) ?? candidates[0]!;
+    }
+    const { request: wanted = '' } = known?.testedPath(name, id) ?? {};
+    const scoreOf = ({ request }: { readonly request: string }): number =>
+      2 * Number(wanted.startsWith(request.slice(0, HALF))) + Number(wanted.endsWith(request.slice(HALF)));
+    const best = candidates.reduce((one, other) => (scoreOf(other) > scoreOf(one) ? other : one));
+    // Random test data would change the file with each update.
+    return scoreOf(best) > 0 ? { ...best, request: wanted } : best;
+  }
+}
+
+/** One half stands for its masked input without ids, and one for the numbers that it has changed. Either may vary between runs. */
+function digestOfRequest({ request, changes }: Exchange): string {
+  const input = excerptOf({ ...request, url: withoutIds(request.url) + (/\?.*/.exec(request.url) ?? '') })
+    .replace(/(?<=ids?"?[:=] ?)[^,&}]*/gi, '')
+    .replace(/[\w-]*…|[\w-]{8,}/g, (word) => (/[\d…]/.test(word) || looksRandom(word) ? '' : word));
+  const numbers = changes.flatMap((change) => [
+    change.table,
+    ...changedCells(change).flatMap(({ old, step }) => (Number.isNaN(step) ? [] : `${old} ${step}`)),
+  ]);
+  return [input, numbers.sort().join()].map((text) => digestOf(text).slice(0, HALF)).join('');
+}

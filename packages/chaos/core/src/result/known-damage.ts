@@ -1,0 +1,49 @@
+import type { CaseFinding } from './case.ts';
+import { type Damage, lackingDamage } from './damage.ts';
+import type { NameMatcher } from './written-names.ts';
+
+interface Entry {
+  readonly finding?: string | undefined;
+  readonly damage?: readonly Damage[] | undefined;
+}
+
+/** The part of a finding that the gate reads. */
+export type Gated = { readonly id: string } & Pick<
+  CaseFinding,
+  'damage' | 'formerIds' | 'seenIn' | 'isOfNewPath' | 'onlyWarns'
+>;
+
+/** The damage of a finding that none of these entries has. */
+export const newDamageOf = (
+  { damage = [], onlyWarns }: Pick<Gated, 'damage' | 'onlyWarns'>,
+  entries: readonly Entry[],
+  isSame?: NameMatcher,
+): Damage[] =>
+  lackingDamage(
+    onlyWarns ? damage.map((one) => ({ ...one, warning: true })) : damage,
+    entries.flatMap((entry) => entry.damage ?? []),
+    isSame,
+  );
+
+/** Whether an entry has the id of a finding. One without damage may be of 0.4.0. */
+export const namesFinding = ({ finding, damage }: Entry, { id, formerIds = [] }: Gated): boolean =>
+  finding === id || (damage === undefined && formerIds.some((one) => one === finding));
+
+/** The entry that stands for a finding: that with its id, or else that with most of its damage. Other reads give it another id. */
+export function entryOfFinding<One extends Entry>(
+  found: Gated,
+  entries: readonly One[],
+  isSame?: NameMatcher,
+): One | undefined {
+  const named = entries.find(({ finding }) => finding === found.id) ?? entries.find((one) => namesFinding(one, found));
+  if (named !== undefined) return named;
+  const lackingIn = (damage: readonly Damage[] = []): number =>
+    newDamageOf(
+      { ...found, onlyWarns: true },
+      [{ damage: damage.filter(({ incidental }) => !incidental) }],
+      isSame,
+    ).flatMap(({ columns = [''] }) => columns).length;
+  const counts = entries.map(({ damage }) => lackingIn(damage));
+  const least = Math.min(...counts);
+  return least < lackingIn() ? entries[counts.indexOf(least)] : undefined;
+}

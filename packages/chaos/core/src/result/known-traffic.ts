@@ -1,0 +1,110 @@
+import * as z from 'zod';
+import type { Pairing } from './damage.ts';
+import { type EndpointResult, mayStayUntested, type Unit } from './endpoint.ts';
+import { type NameMatcher, nameMatcher } from './written-names.ts';
+
+export const testedSchema = z.strictObject({
+  endpoint: z.string(),
+  paths: z.array(
+    z.strictObject({
+      id: z.string(),
+      effect: z.string().optional(),
+      /** As in `PathResult`. A later run chooses this request again. */
+      request: z.string().optional(),
+      suites: z.array(z.string()).optional(),
+      partners: z.array(z.string()).optional(),
+    }),
+  ),
+});
+
+export const untestedSchema = z.strictObject({
+  endpoint: z.string(),
+  /** Absent: all its paths. */
+  path: z.string().optional(),
+  cause: z.string().optional(),
+});
+
+/** The part of a baseline file that tells of endpoints. */
+export const coverageSchema = z.strictObject({
+  /** Absent in a file of 0.4.0. */
+  tested: z.array(testedSchema).optional(),
+  untested: z.array(untestedSchema),
+  /** The run writes the file. */
+  isUpdated: z.boolean(),
+});
+
+export type KnownCoverage = z.infer<typeof coverageSchema>;
+
+/** Answers what a baseline file knows of the endpoints of one run. */
+export class KnownTraffic {
+  readonly isSame: NameMatcher;
+  readonly #known: KnownCoverage;
+  readonly #names: readonly string[];
+  readonly #isPartial: boolean;
+
+  /** @param isPartial the run tests only as much as its time allows */
+  constructor(known: KnownCoverage, names: readonly string[], isPartial: boolean) {
+    this.isSame = nameMatcher(
+      [...(known.tested ?? []), ...known.untested].map(({ endpoint }) => endpoint),
+      names,
+    );
+    this.#known = known;
+    this.#names = names;
+    this.#isPartial = isPartial;
+  }
+
+  /** Such a file must keep its effect, so nothing that only later versions test may fail a run. */
+  get isOld(): boolean {
+    return this.#known.tested === undefined;
+  }
+
+  testedPath(name: string, id: string | undefined) {
+    const paths = this.#known.tested?.flatMap(({ endpoint, paths }) => (this.isSame(endpoint, name) ? paths : []));
+    return paths?.find((one) => one.id === id);
+  }
+
+  /** Whether it may be without a verdict. */
+  excuses(unit: Unit): boolean {
+    if (!mayStayUntested(unit)) return false;
+    if (this.#known.isUpdated || (this.isOld && unit.isNew)) return true;
+    const entries = [unit.name, unit.formerName ?? []].flat().flatMap((name) => this.#untested(name, unit.id));
+    return entries.some(({ cause }) => cause !== 'no-time' || this.#isPartial);
+  }
+
+  /** Whether a faster machine has only come further than the run that wrote the file. */
+  isBeyondItsTime({ endpoint, path }: Pairing): boolean {
+    return this.#isPartial && this.#untested(endpoint, path).some(({ cause }) => cause === 'no-time');
+  }
+
+  /** The part of a case that the file has no record of. */
+  untestedIn({ endpoint, path, partner, partnerPath }: Pairing, suite: string): 'path' | 'pair' | undefined {
+    const own = this.testedPath(endpoint, path);
+    if (own === undefined || own.suites?.includes(suite) === false) return 'path';
+    if (partner === undefined) return undefined;
+    const other = this.testedPath(partner, partnerPath);
+    if (partnerPath !== undefined && other === undefined) return 'path';
+    const hasMet = (one: typeof other, name: string) => one?.partners?.some((written) => this.isSame(written, name));
+    return hasMet(own, partner) || hasMet(other, endpoint) ? undefined : 'pair';
+  }
+
+  /** The tested endpoints that no request has reached. An update drops them, unless its recording is broken. */
+  gone(isRecordingWhole: boolean): EndpointResult[] {
+    if (this.#isPartial) return [];
+    return (this.#known.tested ?? [])
+      .filter(({ endpoint }) => !this.#names.some((name) => this.isSame(endpoint, name)))
+      .map(({ endpoint }) => ({
+        name: endpoint,
+        requests: 0,
+        cases: 0,
+        outcome: 'untested',
+        cause: 'gone',
+        why: 'the baseline file lists it as tested, and the traffic no longer reaches it',
+        fix: 'Repair its test. If the endpoint or its test was removed on purpose, run with --update-baseline.',
+        ...(this.#known.isUpdated && isRecordingWhole && { isKnown: true }),
+      }));
+  }
+
+  #untested(name: string, id: string | undefined) {
+    return this.#known.untested.filter(({ endpoint, path = id }) => path === id && this.isSame(endpoint, name));
+  }
+}

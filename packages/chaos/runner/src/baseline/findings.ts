@@ -1,0 +1,52 @@
+import { type ChaosTestResults, joinedDamage, joinedPairings, namesBehind, WHOLE_TRAFFIC } from '@qflow/core';
+import { type AcceptEntry, acceptancesOf, matchEntries, untestedOf } from '@qflow/report';
+import { type Item, sortedSet } from './document.ts';
+
+/** The list `findings` after a run. Damage leaves it only where the run has looked for it again. */
+export function findingsAfter(entries: readonly AcceptEntry[], result: ChaosTestResults): readonly Item[] {
+  const { findings, isStillThere } = matchEntries(entries, result);
+  const open = new Map(entries.map((entry) => [entry, untestedOf(entry, result)]));
+  const isOpen = (entry: AcceptEntry): boolean => !entry.experiments?.length || open.get(entry)!.length > 0;
+  const kept = entries.flatMap((entry, from): Item | [] => {
+    const key = entry.finding!;
+    if (isStillThere(entry)) return { key, from };
+    return isOpen(entry) ? { key, from, fields: { experiments: sortedSet(open.get(entry)!) } } : [];
+  });
+
+  // A copy in the baseline file would outlast an entry of `accept` and its `until`.
+  const ofConfiguration = acceptancesOf(result).filter(({ file }) => file === undefined);
+  const isCovered = (id: string, experiment: string): boolean =>
+    ofConfiguration.some(({ hides, experiments }) => hides.includes(id) && experiments.includes(experiment));
+
+  const found = findings.flatMap(({ id, check, title, experiments, damage, seenIn, entry, isKnown }): Item | [] => {
+    const isOwn = entry?.finding === id;
+    // The reason for one entry says nothing of another finding with further damage.
+    const from = entry && (isOwn || isKnown || entry.damage === undefined) ? entries.indexOf(entry) : -1;
+    if (from < 0 && (check === WHOLE_TRAFFIC || experiments.every((name) => isCovered(id, name)))) return [];
+    const earlier = isOwn && isOpen(entry) ? entry : undefined;
+    const names = sortedSet([...experiments.flatMap(namesBehind), ...(earlier ? open.get(earlier)! : [])]);
+    // The id of an old entry also accepts the damage that only the experiments outside this run show.
+    if (damage.length === 0 || (earlier?.experiments?.length && earlier.damage === undefined))
+      return { key: id, from, fields: { finding: id, title, experiments: names } };
+    const pairings = joinedPairings([...seenIn, ...(earlier?.seenIn ?? [])]).map(({ damage: _, ...one }) => one);
+    return {
+      key: id,
+      from,
+      fields: {
+        finding: id,
+        title,
+        experiments: names,
+        endpoints: undefined,
+        damage: joinedDamage([...damage, ...(earlier?.damage ?? [])]),
+        seenIn: pairings.length > 0 ? pairings : undefined,
+      },
+    };
+  });
+  // Other reads give the same damage another id, and the file need not change for that.
+  const isRenamed = ({ key, from }: Item): boolean =>
+    from >= 0 &&
+    entries[from]!.finding !== key &&
+    findings.some(({ id, isLikeEntry }) => id === key && isLikeEntry) &&
+    isStillThere(entries[from]!);
+  return [...kept, ...found.filter((one) => !isRenamed(one))];
+}
