@@ -31,8 +31,9 @@ export async function openLogs(engine: Engine, keeper: Keeper) {
   }
   const read = async (container: string, lines?: number): Promise<readonly LogLine[]> =>
     (await streams(container, lines))
-      .flat()
-      .map(({ timeNs, text }) => ({ timeNs, text }))
+      .flatMap((all, index) =>
+        all.map(({ timeNs, text }) => ({ timeNs, text, ...(index === 1 && { isStderr: true }) })),
+      )
       .sort((one, other) => one.timeNs - other.timeNs);
   const textOf = (lines: readonly LogLine[] = []): string => lines.map((line) => `${line.text}\n`).join('');
 

@@ -145,6 +145,8 @@ export interface LogLine {
   /** When it was written, on the cluster's clock. */
   readonly timeNs: number;
   readonly text: string;
+  /** Absent where the environment cannot tell the two streams apart. */
+  readonly isStderr?: boolean;
 }
 
 /** What a node holds of each resource: `descriptors`, `threads`, `residentMegabytes`, `peakMegabytes`, `timers`, as far as they are known. */

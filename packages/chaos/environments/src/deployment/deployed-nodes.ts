@@ -87,8 +87,10 @@ export function deployedNodes(infrastructure: Infrastructure): DeployedNodes {
     told,
     onExit: (listener) => exitListeners.push(listener),
     async logs({ index }, sinceNs) {
-      const lines = await Promise.all(outputs[index]!.map((output) => output.lines(sinceNs)));
-      return lines.flat().sort((one, other) => one.timeNs - other.timeNs);
+      const [out = [], err = []] = await Promise.all(outputs[index]!.map((output) => output.lines(sinceNs)));
+      return [...out, ...err.map((line) => ({ ...line, isStderr: true }))].sort(
+        (one, other) => one.timeNs - other.timeNs,
+      );
     },
   };
 }

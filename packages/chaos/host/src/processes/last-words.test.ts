@@ -26,3 +26,7 @@ test('of a log, the last line that is not empty', () => {
 test('an exception is named above a long list of its properties', () => {
   expect(endOfOutput(`Error: connection lost\n${'  field: 1,\n'.repeat(200)}}\n`)).toBe('Error: connection lost');
 });
+
+test.each(['Error', 'AssertionError', 'fatal error: concurrent map writes'])('%s replaces an earlier error', (last) => {
+  expect(endOfOutput(`TypeError: handled\n${last}\n`)).toBe(last);
+});

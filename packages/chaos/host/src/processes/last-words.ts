@@ -2,6 +2,8 @@ import { closeSync, openSync, readSync, statSync } from 'node:fs';
 
 const tailBytes = 20_000;
 const tailLines = 3;
+/** An error without a message is only its name. */
+const errorLine = /^(Uncaught )?([\w.]*(Error|Exception)\b(.*: |$)|(panic|fatal error): )/;
 
 /**
  * Follows log files from their present end. The returned function quotes the end of the output since then, for a message:
@@ -24,7 +26,7 @@ export function endOfOutput(text: string): string {
   // Indented lines do not count: Node.js prints an error's properties below it, and those may be hundreds.
   const from = all.flatMap((line, place) => (/^\S/.test(line) ? place : [])).at(-60) ?? 0;
   const lines = all.slice(from).filter((line) => !/^\s+at |^Node\.js v\d|^[\s^{}]*$/.test(line));
-  const error = lines.findLastIndex((line) => /^(Uncaught )?([\w.]*(Error|Exception)\b.*|panic): /.test(line));
+  const error = lines.findLastIndex((line) => errorLine.test(line));
   const after = lines.slice(error + 1).filter((line) => error < 0 || !/^\s/.test(line));
   return [...(error < 0 ? [] : [lines[error]!]), ...after.slice(-tailLines)]
     .map((line) => line.trim().slice(0, 300))

@@ -79,3 +79,47 @@ test('the reason keeps the stream that has the error, and drops the other', () =
     /said "TypeError: bad" \(w\.err\)$/,
   );
 });
+
+const stderrAt = (seconds: number, ...texts: string[]) =>
+  linesAt(seconds, ...texts).map((line) => ({ ...line, isStderr: true }));
+const handled = ['RangeError: handled', '    at handled (a.js:1)'];
+const uncaught = (...texts: string[]) => ['a.js:2', '  throw it;', '  ^', '', ...texts, '', 'Node.js v22.1.0'];
+const traceback = (error: string) => ['Traceback (most recent call last):', '  File "a.py", line 2, in job', error];
+const frame = '    at job (a.js:2)';
+
+test.each([
+  ['Error | at job (a.js:2)', [linesAt(59, ...handled), stderrAt(59, ...uncaught('Error', frame))]],
+  [
+    'Error | parent: error: refused',
+    [stderrAt(59, ...handled, ...uncaught('Error', `${frame} {`, '  parent: error: refused', `  ${frame}`, '}'))],
+  ],
+  ['error: in lower case', [stderrAt(59, ...handled, 'error: in lower case', frame)]],
+  ['a thrown text', [stderrAt(59, ...handled, ...uncaught('a thrown text'))]],
+  ['KeyError', [stderrAt(59, ...traceback('OSError: handled'), ...traceback('KeyError')), linesAt(59.1, ...handled)]],
+  ['panic: no map', [stderrAt(59, 'panic: no map', '', 'goroutine 1 [running]:'), linesAt(60, ...handled)]],
+  ['Error: torn', [stderrAt(59, 'Error: torn'), linesAt(59, ...handled), stderrAt(59.1, frame)]],
+  ['Error: on stdout', [stderrAt(58, ...handled), linesAt(59, 'Error: on stdout', frame)]],
+  ['Error: logged', [linesAt(59, '[FATAL] giving up', 'Error: logged', frame), stderrAt(59, ...handled)]],
+  ['{"level":60,"msg":"gone"}', [linesAt(59, '{"level":60,"msg":"gone"}'), stderrAt(59, ...handled)]],
+  ['FATAL no pool', [linesAt(58, ...handled), linesAt(59, 'FATAL no pool')]],
+  ['Error: the cause', [linesAt(59, 'Error: the cause', frame, 'FATAL shutting down')]],
+])('a crash quotes its fatal error, and no handled one: %s', (error, log) => {
+  const { reason, evidence } = exited(log.flat(), '"RangeError: handled" (w.out)');
+
+  expect(reason?.split('; it said ')[1]).toBe(`"${error}"`);
+  expect(evidence).toContainEqual(expect.objectContaining({ text: error.split(' | ')[0], isError: true }));
+  expect(JSON.stringify(evidence)).not.toContain('handled');
+});
+
+test('the summary of a finding loses the handled error too, and keeps the file', () => {
+  const summary = 'it ended; it said "RangeError: handled | error: gone" (w.err) and "Welcome" (w.out)';
+  const exit = { type: 'event', event: 'process-exited', node: 'worker', time: 60e9 };
+
+  const { evidence } = withLogs(
+    { name: 'lives', verdict: 'fail', reason: summary, evidence: [exit, { type: 'finding', lanes: [], summary }] },
+    { events: [] },
+    new Map([['worker', stderrAt(59, ...handled, 'error: gone', frame)]]),
+  );
+
+  expect(evidence[1]).toMatchObject({ summary: 'it ended; it said "error: gone" (w.err)' });
+});

@@ -10,16 +10,15 @@ import {
 } from '@qflow/checkers';
 import { bounded } from '../../cluster/bounded.ts';
 import type { Cluster, LogLine } from '../../cluster/cluster.ts';
+import { findingsOf } from '../../result/case.ts';
 import type { CheckResult } from '../../result/result.ts';
+import { type FatalError, fatalErrorIn, READ_LATE_NS } from './fatal-error.ts';
 import { RECOVERS } from './judge.ts';
-import { fatalStackIn } from './stack-trace.ts';
 
 export type Logs = ReadonlyMap<string, readonly LogLine[]>;
 
 const READ_WITHIN_MS = 10_000;
 const EXITED = 'process-exited';
-/** A line has the time at which it was read, which may be after the exit. */
-const READ_LATE_NS = 0.25e9;
 const BEFORE_NS = 1e9;
 const AFTER_NS = 3e9;
 const LINES_PER_NODE = 4;
@@ -50,7 +49,8 @@ export async function logsOf(cluster: Cluster): Promise<Logs> {
 
 /**
  * Adds to a failed check the log lines of the moment of its first evidence, as `{ type: 'log', node, time, text }`. Where that
- * is the exit of a process, they are the end of its own log, and those of its stack trace have `isStack`.
+ * is the exit of a process, they are the end of its own log, and those of its stack trace have `isStack`. The line that
+ * names the error has `isError` too.
  */
 export function withLogs(check: CheckResult, history: History, logs: Logs): CheckResult {
   if (check.verdict !== 'fail') return check;
@@ -84,21 +84,39 @@ function withEndOfLog(check: CheckResult, exit: Evidence, { events }: History, l
   );
   const fromNs = Math.max(earlier?.time ?? -Infinity, exitNs - STACK_WITHIN_NS);
   const lines = (logs.get(node) ?? []).filter(({ timeNs }) => timeNs > fromNs && timeNs <= exitNs + READ_LATE_NS);
-  const stack = fatalStackIn(lines.map(({ text }) => withoutColors(text)));
-  if (stack === undefined) {
+  const fatal = fatalErrorIn(lines.map((line) => ({ ...line, text: withoutColors(line.text) })));
+  if (fatal === undefined) {
     const last = lines.filter(({ text }) => /\w/.test(text)).slice(-LAST_LINES);
     return { ...check, evidence: [...check.evidence, ...last.map((line) => quoted(node, line))] };
   }
-  const trace = stack.places.map((place) => ({ ...quoted(node, lines[place]!), isStack: true }));
-  // The reason quotes the end of the output, of each stream, which may be a later error or a greeting.
-  const error = shortened(lines[stack.error]!.text);
-  const [how, output = ''] = (check.reason ?? '').split(/; it said (.*)/s);
-  const quote = output.split(/(?<=\)) and (?=")/).find((one) => one.includes(error.replace(/…$/, '')));
-  return {
-    ...check,
-    reason: `${how}; it said ${quote ?? `"${error}"`}`,
-    evidence: [...check.evidence, ...trace],
-  };
+  const trace = fatal.lines.map((line) => ({
+    ...quoted(node, line),
+    isStack: true,
+    ...(line === fatal.error && { isError: true }),
+  }));
+  // Of several causes in one check, only the first keeps its reason. The others are told by their summaries.
+  const [finding] = findingsOf(check);
+  const evidence = check.evidence.map((line) =>
+    finding !== undefined && line === finding ? { ...finding, summary: quoting(fatal, finding.summary) } : line,
+  );
+  return { ...check, reason: quoting(fatal, check.reason ?? ''), evidence: [...evidence, ...trace] };
+}
+
+/** The sentence quotes the end of each stream, which may be a handled error or a greeting. */
+function quoting({ error, lines }: FatalError, sentence: string): string {
+  const [how, output = ''] = sentence.split(/; it said (.*)/s);
+  const name = shortened(error.text);
+  const quotes = output.split(/(?<=\)) and (?=")/).map((quote) => {
+    const [, words = '', file = ''] = /^"(.*)"( \(.*\))?$/s.exec(quote) ?? [];
+    return { parts: words.split(' | '), file };
+  });
+  const isError = (part: string): boolean => shortened(part) === name;
+  const { parts, file } = quotes.find((one) => one.parts.some(isError)) ?? { parts: [name], file: '' };
+  // An error without a message is told by its cause, or else by its first frame.
+  const below = /^[\w.]+:?$/.test(name) ? lines.slice(lines.indexOf(error) + 1) : [];
+  const hint = below.find(({ text }) => errorMessage.test(text)) ?? below[0];
+  const words = hint === undefined ? parts.slice(parts.findIndex(isError)) : [name, shortened(hint.text)];
+  return `${how}; it said "${words.join(' | ')}"${file}`;
 }
 
 /** The key of the item, and the ids that the application gave it. */

@@ -67,7 +67,7 @@ const logs = {
 test.each(Object.entries(logs))('finds the stack of %s', (_, log) => {
   const lines = log.split('\n');
 
-  expect(fatalStackIn(lines.map((line) => line.slice(1)))).toEqual({
+  expect(fatalStackIn(lines.map((line) => line.slice(1)))).toMatchObject({
     error: lines.findIndex((line) => line.startsWith('!')),
     places: lines.flatMap((line, place) => (/^[+!]/.test(line) ? place : [])),
   });
