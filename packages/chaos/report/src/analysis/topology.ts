@@ -26,7 +26,7 @@ export interface Topology {
 
 /**
  * The services of an application and their calls. A link fault counts for its links, and any other for its nodes.
- * A case that kills its caller counts for both.
+ * A case counts for its link, and for the service that it kills or whose call it fails. A race does neither.
  */
 export function topologyOf(result: ChaosTestResults): Topology {
   const { services = [] } = result.run;
@@ -43,7 +43,7 @@ export function topologyOf(result: ChaosTestResults): Topology {
       ...service,
       ...testedBy(
         ({ nodes, links }) => links === undefined && nodes.some((node) => service.nodes.includes(node)),
-        ({ fault, link }) => fault === 'killed' && link?.from === service.name,
+        (one) => victimOf(one) === service.name,
       ),
     })),
     calls: services.flatMap((caller) =>
@@ -59,6 +59,14 @@ export function topologyOf(result: ChaosTestResults): Topology {
         })),
     ),
   };
+}
+
+/** A series of faults has their number in front, as in `21 cuts`. */
+const faultOfCallee = /^(\d+ )?(error|cut|lost|slow|outage|refused)s?$/;
+
+function victimOf({ fault, link }: CaseResult): string | undefined {
+  if (fault === 'killed' || fault === 'killed before') return link?.from;
+  return faultOfCallee.test(fault) ? link?.to : undefined;
 }
 
 const joins = ({ from, to }: Call, one: Service, other: Service): boolean =>

@@ -114,7 +114,7 @@ test('a link fault colours its link, and a node fault its service', () => {
 test.each([
   ['killed', 'held', ['pass', undefined]],
   ['killed', 'not-reached', [undefined, undefined]],
-  ['cut', 'held', [undefined, undefined]],
+  ['cut', 'held', [undefined, 'pass']],
 ] as const)('after a case "%s" that was %s, caller and callee have the verdicts %j', (fault, outcome, verdicts) => {
   const cases = [{ id: '1', name: fault, call: 'commit', fault, outcome, link: { from: 'web', to: 'db' } }];
   const result = runOf([{ faults: [], cases }], { services: [service('web', 'db'), service('db')] });
