@@ -1,4 +1,5 @@
 import { type ChaosTestResults, type FindingWithEvidence, findingsOf } from '@qflow/core';
+import { fit } from '../console/width.ts';
 import { detailsOf } from '../details.ts';
 import { consequenceWords, findingsOfRun, frameText } from '../findings/wording.ts';
 import type { ReportFormat } from './format.ts';
@@ -9,11 +10,18 @@ export const sarif: ReportFormat = {
   render: (result) => [{ name: 'report.sarif', content: `${JSON.stringify(logOf(result), undefined, 2)}\n` }],
 };
 
+/** GitHub's limit, in characters. */
+const LONGEST_DESCRIPTION = 1024;
+/** Stands in for the configuration file of a run that has none. */
+const PROJECT_FILE = 'package.json';
+const HELP =
+  'To repeat a finding, run the command after "Again" in its message. The report.html of the run has the evidence. To accept a finding, add its id to "accept", or update the baseline file.';
+
 function logOf(result: ChaosTestResults) {
   // GitHub ignores suppressions, and would show an accepted finding again.
   const findings = findingsOfRun(result).filter(({ status }) => status !== 'accepted');
-  const meanings = new Map(findings.map(({ check, occurrences }) => [check, occurrences[0].check.meaning ?? check]));
-  const rules = [...meanings].map(([id, text]) => ({ id, shortDescription: { text } }));
+  const meanings = new Map(findings.map(({ check, occurrences }) => [check, occurrences[0].check.meaning || check]));
+  const rules = [...meanings].map(([id, text]) => ruleOf(id, text));
   const isComplete = detailsOf(result).every(({ verdict }) => verdict !== 'aborted' && verdict !== 'inconclusive');
   return {
     $schema: 'https://docs.oasis-open.org/sarif/sarif/v2.1.0/errata01/os/schemas/sarif-schema-2.1.0.json',
@@ -28,15 +36,23 @@ function logOf(result: ChaosTestResults) {
   };
 }
 
-function resultOf(finding: FindingWithEvidence, config: string | undefined) {
-  const { id, status, check, consequence, title, excuse, again, experiments, places } = finding;
+/** GitHub requires all three texts. */
+const ruleOf = (id: string, meaning: string) => ({
+  id,
+  shortDescription: { text: fit(meaning, LONGEST_DESCRIPTION) },
+  fullDescription: { text: fit(`The check "${id}" of Qflow Chaos: ${meaning}`, LONGEST_DESCRIPTION) },
+  help: { text: `${meaning}\n\n${HELP}` },
+});
+
+function resultOf(finding: FindingWithEvidence, config = PROJECT_FILE) {
+  const { id, status, check, consequence, title, whyNew, excuse, again, experiments, places } = finding;
   const located = places.flatMap((place) =>
     place.file === undefined || place.file.startsWith('/')
       ? []
       : { ...locationOf(place.file, place.line), message: messageOf([place.call ?? frameText(place)]) },
   );
   // GitHub drops a result without a location, so the configuration stands in for an unknown line.
-  const [first = config && locationOf(config), ...related] = located;
+  const [first = locationOf(config), ...related] = located;
   // The advice of other checks may quote their evidence.
   const cure = findingsOf(finding.occurrences[0].check)[0]?.cure;
   return {
@@ -44,14 +60,16 @@ function resultOf(finding: FindingWithEvidence, config: string | undefined) {
     level: status === 'new' ? 'error' : 'warning',
     message: messageOf([
       `${consequenceWords[consequence]}: ${title}.`,
+      whyNew && `New: ${whyNew}`,
       cure,
       excuse,
       `Finding: ${id}`,
       `Again: ${again}`,
     ]),
-    locations: first ? [first] : [],
+    locations: [first],
     relatedLocations: related.map((location, place) => ({ id: place + 1, ...location })),
-    partialFingerprints: { 'finding/v1': id },
+    // GitHub reads only the first. Without it, upload-sarif hashes the line, and all findings of a check there become one alert.
+    partialFingerprints: { primaryLocationLineHash: id, 'finding/v1': id },
     properties: { consequence, experiments },
   };
 }
@@ -66,6 +84,7 @@ const locationOf = (file: string, startLine = 1) => ({
     artifactLocation: {
       uri: `${file.startsWith('/') ? 'file://' : ''}${file.split('/').map(encodeURIComponent).join('/')}`,
     },
-    region: { startLine },
+    // GitHub requires all four, and the length of the line is unknown. An end on the next line would need that in the diff too.
+    region: { startLine, startColumn: 1, endLine: startLine, endColumn: 2 },
   },
 });
