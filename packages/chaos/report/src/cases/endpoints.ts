@@ -4,8 +4,10 @@ import {
   type ExperimentResult,
   findingsOf,
   hasVerdict,
+  type PathResult,
   wasInjected,
 } from '@qflow/core';
+import { groupedBy } from '../grouped-by.ts';
 import { counted } from '../quantities.ts';
 
 const skipWords: Readonly<Record<string, string>> = {
@@ -17,36 +19,72 @@ const skipWords: Readonly<Record<string, string>> = {
   'no-traffic': 'never reached by the traffic',
 };
 
-export const endpointWord = ({ outcome, cause = '', isKnown }: EndpointResult): string =>
-  isKnown ? 'untested, as in the baseline file' : (outcome === 'skipped' && skipWords[cause]) || outcome;
-
-function groupedBy(endpoints: readonly EndpointResult[], keyOf: (one: EndpointResult) => string) {
-  return [...new Set(endpoints.map(keyOf))].map((key) => [key, endpoints.filter((one) => keyOf(one) === key)] as const);
+export function endpointWord({ outcome, cause = '', isKnown, isNew }: EndpointResult | PathResult): string {
+  // A file of 0.4.0 excuses a new path without naming it.
+  if (isKnown) return isNew ? 'untested, excused by the baseline file' : 'untested, as in the baseline file';
+  return (outcome === 'skipped' && skipWords[cause]) || outcome;
 }
 
-/** `12 write endpoints: 2 failed; 1 untested; 9 passed`. */
-export const endpointCounts = (endpoints: readonly EndpointResult[]): string =>
-  `${counted(endpoints.length, 'write endpoint')}: ${groupedBy(endpoints, endpointWord)
-    .map(([word, { length }]) => `${length} ${word}`)
-    .join('; ')}`;
+/** The cause of the endpoint stands at one of its paths, and need not stand twice. */
+export const isToldByPath = ({ why, paths = [] }: EndpointResult): boolean => paths.some((path) => path.why === why);
 
-/** The endpoints without a verdict that the user has not left out, by cause. @param most names for each cause */
+const pathName = (endpoint: string, id: string): string => `${endpoint} (path ${id})`;
+
+/** `12 write endpoints: 2 failed; 1 untested; 9 passed; 15 paths in all`. */
+export function endpointCounts(endpoints: readonly EndpointResult[]): string {
+  const paths = endpoints.flatMap((one) => one.paths ?? []).length;
+  const counts = [
+    ...groupedBy(endpoints, endpointWord).map(([word, { length }]) => `${length} ${word}`),
+    ...(paths > endpoints.length ? [`${paths} paths in all`] : []),
+  ];
+  return `${counted(endpoints.length, 'write endpoint')}: ${counts.join('; ')}`;
+}
+
+const worstFirst = ['failed', 'untested', 'passed', 'skipped'];
+
+/** The paths of each endpoint that has several. @param most endpoints, and paths of each */
+export function pathLists(endpoints: readonly EndpointResult[], most: number) {
+  const all = endpoints.filter(({ paths = [], cause }) => paths.length > 1 && cause !== 'not-selected');
+  const lists = all.slice(0, most).map(({ name, paths = [] }) => ({
+    title: `${name} has ${paths.length} paths`,
+    lines: [
+      ...paths
+        .toSorted((one, other) => worstFirst.indexOf(one.outcome) - worstFirst.indexOf(other.outcome))
+        .slice(0, most)
+        .map((path) => `${path.id} ${endpointWord(path)}: ${path.effect}`),
+      ...restOf(paths, most),
+    ],
+  }));
+  return [...lists, ...restOf(all, most).map((title) => ({ title, lines: [] }))];
+}
+
+const restOf = ({ length }: readonly unknown[], most: number): readonly string[] =>
+  length > most ? [`and ${length - most} more in the report`] : [];
+
+const isGap = ({ outcome, cause, isKnown, isNew }: EndpointResult | PathResult): boolean =>
+  outcome === 'untested'
+    ? !isKnown || isNew === true
+    : cause !== 'skip' && cause !== 'not-selected' && outcome === 'skipped';
+
+function gapsOf(endpoint: EndpointResult): readonly EndpointResult[] {
+  const { name, paths = [] } = endpoint;
+  const open = paths.filter(isGap).map((path) => ({ ...path, name: pathName(name, path.id) }));
+  return isGap(endpoint) && (paths.length === 1 || open.length === 0) ? [endpoint] : open;
+}
+
+const gapTitle = (one: EndpointResult): string =>
+  `${endpointWord(one)}${one.outcome === 'untested' ? ` (${one.cause})` : ''}`;
+
+/** The endpoints and paths without a verdict that the user has not left out, by cause. @param most names for each cause */
 export function endpointGaps(endpoints: readonly EndpointResult[], most: number) {
-  const open = endpoints.filter(({ outcome, cause, isKnown }) =>
-    outcome === 'untested' ? !isKnown : cause !== 'skip' && cause !== 'not-selected' && outcome === 'skipped',
-  );
-  return groupedBy(open, ({ cause }) => cause!).map(([cause, all]) => {
-    const { outcome, fix } = all[0]!;
+  return groupedBy(endpoints.flatMap(gapsOf), gapTitle).map(([title, all]) => {
+    const { fix } = all[0]!;
     const lines = groupedBy(all.slice(0, most), ({ why = '' }) => why).map(
       ([why, alike]) => `${alike.map(({ name }) => name).join(', ')}${why && `: ${why}`}`,
     );
     return {
-      title: `${all.length} ${endpointWord(all[0]!)}${outcome === 'untested' ? ` (${cause})` : ''}`,
-      lines: [
-        ...lines,
-        ...(all.length > most ? [`and ${all.length - most} more in the report`] : []),
-        ...(fix === undefined ? [] : [`fix: ${fix}`]),
-      ],
+      title: `${all.length} ${title}`,
+      lines: [...lines, ...restOf(all, most), ...(fix === undefined ? [] : [`fix: ${fix}`])],
     };
   });
 }
@@ -81,9 +119,13 @@ export const endpointVerdicts = (detail: ExperimentResult): Record<string, 'pass
     ...endpointsOfFindings(detail.checks).map((name) => [name, 'fail']),
   ]);
 
-/** One table of cases for each endpoint, or one for an experiment without endpoints. */
-export const caseTablesOf = ({ id, cases = [] }: ExperimentResult) =>
-  [...new Set(cases.map(({ endpoint }) => endpoint))].map((name) => ({
-    title: name ?? id,
-    cases: cases.filter(({ endpoint }) => endpoint === name),
-  }));
+/** One table of cases for each path, since two paths have rows of equal names. An experiment without endpoints has one. */
+export const caseTablesOf = ({ id, cases = [], endpoints = [] }: ExperimentResult) =>
+  groupedBy(cases, ({ endpoint = id }) => endpoint).flatMap(([name, all]) => {
+    const tables = groupedBy(all, ({ path = '' }) => path);
+    const hasSeveral = tables.length > 1 || (endpoints.find((one) => one.name === name)?.paths?.length ?? 0) > 1;
+    return tables.map(([path, own]) => ({
+      title: hasSeveral && path !== '' ? pathName(name, path) : name,
+      cases: own,
+    }));
+  });

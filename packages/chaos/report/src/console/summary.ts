@@ -3,7 +3,7 @@ import picocolors from 'picocolors';
 import { keyMetrics, readingText } from '../analysis/key-metrics.ts';
 import { objectivesOf } from '../analysis/objectives.ts';
 import { caseCounts } from '../cases/coverage.ts';
-import { caseTablesOf, endpointCounts, endpointGaps } from '../cases/endpoints.ts';
+import { caseTablesOf, endpointCounts, endpointGaps, pathLists } from '../cases/endpoints.ts';
 import { coverageLines } from '../cases/text.ts';
 import {
   behaviorsSeen,
@@ -41,7 +41,7 @@ export interface SummaryOptions {
 const indent = '  ';
 /** Columns in which a reason can still be read. */
 const leastReason = 24;
-/** For each cause. */
+/** For each cause of a gap, and for each list of paths. */
 const MOST_ENDPOINTS = 6;
 
 /** What came of a run, for a person at a terminal. */
@@ -97,10 +97,11 @@ export function summary(result: ChaosTestResults, options: SummaryOptions): stri
 
   if (result.endpoints !== undefined) {
     lines.push('', ...wrap(endpointCounts(result.endpoints), width).map(bold));
-    for (const gap of endpointGaps(result.endpoints, options.isVerbose ? Infinity : MOST_ENDPOINTS))
+    const most = options.isVerbose ? Infinity : MOST_ENDPOINTS;
+    for (const list of [...pathLists(result.endpoints, most), ...endpointGaps(result.endpoints, most)])
       lines.push(
-        indent + gap.title,
-        ...gap.lines.flatMap((line) => paragraph(line, width - indent.length)).map((line) => indent + line),
+        ...paragraph(list.title, width),
+        ...list.lines.flatMap((line) => paragraph(line, width - indent.length)).map((line) => indent + line),
       );
   }
 

@@ -9,6 +9,7 @@ import {
 } from '@qflow/core';
 import { detailsOf } from '../details.ts';
 import { counted } from '../quantities.ts';
+import { groupsOf } from './groups.ts';
 
 /** From the checks, since `findings` has no evidence and older results lack it. */
 export const findingsOfRun = (result: ChaosTestResults): readonly FindingWithEvidence[] =>
@@ -24,12 +25,15 @@ export const consequenceWords: Readonly<Record<Consequence, string>> = {
 
 export const statusWords = { new: 'fail', warning: 'warning', accepted: 'accepted' } as const;
 
-/** `2 new, 1 warning, 3 accepted`. */
-export const findingCounts = (findings: readonly Finding[]): string =>
+/** `22 new (2 causes), 1 warning, 3 accepted`. */
+export const findingCounts = (findings: readonly FindingWithEvidence[]): string =>
   (['new', 'warning', 'accepted'] as const)
     .flatMap((status) => {
-      const count = findings.filter((one) => one.status === status).length;
-      return count === 0 ? [] : status === 'warning' ? counted(count, status) : `${count} ${status}`;
+      const own = findings.filter((one) => one.status === status);
+      if (own.length === 0) return [];
+      const causes = groupsOf(own).length;
+      const count = status === 'warning' ? counted(own.length, status) : `${own.length} ${status}`;
+      return causes === own.length ? count : `${count} (${counted(causes, 'cause')})`;
     })
     .join(', ');
 

@@ -5,11 +5,12 @@ import {
   type ExperimentResult,
   type FindingWithEvidence,
   findingsOf,
+  type PathResult,
 } from '@qflow/core';
 import { recommendationsOf } from '../analysis/recommendations.ts';
 import { resilienceScore } from '../analysis/score.ts';
 import { caseCounts } from '../cases/coverage.ts';
-import { endpointCounts, endpointWord } from '../cases/endpoints.ts';
+import { endpointCounts, endpointWord, isToldByPath } from '../cases/endpoints.ts';
 import { pictureOf } from '../cases/text.ts';
 import {
   behaviorsSeen,
@@ -23,6 +24,7 @@ import {
 } from '../details.ts';
 import { distributionsOf } from '../distributions.ts';
 import { staleAcceptances } from '../findings/acceptances.ts';
+import { endpointsOfGroup, type Group, groupsOf } from '../findings/groups.ts';
 import { consequenceWords, extentOf, findingCounts, findingsOfRun, placeTexts } from '../findings/wording.ts';
 import { headline } from '../headline.ts';
 import { sourceOfRun } from '../history/record.ts';
@@ -66,7 +68,7 @@ function page(result: ChaosTestResults): string {
     '',
     `${text(targetTitle(run.target, sourceOfRun(result)))} on ${text(run.environment)}, seed ${run.seed}, ${duration(run.durationMs)}. Done to it: ${harm.length === 0 ? 'nothing' : text(listed(harm))}.${score === null ? '' : ` Resilience: ${score} of 100.`}`,
     '',
-    ...section(`Findings: ${findingCounts(findings)}`, findings.map(findingItem)),
+    ...section(`Findings: ${findingCounts(findings)}`, groupsOf(findings).map(groupItem)),
     ...broken.flatMap(failure),
     ...section(endpointCounts(endpoints), endpoints.map(endpointItem)),
     ...section('Stale entries', staleAcceptances(result).map(text)),
@@ -116,15 +118,41 @@ const resultOf = (detail: ExperimentResult): string =>
 const section = (title: string, entries: readonly string[]): readonly string[] =>
   entries.length === 0 ? [] : [`## ${title}`, '', ...entries.map((entry) => `- ${entry}`), ''];
 
-const endpointItem = (one: EndpointResult): string =>
-  `${code(one.name)}: ${endpointWord(one)}${one.why === undefined ? '' : text(`: ${one.why}. ${one.fix}`)}`;
+const outcomeText = (one: EndpointResult | PathResult): string =>
+  `${endpointWord(one)}${one.why === undefined ? '' : text(`: ${one.why}. ${one.fix ?? ''}`.trimEnd())}`;
 
-function findingItem(finding: FindingWithEvidence): string {
-  const { id, status, consequence, title, summary, why, cure, excuse, again } = finding;
+const endpointItem = (one: EndpointResult): string =>
+  [
+    `${code(one.name)}: ${isToldByPath(one) ? endpointWord(one) : outcomeText(one)}`,
+    ...(one.paths ?? []).map((path) => `path ${code(path.id)} (${text(path.effect)}): ${outcomeText(path)}`),
+  ].join('\n  - ');
+
+function groupItem(group: Group): string {
+  const [first, ...others] = group;
+  if (others.length === 0) return findingItem(first);
+  return [
+    findingItem(first, [`${group.length} findings, in ${endpointsOfGroup(group).map(code).join(', ')}`]),
+    '',
+    `  <details><summary>${others.length} more with this cause</summary>`,
+    '',
+    ...others.map(
+      ({ id, title, whyNew, why, again }) =>
+        `  - ${code(id)}: ${text(`${title}${why ? ` (why: ${why})` : ''}.${whyNew ? ` New: ${whyNew}` : ''}`)} Again: ${code(again)}`,
+    ),
+    '',
+    '  </details>',
+    '',
+  ].join('\n');
+}
+
+function findingItem(finding: FindingWithEvidence, reach: readonly string[] = []): string {
+  const { id, status, consequence, title, summary, whyNew, why, cure, excuse, again } = finding;
   const [{ check }] = finding.occurrences;
   const [ofCase] = findingsOf(check);
   const head = [
     `**${consequenceWords[consequence]}: ${text(title)}** (${status}, ${code(id)}, in ${text(extentOf(finding))})`,
+    ...reach,
+    ...(whyNew === undefined ? [] : [`New: ${text(whyNew)}`]),
     text(`${check.name}: ${readable(summary)}${why === undefined ? '' : ` (why: ${why})`}`),
   ];
   // The failures of timed faults have their stories below.

@@ -4,6 +4,7 @@ import { type Gap, untestedIn } from '../analysis/untested.ts';
 import { caseCounts } from '../cases/coverage.ts';
 import { detailsOf } from '../details.ts';
 import { acceptancesOf } from '../findings/acceptances.ts';
+import { endpointsOfGroup, groupsOf } from '../findings/groups.ts';
 import { findingsOfRun } from '../findings/wording.ts';
 import { headline } from '../headline.ts';
 import type { RunRecord } from '../history/record.ts';
@@ -114,9 +115,11 @@ function accepted(result: ChaosTestResults): Markup {
 }
 
 function warnings(result: ChaosTestResults): Markup {
-  const rows = findingsOfRun(result).flatMap(({ status, check, summary, experiments }) =>
-    status === 'warning' ? [[`${check}: ${summary}`, experiments.join(', ')]] : [],
-  );
+  const rows = groupsOf(findingsOfRun(result).filter(({ status }) => status === 'warning')).map((group) => {
+    const [{ check, summary }] = group;
+    const reach = group.length === 1 ? '' : ` (${group.length} findings, in ${endpointsOfGroup(group).join(', ')})`;
+    return [`${check}: ${summary}${reach}`, [...new Set(group.flatMap(({ experiments }) => experiments))].join(', ')];
+  });
   return rows.length === 0 ? markup`` : markup`<h3>Warnings</h3>\n${table(['Finding', 'Experiments'], rows)}\n`;
 }
 

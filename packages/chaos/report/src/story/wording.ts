@@ -20,3 +20,7 @@ export const times = (count: number): string => (count === 1 ? '' : count === 2 
 /** `n1`, `n1 and n2`, `n1, n2 and n3`. */
 export const listed = (names: readonly string[]): string =>
   names.length < 2 ? names.join('') : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
+
+/** `a, b and 3 more`. */
+export const firstOf = (names: readonly string[], most: number): string =>
+  `${names.slice(0, most).join(', ')}${names.length > most ? ` and ${names.length - most} more` : ''}`;

@@ -1,24 +1,36 @@
-import type { ChaosTestResults, EndpointResult } from '@qflow/core';
-import { endpointCounts, endpointWord } from '../../cases/endpoints.ts';
+import type { ChaosTestResults, EndpointResult, PathResult } from '@qflow/core';
+import { endpointCounts, endpointWord, isToldByPath } from '../../cases/endpoints.ts';
 import { type Markup, markup } from '../../markup.ts';
 
 const tones = { passed: 'pass', failed: 'fail', untested: 'inconclusive', skipped: 'untested' } as const;
 /** The others are one click away. */
 const MOST_SHOWN = 15;
 
-const cause = ({ why = '', fix = '' }: EndpointResult): Markup =>
+const cause = ({ why = '', fix = '' }: Pick<EndpointResult, 'why' | 'fix'>): Markup =>
   markup`<td>${why}<div class="quiet">${fix}</div></td>`;
 
-const row = (one: EndpointResult, hasCauses: boolean): Markup =>
-  markup`<tr><td><code>${one.name}</code></td><td><span class="verdict ${tones[one.outcome]}">${endpointWord(one)}</span></td><td>${one.requests}</td><td>${one.cases}</td>${hasCauses ? cause(one) : ''}</tr>\n`;
+const outcome = (one: EndpointResult | PathResult): Markup =>
+  markup`<td><span class="verdict ${tones[one.outcome]}">${endpointWord(one)}</span></td><td>${one.requests}</td><td>${one.cases}</td>`;
+
+const pathRow = (path: PathResult, hasCauses: boolean): Markup =>
+  markup`<tr class="path"><td><code>path ${path.id}</code> <span class="quiet">${path.effect}</span></td>${outcome(path)}${hasCauses ? cause(path) : ''}</tr>\n`;
+
+function row(one: EndpointResult, hasCauses: boolean): Markup {
+  const { name, paths = [] } = one;
+  // The row of an only path would repeat that of its endpoint.
+  const only = paths.length === 1 && endpointWord(paths[0]!) === endpointWord(one) ? paths[0] : undefined;
+  const effect = only === undefined ? '' : markup`<div class="quiet"><code>path ${only.id}</code> ${only.effect}</div>`;
+  return markup`<tr><td><code>${name}</code>${effect}</td>${outcome(one)}${hasCauses ? cause(!only && isToldByPath(one) ? {} : one) : ''}</tr>
+${only === undefined ? paths.map((path) => pathRow(path, hasCauses)) : ''}`;
+}
 
 function table(rows: readonly EndpointResult[]): Markup {
-  const hasCauses = rows.some(({ why }) => why !== undefined);
+  const hasCauses = rows.flatMap((one) => [one, ...(one.paths ?? [])]).some(({ why }) => why !== undefined);
   return markup`<div class="scrolls"><table class="coverage"><tr><th>endpoint</th><th>outcome</th><th>requests</th><th>cases</th>${hasCauses ? markup`<th>cause and fix</th>` : ''}</tr>
 ${rows.map((one) => row(one, hasCauses))}</table></div>`;
 }
 
-/** Each write endpoint of the traffic with its outcome. */
+/** Each write endpoint of the traffic with its outcome, and its paths below it. */
 export function endpointsCard({ endpoints }: ChaosTestResults): Markup {
   if (endpoints === undefined) return markup``;
   const others = endpoints.slice(MOST_SHOWN);

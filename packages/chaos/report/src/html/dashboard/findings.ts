@@ -1,5 +1,6 @@
-import { type ChaosTestResults, type CodePlace, type FindingWithEvidence, findingsOf } from '@qflow/core';
+import { type ChaosTestResults, type CodePlace, findingsOf } from '@qflow/core';
 import { staleAcceptances } from '../../findings/acceptances.ts';
+import { endpointsOfGroup, type Group, groupsOf } from '../../findings/groups.ts';
 import {
   consequenceWords,
   extentOf,
@@ -11,38 +12,54 @@ import {
 import { type Markup, markup } from '../../markup.ts';
 import { storyOfCheck } from '../../story/story.ts';
 import { trailOf } from '../../story/trail.ts';
-import { capital } from '../../story/wording.ts';
+import { capital, firstOf } from '../../story/wording.ts';
 import type { HrefOf } from '../anchor.ts';
 import { differences, sequence } from '../cases.ts';
 
 const tones = { new: 'fail', warning: 'inconclusive', accepted: 'untested' } as const;
+/** In a closed row. */
+const MOST_ENDPOINTS = 4;
 
-/** A row for each finding, which opens to its evidence. */
+/** A row for each cause, which opens to its evidence. */
 export function findings(result: ChaosTestResults, hrefOf: HrefOf): Markup {
   const all = findingsOfRun(result);
   const stale = staleAcceptances(result);
   if (all.length + stale.length === 0) return markup``;
+  const groups = groupsOf(all);
   const worst =
     (['new', 'warning'] as const).find((wanted) => all.some(({ status }) => status === wanted)) ?? 'accepted';
   return markup`<section class="card findings ${tones[worst]}"><h2>Findings <small>${findingCounts(all)}</small></h2>
-${all.map((one) => row(one, hrefOf, all.length === 1))}${stale.map((line) => markup`<p>${capital(line)}.</p>\n`)}</section>`;
+${groups.map((one) => row(one, hrefOf, groups.length === 1))}${stale.map((line) => markup`<p>${capital(line)}.</p>\n`)}</section>`;
 }
 
-function row(finding: FindingWithEvidence, hrefOf: HrefOf, isAlone: boolean): Markup {
-  const { id, status, consequence, title, summary, places, cure, excuse, why, again } = finding;
+function row(group: Group, hrefOf: HrefOf, isAlone: boolean): Markup {
+  const [finding] = group;
+  const { id, status, consequence, title, summary, places, cure, excuse, whyNew, why, again } = finding;
   const [{ detail, check }] = finding.occurrences;
   const [ofCase] = findingsOf(check);
   const { done, seen } = storyOfCheck(detail, check);
   const { requests, logs } = trailOf(check);
-  const labelled = Object.entries({ Cure: cure, Note: excuse, Accepted: why });
+  const labelled = Object.entries({ New: whyNew, Cure: cure, Note: excuse, Accepted: why });
   const gist = ofCase === undefined ? `${seen} ${done}` : (placeTexts(finding)[0] ?? extentOf(finding));
+  const reach =
+    group.length === 1
+      ? ''
+      : markup`<small>${group.length} findings, in ${firstOf(endpointsOfGroup(group), MOST_ENDPOINTS)}</small>`;
   return markup`<details${isAlone && ofCase ? markup` open` : ''}><summary><span><span class="verdict ${tones[status]}">${status}</span> ${consequenceWords[consequence]}</span>
-<span><b>${title}</b> <small>${gist}</small></span></summary>
+<span><b>${title}</b> <small>${gist}</small>${reach}</span></summary>
 ${ofCase === undefined ? '' : markup`<p>${check.name}: ${summary}</p>`}<div class="finding">
 <div>${ofCase === undefined ? '' : differences(ofCase)}${labelled.map(([label, text]) => (text === undefined ? '' : markup`<p><b>${label}</b> ${text}</p>`))}${places.map(place)}
 ${requests.length + logs.length === 0 ? '' : markup`<pre>${[...requests, ...logs].join('\n')}</pre>`}
-<p class="quiet">Finding <code>${id}</code>, in <a href="${hrefOf(detail)}">${extentOf(finding)}</a>. Again: <code>${again}</code></p></div>${ofCase === undefined ? '' : sequence(ofCase)}</div></details>
+<p class="quiet">Finding <code>${id}</code>, in <a href="${hrefOf(detail)}">${extentOf(finding)}</a>. Again: <code>${again}</code></p></div>${ofCase === undefined ? '' : sequence(ofCase)}</div>${members(group, hrefOf)}</details>
 `;
+}
+
+function members(group: Group, hrefOf: HrefOf): Markup {
+  if (group.length === 1) return markup``;
+  return markup`<p><b>In</b> <code>${endpointsOfGroup(group).join(', ')}</code></p>
+<p><b>Findings</b> <code>${group.map(({ id }) => id).join(', ')}</code></p>
+<details class="findings members"><summary>${group.length - 1} more with this cause</summary>
+${group.slice(1).map((one) => row([one], hrefOf, false))}</details>`;
 }
 
 const place = ({ call, callers = [], ...frame }: CodePlace): Markup =>

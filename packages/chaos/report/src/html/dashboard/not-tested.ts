@@ -3,6 +3,7 @@ import { untestedIn } from '../../analysis/untested.ts';
 import { detailsOf, suiteOf } from '../../details.ts';
 import { type Markup, markup } from '../../markup.ts';
 import { counted } from '../../quantities.ts';
+import { firstOf } from '../../story/wording.ts';
 
 /** The audit record names them all. */
 const MOST_NAMES = 6;
@@ -19,8 +20,12 @@ export function notTested(result: ChaosTestResults): Markup {
   if (gaps.length === 0) return markup``;
   const suites = detailsOf(result).map(suiteOf);
   const isNear = (id: string): number => Number(suites.includes(suiteOf({ id })));
-  const namesOf = (all: readonly string[]): string =>
-    `${all.slice(0, MOST_NAMES).join(', ')}${all.length > MOST_NAMES ? ` and ${all.length - MOST_NAMES} more` : ''}`;
   return markup`<section class="card"><h2>Not tested</h2>
-<ul>${gaps.map(({ subjects, reason }) => markup`<li>${namesOf(subjects.toSorted((one, other) => isNear(other) - isNear(one)))} <span class="quiet">– ${reason}</span></li>\n`)}</ul></section>`;
+<ul>${gaps.map(
+    ({ subjects, reason }) =>
+      markup`<li>${firstOf(
+        subjects.toSorted((one, other) => isNear(other) - isNear(one)),
+        MOST_NAMES,
+      )} <span class="quiet">– ${reason}</span></li>\n`,
+  )}</ul></section>`;
 }
