@@ -73,7 +73,7 @@ describe('the coverage of recorded traffic', withPostgres, () => {
 
     variables.FIXED = '1';
     expect((await run('--for', '1s')).said).toMatch(/1 left out for lack of time\n +POST \/cards/);
-    expect((await run('--last-failed')).said).toContain('[1/1] passed: POST /cards/*/spend');
+    expect((await run('--last-failed')).said).toMatch(/\[1\/1\] ran \d+ cases?: POST \/cards\/\*\/spend/);
     expect((await run('--last-failed')).said).toContain('nothing was run');
   });
 

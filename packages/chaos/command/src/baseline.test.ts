@@ -13,7 +13,21 @@ import { ChaosTestSuite } from './library/suite.ts';
 
 vi.setConfig({ testTimeout: 120_000 });
 
-const verdicts = { x: fail('the row holds 4711', []), '?': inconclusive('no evidence'), '.': pass(), '-': pass() };
+function lostUpdate(id: string, ...columns: string[]) {
+  const damage = [{ endpoint: 'pay', trigger: 'race', kind: 'wrong column', table: 'bills', columns }];
+  const empty = { cases: [], lanes: [], steps: [], differences: [] };
+  return fail('lost', [{ type: 'finding', id: `c0-0000000${id}`, formerIds: ['c0-00000000'], damage, ...empty }]);
+}
+
+const verdicts = {
+  a: lostUpdate('a', 'count'),
+  A: lostUpdate('a', 'cents', 'count'),
+  b: lostUpdate('b', 'count'),
+  x: fail('the row holds 4711', []),
+  '?': inconclusive('no evidence'),
+  '.': pass(),
+  '-': pass(),
+};
 
 /** `{ a: 'x.' }`: in own/a the check c0 fails, and c1 passes. With `-` a check passes, and some of its cases are left out. */
 const experimentsOf = (scripts: Readonly<Record<string, string>>) =>
@@ -119,8 +133,62 @@ test('merge writes and obeys a baseline file, which makes no pass of an open que
   expect(said()).toContain('1 of 2 passed, 1 inconclusive');
 });
 
+test('an entry accepts its damage under any id, and no other damage under its own', async () => {
+  const { ran, read, said } = project();
+  await ran({ a: 'a' }, update);
+  const written = read();
+
+  expect([await ran({ a: 'b' }), await ran({ a: 'b' }, update), read()]).toEqual([0, 0, written]);
+  expect(said()).not.toContain('fixed');
+  expect(await ran({ a: 'A' })).toBe(1);
+  expect(said()).toContain('The baseline file lacks: wrong column in bills (cents) after a race at pay.');
+});
+
+test('an update drops the damage that is gone, unless an experiment of its entry has not run', async () => {
+  const { ran } = project();
+  await ran({ a: 'a', b: 'A' }, update);
+
+  await ran({ a: 'a' }, update);
+  expect(await ran({ b: 'A' })).toBe(0);
+  await ran({ a: 'a', b: 'a' }, update);
+  expect(await ran({ b: 'A' })).toBe(1);
+});
+
+test('an expired entry fails its finding, although another has the same damage', async () => {
+  const { ran, read, write } = project();
+  await ran({ a: 'a', b: 'b' }, update);
+  write(`${read()}    until: 2020-01-01\n`);
+
+  expect([await ran({ a: 'a' }), await ran({ b: 'b' })]).toEqual([0, 1]);
+});
+
+test('an entry of 0.4.0 accepts by its id, until an update gives it damage', async () => {
+  const { ran, read, write } = project();
+  write('findings:\n  # Ann knows\n  - finding: c0-00000000\n    experiments: [own/a]\n    why: small\n');
+
+  expect([await ran({ a: 'A' }), await ran({ a: 'a' }, update), await ran({ a: 'A' })]).toEqual([0, 0, 1]);
+  expect(read()).toMatch(/# Ann knows\n +- finding: c0-0000000a\n.*why: small/s);
+});
+
 test.each([
-  ['findings:\n  - finding: c0-0123abcd\n<<<<<<< HEAD\n', /^known.yaml:3:1: .*$/],
+  ['an emptied list', 'findings:\nuntested:\n  - endpoint: POST /a\n', /endpoint: POST \/a/],
+  [
+    'an alias',
+    'findings:\n  - { finding: c1-0000000b, why: &w later }\n  - { finding: c1-0000000a, why: *w }',
+    /why: later.*why: later/s,
+  ],
+  ['a number as a reason', 'findings:\n  - finding: c1-0000000a\n    why: 01234\n', /why: "?01234/],
+  ['the line ends of Windows', 'findings: []\r\n', /^([^\n]*\r\n)+$/],
+])('a file with %s is read and updated', async (_, text, kept) => {
+  const { ran, read, write } = project();
+  write(text);
+
+  expect([await ran({ a: 'a' }, update), await ran({ a: 'a' })]).toEqual([0, 0]);
+  expect(read()).toMatch(kept);
+});
+
+test.each([
+  ['findings:\n  - finding: c0-0123abcd\n<<<<<<< HEAD\n', /^known.yaml:3:1: the file has a merge conflict.*$/],
   ['findings:\n  - finding: nonsense\n', /^known.yaml:2:14: findings.0.finding: must be the id/],
   ['findings:\n  - { finding: c0-0123abcd, untill: 1 }', /^known.yaml:2:\d+: .*did you mean "until"/],
   ['findings:\n  - finding: c0-0123abcd\n  - finding: c0-0123abcd', /^known.yaml:3:5: c0-0123abcd stands twice/],

@@ -38,20 +38,22 @@ export interface Effect {
 
 /** @property left the changes that a failed request has left @property retry the end of a retry that has not healed it */
 type HalfDone = Compared & { left: readonly Line[]; isLeftToJob: boolean; retry?: 'stuck-retry' | 'blocked-retry' };
-type BothAccepted = Compared & {
-  loser: 'A' | 'B';
-  isOtherAccepted: boolean;
-  expected: number;
-  status: number;
-  isDataRight: boolean;
-};
+/** @property lost the writes of an acknowledged request that the state of a serial order hides */
+export type SecondSuccess = { isDataRight: boolean; lost: readonly Fact[] };
+type BothAccepted = Compared &
+  SecondSuccess & {
+    loser: 'A' | 'B';
+    isOtherAccepted: boolean;
+    expected: number;
+    status: number;
+  };
 type FailedStart = Compared & { error?: string | undefined; exchange?: string | undefined };
 
 /** The evidence of each rule. A status is only quoted, and 0 is a broken connection. */
 interface Evidence {
   'both-accepted': BothAccepted;
   'deleted-twice': BothAccepted;
-  'both-won': Compared;
+  'both-won': Compared & SecondSuccess;
   'no-serial-order': Compared;
   'stale-read': Compared & { after: 'race' | 'success' | 'failure' };
   'overlapping-jobs': Compared;

@@ -36,6 +36,27 @@ const sending =
 const twins: Readonly<Record<RuleName, Twins>> = {
   'both-accepted': ['races', (bug) => readThenWrite(() => !bug, 60)],
   'no-serial-order': ['races', (bug) => readThenWrite(() => !bug, 10)],
+  'deleted-twice': [
+    'races',
+    (bug) => ({
+      operation: { write: 'DELETE /cards/{card.id}/spend' },
+      async spend({ db, id }) {
+        if ((await db.select('cards', id))!.isGone) return 409;
+        return (await db.update('cards', id, ({ isGone }) => !isGone && { isGone: true })) || bug ? 200 : 409;
+      },
+    }),
+  ],
+  'lost-message': [
+    'calls',
+    (bug) => ({
+      keys: { restarts: false },
+      async spend({ db, id, value }) {
+        await charge({ db, id });
+        if (bug) await db.post('/mails', value).catch(() => undefined);
+      },
+    }),
+    ['half-done-across-systems'],
+  ],
   'both-won': [
     'races',
     (bug) => ({
@@ -341,6 +362,8 @@ const releasedIds: Readonly<Record<RuleName, readonly string[]>> = {
   invariant: ['invariant-32533b7f'],
   'wrong-read': ['correct-reads-4200b3c6'],
   incomplete: ['all-or-nothing-884d1f6a'],
+  'deleted-twice': ['serial-order-ff9a0b2c'],
+  'lost-message': ['all-or-nothing-06431824'],
   'lost-job': ['all-or-nothing-05fcfb1a'],
   'half-done': ['all-or-nothing-950f1ef8'],
   'half-done-across-systems': ['across-systems-abd867a1'],
@@ -367,7 +390,7 @@ const releasedIds: Readonly<Record<RuleName, readonly string[]>> = {
 describe.each(Object.entries(twins))('%s', (rule, [suite, program, alsoBroken = []]) => {
   test('is broken by its bug', async () => {
     const { rules, findings } = await simulate(suite, program(true));
-    const ids = findings.filter(({ cause }) => cause.startsWith(`${rule}:`)).map(({ id }) => id);
+    const ids = findings.filter(({ cause }) => cause.startsWith(`${rule}:`)).flatMap(({ formerIds }) => formerIds);
 
     expect(rules).toEqual([rule, ...alsoBroken].sort());
     expect([...new Set(ids)].sort()).toEqual(releasedIds[rule as RuleName]);

@@ -1,12 +1,12 @@
-import type { CaseResult, EndpointResult } from '@qflow/core';
+import { type CaseResult, type EndpointResult, KnownTraffic } from '@qflow/core';
 import { expect, test } from 'vitest';
 import { Coverage } from './coverage.ts';
 
 function planned() {
   const shown: Record<string, EndpointResult> = {};
   const record = (_: string, value: object) => void Object.assign(shown, { [(value as EndpointResult).name]: value });
-  const coverage = new Coverage({ record }, () => true);
-  for (const name of ['a', 'b']) coverage.plan(name, 1, 'cut-short');
+  const coverage = new Coverage({ record }, new KnownTraffic({ untested: [], isUpdated: true }, [], false));
+  for (const name of ['a', 'b']) coverage.plan(name, { endpoint: { name, requests: 1 } }, 'cut-short');
   return { coverage, shown };
 }
 

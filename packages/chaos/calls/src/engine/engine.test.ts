@@ -59,7 +59,7 @@ async function runTasks(tasks: Record<string, Task>, more: Partial<Source> = {})
   }
   async function work(instruments: Instruments): Promise<void> {
     const coverage = new Coverage(instruments.log);
-    for (const name of Object.keys(tasks)) coverage.plan(name, 1, 'cut-short');
+    for (const name of Object.keys(tasks)) coverage.plan(name, { endpoint: { name, requests: 1 } }, 'cut-short');
     const source: Source = {
       abilities: {
         concurrency: true,

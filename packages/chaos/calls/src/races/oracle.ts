@@ -1,4 +1,4 @@
-import { type Alarm, compared, minorIn, withEffect } from '../cases/alarm.ts';
+import { type Alarm, compared, minorIn, type SecondSuccess, withEffect } from '../cases/alarm.ts';
 import {
   areEqual,
   compare,
@@ -9,12 +9,15 @@ import {
   pathsThatDiffer,
   storedIn,
 } from '../effects/compare.ts';
-import { STATUS } from '../effects/facts.ts';
+import { type Fact, STATUS, STEP } from '../effects/facts.ts';
 import { type Graded, type Grader, type Grounds, isQueried } from '../effects/grader.ts';
 import type { Line } from '../effects/masks.ts';
+import { isNamedNote } from '../effects/names.ts';
+import { isWrittenBy } from '../effects/roles.ts';
 import { findsNothing, isError } from '../effects/status.ts';
 import type { Entry, Reply } from '../harness/entry.ts';
 import { LETTERS } from '../harness/execution.ts';
+import type { Point } from '../trace/point.ts';
 import { isSoundMix, type MidJob } from './mid-job.ts';
 
 /** The end of a race, or of a run without one. A request that was not sent has no reply. */
@@ -23,6 +26,7 @@ export interface Ending {
   readonly replies: readonly (Pick<Reply, 'outcome' | 'meaning' | 'code'> | undefined)[];
   /** The bodies of the acknowledged writes. */
   readonly responses: readonly Line[];
+  readonly calls?: readonly Point[];
 }
 
 /** A run without a race, with a name such as `A, then B`. */
@@ -79,19 +83,19 @@ export function judgeState(race: Ending, expected: Expected, midJob?: MidJob): r
   if (possible.length === 0) {
     const loser = isAccepted(ending, 0) ? 1 : 0;
     const statuses = { expected: ending.replies[loser]!.code, status: race.replies[loser]!.code };
-    // A store that is not read may hold anything.
-    const isDataRight = linesIn(mismatch).length === 0 && storedIn(race.lines).length > 0;
+    const data =
+      linesIn(mismatch).length === 0 ? judgeSecondSuccess(race, expected, grader) : { isDataRight: false, lost: [] };
     const alarm = {
       rule: 'both-accepted',
       loser: LETTERS[loser],
       isOtherAccepted: isAccepted(race, 1 - loser),
-      isDataRight,
+      ...data,
       ...statuses,
       ...evidence,
     } as const;
     // Any other duplicate may stand for a second person, as with a ticket. So may a deletion whose 404 the description counts on.
     const isHarmless =
-      isDataRight && expected.requests.every((one) => one === 'delete') && !findsNothing(ending.replies[loser]);
+      data.isDataRight && expected.requests.every((one) => one === 'delete') && !findsNothing(ending.replies[loser]);
     return [isHarmless ? { ...alarm, rule: 'deleted-twice', formerly: [alarm] } : alarm];
   }
 
@@ -109,6 +113,29 @@ export function judgeState(race: Ending, expected: Expected, midJob?: MidJob): r
     ) &&
     !storedIn(race.lines).every(grader.isCopy);
   return [isStale ? { rule: 'stale-read', after: 'race', ...evidence } : { rule: 'no-serial-order', ...evidence }];
+}
+
+/**
+ * For a race that ends as if one request had been refused. Its data is right only if each request alone leaves it, and no number has
+ * been written twice: two debits from one old balance leave the state of one, too.
+ */
+function judgeSecondSuccess(race: Ending, { endings }: Pick<Expected, 'endings'>, grader: Grader): SecondSuccess {
+  const alone = endings.filter(({ order }) => order.length === 1);
+  const stored = storedIn(race.lines);
+  const writesOf = (fact: Fact, { calls = [] }: Ending): number =>
+    calls.filter((call) => call.kind === 'write' && isWrittenBy(fact, call)).length;
+  const lost = [
+    ...alone.flatMap(({ lines }) => grader.grade(storedIn(lines), stored).missing),
+    ...grader
+      .grade(stored, [])
+      .missing.filter(({ fields }) => [...fields].some(([path, text]) => text.startsWith(STEP) && !isNamedNote(path)))
+      .filter(({ fact }) => alone.every((one) => writesOf(fact, race) > writesOf(fact, one))),
+  ];
+  // A store that is not read may hold anything.
+  return {
+    lost: lost.map(({ fact }) => fact),
+    isDataRight: stored.length > 0 && alone.length > 1 && lost.length === 0,
+  };
 }
 
 function permits(ending: Ending, race: Ending, index: number, { requests }: Expected): boolean {
@@ -149,7 +176,8 @@ function judgeBodies(
   const [nearest] = serial
     .map(({ name, responses }) => compared(compare(responses, race.responses), name))
     .sort((one, other) => distanceOf(one.mismatch) - distanceOf(other.mismatch));
-  return [{ rule: serial.every(hasRefused) ? 'both-won' : 'response-in-race', ...nearest!, subject }];
+  if (!serial.every(hasRefused)) return [{ rule: 'response-in-race', ...nearest!, subject }];
+  return [{ rule: 'both-won', ...nearest!, subject, ...judgeSecondSuccess(race, { endings }, grader) }];
 }
 
 export function judgeStatuses(

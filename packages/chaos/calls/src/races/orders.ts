@@ -54,7 +54,8 @@ export async function learnOrders(context: Sampling, pair: Pair): Promise<Orders
   const partial: Reference[] = [];
   const due = follows ? [[0]] : isRead ? [[]] : [[0], [1], []];
   const endingsOf = ({ order, samples }: Reference, suffix = '') =>
-    samples.map(({ facts, responses, replies }) => ({
+    samples.map(({ facts, responses, replies, traces }) => ({
+      calls: traces.flat(),
       name: nameOf(order) + suffix,
       order,
       replies,

@@ -4,6 +4,7 @@ import { type Attempt, type Case, NOTHING } from '../cases/case.ts';
 import { type Context, once } from '../cases/context.ts';
 import { caseRequest } from '../cases/request.ts';
 import { onlyWarns } from '../cases/rules.ts';
+import type { Step } from '../cases/steps.ts';
 import type { Verifier } from '../cases/verifier.ts';
 import type { Line } from '../effects/masks.ts';
 import { type Execution, LETTERS } from '../harness/execution.ts';
@@ -44,9 +45,10 @@ async function raced(context: Context, execution: Execution, orders: Orders, hol
       'a request waited inside the server, for a lock or a thread; "nodes: 2" tests beyond that',
     );
   const [expected, { replies }] = [orders.expected(), execution];
+  const calls = steps.flatMap(({ call }: Step) => call ?? []);
   async function look(): Promise<readonly Alarm[]> {
     const lines = sampler.linesOf(await execution.observe());
-    return judgeState({ replies, lines, responses: sampler.linesOf(execution.responses()) }, expected, midJob);
+    return judgeState({ replies, lines, calls, responses: sampler.linesOf(execution.responses()) }, expected, midJob);
   }
   return { steps, expected, look, ofResponses: judgeStatuses(execution, expected) };
 }

@@ -131,7 +131,12 @@ export const specOfFirstUse = <Spec extends CaseSpec>(use: FirstUse, spec: Spec)
 /** Names its findings apart from those of later requests. */
 export const caseOfFirstUse = (one: Case, revise: (alarm: Alarm, attempt: Attempt) => readonly Alarm[]): Case => ({
   ...one,
-  requests: one.requests!.map((request) => ({ ...request, name: `${request.name} (first use)`, isNoEndpoint: true })),
+  requests: one.requests!.map((request) => ({
+    ...request,
+    name: `${request.name} (first use)`,
+    formerName: `${request.formerName} (first use)`,
+    isNoEndpoint: true,
+  })),
   async attempt() {
     const found = await one.attempt();
     const alarms = found?.alarms.flatMap((alarm) => revise(alarm, found)) ?? [];

@@ -32,6 +32,10 @@ export const sortedSet = (texts: Iterable<string>): string[] => [...new Set(text
 /** Edits the lists of a baseline file in place, so that people's comments stay. */
 export function rewritten(text: string, lists: Readonly<Record<string, readonly Item[]>>): string {
   const document: Document = parseDocument(text.replace(/\r\n?/g, '\n'));
+  // The file has only texts, and YAML would write `01234` back as another one.
+  visit(document, {
+    Scalar: (_, one) => void (typeof one.value === 'number' && Object.assign(one, { value: one.source })),
+  });
   if (!isMap(document.contents)) {
     document.contents = document.createNode({});
     document.commentBefore ??= HEADING;

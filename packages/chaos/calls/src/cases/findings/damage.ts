@@ -42,6 +42,9 @@ export function damageOf(sighting: Sighting): readonly Damage[] {
     : ofData.includes(alarm.rule) && stored.some(({ incidental }) => !incidental);
   const pieces = [
     ...stored,
+    ...('lost' in alarm ? alarm.lost : []).flatMap(({ store, subject }) =>
+      atEach(sighting, { kind: 'lost write', service: store!.service, table: subject }),
+    ),
     ...(breaksRead ? atEach(sighting, { kind: 'broken read' }) : []),
     ...(isToldByData ? [] : piecesOfRule(sighting)),
     ...statesIn(sighting).flatMap(([field, state]) => atEach(sighting, { kind: 'job state', columns: [field], state })),

@@ -44,6 +44,8 @@ function particular(sighting: Sighting, uncaught: string | undefined): Partial<D
       cure: 'The next request counts anew. For an exact count, change it by one in the transaction that changes the rows.',
     };
   if (alarm.rule === 'no-serial-order') return { ...ofRaceDamage(sighting), ...cureOfRace(sighting) };
+  if (alarm.rule === 'both-won' && alarm.isDataRight)
+    return { title: `${titles[alarm.rule][1](phrasesOf(sighting))}, and the data is right`, consequence: 'other' };
   if (alarm.rule === 'both-accepted' && alarm.isDataRight)
     return {
       title: `${both} succeed, and the data is right`,

@@ -1,3 +1,4 @@
+import { type CaseFinding, lackingDamage } from '@qflow/core';
 import { expect, test } from 'vitest';
 import { charge, type Suite, simulate } from '../../testing/simulate.ts';
 import type { Handler, Program, Request } from '../../testing/simulated-application.ts';
@@ -60,4 +61,75 @@ test('a breach of the invariant does not end the search for the next', async () 
   });
 
   expect(found.filter(({ cause }) => cause.startsWith('invariant'))).toHaveLength(2);
+});
+
+const damageIn = (found: readonly CaseFinding[]) => found.flatMap(({ damage }) => damage!);
+
+test('two debits from one old balance are no right data, although they leave the state of one', async () => {
+  const spendOnce =
+    (change: object): Handler =>
+    async ({ db, id }) => {
+      if ((await db.select('cards', id))!.isSpent) return 409;
+      await db.update('cards', id, () => ({ isSpent: true, ...change }));
+      return 200;
+    };
+  const [marked, debited] = [
+    await findingsOf('races', spendOnce({})),
+    await findingsOf('races', spendOnce({ cents: 40 })),
+  ];
+
+  expect(marked).toMatchObject([{ title: expect.stringContaining('the data is right'), formerIds: [debited[0]!.id] }]);
+  expect(debited).toMatchObject([{ consequence: 'data' }]);
+  expect(lackingDamage(damageIn(debited), damageIn(marked))).toMatchObject([{ kind: 'lost write', table: 'cards' }]);
+});
+
+test('a double refund gets no advice of a unique constraint', async () => {
+  const found = await findingsOf('races', async ({ db, id }) => {
+    if ((await db.list('refunds')).some(({ card }) => card === id)) return 409;
+    await db.insert('refunds', { card: id, cents: 100 });
+    return 200;
+  });
+
+  expect(found.map(({ cure }) => cure)).toEqual([expect.stringContaining('lock a row that both need')]);
+});
+
+test('a known line of a log that a failed request leaves does not cover half of its data', async () => {
+  const logged =
+    (work: Handler): Handler =>
+    (request) =>
+      request.db.insert('audit_log').then(() => work(request));
+  const known = await findingsOf(
+    'calls',
+    logged((request) => request.db.transaction(() => torn(request))),
+  );
+
+  expect(lackingDamage(damageIn(await findingsOf('calls', logged(torn))), damageIn(known))).toMatchObject([
+    { endpoint: 'spend', trigger: 'fault', kind: 'partial write', table: 'cards', columns: ['cents'] },
+  ]);
+});
+
+test('each way to lose a job is a finding of its own, with the state in which it stays', async () => {
+  const spend: Handler = async ({ db, id, later }) => {
+    await db.update('cards', id, () => ({ state: 'pending' }));
+    if (await db.list('queues').catch(() => undefined))
+      later(20, async (own) => {
+        for (const state of ['processing', 'done']) await own.update('cards', id, () => ({ state }));
+      });
+  };
+  const found = await findingsOf('calls', spend, {
+    keys: { restarts: false },
+    operation: { becomes: { state: 'done' } },
+  });
+  const lost = found.filter(({ cause }) => cause.startsWith('lost-job'));
+
+  expect(
+    lost
+      .map(({ damage }) => damage!.flatMap(({ kind, state, table }) => (table ? [] : (state ?? kind))).join(': '))
+      .sort(),
+  ).toEqual([
+    'job lost by its request: pending',
+    'job lost by its worker: pending',
+    'job lost by its worker: processing',
+  ]);
+  expect(new Set(lost.flatMap(({ formerIds }) => formerIds)).size).toBe(1);
 });

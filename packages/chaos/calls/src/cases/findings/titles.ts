@@ -55,7 +55,7 @@ export const titles: Readonly<
   invariant: ['data', ({ race }) => `the invariant breaks in ${race}`],
   'both-accepted': ['data', ({ both }) => `${both} succeed, although only one may`],
   'deleted-twice': ['minor', ({ both }) => `${both} succeed, and the data is right`],
-  'both-won': ['other', ({ race }) => `${race} tells both clients that they were first, and the data is right`],
+  'both-won': ['data', ({ race }) => `${race} tells both clients that they were first`],
   'no-serial-order': ['data', ({ race, what }) => `${race} leaves a wrong state of ${what}`],
   crash: ['crash', ({ failure }) => `a process exits when ${failure}`],
   hang: ['crash', ({ who, failure }) => `${who} never responds when ${failure}`],

@@ -108,6 +108,7 @@ class TrafficSource implements Source {
     const { run, log, recorder, application } = instruments;
     const { restarts = true, traffic } = application.requests;
     let vain = 0;
+    recorder.forgetDurableCalls();
     for (const path of restarts && !traffic!.restartOnRewind ? this.#remembered : []) {
       if (this.isLate() && known?.testedPath(path.endpoint.name, path.id)) this.#plan(path, 'no-time');
       if (this.isLate() || vain === MOST_VAIN_RESTARTS) continue;
