@@ -15,6 +15,8 @@ async function mail(to, token) {
   if (!response.ok) throw new Error(`The mail service responded with ${response.status}`);
 }
 
+const planted = process.env.PLANT ? await (await import(process.env.PLANT)).plant(pool) : {};
+
 export const options = {
   database: pool,
   baseURL: process.env.PUBLIC_URL,
@@ -22,7 +24,7 @@ export const options = {
   telemetry: { enabled: false },
   emailAndPassword: { enabled: true, sendResetPassword: ({ user, token }) => mail(user.email, token) },
   plugins: [
-    organization({ membershipLimit: 2 }),
+    organization({ membershipLimit: 2, ...planted }),
     magicLink({ sendMagicLink: ({ email, token }) => mail(email, token) }),
   ],
 };

@@ -33,23 +33,39 @@ await ann('GET', 'users/me');
 const news = pointer('Tag', await ann('POST', 'classes/Tag', { name: 'news', uses: 0 }));
 const sport = pointer('Tag', await ann('POST', 'classes/Tag', { name: 'sport', uses: 0 }));
 await ann('GET', 'classes/Tag?order=name');
-await ann('PUT', `classes/Tag/${news.objectId}`, { uses: { __op: 'Increment', amount: 1 } });
-await ann('GET', `classes/Tag/${news.objectId}`);
 
-const post = pointer('Post', await ann('POST', 'classes/Post', { title: 'Hello', tags: add(news) }));
-await ann('GET', 'classes/Post');
-await ann('PUT', `classes/Post/${post.objectId}`, { title: 'Results', tags: add(sport) });
-await ann('GET', `classes/Post/${post.objectId}`);
-await ann('GET', `classes/Tag?order=name&${relatedTo(post, 'tags')}`);
-await ann('DELETE', `classes/Post/${post.objectId}`);
-await ann('GET', 'classes/Post');
+async function tags() {
+  await ann('PUT', `classes/Tag/${news.objectId}`, { uses: { __op: 'Increment', amount: 1 } });
+  await ann('GET', `classes/Tag/${news.objectId}`);
+}
 
-await admin('POST', 'roles', { name: 'editors', ACL: { '*': { read: true } }, users: add(user) });
-await admin('GET', 'roles');
+async function posts() {
+  const post = pointer('Post', await ann('POST', 'classes/Post', { title: 'Hello', tags: add(news) }));
+  await ann('GET', 'classes/Post');
+  await ann('PUT', `classes/Post/${post.objectId}`, { title: 'Results', tags: add(sport) });
+  const reads = [`classes/Post/${post.objectId}`, `classes/Tag?order=name&${relatedTo(post, 'tags')}`];
+  for (const path of process.env.ORDER === 'reversed' ? reads.reverse() : reads) await ann('GET', path);
+  await ann('DELETE', `classes/Post/${post.objectId}`);
+  await ann('GET', 'classes/Post');
+}
 
-const device = { deviceType: 'android', installationId: '3b2f6c1e-8a54-4d7b-9c10-5e6f7a8b9c0d', channels: ['news'] };
-await guest('POST', 'installations', device);
-await admin('GET', 'installations');
+async function roles() {
+  await admin('POST', 'roles', { name: 'editors', ACL: { '*': { read: true } }, users: add(user) });
+  await admin('GET', 'roles');
+}
+
+async function devices() {
+  const device = { deviceType: 'android', installationId: '3b2f6c1e-8a54-4d7b-9c10-5e6f7a8b9c0d', channels: ['news'] };
+  await guest('POST', 'installations', device);
+  await admin('GET', 'installations');
+}
+
+const orders = {
+  written: [tags, posts, roles, devices],
+  reversed: [devices, roles, posts, tags],
+  mixed: [posts, devices, tags, roles],
+};
+for (const scenario of orders[process.env.ORDER]) await scenario();
 
 await ann('POST', 'logout', {});
 await admin('PUT', `users/${user.objectId}`, { password: 'password-456' });
