@@ -1,38 +1,16 @@
-import { spawnSync } from 'node:child_process';
-import { closeSync, existsSync, mkdirSync, openSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { loadavg } from 'node:os';
 import { join } from 'node:path';
-import { install } from './install.ts';
 import { type Figures, type Judgement, judge } from './judge.ts';
 import { type Labels, parseTable } from './labels.ts';
 import { summaryOf } from './summary.ts';
-
-const folder = join(import.meta.dirname, '..');
-const command = join(folder, '../../packages/chaos/command/dist/main.js');
-/** This limit only ends a run that hangs. */
-const RUN_WITHIN_MS = 30 * 60_000;
+import { folder, resultsFolder, runTool } from './tool.ts';
 
 function run(name: string, labels: Labels, out: string): Judgement {
-  mkdirSync(out, { recursive: true });
-  // The tool refuses a folder that holds other files.
-  const log = openSync(`${out}.log`, 'w');
   try {
-    const { error } = spawnSync(
-      process.execPath,
-      [command, 'run', 'chaos.yaml', '--seed=1', '--verbose', '--out', out],
-      {
-        cwd: install(join(folder, name)),
-        stdio: ['ignore', log, log],
-        timeout: RUN_WITHIN_MS,
-      },
-    );
-    if (error !== undefined) throw error;
-    const file = join(out, 'result.json');
-    return judge(existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : undefined, labels);
+    return judge(runTool(name, out, ['--seed=1']).result, labels);
   } catch (error) {
     return { problems: [(error as Error).message], notes: [] };
-  } finally {
-    closeSync(log);
   }
 }
 
@@ -41,7 +19,7 @@ function main(chosen: readonly string[]): void {
   const unknown = chosen.find((name) => !all.includes(name));
   if (unknown !== undefined) throw new Error(`There is no application "${unknown}"; there are: ${all.join(' ')}`);
   const table = parseTable(readFileSync(join(folder, 'labels.yaml'), 'utf8'), all);
-  const results = join(folder, '../../results/public', new Date().toISOString().replaceAll(':', '-'));
+  const results = resultsFolder('public');
 
   const runs = new Map<string, Figures>();
   for (const name of new Set(chosen.length > 0 ? chosen : all)) {
