@@ -1,0 +1,78 @@
+import { describe, expect, test, vi } from 'vitest';
+import { application, bug, twin } from './gate/project.ts';
+import { withPostgres } from './run.ts';
+
+vi.setConfig({ testTimeout: 600_000 });
+
+describe('the grade of a finding', withPostgres, () => {
+  test('two successes that leave right data say so, and only warn for a DELETE', async () => {
+    const { endpoints, failuresAt, gradesAt, said } = await application(
+      'races',
+      'leaveTwice',
+      'deleteTwice',
+      'ticket',
+    ).run(twin);
+
+    expect(failuresAt('POST /leave')).toMatchObject([{ title: expect.stringContaining('the data is right') }]);
+    expect(failuresAt('POST /leave')[0]?.consequence).not.toBe('data');
+    expect(said).not.toContain('Wrong data');
+    expect(gradesAt('DELETE /booking')).toEqual(['warning']);
+    expect(endpoints['POST /admit']).toBe('passed');
+  });
+
+  test('a ticket that admits twice fails, and so does a DELETE that frees a seat twice', async () => {
+    const { status, failuresAt, gradesAt } = await application('races', 'deleteTwice', 'ticket').run(bug);
+
+    expect(status).toBe(1);
+    expect(gradesAt('POST /admit')).toEqual(['new']);
+    expect(failuresAt('DELETE /booking')).toMatchObject([
+      { consequence: 'data', title: expect.not.stringContaining('the data is right') },
+    ]);
+  });
+
+  test('a leftover fails if any recorded read then responds with 500', async () => {
+    const { run } = application('calls', 'orphan');
+    const broken = await run(bug);
+
+    expect(broken).toMatchObject({ status: 1, endpoints: { 'POST /posts': 'failed' } });
+    for (const { excuse = '' } of broken.failures) expect(excuse).not.toContain('ignore');
+    expect(await run(twin)).toMatchObject({ status: 0, endpoints: { 'POST /posts': 'passed' } });
+  });
+
+  test('a lost mail only warns, and so does a lost audit line that a distant page lists', async () => {
+    const { status, gradesAt, findings } = await application('calls', 'mail', 'audit').run(twin);
+
+    expect(gradesAt('POST /forgot')).toEqual(['warning']);
+    expect(gradesAt('POST /notes')).toEqual(['warning']);
+    expect(status).toBe(0);
+    for (const { cure = '' } of findings.filter(({ endpoints }) => endpoints?.includes('POST /forgot')))
+      expect(cure).not.toContain('one transaction');
+  });
+
+  test('a mailed code that was never stored fails, and so does lost work', async () => {
+    expect(await application('calls', 'mail', 'runJobs', 'fallbackJob').run(bug)).toMatchObject({
+      status: 1,
+      endpoints: { 'POST /forgot': 'failed', 'POST /run-jobs': 'failed', 'POST /pages': 'failed' },
+    });
+  });
+
+  test('a job that stays claimed comes with the line for ignore, and a queued repair is shown', async () => {
+    const { endpoints, failuresAt, findings } = await application('calls', 'runJobs', 'fallbackJob').run(twin);
+
+    expect(endpoints['POST /run-jobs']).toMatch(/passed|failed/);
+    for (const { excuse } of failuresAt('POST /run-jobs')) expect(excuse).toMatch(/ignore.*job/);
+    const acknowledged = findings.find(({ damage }) =>
+      damage?.some(({ trigger, table }) => trigger === 'acknowledged fault' && table === 'page_links'),
+    );
+    expect(JSON.stringify([acknowledged?.summary, acknowledged?.differences])).toContain('repair_job');
+  });
+
+  test('the findings of one lazily made row share a group, and another cause stays outside', async () => {
+    const { failuresAt } = await application('races', 'lazyRow', 'ticket').run(bug);
+    const group = failuresAt('POST /photos')[0]?.group;
+
+    expect(group).toBeDefined();
+    for (const endpoint of ['POST /songs', 'POST /videos']) expect(failuresAt(endpoint)).toMatchObject([{ group }]);
+    expect(failuresAt('POST /admit')).toEqual([expect.not.objectContaining({ group })]);
+  });
+});
