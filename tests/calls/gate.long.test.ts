@@ -101,7 +101,9 @@ describe('the gate turns red beside a known finding', withPostgres, () => {
 
   test('when a leftover that only warned begins to break a read', async () => {
     const { update, gate } = application('calls', 'hiddenOrphan');
-    expect((await update(twin)).findings).toContainEqual(withDamage({ table: 'posts', warning: true }));
+    const { findings } = await update(twin);
+    expect(findings).toContainEqual(withDamage({ table: 'posts' }));
+    expect(findings.filter(({ onlyWarns }) => !onlyWarns)).toEqual([]);
     const { status, gradesAt } = await gate(bug);
 
     expect(status).toBe(1);

@@ -14,11 +14,19 @@ import { type Item, sortedSet } from './document.ts';
 type Tested = NonNullable<KnownCoverage['tested']>[number];
 
 /** The lists `tested` and `untested` after a run. Undefined where it has recorded no traffic. */
-export function coverageAfter(before: KnownCoverage, result: ChaosTestResults) {
+export function coverageAfter(before: KnownCoverage, result: ChaosTestResults, isNewFile: boolean) {
   const names = result.endpoints?.flatMap(({ name, requests }) => (requests > 0 ? name : [])) ?? [];
   if (names.length === 0) return undefined;
   const known = new KnownTraffic(before, names, false);
-  return { tested: testedAfter(before, result, known), untested: untestedAfter(before, result, known) };
+  // The further paths of the other endpoints would begin to fail, although no update has seen them.
+  const staysOld =
+    known.isOld &&
+    !isNewFile &&
+    result.endpoints!.flatMap(unitsOf).some(({ cause }) => cause === 'not-selected' || cause === 'cut-short');
+  return {
+    ...(!staysOld && { tested: testedAfter(before, result, known) }),
+    untested: untestedAfter(before, result, known),
+  };
 }
 
 /** A path that this run lacks stays, since some come and go on unchanged code. */

@@ -23,8 +23,9 @@ export function withKnownUntested(detail: ExperimentResult, coverage: KnownCover
     ({ name }) => name === WHOLE_TRAFFIC,
   );
   const wasGone = (name: string) => detail.endpoints!.some((one) => one.name === name && one.cause === 'gone');
-  // A result lists no reads, so only a shard can tell a GET that is gone from one that has stopped writing.
-  const gone = known.gone(isRecordingWhole).filter(({ name }) => !name.startsWith('GET ') || wasGone(name));
+  // A result lists no reads, so only a shard can tell one that is gone from one that has stopped writing.
+  const mayBeRead = (name: string) => name.startsWith('GET ') || detail.leftOut?.some(({ what }) => what === name);
+  const gone = known.gone(isRecordingWhole).filter(({ name }) => !mayBeRead(name) || wasGone(name));
   const markOf = (unit: Unit) => unit.outcome === 'untested' && known.excuses(unit) && { isKnown: true as const };
   const endpoints = [
     ...detail.endpoints

@@ -14,11 +14,9 @@ export function updateBaseline(file: string, result: ChaosTestResults, workingDi
   const { entries, coverage } = baselineOf(file, true, workingDirectory)!;
   const given = resolve(workingDirectory, file);
   const path = existsSync(given) ? realpathSync(given) : given;
+  const text = existsSync(path) ? decode(readFileSync(path)) : '';
   const findings = findingsAfter(entries, result);
-  replace(
-    path,
-    rewritten(existsSync(path) ? decode(readFileSync(path)) : '', { findings, ...coverageAfter(coverage, result) }),
-  );
+  replace(path, rewritten(text, { findings, ...coverageAfter(coverage, result, text === '') }));
 
   const after = baselineOf(file, true, workingDirectory)!;
   const { size } = new Set(after.coverage.untested.map(({ endpoint }) => endpoint));

@@ -13,9 +13,10 @@ export const idOf = (sighting: Sighting): string => idWith(sighting, laterTraits
 /** The ids that 0.4.0 gave to the same case. */
 export function formerIdsOf(sighting: Sighting): readonly string[] {
   const requests = sighting.requests?.map((one) => ({ ...one, name: one.formerName ?? one.name }));
-  return (sighting.alarm.formerly ?? [sighting.alarm]).map((alarm) =>
-    idWith({ ...sighting, ...(requests && { requests }), alarm }),
-  );
+  const [{ alarm }, { rule, subject }] = [sighting, sighting.alarm];
+  const read = sighting.requests?.find(({ name }) => rule === 'foreign-read' && name === subject);
+  const alarms = alarm.formerly ?? [{ ...alarm, subject: read?.formerName ?? subject }];
+  return alarms.map((one) => idWith({ ...sighting, ...(requests && { requests }), alarm: one }));
 }
 
 const idWith = (sighting: Sighting, more: readonly string[] = []): string =>

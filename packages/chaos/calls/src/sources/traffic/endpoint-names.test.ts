@@ -47,6 +47,7 @@ test.each([
   ['POST /cards/101:spend', '', 'POST /cards/*:spend', 'POST /cards/*'],
   ['POST /cards:batchCreate', '', 'POST /cards:batchCreate', 'POST /cards:batchCreate'],
   ['POST /blog/red-river/7/like', '', 'POST /blog/*/*/like', 'POST /blog/red-river/*/like'],
+  ['POST /auth/sign-up', '', 'POST /auth/sign-up', 'POST /auth/sign-up'],
   ['POST /red-river', '', 'POST /*', 'POST /red-river'],
   ['POST /posts/admin', '', 'POST /posts/*', 'POST /posts/admin'],
   ['POST /api/admin/purge', '', 'POST /api/admin/purge', 'POST /api/admin/purge'],
@@ -54,6 +55,7 @@ test.each([
   ['POST /rpc/getUserByID', '', 'POST /rpc/getUserByID', 'POST /rpc/getUserByID'],
 ])('%s %j is %s, and was %s', (line, body, name, former) => {
   const own = new EndpointNames();
+  own.learnSeeds([rowOf('templates', undefined, { slug: 'sign-up' })]);
   own.learn(['red-river', 'admin'].map((slug) => rowOf('posts', undefined, { slug })));
   const named = own.of(requestOf(line, body), ['replies']);
 

@@ -93,10 +93,12 @@ export class EndpointNames {
   readonly #holders = new Map<string, Map<string, Holder>>();
   /** The beginnings of paths that end in a parameter. A nested route need not look its parent up. */
   readonly #parents = new Set<string>();
+  #seeds = new Set<string>();
 
   /** Of the data before the traffic, only slugs and codes such as `DISK_GB` count: its plain words may name resources and actions. */
   learnSeeds(rows: readonly Change[]): void {
     this.learn(rows.slice(0, MOST_SEEDS), (value) => /\d|^[A-Z_-]+$/.test(value));
+    this.#seeds = new Set(this.#holders.keys());
   }
 
   /** For rows that no write of the traffic has made, such as fixtures. */
@@ -142,9 +144,11 @@ export class EndpointNames {
           ...([table, segments[place - 1]!].map((one) => one.replace(/s$/, '')) as [string, string]),
         );
         if (!isKey) return followsItsTable && mayBeValue(segment, place, isLast);
-        // A user may be called `admin`, as a part of the API is.
+        // A user may be called `admin` and a seeded template `reset-password`, as parts of the API are.
         return (
-          followsItsTable || /[^a-z]/.test(segment) || (isAmong(table, touches) && mayBeValue(segment, place, isLast))
+          followsItsTable ||
+          (/[^a-z]/.test(segment) && !this.#seeds.has(segment)) ||
+          (isAmong(table, touches) && mayBeValue(segment, place, isLast))
         );
       });
 

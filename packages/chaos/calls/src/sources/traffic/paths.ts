@@ -87,7 +87,8 @@ export class Paths {
     const writes = all.every(this.isSkipped) ? all : all.filter((one) => !this.isSkipped(one));
     const usual = writes.find(former.isSample) ?? writes[0]!;
     const isPlain = former.hasName(name) ? former.isSample(usual) && former.nameOf(usual) === name : isAlone;
-    const candidates = [usual, ...writes].map((sample, place) => {
+    const { request: wanted = '' } = known?.testedPath(name, id) ?? {};
+    const candidates = [usual, ...(only || wanted ? writes : [])].map((sample, place) => {
       const request = digestOfRequest(sample);
       return {
         sample,
@@ -102,7 +103,6 @@ export class Paths {
       const labelled = { ...candidates[0]!, title: nameOfPath(name, id) };
       return [...candidates, labelled, ...old].find(({ title }) => isCaseOf(title, only)) ?? candidates[0]!;
     }
-    const { request: wanted = '' } = known?.testedPath(name, id) ?? {};
     const scoreOf = ({ request }: { readonly request: string }): number =>
       2 * Number(wanted.startsWith(request.slice(0, HALF))) + Number(wanted.endsWith(request.slice(HALF)));
     const best = candidates.reduce((one, other) => (scoreOf(other) > scoreOf(one) ? other : one));

@@ -107,6 +107,7 @@ export class Subjects {
     const entries = [own, other].map((read) => replayer.readOf(read, write));
     return {
       name: own.endpoint,
+      formerName: own.formerEndpoint,
       subject: own.endpoint,
       async fresh() {
         const state = await entries[Number(other.place > own.place)]!.origin.restore(entries);

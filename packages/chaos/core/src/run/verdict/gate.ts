@@ -28,7 +28,7 @@ export function decide(found: Gated, entries: readonly Entry[], traffic?: KnownT
   const lacking = lackingIn(found.damage);
   const entry = (lacking.length === 0 ? byDamage(found, entries, traffic) : undefined) ?? byName(found, live);
   if (entry !== undefined) return { entry };
-  if (traffic === undefined || lacking.length === 0) return {};
+  if (traffic === undefined || newDamageOf(found, entries, traffic.isSame).length === 0) return {};
   if (traffic.isOld && found.seenIn !== undefined)
     return found.isOfNewPath && !found.onlyWarns ? { excuse: excuses.old } : {};
 
