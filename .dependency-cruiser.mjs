@@ -124,7 +124,7 @@ const commands = '^packages/chaos/checkers/src/command/';
 /** Package → its folders, the lowest floor first. */
 export const floors = {
   'chaos/core': [
-    ['cluster', 'settings'],
+    ['baseline', 'cluster', 'settings'],
     ['faults', 'history', 'workloads'],
     ['experiment'],
     ['result'],

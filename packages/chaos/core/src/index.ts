@@ -1,3 +1,15 @@
+export { type KnownCoverage, testedSchema, untestedSchema } from './baseline/coverage.ts';
+export {
+  type Damage,
+  damageSchema,
+  joinedDamage,
+  joinedPairings,
+  lackingDamage,
+  type Pairing,
+  pairingSchema,
+} from './baseline/damage.ts';
+export { entryOfFinding, namesFinding, newDamageOf } from './baseline/known-damage.ts';
+export { type NameMatcher, nameMatcher } from './baseline/written-names.ts';
 export { messageOf } from './cluster/bounded.ts';
 export type { CallTap, DisconnectOptions, HttpWrite, TapReading, TracedCall, Trap } from './cluster/call-tap.ts';
 export type { Call, CallControl, CallProbe, CallProtocol, CallTraffic } from './cluster/calls.ts';
@@ -191,15 +203,6 @@ export {
 } from './result/case.ts';
 export { categoriesOf } from './result/categories-of.ts';
 export { byCause, withoutNumber } from './result/causes.ts';
-export {
-  type Damage,
-  damageSchema,
-  joinedDamage,
-  joinedPairings,
-  lackingDamage,
-  type Pairing,
-  pairingSchema,
-} from './result/damage.ts';
 export type { PathResult } from './result/endpoint.ts';
 export {
   ENDPOINTS_TESTED,
@@ -225,11 +228,9 @@ export {
   findingId,
 } from './result/finding.ts';
 export { type FindingWithEvidence, findingsIn } from './result/findings.ts';
-export { entryOfFinding, namesFinding, newDamageOf } from './result/known-damage.ts';
-export { type KnownCoverage, KnownTraffic, testedSchema, untestedSchema } from './result/known-traffic.ts';
+export { KnownTraffic } from './result/known-traffic.ts';
 export type { Progress, Reporter } from './result/reporter.ts';
 export * from './result/result.ts';
-export { type NameMatcher, nameMatcher } from './result/written-names.ts';
 export type { Deployments, Lease } from './run/attempts.ts';
 export { choose } from './run/choose.ts';
 export { armStops } from './run/injection/armed-stop.ts';

@@ -1,9 +1,8 @@
 import type { NodeEvent } from '@qflow/checkers';
+import type { KnownCoverage } from '../baseline/coverage.ts';
+import type { Gated } from '../baseline/known-damage.ts';
 import type { Capability } from '../cluster/harms/table.ts';
 import type { Healing } from '../cluster/healing.ts';
-import type { Finding } from '../result/finding.ts';
-import type { Gated } from '../result/known-damage.ts';
-import type { KnownCoverage } from '../result/known-traffic.ts';
 import type { WorkloadRun } from '../workloads/workload-run.ts';
 
 /** The capabilities behind `LinkControl.tap` and `Cluster.firstStart`. */
@@ -47,7 +46,7 @@ export interface CaseRun extends WorkloadRun {
   /** Whether the user accepts the finding with this id. */
   accepts?(finding: string): boolean;
   /** The same by its damage. */
-  statusOf?(finding: Gated): Finding['status'];
+  statusOf?(finding: Gated): 'new' | 'warning' | 'accepted';
   readonly baseline?: KnownCoverage | undefined;
   /** Shows a line to the user at once. */
   tell?(text: string): void;

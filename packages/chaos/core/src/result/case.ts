@@ -1,6 +1,6 @@
 import { type History, isNodeEvent } from '@qflow/checkers';
 import * as z from 'zod';
-import type { Damage, Pairing } from './damage.ts';
+import type { Gated } from '../baseline/known-damage.ts';
 import type { CodePlace, Consequence } from './finding.ts';
 
 /** One fault at one call, or one race. */
@@ -40,7 +40,7 @@ export type CaseStep = {
 export type CaseDifference = { readonly subject: string; readonly expected: string; readonly found: string };
 
 /** The evidence of a failed check: one cause, shown by the first case that has it. */
-export type CaseFinding = {
+export type CaseFinding = Omit<Gated, 'id'> & {
   readonly type: 'finding';
   /** As `Finding` has them. Absent in results up to 0.3.0. */
   readonly id?: string;
@@ -54,14 +54,6 @@ export type CaseFinding = {
   readonly cases: readonly string[];
   /** Of recorded traffic: those whose requests its cases send. */
   readonly endpoints?: readonly string[];
-  readonly seenIn?: readonly (Pairing & { readonly damage: readonly Damage[] })[];
-  readonly onlyWarns?: boolean;
-  /** Of all its cases. Absent in results up to 0.4.0. */
-  readonly damage?: readonly Damage[];
-  /** The ids that 0.4.0 gave to its cases' findings. */
-  readonly formerIds?: readonly string[];
-  /** 0.4.0 would not have failed on it, since only a further path, pair or read shows it. */
-  readonly isOfNewPath?: boolean;
   /** Findings that share it have one cause, and are shown together. It is no lasting id. */
   readonly group?: string;
   readonly whyNew?: string;

@@ -1,41 +1,9 @@
-import * as z from 'zod';
-import type { Pairing } from './damage.ts';
+import type { KnownCoverage } from '../baseline/coverage.ts';
+import type { Pairing } from '../baseline/damage.ts';
+import { type NameMatcher, nameMatcher } from '../baseline/written-names.ts';
 import { type EndpointResult, mayStayUntested, type Unit } from './endpoint.ts';
-import { type NameMatcher, nameMatcher } from './written-names.ts';
 
-export const testedSchema = z.strictObject({
-  endpoint: z.string(),
-  paths: z.array(
-    z.strictObject({
-      id: z.string(),
-      effect: z.string().optional(),
-      /** As in `PathResult`. A later run chooses this request again. */
-      request: z.string().optional(),
-      suites: z.array(z.string()).optional(),
-      partners: z.array(z.string()).optional(),
-    }),
-  ),
-});
-
-export const untestedSchema = z.strictObject({
-  endpoint: z.string(),
-  /** Absent: all its paths. */
-  path: z.string().optional(),
-  cause: z.string().optional(),
-});
-
-/** The part of a baseline file that tells of endpoints. */
-export const coverageSchema = z.strictObject({
-  /** Absent in a file of 0.4.0. */
-  tested: z.array(testedSchema).optional(),
-  untested: z.array(untestedSchema),
-  /** The run writes the file. */
-  isUpdated: z.boolean(),
-});
-
-export type KnownCoverage = z.infer<typeof coverageSchema>;
-
-/** Answers what a baseline file knows of the endpoints of one run. */
+/** The knowledge of a baseline file about the endpoints of one run. */
 export class KnownTraffic {
   readonly isSame: NameMatcher;
   readonly #known: KnownCoverage;

@@ -1,8 +1,8 @@
 import * as z from 'zod';
+import { damageSchema, pairingSchema } from '../baseline/damage.ts';
 import { runConfigurationSchema } from '../experiment/configuration.ts';
 import { obstacleKinds } from '../experiment/obstacle.ts';
 import { caseSchema } from './case.ts';
-import { damageSchema, pairingSchema } from './damage.ts';
 import { endpointSchema } from './endpoint.ts';
 import { findingSchema } from './finding.ts';
 import { patternSchema } from './pattern.ts';

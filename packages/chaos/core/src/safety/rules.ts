@@ -1,7 +1,7 @@
 import * as z from 'zod';
+import { coverageSchema } from '../baseline/coverage.ts';
+import { damageSchema } from '../baseline/damage.ts';
 import { stopConditionSchema } from '../experiment/stop-condition.ts';
-import { damageSchema } from '../result/damage.ts';
-import { coverageSchema } from '../result/known-traffic.ts';
 
 const labels = z.record(z.string().min(1), z.string());
 

@@ -1,9 +1,9 @@
+import type { Gated } from '../../baseline/known-damage.ts';
 import type { Experiment } from '../../experiment/experiment.ts';
 import { findingsOf } from '../../result/case.ts';
 import { byCause, idOfCause, joined } from '../../result/causes.ts';
 import type { EndpointResult } from '../../result/endpoint.ts';
 import { isInScope } from '../../result/experiment-id.ts';
-import type { Gated } from '../../result/known-damage.ts';
 import { KnownTraffic } from '../../result/known-traffic.ts';
 import type { CheckResult, ExperimentResult } from '../../result/result.ts';
 import type { SafetyRules } from '../../safety/rules.ts';

@@ -1,7 +1,7 @@
-import { describeDamage } from '../../result/damage.ts';
+import { describeDamage } from '../../baseline/damage.ts';
+import { entryOfFinding, type Gated, newDamageOf } from '../../baseline/known-damage.ts';
 import { WHOLE_TRAFFIC } from '../../result/endpoint.ts';
 import { checkOfFinding } from '../../result/finding.ts';
-import { entryOfFinding, type Gated, newDamageOf } from '../../result/known-damage.ts';
 import type { KnownTraffic } from '../../result/known-traffic.ts';
 import { EVERY_CHECK, type SafetyRules } from '../../safety/rules.ts';
 

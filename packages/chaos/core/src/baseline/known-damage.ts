@@ -1,5 +1,4 @@
-import type { CaseFinding } from './case.ts';
-import { type Damage, lackingDamage } from './damage.ts';
+import { type Damage, lackingDamage, type Pairing } from './damage.ts';
 import type { NameMatcher } from './written-names.ts';
 
 interface Entry {
@@ -8,10 +7,18 @@ interface Entry {
 }
 
 /** The part of a finding that the gate reads. */
-export type Gated = { readonly id: string } & Pick<
-  CaseFinding,
-  'damage' | 'formerIds' | 'seenIn' | 'isOfNewPath' | 'onlyWarns'
->;
+export type Gated = {
+  readonly id: string;
+  /** Of recorded traffic. */
+  readonly seenIn?: readonly (Pairing & { readonly damage: readonly Damage[] })[];
+  readonly onlyWarns?: boolean;
+  /** Of all its cases. Absent in results up to 0.4.0. */
+  readonly damage?: readonly Damage[];
+  /** The ids that 0.4.0 gave to its cases' findings. */
+  readonly formerIds?: readonly string[];
+  /** 0.4.0 would not have failed on it, since only a further path, pair or read shows it. */
+  readonly isOfNewPath?: boolean;
+};
 
 /** The damage of a finding that none of these entries has. */
 export const newDamageOf = (
