@@ -110,7 +110,7 @@ placement:
     reason: >-
       _destroy in objects/resource_class.py counts inventories without a lock or a foreign key, so an inventory outlives
       its class.
-  serial-order-cd0c188b:
+  serial-order-e1eefdf5:
     endpoint: PUT /resource_providers/*/traits
     label: harmless
     reason: >-
@@ -155,6 +155,12 @@ vendure:
     reason: >-
       addCustomerToOrder in services/order.service.js saves the order with its stale shipping lines, which detaches the
       chosen shipping.
+  serial-order-9479dd97:
+    endpoint: POST /shop-api addItemToOrder
+    label: worth fixing
+    reason: >-
+      addItemsToOrder in services/order.service.js adds up the lines that it has read without a lock, so the cart's total
+      lacks one of two new lines.
   serial-order-0481012b:
     endpoint: POST /shop-api addItemToOrder
     label: worth fixing

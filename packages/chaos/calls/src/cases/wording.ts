@@ -132,7 +132,7 @@ export function sentenceOf<Rule extends RuleName>(alarm: Alarm<Rule>): string {
 
 /** Such a row may be a job that repairs the rest later, which only the reader can tell. */
 const ofErrorPath = ({ rule, effect }: Alarm): readonly LinePair[] =>
-  rule === 'minor-difference'
+  rule === 'minor-difference' || effect?.after === 'race'
     ? []
     : (effect?.differences.minor.flatMap(({ pair, excuse }) =>
         excuse === 'error-path' && isStored(pair) ? [pair] : [],

@@ -104,7 +104,9 @@ function mayBeUnique(sighting: Sighting): boolean {
     if (!hasAmount) return conditions.length > 0 || (alarm.rule === 'no-serial-order' && isDoubled(sighting));
     const words = conditions.join(' ').toLowerCase().split(/\W+/);
     const isText = (column: string, value: string): boolean =>
-      !isIdColumn(column) && !/^stat(e|us)$/.test(column) && !/^(⟦|[\d.-]+$|(null|true|false)$)/.test(value);
+      !isIdColumn(column) &&
+      !/^(state|status|type|kind|discriminator)$/.test(column) &&
+      !/^(⟦|[\d.-]+$|(null|true|false)$)/.test(value);
     return [...fields].some(
       ([column, values]) => words.includes(column.toLowerCase()) && isText(column, values.join()),
     );
