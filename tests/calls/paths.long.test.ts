@@ -15,7 +15,15 @@ describe('the paths of an endpoint', withPostgres, () => {
       const paths = broken.pathsOf(endpoint);
       expect.soft(broken.endpoints[endpoint], endpoint).toBe('failed');
       expect.soft(paths.map(({ outcome }) => outcome).sort(), endpoint).toEqual(['failed', 'passed']);
-      expect.soft(sound.pathsOf(endpoint), endpoint).toMatchObject(paths.map(({ id }) => ({ id, outcome: 'passed' })));
+      expect
+        .soft(
+          sound
+            .pathsOf(endpoint)
+            .map(({ id, outcome }) => `${id} ${outcome}`)
+            .sort(),
+          endpoint,
+        )
+        .toEqual(paths.map(({ id }) => `${id} passed`).sort());
     }
     expect(sound.pathsOf('POST /quotes')).toMatchObject([{ requests: 2, outcome: 'passed' }]);
   });

@@ -32,18 +32,18 @@ better-auth:
     reason: >-
       leaveOrganization in plugins/organization/routes/crud-members.mjs counts the owners without a lock, so the last
       two both leave.
-  serial-order-77ed5b5e:
+  serial-order-a6bcd462:
     endpoint: POST /api/auth/organization/leave
     label: harmless
     reason: >-
       leaveOrganization in plugins/organization/routes/crud-members.mjs deletes by id, so the duplicate gets 200 and
       deletes nothing more.
-  all-or-nothing-71652cfe:
-    endpoint: POST /api/auth/request-password-reset
+  all-or-nothing-83c96115:
+    endpoint: GET /api/auth/magic-link/verify
     label: harmless
     reason: >-
-      requestPasswordReset in api/routes/password.mjs hides who has an account by one fixed response, and the user can
-      ask for another mail.
+      magicLinkVerify in plugins/magic-link/index.mjs spends the token before it creates the user, who can ask for
+      another link.
   all-or-nothing-688c93ca:
     endpoint: POST /api/auth/sign-out
     label: worth fixing

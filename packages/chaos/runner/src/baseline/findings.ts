@@ -36,7 +36,14 @@ export function findingsAfter(entries: readonly AcceptEntry[], result: ChaosTest
         finding: id,
         title,
         experiments: names,
-        endpoints: undefined,
+        endpoints:
+          pairings.length > 0
+            ? sortedSet(
+                pairings.flatMap(({ endpoint, partner, partnerPath }) =>
+                  partnerPath ? [endpoint, partner!] : endpoint,
+                ),
+              )
+            : undefined,
         damage: joinedDamage([...damage, ...(earlier?.damage ?? [])]),
         seenIn: pairings.length > 0 ? pairings : undefined,
       },

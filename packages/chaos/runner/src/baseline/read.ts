@@ -20,8 +20,8 @@ const entrySchema = z.strictObject({
   title: z.string().optional(),
   /** Those that have shown it. The entry also accepts it in others. */
   experiments: z.array(z.string()).optional(),
-  /** Of 0.4.0, in place of the next two. */
   endpoints: z.array(z.string()).optional(),
+  /** Absent in a file of 0.4.0, and for timed faults. */
   damage: z.array(damageSchema).nullish(),
   seenIn: z.array(pairingSchema).nullish(),
   why: z.string().nullish(),

@@ -123,6 +123,8 @@ function storedPieces(sighting: Sighting): readonly Piece[] {
       table: fact.subject,
       ...(column !== '' && { columns: [column] }),
       ...((!decides || (isTime && hasMoreThanTimes)) && { incidental: true }),
+      // A request that lacks only its last line of a log has written all its data. That covers no half of it.
+      ...(!decides && kind === 'partial write' && onlyWarns(rule) && { warning: true }),
     };
     // The request that writes last has gone by an old read. Its partner may be sound.
     const endpoint =

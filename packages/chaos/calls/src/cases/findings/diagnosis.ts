@@ -22,14 +22,14 @@ interface Diagnosis {
 export function diagnose(sighting: Sighting, uncaught?: string): Diagnosis {
   const { rule } = sighting.alarm;
   const [consequence, titleOf] = titles[rule];
-  return {
+  const usual = {
     consequence,
     title: titleOf(phrasesOf(sighting)),
     cure: rules[rule].cure,
     ...cureOfFault(sighting),
     ...particular(sighting, uncaught),
-    ...ofBrokenRead(sighting),
   };
+  return { ...usual, ...ofBrokenRead(sighting, usual) };
 }
 
 function particular(sighting: Sighting, uncaught: string | undefined): Partial<Diagnosis> {
@@ -66,10 +66,13 @@ function particular(sighting: Sighting, uncaught: string | undefined): Partial<D
   return isStray && wrongRowsIn(sighting).every(({ kind }) => kind === 'missing') ? { consequence: 'leftover' } : {};
 }
 
-function ofBrokenRead(sighting: Sighting): Partial<Diagnosis> {
+function ofBrokenRead(sighting: Sighting, { title, consequence }: Diagnosis): Partial<Diagnosis> {
   const { alarm } = sighting;
   const [read, rows] = [brokenReadIn(alarm), storedDifferences(alarm)];
   if (read === undefined || rows.length === 0 || alarm.rule === 'no-recovery') return {};
+  // A double payment stays wrong data.
+  if (alarm.rule !== 'half-done' && alarm.formerly === undefined)
+    return { title: `${title}, which breaks ${read.name}`, consequence: consequence === 'data' ? 'data' : 'crash' };
   const how = { race: '', success: 'reports success, and ', failure: 'fails halfway, and ' }[alarm.effect!.after];
   return {
     title: `${phrasesOf(sighting).race} ${how}leaves data in ${subjectsOf(mismatchOf(rows))} that breaks ${read.name}`,

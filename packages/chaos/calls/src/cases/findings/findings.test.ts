@@ -93,11 +93,14 @@ test('a double refund gets no advice of a unique constraint', async () => {
   expect(found.map(({ cure }) => cure)).toEqual([expect.stringContaining('lock a row that both need')]);
 });
 
-test('a known line of a log that a failed request leaves does not cover half of its data', async () => {
+test('known lines of a log that a failed request leaves or lacks do not cover half of its data', async () => {
   const logged =
     (work: Handler): Handler =>
     (request) =>
-      request.db.insert('audit_log').then(() => work(request));
+      request.db
+        .insert('audit_log')
+        .then(() => work(request))
+        .then(() => request.db.insert('activity_log'));
   const known = await findingsOf(
     'calls',
     logged((request) => request.db.transaction(() => torn(request))),
