@@ -31,7 +31,7 @@ export const findingSchema = z.strictObject({
   status: z.enum(['new', 'warning', 'accepted']),
   check: z.string(),
   consequence: z.enum(consequences),
-  /** Holds no value of a row or a request, whereas `summary` may. */
+  /** Holds no value of a row or a request but the state of a job, whereas `summary` may. */
   title: z.string(),
   summary: z.string(),
   experiments: z.array(z.string()),

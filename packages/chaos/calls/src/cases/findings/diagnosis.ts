@@ -5,6 +5,7 @@ import { brief } from '../../trace/point.ts';
 import { brokenReadIn, shownByReads, storedDifferences } from '../alarm.ts';
 import { onlyWarns, rules } from '../rules.ts';
 import { cureOfFault, cureOfRace } from './cures.ts';
+import { statesIn } from './identity.ts';
 import { deadlockIn, isRace, type Sighting } from './sighting.ts';
 import { phrasesOf, titles } from './titles.ts';
 import { isDoubled, isLaggingCount, isLostUpdate, isOrphaned, lastWriter, wrongRowsIn } from './wrong-rows.ts';
@@ -37,6 +38,7 @@ function particular(sighting: Sighting, uncaught: string | undefined): Partial<D
   const { who, race, both, what } = phrasesOf(sighting);
   if (alarm.rule === 'error-in-race') return ofServerError(sighting, uncaught);
   if (onlyWarns(alarm.rule)) return {};
+  if (alarm.rule === 'lost-job') return ofLostJob(sighting);
   if (['no-serial-order', 'incomplete', 'half-done'].includes(alarm.rule) && isLaggingCount(sighting))
     return {
       title: `the count ${what} lags behind its rows after ${alarm.rule === 'no-serial-order' ? race : `${alarm.rule === 'half-done' ? 'a failed' : 'an ignored error in'} ${who}`}`,
@@ -78,6 +80,13 @@ function ofBrokenRead(sighting: Sighting, { title, consequence }: Diagnosis): Pa
     title: `${phrasesOf(sighting).race} ${how}leaves data in ${subjectsOf(mismatchOf(rows))} that breaks ${read.name}`,
     consequence: 'crash',
   };
+}
+
+function ofLostJob(sighting: Sighting): Partial<Diagnosis> {
+  const { who, what } = phrasesOf(sighting);
+  const states = statesIn(sighting).map(([field, state]) => `; ${field} stays "${state}"`);
+  const how = sighting.point?.isOfJob ? 'its job never writes' : 'loses the job that writes';
+  return { title: `${who} reports success, and ${how} ${what}${states.join('')}` };
 }
 
 function ofSecondSuccess(sighting: Sighting): Partial<Diagnosis> {

@@ -134,5 +134,6 @@ test('each way to lose a job is a finding of its own, with the state in which it
     'job lost by its worker: pending',
     'job lost by its worker: processing',
   ]);
+  expect(new Set(lost.map(({ title }) => title)).size).toBe(3);
   expect(new Set(lost.flatMap(({ formerIds }) => formerIds)).size).toBe(1);
 });
