@@ -50,7 +50,14 @@ better-auth:
     reason: >-
       signOut in api/routes/sign-out.mjs only logs a failed delete, so it reports success while the token stays valid.
 
-kinto: {}
+# Paths start at kinto/core/.
+kinto:
+  serial-order-73847b13:
+    endpoint: PATCH /v1/buckets/default/collections/*/records/*
+    label: worth fixing
+    reason: >-
+      patch in resource/__init__.py checks If-Match without a lock and then writes without a condition, so two clients
+      with one ETag both succeed.
 
 # Paths start at parse-server/lib/.
 parse-server:
@@ -76,9 +83,9 @@ parse-server:
     endpoint: POST /parse/login
     label: worth fixing
     reason: >-
-      No read is stale, but handleLogIn in Routers/UsersRouter.js creates a session from the old password after
+      handleLogIn in Routers/UsersRouter.js creates a session from the old password after
       RestWrite.handleFollowup has revoked all sessions.
-  serial-order-bd43d4a5:
+  serial-order-ffcea99f:
     endpoint: POST /parse/logout
     label: harmless
     reason: >-

@@ -1,8 +1,8 @@
 import type { Consequence } from '@qflow/core';
-import { mismatchOf, subjectsOf } from '../../effects/compare.ts';
+import { linesIn, mismatchOf, subjectsOf } from '../../effects/compare.ts';
 import { isSent } from '../../effects/roles.ts';
 import { brief } from '../../trace/point.ts';
-import { brokenReadIn, shownByReads, storedDifferences } from '../alarm.ts';
+import { type Alarm, brokenReadIn, shownByReads, storedDifferences } from '../alarm.ts';
 import { onlyWarns, rules } from '../rules.ts';
 import { cureOfFault, cureOfRace } from './cures.ts';
 import { statesIn } from './identity.ts';
@@ -54,7 +54,7 @@ function particular(sighting: Sighting, uncaught: string | undefined): Partial<D
       consequence: 'other',
       cure: 'If a success grants something, such as an admission, put the condition into the write, and respond by the number of rows affected.',
     };
-  if (alarm.rule === 'both-accepted') return { ...ofSecondSuccess(sighting), ...cureOfRace(sighting) };
+  if (alarm.rule === 'both-accepted') return { ...ofSecondSuccess(sighting, alarm), ...cureOfRace(sighting) };
   if (alarm.rule === 'stale-read' && shownByReads(alarm).length > 0)
     return {
       title: `${race} leaves a wrong state of ${subjectsOf(mismatchOf(shownByReads(alarm)))}, which a read shows`,
@@ -89,13 +89,16 @@ function ofLostJob(sighting: Sighting): Partial<Diagnosis> {
   return { title: `${who} reports success, and ${how} ${what}${states.join('')}` };
 }
 
-function ofSecondSuccess(sighting: Sighting): Partial<Diagnosis> {
+function ofSecondSuccess(sighting: Sighting, { lost, mismatch }: Alarm<'both-accepted'>): Partial<Diagnosis> {
   const [phrases, rows] = [phrasesOf(sighting), wrongRowsIn(sighting)];
-  if (rows.length === 0) return {};
+  const title = titles['both-accepted'][1](phrases);
+  if (lost.length > 0) return { title: `${title}, and lose a write of ${lost[0]!.subject}` };
+  // Only a time may have changed, or a store that is not read. So the data is not known to be wrong.
+  if (rows.length === 0) return linesIn(mismatch).length === 0 ? { consequence: 'other' } : {};
   const end = rows.every(({ kind }) => kind === 'extra')
     ? `write ${phrases.what} once too often`
     : `leave a wrong state of ${phrases.what}`;
-  return { title: `${titles['both-accepted'][1](phrases)}, and ${end}` };
+  return { title: `${title}, and ${end}` };
 }
 
 function ofServerError(sighting: Sighting, uncaught: string | undefined): Partial<Diagnosis> {
