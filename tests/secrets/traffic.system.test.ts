@@ -26,8 +26,8 @@ test('no output has a card, a secret setting or the token of a path, and routes 
   expect(status, said).toBe(1);
   expect(endpoints).toEqual({
     'POST /forgot-password': 'never-succeeded',
-    'POST /invitations/***/accept': 'never-succeeded',
-    'POST /reset-password/***': 'failed',
+    'POST /invitations/*/accept': 'never-succeeded',
+    'POST /reset-password/*': 'failed',
   });
   expect(said).toContain('untested: POST /forgot-password');
   expect(said).toContain('"select value from password_settings" while B (its duplicate) ran');
