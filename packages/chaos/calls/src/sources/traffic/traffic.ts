@@ -181,7 +181,9 @@ class TrafficSource implements Source {
       const first = exchanges.find((one) => !paths.isSkipped(one)) ?? exchanges[0]!;
       const cause = causeFor(name, first);
       this.coverage.plan(name, this.#about(endpoint, first, !former.isUntested(first)), cause);
-      if (cause === 'cut-short') this.coverage.end(name, obstacleIn(endpoint));
+      if (cause !== 'cut-short') continue;
+      this.coverage.end(name, obstacleIn(endpoint));
+      run.tell?.(this.coverage.lineOf(name));
     }
     const isFull = typeof selection !== 'object' && !this.#options.hasPatterns;
     for (const gone of (isFull && known?.gone(isWhole)) || [])
