@@ -96,7 +96,8 @@ test('what is done to a process that stands for its group is done to all of it, 
   await untilState(identity, ['running'], 5_000);
   expect(isAnyStopped(identity)).toBe(true);
   expect(await undoProcess({ undo: 'processes.resume', process: identity })).toBe(true);
-  expect(letters()).toEqual(['S', 'S']);
+  // A resumed process runs for a moment before it sleeps again.
+  await expect.poll(letters).toEqual(['S', 'S']);
   expect(await undoProcess({ undo: 'processes.end', process: identity })).toBe(true);
   expect(sleepers()).toEqual([]);
 });
