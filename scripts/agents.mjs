@@ -1,4 +1,5 @@
-// Bundles the programs that are sent into containers, each into one module: nothing can be imported there.
+// Bundles the programs that are sent into containers or into the user's processes, each into one module: nothing can be imported there.
+import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
@@ -28,3 +29,22 @@ for (const [folder, place] of Object.entries(agents)) {
     logLevel: 'warning',
   });
 }
+
+const adapters = join(root, 'packages/chaos/adapters');
+const built = join(shared ?? join(adapters, 'dist'), 'adapters');
+rmSync(built, { recursive: true, force: true });
+await build({
+  absWorkingDir: root,
+  entryPoints: [join(adapters, 'src/node/main.ts')],
+  outfile: join(built, 'node.cjs'),
+  bundle: true,
+  platform: 'node',
+  // The application may run on an older Node.js than the tool.
+  target: 'node12',
+  format: 'cjs',
+  logLevel: 'warning',
+});
+cpSync(join(adapters, 'python'), join(built, 'python'), {
+  recursive: true,
+  filter: (path) => !path.endsWith('__pycache__'),
+});

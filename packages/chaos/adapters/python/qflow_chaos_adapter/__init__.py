@@ -1,0 +1,11 @@
+"""The adapter of Qflow Chaos for Python. `contract.ts` has its contract."""
+
+import json
+import os
+
+from . import lines
+
+
+def install() -> None:
+    settings = json.loads(os.environ["QFLOW_CHAOS_ADAPTER"])
+    lines.install(settings)

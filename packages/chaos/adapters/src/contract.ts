@@ -1,0 +1,138 @@
+// The contract between the tool and its adapters, which run inside the user's processes. Both ship together, so it has no versions.
+
+/** Holds `Settings` as JSON. An adapter reads it once, since tests replace the environment. */
+export const SETTINGS_VARIABLE = 'QFLOW_CHAOS_ADAPTER';
+
+export type StoreProtocol = 'postgres' | 'mysql' | 'redis' | 'mongodb';
+
+export interface Settings {
+  /** The root of the project. */
+  readonly directory: string;
+  /** While this file exists, each call that a store answers with an error appends its stack, as a line of JSON. */
+  readonly stacksFile: string;
+  /** Absent in a server of `traffic` or of written operations, where the adapter only gives stacks. */
+  readonly tests?: TestSettings;
+}
+
+export interface TestSettings {
+  /** Of the tool. Every port of this contract is on 127.0.0.1. */
+  readonly port: number;
+  readonly token: string;
+  /** Calendar time. Cases may not change an older file. */
+  readonly startedAtMs: number;
+  /** Each has proved to be the run's own. A connection goes to the store whose port it names, or else to the first of its protocol. */
+  readonly stores: readonly OwnStore[];
+  /** The ports of the run's other services, which cases may call. */
+  readonly servicePorts: readonly number[];
+  /** The names of the tests to run, or of their files, classes or groups. Empty: all. */
+  readonly only: readonly string[];
+}
+
+export interface OwnStore {
+  readonly name: string;
+  readonly protocol: StoreProtocol;
+  /** Every call of a case has to pass here. The command's variables name this port. */
+  readonly proxiedPort: number;
+  /** Past all faults, for a test process that serves its cases from forks. */
+  readonly directPort: number;
+  /** It has all rights and no password. Empty where the store has no login. No store has TLS. */
+  readonly user: string;
+}
+
+export const HEADERS = {
+  /** On every request in either direction. The application never sees these headers. */
+  token: 'x-qflow-token',
+  /** On a request of a case: the `context` in which it is served. An unknown one stands for that of the pause. */
+  context: 'x-qflow-context',
+  /** On the response to it: the matched `Route`, as percent-encoded JSON. */
+  route: 'x-qflow-route',
+} as const;
+
+/** A POST to this path of `resetPort` gets its 200 once files, mocks and, with forks, all memory are as at the start of the pause. */
+export const RESET_PATH = '/.qflow-chaos/reset';
+
+export interface Route {
+  /** With all prefixes, and with `{name}` for each parameter in any framework: `/api/cards/{id}/spend`. */
+  readonly template: string;
+  readonly params: Readonly<Record<string, string>>;
+}
+
+/** A request that a test is about to send. */
+export interface TestRequest {
+  /** Outside of `begin` and `end`: the file, class or group whose set-up sends it. */
+  readonly group?: string | undefined;
+  /** Counts up in one process. It stands for all that the bytes lack, such as the application and a forced login, until the test ends. */
+  readonly context: number;
+  readonly method: string;
+  /** The percent-encoded path with its query. */
+  readonly url: string;
+  /** Names are in lower case. The tool sets the length. */
+  readonly headers: Readonly<Record<string, string>>;
+  /** Base64. Absent: a stream, or more than 16 MB. */
+  readonly body?: string | undefined;
+  /** Where it is known before the request runs. */
+  readonly route?: Route | undefined;
+  /** The process has opened SQLite or another embedded database, and none of the run's databases. */
+  readonly hasOnlySqlite?: boolean | undefined;
+}
+
+/** The reason why the run cannot go on. The tool has the words. */
+export type Stop =
+  /** The run has no such store. `address` is a host and a port, or the path of a socket. */
+  | { readonly cause: 'missing-store'; readonly protocol: StoreProtocol; readonly address: string }
+  /** The run has one, and this connection cannot be led there. */
+  | { readonly cause: 'foreign-store'; readonly protocol: StoreProtocol; readonly address: string }
+  /** The client insists on something that the run's store lacks. */
+  | { readonly cause: 'needs-tls' | 'needs-login'; readonly protocol: StoreProtocol }
+  /** Django's SQLite cannot be swapped, since no driver for this store is installed. */
+  | { readonly cause: 'missing-driver'; readonly protocol: StoreProtocol }
+  /** A hook does not fit the version of its library. `detail` names the missing internal. */
+  | { readonly cause: 'misfit'; readonly library: string; readonly version: string; readonly detail: string };
+
+type Nothing = Record<string, never>;
+
+/**
+ * An adapter posts each as JSON to `/NAME`, with `pid` added, and waits for the reply. After any status but 200, or without a
+ * connection, the run is over: the process undoes its changes to files, ends its forks, and exits.
+ */
+export interface Messages {
+  /** Before the set-up of a test. The name is the same in each run, and has no absolute path. */
+  begin(message: { readonly test: string }): Nothing;
+  /** After its clean-up. A failed set-up of a group, or a file that does not load, ends under that name without a `begin`. */
+  end(message: { readonly test: string; readonly outcome: 'passed' | 'failed' | 'skipped' }): Nothing;
+
+  /** Before the first connection with these names. The tool creates a missing database, and in PostgreSQL a missing role. */
+  login(message: {
+    readonly store: string;
+    readonly user?: string | undefined;
+    readonly database?: string | undefined;
+  }): Nothing;
+  /** Before a test's transaction is first committed. The mark stands for the committed rows of that store. */
+  mark(message: { readonly store: string }): { readonly mark: number };
+  /** After that transaction's rollback, and once for each mark. */
+  restore(message: { readonly mark: number }): Nothing;
+
+  /** Before each request of any method, unless another is under way. With `pauses`, either `pause` or `decline` follows. */
+  request(message: TestRequest): { readonly pauses: boolean };
+  /**
+   * Returns after the cases, with the stores as they were. Meanwhile `port` serves concurrent HTTP requests as the test's client
+   * would, and answers an exception with 500. With `forks`, a reset kills the fork that serves, also in the middle of a request.
+   */
+  pause(message: { readonly port: number; readonly resetPort: number; readonly forks: boolean }): Nothing;
+  /** `transaction`: that of the test cannot be committed. `event-loop`: that of the application cannot run in a fork. */
+  decline(message: { readonly cause: 'transaction' | 'event-loop' | 'no-fork' }): Nothing;
+  /** For a runner whose server is another process: the time of all pauses so far, with the present one. */
+  clock(message: Nothing): { readonly pausedMs: number };
+
+  /** In a pause, before the error is thrown. `target` is a host with its port, the name of a program, or a path. */
+  refused(message: { readonly kind: 'connection' | 'process' | 'file' | 'sqlite'; readonly target: string }): Nothing;
+  /** In a pause, before the response: a request has used something that the tests replace. Each mail and job counts. No name has data. */
+  replaced(message: { readonly kind: 'mock' | 'mail' | 'job' | 'cache'; readonly name: string }): Nothing;
+  /** In a pause: the stack of an uncaught error, as the runtime prints it. `isFatal`: it would have ended a real server. */
+  error(message: { readonly stack: string; readonly isFatal: boolean }): Nothing;
+
+  /** Django's SQLite has been swapped for this store. */
+  swapped(message: { readonly store: string }): Nothing;
+  /** Never gets a 200. */
+  stop(message: Stop): never;
+}

@@ -1,0 +1,2 @@
+export * from './contract.ts';
+export { adapterVariables } from './launch/variables.ts';

@@ -1,0 +1,60 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { categoriesOf, findingsOf, resultSchema } from '@qflow/core';
+import { onTestFinished } from 'vitest';
+import { root } from '../workspaces.ts';
+
+export interface Project {
+  /** It is copied for each test. */
+  readonly folder: string;
+  readonly command: readonly string[];
+  /** As `--with` takes them. */
+  readonly stores?: string;
+  readonly variables?: Readonly<Record<string, string>>;
+  /** Becomes its `node_modules`. */
+  readonly modules?: string;
+}
+
+/** A copy of a project, in which one test runs `qflow-chaos test`. */
+export function copyOf({ folder, command, stores, variables, modules }: Project) {
+  const place = mkdtempSync(join(tmpdir(), 'tests-'));
+  onTestFinished(() => rmSync(place, { recursive: true, force: true }));
+  const cwd = join(place, 'project');
+  cpSync(folder, cwd, { recursive: true });
+  if (modules !== undefined) symlinkSync(modules, join(cwd, 'node_modules'));
+  const ofShell = Object.entries(process.env).filter(([name]) => !/^(VITEST|TINYPOOL|NODE_ENV$|TEST$)/.test(name));
+  const env = { ...Object.fromEntries(ofShell), XDG_STATE_HOME: place, ...variables };
+  let runs = 0;
+
+  function start(...flags: readonly string[]) {
+    const out = join(place, `run-${++runs}`);
+    const words = ['test', ...flags, ...(stores ? ['--with', stores] : []), '--out', out, '--', ...command];
+    const child = spawn(process.execPath, [join(root, 'packages/chaos/command/dist/main.js'), ...words], { cwd, env });
+    onTestFinished(() => void child.kill());
+    let said = '';
+    for (const stream of [child.stdout, child.stderr]) stream.setEncoding('utf8').on('data', (part) => (said += part));
+    const ended = once(child, 'close').then(([status]) => ({ status, said, out, ...resultIn(out) }));
+    return { child, ended, said: () => said };
+  }
+  return { cwd, start, run: (...flags: readonly string[]) => start(...flags).ended };
+}
+
+function resultIn(out: string) {
+  const path = join(out, 'result.json');
+  const result = existsSync(path) ? resultSchema.parse(JSON.parse(readFileSync(path, 'utf8'))) : undefined;
+  const details = result === undefined ? [] : categoriesOf(result).flatMap((one) => one.details);
+  const findings = details.flatMap(({ checks }) => checks.flatMap(findingsOf));
+  return {
+    result,
+    /** The cause, or else the outcome, by name. */
+    endpoints: Object.fromEntries(result?.endpoints?.map(({ name, outcome, cause }) => [name, cause ?? outcome]) ?? []),
+    failures: findings.filter(({ onlyWarns }) => !onlyWarns),
+    warnings: findings.filter(({ onlyWarns }) => onlyWarns),
+    leftOut: details.flatMap(({ leftOut = [] }) => leftOut.map(({ what, why }) => `${what}: ${why}`)).join('\n'),
+    /** `runs` is above 1 where tests have failed after cases, and ran again. */
+    tests: details[0]?.tests,
+  };
+}
