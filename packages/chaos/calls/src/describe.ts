@@ -15,6 +15,7 @@ import { WARNING_EVENT } from './recording/record.ts';
 import { describeIdle, IDLE_STORES_EVENT, type IdleStores } from './sight/idle-stores.ts';
 import { describeUnseen, UNSEEN_EVENT, type Unseen } from './sight/unseen.ts';
 import { describeOperations } from './sources/operations/describe.ts';
+import { describeTests } from './sources/tests/describe.ts';
 import { describeTraffic } from './sources/traffic/describe.ts';
 import { unscheduledIn } from './trace/unscheduled.ts';
 
@@ -22,7 +23,15 @@ const SUITES = ['races', 'calls'] as const;
 
 /** The calls of each operation and the masks, as lines for `--try`. None where no proxy sees them. */
 export async function describeCalls(
-  { target, experiments }: { readonly target: Target; readonly experiments: readonly Experiment[] },
+  {
+    target,
+    experiments,
+    tests,
+  }: {
+    readonly target: Target;
+    readonly experiments: readonly Experiment[];
+    readonly tests?: readonly string[] | undefined;
+  },
   cluster: Cluster,
   signal: AbortSignal,
   tell = (_: string): void => undefined,
@@ -47,6 +56,7 @@ export async function describeCalls(
     tell,
     onCase: () => undefined,
   };
+  if (application.hosting.tests) return describeTests(run, application, tests);
   const lines: string[] = [];
   const instruments = instrumentsOf(run, application);
   let problem: string | undefined;

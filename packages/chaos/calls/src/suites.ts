@@ -8,6 +8,8 @@ import { storesUsed } from './sight/idle-stores.ts';
 import { writesSeen } from './sight/unseen.ts';
 import { testOperation } from './sources/operations/operations.ts';
 import { testStart } from './sources/start.ts';
+import { testsPass } from './sources/tests/checks.ts';
+import { testInTests } from './sources/tests/tests.ts';
 import { endpointsTested, wholeTraffic } from './sources/traffic/checks.ts';
 import { optionsFor, type TrafficSelection } from './sources/traffic/selection.ts';
 import { testTraffic } from './sources/traffic/traffic.ts';
@@ -48,11 +50,12 @@ export function withCallSuites(experiments: readonly Experiment[], target: Targe
   const { operations } = application;
   const definitions = [
     ...operations.map((one) => races(application, one)),
-    startsTogether(application),
+    ...(application.hosting.tests ? [] : [startsTogether(application)]),
     ...operations.map((one) => faults(application, one)),
     ...(operations.length > 0 ? [start(application)] : []),
   ];
-  const suites = application.requests.traffic === undefined ? [] : (['races', 'calls'] as const);
+  const suites =
+    (application.requests.traffic ?? application.hosting.tests) === undefined ? [] : (['races', 'calls'] as const);
   const added = [
     ...definitions.map((one) => experimentOf(application, one)),
     ...suites.map((suite) => trafficExperiment(application, { suites: [suite] })),
@@ -113,25 +116,34 @@ const faults = (application: Application, operation: ItemOperation): Definition 
 export function trafficExperiment(application: Application, selection: TrafficSelection): Experiment {
   const { suites, part: { index = 0, count = 1 } = {}, isQuick = false, endsAtMs } = selection;
   const hasRaces = suites.includes('races');
-  const { run: commands } = application.requests.traffic!;
+  const { tests } = application.hosting;
+  const [key, { run: commands }] = [tests ? 'tests' : 'traffic', tests ?? application.requests.traffic!];
   const source = commands === 'manual' ? 'manual requests' : commands.map((words) => `"${words.join(' ')}"`).join(', ');
   const definition: Definition = {
-    name: `${suites[0]}/traffic`,
+    name: `${suites[0]}/${key}`,
     question: `Does each write endpoint stay right when ${suites.map((suite) => ofSuites[suite].when).join(', and when ')}?`,
     expectation: suites.map((suite) => ofSuites[suite].expectation).join(' '),
     checks: ['lives', ...suites.flatMap((suite) => ofSuites[suite].checks), ...ofRequests, NEW_CASES],
     cases: {
-      description: `record ${source}; for each case, rewind the stores and replay a write`,
+      description: tests
+        ? `run ${source}; pause a test before a write, and run the cases there`
+        : `record ${source}; for each case, rewind the stores and replay a write`,
       needs: hasRaces ? [...needs, 'processes.pause'] : needs,
       victims: application.services.filter(isOfApplication).flatMap(({ nodes }) => nodes).length,
       rewinds: true,
-      isPartial: isQuick || endsAtMs !== undefined,
-      run: async (run) => testTraffic(instrumentsOf(run, application), optionsFor(selection)),
+      isPartial: isQuick || (endsAtMs ?? selection.tests) !== undefined,
+      run: async (run) =>
+        tests
+          ? testInTests(run, application, optionsFor(selection), selection.tests)
+          : testTraffic(instrumentsOf(run, application), optionsFor(selection)),
     },
   };
   return {
-    ...experimentOf(application, definition, [wholeTraffic, storesUsed, endpointsTested(selection)]),
-    name: `${suites.join('+')}/traffic${count > 1 ? `@${index + 1}-of-${count}` : ''}`,
+    ...experimentOf(application, definition, [
+      ...(tests ? [testsPass] : [wholeTraffic, storesUsed]),
+      endpointsTested(selection, key),
+    ]),
+    name: `${suites.join('+')}/${key}${count > 1 ? `@${index + 1}-of-${count}` : ''}`,
   };
 }
 

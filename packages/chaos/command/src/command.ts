@@ -17,9 +17,18 @@ import type { RecoverFlags } from './commands/recover.ts';
 import type { ReplayFlags } from './commands/replay.ts';
 import type { ReportFlags } from './commands/report.ts';
 import type { ShrinkFlags } from './commands/shrink.ts';
+import type { TestFlags } from './commands/test.ts';
 import type { TrendFlags } from './commands/trend.ts';
 import { completionScript } from './completion.ts';
-import { addExploreFlags, addRunFlags, baselineHelp, failOnHelp, plainSwitch, updateBaselineHelp } from './flags.ts';
+import {
+  addExploreFlags,
+  addRunFlags,
+  addTestFlags,
+  baselineHelp,
+  failOnHelp,
+  plainSwitch,
+  updateBaselineHelp,
+} from './flags.ts';
 import { groupCommands, help } from './help.ts';
 import type { ServeFlags } from './serve/flags.ts';
 
@@ -35,7 +44,13 @@ export async function main(
   const io = maskedIo(streams, maskOf(credentialsOfVariables(streams.environment)));
   const load = given ?? (async () => (await import('./commands/run.ts')).catalogues());
   let exitCode: number = exitCodes.done;
+  // Commander would mix the command of the tests with the names before it.
+  const end = argumentsGiven[0] === 'test' && argumentsGiven.includes('--') ? argumentsGiven.indexOf('--') : Infinity;
   const program = programOf(io, {
+    test: async (names, flags) => {
+      const { test } = await import('./commands/test.ts');
+      exitCode = await test(names, argumentsGiven.slice(end + 1), flags, io, await load());
+    },
     run: async (names, flags) => {
       const { run } = await import('./commands/run.ts');
       exitCode = await run(names, flags, io, await load());
@@ -98,7 +113,7 @@ export async function main(
   });
 
   try {
-    const plain = argumentsGiven.map((argument) => {
+    const plain = argumentsGiven.slice(0, end).map((argument) => {
       const value = plainSwitch(argument);
       if ('argument' in value) return value.argument;
       throw new WrongValue(`${value.flag} takes true or false, not "${value.bad}"`);
@@ -115,6 +130,7 @@ const withTwoDashes = (argument: string): string => argument.replace(/^-(?=[a-z]
 
 interface Actions {
   run(names: readonly string[], flags: RunFlags): Promise<void>;
+  test(names: readonly string[], flags: TestFlags): Promise<void>;
   coverage(words: readonly string[]): Promise<void>;
   recover(directories: readonly string[], flags: RecoverFlags): Promise<void>;
   halt(reason: string | undefined, flags: HaltFlags): Promise<void>;
@@ -161,6 +177,14 @@ function programOf(io: Io, actions: Actions): Command {
     )
     .action((names: string[], flags: RunFlags) => actions.run(names, flags));
   addRunFlags(run);
+
+  const test = program
+    .command('test')
+    .description('find races and half-done writes from your own tests, in Python and Node.js')
+    .usage('[options] [names...] -- <command of your tests>')
+    .argument('[names...]', 'races or calls; without names, both')
+    .action((names: string[], flags: TestFlags) => actions.test(names, flags));
+  addTestFlags(test, run);
 
   program
     .command('init')

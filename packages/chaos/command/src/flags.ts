@@ -40,6 +40,11 @@ export function addRunFlags(run: Command): void {
     "test these endpoints of the traffic, such as 'POST /orders*'; may be repeated",
     (pattern, earlier: readonly string[] = []) => [...earlier, pattern],
   );
+  run.option(
+    '--test <name>',
+    'with "tests": run only this test, file or group; may be repeated',
+    (name, earlier: readonly string[] = []) => [...earlier, name],
+  );
   option('--all-cases', 'with races and calls: also run the cases that are equivalent to others');
 
   option('--recover', 'first undo what earlier runs left on this machine, instead of refusing to start');
@@ -97,6 +102,19 @@ export function addRunFlags(run: Command): void {
     '--against <build>',
     'with --seeds: run each seed in simulation with that build of Qflow too, and fail for what got worse since',
   );
+}
+
+/** `test` takes the flags of `run` that apply to cases. A printed command may have any other, so those are only hidden. */
+export function addTestFlags(test: Command, run: Command): void {
+  const shown =
+    /^--(config|try|quick|for|last-failed|shard|jobs|case|endpoint|test|all-cases|out|report|fail-on|(update-)?baseline|verbose|json)$/;
+  test.optionsGroup('What to run:');
+  test.option(
+    '--with <stores>',
+    "postgres, mysql, redis or mongodb, with commas between (default: by the project's files)",
+  );
+  for (const option of run.options.filter(({ long }) => long !== '--target'))
+    test.addOption(Object.assign(Object.create(option), { hidden: !shown.test(option.long!) }));
 }
 
 /** What `explore` takes of them, beside its own. */

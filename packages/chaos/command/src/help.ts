@@ -2,7 +2,7 @@ import { endings } from '@qflow/runner/terminal';
 import { type Command, Help } from 'commander';
 
 const groups = {
-  'Test a system:': ['init', 'run', 'list', 'explore', 'coverage'],
+  'Test a system:': ['test', 'init', 'run', 'list', 'explore', 'coverage'],
   'Read results:': ['report', 'history', 'compare', 'trend', 'merge'],
   'Repeat a simulated run:': ['replay', 'shrink'],
   'Stop and clean up:': ['halt', 'resume', 'recover'],
@@ -23,6 +23,7 @@ function helpWithGroups(command: Command, helper: Help): string {
 
 export const help = `
 Examples:
+  $ qflow-chaos test -- pytest                       find races from your own tests, without a file
   $ qflow-chaos init                                 describe your own system in chaos.yaml,
   $ qflow-chaos run chaos.yaml --quick               test it (docs/testing/getting-started.md),
   $ qflow-chaos report                               and open the report

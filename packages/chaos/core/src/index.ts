@@ -190,6 +190,7 @@ export type {
 } from './plugin/platform.ts';
 export type { Factory, Kind, Kinds, Plugin, System } from './plugin/plugin.ts';
 export { Registry } from './plugin/registry.ts';
+export type { TestsResult } from './result/case.ts';
 export {
   type CaseDifference,
   type CaseFinding,
@@ -229,6 +230,7 @@ export {
 } from './result/finding.ts';
 export { type FindingWithEvidence, findingsIn } from './result/findings.ts';
 export { KnownTraffic } from './result/known-traffic.ts';
+export { replayOf } from './result/replay.ts';
 export type { Progress, Reporter } from './result/reporter.ts';
 export * from './result/result.ts';
 export type { Deployments, Lease } from './run/attempts.ts';

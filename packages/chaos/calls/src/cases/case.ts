@@ -17,6 +17,7 @@ export interface Attempt {
 
 /** A request of a case, as its findings need it. */
 export interface CaseRequest extends Pick<Entry, 'formerName' | 'path' | 'stateFields'>, Pick<Scenario, 'isOfNewPath'> {
+  readonly test?: string;
   /** Of its entry, whatever its key and value are. It is part of the ids of findings. */
   readonly name: string;
   /** Its name is that of no write endpoint, as with a read or a timer. */

@@ -7,11 +7,12 @@ import type { Context } from './context.ts';
 
 /** One entry of a scenario, with its calls. */
 export function caseRequest(context: Context, scenario: Scenario, calls: readonly Point[], lane = 0): CaseRequest {
-  const { name, formerName = name, path, stateFields = [], effect, follows } = scenario.entries[lane]!;
+  const { name, formerName = name, path, test, stateFields = [], effect, follows } = scenario.entries[lane]!;
   return {
     name,
     formerName,
     stateFields,
+    ...(test && { test }),
     ...(path && { path }),
     isOfNewPath: scenario.isOfNewPath,
     calls,

@@ -9,6 +9,8 @@ export interface Subject {
   /** That of its entry, or that of another state. */
   readonly name: string;
   readonly scenario: Scenario;
+  /** Its path has a verdict, and only its pairs are new. */
+  readonly hasOnlyPairs?: boolean;
   /** Every distinct read of a recording. */
   readonly allReads?: readonly Read[];
   /** The same entry from other states. */

@@ -158,6 +158,7 @@ const excuses: Readonly<Record<Excuse, string>> = {
   expires: 'the key expires, and no read shows a difference',
   'other-store': 'no transaction spans both stores, and no read shows a difference',
   'error-path': 'only an error path writes this, and no read shows a difference',
+  replaced: 'the tests replace its receiver, so its consequence is not known',
   name: 'the name suggests a log, a message or a count of attempts',
 };
 

@@ -1,4 +1,5 @@
 import { traitsOf } from '@qflow/protocols';
+import { REPLACED } from '../state/stores.ts';
 import { isSameTable } from '../trace/point.ts';
 import {
   compare,
@@ -26,6 +27,7 @@ export type Excuse =
   | 'expires'
   | 'other-store'
   | 'error-path'
+  | 'replaced'
   | 'name';
 
 /** The differences that fail, and beside them those that only warn. */
@@ -118,6 +120,7 @@ export class Grader {
     const fact = factOf(pair);
     const paths = pathsThatDiffer(...pair);
     if (this.isInsistedOn((pair[0] ?? pair[1])!, paths)) return undefined;
+    if (fact.store?.service === REPLACED.name) return 'replaced';
     if (!this.#isKnown(fact)) return 'error-path';
     const isOfColumns = fact.kind === 'changed' || fact.kind === 'shared' || !pair.includes(undefined);
     const isNote = isOfColumns && paths.every(isNamedNote);

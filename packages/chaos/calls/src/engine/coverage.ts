@@ -38,8 +38,10 @@ export class Coverage {
   readonly #log: Pick<CaseLog, 'record'>;
   readonly #rows = new Map<string, Row>();
   readonly #known: Pick<KnownTraffic, 'excuses'> | undefined;
+  readonly #explain: typeof explain;
 
-  constructor(log: Pick<CaseLog, 'record'>, known?: Pick<KnownTraffic, 'excuses'>) {
+  constructor(log: Pick<CaseLog, 'record'>, known?: Pick<KnownTraffic, 'excuses'>, inOwnWords = explain) {
+    this.#explain = inOwnWords;
     this.#known = known;
     this.#log = log;
   }
@@ -99,8 +101,13 @@ export class Coverage {
     const isSettled = outcome === 'failed' || (outcome === 'untested' && end !== 'failed');
     if (!isSettled)
       row.verdict =
-        typeof end === 'string' ? { outcome: end } : { outcome: 'untested', cause: end.cause, ...explain(end) };
+        typeof end === 'string' ? { outcome: end } : { outcome: 'untested', cause: end.cause, ...this.#explain(end) };
     this.#record(row.planned);
+  }
+
+  /** For a source whose counts of requests grow after the plan. */
+  recordAll(): void {
+    for (const { planned } of this.#rows.values()) this.#record(planned);
   }
 
   #record({ endpoint, path }: Planned): void {

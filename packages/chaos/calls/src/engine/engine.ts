@@ -1,4 +1,4 @@
-import { caseEvents } from '@qflow/core';
+import { caseEvents, mayStayUntested } from '@qflow/core';
 import type { Context } from '../cases/context.ts';
 import { NEW_CASES } from '../cases/rules.ts';
 import { type Subject, titleOf } from '../cases/subject.ts';
@@ -8,6 +8,7 @@ import type { Instruments } from '../harness/instruments.ts';
 import { callsOf, entryIn } from '../harness/sampler.ts';
 import { kinds } from '../kinds/catalogue.ts';
 import { type Candidate, casesOf, type Kind, outlineOf, type Suite } from '../kinds/kind.ts';
+import { pairRaces } from '../kinds/pair-races.ts';
 import { findLateWrites, type Tried } from '../sight/late-writes.ts';
 import { listenForSlowTimers, listStrays } from '../sight/slow-timers.ts';
 import { UNSEEN_EVENT } from '../sight/unseen.ts';
@@ -39,7 +40,7 @@ class Engine {
   readonly #source: Source;
   readonly #planner: Planner;
   readonly #runner: CaseRunner;
-  readonly #kinds: readonly Kind[];
+  readonly #suites: readonly Suite[];
   #hasListenedAgain = false;
 
   constructor(instruments: Instruments, source: Source, suites: readonly Suite[]) {
@@ -47,7 +48,12 @@ class Engine {
     this.#source = source;
     this.#planner = new Planner(source, instruments.run.selection, instruments.log);
     this.#runner = new CaseRunner(instruments, source.coverage);
-    this.#kinds = this.#planner.kindsOf(kinds, suites);
+    this.#suites = suites;
+  }
+
+  /** The abilities of a paused test depend on its process. */
+  get #kinds(): readonly Kind[] {
+    return this.#planner.kindsOf(kinds, this.#suites);
   }
 
   async run(): Promise<void> {
@@ -120,7 +126,7 @@ class Engine {
     const all = [];
     for await (const context of profile(this.#instruments, this.#source, subject)) {
       contexts.push(context);
-      for (const kind of this.#kinds)
+      for (const kind of this.#kinds.filter((one) => !subject.hasOnlyPairs || one === pairRaces))
         if (this.#phaseOf(kind) !== 'last' && (context.subject === subject || kind.dependsOnState))
           all.push(...(await this.#candidatesOf(kind, context)));
     }
@@ -227,7 +233,10 @@ class Engine {
 
   async #guarded(subject: Subject, work: () => Promise<void>): Promise<void> {
     const obstacle = await this.#obstacleTo(work);
-    if (obstacle !== undefined) this.#source.coverage!.end(titleOf(subject), obstacle);
+    if (obstacle === undefined) return;
+    if (subject.hasOnlyPairs && mayStayUntested(obstacle))
+      this.#instruments.log.leaveOut(`further pairs of ${titleOf(subject)}`, explain(obstacle).why);
+    else this.#source.coverage!.end(titleOf(subject), obstacle);
   }
 
   /** With a verdict for each entry, one that cannot be tested does not end the others. */

@@ -11,6 +11,7 @@ export type Obstacle =
       readonly cause: 'rows-differ' | 'written-back' | 'numbers-differ' | 'read-differs' | 'dependency-differs';
       readonly subject: string;
     }
+  | { readonly cause: 'refused' | 'test-setup'; readonly why: string; readonly fix: string }
   | { readonly cause: 'not-reached'; readonly call: string }
   | { readonly cause: 'unseen'; readonly unseen: Unseen }
   | { readonly cause: 'error' | 'internal-error'; readonly message: string };
@@ -92,6 +93,9 @@ export function explain(obstacle: Obstacle): { readonly why: string; readonly fi
       };
     case 'unseen':
       return { why: describeUnseen(obstacle.unseen), fix: SKIP };
+    case 'refused':
+    case 'test-setup':
+      return { why: obstacle.why, fix: obstacle.fix };
     case 'error':
       return { why: obstacle.message, fix: 'Remove that cause, and test it again with --endpoint.' };
     case 'internal-error':

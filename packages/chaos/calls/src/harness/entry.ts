@@ -10,6 +10,8 @@ export interface Entry {
   readonly formerName?: string;
   /** Of a recorded write. Its duplicate and its variants share this very object, and another request does not. */
   readonly path?: { readonly title: string; readonly id: string | undefined };
+  /** The project's test that has sent it. */
+  readonly test?: string | undefined;
   readonly effect: 'read' | 'write' | 'delete';
   /** The state in which it succeeds. */
   readonly origin: Origin;

@@ -14,11 +14,17 @@ import { Requester } from './requester.ts';
 /** The means of one experiment to observe and to disturb the application. The knowledge about one entry is in its `Sampler`. */
 export type Instruments = ReturnType<typeof instrumentsOf>;
 
-export function instrumentsOf(run: CaseRun, application: Application, openStore?: OpenStore) {
+/** @param resetServer takes the place of a restart, where the server lives in a test */
+export function instrumentsOf(
+  run: CaseRun,
+  application: Application,
+  openStore?: OpenStore,
+  resetServer?: () => Promise<void>,
+) {
   const { services, requests } = application;
   const [log, waits, learnt] = [new CaseLog(run), new Waits(run), Learnt.in(run)];
   const recorder = new Recorder(run, services, waits);
-  const processes = new Processes(run, services, waits);
+  const processes = new Processes(run, services, waits, resetServer);
   const deferral = new Deferral(run, recorder, processes);
   const requester = new Requester(run, application, recorder, deferral, learnt);
   const stores = new Stores(application, run.cluster, openStore);

@@ -10,10 +10,12 @@ export class Processes {
   readonly #run: CaseRun;
   readonly #waits: Waits;
   readonly #services: readonly Service[];
+  readonly #resetServer: (() => Promise<void>) | undefined;
   #revived = 0;
   #reported = 0;
 
-  constructor(run: CaseRun, services: readonly Service[], waits: Waits) {
+  constructor(run: CaseRun, services: readonly Service[], waits: Waits, resetServer?: () => Promise<void>) {
+    this.#resetServer = resetServer;
     this.#run = run;
     this.#waits = waits;
     this.#services = services;
@@ -39,6 +41,7 @@ export class Processes {
 
   /** Starts the node again after `meanwhile`. */
   async kill(name: string, meanwhile?: () => Promise<unknown>): Promise<void> {
+    if (this.#isInTest(name)) return void (await this.#resetServer!().then(meanwhile));
     const { cluster, healing, signal } = this.#run;
     const node = cluster.nodes.find((one) => one.name === name)!;
     const fromMs = cluster.clock.nowNs() / 1e6;
@@ -92,7 +95,9 @@ export class Processes {
     const exits = this.#run.exits().slice(this.#revived);
     this.#revived += exits.length;
     for (const { event } of exits)
-      await this.#waits.during('start', () => this.#run.cluster.undo({ undo: 'processes.start', node: event.node }));
+      if (this.#isInTest(event.node)) await this.#resetServer!();
+      else
+        await this.#waits.during('start', () => this.#run.cluster.undo({ undo: 'processes.start', node: event.node }));
   }
 
   /** The exits since the last call. */
@@ -101,6 +106,10 @@ export class Processes {
     const exits = this.#run.exits().slice(this.#reported, this.#revived);
     this.#reported = this.#revived;
     return exits;
+  }
+
+  #isInTest(node: string): boolean {
+    return this.#resetServer !== undefined && this.#services[0]!.nodes.includes(node);
   }
 
   #withRole(wanted: Service['role']): readonly ClusterNode[] {

@@ -17,7 +17,7 @@ export const series: Kind<AtCall<{ single: 'cut' | 'error'; isOfRead: boolean }>
   name: 'series',
   noun: 'series of faults',
   suites: ['calls'],
-  needs: [],
+  needs: ['connections'],
   breaks: 'connections',
   dependsOnState: true,
   learn: async (context) => ({ ...(await modelOf(context)), ...(await readModelOf(context)) }),

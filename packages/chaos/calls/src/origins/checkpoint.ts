@@ -8,6 +8,8 @@ interface Options {
   readonly restarts: boolean;
   /** Its entry is known to change files. */
   readonly hasFiles: boolean;
+  /** Puts the memory of the application back. */
+  readonly reset?: (() => Promise<void>) | undefined;
 }
 
 /** Rewinds the stores and the files. That also removes all damage of earlier cases. */
@@ -27,6 +29,7 @@ export function checkpointOrigin(
       // No queue is rewound, so a job must end before its rows go. A consumer may also keep a message for a later time.
       const isWorking = () => Boolean(recorder.reading.unacknowledged) && recorder.quietMs < WAITS.job.ms;
       await recorder.until('rewind', () => recorder.pending.length === 0 && !isWorking(), requester.timeoutMs);
+      if (options.reset) await waits.during('start', options.reset);
       if (options.restarts) {
         await processes.whileAllAreDown(rewind);
         await recorder.rest(WAITS.firstJob.whereNoneWasSeenMs);

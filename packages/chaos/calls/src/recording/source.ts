@@ -3,7 +3,7 @@ import type { CaseRun, ProgramExit } from '@qflow/core';
 import { type Application, withAddresses } from '@qflow/systems';
 
 /** The longest delay that a timer takes. The recording ends a command that has gone silent. */
-const UNBOUNDED_MS = 2 ** 31 - 1;
+export const UNBOUNDED_MS = 2 ** 31 - 1;
 /** A POST to this path of the proxy ends a manual recording. */
 export const DONE_PATH = '/.qflow-chaos/done';
 

@@ -34,10 +34,18 @@ export class Differences {
   }
 
   checkpoint(): void {
+    if (this.#base < this.#steps.length - 1) this.moveTo(this.#steps.length - 1);
     // The text before a change is shared with an earlier step, or was within the bound of the store.
     for (const { key, after = '' } of this.#drift) this.#bytes += BYTES_PER_CHANGE + key.length + after.length;
     this.#base = this.#steps.push(this.#drift) - 1;
     this.#drift = [];
+  }
+
+  /** Keeps only the first checkpoint and the latest, which has to be the base. */
+  forgetBetween(): void {
+    const net = this.between(0, this.#base);
+    this.#steps.fill([])[this.#base] = net;
+    this.#bytes = 0;
   }
 
   between(from: number, to: number): readonly RowChange[] {
@@ -54,7 +62,7 @@ export class Differences {
     return netOf([...this.#drift.map(undone), ...this.between(this.#base, checkpoint)]);
   }
 
-  /** The same, and further rewinds to that checkpoint pass no step. No checkpoint may follow. */
+  /** The same, and further rewinds to that checkpoint pass no step. */
   moveTo(checkpoint: number): readonly RowChange[] {
     const changes = this.towards(checkpoint);
     [this.#base, this.#drift] = [checkpoint, changes.map(undone)];

@@ -37,6 +37,9 @@ interface Source {
 
 export type OpenStore = (protocol: CallProtocol, options: StoreOptions) => Promise<Store>;
 
+/** No described service can have this name. */
+export const REPLACED: Service = { name: 'the tests', nodes: [], tolerance: 0 };
+
 const openReader: OpenStore = (protocol, options) => readers[protocol]!(options);
 
 /** The stored state of all dependencies that may be read. */
@@ -96,12 +99,29 @@ export class Stores {
         throw unreadable(name, thrown);
       }
     }
-    const keys = await this.#each(async (store, { service }) =>
-      ((await store.references?.()) ?? []).map((key) => ({ service: service.name, ...key })),
-    );
-    [this.foreignKeys, this.unread] = [keys.flat(), unread];
+    await this.readForeignKeys();
+    this.unread = unread;
     this.#compared = services.filter(({ name }) => !ignore.includes(name));
     return unread;
+  }
+
+  async readForeignKeys(): Promise<void> {
+    const keys = await this.#each(async (store, { service, protocol }) =>
+      ((await store.references?.()) ?? []).map((key) => ({
+        ...key,
+        service: service.name,
+        table: this.#nameOf(key.table, protocol),
+        target: this.#nameOf(key.target, protocol),
+      })),
+    );
+    this.foreignKeys = keys.flat();
+  }
+
+  /** A mail or a job that tests keep in memory counts like a call to another service. */
+  onReplaced(name: string): void {
+    if (!this.#sourceOf(REPLACED)) this.#sources.push({ service: REPLACED, protocol: 'http', mirror: new Mirror() });
+    const { mirror } = this.#sourceOf(REPLACED)!;
+    mirror.set(name, `${name} ${mirror.rowsOf(name).size}`, '{}');
   }
 
   onCall(call: TracedCall): void {
@@ -141,7 +161,9 @@ export class Stores {
   async changes(): Promise<readonly Change[]> {
     await this.#each((store) => store.refresh());
     return this.#sources.flatMap(({ service, protocol, mirror }) =>
-      mirror.changes().map((change) => ({ service: service.name, protocol, ...change })),
+      mirror
+        .changes()
+        .map((change) => ({ service: service.name, protocol, ...change, table: this.#nameOf(change.table, protocol) })),
     );
   }
 
@@ -197,6 +219,12 @@ export class Stores {
   async close(): Promise<void> {
     await this.#each((store) => store.close());
     [this.#sources, this.#compared] = [[], []];
+  }
+
+  /** Tests make databases and schemas with random names, which must not enter the ids of findings. */
+  #nameOf(table: string, protocol: CallProtocol): string {
+    const isQualified = this.#application.hosting.tests && protocol in readers && !traitsOf(protocol).usuallyCaches;
+    return isQualified ? table.replace(/^.*\./, '') : table;
   }
 
   #calledBy({ to }: TracedCall): Service | undefined {

@@ -16,16 +16,21 @@ const folders = ['', 'backend', 'server', 'api', 'apps/api', 'apps/server', 'app
  */
 export function hostingOf(root: string, fromFile: string, mayUseCompose = true): Proposal {
   const compose = composeFileOf(new Project(root));
+  const { folder, project, framework } = applicationIn(root);
+  const images = compose?.services.map(({ image }) => image) ?? [];
+  return (
+    (mayUseCompose && compose && inContainers(compose, fromFile, framework !== unknownFramework)) ||
+    asProcesses(project, framework, images, join(fromFile, folder))
+  );
+}
+
+export function applicationIn(root: string) {
   const known = folders.flatMap((folder) => {
     const framework = frameworkOf(new Project(join(root, folder)));
     return framework === undefined ? [] : { folder, framework };
   });
   const { folder = '', framework = unknownFramework } = known[0] ?? {};
-  const images = compose?.services.map(({ image }) => image) ?? [];
-  return (
-    (mayUseCompose && compose && inContainers(compose, fromFile, known.length > 0)) ||
-    asProcesses(new Project(join(root, folder)), framework, images, join(fromFile, folder))
-  );
+  return { folder, framework, project: new Project(join(root, folder)) };
 }
 
 function asProcesses(project: Project, framework: Framework, images: readonly string[], directory: string): Proposal {
@@ -76,7 +81,7 @@ function asProcesses(project: Project, framework: Framework, images: readonly st
 }
 
 /** A project may have drivers for several databases. Its variables tell best which one it uses, and then its images. */
-function serversOf(variables: readonly Variable[], images: readonly string[], libraries: readonly string[]) {
+export function serversOf(variables: readonly Variable[], images: readonly string[], libraries: readonly string[]) {
   const all = [
     ...servers.filter((one) => variables.some(({ server }) => server === one)),
     ...servers.filter((one) => images.some((image) => serverOf(image) === one)),

@@ -54,7 +54,7 @@ export interface CommandControl {
   query(
     program: Command,
     timeoutMs: number,
-    options?: { readonly withStdout?: boolean; readonly signal?: AbortSignal },
+    options?: { readonly withStdout?: boolean; readonly signal?: AbortSignal; readonly logFile?: string },
   ): Promise<ProgramExit>;
   /** Starts a program that injects a fault. `undo` stops it first. @throws Error unless `undo` is registered and open */
   start(program: Command, undo: CommandUndo): Promise<StartedProgram>;

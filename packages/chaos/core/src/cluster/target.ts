@@ -246,6 +246,8 @@ export interface CommandSpecification extends ReleasedCommandFields {
   readonly listening?: Listening;
   /** It need not open its port, and counts as ready while it runs. */
   readonly isWorker?: boolean;
+  /** The environment starts nothing, and gives the node only its links. */
+  readonly hasNoProcess?: boolean;
   /** Overrides the target's. */
   readonly startsWithinMs?: number;
   /** `terminate` sends this to the main process alone, as a container engine does. Absent: SIGTERM to every process. */

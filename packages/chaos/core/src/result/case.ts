@@ -24,6 +24,11 @@ export const caseSchema = z.strictObject({
 
 export type CaseResult = z.infer<typeof caseSchema>;
 
+/** The outcome of the project's own tests, in the last of the `runs` of their command. */
+export const testsSchema = z.strictObject({ passed: z.number(), failed: z.array(z.string()), runs: z.number() });
+
+export type TestsResult = z.infer<typeof testsSchema>;
+
 /** One line of a sequence diagram. */
 export type CaseStep = {
   readonly lane: 0 | 1;
@@ -47,6 +52,7 @@ export type CaseFinding = Omit<Gated, 'id'> & {
   readonly title?: string;
   readonly consequence?: Consequence;
   readonly places?: readonly CodePlace[];
+  readonly tests?: readonly string[];
   readonly excuse?: string;
   /** The broken rule and its subject. Two findings may share it. */
   readonly cause: string;
@@ -75,6 +81,7 @@ export const caseEvents = {
   partial: 'cases-partial',
   endpoint: 'endpoint',
   waits: 'case-waits',
+  tests: 'own-tests',
 } as const;
 
 export const valuesOfEvents = <Value>({ events }: History, name: string): readonly Value[] =>

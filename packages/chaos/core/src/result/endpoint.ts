@@ -96,7 +96,7 @@ export const unitsOf = (endpoint: EndpointResult): readonly Unit[] =>
   endpoint.paths?.map((path) => ({ ...path, name: endpoint.name })) ?? [endpoint];
 
 /** The reason why these endpoints leave a run inconclusive. */
-export function whyUntested(endpoints: readonly EndpointResult[]): string | undefined {
+export function whyUntested(endpoints: readonly EndpointResult[], source = 'traffic'): string | undefined {
   const open = endpoints.flatMap(unitsOf).filter(({ outcome, isKnown }) => outcome === 'untested' && !isKnown);
   const broken = open.find((one) => !mayStayUntested(one));
   if (broken !== undefined) return `${broken.name} is untested after an ${broken.why}`;
@@ -106,8 +106,8 @@ export function whyUntested(endpoints: readonly EndpointResult[]): string | unde
   const isOneOfMany = endpoints.some(({ name, paths = [] }) => name === first.name && paths.length > 1);
   const subject = `${isOneOfMany ? 'a path of ' : ''}${first.name}${others.length > 0 ? ` and ${others.length} more are` : ' is'}`;
   return gone.length > 0
-    ? `${subject} tested in the baseline file, and gone from the traffic`
-    : `${subject} untested; fix the cause, or accept it by "traffic.skip" or --update-baseline`;
+    ? `${subject} tested in the baseline file, and gone from the ${source}`
+    : `${subject} untested; fix the cause, or accept it by "${source}.skip" or --update-baseline`;
 }
 
 /** The worst of those with one key, with the cases of all. */

@@ -36,6 +36,8 @@ export const findingSchema = z.strictObject({
   summary: z.string(),
   experiments: z.array(z.string()),
   places: z.array(codePlaceSchema),
+  /** The project's tests whose requests show it. */
+  tests: z.array(z.string()).optional(),
   cure: z.string().optional(),
   /** The line of the configuration that would excuse it, or the reason why it only warns. */
   excuse: z.string().optional(),

@@ -1,6 +1,7 @@
 import { findingsOf } from './case.ts';
 import { byCause, idOfCause } from './causes.ts';
 import { type Consequence, consequences, type Finding } from './finding.ts';
+import { namesCase, replayOf } from './replay.ts';
 import type { CheckResult, ExperimentResult } from './result.ts';
 
 /** A finding in one experiment. `check` has only its evidence. */
@@ -63,7 +64,7 @@ function findingFrom(id: string, occurrences: FindingWithEvidence['occurrences']
   const [usual, title] = ofChecks.get(check.name) ?? ofCategories[check.category ?? 'other'];
   const cure = ofCase?.cure ?? check.advice;
   // One case alone cannot repeat a failure that needs a used deployment.
-  const needsOthers = status === 'new' && !/ --case [\w-]+$/.test(detail.replay);
+  const needsOthers = status === 'new' && !namesCase(detail.replay);
   return {
     id,
     status,
@@ -73,14 +74,12 @@ function findingFrom(id: string, occurrences: FindingWithEvidence['occurrences']
     summary: check.reason ?? 'no reason was given',
     experiments: [...new Set(occurrences.map((one) => one.detail.id))],
     places: [...(ofCase?.places ?? [])],
+    ...(ofCase?.tests && { tests: [...ofCase.tests] }),
     ...(cure !== undefined && { cure }),
     ...(ofCase?.excuse !== undefined && { excuse: ofCase.excuse }),
     ...(ofCase?.whyNew !== undefined && { whyNew: ofCase.whyNew }),
     ...(check.why !== undefined && { why: check.why }),
-    again:
-      ofCase === undefined || needsOthers
-        ? detail.replay
-        : `${detail.replay.replace(/ --case [\w-]+$/, '')} --case ${ofCase.cases[0]}`,
+    again: ofCase === undefined || needsOthers ? detail.replay : replayOf(detail.replay, ofCase),
     occurrences,
   };
 }

@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { damageSchema, pairingSchema } from '../baseline/damage.ts';
 import { runConfigurationSchema } from '../experiment/configuration.ts';
 import { obstacleKinds } from '../experiment/obstacle.ts';
-import { caseSchema } from './case.ts';
+import { caseSchema, testsSchema } from './case.ts';
 import { endpointSchema } from './endpoint.ts';
 import { findingSchema } from './finding.ts';
 import { patternSchema } from './pattern.ts';
@@ -207,6 +207,7 @@ export const detailSchema = z.strictObject({
     .optional(),
   /** Of a failure: its verdict if all its findings were accepted. */
   withoutFindings: attemptSchema.optional(),
+  tests: testsSchema.optional(),
   /** Of recorded traffic. */
   endpoints: z.array(endpointSchema).optional(),
   /** Only some of its cases gave an answer, so a finding that is absent may still exist. */

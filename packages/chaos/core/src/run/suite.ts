@@ -5,6 +5,7 @@ import type { Experiment } from '../experiment/experiment.ts';
 import { rateOf } from '../experiment/terms.ts';
 import { findingsOf } from '../result/case.ts';
 import { namesBehind } from '../result/experiment-id.ts';
+import { replayOf } from '../result/replay.ts';
 import type { Progress, Reporter } from '../result/reporter.ts';
 import type { ChaosTestResults, ExperimentResult } from '../result/result.ts';
 import { type AlertChannel, alertsOf } from '../safety/alert.ts';
@@ -41,6 +42,8 @@ export interface SuiteOptions extends Omit<RunnerOptions, 'onProgress'> {
   readonly strict?: boolean;
   /** Flags beside seed, environment and settings without which the replay command would run something else. */
   readonly replayFlags?: readonly string[];
+  /** The words after `--` of `qflow-chaos test`, quoted. */
+  readonly testCommand?: string | undefined;
   /** The file or name that describes the target, for the result. */
   readonly source?: string | undefined;
   /** How many experiments run at once, each on a deployment of its own. Default: one. */
@@ -195,12 +198,13 @@ export class ChaosTestSuite {
 
   /** The command that runs this experiment again with the same seed and settings. */
   #replay({ id: name, verdict, checks, reuse }: ExperimentOutcome['detail']): string {
-    const { environment, seed, settings, replayFlags = [] } = this.#options;
+    const { environment, seed, settings, replayFlags = [], testCommand } = this.#options;
     const flags = [`--env ${environment.name}`, `--seed ${seed}`, ...replayFlags, ...flagsOf(settings)];
     if (verdict === 'fail' && reuse !== undefined && reuse.fresh?.verdict !== 'fail')
       return `qflow-chaos run ${[...reuse.after, name, ...flags].join(' ')}`;
-    const failedCase = checks.flatMap(findingsOf)[0]?.cases[0];
-    return `qflow-chaos run ${namesBehind(name).join(' ')} ${flags.join(' ')}${failedCase === undefined ? '' : ` --case ${failedCase}`}`;
+    const words = [...namesBehind(name), ...flags].join(' ');
+    const command = testCommand === undefined ? `run ${words}` : `test ${words} -- ${testCommand}`;
+    return replayOf(`qflow-chaos ${command}`, checks.flatMap(findingsOf)[0]);
   }
 
   #interruption(): Interrupted['signal'] | null {

@@ -33,7 +33,7 @@ export function deployedNodes(infrastructure: Infrastructure): DeployedNodes {
   const nodes: readonly NodeProcess[] = slots.map((slot, index) => {
     const { name } = slot.node;
     const isExternal = target.services?.some((service) => service.external && service.nodes.includes(name));
-    const made = (isExternal ? externalNode : nodeProcess)({
+    const made = (isExternal || slot.specification.hasNoProcess ? externalNode : nodeProcess)({
       ...slot,
       runtime,
       terms: { ...target, startsWithinMs: slot.specification.startsWithinMs ?? target.startsWithinMs },

@@ -9,6 +9,7 @@ import {
 } from '../state/rewinder.ts';
 import { schemaRewinder } from '../state/schema-rewinder.ts';
 import { followSequences } from '../state/sequences.ts';
+import { saveCounters } from './counters.ts';
 import { inPlainSession, readSchema } from './definitions.ts';
 import { followTables, isBinary, quoted, type Table } from './tables.ts';
 import { guardTriggers, REWINDING } from './triggers.ts';
@@ -138,6 +139,7 @@ export const rewindMysql: OpenRewinder = async (url, mirror) => {
           for (const statement of statements) await run(statement);
         }).catch(explained),
     }),
+    saveSequences: () => saveCounters(url),
     close,
   };
 };

@@ -59,3 +59,9 @@ export const loginOf = ({ hostname, port, username, password, pathname }: URL) =
   password: decodeURIComponent(password),
   database: decodeURIComponent(pathname.slice(1)),
 });
+
+/** The names with which a client connects. */
+export interface Login {
+  readonly user?: string | undefined;
+  readonly database?: string | undefined;
+}

@@ -122,6 +122,7 @@ function caseLines(
   const lines = isVerbose || finding.consequence === 'crash' ? logs : logs.slice(0, Number(places.length === 0));
   return [
     ...places.flatMap((place) => paragraph(`at: ${place}`, width)),
+    ...(finding.tests ?? []).flatMap((test) => paragraph(`test: ${test}`, width)),
     ...(isVerbose ? pictureOf : outlineOf)(ofCase, width - INDENT.length).map((line) => (INDENT + line).trimEnd()),
     ...(isVerbose ? lines : lines.slice(end - MOST_LOG_LINES, end)).flatMap((line) => paragraph(`log: ${line}`, width)),
   ];

@@ -160,6 +160,7 @@ function findingItem(finding: FindingWithEvidence, reach: readonly string[] = []
   const lines = [
     ...head,
     ...placeTexts(finding).map((place) => `At ${code(place)}`),
+    ...(finding.tests ?? []).map((test) => `Test: ${code(test)}`),
     ...Object.values(trailOf(check)).flat().map(code),
     ...[cure, excuse].flatMap((line) => (line === undefined ? [] : text(line))),
     `Again: ${code(again)}`,

@@ -14,7 +14,15 @@ const isText = (path: Path): boolean =>
   ofBaseline.test(path.join('.')) ||
   (textMaps.has(path.at(-2)) && !namedParts.has(path.at(-3))) ||
   (typeof path.at(-1) === 'number' && isCommandAt(path.slice(0, -1))) ||
-  ['target.version', 'target.name', 'target.before', 'target.traffic', 'target.traffic.run'].includes(path.join('.'));
+  [
+    'target.version',
+    'target.name',
+    'target.before',
+    'target.traffic',
+    'target.traffic.run',
+    'target.tests',
+    'target.tests.run',
+  ].includes(path.join('.'));
 
 /**
  * The document's value, with text as it was typed wherever a program gets text. YAML would make 1.1 of `1.10`, 1234 of `01234`,
@@ -27,7 +35,7 @@ export function withTextAsTyped(document: Document.Parsed, source: string): unkn
     Scalar(key, scalar, ancestors) {
       if (key === 'key' || scalar.type !== 'PLAIN' || scalar.value === null || scalar.tag !== undefined) return;
       const pair = ancestors.at(-1);
-      const hasLines = isPair(pair) && ['before', 'traffic', 'run'].includes(String(pair.key));
+      const hasLines = isPair(pair) && ['before', 'traffic', 'tests', 'run'].includes(String(pair.key));
       const lines = source.slice(scalar.range![0], scalar.range![1]).replace(/\s*\n\s*/g, '\n');
       if (typeof scalar.value !== 'string' || hasLines) scalar.value = lines;
     },

@@ -20,8 +20,10 @@ export function mapPrograms(file: Fields, change: (program: Fields, path: Path) 
   // The keys of a preset are its plugin's own.
   if (!isFields(target) || 'preset' in target) return changed;
   const services = 'services' in target && { services: each(target.services, ['target', 'services']) };
-  const traffic = isFields(target.traffic) && { traffic: change(target.traffic, ['target', 'traffic']) };
-  return { ...changed, target: change({ ...target, ...services, ...traffic }, ['target']) };
+  const sources = Object.fromEntries(
+    ['traffic', 'tests'].flatMap((key) => (isFields(target[key]) ? [[key, change(target[key], ['target', key])]] : [])),
+  );
+  return { ...changed, target: change({ ...target, ...services, ...sources }, ['target']) };
 }
 
 /** Leaves out `x-` keys, which hold anchors, and makes a map of an `env` that is a list. */

@@ -5,7 +5,7 @@ export const isFields = (value: unknown): value is Fields =>
 
 /** Keys whose value may be several commands, which run in turn. */
 export const areCommandsAt = (path: readonly (string | number)[]): boolean =>
-  path.at(-1) === 'before' || ['target.traffic', 'target.traffic.run'].includes(path.join('.'));
+  path.at(-1) === 'before' || /^target\.(traffic|tests)(\.run)?$/.test(path.join('.'));
 
 /** Keys whose value is a command. A service may be one, too. */
 export const isCommandAt = (path: readonly (string | number)[]): boolean =>

@@ -15,8 +15,9 @@ export function guardedFile(file: Configuration, config: string, workingDirector
       throw refuse(['safety', unused], 'applies only with "production: true"');
     return file;
   }
-  if (typeof target === 'object' && 'traffic' in target)
-    throw refuse(['target', 'traffic'], 'overwrites stored data, so production refuses it; remove it from this file');
+  for (const key of ['traffic', 'tests'])
+    if (typeof target === 'object' && key in target)
+      throw refuse(['target', key], 'overwrites stored data, so production refuses it; remove it from this file');
   const watched = (safety.stopConditions ?? []).flatMap((condition) =>
     condition.stop === 'probe' ? condition.probe : [],
   );

@@ -117,7 +117,8 @@ export function withVariables(
       Object.entries(value).map(([key, part]) => [key, inValue(part, [...path, key], scope)]),
     );
     const passed =
-      ['target', 'target.traffic'].includes(path.join('.')) || (path[0] === 'faults' && path.length === 2)
+      ['target', 'target.traffic', 'target.tests'].includes(path.join('.')) ||
+      (path[0] === 'faults' && path.length === 2)
         ? forScripts(value)
         : {};
     const { env: own = {} } = fields;

@@ -48,7 +48,7 @@ export const defaultTarget = 'qflow';
 
 /** Flag over file over Qflow. @throws Misuse */
 export async function chosenTarget(
-  flags: Pick<RunFlags, 'target' | 'config' | 'sidecarImage'>,
+  flags: Pick<RunFlags, 'target' | 'config' | 'sidecarImage' | 'ownTests'>,
   file: Pick<Configuration, 'target'>,
   { workingDirectory }: Pick<Io, 'workingDirectory'>,
   catalogues: Catalogues,
@@ -59,9 +59,10 @@ export async function chosenTarget(
   const { config = '' } = flags;
   const isInFile = flags.target === undefined && file.target !== undefined;
   // Paths in a file start where it lies.
-  const base = isInFile ? dirname(resolve(workingDirectory, config)) : workingDirectory;
-  const byFile = [`--config ${shellWord(config)}`];
+  const base = isInFile && config !== '' ? dirname(resolve(workingDirectory, config)) : workingDirectory;
+  const byFile = flags.ownTests?.flags ?? [`--config ${shellWord(config)}`];
   const placed = (...path: readonly string[]): string => {
+    if (config === '') return 'the command after "--"';
     const { placeOf } = openConfiguration(config, workingDirectory);
     return `${placeOf(['target', ...path])}: ${['target', ...path].join('.')}`;
   };
@@ -69,7 +70,7 @@ export async function chosenTarget(
     const system = isPreset(said)
       ? presetSystem(said, catalogues.registry, placed)
       : (revised ?? (await described(said, base, placed, flags.sidecarImage)));
-    return { ...own(said.name, system, byFile, catalogues), source: config };
+    return { ...own(said.name, system, byFile, catalogues), source: config || 'test' };
   }
 
   if (targets.has(said)) return registeredTarget(said, catalogues);
@@ -130,7 +131,7 @@ async function described(
   try {
     const description = kind.schema.parse(said);
     const system = hostedSystem(description, await kind.host(description, base));
-    const startKey = 'start' in said ? 'start' : kind.key;
+    const startKey = ['start', 'tests'].find((key) => key in said) ?? kind.key;
     const { program } = system;
     return program === undefined ? system : { ...system, program: { saidIn: placed(startKey), ...program } };
   } catch (thrown) {

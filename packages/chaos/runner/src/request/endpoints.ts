@@ -21,6 +21,8 @@ export function withSelectedEndpoints(
   { target, shard, jobs, budgetMs, rules }: Run,
 ): readonly Experiment[] {
   const chosen = experiments.filter(({ cases }) => cases?.rewinds);
+  if (flags.test !== undefined && applicationOf(target)?.application.hosting.tests === undefined)
+    throw new Misuse('--test', '--test selects among the project\'s own tests; it needs "tests" in the file');
   if (chosen.length === 0) {
     if (flags.endpoint === undefined) return experiments;
     throw new Misuse(
@@ -39,6 +41,7 @@ export function withSelectedEndpoints(
       trafficExperiment(applicationOf(target)!.application, {
         suites: (['races', 'calls'] as const).filter((suite) => group.map(suiteOf).includes(suite)),
         patterns: flags.endpoint,
+        tests: flags.test,
         part: { index, count },
         isQuick: flags.quick === true,
         endsAtMs: shareMs && performance.now() + (place + 1) * shareMs,

@@ -88,6 +88,7 @@ export interface RunRequest extends Exploration {
   /** About the configuration file. */
   readonly warnings: readonly string[];
   readonly seed: number;
+  readonly testCommand?: string | undefined;
   /** The part of all this to run here. Absent: the whole. */
   readonly shard?: Shard | undefined;
   readonly formats: readonly ReportFormat[];
@@ -116,10 +117,11 @@ export async function resolveRequest(
     throw new Misuse('--quick', '--quick chooses the experiments itself; leave out the flag or the names');
   }
   const warnings: string[] = [];
-  const file =
+  const written =
     flags.config === undefined
       ? {}
       : readConfiguration(flags.config, io.workingDirectory, io.environment, (line) => warnings.push(line));
+  const file = { ...written, ...(flags.ownTests && { target: flags.ownTests.target }) } as Configuration;
   const out = flags.out ?? file.out;
   if (out === '') throw new Misuse('--out', '--out needs the name of a directory');
 
@@ -261,6 +263,7 @@ export async function resolveRequest(
     mask: maskFor(file, target, io.environment, warnings),
     warnings,
     seed,
+    testCommand: flags.ownTests?.command.map(shellWord).join(' '),
     replayFlags: [
       ...[...inFiles.keys()].map(shellWord),
       ...chosenOne.replayFlags,

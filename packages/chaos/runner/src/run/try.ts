@@ -37,7 +37,9 @@ export const tryOnly: Mode = async (invocation) => {
   let problem: string | undefined;
   const inspect = async (cluster: Cluster, signal: AbortSignal): Promise<void> => {
     try {
-      ({ lines: calls, problem } = await describeCalls(request, cluster, signal, (line) => io.out(`\n${line}\n`)));
+      ({ lines: calls, problem } = await describeCalls({ ...request, tests: flags.test }, cluster, signal, (line) =>
+        io.out(`\n${line}\n`),
+      ));
     } catch (thrown) {
       signal.throwIfAborted();
       problem = messageOf(thrown);
@@ -53,7 +55,11 @@ export const tryOnly: Mode = async (invocation) => {
     onStage(run, {
       subject: 'a trial without faults',
       experiments: [],
-      trial: { watched, inspect, onEnd: print },
+      trial: {
+        watched: applicationOf(request.target)?.application.hosting.tests ? (client) => client : watched,
+        inspect,
+        onEnd: print,
+      },
       async perform({ note }) {
         if (run.first === undefined)
           problem = `no experiment would run: ${(await fitting(request)).obstacles[0]?.reason}`;

@@ -1,5 +1,5 @@
 import { join, relative } from 'node:path';
-import { type ChaosTestResults, categoriesOf, mergeResults, namesBehind } from '@qflow/core';
+import { type ChaosTestResults, categoriesOf, mergeResults, namesBehind, replayOf } from '@qflow/core';
 import type { Baseline } from '../baseline/read.ts';
 import { withKnownUntested } from '../baseline/untested.ts';
 import { acceptRules } from '../configuration/accept.ts';
@@ -19,10 +19,7 @@ export function mergeExperiments(
   const experiments = part.planned.map((planned, place) => ({
     ...planned,
     reason: `${nameOf({ index: (place % count) + 1, count })} is missing`,
-    replay:
-      sample?.replay
-        .replace(namesBehind(sample.id).join(' '), namesBehind(planned.id).join(' '))
-        .replace(/ --case \S+$/, '') ?? '',
+    replay: replayOf(sample?.replay.replace(namesBehind(sample.id).join(' '), namesBehind(planned.id).join(' ')) ?? ''),
   }));
   const merged = mergeResults(
     shards.map((shard) => seenFrom(out, shard, baseline)),

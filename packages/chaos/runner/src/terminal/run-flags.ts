@@ -35,6 +35,13 @@ export interface RunFlags {
   readonly try?: true;
   readonly case?: string;
   readonly endpoint?: readonly string[];
+  readonly test?: readonly string[];
+  /** Of the command `test`: its words after `--`, and the `target` and the flags that stand for them. */
+  readonly ownTests?: {
+    readonly command: readonly string[];
+    readonly target: object;
+    readonly flags: readonly string[];
+  };
   readonly allCases?: true;
   readonly details?: true;
   readonly recover?: true;

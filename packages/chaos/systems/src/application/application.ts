@@ -53,8 +53,8 @@ export const isWriteOnly = ({ operations }: Application): boolean =>
   operations.length > 0 && operations.every(({ read }) => read === undefined);
 
 /** Whether the description has no request of its own. */
-export const hasOnlyTraffic = ({ requests, operations }: Application): boolean =>
-  requests.traffic !== undefined && requests.read === undefined && operations.length === 0;
+export const hasOnlyTraffic = ({ requests, operations, hosting }: Application): boolean =>
+  (requests.traffic ?? hosting.tests) !== undefined && requests.read === undefined && operations.length === 0;
 
 /** The first operation that needs no other. */
 export const firstOperation = ({ operations }: Application): ItemOperation | undefined =>

@@ -110,6 +110,7 @@ export function hostedSystem(
       },
       client(client) {
         const route = { ...client, servers };
+        if (hosting.tests) return withoutServer;
         if (hasOnlyTraffic(application)) return readyClient(application, sender(options, route));
         const sending = sender(options, route);
         const ofItems = withSingleRequests(application, written, sending);
@@ -118,7 +119,7 @@ export function hostedSystem(
           : byKey(ofItems, named(httpClient(ofStore, route), naming));
       },
       observe: async (node, endpoint, withinMs) =>
-        servers.some(({ index }) => index === node.index)
+        hosting.tests === undefined && servers.some(({ index }) => index === node.index)
           ? { node, ...(await observer.observe(endpoint, withinMs, node.name)) }
           : (prepared.observe?.(node, endpoint, withinMs) ?? { node, answered: true }),
     };
@@ -166,6 +167,9 @@ function isStore(requests: Requests, services: readonly Service[]): boolean {
     promises.honestErrors !== true
   );
 }
+
+/** The application lives only inside its tests, so nothing can be asked before or after them. */
+const withoutServer: Client = { apply: async () => ({ type: 'ok', value: null }), close: () => undefined };
 
 const byKey = (ofItems: Client, ofStore: Client): Client => ({
   apply: (operation, withinMs) => (isItemKey(operation.key) ? ofItems : ofStore).apply(operation, withinMs),

@@ -22,7 +22,7 @@ export function processHosting(system: WrittenSystem, base: string): Hosting {
   return {
     ...hosting,
     target: { ...target, prepare: async (request) => target.prepare(ipv6 ? onIpv6(request) : request) },
-    env: system.env,
+    env: { ...system.env, ...system.tests?.env },
     ...(isPlain ? { hint: 'a node that listens on ::1 needs "ipv6: true", and one with HTTPS needs "tls"' } : {}),
   };
 }

@@ -2,6 +2,7 @@ import * as z from 'zod';
 import { commandSchema, commandsSchema, processKeys } from '../http/command-schema.ts';
 import { checkRequests, requestsSchema } from '../http/requests.ts';
 import { either } from '../http/schema-parts.ts';
+import { testsSchema } from '../http/traffic.ts';
 import { keepsData } from './services/external.ts';
 import { mistakeInProcesses } from './services/mistakes.ts';
 import { servicesSchema } from './services/schema.ts';
@@ -34,6 +35,8 @@ export const writtenSystemSchema = z
     /** `before` changes only `{data}` and the presets, and a deployment that passed may serve the next experiment. */
     reuse: z.boolean('must be true or false').optional(),
     services: servicesSchema.optional(),
+    /** In place of `start`. */
+    tests: testsSchema.optional(),
     /** The same nodes with another build. */
     upgrade: commandSchema.optional(),
     /** Whether the first build reads what the next one wrote. */
@@ -82,7 +85,8 @@ export const writtenSystemSchema = z
         refuse('upgrade', 'these nodes run already, and only those that a run starts are upgraded');
       return;
     }
-    if (start === undefined) return refuse('nodes', 'how are they started? Add "start: COMMAND"');
+    if ((start ?? description.tests) === undefined)
+      return refuse('nodes', 'how are they started? Add "start: COMMAND"');
   });
 
 export type WrittenSystem = z.output<typeof writtenSystemSchema>;

@@ -3,6 +3,7 @@ import type * as z from 'zod';
 import type { NeededProgram } from '../system/program.ts';
 import type { Called } from './leader.ts';
 import type { Requests } from './requests.ts';
+import type { Tests } from './traffic.ts';
 
 /** How a described system runs. The description's requests and promises add the clients and the checks. */
 export interface Hosting {
@@ -18,6 +19,8 @@ export interface Hosting {
   storeUrlOf?(service: string, cluster: Cluster): string | Promise<string>;
   /** The port that this deployment was told as `{traffic.url}`. */
   trafficPortOf?(cluster: Cluster): number | undefined;
+  /** They take the place of the server. `filled` gives their placeholders the addresses of its links. */
+  readonly tests?: Tests & { filled(text: string, cluster: Cluster): string };
   /** The description gives the application the plain HTTP address of the recording proxy. */
   readonly tellsTrafficUrl?: boolean;
   /** Present where roles are guessed: the hosting as the connections of a trial show it, and a line for each change. Null: none. */

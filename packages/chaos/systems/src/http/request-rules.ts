@@ -18,6 +18,7 @@ interface Templates extends OperationKeys {
   readonly ignore?: readonly string[] | undefined;
   readonly compare?: readonly string[] | undefined;
   readonly traffic?: unknown;
+  readonly tests?: unknown;
   readonly before?: unknown;
   readonly invariant?: unknown;
   readonly promises?:
@@ -102,7 +103,11 @@ function* inNames({ login = [], setup = [], operations = {} }: Templates): Gener
 function* inTopLevel(requests: Templates): Generator<Mistake> {
   const { read, write, cas, headers, promises = {}, operations = {} } = requests;
   const hasOperations = Object.keys(operations).length > 0;
-  if (read === undefined && !hasOperations && ((write ?? requests.traffic) === undefined || cas !== undefined))
+  if (
+    read === undefined &&
+    !hasOperations &&
+    ((write ?? requests.traffic ?? requests.tests) === undefined || cas !== undefined)
+  )
     return yield ['read', 'must be a request such as "GET /{key}"'];
   if (hasOperations && cas !== undefined)
     yield ['cas', 'is for key-value stores, and cannot be combined with "operations"'];

@@ -27,3 +27,14 @@ export const trafficSchema = either(
   run.transform((commands) => ({ run: commands, ...options.parse({}) })),
   z.strictObject({ run, ...options.shape }, 'must be a command, "manual", or a map with "run"'),
 );
+
+const optionsOfTests = options.pick({ env: true, skip: true, idleTimeout: true });
+
+/** The command of tests that call the application inside their own process. */
+export const testsSchema = either(
+  (said) => typeof said === 'string' || Array.isArray(said),
+  commandsSchema.transform((commands) => ({ run: commands, ...optionsOfTests.parse({}) })),
+  z.strictObject({ run: commandsSchema, ...optionsOfTests.shape }, 'must be a command, or a map with "run"'),
+);
+
+export type Tests = z.output<typeof testsSchema>;

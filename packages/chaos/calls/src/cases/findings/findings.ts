@@ -3,6 +3,7 @@ import type { Instruments } from '../../harness/instruments.ts';
 import { WAITS } from '../../trace/waits.ts';
 import { type Alarm, causeOf } from '../alarm.ts';
 import type { Attempt } from '../case.ts';
+import { digestOf } from '../case-id.ts';
 import type { RecordedFinding } from '../checks.ts';
 import { onlyWarns } from '../rules.ts';
 import { condensed } from '../steps.ts';
@@ -91,7 +92,10 @@ export class Findings {
         const isOfCall = sighting.steps.some(({ call }) => call?.outcome === 'error');
         const places = [...(isOfCall ? [] : (thrown?.places ?? [])), ...(await this.#locator.placesOf(sighting))];
         const summary = `${finding.summary}${thrown?.error && rule !== 'crash' && !isOfCall ? `, and the log has an uncaught ${thrown.error}` : ''}`;
-        this.#record(sighting, { ...finding, ...diagnose(sighting, thrown?.error), summary, places });
+        // Each test starts from empty tables, so a row that is made on first use races in every endpoint.
+        const lines = places.map(({ file, line, call }) => `${file} ${line} ${call}`);
+        const group = finding.tests && places[0]?.line && { group: digestOf([rule, ...lines].join()) };
+        this.#record(sighting, { ...finding, ...diagnose(sighting, thrown?.error), ...group, summary, places });
       } catch {
         // The finding stands without a place.
         signal.throwIfAborted();
@@ -115,6 +119,8 @@ export class Findings {
             alarm,
             sighting.subject?.allReads?.flatMap(({ touches = [] }) => touches),
           );
+    const senders = [...(sighting.subject?.scenario.entries ?? []), ...(sighting.requests ?? [])];
+    const tests = distinct(senders.flatMap(({ test }) => test || []));
     return {
       type: 'finding',
       id: idOf(sighting),
@@ -122,6 +128,7 @@ export class Findings {
       ...forGate(sighting),
       cause: causeOf(alarm),
       cases: [],
+      ...(tests.length > 0 && { tests }),
       summary: `${event}: ${sentenceOf(alarm)}`,
       ...(excuse !== undefined && { excuse }),
       lanes,

@@ -23,12 +23,11 @@ export const wholeTraffic: Checker = {
   },
 };
 
-export const endpointsTested = (selection: TrafficSelection): Checker => ({
+export const endpointsTested = (selection: TrafficSelection, source = 'traffic'): Checker => ({
   name: ENDPOINTS_TESTED,
-  meaning:
-    'Each path of the selected write endpoints has a verdict, unless "traffic.skip" or the baseline file names it.',
+  meaning: `Each path of the selected write endpoints has a verdict, unless "${source}.skip" or the baseline file names it.`,
   check(history) {
-    const why = whyUntested(endpointsIn(history));
+    const why = whyUntested(endpointsIn(history), source);
     if (why !== undefined) return inconclusive(why);
     const all = endpointsIn(history)
       .filter(({ requests }) => requests > 0)

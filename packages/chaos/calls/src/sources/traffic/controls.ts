@@ -8,7 +8,7 @@ import type { Scenario } from '../../harness/entry.ts';
 import { Execution } from '../../harness/execution.ts';
 import { isSameTable } from '../../trace/point.ts';
 import type { Write } from './endpoints.ts';
-import type { Recording } from './recording.ts';
+import type { Replayable } from './recording.ts';
 
 // A server may keep state that no rewind reaches. Its cases would then compare nothing and pass, so these controls come first.
 
@@ -23,7 +23,7 @@ interface Replay {
 }
 
 /** Replays give the recorded status, tables and numbers, and a rewind takes them out of the reads again. @throws Untested */
-export async function controlReplays(recording: Recording, scenario: Scenario, write: Write): Promise<void> {
+export async function controlReplays(recording: Replayable, scenario: Scenario, write: Write): Promise<void> {
   const { instruments } = recording;
   const { ignore = [] } = instruments.application.requests;
   const untouched = async () =>
@@ -57,7 +57,7 @@ export async function controlReplays(recording: Recording, scenario: Scenario, w
 }
 
 async function replayOf(
-  { instruments, timeline }: Recording,
+  { instruments, timeline }: Replayable,
   scenario: Scenario,
   write: Write,
   reads: boolean,
@@ -91,7 +91,7 @@ const isInMost = (runs: readonly (readonly Fact[])[], { name }: Line): boolean =
   runs.filter((facts) => facts.some((fact) => nameOfFact(fact) === name)).length > runs.length / 2;
 
 /** The recorded changes that replays do not make. A late job of an earlier request may have fallen into the recording. */
-function lackingIn(runs: readonly Replay[], write: Write, { instruments, tablesOfJobs }: Recording): readonly Line[] {
+function lackingIn(runs: readonly Replay[], write: Write, { instruments, tablesOfJobs }: Replayable): readonly Line[] {
   const own = write.changes.filter(
     ({ table, expires }) => !expires && write.writes.some((one) => isSameTable(one, table)),
   );
@@ -110,7 +110,7 @@ function lackingIn(runs: readonly Replay[], write: Write, { instruments, tablesO
 }
 
 /** The numbers that only replays change: the server writes a position of a later moment back from its memory. */
-function unrecordedIn(runs: readonly Replay[], { changes }: Write, { instruments }: Recording): readonly Line[] {
+function unrecordedIn(runs: readonly Replay[], { changes }: Write, { instruments }: Replayable): readonly Line[] {
   const { ignore } = instruments.application.requests;
   const recorded = factsOf(changes, instruments.requester.newWords()).filter(({ fields }) => fields.size > 0);
   const all = runs.map(({ early }) => early);

@@ -38,6 +38,11 @@ interface Choice {
 export const nameOfPath = (endpoint: string, id: string, request?: string): string =>
   `${endpoint} (path ${id}${request === undefined ? '' : `, request ${request}`})`;
 
+export const pathWith = (effect: string): Pick<Path, 'id' | 'effect'> => ({
+  id: digestOf(effect).slice(0, ID_DIGITS),
+  effect: effect || UPKEEP,
+});
+
 /** Divides the requests of each endpoint into paths, and chooses one request of each. */
 export class Paths {
   /** One of each endpoint comes first, and among those the ones with several commits. No time and no order of tests changes that. */
@@ -76,8 +81,8 @@ export class Paths {
       )
       .sort((one, other) => other.effect.length - one.effect.length || (one.effect < other.effect ? -1 : 1));
     return groups.map(({ writes, effect }) => {
-      const id = digestOf(effect).slice(0, ID_DIGITS);
-      return { endpoint, id, writes, effect: effect || UPKEEP, ...this.#sampleOf(writes, id, groups.length === 1) };
+      const path = pathWith(effect);
+      return { endpoint, writes, ...path, ...this.#sampleOf(writes, path.id, groups.length === 1) };
     });
   }
 

@@ -10,21 +10,31 @@ import { Traffic } from './endpoints.ts';
 import { FormerTraffic } from './former.ts';
 import { type Meeting, meetingsIn } from './meetings.ts';
 import { type Path, Paths } from './paths.ts';
-import { recordTape } from './tape.ts';
+import { type Exchange, recordTape } from './tape.ts';
 
-export interface Recording {
+/** Requests with their checkpoints: a whole recording, or those of one paused test. */
+export interface Replayable {
   readonly instruments: Instruments;
   readonly traffic: Traffic;
   readonly timeline: Timeline;
+  readonly paths: Record<'of' | 'nearestTo', (one: Exchange) => Pick<Path, 'id' | 'title' | 'sample'> | undefined> &
+    Pick<Paths, 'isSkipped'>;
+  /** Written in the background while the traffic ran. */
+  readonly tablesOfJobs: readonly string[];
+  /** Absent for a source that 0.4.0 lacked. */
+  readonly former?: FormerTraffic;
+  readonly known?: KnownTraffic | undefined;
+  /** Puts the memory of the application back, before each rewind. */
+  readonly reset?: () => Promise<void>;
+}
+
+export interface Recording extends Replayable {
   readonly former: FormerTraffic;
   readonly paths: Paths;
   /** Lists of alternatives. */
   readonly meetings: readonly (readonly Meeting[])[];
-  readonly known: KnownTraffic | undefined;
   /** Its command has succeeded. */
   readonly isWhole: boolean;
-  /** Written in the background while the traffic ran. */
-  readonly tablesOfJobs: readonly string[];
 }
 
 /** Records the traffic, and keeps its checkpoints while `use` runs. */

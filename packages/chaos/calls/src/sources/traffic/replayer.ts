@@ -4,7 +4,7 @@ import type { Entry, Origin, Read } from '../../harness/entry.ts';
 import { checkpointOrigin } from '../../origins/checkpoint.ts';
 import type { HttpResponse } from '../../recording/message.ts';
 import { isDeletion } from './endpoint-names.ts';
-import type { Recording } from './recording.ts';
+import type { Replayable } from './recording.ts';
 import { type Exchange, type Verdict, verdictOf } from './tape.ts';
 
 const SUCCESS: Verdict = { status: 200, location: '', reportsError: false };
@@ -20,12 +20,12 @@ const parentOf = (path: string): string => path.replace(/(?<=.\/)[^/]+\/?$/, '*'
 
 /** Turns recorded requests into entries. */
 export class Replayer {
-  readonly #recording: Recording;
+  readonly #recording: Replayable;
   readonly #restarts: boolean;
   readonly #entries = new Map<string, Entry>();
 
   /** @param restarts the processes are down during each rewind */
-  constructor(recording: Recording, restarts: boolean) {
+  constructor(recording: Replayable, restarts: boolean) {
     this.#recording = recording;
     this.#restarts = restarts;
   }
@@ -82,7 +82,8 @@ export class Replayer {
     const reads = traffic.readsOf(exchange);
     const given = {
       name,
-      formerName: former.nameOf(exchange),
+      formerName: former?.nameOf(exchange) ?? name,
+      test: exchange.test,
       path: { title, id: paths.of(exchange)?.id },
       effect: isDeletion(name) ? 'delete' : 'write',
       origin: this.#originOf(from),
@@ -94,7 +95,11 @@ export class Replayer {
   }
 
   #originOf({ before, hasChangedFiles }: Exchange): Origin {
-    const { instruments, timeline } = this.#recording;
-    return checkpointOrigin(instruments, timeline, before, { restarts: this.#restarts, hasFiles: hasChangedFiles });
+    const { instruments, timeline, reset } = this.#recording;
+    return checkpointOrigin(instruments, timeline, before, {
+      restarts: this.#restarts,
+      hasFiles: hasChangedFiles,
+      reset,
+    });
   }
 }

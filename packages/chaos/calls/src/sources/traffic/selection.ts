@@ -9,6 +9,8 @@ const LEAST_RECORDING_MS = 5_000;
 /** The part of the traffic that one experiment tests, as the command line chooses it. */
 export interface TrafficSelection extends Pick<TrafficOptions, 'suites'> {
   readonly patterns?: readonly string[] | undefined;
+  /** The names of the project's own tests to run. */
+  readonly tests?: readonly string[] | undefined;
   /** One of the shards and jobs, from 0. */
   readonly part?: { readonly index: number; readonly count: number };
   readonly isQuick?: boolean;

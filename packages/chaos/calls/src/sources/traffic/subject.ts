@@ -8,34 +8,40 @@ import { controlReplays } from './controls.ts';
 import { isSuccess, type Write } from './endpoints.ts';
 import type { Meeting } from './meetings.ts';
 import { nameOfPath, type Path } from './paths.ts';
-import type { Recording } from './recording.ts';
+import type { Replayable } from './recording.ts';
 import { Replayer } from './replayer.ts';
 import type { Exchange } from './tape.ts';
 
 /** Makes a subject of each path. Many share a read or a set-up, and the first to ask for one gets its cases. */
 export class Subjects {
-  readonly #recording: Recording;
+  readonly #recording: Replayable;
   readonly #replayer: Replayer;
   readonly #allReads: readonly Read[];
   readonly #isRetry: boolean;
   readonly #owners = new Map<string, Write>();
 
   /** @param retry for paths that have failed their controls: whether each rewind now restarts the application */
-  constructor(recording: Recording, retry?: { readonly restarts: boolean }) {
+  constructor(recording: Replayable, retry?: { readonly restarts: boolean }) {
     this.#recording = recording;
     this.#replayer = new Replayer(
       recording,
-      retry?.restarts ?? recording.instruments.application.requests.traffic!.restartOnRewind,
+      retry?.restarts ?? recording.instruments.application.requests.traffic?.restartOnRewind ?? false,
     );
     this.#allReads = this.#replayer.allReads();
     this.#isRetry = retry !== undefined;
   }
 
   /** @param meetings lists of alternatives */
-  of({ endpoint: { name, exchanges }, sample }: Path, meetings: readonly (readonly Meeting[])[]): Subject {
+  of(
+    { endpoint: { name, exchanges }, sample }: Pick<Path, 'endpoint' | 'sample'>,
+    meetings: readonly (readonly Meeting[])[],
+  ): Subject {
     const [replayer, { former }] = [this.#replayer, this.#recording];
-    const scenario = { ...alone(replayer.entryOf(sample)), isOfNewPath: this.#isRetry || !former.isSample(sample) };
-    const others = () => this.#pairsOf(sample, meetings);
+    const scenario = {
+      ...alone(replayer.entryOf(sample)),
+      isOfNewPath: this.#isRetry || former?.isSample(sample) === false,
+    };
+    const others = () => this.pairsOf(sample, meetings);
     return {
       name,
       scenario,
@@ -78,9 +84,9 @@ export class Subjects {
   }
 
   #owns(write: Write, shared: string): boolean {
-    const [owner, { isSample }] = [this.#owners.get(shared), this.#recording.former];
+    const [owner, { former, known }] = [this.#owners.get(shared), this.#recording];
     // Under a file of 0.4.0 the cases of a further path only warn, so it keeps none from a path that was tested then.
-    if (owner === undefined || (this.#recording.known?.isOld && isSample(write) && !isSample(owner)))
+    if (owner === undefined || (known?.isOld && former?.isSample(write) && !former.isSample(owner)))
       this.#owners.set(shared, write);
     return this.#owners.get(shared) === write;
   }
@@ -118,7 +124,7 @@ export class Subjects {
   }
 
   /** A pair that 0.4.0 raced keeps the names of its cases, and any other has its paths in them. */
-  async *#pairsOf(sample: Write, meetings: readonly (readonly Meeting[])[]): AsyncIterable<Pair> {
+  async *pairsOf(sample: Write, meetings: readonly (readonly Meeting[])[]): AsyncIterable<Pair> {
     const { former, paths, instruments } = this.#recording;
     const isSame = (one: Meeting, other?: Meeting): boolean =>
       one.first === other?.first && one.second === other.second;
@@ -128,6 +134,10 @@ export class Subjects {
     for (const candidates of meetings) {
       const meeting = await this.#firstThatReplays(candidates);
       if (meeting === undefined) continue;
+      if (former === undefined) {
+        yield this.#pairOf(meeting, labelled, true);
+        continue;
+      }
       const listed = former.meetings.find((all) => all.some((one) => isSame(one, meeting))) ?? [];
       const isFormer = isSame(meeting, await this.#firstThatReplays(listed));
       if (isFormer && [meeting.first, meeting.second].every((one) => former.nameOf(one) === one.endpoint))
@@ -135,7 +145,7 @@ export class Subjects {
       yield this.#pairOf(meeting, unchanged.includes(meeting) ? ({ endpoint }) => endpoint : labelled, isFormer);
     }
     // `--case` may name a pair that has another name or another owner now.
-    if (typeof instruments.run.selection !== 'object' || !former.isSample(sample)) return;
+    if (typeof instruments.run.selection !== 'object' || !former?.isSample(sample)) return;
     for (const all of former.meetings) {
       if (![all[0]!.first, all[0]!.second].some((one) => former.nameOf(one) === former.nameOf(sample))) continue;
       const meeting = await this.#firstThatReplays(all);

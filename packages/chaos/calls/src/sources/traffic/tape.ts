@@ -35,6 +35,8 @@ export interface Exchange {
   /** Its name in 0.4.0. */
   readonly formerEndpoint: string;
   readonly request: HttpRequest;
+  /** The project's test that has sent it. */
+  readonly test?: string;
   readonly response: Verdict | 'stream' | 'too-large' | 'broken' | 'uncompared';
   /** The reason for `uncompared`. Such a request is never replayed. */
   readonly gap?: Gap | undefined;
@@ -133,9 +135,7 @@ export async function recordTape(
       tookMs,
       isAtRest: requester.hasBackground,
       before,
-      changes: groupsOf(changes, ({ table }) => table).flatMap((rows, _, { length }) =>
-        rows.slice(0, Math.ceil(MOST_CHANGES / length)),
-      ),
+      changes: clipped(changes),
       hasChangedFiles,
       hasJobs: recorder.trace.some(({ isOfJob, isDurable }) => isOfJob && isDurable),
       calls: traces.keep(endpoint, recorder.trace),
@@ -166,7 +166,12 @@ function withJoinedNames(tape: readonly Exchange[], key: 'endpoint' | 'formerEnd
   return tape.map((one) => ({ ...one, [key]: names.get(one[key]) ?? one[key] }));
 }
 
-function summaryOf(calls: readonly Point[]): Pick<Exchange, 'touches' | 'writes' | 'commits' | 'sent'> {
+export const clipped = (changes: readonly Change[]): readonly Change[] =>
+  groupsOf(changes, ({ table }) => table).flatMap((rows, _, { length }) =>
+    rows.slice(0, Math.ceil(MOST_CHANGES / length)),
+  );
+
+export function summaryOf(calls: readonly Point[]): Pick<Exchange, 'touches' | 'writes' | 'commits' | 'sent'> {
   const durable = calls.filter(({ isDurable }) => isDurable);
   return {
     touches: [...new Set(calls.flatMap(({ touches }) => touches))],

@@ -14,10 +14,14 @@ interface Context {
   installed(command: string): string;
 }
 
+export function pythonLibrariesOf(project: Project): readonly string[] {
+  const listed = project.text(...project.files(manifests)).toLowerCase();
+  return allIn(listed.replace(/#.*/g, '').replaceAll('_', '-'), /(?:^|["'[,])[ \t]*([a-z][\w.-]*)/gm);
+}
+
 /** Django, FastAPI and Flask. */
 export const python: Detector = (project) => {
-  const listed = project.text(...project.files(manifests)).toLowerCase();
-  const libraries = allIn(listed.replace(/#.*/g, '').replaceAll('_', '-'), /(?:^|["'[,])[ \t]*([a-z][\w.-]*)/gm);
+  const libraries = pythonLibrariesOf(project);
   const environment = project.first('.venv/bin', 'venv/bin', 'env/bin', '../.venv/bin');
   const manager = project.first('uv.lock', '../uv.lock', 'poetry.lock', 'Pipfile.lock')?.replace('Pipfile', 'pipenv');
   function installed(command: string): string {

@@ -14,6 +14,7 @@ import { type Outage, observedSpan, outages } from '../../metrics/outages.ts';
 import { patternsOf } from '../../metrics/patterns/catalogue.ts';
 import { seriesOf, seriesParts } from '../../metrics/series.ts';
 import { underFaults } from '../../metrics/under-faults.ts';
+import type { TestsResult } from '../../result/case.ts';
 import { caseEvents, casesIn, valuesOfEvents, wasInjected } from '../../result/case.ts';
 import { byCause, joined } from '../../result/causes.ts';
 import { endpointsIn } from '../../result/endpoint.ts';
@@ -126,6 +127,7 @@ export function closing(
       waitsMs: valuesOfEvents<Record<string, number>>(history, caseEvents.waits)[0] ?? {},
     }),
     ...(experiment.cases?.rewinds && { endpoints: endpointsIn(history) }),
+    ...testsIn(history),
     ...(isPartial(stage, history) && { isPartial: true }),
     ...leftOutOf(stage, history),
     ...(stage.liveness === null ? {} : { liveness: stage.liveness }),
@@ -223,6 +225,11 @@ const isPartial = ({ experiment: { cases } }: Stage, history: History): boolean 
   (typeof cases.selection === 'object' ||
     valuesOfEvents(history, caseEvents.partial).length > 0 ||
     (cases.isPartial ?? !casesIn(history).every(wasInjected)));
+
+function testsIn(history: History) {
+  const tests = valuesOfEvents<TestsResult>(history, caseEvents.tests).at(-1);
+  return tests && { tests };
+}
 
 const leaderless: LeftOut = {
   what: 'the choice of the leader',

@@ -22,10 +22,10 @@ const TAIL_BYTES = 8_192;
 export async function startProgram(
   program: Command,
   labels: Pick<SpawnRequest, 'mark' | 'tag'> = {},
-  { withStdout = false } = {},
+  { withStdout, logFile }: { readonly withStdout?: boolean; readonly logFile?: string } = {},
 ): Promise<RunningProgram> {
   const { executable, arguments: words = [], environment = {}, directory } = program;
-  const stderr = anonymousFile();
+  const stderr = logFile === undefined ? anonymousFile() : openSync(logFile, 'a+', 0o600);
   try {
     const { identity, exited } = await spawnProcess({
       executable,

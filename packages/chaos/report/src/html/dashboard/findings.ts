@@ -39,7 +39,13 @@ function row(group: Group, hrefOf: HrefOf, isAlone: boolean): Markup {
   const [ofCase] = findingsOf(check);
   const { done, seen } = storyOfCheck(detail, check);
   const { requests, logs } = trailOf(check);
-  const labelled = Object.entries({ New: whyNew, Cure: cure, Note: excuse, Accepted: why });
+  const labelled = Object.entries({
+    New: whyNew,
+    Test: finding.tests?.join('; '),
+    Cure: cure,
+    Note: excuse,
+    Accepted: why,
+  });
   const gist = ofCase === undefined ? `${seen} ${done}` : (placeTexts(finding)[0] ?? extentOf(finding));
   const reach =
     group.length === 1

@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { clusterNodesOf, reachedBy, type Service, type Target } from '@qflow/core';
+import { type Cluster, clusterNodesOf, reachedBy, type Service, type Target } from '@qflow/core';
 import { lineOf } from '../../command/command.ts';
 import { offersOf, unusedIn } from '../../command/deployed.ts';
 import type { Hosting } from '../../http/hosting.ts';
@@ -27,7 +27,7 @@ const isApplication = ({ services, operations, traffic, read }: WrittenSystem): 
   holesOf(read).length === 0;
 
 export const needsServicesHosting = (description: WrittenSystem): boolean =>
-  description.start !== undefined &&
+  (description.start ?? description.tests) !== undefined &&
   description.upgrade === undefined &&
   (isApplication(description) || (description.before ?? description.files ?? description.stopSignal) !== undefined);
 
@@ -47,7 +47,9 @@ export function servicesHosting(written: WrittenSystem, directory: string): Host
   let places: readonly NodePlace[] = [];
   let copy: Deployment['copy'];
   /** By the folder of the first server. */
-  const trafficPorts = new Map<string | undefined, number | undefined>();
+  const deployed = new Map<string | undefined, { trafficPort: number | undefined; fill(text: string): string }>();
+  const deploymentOf = (cluster: Cluster) => deployed.get(cluster.locate?.(cluster.nodes[0]!).dataDirectory);
+  const { tests } = description;
 
   return {
     directory,
@@ -55,7 +57,8 @@ export function servicesHosting(written: WrittenSystem, directory: string): Host
       areReused: description.reuse === true,
       whyNotTwo: (environment) => whyNotTwo(description, environment),
     },
-    trafficPortOf: (cluster) => trafficPorts.get(cluster.locate?.(cluster.nodes[0]!).dataDirectory),
+    trafficPortOf: (cluster) => deploymentOf(cluster)?.trafficPort,
+    ...(tests && { tests: { ...tests, filled: (text, cluster) => deploymentOf(cluster)!.fill(text) } }),
     tellsTrafficUrl: byIndex.flatMap(textsOf).some((text) => text.includes('{traffic.url}')),
     called: () => calledAt(places.slice(0, servers.nodes.length)),
     ...(program === undefined ? {} : { program }),
@@ -69,10 +72,10 @@ export function servicesHosting(written: WrittenSystem, directory: string): Host
       isStartTimeoutDefault: [description, ...byIndex].every((one) => 'url' in one || one.startsWithin === undefined),
       ...(hasPeers || services === undefined ? { dialsDirectly: true } : {}),
       // A network namespace has no route to a server outside it.
-      ...(topology.some(({ external }) => external) ? { environment: 'processes' } : {}),
+      ...(tests || topology.some(({ external }) => external) ? { environment: 'processes' } : {}),
       labels: async () => ({ origin: 'run', ...ownLabels(), ...description.labels }),
       commandLine: (index) =>
-        describe(byIndex[index]!) +
+        (index === 0 && tests ? tests.run.map(line).join(', then ') : describe(byIndex[index]!)) +
         (index === 0 && description.before ? ` (before it: ${description.before.map(line).join(', then ')})` : ''),
 
       async prepare(request) {
@@ -82,11 +85,11 @@ export function servicesHosting(written: WrittenSystem, directory: string): Host
         const { runId = '' } = request;
         if (description.reuse === true && copy?.runId !== runId) copy = { runId };
         const trafficPort = description.traffic && (description.traffic.port ?? (await unclaimedPorts(1)));
-        trafficPorts.set(own[0]!.data, trafficPort);
-        const prepared = await prepareServices(
+        const { fillForServer: fill, ...prepared } = await prepareServices(
           { description, services, directory, places: own, copy, trafficPort },
           request,
         );
+        deployed.set(own[0]!.data, { trafficPort, fill });
         places = own;
         return prepared;
       },
@@ -126,7 +129,7 @@ function programsOf(description: WrittenSystem, base: string): readonly NeededPr
     const saidIn = name === SERVER ? {} : { saidIn: `target.services.${name}` };
     if ('url' in service) return [];
     if ('preset' in service) return [{ ...presets[service.preset].program(), ...saidIn }];
-    const [program = ''] = service.start;
+    const [program = ''] = (name === SERVER && description.tests?.run[0]) || service.start;
     // `before` may build the program.
     const isKnownLater = 'PATH' in service.env || (before !== undefined && program.includes('/'));
     return isKnownLater ? [] : [{ name: program, directory: resolve(base, service.directory ?? '.'), ...saidIn }];

@@ -5,6 +5,7 @@ import { databasePartsOf } from '../../system/database-url.ts';
 import { hasFiles } from './files.ts';
 import { referencesIn, withoutForeignBraces } from './references.ts';
 import type { WrittenService } from './schema.ts';
+import { mistakeBesideTests } from './tests.ts';
 import { definitionsOf, type Processes, SERVER, textsOf, topologyOf } from './topology.ts';
 
 type Path = (string | number)[];
@@ -21,7 +22,7 @@ const reserved = new RegExp(
 
 /** The first mistake in the services and placeholders of a description. */
 export function mistakeInProcesses(description: Processes): Mistake | undefined {
-  const mistake = inNames(description)[0] ?? inPlaceholders(description)[0];
+  const mistake = mistakeBesideTests(description) ?? inNames(description)[0] ?? inPlaceholders(description)[0];
   // Ports and addresses may stand in templates, which the hosting reads.
   if (hasFiles(description) && description.templates === undefined) return mistake;
   return mistake ?? inServices(description)[0] ?? inServer(description);
@@ -58,6 +59,7 @@ function inPlaceholders(description: Processes): readonly Mistake[] {
   const known = [...names.map((name) => `{${name}}`), ...Object.keys(placeholders)];
   const texts = [
     ...placedTexts([], description),
+    ...placedTexts(['tests'], { env: description.tests?.env ?? {} }),
     ...(typeof nodes === 'number' ? [] : nodes).flatMap((node, index) => placedTexts(['nodes', index], node)),
     ...Object.entries(services ?? {}).flatMap(([name, one]) =>
       'start' in one ? placedTexts(['services', name], one) : [],

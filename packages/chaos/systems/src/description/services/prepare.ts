@@ -55,7 +55,7 @@ export const MOST_PRINTED = 65_536;
 export async function prepareServices(
   deployment: Deployment,
   { run, linkAddress, tapsCalls }: PrepareRequest,
-): Promise<PreparedTarget> {
+): Promise<PreparedTarget & { readonly fillForServer: Fill }> {
   if (run === undefined || linkAddress === undefined) throw new Error('Services need --env processes or namespaces');
   const { description, services, directory, copy, trafficPort } = deployment;
   const nodes = nodesOf(deployment);
@@ -100,6 +100,7 @@ export async function prepareServices(
 
   const processOf = ({ service, place, url }: ServiceNode): Command & Partial<CommandSpecification> => {
     if ('url' in service) return { executable: '', arguments: [], environment: {} };
+    if (standsForTests(service)) return { executable: '', arguments: [], environment: {}, hasNoProcess: true };
     const startsWithinMs = startTimeoutOf(service, description);
     if ('preset' in service) {
       const { command, stopSignal, settingsForReader } = presets[service.preset];
@@ -163,6 +164,7 @@ export async function prepareServices(
     command: (index) => ({ ...locationOf(nodes[index]!), ...processOf(nodes[index]!) }),
     observe: async (node, endpoint, withinMs) => ({ node, ...(await observe(nodes[node.index]!, endpoint, withinMs)) }),
     close: removeAllFiles,
+    fillForServer: overLinks(server),
     copyData: copy && migrated === undefined && before.length > 0 && areCopyable(nodes) ? copyData : undefined,
     beforeOutput: migrated?.output,
     firstStart: {
@@ -210,7 +212,10 @@ function locationOf({ place: { data }, url }: ServiceNode): Omit<CommandSpecific
   return { dataDirectory: data, logFile: join(data, 'log'), eventsFile, listening, listens: () => null };
 }
 
+const standsForTests = (service: WrittenService): boolean => 'start' in service && service.start.length === 0;
+
 function observe({ service, place, url }: ServiceNode, endpoint: string, withinMs: number) {
+  if (standsForTests(service)) return { answered: true };
   if ('preset' in service) return probe(addressOf(endpoint), presets[service.preset].ping, withinMs);
   if ('url' in service || service.ready === undefined) {
     return probe(addressOf(endpoint), endpoint === url ? 'open' : 'open-behind-gateway', withinMs);

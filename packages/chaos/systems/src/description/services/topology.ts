@@ -15,6 +15,7 @@ export interface Processes extends Omit<CommandService, 'start'> {
   readonly before?: readonly (readonly string[])[] | undefined;
   readonly services?: Readonly<Record<string, WrittenService>> | undefined;
   readonly traffic?: { readonly port?: number | undefined } | undefined;
+  readonly tests?: Pick<CommandService, 'env'> | undefined;
   readonly tolerates?: number | undefined;
 }
 
@@ -29,7 +30,10 @@ export function definitionsOf(description: Processes): ReadonlyMap<string, Writt
         : service,
     ] as const;
   });
-  return new Map<string, WrittenService>([[SERVER, { start, env, templates, port, stopSignal }], ...others]);
+  return new Map<string, WrittenService>([
+    [SERVER, { start, env: { ...env, ...description.tests?.env }, templates, port, stopSignal }],
+    ...others,
+  ]);
 }
 
 /** The arguments, variables and templates of a service, in which placeholders count. */
@@ -46,20 +50,23 @@ const fixedPortOf = (service: WrittenService): number | undefined => ('preset' i
 
 /**
  * Derives roles and calls from the placeholders: a service that another one names is a dependency.
- * So is a preset with a fixed port, which any command may call.
+ * So is a preset with a fixed port, which any command may call, and any preset beside tests.
  */
 export function topologyOf(description: Processes): readonly Service[] {
   const { nodes, tolerates, before = [] } = description;
   const definitions = [...definitionsOf(description)];
   const names = (texts: readonly string[], name: string) =>
     texts.flatMap(referencesIn).some((one) => one.name === name && one.path !== 'data');
+  const isOfTests = (service: WrittenService): boolean => description.tests !== undefined && 'preset' in service;
 
   return definitions.map(([name, service]): Service => {
     const others = definitions.filter(([other]) => other !== name);
     const calls = others
       .filter(
         ([other, callee]) =>
-          names(textsOf(service), other) || ('start' in service && fixedPortOf(callee) !== undefined),
+          names(textsOf(service), other) ||
+          (name === SERVER && isOfTests(callee)) ||
+          ('start' in service && fixedPortOf(callee) !== undefined),
       )
       .map(([other]) => other);
     const isShared = [...before.flat(), ...definitions.flatMap(([, one]) => textsOf(one))].some((text) =>
@@ -84,7 +91,7 @@ export function topologyOf(description: Processes): readonly Service[] {
     return {
       name,
       nodes: [name],
-      role: names(mentions, name) || fixedPort !== undefined ? 'dependency' : 'worker',
+      role: names(mentions, name) || fixedPort !== undefined || isOfTests(service) ? 'dependency' : 'worker',
       tolerance: 0,
       calls,
       hasData,

@@ -1,0 +1,55 @@
+import { dirname, join } from 'node:path';
+import { adapterVariables, type TestSettings } from '@qflow/adapters';
+import type { Cluster, ProgramExit } from '@qflow/core';
+import type { Application } from '@qflow/systems';
+import { UNBOUNDED_MS } from '../../recording/source.ts';
+import type { TestStores } from './stores.ts';
+import { storeVariables, variablesInFiles, variablesOfClients } from './variables.ts';
+
+export const TESTS_LOG = 'tests.log';
+
+const folderOf = (cluster: Cluster): string => dirname(cluster.locate!(cluster.nodes[0]!).dataDirectory!);
+
+/** Among the logs of the nodes, so it is masked and kept as they are. */
+export const logFileOf = (cluster: Cluster, name: string): string => join(dirname(folderOf(cluster)), 'logs', name);
+
+/** Runs the commands of `tests` with their adapters, until one fails. */
+export async function runTests(
+  { hosting, services }: Application,
+  cluster: Cluster,
+  stores: TestStores,
+  given: Omit<TestSettings, 'stores' | 'servicePorts'>,
+  signal: AbortSignal,
+): Promise<ProgramExit> {
+  if (cluster.commands === undefined)
+    throw new Error('this run has no directory for results, so it starts no commands');
+  const { directory, env = {}, tests } = hosting;
+  const [shell, fill] = [process.env as Record<string, string>, (text: string) => tests!.filled(text, cluster)];
+  const own = { ...shell, ...variablesOfClients(stores.addresses) };
+  for (const [name, { store, database, url }] of storeVariables(
+    { ...variablesInFiles(directory), ...shell },
+    stores.addresses,
+  )) {
+    await stores.login({ store: store.name, database });
+    own[name] = url;
+  }
+  for (const [name, text] of Object.entries(env)) own[name] = fill(text);
+  const others = services[0]!.calls!.filter((name) => !stores.addresses.some((store) => store.name === name));
+  const settings = {
+    directory,
+    stacksFile: join(folderOf(cluster), 'stacks.jsonl'),
+    tests: { ...given, stores: stores.addresses, servicePorts: others.map((name) => Number(fill(`{${name}.port}`))) },
+  };
+  const environment = { ...own, ...adapterVariables(settings, own) };
+  const options = { withStdout: true, signal, logFile: logFileOf(cluster, TESTS_LOG) };
+  let exit: ProgramExit | undefined;
+  for (const [executable = '', ...words] of tests!.run) {
+    exit = await cluster.commands.query(
+      { executable, arguments: words, environment, directory },
+      UNBOUNDED_MS,
+      options,
+    );
+    if (exit.code !== 0) break;
+  }
+  return exit!;
+}

@@ -1,0 +1,102 @@
+import { type CaseRun, caseEvents, type TestsResult } from '@qflow/core';
+import type { Application } from '@qflow/systems';
+import { observing, openStores } from '../../harness/instruments.ts';
+import { FAILED_TESTS_EVENT } from './checks.ts';
+import { TESTS_LOG } from './command.ts';
+import { Pauses } from './pauses.ts';
+import type { Probe } from './probe.ts';
+import { PausedServer } from './server.ts';
+import { openTestStores, type TestStores } from './stores.ts';
+import { Survey } from './survey.ts';
+import { type Announced, TestRun } from './test-run.ts';
+import { WITHOUT_ADAPTER, WITHOUT_REQUEST, WITHOUT_STORE } from './wording.ts';
+
+const MOST_NAMED = 3;
+
+export interface Visitor<Item> {
+  wants(announced: Announced): boolean;
+  visit(probe: Probe, announced: Announced, pauses: Pauses): AsyncIterable<Item>;
+  /** Ends the command after a pause. */
+  isLate?(): boolean;
+}
+
+/** All runs of the tests in one experiment or trial. */
+export class Session {
+  readonly server: PausedServer;
+  readonly survey: Survey;
+  readonly runs: TestRun[] = [];
+  readonly #stores: TestStores;
+  readonly #startedAtMs = Date.now();
+
+  static async use(run: CaseRun, application: Application, work: (session: Session) => Promise<void>): Promise<void> {
+    const [server, stores] = [new PausedServer(run, application), await openTestStores(application, run.cluster)];
+    const { instruments } = server;
+    async function observed(): Promise<void> {
+      await openStores(instruments);
+      await work(new Session(server, stores));
+      for (const { what, why } of stores.timeline.leftOut) instruments.log.leaveOut(what, why);
+    }
+    await observing(instruments, observed, true).finally(() => stores.timeline.close());
+  }
+
+  private constructor(server: PausedServer, stores: TestStores) {
+    this.server = server;
+    this.survey = new Survey(server.instruments.application.hosting.tests!.skip);
+    this.#stores = stores;
+  }
+
+  /** Runs the command once. @param only the names of its tests, or none for all */
+  async *run<Item>(only: readonly string[], visitor: Visitor<Item>): AsyncIterable<Item> {
+    const [{ server, survey }, stores] = [this, this.#stores];
+    if (this.runs.length > 0) await stores.empty();
+    const pauses = new Pauses(server, stores, survey);
+    const tests = new TestRun(server, stores, {
+      wants(announced) {
+        pauses.note(announced);
+        return visitor.wants(announced) && survey.isWorthProbing(announced);
+      },
+      onDeclined: survey.onDeclined,
+    });
+    this.runs.push(tests);
+    for await (const announced of tests.pauses(only, this.#startedAtMs)) {
+      try {
+        yield* pauses.during(announced, (probe) => visitor.visit(probe, announced, pauses));
+      } finally {
+        // The end of the test process is only its consequence.
+        tests.throwIfStopped();
+      }
+      if (visitor.isLate?.()) return;
+    }
+  }
+
+  /** Records the outcome of the tests, and gives the reason why they have not passed. @throws Error where they have shown nothing */
+  conclude(only: readonly string[]): string | undefined {
+    const { log, run } = this.server.instruments;
+    const { passed, exit, requests, ...last } = this.runs.at(-1)!;
+    // A runner may repeat a test until it passes.
+    const failed = [...last.failed].filter((test) => exit?.code !== 0 || !passed.has(test));
+    log.record(caseEvents.tests, { passed: passed.size, failed, runs: this.runs.length } satisfies TestsResult);
+    const ended = `the command of the tests ${exit?.summary}`;
+    if (requests === 0 && passed.size + failed.length === 0 && only.length > 0)
+      throw new Error(`no test of --test ran, and ${ended}`);
+    if (requests === 0 && exit?.code !== 0) throw new Error(`before any request, ${ended}`);
+    if (requests === 0)
+      throw new Error(
+        passed.size === 0
+          ? `no known runner ran a test; ${WITHOUT_ADAPTER}`
+          : `no test sent a request to an application in its process; ${WITHOUT_REQUEST}`,
+      );
+    run.tell?.(`Tests: ${passed.size} passed, ${failed.length} failed`);
+    if (failed.length === 0 && (exit === undefined || exit.code === 0)) {
+      const { hasCalls, seen } = this.survey;
+      if (!hasCalls && [...seen.values()].some(({ others, obstacle }) => others.length > 0 && !obstacle))
+        throw new Error(WITHOUT_STORE);
+      return undefined;
+    }
+    const more = failed.length > MOST_NAMED ? ` and ${failed.length - MOST_NAMED} more` : '';
+    const what = failed.length === 0 ? ended : `${failed.slice(0, MOST_NAMED).join(', ')}${more} failed`;
+    const why = `${what}, so endpoints may be missing; logs/${TESTS_LOG} in the results has the output`;
+    log.record(FAILED_TESTS_EVENT, { why });
+    return why;
+  }
+}

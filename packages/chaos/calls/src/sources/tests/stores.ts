@@ -1,0 +1,66 @@
+import type { OwnStore, StoreProtocol } from '@qflow/adapters';
+import type { Cluster } from '@qflow/core';
+import type { Application } from '@qflow/systems';
+import { storesOf } from '../../rewind/stores.ts';
+import { type Checkpoint, Timeline } from '../../rewind/timeline.ts';
+import { storeUrlOf } from '../../state/dependencies.ts';
+import type { Message } from './control.ts';
+
+export type TestStores = Awaited<ReturnType<typeof openTestStores>>;
+
+/** The stores as an adapter uses them. @throws Error for one that does not prove to be the run's own */
+export async function openTestStores(application: Application, cluster: Cluster) {
+  const proved = await storesOf(application, cluster);
+  const addresses = await Promise.all(
+    proved.map(async ({ name, protocol }): Promise<OwnStore> => {
+      const { port, username: user } = await storeUrlOf(name, application, cluster);
+      const proxiedPort = Number(application.hosting.tests!.filled(`{${name}.port}`, cluster));
+      return { name, protocol: protocol as StoreProtocol, proxiedPort, directPort: Number(port), user };
+    }),
+  );
+  const timeline = await Timeline.open(application, cluster);
+  const start = await timeline.checkpoint();
+  const marks = new Map<Checkpoint, string>();
+  const ownOf = (store: string) => proved.find(({ name }) => name === store)!.own;
+  /** Two processes may ask for one database at once. */
+  let lastLogin = Promise.resolve();
+
+  /** @param endsOthers only the marks of test transactions are still needed */
+  async function checkpoint(endsOthers = false): Promise<Checkpoint> {
+    const taken = await timeline.checkpoint();
+    if (endsOthers && marks.size === 0) timeline.forgetBetween();
+    return taken;
+  }
+
+  return {
+    addresses,
+    timeline,
+    checkpoint,
+
+    login({ store, ...login }: Message<'login'>): Promise<void> {
+      lastLogin = lastLogin.then(() => ownOf(store).admit(login));
+      return lastLogin;
+    },
+
+    async mark(store: string, endsOthers: boolean) {
+      const mark = await checkpoint(endsOthers);
+      marks.set(mark, store);
+      return { mark };
+    },
+
+    /** As a rollback, it leaves the sequences and the other stores alone. */
+    async restore({ mark }: Message<'restore'>): Promise<void> {
+      if (!marks.has(mark)) throw new RangeError(`an adapter restores the unknown mark ${mark}`);
+      const restoreSequences = await timeline.saveSequences();
+      await timeline.rewind(mark, marks.get(mark));
+      await restoreSequences();
+      marks.delete(mark);
+    },
+
+    /** A further run of the command finds the stores as the first did. */
+    async empty(): Promise<void> {
+      marks.clear();
+      await timeline.rewind(start);
+    },
+  };
+}

@@ -1,0 +1,231 @@
+import { type CaseRun, caseEvents, KnownTraffic } from '@qflow/core';
+import type { Application } from '@qflow/systems';
+import { budgets } from '../../cases/budget.ts';
+import { digestOf, isCaseOf } from '../../cases/case-id.ts';
+import type { Subject } from '../../cases/subject.ts';
+import { Coverage } from '../../engine/coverage.ts';
+import { runSource } from '../../engine/engine.ts';
+import type { Offer, Source } from '../../engine/source.ts';
+import { NO_TIME } from '../../harness/case-log.ts';
+import type { Instruments } from '../../harness/instruments.ts';
+import type { Meeting } from '../traffic/meetings.ts';
+import type { TrafficOptions } from '../traffic/traffic.ts';
+import { type Pauses, pairOf } from './pauses.ts';
+import { endpointOf, type Probe, type WriteProbe } from './probe.ts';
+import { Session } from './session.ts';
+import type { Announced } from './test-run.ts';
+import { explainInTests } from './wording.ts';
+
+/** So many tests are tried for a path that gets no verdict. */
+const MOST_TRIES = 3;
+const MOST_RUNS = 4;
+
+/** Tests each path that the project's own tests take. @param only the names of the tests to run */
+export const testInTests = (
+  run: CaseRun,
+  application: Application,
+  options: TrafficOptions,
+  only: readonly string[] = [],
+): Promise<void> =>
+  Session.use(run, application, (session) =>
+    runSource(session.server.instruments, new TestsSource(session, options, only), options.suites),
+  );
+
+interface Progress {
+  /** The coverage holds this very object. */
+  readonly path: { readonly id: string; readonly effect: string; request: string; requests: number };
+  tries: number;
+}
+
+class TestsSource implements Source {
+  readonly budget = budgets.brief;
+  readonly entriesLastFor = 'turn';
+  readonly coverage: Coverage;
+  readonly #session: Session;
+  readonly #instruments: Instruments;
+  readonly #options: TrafficOptions;
+  #only: readonly string[];
+  /** By the title of each path. */
+  readonly #progress = new Map<string, Progress>();
+  /** The first request of each path that waits for that of the baseline file. */
+  readonly #waiting = new Map<string, WriteProbe>();
+  readonly #raced = new Set<string>();
+  /** The requests that a further run of the command need not try again, by their keys. */
+  readonly #tried = new Map<string, { readonly test: string; readonly isWrite: boolean }>();
+  #endMs: number | undefined;
+
+  constructor(session: Session, options: TrafficOptions, only: readonly string[]) {
+    this.#session = session;
+    this.#instruments = session.server.instruments;
+    this.#options = options;
+    this.#only = only;
+    this.coverage = new Coverage(
+      this.#instruments.log,
+      { excuses: (unit) => this.#known?.excuses(unit) === true },
+      explainInTests,
+    );
+  }
+
+  get abilities(): Offer['abilities'] {
+    const inTests = 'the application runs inside its tests';
+    const kills = this.#session.server.forks || 'Node.js cannot fork a test';
+    return { concurrency: true, kills, connections: inTests, background: inTests, deployments: inTests };
+  }
+
+  readonly isLate = (): boolean => this.#hasCases && this.#instruments.recorder.nowMs > this.#endMs!;
+
+  async *subjects(): AsyncIterable<Subject> {
+    const visitor = { wants: this.#wants.bind(this), visit: this.#visit.bind(this), isLate: this.isLate };
+    do yield* this.#session.run(this.#only, visitor);
+    while (this.#preparesAnotherRun());
+    this.#conclude();
+  }
+
+  /** The names grow with each test. */
+  get #known(): KnownTraffic | undefined {
+    const { baseline } = this.#instruments.run;
+    return baseline && new KnownTraffic(baseline, [...this.#session.survey.names], this.#isPartial);
+  }
+
+  get #isPartial(): boolean {
+    return this.#options.isPartial === true || this.#only.length > 0 || this.#onlyCase !== undefined;
+  }
+
+  get #onlyCase(): string | undefined {
+    return Object(this.#instruments.run.selection).only;
+  }
+
+  get #hasCases(): boolean {
+    return this.coverage.results.some(({ cases }) => cases > 0);
+  }
+
+  #causeFor(name: string, title = name): 'skip' | 'cut-short' | 'not-selected' {
+    if (this.#session.survey.isSkipped(name)) return 'skip';
+    const isWanted = this.#onlyCase
+      ? isCaseOf(title, this.#onlyCase)
+      : this.#instruments.run.selection !== 'none' && this.#options.isSelected(name, name);
+    return isWanted ? 'cut-short' : 'not-selected';
+  }
+
+  #wants(announced: Announced): boolean {
+    if (this.#tried.has(announced.key) || (this.#onlyCase && this.#hasCases)) return false;
+    const name = endpointOf(announced);
+    // One request of any other endpoint serves as a partner.
+    const isOther = this.#options.hasPatterns && announced.route && !this.#options.isSelected(name, name);
+    return !(isOther && this.#session.survey.seen.get(name)?.paths.size);
+  }
+
+  async *#visit(probe: Probe, announced: Announced, pauses: Pauses): AsyncIterable<Subject> {
+    const [{ run, recorder, stores }, { survey }, { coverage }] = [this.#instruments, this.#session, this];
+    const isWrite = survey.add(probe, announced);
+    this.#tried.set(probe.key, { test: probe.test, isWrite });
+    this.#endMs ??= recorder.nowMs + this.#options.budgetMs();
+    const isDue = isWrite && this.#begins(probe);
+    const hasRaces = this.#options.suites.includes('races');
+    const mayRace = ({ path, isWeak }: Probe): boolean =>
+      !isWeak && coverage.outcomeOf(path?.title ?? '') !== 'untested';
+    const isNew = (all: readonly Meeting[]): boolean =>
+      hasRaces &&
+      mayRace(all[0]!.first as WriteProbe) &&
+      (this.#onlyCase !== undefined || !this.#raced.has(pairOf(all)));
+    if (isDue) await stores.readForeignKeys();
+    const meetings = pauses.meetingsOf(probe).filter(isNew);
+    // A refusal races with the write that has caused it.
+    const sample = isWrite ? probe : (meetings[0]?.[0]?.first as WriteProbe | undefined);
+    if (sample?.path === undefined) return;
+    const { title } = sample.path;
+    if (!isDue && (meetings.length === 0 || !['passed', 'failed'].includes(coverage.outcomeOf(title) ?? ''))) return;
+    run.onCase(title, 0, 0);
+    const donors = survey.paths.filter(
+      (one) => mayRace(one) && one.path.title !== title && !survey.isSkipped(one.endpoint),
+    );
+    if (isDue && hasRaces) meetings.push(...(await pauses.borrowFor(sample, donors)).filter(isNew));
+    const distinct = new Map(meetings.toReversed().map((all) => [pairOf(all), all]));
+    yield await pauses.subjectOf(sample, [...distinct.values()], !isDue);
+    if (coverage.outcomeOf(title) !== 'untested') for (const pair of distinct.keys()) this.#raced.add(pair);
+    if (isDue) run.tell?.(coverage.lineOf(title));
+  }
+
+  /** Lists the path of a request, and tells whether that request is to stand for it. */
+  #begins(probe: WriteProbe): boolean {
+    const { title, ...own } = probe.path;
+    const { endpoint, paths } = this.#session.survey.seen.get(probe.endpoint)!;
+    const isNeedless = probe.isWeak && [...paths.values()].some(({ isWeak }) => !isWeak);
+    if (isNeedless && !this.#known?.testedPath(endpoint.name, own.id) && !this.#onlyCase) return false;
+    const [request, cause] = [digestOf(probe.test), this.#causeFor(endpoint.name, title)];
+    const progress = this.#progress.get(title) ?? { path: { ...own, request, requests: 0 }, tries: 0 };
+    const [{ path, tries }, outcome] = [progress, this.coverage.outcomeOf(title)];
+    this.#progress.set(title, progress);
+    path.requests += 1;
+    const isOpen = tries === 0 || this.#onlyCase !== undefined || (outcome === 'untested' && tries < MOST_TRIES);
+    if (!isOpen || (outcome !== undefined && cause !== 'cut-short')) return false;
+    if (tries === 0 && cause === 'cut-short' && this.#waitsForAnother(probe, request)) {
+      if (!this.#waiting.has(title)) this.#waiting.set(title, probe);
+      return false;
+    }
+    this.#waiting.delete(title);
+    path.request = request;
+    this.coverage.plan(title, { endpoint, path }, cause);
+    progress.tries += 1;
+    return cause === 'cut-short';
+  }
+
+  /** Two requests of one path may differ in what a race shows. So the test of the baseline file wins over the first. */
+  #waitsForAnother({ endpoint, path, key }: WriteProbe, request: string): boolean {
+    if (this.#isPartial || this.#waiting.get(path.title)?.key === key) return false;
+    const known = this.#known?.testedPath(endpoint, path.id)?.request;
+    return known !== undefined && known !== request;
+  }
+
+  #preparesAnotherRun(): boolean {
+    const { runs } = this.#session;
+    const [{ exit, failed, hasPaused }, previous] = [runs.at(-1)!, runs.at(-2)];
+    if (exit === undefined || runs.length === MOST_RUNS) return false;
+    const isAsBefore = previous?.exit?.code === exit.code && [...previous.failed].join() === [...failed].join();
+    const lacksCase = this.#onlyCase !== undefined && !this.#hasCases && this.#only.length > 0;
+    const waiting = [...this.#waiting.values()];
+    const why = [
+      lacksCase && 'the case needs more than its own test',
+      exit.code !== 0 && hasPaused && !isAsBefore && 'cases may have made some fail',
+      runs.length === 1 &&
+        waiting.length > 0 &&
+        `the test that the baseline file has for ${waiting[0]!.endpoint} has not come`,
+    ].find(Boolean);
+    if (!why) return false;
+    this.#instruments.run.tell?.(`The tests run again, since ${why}.`);
+    if (lacksCase) this.#only = [];
+    for (const { key } of waiting) this.#tried.delete(key);
+    // A damaged process has refused requests that write in a sound one.
+    for (const [key, { test, isWrite }] of this.#tried)
+      if (lacksCase || (failed.has(test) && !isWrite)) this.#tried.delete(key);
+    return true;
+  }
+
+  #conclude(): void {
+    const [{ log }, { survey, runs }, { coverage }] = [this.#instruments, this.#session, this];
+    const isWhole = this.#session.conclude(this.#only) === undefined;
+    const isCutShort = runs.at(-1)!.exit === undefined;
+    if (isCutShort) log.leaveOut('the later tests', NO_TIME);
+    if (!isWhole) log.record(caseEvents.partial, { what: 'the requests of failed tests' });
+    for (const { endpoint: name, path } of this.#waiting.values()) {
+      coverage.plan(
+        path.title,
+        { endpoint: survey.seen.get(name)!.endpoint, path: this.#progress.get(path.title)!.path },
+        'cut-short',
+      );
+      coverage.end(path.title, { cause: 'error', message: 'its test took another path when it ran again' });
+    }
+    for (const { endpoint, obstacle } of survey.pathless) {
+      const cause = this.#causeFor(endpoint.name);
+      if (obstacle === undefined && cause !== 'skip') {
+        log.leaveOut(endpoint.name, 'it only queries, so it counts as a read');
+        continue;
+      }
+      coverage.plan(endpoint.name, { endpoint }, isCutShort && cause === 'cut-short' ? 'no-time' : cause);
+      if (cause === 'cut-short' && !isCutShort) coverage.end(endpoint.name, obstacle!);
+    }
+    coverage.recordAll();
+    for (const gone of (!this.#options.hasPatterns && this.#known?.gone(isWhole)) || [])
+      if (!survey.isSkipped(gone.name)) log.record(caseEvents.endpoint, gone);
+  }
+}

@@ -1,0 +1,41 @@
+import { Misuse } from '@qflow/core';
+import { type Catalogues, readConfiguration } from '@qflow/runner';
+import { type Io, type RunFlags, shellWord } from '@qflow/runner/terminal';
+import { targetOfTests } from '../init/tests.ts';
+import { run } from './run.ts';
+import { withNamedConfiguration } from './run-files.ts';
+
+export type TestFlags = RunFlags & { readonly with?: string };
+
+/** `run` for a project's own tests, which need no file. Resolves with the exit code. @throws Misuse */
+export function test(
+  words: readonly string[],
+  command: readonly string[],
+  given: TestFlags,
+  io: Io,
+  catalogues: Catalogues,
+): Promise<number> {
+  const { names, flags } = withNamedConfiguration(words, given, io);
+  const { config } = flags;
+  if (config === undefined) {
+    if (!command[0])
+      throw new Misuse('--', 'name the command of your tests after "--", as in: qflow-chaos test -- pytest');
+    const target = targetOfTests(io.workingDirectory, command, given.with?.split(','));
+    const stores = Object.values(target.services).join(',');
+    if (given.with === undefined) io.error(`Stores, by the project's files: --with ${stores}\n`);
+    return run(names, { ...flags, ownTests: { command, target, flags: [`--with ${stores}`] } }, io, catalogues);
+  }
+  const { tests, ...keys } = Object(readConfiguration(config, io.workingDirectory, io.environment).target);
+  if (tests === undefined)
+    throw new Misuse(config, `${config} has no "target.tests"; add it, or use "qflow-chaos run"`);
+  if (given.with !== undefined)
+    throw new Misuse('--with', `${config} names the stores under "services"; leave out --with`);
+  if (command.length === 0) return run(names, flags, io, catalogues);
+  const target = { ...keys, tests: { ...(tests.run && tests), run: command } };
+  return run(
+    names,
+    { ...flags, ownTests: { command, target, flags: [`--config ${shellWord(config)}`] } },
+    io,
+    catalogues,
+  );
+}

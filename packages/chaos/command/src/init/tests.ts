@@ -1,0 +1,68 @@
+import { basename } from 'node:path';
+import { Misuse } from '@qflow/core';
+import { composeFileOf } from './compose-file.ts';
+import { frameworkOf } from './frameworks/catalogue.ts';
+import { pythonLibrariesOf } from './frameworks/python.ts';
+import { applicationIn, serversOf } from './hosting.ts';
+import { Project } from './project.ts';
+import { type Server, servers } from './servers.ts';
+import { variablesOf } from './variables.ts';
+
+const stores = servers.filter(({ preset }) => preset !== 'rabbitmq');
+const listed = stores.map(({ preset }) => preset).join(', ');
+const ofOtherRuntimes =
+  /^(go|cargo|mvnw?|gradlew?|sbt|java|dotnet|mix|bundle|rails|rake|rspec|ruby|php(unit)?|pest|composer|deno)$/;
+
+/** The `target` for the command of a project's tests. @param asked as `--with` names them @throws Misuse */
+export function targetOfTests(root: string, command: readonly string[], asked?: readonly string[]) {
+  const program = basename(command[0]!);
+  if (ofOtherRuntimes.test(program))
+    throw new Misuse(
+      program,
+      `"test" works inside Python and Node.js, and ${program} runs neither; record your tests as "traffic" (docs/testing/traffic.md)`,
+    );
+  const { project, framework } = applicationIn(root);
+  const variables = variablesOf(project, framework.sources);
+  const images = composeFileOf(new Project(root))?.services.map(({ image }) => image) ?? [];
+  const found = serversOf(variables, images, [...framework.libraries, ...pythonLibrariesOf(project)]);
+  const used = asked?.map(storeNamed) ?? found.filter((one) => stores.includes(one));
+  if (used.length === 0)
+    throw new Misuse(
+      '--with',
+      `this project shows no driver for ${listed}, and SQLite cannot show races; install the driver of your production database, and name it, as in --with postgres`,
+    );
+  const services = Object.fromEntries(
+    used.map((one) => [
+      one === used.find(({ service }) => service === one.service) ? one.service : one.preset,
+      one.preset,
+    ]),
+  );
+  // SQLAlchemy takes its driver from the URL.
+  const url = framework.urls?.[services.db ?? ''];
+  const isOwn = variables.some(({ name, server }) => name === 'DATABASE_URL' && server) && project.first('.env');
+  return { services, tests: { run: command, env: url?.includes('+') && !isOwn ? { DATABASE_URL: url } : {} } };
+}
+
+function storeNamed(name: string): Server {
+  const store = stores.find(({ product }) => product.test(name.trim().toLowerCase()));
+  if (store === undefined) throw new Misuse('--with', `--with has "${name}"; known are ${listed}, with commas between`);
+  return store;
+}
+
+/** The command of the project's tests, where they call the application inside their own process. */
+export function testCommandOf(project: Project): string | undefined {
+  const { name, libraries = [], installed } = frameworkOf(project) ?? {};
+  if (name === 'Node.js') {
+    const text = project.text('package.json');
+    if (!libraries.some((one) => /^(supertest|fastify|chai-http|light-my-request|pactum)$/.test(one))) return undefined;
+    if (libraries.includes('@nestjs/testing') && text.includes('"test:e2e"')) return 'npm run test:e2e';
+    return /"test"\s*:\s*"(?!echo )/.test(text) ? 'npm test' : undefined;
+  }
+  if (!['Django', 'FastAPI', 'Flask'].includes(name ?? '')) return undefined;
+  if (
+    libraries.some((one) => one.startsWith('pytest')) ||
+    project.first('pytest.ini', 'conftest.py', 'tests/conftest.py')
+  )
+    return installed?.('python -m pytest');
+  return name === 'Django' ? installed?.('python manage.py test') : undefined;
+}

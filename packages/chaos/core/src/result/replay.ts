@@ -1,0 +1,14 @@
+import type { CaseFinding } from './case.ts';
+
+const word = String.raw`(?:'[^']*'|\\.|[^\s'\\])+`;
+/** The command of the tests follows the flags, and may have the same words. */
+const parts = new RegExp(String.raw`^(${word}(?: +${word})*?)( --case [\w-]+(?: --test ${word})*)?( -- .*)?$`, 's');
+
+export const namesCase = (replay: string): boolean => parts.exec(replay)?.[2] !== undefined;
+
+/** The command of a replay for the first case of this finding, or else for all cases. */
+export function replayOf(replay: string, finding?: Pick<CaseFinding, 'cases' | 'tests'>): string {
+  const [, head = replay, , command = ''] = parts.exec(replay) ?? [];
+  const tests = (finding?.tests ?? []).map((name) => ` --test '${name.replaceAll("'", "'\\''")}'`);
+  return `${head}${finding?.cases[0] === undefined ? '' : ` --case ${finding.cases[0]}`}${tests.join('')}${command}`;
+}
