@@ -1,2 +1,3 @@
 export * from './contract.ts';
-export { adapterVariables } from './launch/variables.ts';
+export type { FailedCall, SourceFrame } from './failed-call.ts';
+export { adapterVariables, serverVariables, stacksFileBeside } from './launch/variables.ts';

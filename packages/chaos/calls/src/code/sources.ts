@@ -1,8 +1,12 @@
 import { existsSync } from 'node:fs';
 import { readdir, readFile } from 'node:fs/promises';
-import { isAbsolute, join } from 'node:path';
+import { isAbsolute, join, relative } from 'node:path';
+import type { FailedCall } from '@qflow/adapters';
 import type { Frame } from '@qflow/core';
 import { pathInRepository } from '@qflow/host';
+import { packageOf } from './manifests.ts';
+import { Packages } from './packages.ts';
+import { isLauncher, isRelay, isTestFile } from './plumbing.ts';
 
 const MOST_ENTRIES = 50_000;
 const packageFolders = /(?:^|\/)(?:node_modules|site-packages|dist-packages|gems|vendor|vendor_ruby|pkg\/mod)\//;
@@ -11,6 +15,8 @@ const runtimes =
 
 /** The files of the application, which tell its own frames from those of libraries. */
 export class Sources {
+  readonly #directory: string;
+  readonly #packages = new Packages();
   readonly #files: readonly string[];
   readonly #name: string | undefined;
   /** The files of own frames, by their paths in the repository. */
@@ -29,10 +35,11 @@ export class Sources {
         if (entry.isFile()) files.push(join(folder, entry.name));
       }
     }
-    return new Sources(files, name);
+    return new Sources(directory, files, name);
   }
 
-  private constructor(files: readonly string[], name: string | undefined) {
+  private constructor(directory: string, files: readonly string[], name: string | undefined) {
+    this.#directory = directory;
     this.#files = files;
     this.#name = name;
   }
@@ -53,14 +60,43 @@ export class Sources {
 
   /** Own frames from the innermost one that spells out SQL on one of these tables. Undefined: none does, as with a mapper. */
   async fromStatement(frames: readonly Frame[], tables: readonly string[]): Promise<readonly Frame[] | undefined> {
-    for (const [depth, { file = '', line = 1 }] of frames.entries()) {
-      const lines = (await readFile(this.#paths.get(file) ?? '', 'utf8').catch(() => '')).split('\n');
-      const [text = '', next = ''] = lines.slice(line - 1);
-      const call = text.trimEnd().endsWith('(') ? text + next : text;
+    for (const [depth, frame] of frames.entries()) {
+      const call = await this.#textAt(frame);
       const names = [...call.toLowerCase().matchAll(/\b(?:from|into|update) ["`]?(\w+)/g)];
       if (names.some(([, name]) => tables.includes(name!))) return frames.slice(depth);
     }
     return undefined;
+  }
+
+  /** Own frames without the hooks, patches and decorators, which only pass a call on. */
+  async withoutRelays(frames: readonly Frame[]): Promise<readonly Frame[]> {
+    const texts = await Promise.all(frames.map((frame) => this.#textAt(frame)));
+    const others = frames.filter((_, depth) => !isRelay(texts[depth]!));
+    return others.length > 0 ? others : frames;
+  }
+
+  /** As `own`, for the whole stack that an adapter gives. That also shows which installed package is the application. */
+  async ofCall({ frames: all, isInTests }: FailedCall): Promise<readonly Frame[]> {
+    const frames = all.filter(({ file }) => !isLauncher(file) && !(isInTests && this.#isOfTests(file)));
+    const found = await Promise.all(frames.map((frame) => this.#resolved(frame)));
+    const ownAt = found.findIndex(Boolean);
+    const installed = await (ownAt < 0
+      ? this.#packages.topOf(frames)
+      : this.#packages.mountedIn(frames.slice(0, ownAt)));
+    if (installed === undefined) return this.own(frames);
+    return frames
+      .flatMap((frame, depth) => (packageOf(frame.file)?.folder === installed ? frame : (found[depth] ?? [])))
+      .map((frame) => ({ ...frame, file: this.#shown(frame.file!) }));
+  }
+
+  #isOfTests(file: string): boolean {
+    return isTestFile(relative(packageOf(file)?.folder ?? this.#directory, file));
+  }
+
+  async #textAt({ file = '', line = 1 }: Frame): Promise<string> {
+    const lines = (await readFile(this.#paths.get(file) ?? '', 'utf8').catch(() => '')).split('\n');
+    const [text = '', next = ''] = lines.slice(line - 1);
+    return text.trimEnd().endsWith('(') ? text + next : text;
   }
 
   #shown(file: string): string {

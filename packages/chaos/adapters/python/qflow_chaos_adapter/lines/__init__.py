@@ -2,6 +2,9 @@
 
 from typing import Any
 
+from . import drivers
+from .stacks_file import StacksFile
+
 
 def install(settings: dict[str, Any]) -> None:
-    pass
+    drivers.install(StacksFile(settings["stacksFile"], is_in_tests="tests" in settings))

@@ -3,6 +3,7 @@ import { withoutWrapper } from '../../code/callers.ts';
 import { watchFiles } from '../../code/log-files.ts';
 import { Sources } from '../../code/sources.ts';
 import { type Stack, stacksIn } from '../../code/stacks.ts';
+import { injectedAmong, stacksFileOf, watchStacks } from '../../code/stacks-file.ts';
 import { frameOfComment } from '../../code/tags.ts';
 import type { Instruments } from '../../harness/instruments.ts';
 import { hasData, keyOf, type Point } from '../../trace/point.ts';
@@ -18,7 +19,7 @@ const COMPARED_CALLS = 3;
 
 type Context = Pick<Instruments, 'run' | 'application' | 'waits'>;
 
-/** Finds the code behind a call: it fails the call once, and reads the stack that the application logs. */
+/** Finds the code behind a call: it fails the call once, and reads the stack that an adapter writes, or else the application's log. */
 export class Locator {
   readonly #context: Context;
   readonly #startNs: number;
@@ -73,7 +74,7 @@ export class Locator {
       .sort((one, other) => Number(other.kind === call.kind) - Number(one.kind === call.kind));
     const stacks = [];
     for (const other of others.slice(0, COMPARED_CALLS - 1)) stacks.push(await this.#probe(request, other));
-    return withoutWrapper(frames, stacks);
+    return (await this.#files()).withoutRelays(withoutWrapper(frames, stacks));
   }
 
   async #probe(request: CaseRequest, call: Point): Promise<readonly Frame[]> {
@@ -82,10 +83,16 @@ export class Locator {
     if (this.#probes.has(key)) return this.#probes.get(key)!;
     this.#probes.set(key, []);
     await request.failAt?.(call, async (send) => {
-      const gained = await watchFiles((await this.#files()).logs);
+      const sources = await this.#files();
+      const gained = await watchFiles(sources.logs);
+      await using stacks = await watchStacks(stacksFileOf(cluster));
       const fromNs = cluster.clock.nowNs();
       if (!(await send())) return;
       await this.#context.waits.sleep('log', WAITS.log.ms);
+      const failed = injectedAmong(await stacks.read(), call.protocol);
+      const frames = failed === undefined ? [] : await sources.ofCall(failed);
+      this.#probes.set(key, frames);
+      if (frames.length > 0) return;
       const [logged] = await this.#own(await this.#logged(fromNs, Infinity));
       // Other deployments may write into the same files, so a second stack there leaves both in doubt.
       const filed = logged === undefined ? await this.#own(stacksIn(await gained())) : [];

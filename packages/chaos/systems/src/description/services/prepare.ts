@@ -1,5 +1,6 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import { serverVariables, stacksFileBeside } from '@qflow/adapters';
 import {
   type CommandSpecification,
   type PreparedTarget,
@@ -7,7 +8,7 @@ import {
   type Service,
   startTimeoutMs,
 } from '@qflow/core';
-import { hostClock } from '@qflow/host';
+import { hostClock, inherited } from '@qflow/host';
 import { HttpObserver } from '../../http/observe.ts';
 import { filledIn, tellsHost } from '../../http/placeholders.ts';
 import { presets } from '../../presets/catalogue.ts';
@@ -107,10 +108,11 @@ export async function prepareServices(
       const settings = { ...(tapsCalls && settingsForReader?.()), ...service.settings };
       return { ...command(place, settings), stopSignal, startsWithinMs };
     }
-    const role = services?.find(({ name }) => name === place.service)?.role;
+    const { role, calls = [] } = services?.find(({ name }) => name === place.service) ?? {};
     const isWorker = role === 'worker' && service.ready === undefined;
+    const command = commandOf(service, overLinks({ service, place, url }));
     return {
-      ...commandOf(service, overLinks({ service, place, url })),
+      ...(tapsCalls && calls.length > 0 ? withAdapters(command, deployment) : command),
       stopSignal: service.stopSignal ?? 'SIGTERM',
       startsWithinMs,
       isWorker,
@@ -182,6 +184,13 @@ export async function prepareServices(
       writeFilesOf(server, overLinks(server));
     },
   };
+}
+
+/** The adapters tell the source line of a failed call. */
+function withAdapters(command: Command, { directory, places }: Deployment): Command {
+  const settings = { directory, stacksFile: stacksFileBeside(places[0]!.data) };
+  const variables = serverVariables(settings, { ...command, environment: { ...inherited(), ...command.environment } });
+  return { ...command, environment: { ...command.environment, ...variables } };
 }
 
 export function startTimeoutOf(service: WrittenService, { startsWithin }: WrittenSystem): number {

@@ -1,0 +1,19 @@
+const testFolders = /(?:^|\/)(?:tests?|specs?|e2e|__tests__|__mocks__)\//;
+const testNames =
+  /(?:^|\/)(?:conftest|(?:run)?tests?|test_\w+|\w+_tests?)\.py$|(?:^|[/._-])(?:test|spec)\.[cm]?[jt]sx?$/;
+
+const relays = [
+  /\.(?:apply|call)\(\s*this\b/,
+  /[(,]\s*(?:\.\.\.arg(?:ument)?s|\*args, \*\*kw(?:arg)?s?)\)/,
+  /(?<![.\w])next\(\)/,
+  /\b(?:get_response|call_next)\(request\)/,
+];
+
+/** @param path from the root of the project, whose own place may be in a folder of tests */
+export const isTestFile = (path: string): boolean => testFolders.test(path) || testNames.test(path);
+
+/** Python keeps the script that has started the process at the bottom of each stack. */
+export const isLauncher = (file: string): boolean => /(?:^|\/)(?:manage\.py|bin\/[\w-]+)$/.test(file);
+
+/** Whether a line of source only passes on a call that it has got. */
+export const isRelay = (text: string): boolean => relays.some((relay) => relay.test(text));
