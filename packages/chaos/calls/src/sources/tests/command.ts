@@ -1,17 +1,17 @@
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { adapterVariables, type TestSettings } from '@qflow/adapters';
 import type { Cluster, ProgramExit } from '@qflow/core';
 import type { Application } from '@qflow/systems';
+import { stacksFileOf } from '../../code/stacks-file.ts';
 import { UNBOUNDED_MS } from '../../recording/source.ts';
 import type { TestStores } from './stores.ts';
 import { storeVariables, variablesInFiles, variablesOfClients } from './variables.ts';
 
 export const TESTS_LOG = 'tests.log';
 
-const folderOf = (cluster: Cluster): string => dirname(cluster.locate!(cluster.nodes[0]!).dataDirectory!);
-
 /** Among the logs of the nodes, so it is masked and kept as they are. */
-export const logFileOf = (cluster: Cluster, name: string): string => join(dirname(folderOf(cluster)), 'logs', name);
+export const logFileOf = (cluster: Cluster, name: string): string =>
+  join(cluster.locate!(cluster.nodes[0]!).dataDirectory!, '../../logs', name);
 
 /** Runs the commands of `tests` with their adapters, until one fails. */
 export async function runTests(
@@ -37,7 +37,7 @@ export async function runTests(
   const others = services[0]!.calls!.filter((name) => !stores.addresses.some((store) => store.name === name));
   const settings = {
     directory,
-    stacksFile: join(folderOf(cluster), 'stacks.jsonl'),
+    stacksFile: stacksFileOf(cluster)!,
     tests: { ...given, stores: stores.addresses, servicePorts: others.map((name) => Number(fill(`{${name}.port}`))) },
   };
   const environment = { ...own, ...adapterVariables(settings, own) };
