@@ -35,7 +35,7 @@ export class PausedServer {
       ...(node.name === this.#node && { url: `http://127.0.0.1:${this.#pause?.port}` }),
     });
     const exits = () => [...run.exits(), ...this.#exits].sort((one, other) => one.event.time - other.event.time);
-    const own = { ...run, cluster: { ...cluster, locate }, exits };
+    const own = { ...run, cluster: Object.create(cluster, { locate: { value: locate } }), exits };
     this.instruments = instrumentsOf(own, application, undefined, () => this.#restart());
   }
 
