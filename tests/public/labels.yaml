@@ -1,5 +1,7 @@
 # Model-labelled failures, by application and finding id. README.md explains the labels.
 
+ihatemoney: {}
+
 # Paths start at better-auth/dist/.
 better-auth:
   serial-order-a51665d4:

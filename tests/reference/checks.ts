@@ -1,6 +1,7 @@
 import { totalQueue } from '@qflow/checkers';
 import { checks as caseChecks } from '../../packages/chaos/calls/src/cases/rules.ts';
 import { storesUsed } from '../../packages/chaos/calls/src/sight/idle-stores.ts';
+import { testsPass } from '../../packages/chaos/calls/src/sources/tests/checks.ts';
 import { endpointsTested, wholeTraffic } from '../../packages/chaos/calls/src/sources/traffic/checks.ts';
 import { frameworkChecks } from '../../packages/chaos/core/src/run/verdict/framework-checks.ts';
 import { code, page, table } from './markdown.ts';
@@ -16,7 +17,7 @@ export function checksPage(): string {
   const ofQflow = checksIn('qflow/plugin/src/checks');
   const ofOwnSystems = ['chaos/systems/src', 'chaos/kubernetes/src'].flatMap(checksIn);
   const ofEveryRun = frameworkChecks(null).map(({ name, meaning = '' }) => ({ name, meaning }));
-  const ofTraffic = [wholeTraffic, storesUsed, endpointsTested({ suites: [] })].map(
+  const ofTraffic = [testsPass, wholeTraffic, storesUsed, endpointsTested({ suites: [] })].map(
     (check) => [check.name, check] as const,
   );
   const ofCases = [...Object.entries(caseChecks), ...ofTraffic].map(([name, check]) => ({

@@ -140,5 +140,5 @@ function whyEmpty(exit: ProgramExit | undefined): string {
   const ended = `the command of "traffic" sent no request, and ${exit.summary}`;
   return exit.code === null
     ? `${ended}. Check "traffic.run"`
-    : `${ended}. Give it {url} in "traffic.env", or name its fixed port in "traffic.port". Tests that call the application inside their own process send no traffic`;
+    : `${ended}. Give it {url} in "traffic.env", or name its fixed port in "traffic.port". Tests that call the application inside their own process send no traffic; "qflow-chaos test" takes those`;
 }

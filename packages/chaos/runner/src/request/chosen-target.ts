@@ -70,7 +70,7 @@ export async function chosenTarget(
     const system = isPreset(said)
       ? presetSystem(said, catalogues.registry, placed)
       : (revised ?? (await described(said, base, placed, flags.sidecarImage)));
-    return { ...own(said.name, system, byFile, catalogues), source: config || 'test' };
+    return { ...own(said.name, system, byFile, catalogues), source: config || 'your tests' };
   }
 
   if (targets.has(said)) return registeredTarget(said, catalogues);

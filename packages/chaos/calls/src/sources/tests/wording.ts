@@ -7,7 +7,7 @@ const TRAFFIC = 'record tests against a server as "traffic" (docs/testing/traffi
 const SKIP = 'add it to "tests.skip"';
 
 export const ON_SQLITE =
-  'the tests use SQLite, which ignores FOR UPDATE and so cannot show races; let their settings take the database from DATABASE_URL';
+  'the tests use SQLite, which ignores FOR UPDATE and so cannot show races; let their settings take DATABASE_URL, or any URL such as postgresql://localhost/test';
 export const IN_PARALLEL =
   'two test processes run at once, and a rewind would undo the writes of one; run them in turn';
 export const WITHOUT_STORE = `no request of the tests called a store of the run; let their settings take DATABASE_URL or REDIS_URL in place of a mock or an embedded database`;
