@@ -1,0 +1,21 @@
+import type { Route } from '../../contract.ts';
+
+/** By request. Each is read when the response starts. */
+export const matchedRoutes = new WeakMap<object, () => Route | undefined>();
+
+/** Nothing for a catch-all or a regular expression. @param pattern with `:name` for each parameter */
+export function routeFrom(pattern: unknown, values: Readonly<Record<string, unknown>> = {}): Route | undefined {
+  if (typeof pattern !== 'string' || /\(\.[*+]\)/.test(pattern)) return undefined;
+  const params: Record<string, string> = {};
+  const template = pattern
+    .replace(/(:\w+)\((?:[^()]|\([^()]*\))*\)/g, '$1')
+    .replace(/[{}]/g, '')
+    .replace(/([/.]?)(?<![:\\]):(\w+)\??/g, (_, separator, name) => {
+      if (values[name] === undefined) return '';
+      params[name] = String(values[name]);
+      return `${separator}{${name}}`;
+    })
+    .replace(/[:\\]:/g, ':')
+    .replace(/\/+(?=\/|$)/g, '');
+  return /[*(+?]/.test(template) ? undefined : { template: template || '/', params };
+}

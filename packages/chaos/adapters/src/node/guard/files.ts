@@ -1,0 +1,143 @@
+import fs from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { files, nextTick } from '../hooks/originals.ts';
+import { type Internal, wrap } from '../hooks/wrap.ts';
+import { state } from '../pause/state.ts';
+import { settings, shortPath } from '../tool/settings.ts';
+import { isJournalWorking, isOld, noteCreated, save, statsOf } from './journal.ts';
+import { isCompiling, refusal } from './refusal.ts';
+
+interface Change {
+  pathsOf(args: Internal[]): string[];
+  /** Also outside of a pause. */
+  after?(result: Internal, args: Internal[]): void;
+}
+
+const { O_WRONLY, O_RDWR, O_CREAT, O_TRUNC } = fs.constants;
+
+/** The files that are open for writing. */
+const descriptors = new Map<number, { readonly path: string; readonly appends: boolean }>();
+let nowhere: number | undefined;
+
+const isGuarded = () => state.isPaused && !isJournalWorking();
+const absolute = (path: Internal): string => resolve(path?.href ? fileURLToPath(path.href) : String(path));
+const writes = (flags: unknown) =>
+  typeof flags === 'number'
+    ? (flags & (O_WRONLY | O_RDWR | O_CREAT | O_TRUNC)) !== 0
+    : typeof flags === 'string' && /[wa+]/.test(flags);
+
+function real(path: string): string {
+  try {
+    return files.realpathSync.native(path);
+  } catch {
+    return entry(path);
+  }
+}
+
+/** The name in its folder, which may be a link. */
+const entry = (path: unknown): string => join(real(dirname(absolute(path))), basename(absolute(path)));
+
+function contentOf(file: Internal): string[] {
+  const descriptor = file?.fd ?? file;
+  const named = typeof descriptor === 'number' ? descriptors.get(descriptor)?.path : absolute(file);
+  if (named === undefined || /^\/dev\/(std|fd\/)/.test(named)) return [];
+  const path = real(named);
+  const stats = statsOf(path);
+  return stats === undefined || stats.isFile() || stats.isDirectory() ? [path] : [];
+}
+
+function copiesOf(source: string, target: string): string[] {
+  if (!statsOf(source)?.isDirectory() || !statsOf(target)) return contentOf(target);
+  return files.readdirSync(source).flatMap((name) => copiesOf(join(source, name), join(target, name)));
+}
+
+function opened(result: Internal, [path, flags]: Internal[]): void {
+  const descriptor = result.fd ?? result;
+  descriptors.delete(descriptor);
+  if (!writes(flags)) return;
+  descriptors.set(descriptor, { path: absolute(path), appends: flags === 'a' });
+  if (typeof result === 'number') return;
+  result.once('close', () => descriptors.delete(descriptor));
+  for (const name of ['write', 'writev', 'writeFile', 'appendFile', 'truncate', 'chmod', 'chown', 'utimes']) {
+    wrap(result, name, async (call, args) => {
+      check(CONTENT, [descriptor]);
+      return call(...args);
+    });
+  }
+}
+
+const CONTENT: Change = { pathsOf: ([file]) => contentOf(file) };
+
+const CHANGES: Readonly<Record<string, Change>> = {
+  'write writev writeFile appendFile truncate ftruncate chmod fchmod chown fchown utimes futimes': CONTENT,
+  'unlink rm rmdir lchown lutimes': { pathsOf: ([path]) => [entry(path)] },
+  'link symlink': { pathsOf: ([, path]) => [entry(path)] },
+  'copyFile cp': { pathsOf: ([source, target]) => copiesOf(absolute(source), absolute(target)) },
+  rename: { pathsOf: ([from, to]) => [entry(from), entry(to)] },
+  mkdir: { pathsOf: ([path]) => [entry(path)].filter((one) => !statsOf(one)) },
+  mkdtemp: { pathsOf: () => [], after: (path) => isGuarded() && !isCompiling() && noteCreated(entry(path)) },
+  open: { pathsOf: ([path, flags]) => (writes(flags) ? contentOf(path) : []), after: opened },
+};
+
+function check({ pathsOf }: Change, args: Internal[]): void {
+  if (!isGuarded()) return;
+  const paths = pathsOf(args).filter((path) => path !== real(settings.stacksFile));
+  if (paths.length === 0 || isCompiling()) return;
+  const old = paths.map(save).find(Boolean);
+  if (old !== undefined) throw refusal('file', shortPath(old));
+}
+
+function guard(name: string, change: Change): void {
+  const { after } = change;
+  wrap(fs, `${name}Sync`, (call, args) => {
+    check(change, args);
+    const result = call(...args);
+    after?.(result, args);
+    return result;
+  });
+  wrap(fs, name, (call, args) => {
+    const done = args.at(-1);
+    if (typeof done !== 'function') return call(...args);
+    try {
+      check(change, args);
+    } catch (error) {
+      return nextTick(done, error);
+    }
+    if (after === undefined) return call(...args);
+    return call(...args.slice(0, -1), (error: unknown, result: unknown) => {
+      if (!error) after(result, args);
+      done(error, result);
+    });
+  });
+  if (!(name in fs.promises)) return;
+  wrap(fs.promises, name, async (call, args) => {
+    check(change, args);
+    const result = await call(...args);
+    after?.(result, args);
+    return result;
+  });
+}
+
+/** An error would end a logger's stream for all later tests, so the lines of cases for an old log are dropped. */
+function dropOldLogs(name: string): void {
+  wrap(fs, name, (write, [descriptor, ...rest]) => {
+    const stats = isGuarded() && descriptors.get(descriptor)?.appends ? files.fstatSync(descriptor) : undefined;
+    if (!stats?.isFile() || !isOld(stats)) return write(descriptor, ...rest);
+    nowhere ??= files.openSync('/dev/null', 'w');
+    return write(nowhere, ...rest);
+  });
+}
+
+export function guardFiles(): void {
+  for (const [names, change] of Object.entries(CHANGES)) {
+    for (const name of names.split(' ')) if (name in fs) guard(name, change);
+  }
+  for (const name of ['write', 'writeSync', 'writev', 'writevSync']) dropOldLogs(name);
+  for (const name of ['close', 'closeSync']) {
+    wrap(fs, name, (close, args) => {
+      descriptors.delete(args[0]);
+      return close(...args);
+    });
+  }
+}

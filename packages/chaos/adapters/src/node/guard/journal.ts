@@ -1,0 +1,74 @@
+import type { Stats } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { files } from '../hooks/originals.ts';
+import { settings } from '../tool/settings.ts';
+
+const undos = new Map<string, () => void>();
+let isWorking = false;
+
+/** Some functions of `fs` call others, and so come back to the guard. */
+export const isJournalWorking = (): boolean => isWorking;
+
+export function statsOf(path: string): Stats | undefined {
+  try {
+    return files.lstatSync(path);
+  } catch {
+    return undefined;
+  }
+}
+
+/** Some file systems have no time of birth. */
+export const isOld = ({ birthtimeMs, mtimeMs }: Stats): boolean =>
+  (birthtimeMs || mtimeMs) < settings.tests.startedAtMs;
+
+const remove = (path: string) => statsOf(path) && files.rmSync(path, { recursive: true, force: true });
+
+export function noteCreated(path: string): void {
+  if (!undos.has(path)) undos.set(path, () => remove(path));
+}
+
+function undoOf(path: string, stats: Stats): () => void {
+  if (stats.isSymbolicLink()) {
+    const target = files.readlinkSync(path);
+    return () => {
+      remove(path);
+      files.symlinkSync(target, path);
+    };
+  }
+  const content = stats.isFile() ? files.readFileSync(path) : undefined;
+  return () => {
+    const now = statsOf(path);
+    // A file that is still there keeps its inode, since the application may hold it open.
+    if (now?.ino !== stats.ino || now.mode !== stats.mode) if (content || !now?.isDirectory()) remove(path);
+    if (content === undefined) files.mkdirSync(path, { recursive: true });
+    else files.writeFileSync(path, content);
+    files.chmodSync(path, stats.mode);
+    files.utimesSync(path, stats.atimeMs / 1000, stats.mtimeMs / 1000);
+  };
+}
+
+/** Saves a path with all below it before a change. Returns a path that is older than the run, if it meets one. */
+export function save(path: string): string | undefined {
+  const stats = statsOf(path);
+  if (stats === undefined) return statsOf(dirname(path)) ? void noteCreated(path) : save(dirname(path));
+  if (isOld(stats)) return path;
+  if (!undos.has(path) && (stats.isFile() || stats.isDirectory() || stats.isSymbolicLink())) {
+    const undo = undoOf(path, stats);
+    undos.set(path, () => {
+      files.mkdirSync(dirname(path), { recursive: true });
+      undo();
+    });
+  }
+  const names = stats.isDirectory() ? files.readdirSync(path) : [];
+  return names.map((name) => save(join(path, name))).find(Boolean);
+}
+
+export function putFilesBack(): void {
+  isWorking = true;
+  try {
+    for (const undo of [...undos.values()].reverse()) undo();
+  } finally {
+    undos.clear();
+    isWorking = false;
+  }
+}

@@ -1,0 +1,27 @@
+// biome-ignore lint/suspicious/noExplicitAny: internals have no types, and differ between versions
+export type Internal = any;
+
+/** @param call the original function, on the same receiver */
+export type Around = (call: (...args: Internal[]) => Internal, args: Internal[], self: Internal) => unknown;
+
+/** Keeps the function's properties, such as its form for `promisify`. */
+export function wrapped(original: Internal, around: Around): Internal {
+  function wrapper(this: unknown, ...args: unknown[]) {
+    return around(original.bind(this), args, this);
+  }
+  const { arguments: _arguments, caller: _caller, ...properties } = Object.getOwnPropertyDescriptors(original);
+  return Object.defineProperties(wrapper, properties);
+}
+
+export function wrap(owner: Internal, name: string, around: Around): void {
+  owner[name] = wrapped(owner[name], around);
+}
+
+export function onAssignment(owner: Internal, name: string, listener: (value: Internal) => void): void {
+  let value = owner[name];
+  const set = (next: unknown) => {
+    value = next;
+    listener(next);
+  };
+  Object.defineProperty(owner, name, { configurable: true, enumerable: true, get: () => value, set });
+}

@@ -1,0 +1,62 @@
+import { syncBuiltinESMExports } from 'node:module';
+import { hookFastify } from './clients/fastify.ts';
+import { hookHapi } from './clients/hapi.ts';
+import { hookHttp } from './clients/http.ts';
+import { hookKoa } from './clients/koa.ts';
+import { guardFiles } from './guard/files.ts';
+import { guardProcesses } from './guard/processes.ts';
+import { guardSqlite } from './guard/sqlite.ts';
+import { watchCommonJs } from './hooks/commonjs.ts';
+import { patchModules } from './hooks/esm.ts';
+import { hookJestMocks } from './mocks/jest.ts';
+import { hookNock } from './mocks/nock.ts';
+import { hookSinon } from './mocks/sinon.ts';
+import { hookVitestMocks } from './mocks/vitest.ts';
+import { watchListeners } from './network/own-ports.ts';
+import { hookSockets } from './network/sockets.ts';
+import { guardUdp } from './network/udp.ts';
+import { catchErrors } from './pause/errors.ts';
+import { hookJest } from './runners/jest.ts';
+import { hookMocha, isMocha } from './runners/mocha.ts';
+import { hookNodeTest, isTestFile } from './runners/node-test.ts';
+import { extendTimeouts } from './runners/timeouts.ts';
+import { hookVitest, isVitest } from './runners/vitest.ts';
+import { hookMongodb } from './stores/mongodb.ts';
+import { hookPgPool } from './stores/pg-pool.ts';
+import { isInstalled } from './tool/settings.ts';
+import { LOADER_VARIABLE } from './variables.ts';
+
+export function install(): void {
+  if (process.env[LOADER_VARIABLE]) return;
+  watchCommonJs();
+  extendTimeouts();
+  catchErrors();
+
+  hookSockets();
+  watchListeners();
+  hookMongodb();
+  hookPgPool();
+
+  guardUdp();
+  guardFiles();
+  guardProcesses();
+  guardSqlite();
+
+  hookHttp();
+  hookFastify();
+  hookHapi();
+  hookKoa();
+
+  hookJestMocks();
+  hookVitestMocks();
+  hookSinon();
+  hookNock();
+
+  hookJest();
+  hookVitest();
+  hookMocha();
+  hookNodeTest();
+
+  syncBuiltinESMExports();
+  if (isVitest || ((isMocha || isTestFile) && isInstalled('sinon'))) patchModules();
+}

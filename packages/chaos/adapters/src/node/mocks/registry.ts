@@ -1,0 +1,59 @@
+import { callers, isOfProject } from '../hooks/callers.ts';
+import type { Internal } from '../hooks/wrap.ts';
+import { atReset, serving } from '../pause/state.ts';
+import { tell } from '../tool/channel.ts';
+import { shortPath } from '../tool/settings.ts';
+
+/** A silenced logger leaves nothing untested. */
+const LOGGING = /(^|\.)(log|trace|debug|verbose|info|warn|error)$/;
+
+/** Each prepares the mocks of one library for a case. */
+export const holders: (() => void)[] = [];
+
+const uses = new Map<unknown, Map<object, number>>();
+const reported = new Set<string>();
+
+export function holdMocks(): void {
+  uses.clear();
+  reported.clear();
+  for (const hold of holders) hold();
+}
+
+/** By the present request. */
+export const usesOf = (mock: object): number => uses.get(serving.getStore())?.get(mock) ?? 0;
+
+/** Returns the number of earlier uses by the present request. */
+export function countUse(mock: object): number {
+  const [request, earlier] = [serving.getStore(), usesOf(mock)];
+  uses.set(request, (uses.get(request) ?? new Map()).set(mock, earlier + 1));
+  return earlier;
+}
+
+export function reportMock(name: string): void {
+  if (!reported.has(name) && !LOGGING.test(name)) tell('replaced', { kind: 'mock', name });
+  reported.add(name);
+}
+
+/** A mock without a name is told by the property through which it is called, and by its caller. */
+export function reportCall(name: string | undefined): void {
+  const called = name || /\[as (?!push|invoke)(\w+)\]/.exec(new Error().stack!.split('\n', 8).join())?.[1];
+  if (called !== undefined && LOGGING.test(called)) return;
+  const file = callers(30).find(isOfProject)?.replace('file://', '');
+  reportMock(`${called ?? 'a function'}${file === undefined ? '' : ` in ${shortPath(file)}`}`);
+}
+
+export function refill(list: unknown[], items: readonly unknown[]): void {
+  list.length = 0;
+  Object.assign(list, items);
+}
+
+/** Puts the values and lists of a record back at the reset. */
+export function keep(record: Internal): void {
+  for (const [name, { value, writable }] of Object.entries(Object.getOwnPropertyDescriptors(record))) {
+    const items = Array.isArray(value) ? [...value] : undefined;
+    atReset(() => {
+      if (items !== undefined) refill(value, items);
+      if (writable) record[name] = value;
+    });
+  }
+}

@@ -1,0 +1,107 @@
+import http2 from 'node:http2';
+import net, { type Socket } from 'node:net';
+import tls from 'node:tls';
+import { refusal } from '../guard/refusal.ts';
+import { libraryNamed } from '../hooks/library.ts';
+import { nextTick } from '../hooks/originals.ts';
+import type { Around, Internal } from '../hooks/wrap.ts';
+import { state } from '../pause/state.ts';
+import { openConnection, type StoreConnection } from '../stores/connections.ts';
+import { stopAtStoreBytes, storeFor } from '../stores/recognize.ts';
+import { tell } from '../tool/channel.ts';
+import { settings } from '../tool/settings.ts';
+import { addressOf, type Destination, isLoopback, isOwn, isUsedByApplication, noteSender } from './own-ports.ts';
+
+interface Peer {
+  readonly address: string;
+  readonly kind: 'own' | 'service' | 'foreign';
+  hasWritten?: boolean;
+}
+
+const { wrap, need } = libraryNamed('Node.js', () => process.versions.node);
+const stores = new WeakMap<Socket, StoreConnection>();
+const peers = new WeakMap<Socket, Peer>();
+
+function peerAt(to: Destination): Peer {
+  const isService = isLoopback(to) && settings.tests.servicePorts.includes(Number(to.port));
+  return { address: addressOf(to), kind: isService ? 'service' : isOwn(to) ? 'own' : 'foreign' };
+}
+
+const refusalOf = ({ kind, address }: Peer) =>
+  state.isPaused && kind === 'foreign' ? refusal('connection', address) : undefined;
+
+const lead: Around = (connect, args, socket) => {
+  const [to, listener] = Array.isArray(args[0])
+    ? args[0]
+    : need((net as Internal)._normalizeArgs, '_normalizeArgs')(args);
+  const store = storeFor(to);
+  if (store !== undefined) {
+    if (socket.encrypted) tell('stop', { cause: 'needs-tls', protocol: store.protocol });
+    stores.set(socket, openConnection(store, socket));
+    return connect({ host: '127.0.0.1', port: store.proxiedPort }, listener ?? undefined);
+  }
+  const peer = peerAt(to);
+  const error = refusalOf(peer);
+  if (error === undefined) {
+    peers.set(socket, peer);
+    return connect(...args);
+  }
+  // Writes wait while a socket connects, and an HTTP request adds its listeners one tick later.
+  socket.connecting = true;
+  nextTick(nextTick, () => socket.destroy(error));
+  return socket;
+};
+
+const bytesOf = ({ chunk, encoding }: Internal): Buffer =>
+  typeof chunk === 'string' ? Buffer.from(chunk, encoding) : chunk;
+
+const inspect: Around = (write, args, socket) => {
+  const [isList, chunk, encoding, done] = args;
+  const bytes = () => (isList ? Buffer.concat(chunk.map(bytesOf)) : bytesOf({ chunk, encoding }));
+  const store = stores.get(socket);
+  // An early write comes here again once the socket has connected.
+  if (store !== undefined && !socket.connecting) return write(false, store.outgoing(bytes()), 'buffer', done);
+  const peer = peers.get(socket);
+  if (peer === undefined) return write(...args);
+  if (peer.kind === 'own') noteSender(socket);
+  if (peer.kind === 'foreign' && !peer.hasWritten) stopAtStoreBytes(bytes(), peer.address);
+  peer.hasWritten = true;
+  const error = refusalOf(peer);
+  return error === undefined ? write(...args) : done(error);
+};
+
+const upgrade: Around = (connect, args) => {
+  const plain = args.find((one) => one?.socket)?.socket;
+  const [store, peer] = [stores.get(plain), peers.get(plain)];
+  if (store !== undefined) tell('stop', { cause: 'needs-tls', protocol: store.protocol });
+  const secure = connect(...args);
+  if (peer !== undefined) peers.set(secure, peer);
+  return secure;
+};
+
+/** A session of HTTP/2 writes past its socket. */
+const guardSession: Around = (connect, args) => {
+  const session = connect(...args);
+  const { hostname, port, protocol } = typeof args[0] === 'string' ? new URL(args[0]) : args[0];
+  const peer = peerAt({ host: hostname, port: port || (protocol === 'http:' ? 80 : 443) });
+  wrap(session, 'request', (request, given) => {
+    const error = refusalOf(peer);
+    if (error !== undefined) throw error;
+    return request(...given);
+  });
+  return session;
+};
+
+/** Both ends of a test's connection are idle throughout a pause. */
+const outlastPause: Around = (timeOut, _, socket) => {
+  const isOfTest = socket.server || (peers.get(socket)?.kind === 'own' && !isUsedByApplication(socket));
+  return state.isPaused && isOfTest ? socket.setTimeout(socket.timeout) : timeOut();
+};
+
+export function hookSockets(): void {
+  wrap(net.Socket.prototype, 'connect', lead);
+  wrap(net.Socket.prototype, '_writeGeneric', inspect);
+  wrap(net.Socket.prototype, '_onTimeout', outlastPause);
+  wrap(tls, 'connect', upgrade);
+  wrap(http2, 'connect', guardSession);
+}

@@ -1,0 +1,42 @@
+import { once } from 'node:events';
+import type { AddressInfo } from 'node:net';
+import { putFilesBack } from '../guard/journal.ts';
+import { monotonicMs } from '../hooks/originals.ts';
+import { holdMocks } from '../mocks/registry.ts';
+import { watchRecovery } from '../stores/connections.ts';
+import { blockedMs, leave, runCases } from '../tool/channel.ts';
+import { CaseServer } from './case-server.ts';
+import { state, undoCase } from './state.ts';
+
+const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+
+export async function pause(context: number): Promise<void> {
+  const unblockedMs = () => monotonicMs() - blockedMs();
+  const fromMs = unblockedMs();
+  const recovery = watchRecovery();
+  async function rewind() {
+    await recovery();
+    undoCase();
+    putFilesBack();
+  }
+  const server = new CaseServer(context, () => rewind().then(holdMocks));
+  await once(server.listen({ port: 0, host: '127.0.0.1', exclusive: true }), 'listening');
+  const { port } = server.address() as AddressInfo;
+  // An earlier request may still write after its response.
+  await recovery();
+
+  state.isPaused = true;
+  for (const signal of SIGNALS) process.prependListener(signal, leave);
+  try {
+    holdMocks();
+    const casesFromMs = monotonicMs();
+    await runCases({ port, resetPort: port, forks: false });
+    state.overheadMs -= monotonicMs() - casesFromMs;
+    server.close().closeAllConnections();
+    await rewind();
+  } finally {
+    for (const signal of SIGNALS) process.off(signal, leave);
+    state.isPaused = false;
+    state.overheadMs += unblockedMs() - fromMs;
+  }
+}

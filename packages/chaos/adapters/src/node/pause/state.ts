@@ -1,0 +1,31 @@
+import { AsyncLocalStorage } from 'node:async_hooks';
+
+/** A request that the application serves, of a test or of a case. */
+export interface Served {
+  isOver: boolean;
+}
+
+export const serving = new AsyncLocalStorage<Served>();
+
+export const state = {
+  isPaused: false,
+  /** Time of this process around its pauses, which the tool's clock lacks. */
+  overheadMs: 0,
+};
+
+/** Callbacks of a test can inherit the context of a request that is over. */
+export function isInApplication(): boolean {
+  const served = serving.getStore();
+  return served !== undefined && (state.isPaused || !served.isOver);
+}
+
+const undos: (() => void)[] = [];
+
+/** Runs once, at the next reset or at the end of the pause. */
+export function atReset(undo: () => void): void {
+  undos.push(undo);
+}
+
+export function undoCase(): void {
+  for (const undo of undos.splice(0).reverse()) undo();
+}

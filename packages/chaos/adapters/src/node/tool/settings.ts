@@ -1,0 +1,23 @@
+import { isAbsolute, relative } from 'node:path';
+import { SETTINGS_VARIABLE, type Settings } from '../../contract.ts';
+import { files } from '../hooks/originals.ts';
+
+export const settings: Required<Settings> = JSON.parse(process.env[SETTINGS_VARIABLE]!);
+
+const root = files.realpathSync(settings.directory);
+
+/** Relative to the project where it lies inside. */
+export function shortPath(path: string): string {
+  const inside = relative(root, path);
+  return isAbsolute(path) && !inside.startsWith('../') ? inside : path;
+}
+
+export const projectPath = (path: string): string => relative(root, path);
+
+export function isInstalled(library: string): boolean {
+  try {
+    return Boolean(require.resolve(library, { paths: [process.cwd()] }));
+  } catch {
+    return false;
+  }
+}
