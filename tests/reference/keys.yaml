@@ -65,6 +65,7 @@ target:
   ignore: Services, tables, columns, keys and HTTP calls that `races` and `calls` do not compare.
   compare: Services, tables, columns, keys and HTTP calls whose differences fail, although their name suggests a log or a message.
   restarts: With `false`, `calls` cuts the connections of a caller instead of killing it.
+  tests: In place of `start`, the command of [tests that call the application in their own process](../tests.md).
   traffic: A command whose [requests are recorded](../traffic.md) for `races` and `calls`, or `manual`.
   readState: Services that the run has not started, and whose data `races` and `calls` may read.
   cas: A store's request that sets `{value}` only where `{expected}` is.
@@ -147,6 +148,12 @@ target.traffic:
   openapi: A file, or `{url}/PATH`. It names the endpoints, and shows those that the traffic never reached.
   repeatCallsTo: Services with a `url` whose calls the cases may repeat.
   idleTimeout: A command that sends no request for so long is ended. The default is 2 minutes.
+target.tests:
+  run: The command, or several on a line each.
+  env: Variables beside those of your shell. `{db}` is the URL of a service.
+  envFile: Files with further variables.
+  skip: Endpoints that get no cases. `*` stands for any text.
+  idleTimeout: A command that is silent for so long is ended. The default is 3 minutes, and 15 before the first test.
 target.tls:
   ca: The file of the certificate authority.
   cert: The file of the client's certificate, for mutual TLS.

@@ -1,0 +1,44 @@
+import { writtenSystemSchema } from '@qflow/systems';
+import { expect, test } from 'vitest';
+import { initialized } from '../testing/initialized.ts';
+import { targetOfTests } from './tests.ts';
+
+const django = { 'manage.py': 'import django', 'requirements.txt': 'django\nmysqlclient\nredis' };
+const express = (more: object) => ({
+  'package.json': { scripts: { test: 'jest' }, dependencies: { express: '5', pg: '8', ...more } },
+});
+
+test.each([
+  [django, { db: 'mysql', redis: 'redis' }, 'python3 manage.py test'],
+  [{ 'requirements.txt': 'flask\npsycopg\npytest' }, { db: 'postgres' }, 'python3 -m pytest'],
+  [express({ supertest: '7' }), { db: 'postgres' }, 'npm test'],
+  [express({}), { db: 'postgres' }, undefined],
+])('a project shows its stores, and init proposes its tests where they fit: %#', async (files, services, command) => {
+  const { project, out } = await initialized(files);
+
+  expect(targetOfTests(project, ['make', 'test']).services).toEqual(services);
+  expect(/qflow-chaos test -- (.*)/.exec(out)?.[1]).toBe(command);
+});
+
+test.each([
+  [['go', 'test'], undefined, 'record your tests as "traffic"'],
+  [['pytest'], ['sqlite'], 'known are postgres, mysql, mongodb, redis'],
+  [['pytest'], undefined, 'as in --with postgres'],
+])('%j with %j gets one line', async (command, stores, message) => {
+  const { project } = await initialized({ 'requirements.txt': 'flask' });
+
+  expect(() => targetOfTests(project, command, stores)).toThrow(message);
+});
+
+test.each([
+  [{}, undefined],
+  [{ start: 'node server.js {port}' }, 'start'],
+  [{ before: 'npm run migrate' }, 'before'],
+  [{ services: {} }, 'tests'],
+  [{ services: { db: { url: 'postgresql://127.0.0.1/dev' } } }, 'services.db'],
+  [{ tests: { run: 'pytest', env: { URL: '{bd}' } } }, 'tests.env.URL'],
+])('a file with tests and %j is wrong at %s', (keys, path) => {
+  const { error } = writtenSystemSchema.safeParse({ services: { db: 'postgres' }, tests: 'pytest', ...keys });
+
+  expect(error?.issues[0]?.path.join('.')).toBe(path);
+});
