@@ -1,3 +1,4 @@
+import { withoutControls } from '../markup.ts';
 import { type CaseFinding, type FindingWithEvidence, findingsOf } from '@qflow/core';
 import picocolors from 'picocolors';
 import { outlineOf, pictureOf } from '../cases/text.ts';
@@ -102,7 +103,9 @@ function fullLines(group: Group, options: Options): readonly string[] {
     ...groupLines(group, options),
     ...body,
     ...told(reuseLines(detail)),
-    ...labelled({ note: excuse, why, again }, options.width),
+    ...labelled({ note: excuse, why }, options.width),
+    // A break inside the quoted name of a test would spoil the pasted command.
+    ...(finding.tests ? [`  again: ${withoutControls(again)}`] : labelled({ again }, options.width)),
     ...(options.isVerbose ? others.flatMap((one) => memberLines(one, options.width)) : []),
   ];
 }

@@ -12,6 +12,7 @@ import { type Announced, TestRun } from './test-run.ts';
 import { WITHOUT_ADAPTER, WITHOUT_REQUEST, WITHOUT_STORE } from './wording.ts';
 
 const MOST_NAMED = 3;
+const SEE_LOG = `the output is in the results, in deployment/logs/${TESTS_LOG}`;
 
 export interface Visitor<Item> {
   wants(announced: Announced): boolean;
@@ -79,7 +80,7 @@ export class Session {
     const ended = `the command of the tests ${exit?.summary}`;
     if (requests === 0 && passed.size + failed.length === 0 && only.length > 0)
       throw new Error(`no test of --test ran, and ${ended}`);
-    if (requests === 0 && exit?.code !== 0) throw new Error(`before any request, ${ended}`);
+    if (requests === 0 && exit?.code !== 0) throw new Error(`before any request, ${ended}; ${SEE_LOG}`);
     if (requests === 0)
       throw new Error(
         passed.size === 0
@@ -95,7 +96,7 @@ export class Session {
     }
     const more = failed.length > MOST_NAMED ? ` and ${failed.length - MOST_NAMED} more` : '';
     const what = failed.length === 0 ? ended : `${failed.slice(0, MOST_NAMED).join(', ')}${more} failed`;
-    const why = `${what}, so endpoints may be missing; logs/${TESTS_LOG} in the results has the output`;
+    const why = `${what}, so endpoints may be missing; ${SEE_LOG}`;
     log.record(FAILED_TESTS_EVENT, { why });
     return why;
   }
