@@ -9,3 +9,7 @@ from . import lines
 def install() -> None:
     settings = json.loads(os.environ["QFLOW_CHAOS_ADAPTER"])
     lines.install(settings)
+    if "tests" in settings:
+        from . import libraries
+
+        libraries.install()

@@ -1,0 +1,8 @@
+"""Sees each request of a test's client, and sends the requests of cases in the same way."""
+
+from urllib.parse import quote
+
+
+def url_of(path: bytes, query: bytes) -> str:
+    url = quote(path if path.startswith(b"/") else b"/" + path, "/:@!$&'()*+,;=")
+    return f"{url}?{quote(query, bytes(range(0x21, 0x7F)))}" if query else url

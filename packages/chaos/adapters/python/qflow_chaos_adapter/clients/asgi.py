@@ -1,0 +1,112 @@
+import asyncio
+from collections.abc import Awaitable, Callable
+from typing import Any
+from urllib.parse import unquote, unquote_to_bytes
+
+from .. import pause, run, serving, tool, transactions
+from ..forks import asyncio as loop
+from ..forks.http import joined
+from ..serving import Request, Response, Route
+from . import url_of
+
+Scope = dict[str, Any]
+Call = Callable[[Scope, bytes], Awaitable[Response]]
+
+
+def observed(application: Any, body: bytes | None) -> Any:
+    async def observe(scope: Scope, receive: Any, send: Any) -> None:
+        await stop_tasks_of_the_test()
+        if scope["type"] != "http":
+            await application(scope, receive, send)
+            return
+        with pause.under_way() as is_offered:
+            if is_offered:
+                await offer(scope, body, lambda *own: _call(application, *own), None)
+            await application(scope, receive, send)
+
+    return observe
+
+
+async def stop_tasks_of_the_test() -> None:
+    """A test may have gathered several requests, whose tasks wake up in each fork."""
+    if run.is_fork and serving.current.get() is None:
+        await asyncio.Event().wait()
+
+
+async def offer(scope: Scope, body: bytes | None, call: Call, route: Route | None) -> None:
+    base = _copy_of(scope)
+    headers = joined((name.decode("latin1"), value.decode("latin1")) for name, value in scope["headers"])
+    query, raw_path = scope.get("query_string", b""), scope.get("raw_path")
+    path = unquote_to_bytes(raw_path.partition(b"?")[0]) if raw_path else scope["path"].encode()
+    url = url_of(path, query.encode() if isinstance(query, str) else query)
+
+    def send(request: Request) -> Response:
+        return loop.complete(_serve(call, _scope_of(request, base), request.body or b""))
+
+    if not pause.is_wanted(Request(scope["method"], url, headers, body), send, route):
+        return
+    if not loop.can_revive():
+        tool.tell("decline", cause="event-loop")
+    # Another request may have begun during the commit, on the same transaction.
+    elif not await transactions.in_greenlet(transactions.commit_all) or run.requests_under_way > 1:
+        tool.tell("decline", cause="transaction")
+    else:
+        with loop.paused():
+            pause.hold(send)
+
+
+def _copy_of(scope: Scope) -> Scope:
+    return {key: value.copy() if isinstance(value, dict) else value for key, value in scope.items()}
+
+
+def _scope_of(request: Request, base: Scope) -> Scope:
+    path, _, query = request.url.partition("?")
+    return {
+        **_copy_of(base),
+        "method": request.method,
+        "path": unquote(path),
+        "raw_path": path.encode(),
+        "query_string": query.encode(),
+        "headers": [(name.encode("latin1"), value.encode("latin1")) for name, value in request.headers.items()],
+    }
+
+
+async def _serve(call: Call, scope: Scope, body: bytes) -> Response:
+    has_succeeded = False
+    try:
+        response = await call(scope, body)
+        has_succeeded = response.status < 400
+        return response
+    finally:
+        if served := serving.current.get():
+            await transactions.in_greenlet(lambda: served.finish_in_loop(has_succeeded))
+
+
+async def _call(application: Any, scope: Scope, body: bytes) -> Response:
+    unread = [{"type": "http.request", "body": body, "more_body": False}]
+    head: dict[str, Any] = {}
+    chunks: list[bytes] = []
+    completed = asyncio.Event()
+
+    async def receive() -> Any:
+        if unread:
+            return unread.pop()
+        await completed.wait()
+        return {"type": "http.disconnect"}
+
+    async def send(message: Any) -> None:
+        if message["type"] == "http.response.start":
+            head.update(message)
+        elif message["type"] == "http.response.body":
+            chunks.append(message.get("body", b""))
+            if not message.get("more_body"):
+                completed.set()
+
+    try:
+        await application(scope, receive, send)
+    except Exception as error:
+        if not completed.is_set():
+            raise
+        serving.report_error(error)
+    headers = [(name.decode("latin1"), value.decode("latin1")) for name, value in head.get("headers", [])]
+    return Response(int(head["status"]), headers, b"".join(chunks))

@@ -1,0 +1,64 @@
+from copy import copy
+from typing import Any
+
+from .. import hooks, pause
+from ..frameworks.django import route_at
+from ..serving import Response
+from . import asgi, wsgi
+
+
+def install(module: Any) -> None:
+    from asgiref.sync import ThreadSensitiveContext, sync_to_async
+    from django.core.handlers.wsgi import get_path_info
+    from django.db import connections
+
+    payload = module.client.FakePayload
+
+    @hooks.wrap(module.client.ClientHandler, "__call__")
+    def observe(original: Any, handler: Any, environ: wsgi.Environ) -> Any:
+        def call(own: wsgi.Environ) -> Response:
+            try:
+                return _response_of(original(copy(as_now), own))
+            finally:
+                connections.close_all()
+
+        with pause.under_way() as is_offered:
+            if is_offered:
+                as_now = _loaded_copy(handler, is_async=False)
+                wsgi.offer(environ, call, route_at(get_path_info(environ), environ.get("SCRIPT_NAME", "")))
+            return original(handler, environ)
+
+    @hooks.wrap(module.client.AsyncClientHandler, "__call__")
+    async def observe_async(original: Any, handler: Any, scope: asgi.Scope) -> Any:
+        async def call(own: asgi.Scope, body: bytes) -> Response:
+            # As in a server, each request gets its own thread for synchronous code.
+            async with ThreadSensitiveContext():
+                try:
+                    response = await original(copy(as_now), {**own, "_body_file": payload(body)})
+                    whole: Response = await sync_to_async(_response_of)(response)
+                    return whole
+                finally:
+                    await sync_to_async(connections.close_all)()
+
+        await asgi.stop_tasks_of_the_test()
+        with pause.under_way() as is_offered:
+            if is_offered:
+                as_now = _loaded_copy(handler, is_async=True)
+                body = scope["_body_file"].read() if "_body_file" in scope else b""
+                scope["_body_file"] = payload(body)
+                await asgi.offer(scope, body, call, route_at(scope["path"], ""))
+            return await original(handler, scope)
+
+
+def _loaded_copy(handler: Any, is_async: bool) -> Any:
+    """The copy keeps a forced login, which the test may change later."""
+    with hooks.fitting("django"):
+        is_loaded = handler._middleware_chain is not None
+    if not is_loaded:
+        handler.load_middleware(is_async=is_async)
+    return copy(handler)
+
+
+def _response_of(response: Any) -> Response:
+    cookies = [("set-cookie", cookie.OutputString()) for cookie in response.cookies.values()]
+    return Response(response.status_code, [*response.items(), *cookies], b"".join(response))

@@ -1,0 +1,1 @@
+"""Serves the cases of a pause from forks of the test process."""

@@ -1,0 +1,14 @@
+"""No thread survives a fork, so AnyIO has to forget its workers."""
+
+from contextlib import suppress
+from typing import Any
+
+from .. import hooks
+
+
+def install(backend: Any) -> None:
+    @hooks.in_revived_loop
+    def forget_workers() -> None:
+        for workers in (backend._threadpool_idle_workers, backend._threadpool_workers):
+            with suppress(LookupError):
+                workers.get().clear()

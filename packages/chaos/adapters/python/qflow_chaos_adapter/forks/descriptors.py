@@ -1,0 +1,110 @@
+"""Keeps forks away from the connections, the output and the open files of the test."""
+
+import os
+import sys
+from _socket import socket, socketpair
+from contextlib import suppress
+from fcntl import F_GETFL, F_SETFL, F_SETOWN, fcntl
+from os import close, dup2, fstat, listdir, lseek, pread, unlink, urandom, write
+from os import open as open_descriptor
+from select import POLLIN, POLLOUT, poll
+from signal import SIGKILL
+from stat import S_ISDIR, S_ISREG, S_ISSOCK
+from typing import NamedTuple
+
+_MOST_COPIED_BYTES = 16 * 1024 * 1024
+_RANDOM_DEVICE = os.stat("/dev/urandom").st_rdev
+_TEMPORARY = os.environ.get("TMPDIR") or "/tmp"
+
+
+class Inherited(NamedTuple):
+    files: list[int]
+    listening: set[object]
+
+
+def detach(own: set[int]) -> Inherited:
+    """Each number stays taken, since objects of the test still refer to it."""
+    inherited = Inherited([], set())
+    modes = {}
+    for descriptor in set(map(int, listdir("/dev/fd"))) - own:
+        with suppress(OSError):
+            modes[descriptor] = fstat(descriptor).st_mode
+    nothing = open_descriptor(os.devnull, os.O_RDWR)
+    # Pools take this socket for one that the server has closed.
+    ended, peer = socketpair()
+    peer.close()
+    for descriptor, mode in modes.items():
+        access = fcntl(descriptor, F_GETFL) & os.O_ACCMODE
+        if descriptor <= 2 or access == os.O_WRONLY:
+            dup2(nothing, descriptor)
+        elif S_ISSOCK(mode):
+            inherited.listening.update(_listening_at(descriptor))
+            dup2(ended.fileno(), descriptor)
+        elif S_ISREG(mode):
+            inherited.files.append(descriptor)
+        elif not S_ISDIR(mode) and fstat(descriptor).st_rdev != _RANDOM_DEVICE:
+            dup2(nothing, descriptor)
+    ended.close()
+    close(nothing)
+    return inherited
+
+
+def _listening_at(descriptor: int) -> list[object]:
+    """The port or path of a socket that has an address and no peer."""
+    link = socket(fileno=descriptor)
+    try:
+        link.getpeername()
+    except OSError:
+        address = link.getsockname()
+        return [address[1] if isinstance(address, tuple) else address]
+    finally:
+        link.detach()
+    return []
+
+
+def unshare(files: list[int]) -> None:
+    """Even a read would move the position that the test sees."""
+    for descriptor in files:
+        size = fstat(descriptor).st_size
+        if size > _MOST_COPIED_BYTES and sys.platform == "linux":
+            copy = open_descriptor(f"/proc/self/fd/{descriptor}", os.O_RDONLY)
+        else:
+            copy = nameless_file()
+            write(copy, pread(descriptor, size, 0))
+        lseek(copy, lseek(descriptor, 0, os.SEEK_CUR), os.SEEK_SET)
+        dup2(copy, descriptor)
+        close(copy)
+
+
+def nameless_file(flags: int = 0) -> int:
+    if hasattr(os, "O_TMPFILE"):
+        # A kill between the two steps below would leave the file.
+        with suppress(OSError):
+            return open_descriptor(_TEMPORARY, os.O_RDWR | os.O_TMPFILE | flags, 0o600)
+    path = f"{_TEMPORARY}/qflow-chaos-{urandom(8).hex()}"
+    descriptor = open_descriptor(path, os.O_RDWR | os.O_CREAT | os.O_EXCL | flags, 0o600)
+    unlink(path)
+    return descriptor
+
+
+def readable(*watched: int, waits: bool) -> list[int]:
+    poller = poll()
+    for descriptor in watched:
+        poller.register(descriptor, POLLIN)
+    return [descriptor for descriptor, _ in poller.poll(None if waits else 0)]
+
+
+def is_ready(descriptor: int, reads: bool, within_seconds: float | None) -> bool:
+    poller = poll()
+    poller.register(descriptor, POLLIN if reads else POLLOUT)
+    return bool(poller.poll(None if within_seconds is None else within_seconds * 1000))
+
+
+def kill_group_at_close(pipe: int, group: int) -> None:
+    """The kernel sends the signal, so it also ends a fork that is stuck in native code."""
+    if sys.platform == "linux":
+        from fcntl import F_SETSIG
+
+        fcntl(pipe, F_SETOWN, -group)
+        fcntl(pipe, F_SETSIG, SIGKILL)
+        fcntl(pipe, F_SETFL, os.O_ASYNC)

@@ -1,0 +1,49 @@
+"""Serves each request in a new thread, which has none of the test's connections and contexts."""
+
+from _socket import socket
+from collections.abc import Callable
+from json import dumps
+
+from .. import serving
+from ..serving import Request, Response, Sender, Served
+from . import descriptors, http
+from .threads import start_new_thread
+
+SenderOf = Callable[[str], Sender]
+
+
+def serve(listener: socket, sender_of: SenderOf, on_first_use: Callable[[], object]) -> None:
+    descriptors.readable(listener.fileno(), waits=True)
+    on_first_use()
+    while descriptors.readable(listener.fileno(), waits=True):
+        if link := http.accept(listener):
+            start_new_thread(_handle, (link, sender_of))
+
+
+def _handle(link: socket, sender_of: SenderOf) -> None:
+    from urllib.parse import quote
+
+    request = http.receive(link)
+    if request is None:
+        return
+    served = Served()
+    serving.current.set(served)
+    status, headers, body = _response_to(request, sender_of(request.headers.pop("x-qflow-context", "")), served)
+    if served.route is not None:
+        headers.append(("x-qflow-route", quote(dumps(served.route))))
+    has_body = request.method != "HEAD" and status not in (204, 304)
+    http.respond(link, Response(status, headers, body if has_body else b""))
+
+
+def _response_to(request: Request, send: Sender, served: Served) -> Response:
+    response = failure = Response(500, [("content-type", "text/plain")], b"Internal Server Error")
+    try:
+        try:
+            response = send(request)
+        finally:
+            served.finish(response.status < 400)
+    # The failures of pytest are no Exception.
+    except BaseException as error:
+        serving.report_error(error)
+        return failure
+    return response

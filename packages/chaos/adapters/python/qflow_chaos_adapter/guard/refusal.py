@@ -1,0 +1,9 @@
+from errno import EACCES
+from typing import NoReturn
+
+from .. import run, tool
+
+
+def refuse(kind: str, target: str) -> NoReturn:
+    tool.tell("refused", kind=kind, target=run.relative(target))
+    raise PermissionError(EACCES, f"Qflow Chaos refuses this {kind} during cases", target)

@@ -1,0 +1,20 @@
+"""The settings of the run, and the place of this process in it."""
+
+import json
+import os
+from typing import Any
+
+HOST = "127.0.0.1"
+
+_settings = json.loads(os.environ["QFLOW_CHAOS_ADAPTER"])
+directory: str = os.path.realpath(_settings["directory"])
+settings: dict[str, Any] = _settings["tests"]
+
+is_fork = False
+test: str | None = None
+group: str | None = None
+requests_under_way = 0
+
+
+def relative(text: str) -> str:
+    return text.replace(directory + os.sep, "")

@@ -1,0 +1,70 @@
+from collections.abc import Iterator
+from typing import Any
+
+from pluggy import HookimplMarker
+
+from .. import hooks, run, runners
+from .pytest_timeout import TimeoutPlugin
+
+_hook = HookimplMarker("pytest")
+
+
+def install(module: Any) -> None:
+    @hooks.wrap(module, "get_config")
+    def add_plugins(original: Any, *args: Any, **kwargs: Any) -> Any:
+        config = original(*args, **kwargs)
+        # A test may run pytest itself.
+        if run.test is None:
+            config.pluginmanager.register(_Plugin(), "qflow-chaos")
+            config.pluginmanager.register(TimeoutPlugin(), "qflow-chaos-timeout")
+        return config
+
+
+class _Plugin:
+    def __init__(self) -> None:
+        self._outcomes: set[str] = set()
+
+    @_hook(hookwrapper=True)
+    def pytest_load_initial_conftests(self, early_config: Any) -> Iterator[None]:
+        # pytest-cov reads these early options.
+        _make_serial(early_config.known_args_namespace)
+        yield
+
+    @_hook(hookwrapper=True)
+    def pytest_cmdline_main(self, config: Any) -> Iterator[None]:
+        _make_serial(config.option)
+        yield
+
+    def pytest_collectstart(self, collector: Any) -> None:
+        run.group = _name_of(collector) or None
+
+    def pytest_collectreport(self, report: Any) -> None:
+        if report.failed:
+            runners.end(_name_of(report) or ".", "failed")
+
+    def pytest_collection_modifyitems(self, config: Any, items: list[Any]) -> None:
+        is_chosen = {item: runners.is_chosen(_name_of(item), "::", "[", "/") for item in items}
+        if others := [item for item in items if not is_chosen[item]]:
+            config.hook.pytest_deselected(items=others)
+            items[:] = [item for item in items if is_chosen[item]]
+
+    @_hook(hookwrapper=True, tryfirst=True)
+    def pytest_runtest_protocol(self, item: Any) -> Iterator[None]:
+        self._outcomes.clear()
+        runners.begin(_name_of(item))
+        yield
+        outcome = next((one for one in ("failed", "passed") if one in self._outcomes), "skipped")
+        runners.end(_name_of(item), outcome)
+
+    def pytest_runtest_logreport(self, report: Any) -> None:
+        if report.when == "call" or report.failed:
+            self._outcomes.add(report.outcome)
+
+
+def _name_of(node: Any) -> str:
+    return run.relative(node.nodeid)
+
+
+def _make_serial(options: Any) -> None:
+    if hasattr(options, "numprocesses"):
+        vars(options).update(numprocesses=0, dist="no", distload=False, tx=[])

@@ -1,0 +1,66 @@
+import sys
+from typing import Any
+
+from .. import hooks, run, runners
+
+
+def install(unittest: Any) -> None:
+    hooks.wrap(unittest.TestCase, "__call__")(report)
+
+    @hooks.wrap(unittest.TestSuite, "run")
+    def choose(original: Any, suite: Any, *args: Any, **kwargs: Any) -> Any:
+        if run.test is None and run.settings["only"]:
+            suite._tests = [one for one in suite if not isinstance(one, unittest.TestCase) or _is_chosen(one)]
+        return original(suite, *args, **kwargs)
+
+    @hooks.wrap(unittest.TestSuite, "_handleModuleFixture")
+    def name_module(original: Any, suite: Any, test: Any, result: Any) -> None:
+        run.group = type(test).__module__
+        original(suite, test, result)
+
+    @hooks.wrap(unittest.TestSuite, "_handleClassSetUp")
+    def name_class(original: Any, suite: Any, test: Any, result: Any) -> None:
+        run.group = unittest.util.strclass(type(test))
+        original(suite, test, result)
+
+    @hooks.wrap(unittest.TestSuite, "_createClassOrModuleLevelException")
+    def end_group(
+        original: Any, suite: Any, result: Any, error: Any, step: str, group: str, *args: Any, **kwargs: Any
+    ) -> None:
+        original(suite, result, error, step, group, *args, **kwargs)
+        if run.test is None:
+            runners.end(group, "skipped" if isinstance(error, unittest.SkipTest) else "failed")
+
+
+def report(original: Any, test: Any, result: Any = None) -> Any:
+    # pytest, or an outer call, has begun this test.
+    if run.test is not None or not hasattr(result, "failures"):
+        return original(test, result)
+    before = _counts(result)
+    runners.begin(_name_of(test))
+    try:
+        return original(test, result)
+    finally:
+        outcome = next((name for name, count in _counts(result).items() if count > before[name]), "passed")
+        runners.end(_name_of(test), outcome)
+
+
+def _counts(result: Any) -> dict[str, int]:
+    return {
+        "failed": len(result.failures) + len(result.errors) + len(result.unexpectedSuccesses),
+        "skipped": len(result.skipped) + len(result.expectedFailures),
+    }
+
+
+def _name_of(test: Any) -> str:
+    return run.relative(test.id().removeprefix("unittest.loader._FailedTest."))
+
+
+def _is_chosen(test: Any) -> bool:
+    file = getattr(sys.modules.get(type(test).__module__), "__file__", None) or ""
+    is_load_error = type(test).__name__ == "_FailedTest"
+    return (
+        runners.is_chosen(_name_of(test), ".")
+        or runners.is_chosen(run.relative(file), "/")
+        or (is_load_error and any(name.startswith(f"{_name_of(test)}.") for name in run.settings["only"]))
+    )

@@ -1,0 +1,70 @@
+"""The request that a fork serves at present."""
+
+from collections.abc import Callable
+from contextvars import ContextVar
+from typing import Any, NamedTuple, TypedDict, TypeVar
+
+from . import tool
+
+T = TypeVar("T")
+
+
+class Route(TypedDict):
+    template: str
+    params: dict[str, str]
+
+
+class Request(NamedTuple):
+    method: str
+    url: str
+    headers: dict[str, str]
+    body: bytes | None
+
+
+class Response(NamedTuple):
+    status: int
+    headers: list[tuple[str, str]]
+    body: bytes
+
+
+Sender = Callable[[Request], Response]
+
+
+class Served:
+    def __init__(self) -> None:
+        self.route: Route | None = None
+        # Each step learns whether the request has succeeded.
+        self.last_steps: list[Callable[[bool], object]] = []
+        self.last_steps_in_loop: list[Callable[[bool], object]] = []
+        self._copies: dict[int, tuple[object, Any]] = {}
+
+    def own(self, shared: object, make: Callable[[], T]) -> T:
+        """Returns this request's stand-in for an object of the test."""
+        if id(shared) not in self._copies:
+            self._copies[id(shared)] = (shared, make())
+        stand_in: T = self._copies[id(shared)][1]
+        return stand_in
+
+    def finish(self, has_succeeded: bool) -> None:
+        for step in self.last_steps:
+            step(has_succeeded)
+
+    def finish_in_loop(self, has_succeeded: bool) -> None:
+        for step in self.last_steps_in_loop:
+            step(has_succeeded)
+
+
+current: ContextVar[Served | None] = ContextVar("served", default=None)
+
+
+def report_route(route: Route | None) -> None:
+    """The first route counts: a later one belongs to a request of the application to itself."""
+    served = current.get()
+    if served is not None and served.route is None:
+        served.route = route
+
+
+def report_error(error: BaseException) -> None:
+    from traceback import format_exception
+
+    tool.tell("error", stack="".join(format_exception(error)), isFatal=False)
