@@ -1,0 +1,1 @@
+IS_USERS_OWN = True
