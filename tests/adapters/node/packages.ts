@@ -1,0 +1,38 @@
+import { execFile } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+
+const SETS = {
+  quick: 'express@5.1.0 pg@8.16.3 supertest@7.1.4',
+  newest: `jest@30.2.0 vitest@4.1.0 vite@6.4.1 mocha@11.7.4 sinon@21.0.0 nock@14.0.10 msw@2.11.6 supertest@7.1.4 axios@1.12.2
+    express@5.1.0 fastify@5.6.1 koa@3.0.1 @koa/router@14.0.0 @hapi/hapi@21.4.3
+    pg@8.16.3 postgres@3.4.7 mysql2@3.15.2 ioredis@5.8.1 redis@5.8.3 mongoose@8.19.1 libsql@0.5.22`,
+  previous: `jest@29.7.0 ts-jest@29.4.5 typescript@5.9.3 vitest@3.2.4 vite@6.4.1 nock@13.5.6 supertest@6.3.4
+    @nestjs/core@10.4.20 @nestjs/common@10.4.20 @nestjs/platform-express@10.4.20 reflect-metadata@0.2.2 rxjs@7.8.2
+    express@4.21.2 fastify@4.29.1 pg@8.11.5 mysql@2.18.1 redis@4.7.1`,
+  oldest: 'jest@26.6.3 supertest@6.1.3 express@4.17.1 mongoose@5.13.22 pg@8.5.1',
+  node20: 'node@20.19.5',
+  node24: 'node@24.10.0',
+};
+
+export type PackageSet = keyof typeof SETS;
+
+/** Installs the set once for each machine, and returns its `node_modules`. */
+export async function modulesOf(set: PackageSet): Promise<string> {
+  const digest = createHash('sha256').update(SETS[set]).digest('hex').slice(0, 8);
+  const cwd = join(homedir(), '.cache/qflow-chaos-tests', `npm-${set}-${digest}`);
+  const receipt = join(cwd, 'installed');
+  if (!existsSync(receipt)) {
+    mkdirSync(cwd, { recursive: true });
+    writeFileSync(join(cwd, 'package.json'), '{ "private": true }');
+    // Only the package `node` needs its script, which picks the binary.
+    const scripts = `--ignore-scripts=${!set.startsWith('node')}`;
+    const flags = ['--no-audit', '--no-fund', '--legacy-peer-deps', scripts];
+    await promisify(execFile)('npm', ['install', ...flags, ...SETS[set].split(/\s+/)], { cwd });
+    writeFileSync(receipt, '');
+  }
+  return join(cwd, 'node_modules');
+}
