@@ -15,7 +15,7 @@ const withoutAdapter = (options: string): string => options.replace(preloadOptio
 
 /** Takes the adapter out of the `NODE_OPTIONS` of children that could not load it, such as the script of `npm start`. */
 export function spareChildren(): void {
-  around(ChildProcess.prototype, 'spawn', (_, spawn, proceed) => {
+  around(ChildProcess.prototype, 'spawn', (_, [spawn], proceed) => {
     quietly(() => spare(spawn as Spawn));
     return proceed();
   });

@@ -11,11 +11,11 @@ export function quietly<Result>(action: () => Result): Result | undefined {
 export function around<Self extends object>(
   prototype: Self,
   name: string,
-  wrapper: (self: Self, first: unknown, proceed: () => unknown) => unknown,
+  wrapper: (self: Self, given: readonly unknown[], proceed: () => unknown) => unknown,
 ): void {
   const own = Object.getOwnPropertyDescriptor(prototype, name);
   function value(this: Self, ...given: unknown[]): unknown {
-    return wrapper(this, given[0], () => (own?.value ?? Object.getPrototypeOf(prototype)[name]).apply(this, given));
+    return wrapper(this, given, () => (own?.value ?? Object.getPrototypeOf(prototype)[name]).apply(this, given));
   }
   Object.defineProperty(prototype, name, { value, writable: true, configurable: true, enumerable: true });
 }

@@ -15,7 +15,7 @@ export function installLines(settings: Settings): void {
   installed = file;
   if (settings.tests === undefined) quietly(spareChildren);
   quietly(() => {
-    around(Server.prototype, 'emit', (_, event, proceed) => {
+    around(Server.prototype, 'emit', (_, [event], proceed) => {
       if (event === 'request') file.refresh();
       return proceed();
     });
@@ -23,7 +23,8 @@ export function installLines(settings: Settings): void {
       quietly(() => noteWrite(file, socket));
       return proceed();
     });
-    around(Socket.prototype, 'push', (socket, chunk, proceed) => {
+    around(Socket.prototype, 'emit', (socket, [event, chunk], proceed) => {
+      if (event !== 'data' || file.origins === undefined) return proceed();
       const append = quietly(() => noteResponse(file, socket, chunk));
       try {
         return proceed();
