@@ -2,6 +2,7 @@ import { withoutControls } from '../markup.ts';
 import { type CaseFinding, type FindingWithEvidence, findingsOf } from '@qflow/core';
 import picocolors from 'picocolors';
 import { outlineOf, pictureOf } from '../cases/text.ts';
+import { placesWithCallers } from '../findings/callers.ts';
 import { endpointsOfGroup, type Group, groupsOf } from '../findings/groups.ts';
 import { consequenceWords, extentOf, findingCounts, placeTexts, statusWords } from '../findings/wording.ts';
 import { trailOf } from '../story/trail.ts';
@@ -120,7 +121,7 @@ function caseLines(
   // Python names the error below its frames.
   const error = check.evidence.filter((line) => Object(line).type === 'log').findIndex((line) => Object(line).isError);
   const end = Math.max(MOST_LOG_LINES, error + 1);
-  const places = placeTexts(finding).slice(0, isVerbose ? undefined : MOST_PLACES);
+  const places = placesWithCallers(finding).slice(0, isVerbose ? undefined : MOST_PLACES);
   // Without a place, the log is the only lead to the code.
   const lines = isVerbose || finding.consequence === 'crash' ? logs : logs.slice(0, Number(places.length === 0));
   return [

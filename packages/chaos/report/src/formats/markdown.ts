@@ -24,8 +24,9 @@ import {
 } from '../details.ts';
 import { distributionsOf } from '../distributions.ts';
 import { staleAcceptances } from '../findings/acceptances.ts';
+import { placesWithCallers } from '../findings/callers.ts';
 import { endpointsOfGroup, type Group, groupsOf } from '../findings/groups.ts';
-import { consequenceWords, extentOf, findingCounts, findingsOfRun, placeTexts } from '../findings/wording.ts';
+import { consequenceWords, extentOf, findingCounts, findingsOfRun } from '../findings/wording.ts';
 import { headline } from '../headline.ts';
 import { sourceOfRun } from '../history/record.ts';
 import { withoutControls } from '../markup.ts';
@@ -159,7 +160,7 @@ function findingItem(finding: FindingWithEvidence, reach: readonly string[] = []
   if (status === 'accepted' || (status === 'new' && ofCase === undefined)) return head.join('\n  - ');
   const lines = [
     ...head,
-    ...placeTexts(finding).map((place) => `At ${code(place)}`),
+    ...placesWithCallers(finding).map((place) => `At ${code(place)}`),
     ...(finding.tests ?? []).map((test) => `Test: ${code(test)}`),
     ...Object.values(trailOf(check)).flat().map(code),
     ...[cure, excuse].flatMap((line) => (line === undefined ? [] : text(line))),

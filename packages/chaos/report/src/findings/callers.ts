@@ -1,0 +1,29 @@
+import type { CodePlace, Finding, Frame } from '@qflow/core';
+import { frameText } from './wording.ts';
+
+const MOST_CALLERS = 2;
+const installed = /^.*\b(?:node_modules|site-packages|dist-packages)\//;
+const layers =
+  /(?:\b|_)(?:db|database|storage|adapter|repo|repositor(?:y|ie)|dao|crud|orm|model|base|util|helper|patche?)s?(?:\b|_)/i;
+
+/** The distinct places of a finding. Many requests share a line of a generic layer, so its callers follow it. */
+export function placesWithCallers({ places }: Pick<Finding, 'places'>): readonly string[] {
+  const isShared = (place: CodePlace): boolean =>
+    places.some((other) => frameText(other) === frameText(place) && callersOf(other)[0] !== callersOf(place)[0]);
+  const textOf = (place: CodePlace): string =>
+    [frameText(place), ...(isInLayer(place) || isShared(place) ? callersOf(place) : [])].join(', from ');
+  return [...new Set(places.map(textOf))];
+}
+
+const isInLayer = ({ file = '' }: Frame): boolean =>
+  installed.test(file) ||
+  layers.test(
+    file
+      .split('/')
+      .slice(-3)
+      .join('/')
+      .replace(/(?<=[a-z])(?=[A-Z])/g, '-'),
+  );
+
+const callersOf = ({ callers = [] }: CodePlace): readonly string[] =>
+  callers.slice(0, MOST_CALLERS).map((caller) => frameText({ ...caller, file: caller.file?.replace(installed, '') }));
