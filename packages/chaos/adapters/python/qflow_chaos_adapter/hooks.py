@@ -45,9 +45,18 @@ def fitting(library: str) -> Iterator[None]:
         yield
     except (AttributeError, ImportError, TypeError) as error:
         name = library.partition(".")[0]
-        fallback = sys.version.split()[0] if name in {"python", *sys.stdlib_module_names} else "unknown"
-        version = str(getattr(sys.modules.get(name), "__version__", fallback))
-        tool.stop("misfit", library=name.lstrip("_"), version=version, detail=str(error))
+        tool.stop("misfit", library=name.lstrip("_"), version=_version_of(name), detail=str(error))
+
+
+def _version_of(package: str) -> str:
+    from importlib.metadata import PackageNotFoundError, version
+
+    if package in {"python", *sys.stdlib_module_names}:
+        return sys.version.split()[0]
+    try:
+        return str(vars(sys.modules[package]).get("__version__") or version(package))
+    except (KeyError, PackageNotFoundError):
+        return "unknown"
 
 
 class Event:

@@ -35,9 +35,23 @@ class _Loader:
 
 
 class _Finder:
+    def __init__(self) -> None:
+        self._searching: set[str] = set()
+
     def find_spec(self, name: str, path: Any = None, target: ModuleType | None = None) -> ModuleSpec | None:
-        if name not in _hooks:
+        # pytest puts its finder first, which would then load every package that has a plugin without its hooks.
+        if sys.meta_path[0] is not self and self in sys.meta_path:
+            sys.meta_path[:] = [self, *(finder for finder in sys.meta_path if finder is not self)]
+        # The finder of a tracing library searches again from the start.
+        if name not in _hooks or name in self._searching:
             return None
+        self._searching.add(name)
+        try:
+            return self._hooked_spec(name, path, target)
+        finally:
+            self._searching.discard(name)
+
+    def _hooked_spec(self, name: str, path: Any, target: ModuleType | None) -> ModuleSpec | None:
         for finder in sys.meta_path[sys.meta_path.index(self) + 1 :]:
             spec = finder.find_spec(name, path, target) if hasattr(finder, "find_spec") else None
             if spec is not None:

@@ -8,6 +8,7 @@ HOST = "127.0.0.1"
 
 _settings = json.loads(os.environ["QFLOW_CHAOS_ADAPTER"])
 directory: str = os.path.realpath(_settings["directory"])
+stacks_file: str = _settings["stacksFile"]
 settings: dict[str, Any] = _settings["tests"]
 
 is_fork = False

@@ -38,8 +38,10 @@ def detach(own: set[int]) -> Inherited:
         if descriptor <= 2 or access == os.O_WRONLY:
             dup2(nothing, descriptor)
         elif S_ISSOCK(mode):
-            inherited.listening.update(_listening_at(descriptor))
-            dup2(ended.fileno(), descriptor)
+            if address := _listening_at(descriptor):
+                inherited.listening.add(address)
+            else:
+                dup2(ended.fileno(), descriptor)
         elif S_ISREG(mode):
             inherited.files.append(descriptor)
         elif not S_ISDIR(mode) and fstat(descriptor).st_rdev != _RANDOM_DEVICE:
@@ -49,17 +51,17 @@ def detach(own: set[int]) -> Inherited:
     return inherited
 
 
-def _listening_at(descriptor: int) -> list[object]:
+def _listening_at(descriptor: int) -> object:
     """The port or path of a socket that has an address and no peer."""
     link = socket(fileno=descriptor)
     try:
         link.getpeername()
     except OSError:
         address = link.getsockname()
-        return [address[1] if isinstance(address, tuple) else address]
+        return address[1] if isinstance(address, tuple) else address
     finally:
         link.detach()
-    return []
+    return None
 
 
 def unshare(files: list[int]) -> None:
