@@ -24,6 +24,11 @@ SPEND = "UPDATE cards SET balance = balance - 10 WHERE id = 1"
 WRITES = {"spend": SPEND, "redeem": f"{SPEND} AND balance >= 10"}
 
 
+def in_own_table(statement, driver, verb):
+    """Endpoints with a common table would also race with each other."""
+    return statement.replace("cards", f"{driver.__name__}_{verb}")
+
+
 def over_httpx(app):
     return httpx.Client(transport=httpx.WSGITransport(app), base_url="http://cards")
 
@@ -43,7 +48,7 @@ def test_sync(driver, client, verb):
 
     def run(statement):
         with connect() as connection:
-            return drivers.execute(connection, statement)
+            return drivers.execute(connection, in_own_table(statement, driver, verb))
 
     @app.post(f"/{driver.__name__}/<id>/{verb}")
     def use(id):
@@ -70,7 +75,11 @@ def test_async(driver, verb):
     async def lifespan(app):
         await run_in_threadpool(int)
         task = asyncio.create_task(tell_prices(questions := asyncio.Queue()))
-        async with driver() as run:
+        async with driver() as execute:
+
+            def run(statement):
+                return execute(in_own_table(statement, driver, verb))
+
             for statement in SET_UP:
                 await run(statement)
             yield {"run": run, "questions": questions}

@@ -1,0 +1,66 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test, vi } from 'vitest';
+import { copyOf } from '../project.ts';
+import { decoy } from './decoy.ts';
+import { project } from './environments.ts';
+
+vi.setConfig({ testTimeout: 900_000 });
+
+const guards = async (words: string, variables = {}) =>
+  copyOf(await project('guards', 'newest', `pytest ${words}`, 'postgres', variables));
+
+test('cases touch nothing outside the run, and each refusal is named', async () => {
+  const { port, seen } = await decoy();
+  const { run } = await guards('test_refused.py', { DECOY_PORT: port });
+
+  const { said, endpoints, tests } = await run('races');
+
+  expect(Object.values(endpoints), said).toEqual(Array(13).fill('refused'));
+  expect(tests, said).toEqual({ passed: 13, failed: [], runs: 1 });
+  for (const target of [
+    `127.0.0.1:${port}`,
+    'payments.invalid:443',
+    'process touch',
+    'file old/notes.txt',
+    'open.sqlite',
+  ])
+    expect.soft(said).toContain(target);
+  expect(seen.connections).toBe(0);
+});
+
+test('a test keeps its files, output, ports, timeouts and sitecustomize', async () => {
+  const timeouts = '-p timeout -o faulthandler_timeout=3 -o faulthandler_exit_on_timeout=true';
+  const { run } = await guards(`${timeouts} test_allowed.py test_timeouts.py`, { PYTHONPATH: 'own' });
+
+  const { said, endpoints, tests } = await run('races');
+
+  expect(Object.values(endpoints), said).toEqual(Array(6).fill('passed'));
+  expect(tests, said).toEqual({ passed: 7, failed: [], runs: 1 });
+});
+
+function isAlive(pid: number): boolean {
+  try {
+    return !readFileSync(`/proc/${pid}/stat`, 'utf8').includes(') Z ');
+  } catch {
+    return false;
+  }
+}
+
+test.for([
+  ['SIGINT', 'tool'],
+  ['SIGKILL', 'tool'],
+  ['SIGKILL', 'runner'],
+  ['SIGKILL', 'snapshot'],
+] as const)('after %s to the %s, a stuck fork and its file are gone', async ([signal, victim]) => {
+  const { cwd, start } = await guards('test_stuck.py');
+  const { child, ended } = start('races');
+  const file = join(cwd, 'pids');
+  const pids = await vi.waitFor(() => readFileSync(file, 'utf8').split(' ').map(Number), { timeout: 120_000 });
+
+  process.kill({ tool: child.pid, runner: pids[0], snapshot: pids[1] }[victim]!, signal);
+
+  await ended;
+  await expect.poll(() => pids.filter(isAlive)).toEqual([]);
+  expect(existsSync(file)).toBe(false);
+});

@@ -1,0 +1,3 @@
+import pymysql.connections
+
+pymysql.connections.Connection()
