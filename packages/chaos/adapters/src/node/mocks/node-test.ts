@@ -1,3 +1,4 @@
+import { createRequire } from 'node:module';
 import type { Library } from '../hooks/library.ts';
 import { type Internal, wrap } from '../hooks/wrap.ts';
 import { state } from '../pause/state.ts';
@@ -35,7 +36,8 @@ function bypass(mock: Internal, original: Internal, rest: Internal[], name: stri
 }
 
 export function hookNodeMocks(library: Library): void {
-  const tracker = Object.getPrototypeOf(require('node:test').mock);
+  // The bundler would drop the prefix from a plain `require`, for older versions of Node.js.
+  const tracker = Object.getPrototypeOf(createRequire(__filename)('node:test').mock);
   library.wrap(tracker, 'fn', (create, args) => {
     const [original, ...rest] = typeof args[0] === 'function' ? args : [() => {}, ...args.filter(Boolean)];
     return bypass(create(...args), original, rest, '');

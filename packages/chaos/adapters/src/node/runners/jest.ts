@@ -66,6 +66,8 @@ export function hookJest(): void {
         ...all,
         globalConfig: { ...need(all.globalConfig, 'globalConfig'), ...SERIAL },
       });
+      // Jest reads these flags again, past its configuration.
+      Object.assign(args[0], { watch: false, watchAll: false });
       const configs = read(...args);
       return configs.then ? configs.then(serial) : serial(configs);
     }),

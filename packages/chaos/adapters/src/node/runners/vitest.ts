@@ -34,6 +34,8 @@ const serialConfig: Around = (resolve, [first, options, ...rest]) => {
   }
   // Cases would count as coverage, and one test alone would miss the thresholds.
   config.coverage.enabled = false;
+  // The cache orders files by their last durations and outcomes, so two runs would pause different tests.
+  config.cache = false;
   return Object.assign(config, { maxWorkers: 1, pool: POOLS[config.pool] ?? config.pool });
 };
 

@@ -1,4 +1,5 @@
 import { Agent, request } from 'node:http';
+import { connect } from 'node:net';
 import { type MessagePort, parentPort, workerData } from 'node:worker_threads';
 import { HEADERS } from '../../contract.ts';
 
@@ -17,7 +18,7 @@ const GRACE_MS = 3000;
 /** Talks to the tool from a thread of its own, which no mock reaches, and which runs while the test's thread blocks. */
 export function relay(): void {
   const { port, token, replies, hasReply }: RelayData = workerData;
-  const agent = new Agent({ keepAlive: true, timeout: 2 * HEARTBEAT_MS });
+  const agent = new Agent({ keepAlive: true });
   const headers = { [HEADERS.token]: token, 'content-type': 'application/json' };
 
   const post = (name: string, message: object) =>
@@ -38,9 +39,12 @@ export function relay(): void {
     Atomics.store(hasReply, 0, 1);
     Atomics.notify(hasReply, 0);
   });
-  setInterval(async () => {
-    if ((await post('clock', {})) !== null) return;
+  function abandon() {
     parentPort!.postMessage(null);
     setTimeout(() => process.kill(process.pid, 'SIGKILL'), GRACE_MS);
+  }
+  // No message, since the tool takes each for progress of the tests.
+  setInterval(() => {
+    const probe = connect(port, '127.0.0.1', () => probe.destroy()).on('error', abandon);
   }, HEARTBEAT_MS);
 }
