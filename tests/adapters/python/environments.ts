@@ -9,7 +9,8 @@ import type { Project } from '../project.ts';
 /** The packages of conda-forge under each file of `pins/`. `quick` takes the machine's Python. mysqlclient has no wheels. */
 const interpreters = {
   quick: [],
-  oldest: ['python=3.10', 'pip', 'mysqlclient=2.2.8'],
+  // The client library of MySQL 9 cannot log in to MariaDB.
+  oldest: ['python=3.10', 'pip', 'mysqlclient=2.2.4', 'mysql-libs=8'],
   newest: ['python=3.15', 'pip'],
 } as const;
 
@@ -50,6 +51,6 @@ export async function project(
     command: [await pythonOf(environment), '-m', ...command.split(' ')],
     stores,
     // Each project names its plugins with -p, since they share an environment.
-    variables: { PYTEST_DISABLE_PLUGIN_AUTOLOAD: '1', ...variables },
+    variables: { PYTEST_DISABLE_PLUGIN_AUTOLOAD: '1', PYTHONDONTWRITEBYTECODE: '', ...variables },
   };
 }

@@ -51,6 +51,6 @@ test.for([
 test('the error behind a 500 is reported', async () => {
   const { out, said } = await races('test_findings.py -k sign-up');
 
-  const logs = readdirSync(out, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.log'));
+  const logs = readdirSync(out, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('server.err'));
   expect(logs.map((file) => readFileSync(join(out, file), 'utf8')).join(), said).toMatch(/in sign_up.*IntegrityError/s);
 });

@@ -55,6 +55,7 @@ _HOOKS = {
     "django.utils.log": "replacements.django:drop_error_mail",
     "django.tasks.backends.immediate": "replacements.django:report_immediate_tasks",
     "django.tasks.backends.dummy": "replacements.django:report_dummy_tasks",
+    "cachelib.simple": "replacements.cachelib:install",
     "celery.app.task": "replacements.celery:report_tasks",
     "celery.app.base": "replacements.celery:report_tasks_by_name",
     "celery.canvas": "replacements.celery:report_workflows",

@@ -60,7 +60,6 @@ class Snapshot:
         # The collector would copy every page, and finalize objects of the test.
         gc.freeze()
         sys.settrace(None)
-        sys.dont_write_bytecode = True
         timeouts.running.clear()
         signal.set_wakeup_fd(-1)
         signal.signal(signal.SIGCHLD, signal.SIG_DFL)

@@ -19,13 +19,15 @@ _F_GETPATH_OF_MACOS = 50
 
 def checks(journal: Journal) -> dict[str, hooks.Function]:
     def change(path: str) -> None:
+        if _is_bytecode(path):
+            return
         status = status_of(path)
         if status is not None and born_at_ms(path, status) < run.settings["startedAtMs"]:
             refuse("file", path)
         journal.record(path)
 
     def create(path: str) -> None:
-        if status_of(path) is None:
+        if status_of(path) is None and not _is_bytecode(path):
             journal.record(path)
 
     def move(path: str) -> None:
@@ -63,6 +65,11 @@ def checks(journal: Journal) -> dict[str, hooks.Function]:
         **dict.fromkeys(("os.chmod", "os.chown", "os.utime"), lambda path, *rest: change(_content(path, rest[-1]))),
         **dict.fromkeys(("os.truncate", "os.setxattr", "os.removexattr"), lambda path, *_: change(_content(path))),
     }
+
+
+def _is_bytecode(path: str) -> bool:
+    """Without this cache, every fork would compile the modules that a request imports."""
+    return "__pycache__" in path.split("/")[-2:]
 
 
 def _entry(path: Any, folder: int) -> str:

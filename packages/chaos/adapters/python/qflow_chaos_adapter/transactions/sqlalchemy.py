@@ -2,6 +2,7 @@
 
 import re
 from typing import Any
+from weakref import WeakSet
 
 from .. import hooks, run, transactions
 
@@ -79,11 +80,18 @@ def _follow_savepoints(dialects: Any) -> None:
 
 
 def _renew_pools(sqlalchemy: Any) -> None:
-    engines, pools = hooks.instances(sqlalchemy.engine.Engine), sqlalchemy.pool
+    engines: WeakSet[Any] = WeakSet()
+    pools = sqlalchemy.pool
+
+    # The constructor has to stay as it is, since SQLAlchemy reads its arguments from its code.
+    @hooks.wrap(sqlalchemy.engine.Engine, "raw_connection")
+    def remember(original: Any, engine: Any, *args: Any, **kwargs: Any) -> Any:
+        engines.add(engine)
+        return original(engine, *args, **kwargs)
 
     @hooks.in_snapshot
     def renew() -> None:
-        for engine in engines():
+        for engine in engines:
             if engine.dialect.name == "sqlite":
                 continue
             old = engine.pool

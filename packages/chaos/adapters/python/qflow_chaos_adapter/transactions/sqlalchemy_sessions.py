@@ -21,9 +21,9 @@ def install(orm: Any) -> None:
         for session in sessions:
             _forward(session, orm.Session)
 
-    @hooks.wrap_in_forks(orm.Session, "_connection_for_bind")
-    def connect(original: Any, session: Any, engine: Any, *args: Any, **kwargs: Any) -> Any:
-        return original(session, engine.engine if id(engine) in _of_test else engine, *args, **kwargs)
+    @hooks.wrap_in_forks(orm.SessionTransaction, "_connection_for_bind")
+    def connect(original: Any, transaction: Any, bind: Any, *args: Any, **kwargs: Any) -> Any:
+        return original(transaction, bind.engine if id(bind) in _of_test else bind, *args, **kwargs)
 
 
 def own_row(row: Any) -> Any:

@@ -1,0 +1,13 @@
+"""Flask-Caching keeps its simple cache in this class."""
+
+from typing import Any
+
+from .. import hooks
+from . import report_once
+
+
+def install(module: Any) -> None:
+    @hooks.wrap_in_forks(module.SimpleCache, "get", "set", "add", "delete")
+    def use(original: Any, *args: Any, **kwargs: Any) -> Any:
+        report_once("cache", "cachelib.SimpleCache")
+        return original(*args, **kwargs)
