@@ -10,6 +10,8 @@ const SETS = {
   newest: `jest@30.2.0 vitest@4.1.0 vite@6.4.1 mocha@11.7.4 sinon@21.0.0 nock@14.0.10 msw@2.11.6 supertest@7.1.4 axios@1.12.2
     express@5.1.0 fastify@5.6.1 koa@3.0.1 @koa/router@14.0.0 @hapi/hapi@21.4.3
     pg@8.16.3 postgres@3.4.7 mysql2@3.15.2 ioredis@5.8.1 redis@5.8.3 mongoose@8.19.1 libsql@0.5.22`,
+  next: `jest@30.5.2 vitest@5.1.2 vite@8.4.6 mocha@12.0.3 sinon@22.1.0 express@5.3.0 supertest@7.3.2
+    pg@8.16.3 @electric-sql/pglite@0.6.4`,
   previous: `jest@29.7.0 ts-jest@29.4.5 typescript@5.9.3 vitest@3.2.4 vite@6.4.1 nock@13.5.6 supertest@6.3.4
     @nestjs/core@10.4.20 @nestjs/common@10.4.20 @nestjs/platform-express@10.4.20 reflect-metadata@0.2.2 rxjs@7.8.2
     express@4.21.2 fastify@4.29.1 pg@8.11.5 mysql@2.18.1 redis@4.7.1`,

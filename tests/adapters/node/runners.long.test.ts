@@ -7,9 +7,10 @@ const VITEST = 'vitest --globals --watch --maxWorkers 3 runners/vitest.spec.mjs'
 const NODE = 'node --test --test-concurrency 3 runners/node.spec.mjs';
 
 test.each<[string, string, Choice]>([
-  ['Jest 30', JEST, { node: 20 }],
+  ['Jest 30', JEST, { node: 20, packages: 'next' }],
   ['Jest 29', JEST, { node: 24, packages: 'previous' }],
   ['Jest 26', JEST, { node: 20, packages: 'oldest' }],
+  ['Vitest 5', VITEST, { node: 24, packages: 'next' }],
   ['Vitest 4 with threads', `${VITEST} --pool threads`, { node: 20 }],
   ['Vitest 3', VITEST, { node: 24, packages: 'previous' }],
   ['Mocha with sinon', 'mocha --parallel --jobs 3 --watch runners/mocha.spec.mjs', { node: 20 }],

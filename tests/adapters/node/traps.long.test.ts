@@ -41,8 +41,12 @@ test('mock servers, nock, msw, concurrent requests and NODE_OPTIONS work as with
   const { said, tests, endpoints, leftOut } = await copyOf(project).run('races');
 
   const sound = ['bank', 'together', 'msw', 'nock-redeem'].map((name) => [endpoint(name), 'passed']);
-  expect(endpoints, said).toEqual({ ...Object.fromEntries(sound), [endpoint('nock-spend')]: 'failed' });
-  expect(tests, said).toEqual({ passed: 6, failed: [], runs: 1 });
+  expect(endpoints, said).toEqual({
+    ...Object.fromEntries(sound),
+    'GET /links/{id}': 'passed',
+    [endpoint('nock-spend')]: 'failed',
+  });
+  expect(tests, said).toEqual({ passed: 7, failed: [], runs: 1 });
   expect(leftOut).toContain('(nock)');
 });
 
@@ -54,12 +58,13 @@ test('an uncaught error is a finding unless the application handles it, and the 
 });
 
 test.each([
-  ['driver', 'postgres', /--with \S*redis/],
+  ['driver', 'postgres', /add redis to --with/],
   ['bytes', 'redis', /127\.0\.0\.1:\d+/],
   ['postgres-tls', 'postgres', /TLS/],
   ['mysql-tls', 'mysql', /TLS/],
   ['redis-tls', 'redis', /TLS/],
   ['sqlite', 'postgres', /SQLite/],
+  ['pglite', 'postgres', /SQLite/],
   ['misfit', 'redis', /koa 99\.0\.0/],
 ])('the run stops with its reason, and no byte leaves: %s', async (way, stores, reason) => {
   const { received, variables } = await outside();

@@ -23,7 +23,7 @@ import { extendTimeouts } from './runners/timeouts.ts';
 import { hookVitest, isVitest } from './runners/vitest.ts';
 import { hookMongodb } from './stores/mongodb.ts';
 import { hookPgPool } from './stores/pg-pool.ts';
-import { isInstalled } from './tool/settings.ts';
+import { installedFile } from './tool/settings.ts';
 import { LOADER_VARIABLE } from './variables.ts';
 
 export function install(): void {
@@ -58,5 +58,5 @@ export function install(): void {
   hookNodeTest();
 
   syncBuiltinESMExports();
-  if (isVitest || ((isMocha || isTestFile) && isInstalled('sinon'))) patchModules();
+  if (isVitest || ((isMocha || isTestFile) && installedFile('sinon'))) patchModules();
 }

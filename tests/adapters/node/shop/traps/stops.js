@@ -16,6 +16,7 @@ const ways = {
     new (require('node:sqlite').DatabaseSync)(':memory:').exec('create table cards (id int)');
     return post();
   },
+  pglite: () => require('@electric-sql/pglite').PGlite.create().then(post),
   misfit() {
     mkdirSync('traps/node_modules/koa/lib', { recursive: true });
     writeFileSync('traps/node_modules/koa/package.json', '{ "version": "99.0.0", "main": "lib/application.js" }');

@@ -19,7 +19,7 @@ const refuseWrites =
     isOpened = true;
     if (!state.isPaused || !WRITE.test(String(sqlOf(self, args)))) return call(...args);
     const { name, filename } = database ?? self;
-    const error = refusal('sqlite', shortPath(name || filename || 'SQLite'));
+    const error = refusal('sqlite', shortPath(name || filename || 'a database'));
     if (typeof args.at(-1) !== 'function') throw error;
     nextTick(() => args.at(-1).call(self, error));
     return self;

@@ -1,6 +1,6 @@
 import { onLoad } from '../hooks/commonjs.ts';
 import type { Internal } from '../hooks/wrap.ts';
-import { holdQueued } from './queued.ts';
+import { holdByRecords } from './queued.ts';
 import { holders } from './registry.ts';
 
 const mocks = new Map<Internal, () => unknown[][]>();
@@ -33,7 +33,7 @@ export function hookJestMocks(): void {
   holders.push(() => {
     for (const [mock, queues] of mocks) {
       const spy = spies.get(mock);
-      holdQueued({
+      holdByRecords({
         records: mock.mock,
         queues,
         name: () => [mock.getMockName(), spy?.name ?? mock.name].find((one) => !/^jest\.fn|mockConstructor/.test(one)),

@@ -1,16 +1,18 @@
 import { onImport } from '../hooks/esm.ts';
-import { type Internal, wrapped } from '../hooks/wrap.ts';
-import { holdQueued } from './queued.ts';
+import type { Library } from '../hooks/library.ts';
+import type { Internal } from '../hooks/wrap.ts';
+import { atReset, state } from '../pause/state.ts';
+import { holdByRecords, holdQueued } from './queued.ts';
 import { holders, keep } from './registry.ts';
 
 export const VITEST_FILES = /\/node_modules\/(vitest|@vitest\/(runner|spy))\/dist\//;
 
-const UNNAMED = /^(spy|vi\.fn\(\)|Mock)$/;
+const held = new Map<object, () => void>();
+let isHooked = false;
 
-const spies = new WeakSet<object>();
-let mocks: Set<Internal> | undefined;
+export const hasVitestMocks = (): boolean => isHooked;
 
-export const vitestMocks = () => mocks;
+const nameAmong = (...names: string[]) => names.find((name) => !/^(spy|vi\.fn\(\)|Mock)$/.test(name));
 
 /** The list lies in a closure, and shows only as the receiver of `push`. */
 function queueOf(mock: Internal): unknown[] | undefined {
@@ -28,31 +30,46 @@ function queueOf(mock: Internal): unknown[] | undefined {
   return queue;
 }
 
+/** Up to version 3, whose records are views of the state of tinyspy. */
+function holdTinyspy({ need }: Library, mock: Internal): void {
+  keep(need(mock[Symbol.for('tinyspy:spy')], 'the state of tinyspy'));
+  const name = nameAmong(mock.getMockName());
+  holdByRecords({
+    records: mock.mock,
+    queues: () => [need(queueOf(mock), 'the list of mockImplementationOnce')],
+    name: () => name,
+    callsOriginal: () => name !== undefined && mock.getMockImplementation() === undefined,
+  });
+}
+
+/** Since version 4. */
+function beforeCall({ need }: Library, name: string, records: Internal, config: Internal): void {
+  if (!state.isPaused || records === undefined) return;
+  if (!held.has(records)) {
+    const step = holdQueued({
+      records,
+      queues: () => [need(config.onceMockImplementations, 'onceMockImplementations')],
+      name: () => nameAmong(config.mockName, String(name)),
+      callsOriginal: () => config.mockOriginal !== undefined && config.mockImplementation === undefined,
+    });
+    held.set(records, step);
+    atReset(() => held.delete(records));
+  }
+  held.get(records)!();
+}
+
 export function hookVitestMocks(): void {
-  const find = /^const (REGISTERED_MOCKS|mocks) = (?:\/\*.*\*\/ )?new Set\(\);/m;
-  onImport({ url: VITEST_FILES, find, put: '$& HOOK($1);' }, ({ need }, all: Set<Internal>) => {
-    mocks = all;
+  const url = VITEST_FILES;
+  onImport({ url, find: /^const mocks = (\/\*.*\*\/ )?new Set\(\);/m, put: '$& HOOK(mocks);' }, (library, mocks) => {
+    isHooked = true;
     holders.push(() => {
-      for (const one of all) {
-        const mock = typeof one === 'function' ? one : one.deref();
-        if (mock === undefined) continue;
-        // Up to version 3, the records are views of the state of tinyspy.
-        keep(mock[Symbol.for('tinyspy:spy')] ?? {});
-        const name = UNNAMED.test(mock.getMockName()) ? undefined : mock.getMockName();
-        holdQueued({
-          records: mock.mock,
-          queues: () => [need(queueOf(mock), 'the list of mockImplementationOnce')],
-          name: () => name,
-          callsOriginal: () => spies.has(mock) && mock.getMockImplementation() === undefined,
-        });
-      }
+      for (const mock of mocks) holdTinyspy(library, mock);
     });
   });
-  onImport({ url: VITEST_FILES, find: /^function spyOn\(/m, put: 'spyOn = HOOK(spyOn); $&' }, (_, spyOn) =>
-    wrapped(spyOn, (call, args) => {
-      const spy = call(...args);
-      spies.add(spy);
-      return spy;
-    }),
-  );
+  const find = /^(function createMock\([\s\S]*?)(?=registerCalls\(args, state, prototypeState\);)/m;
+  const put = 'const qflow = HOOK(); $1 qflow(name, state, config); qflow(name, prototypeState, prototypeConfig);';
+  onImport({ url, find, put }, (library) => {
+    isHooked = true;
+    return beforeCall.bind(undefined, library);
+  });
 }

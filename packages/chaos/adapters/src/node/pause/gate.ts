@@ -2,6 +2,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Route } from '../../contract.ts';
 import { hasOpenedSqlite } from '../guard/sqlite.ts';
 import { position } from '../runners/progress.ts';
+import { checkVitest } from '../runners/vitest.ts';
 import { hasOpenedDatabase } from '../stores/connections.ts';
 import { tell } from '../tool/channel.ts';
 import { type Application, addContext } from './applications.ts';
@@ -26,6 +27,7 @@ let pausing: Promise<void> | undefined;
 /** Lets a test's request proceed after its cases. Its concurrent requests wait, and then proceed with it. */
 export function admit(arrival: Arrival, proceed: () => void): void {
   if (pausing === undefined && !isAnyUnderWay()) {
+    checkVitest();
     const context = addContext(arrival.application, arrival.request);
     if (report(arrival, context).pauses) pausing = pause(context).finally(() => (pausing = undefined));
   }

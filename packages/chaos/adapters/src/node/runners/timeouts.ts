@@ -7,7 +7,7 @@ import { blockedMs, tell } from '../tool/channel.ts';
 
 /** The runners, and the HTTP clients of tests. */
 const WAITS_FOR_TEST =
-  /^node:internal\/(test_runner\/test|abort_controller)|\/node_modules\/(jest-circus|jest-jasmine2|@vitest\/runner|mocha|superagent|axios|follow-redirects)\//;
+  /^node:internal\/(test_runner\/test|abort_controller)|\/node_modules\/(jest-circus|jest-jasmine2|@vitest\/runner|mocha|superagent|axios|follow-redirects)\/|\/vitest\/dist\/chunks\/run\./;
 /** Shorter timers are no timeouts, and too frequent for a look at the stack. */
 const SHORTEST_MS = 101;
 

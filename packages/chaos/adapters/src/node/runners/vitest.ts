@@ -1,9 +1,10 @@
 import { isMainThread } from 'node:worker_threads';
 import { onImport } from '../hooks/esm.ts';
-import type { Library } from '../hooks/library.ts';
+import { type Library, libraryAt } from '../hooks/library.ts';
 import { type Around, type Internal, wrapped } from '../hooks/wrap.ts';
-import { VITEST_FILES as url, vitestMocks } from '../mocks/vitest.ts';
+import { hasVitestMocks, VITEST_FILES as url } from '../mocks/vitest.ts';
 import { followTool } from '../tool/channel.ts';
+import { installedFile } from '../tool/settings.ts';
 import { begin, end, isChosen, mayHoldChosen, nameOf, type Outcome, position } from './progress.ts';
 import { testClockMs } from './timeouts.ts';
 
@@ -15,6 +16,8 @@ export const isVitest = isMainThread
 const OUTCOMES: Readonly<Record<string, Outcome>> = { pass: 'passed', fail: 'failed' };
 /** The VM pools load modules past all hooks. */
 const POOLS: Readonly<Record<string, string>> = { vmThreads: 'threads', vmForks: 'forks' };
+
+let isFollowing = false;
 
 const titlesOf = (task: Internal): string[] => (!task || task.filepath ? [] : [...titlesOf(task.suite), task.name]);
 const name = (task: Internal) => nameOf((task.file ?? task).filepath, titlesOf(task));
@@ -58,29 +61,36 @@ const followTest: Around = async (run, args) => {
 };
 
 function followRunner({ need }: Library, runSuite: unknown, runTest: unknown) {
-  const checked: Around = (...given) => need(vitestMocks(), 'the set of mocks') && followTest(...given);
-  return [wrapped(need(runSuite, 'runSuite'), followSuite), wrapped(need(runTest, 'runTest'), checked)];
+  isFollowing = true;
+  return [wrapped(need(runSuite, 'runSuite'), followSuite), wrapped(need(runTest, 'runTest'), followTest)];
+}
+
+/** A patch that finds nothing in its source would stay silent. */
+export function checkVitest(): void {
+  if (!('__vitest_worker__' in globalThis) || (isFollowing && hasVitestMocks())) return;
+  const { need } = libraryAt(installedFile('vitest/package.json') ?? process.argv[1]!);
+  need(undefined, isFollowing ? 'createMock' : 'startTests');
 }
 
 const declared = (variable: string) => `typeof ${variable} === 'undefined' ? undefined : ${variable}`;
 
 export function hookVitest(): void {
   onImport(
-    { url, find: /^function (resolveConfig[$\d]*)\(\w+, options, viteConfig/m, put: '$1 = HOOK($1); $&' },
+    { url, find: /^function (resolve(?:Test)?Config[$\d]*)\(\w+, options, viteConfig/m, put: '$1 = HOOK($1); $&' },
     (_, resolve) => wrapped(resolve, serialConfig),
   );
   onImport(
-    { url, find: /\bfilterFiles\(testFiles, filters\b[^)]*\) \{/, put: '$& testFiles = HOOK(testFiles);' },
+    { url, find: /\bfilter(Test)?Files\(testFiles, filters\b[^)]*\) \{/, put: '$& testFiles = HOOK(testFiles);' },
     (_, all) => all.filter(mayHoldChosen),
   );
   const put = `[runSuite, runTest] = HOOK(${declared('runSuite')}, ${declared('runTest')}); $&`;
   onImport({ url, find: /^async function startTests\(/m, put }, followRunner);
-  // Beside its timer, Vitest compares the duration with the timeout.
+  // Beside its timer, Vitest compares the duration with the timeout, by the last clock that it declares before.
   onImport(
     {
       url,
-      find: /^function withTimeout\(.*\{$(?=[\s\S]{0,800}?const startTime = (now[$\d]*)\(\))/m,
-      put: '$& const $1 = HOOK;',
+      find: /^const (now[$\d]*) = .*;$(?=(?:\n(?!const now).*)*\nfunction withTimeout\()/m,
+      put: 'const $1 = HOOK;',
     },
     testClockMs,
   );

@@ -14,10 +14,10 @@ export function shortPath(path: string): string {
 
 export const projectPath = (path: string): string => relative(root, path);
 
-export function isInstalled(library: string): boolean {
+export function installedFile(specifier: string): string | undefined {
   try {
-    return Boolean(require.resolve(library, { paths: [process.cwd()] }));
+    return require.resolve(specifier, { paths: [process.cwd()] });
   } catch {
-    return false;
+    return undefined;
   }
 }
