@@ -14,6 +14,9 @@ export interface Settings {
   readonly tests?: TestSettings;
 }
 
+/** There the Node.js processes of one command share their ports. The tool removes it afterwards. */
+export const claimsFolderOf = ({ stacksFile }: Settings): string => `${stacksFile}.claims`;
+
 export interface TestSettings {
   /** Of the tool. Every port of this contract is on 127.0.0.1. */
   readonly port: number;

@@ -1,9 +1,10 @@
 // Facts that the processes of one command share. Each is a link to the id of its process, since a link is made atomically.
 import { join } from 'node:path';
+import { claimsFolderOf } from '../../contract.ts';
 import { files, kill } from '../hooks/originals.ts';
 import { settings } from './settings.ts';
 
-const folder = `${settings.stacksFile}.claims`;
+const folder = claimsFolderOf(settings);
 
 /** Fails where a claim of this name exists, even that of an ended process. */
 export function claim(name: string): boolean {

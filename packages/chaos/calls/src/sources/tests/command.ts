@@ -1,5 +1,6 @@
+import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { adapterVariables, type TestSettings } from '@qflow/adapters';
+import { adapterVariables, claimsFolderOf, type TestSettings } from '@qflow/adapters';
 import type { Cluster, ProgramExit } from '@qflow/core';
 import type { Application } from '@qflow/systems';
 import { stacksFileOf } from '../../code/stacks-file.ts';
@@ -51,5 +52,6 @@ export async function runTests(
     );
     if (exit.code !== 0) break;
   }
+  await rm(claimsFolderOf(settings), { recursive: true, force: true });
   return exit!;
 }

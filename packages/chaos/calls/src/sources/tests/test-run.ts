@@ -9,6 +9,7 @@ import type { TestStores } from './stores.ts';
 import { describeStop, IN_PARALLEL, ON_SQLITE } from './wording.ts';
 
 const TICK_MS = 200;
+const UNDO_MS = 1_000;
 /** A build or a migration may come before the first test. */
 const IDLE_MS = { atStart: 900_000, later: 180_000 };
 
@@ -64,12 +65,19 @@ export class TestRun {
   /** A test stays paused until the next is asked for. An early return ends the command. @throws Error where an adapter stops the run */
   async *pauses(only: readonly string[], startedAtMs: number): AsyncIterable<Announced> {
     const [{ run, application }, stopping] = [this.#server.instruments, this.#stopping];
+    run.signal.throwIfAborted();
     const { port, token, close } = await openControl(this.#handlers(), {
       onMessage: () => (this.#heardAtMs = performance.now()),
       onError: (thrown) => stopping.abort(thrown),
     });
     this.#token = token;
-    const signal = AbortSignal.any([run.signal, stopping.signal]);
+    const [ending, killing] = [AbortSignal.any([run.signal, stopping.signal]), new AbortController()];
+    const { signal } = killing;
+    // An adapter that loses the tool puts the files of its case back, and exits.
+    ending.addEventListener('abort', () => {
+      close();
+      setTimeout(() => killing.abort(), this.#pause ? UNDO_MS : 0);
+    });
     const exited = runTests(application, run.cluster, this.#stores, { port, token, only, startedAtMs }, signal);
     exited.catch(() => undefined);
     const watching = setInterval(() => this.#watch(), TICK_MS);
@@ -88,7 +96,6 @@ export class TestRun {
       clearInterval(watching);
       stopping.abort('ended');
       await exited.catch(() => undefined);
-      close();
     }
     run.signal.throwIfAborted();
     this.throwIfStopped();
