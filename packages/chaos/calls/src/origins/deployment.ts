@@ -11,14 +11,15 @@ export function whyNoDeployments({ application, run }: Instruments): string | un
 }
 
 export async function deployAnew(instruments: Instruments): Promise<void> {
-  const { run, stores, processes, waits } = instruments;
+  const { run, application, stores, processes, waits } = instruments;
   const firstStart = run.cluster.firstStart!;
   await stores.close();
   await waits.during('start', async () => {
     await firstStart.reset();
     for (let command = 0; command < firstStart.commands; command++) await firstStart.run(command, run.signal);
     run.heartbeat?.();
-    for (const node of processes.own) await run.cluster.processes!.start(node);
+    for (const node of application.hosting.tests ? processes.workers : processes.own)
+      await run.cluster.processes!.start(node);
   });
   await openStores(instruments);
 }

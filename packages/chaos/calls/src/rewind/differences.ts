@@ -41,10 +41,9 @@ export class Differences {
     this.#drift = [];
   }
 
-  /** Keeps only the first checkpoint and the latest, which has to be the base. */
-  forgetBetween(): void {
-    const net = this.between(0, this.#base);
-    this.#steps.fill([])[this.#base] = net;
+  /** Keeps only the latest checkpoint, which has to be the base. */
+  forgetEarlier(): void {
+    this.#steps.fill([]);
     this.#bytes = 0;
   }
 

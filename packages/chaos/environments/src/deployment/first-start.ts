@@ -17,6 +17,7 @@ export function firstStartOf(
     async reset() {
       // Callers go first, so that none exits over the loss of its connections.
       for (const node of [...nodes.filter((one) => !dependencies.includes(one)), ...dependencies.toReversed()]) {
+        if (slots[node.index]!.specification.hasNoProcess) continue;
         if ((await processes.state(node)) !== 'gone') await processes.kill(node);
       }
       await Promise.all(slots.map(({ volume }) => volume.wipe()));

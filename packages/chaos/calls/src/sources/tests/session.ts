@@ -1,6 +1,7 @@
 import { type CaseRun, caseEvents, type TestsResult } from '@qflow/core';
 import type { Application } from '@qflow/systems';
 import { observing, openStores } from '../../harness/instruments.ts';
+import { deployAnew } from '../../origins/deployment.ts';
 import { FAILED_TESTS_EVENT } from './checks.ts';
 import { TESTS_LOG } from './command.ts';
 import { Pauses } from './pauses.ts';
@@ -26,30 +27,34 @@ export class Session {
   readonly server: PausedServer;
   readonly survey: Survey;
   readonly runs: TestRun[] = [];
-  readonly #stores: TestStores;
   readonly #startedAtMs = Date.now();
 
   static async use(run: CaseRun, application: Application, work: (session: Session) => Promise<void>): Promise<void> {
-    const [server, stores] = [new PausedServer(run, application), await openTestStores(application, run.cluster)];
-    const { instruments } = server;
-    async function observed(): Promise<void> {
-      await openStores(instruments);
-      await work(new Session(server, stores));
-      for (const { what, why } of stores.timeline.leftOut) instruments.log.leaveOut(what, why);
-    }
-    await observing(instruments, observed, true).finally(() => stores.timeline.close());
+    const server = new PausedServer(run, application);
+    await observing(server.instruments, () => work(new Session(server)), true);
   }
 
-  private constructor(server: PausedServer, stores: TestStores) {
+  private constructor(server: PausedServer) {
     this.server = server;
     this.survey = new Survey(server.instruments.application.hosting.tests!.skip);
-    this.#stores = stores;
   }
 
   /** Runs the command once. @param only the names of its tests, or none for all */
   async *run<Item>(only: readonly string[], visitor: Visitor<Item>): AsyncIterable<Item> {
-    const [{ server, survey }, stores] = [this, this.#stores];
-    if (this.runs.length > 0) await stores.empty();
+    const { instruments } = this.server;
+    // Each run finds the stores as the first did.
+    await (this.runs.length > 0 ? deployAnew : openStores)(instruments);
+    const stores = await openTestStores(instruments.application, instruments.run.cluster);
+    try {
+      yield* this.#runOn(stores, only, visitor);
+      for (const { what, why } of stores.timeline.leftOut) instruments.log.leaveOut(what, why);
+    } finally {
+      await stores.timeline.close();
+    }
+  }
+
+  async *#runOn<Item>(stores: TestStores, only: readonly string[], visitor: Visitor<Item>): AsyncIterable<Item> {
+    const { server, survey } = this;
     const pauses = new Pauses(server, stores, survey);
     const tests = new TestRun(server, stores, {
       wants(announced) {

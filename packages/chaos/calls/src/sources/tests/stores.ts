@@ -19,7 +19,6 @@ export async function openTestStores(application: Application, cluster: Cluster)
     }),
   );
   const timeline = await Timeline.open(application, cluster);
-  const start = await timeline.checkpoint();
   const marks = new Map<Checkpoint, string>();
   const ownOf = (store: string) => proved.find(({ name }) => name === store)!.own;
   /** Two processes may ask for one database at once. */
@@ -28,7 +27,7 @@ export async function openTestStores(application: Application, cluster: Cluster)
   /** @param endsOthers only the marks of test transactions are still needed */
   async function checkpoint(endsOthers = false): Promise<Checkpoint> {
     const taken = await timeline.checkpoint();
-    if (endsOthers && marks.size === 0) timeline.forgetBetween();
+    if (endsOthers && marks.size === 0) timeline.forgetEarlier();
     return taken;
   }
 
@@ -55,12 +54,6 @@ export async function openTestStores(application: Application, cluster: Cluster)
       await timeline.rewind(mark, marks.get(mark));
       await restoreSequences();
       marks.delete(mark);
-    },
-
-    /** A further run of the command finds the stores as the first did. */
-    async empty(): Promise<void> {
-      marks.clear();
-      await timeline.rewind(start);
     },
   };
 }
