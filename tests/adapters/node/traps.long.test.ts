@@ -68,9 +68,10 @@ test.each([
   ['misfit', 'redis', /koa 99\.0\.0/],
 ])('the run stops with its reason, and no byte leaves: %s', async (way, stores, reason) => {
   const { received, variables } = await outside();
+  const packages = way === 'pglite' ? 'next' : 'newest';
 
   const { status, said } = await copyOf(
-    await shop(`node traps/stops.js ${way}`, { node: 24, stores, variables }),
+    await shop(`node traps/stops.js ${way}`, { node: 24, packages, stores, variables }),
   ).run();
 
   expect(said).toMatch(reason);

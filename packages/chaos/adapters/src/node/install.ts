@@ -26,6 +26,7 @@ import { hookPgPool } from './stores/pg-pool.ts';
 import { installedFile } from './tool/settings.ts';
 import { LOADER_VARIABLE } from './variables.ts';
 
+/** @public main.ts requires it */
 export function install(): void {
   if (process.env[LOADER_VARIABLE]) return;
   watchCommonJs();

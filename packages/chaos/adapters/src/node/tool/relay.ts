@@ -15,7 +15,10 @@ const HEARTBEAT_MS = 1000;
 /** Time for a busy test thread to put its files back. */
 const GRACE_MS = 3000;
 
-/** Talks to the tool from a thread of its own, which no mock reaches, and which runs while the test's thread blocks. */
+/**
+ * Talks to the tool from a thread of its own, which no mock reaches, and which runs while the test's thread blocks.
+ * @public main.ts requires it
+ */
 export function relay(): void {
   const { port, token, replies, hasReply }: RelayData = workerData;
   const agent = new Agent({ keepAlive: true });
