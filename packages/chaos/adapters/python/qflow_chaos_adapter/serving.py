@@ -67,4 +67,6 @@ def report_route(route: Route | None) -> None:
 def report_error(error: BaseException) -> None:
     from traceback import format_exception
 
-    tool.tell("error", stack="".join(format_exception(error)), isFatal=False)
+    # The tool would take a frame of the adapter for a line of the application.
+    parts = [part for part in format_exception(error) if f"/{__package__}/" not in part.partition("\n")[0]]
+    tool.tell("error", stack="".join(parts), isFatal=False)
