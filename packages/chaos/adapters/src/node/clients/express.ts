@@ -26,10 +26,11 @@ const routeAt = (mount: Mount, { path }: Internal, params: object) =>
 
 function search(layers: Internal[], method: string, path: string, mount: Mount): Route | undefined {
   for (const shared of layers) {
-    // A match writes to its layer.
+    // A match writes to its layer up to router 2.2, and is returned since.
     const layer = Object.create(shared);
-    if (!layer.match(path)) continue;
-    const { route, handle, params } = layer;
+    const match = layer.match(path);
+    if (!match) continue;
+    const { route, handle, params } = Object.assign(layer, match);
     const found = route
       ? route.methods[method] && routeAt(mount, route, params)
       : handle.stack &&
