@@ -72,7 +72,7 @@ def _asyncpg(file: StacksFile, module: Any) -> None:
 
     def append(error: Any) -> None:
         for task in sys.modules["asyncio"].all_tasks():
-            if getattr(task._fut_waiter, "_exception", None) is error:
+            if task._fut_waiter is not None and task._fut_waiter._exception is error:
                 file.append("postgres", error.sqlstate, frames_awaiting(task))
 
     def append_soon(error: Any) -> None:
