@@ -16,6 +16,11 @@ test.each([
     [place('a.js'), place('a.js', 'refund.js')],
     ['a.js:1, from pay.js:2', 'a.js:1, from refund.js:2'],
   ],
+  [
+    'the calls within a layer are left out',
+    [{ file: 'db.js', callers: [{ file: 'db.js' }, { file: 'pay.js' }] }],
+    ['db.js, from pay.js'],
+  ],
 ])('%s', (_, places, texts) => {
   expect(placesWithCallers({ places })).toEqual(texts);
 });

@@ -25,5 +25,10 @@ const isInLayer = ({ file = '' }: Frame): boolean =>
       .replace(/(?<=[a-z])(?=[A-Z])/g, '-'),
   );
 
-const callersOf = ({ callers = [] }: CodePlace): readonly string[] =>
-  callers.slice(0, MOST_CALLERS).map((caller) => frameText({ ...caller, file: caller.file?.replace(installed, '') }));
+/** A layer passes a call through several of its functions, so the callers in other files tell more. */
+function callersOf({ file, callers = [] }: CodePlace): readonly string[] {
+  const entering = callers.filter((caller, depth) => caller.file !== (callers[depth - 1]?.file ?? file));
+  return (entering.length > 0 ? entering : callers)
+    .slice(0, MOST_CALLERS)
+    .map((caller) => frameText({ ...caller, file: caller.file?.replace(installed, '') }));
+}
