@@ -1,4 +1,5 @@
 import { execFileSync, spawnSync } from 'node:child_process';
+import { join } from 'node:path';
 import { describe, test, vi } from 'vitest';
 import { needs } from '../../support/needs.ts';
 import { expectLine, prepared, withStores } from './counter.ts';
@@ -37,7 +38,7 @@ describe('a server in Python that swallows its errors', withStores, () => {
   });
 
   test('has its line with mysqlclient', withHeaders, async () => {
-    execFileSync('.venv/bin/pip', ['install', '-q', 'mysqlclient==2.2.7'], { cwd: folder() });
+    execFileSync(join(folder(), '.venv/bin/pip'), ['install', '-q', 'mysqlclient==2.2.7']);
 
     await expectLine({ ...counter('mysql', 'server.py', 'on_mysql:add'), env: { DRIVER: 'MySQLdb' } });
   });
