@@ -34,7 +34,7 @@ test('a one-shot mock, a forced login and mail in memory hide no bug', async () 
   const { said, endpoints, tests } = await races('test_set_ups.py -k buggy');
 
   expect(endpoints, said).toMatchObject({ 'POST /buggy/mocks': 'failed', 'POST /buggy/login': 'failed' });
-  expect(said).toMatch(/two concurrent requests of POST \/buggy\/mail .*mail/);
+  expect(said).toMatch(/POST \/buggy\/mail with itself .* in mail/);
   expect(tests, said).toEqual({ passed: 3, failed: [], runs: 1 });
 });
 

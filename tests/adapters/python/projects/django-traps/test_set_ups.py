@@ -51,7 +51,9 @@ def test_mocked_system(client, card):
 @twins
 def test_forced_login(django_user_model, kind):
     client = APIClient()
-    client.force_authenticate(django_user_model.objects.create(username="buyer"))
+    user = django_user_model.objects.create(username="buyer")
+    user.is_staff = True
+    client.force_authenticate(user)
     assert client.post(f"/{kind}/login").status_code == 200
 
 

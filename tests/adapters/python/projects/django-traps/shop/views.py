@@ -64,6 +64,8 @@ def nothing(request):
 @post("sound/login", "buggy/login")
 @transaction.atomic
 def reward(request):
+    if not request.user.is_staff:
+        return Response(status=403)
     user = User.objects.select_for_update().get() if "sound" in request.path else request.user
     if user.last_name == "rewarded":
         return Response(status=409)
