@@ -17,18 +17,35 @@ test.each<[string, string, Choice]>([
   ['node:test 20', NODE, { node: 20 }],
   ['node:test 24', NODE, { node: 24 }],
 ])(
-  '%s runs serially, keeps one-shot mocks, and times out only a test that hangs',
+  '%s runs serially, keeps one-shot mocks, and counts no pause as a timeout',
   { timeout: 600_000 },
-  async (name, command, choice) => {
-    // Mocha runs nothing once a file has not loaded.
-    const broken = name.startsWith('Mocha') ? [] : ['runners/broken.spec.js'];
-    const words = [command, 'runners/one.spec.js', 'runners/other.spec.js', ...broken];
+  async (_, command, choice) => {
+    const project = await shop(`${command} runners/one.spec.js runners/other.spec.js`, choice);
 
-    const { said, endpoints, tests, leftOut } = await copyOf(await shop(words.join(' '), choice)).run('races');
+    const { said, endpoints, failures, tests, leftOut } = await copyOf(project).run('races');
 
-    expect(endpoints, said).toEqual({ [endpoint('spend')]: 'failed', [endpoint('redeem')]: 'passed' });
-    expect(tests?.failed.toSorted(), said).toEqual([...broken, expect.stringMatching(/^runners\/.* > mocks > hangs$/)]);
-    expect(tests?.passed, said).toBe(6);
+    expect(tests, said).toEqual({ passed: 6, failed: [], runs: 1 });
+    expect(endpoints, said).toEqual({
+      [endpoint('spend')]: 'failed',
+      [endpoint('redeem')]: expect.stringMatching(/passed|failed/),
+    });
+    // The twin may only fail as the partner of the bug.
+    for (const one of failures) expect(one.endpoints, said).toContain(endpoint('spend'));
     expect(leftOut, said).toContain('quote in runners/mocks.js');
+  },
+);
+
+test.each(['jest', 'vitest --globals', 'mocha', 'node --test'])(
+  '%s still fails a test that hangs, and a file that does not load',
+  { timeout: 600_000 },
+  async (runner) => {
+    // Mocha runs nothing once a file has not loaded.
+    const broken = runner === 'mocha' ? [] : ['runners/broken.spec.js'];
+
+    const { said, tests } = await copyOf(
+      await shop([runner, 'runners/slow.spec.js', ...broken].join(' '), { stores: 'redis' }),
+    ).run('races');
+
+    expect(tests?.failed.toSorted(), said).toEqual([...broken, 'runners/slow.spec.js > hangs']);
   },
 );

@@ -32,6 +32,5 @@ module.exports = (mockOnce, withTimeout = (name, body, ms) => it(name, body, ms)
       }
       withTimeout(name, body, TIMEOUT_MS);
     }
-    withTimeout('hangs', () => new Promise((resolve) => setTimeout(resolve, 3000)), 200);
   });
 };

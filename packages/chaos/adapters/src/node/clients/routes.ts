@@ -3,9 +3,14 @@ import type { Route } from '../../contract.ts';
 /** By request. Each is read when the response starts. */
 export const matchedRoutes = new WeakMap<object, () => Route | undefined>();
 
-/** Nothing for a catch-all or a regular expression. @param pattern with `:name` for each parameter */
+/**
+ * Nothing for a catch-all, a regular expression, or a required parameter without a value.
+ * @param pattern with `:name` for each parameter
+ */
 export function routeFrom(pattern: unknown, values: Readonly<Record<string, unknown>> = {}): Route | undefined {
   if (typeof pattern !== 'string' || /\(\.[*+]\)/.test(pattern)) return undefined;
+  const required = pattern.replace(/{.*}/, '').match(/(?<=[^:\\]:)\w+\b(?!(\(.*\))?\?)/g) ?? [];
+  if (required.some((name) => values[name] === undefined)) return undefined;
   const params: Record<string, string> = {};
   const template = pattern
     .replace(/(:\w+)\((?:[^()]|\([^()]*\))*\)/g, '$1')
