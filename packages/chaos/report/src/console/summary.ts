@@ -43,6 +43,8 @@ const indent = '  ';
 const leastReason = 24;
 /** For each cause of a gap, and for each list of paths. */
 const MOST_ENDPOINTS = 6;
+/** Of those that are left out. More lines would hide the parts that the user can change. */
+const MOST_KINDS = 2;
 
 /** What came of a run, for a person at a terminal. */
 export function summary(result: ChaosTestResults, options: SummaryOptions): string {
@@ -80,7 +82,16 @@ export function summary(result: ChaosTestResults, options: SummaryOptions): stri
   const missing = partsLeftOut(result);
   if (missing.length > 0) {
     lines.push('', bold('Left out'));
-    for (const { what, why, experiments } of missing) {
+    const kinds = missing.filter(({ lacks }) => lacks !== undefined);
+    const joined = kinds.length > MOST_KINDS && !options.isVerbose ? kinds : [];
+    if (joined.length > 0)
+      lines.push(
+        ...paragraph(
+          `cases that cannot run here (--verbose says why): ${joined.map(({ what }) => what).join(', ')}`,
+          width,
+        ),
+      );
+    for (const { what, why, experiments } of missing.filter((one) => !joined.includes(one))) {
       lines.push(...paragraph(`${what}: ${why} (${whereOf(experiments)})`, width));
     }
   }

@@ -2,6 +2,7 @@
 
 import os
 from collections.abc import Iterable
+from contextlib import suppress
 from itertools import islice
 from json import dumps
 from types import FrameType
@@ -22,7 +23,7 @@ class StacksFile:
 
     def append(self, protocol: str, code: str, frames: Iterable[FrameType]) -> None:
         places = [
-            {"function": frame.f_code.co_name, "file": frame.f_code.co_filename, "line": frame.f_lineno}
+            _place_of(frame)
             for frame in islice(frames, _MOST_FRAMES)
             if frame.f_lineno and not frame.f_code.co_filename.startswith((_ADAPTER, "<"))
         ]
@@ -33,3 +34,15 @@ class StacksFile:
             self._write(descriptor, f"{line}\n".encode())
         finally:
             self._close(descriptor)
+
+
+def _place_of(frame: FrameType) -> dict[str, object]:
+    """A generic view sends its calls without any line of the project, so its class stands for its dispatch."""
+    code = frame.f_code
+    if code.co_name in ("dispatch", "dispatch_request") and "-packages" in code.co_filename:
+        with suppress(Exception):
+            import inspect
+
+            view = type(frame.f_locals["self"])
+            return {"function": view.__name__, "file": inspect.getfile(view), "line": inspect.getsourcelines(view)[1]}
+    return {"function": code.co_name, "file": code.co_filename, "line": frame.f_lineno}
