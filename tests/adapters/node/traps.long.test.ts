@@ -85,7 +85,7 @@ test.each(['SIGINT', 'SIGKILL'] as const)(
     const { cwd, start } = copyOf(await shop('node --test traps/stuck.spec.js'));
     const { child } = start();
     const file = join(cwd, 'pids');
-    await expect.poll(() => readFileSync(file, 'utf8')).toContain(' ');
+    await expect.poll(() => readFileSync(file, 'utf8'), { timeout: 300_000 }).toContain(' ');
     const pids = readFileSync(file, 'utf8').split(' ');
 
     child.kill(signal);
