@@ -130,7 +130,7 @@ export interface Messages {
   /** In a pause, before the error is thrown. `target` is a host with its port, the name of a program, or a path. */
   refused(message: { readonly kind: 'connection' | 'process' | 'file' | 'sqlite'; readonly target: string }): Nothing;
   /** In a pause, before the response: a request has used something that the tests replace. Each mail and job counts. No name has data. */
-  replaced(message: { readonly kind: 'mock' | 'mail' | 'job' | 'cache'; readonly name: string }): Nothing;
+  replaced(message: { readonly kind: 'mock' | 'mail' | 'job' | 'cache' | 'limit'; readonly name: string }): Nothing;
   /** In a pause: the stack of an uncaught error, as the runtime prints it. `isFatal`: it would have ended a real server. */
   error(message: { readonly stack: string; readonly isFatal: boolean }): Nothing;
 

@@ -8,6 +8,9 @@ import { guardProcesses } from './guard/processes.ts';
 import { guardSqlite } from './guard/sqlite.ts';
 import { watchCommonJs } from './hooks/commonjs.ts';
 import { patchModules } from './hooks/esm.ts';
+import { hookExpressLimit } from './limits/express.ts';
+import { hookFastifyLimit } from './limits/fastify.ts';
+import { hookNestLimit } from './limits/nest.ts';
 import { hookJestMocks } from './mocks/jest.ts';
 import { hookNock } from './mocks/nock.ts';
 import { hookSinon } from './mocks/sinon.ts';
@@ -48,6 +51,10 @@ export function install(): void {
   hookHapi();
   hookKoa();
 
+  hookExpressLimit();
+  hookFastifyLimit();
+  hookNestLimit();
+
   hookJestMocks();
   hookVitestMocks();
   hookSinon();
@@ -59,5 +66,5 @@ export function install(): void {
   hookNodeTest();
 
   syncBuiltinESMExports();
-  if (isVitest || ((isMocha || isTestFile) && installedFile('sinon'))) patchModules();
+  if (isVitest || ((isMocha || isTestFile) && ['sinon', 'express-rate-limit'].some(installedFile))) patchModules();
 }

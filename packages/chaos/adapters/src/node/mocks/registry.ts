@@ -29,8 +29,8 @@ export function countUse(mock: object): number {
   return earlier;
 }
 
-export function reportMock(name: string): void {
-  if (!reported.has(name) && !LOGGING.test(name)) tell('replaced', { kind: 'mock', name });
+export function reportMock(name: string, kind: 'mock' | 'limit' = 'mock'): void {
+  if (!reported.has(name) && !LOGGING.test(name)) tell('replaced', { kind, name });
   reported.add(name);
 }
 

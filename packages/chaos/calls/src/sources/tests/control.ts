@@ -48,7 +48,7 @@ const schemas: { readonly [Name in keyof Messages]: z.ZodType<Message<Name>> } =
   decline: z.object({ cause: z.enum(['transaction', 'event-loop', 'no-fork']) }),
   clock: z.object({}),
   refused: z.object({ kind: z.enum(['connection', 'process', 'file', 'sqlite']), target: name }),
-  replaced: z.object({ kind: z.enum(['mock', 'mail', 'job', 'cache']), name }),
+  replaced: z.object({ kind: z.enum(['mock', 'mail', 'job', 'cache', 'limit']), name }),
   error: z.object({ stack: z.string(), isFatal: z.boolean() }),
   swapped: z.object({ store: name }),
   stop: z.discriminatedUnion('cause', [

@@ -57,16 +57,19 @@ export class Survey {
       announced,
     ];
     if (skipped !== undefined && !isQuery(request)) this.#count(skipped);
-    else if (!isWhole && !isQuery(request)) this.#count(name).obstacle ??= { cause: 'too-large' };
+    else if (!isWhole) this.leaveUntried(announced, { cause: 'too-large' });
     if (!this.maySend(announced) || (this.#quiet.get(name) ?? 0) >= QUIET_READS) return false;
     const keys = this.#inTests.get(`${name} ${test}`) ?? new Set();
     if (keys.size < MOST_IN_TEST) this.#inTests.set(`${name} ${test}`, keys.add(key));
     return keys.has(key);
   }
 
-  readonly onDeclined = (announced: Announced, message: Message<'decline'>): void => {
-    if (!isQuery(announced.request)) this.#count(endpointOf(announced)).obstacle ??= declinedObstacle(message);
-  };
+  readonly onDeclined = (announced: Announced, message: Message<'decline'>): void =>
+    this.leaveUntried(announced, declinedObstacle(message));
+
+  leaveUntried(announced: Announced, obstacle: Obstacle): void {
+    if (!isQuery(announced.request)) this.#count(endpointOf(announced)).obstacle ??= obstacle;
+  }
 
   /** Tells whether it takes a path. @param announced the same request before its trial */
   add(probe: Probe, announced: Announced): probe is WriteProbe {

@@ -14,10 +14,11 @@ import { type Pauses, pairOf } from './pauses.ts';
 import { endpointOf, type Probe, type WriteProbe } from './probe.ts';
 import { Session } from './session.ts';
 import type { Announced } from './test-run.ts';
-import { explainInTests } from './wording.ts';
+import { BREAKS_TESTS, explainInTests } from './wording.ts';
 
 /** So many tests are tried for a path that gets no verdict. */
 const MOST_TRIES = 3;
+/** The last has no pause, so a test that fails there does so by itself. */
 const MOST_RUNS = 4;
 
 /** Tests each path that the project's own tests take. @param only the names of the tests to run */
@@ -51,7 +52,7 @@ class TestsSource implements Source {
   readonly #waiting = new Map<string, WriteProbe>();
   readonly #raced = new Set<string>();
   /** The requests that a further run of the command need not try again, by their keys. */
-  readonly #tried = new Map<string, { readonly test: string; readonly isWrite: boolean }>();
+  readonly #tried = new Map<string, { readonly test: string; readonly isError: boolean }>();
   #endMs: number | undefined;
 
   constructor(session: Session, options: TrafficOptions, only: readonly string[]) {
@@ -109,6 +110,10 @@ class TestsSource implements Source {
 
   #wants(announced: Announced): boolean {
     if (this.#tried.has(announced.key) || (this.#onlyCase && this.#hasCases)) return false;
+    if (this.#session.runs.length === MOST_RUNS) {
+      this.#session.survey.leaveUntried(announced, BREAKS_TESTS);
+      return false;
+    }
     const name = endpointOf(announced);
     // One request of any other endpoint serves as a partner.
     const isOther = this.#options.hasPatterns && announced.route && !this.#options.isSelected(name, name);
@@ -118,7 +123,7 @@ class TestsSource implements Source {
   async *#visit(probe: Probe, announced: Announced, pauses: Pauses): AsyncIterable<Subject> {
     const [{ run, recorder, stores }, { survey }, { coverage }] = [this.#instruments, this.#session, this];
     const isWrite = survey.add(probe, announced);
-    this.#tried.set(probe.key, { test: probe.test, isWrite });
+    this.#tried.set(probe.key, { test: probe.test, isError: !(Object(probe.response).status < 500) });
     this.#endMs ??= recorder.nowMs + this.#options.budgetMs();
     const isDue = isWrite && this.#begins(probe);
     const hasRaces = this.#options.suites.includes('races');
@@ -179,14 +184,13 @@ class TestsSource implements Source {
 
   #preparesAnotherRun(): boolean {
     const { runs } = this.#session;
-    const [{ exit, failed, hasPaused }, previous] = [runs.at(-1)!, runs.at(-2)];
+    const { exit, failed, hasPaused } = runs.at(-1)!;
     if (exit === undefined || runs.length === MOST_RUNS) return false;
-    const isAsBefore = previous?.exit?.code === exit.code && [...previous.failed].join() === [...failed].join();
     const lacksCase = this.#onlyCase !== undefined && !this.#hasCases && this.#only.length > 0;
     const waiting = [...this.#waiting.values()];
     const why = [
       lacksCase && 'the case needs more than its own test',
-      exit.code !== 0 && hasPaused && !isAsBefore && 'cases may have made some fail',
+      exit.code !== 0 && hasPaused && 'cases may have made some fail',
       runs.length === 1 &&
         waiting.length > 0 &&
         `the test that the baseline file has for ${waiting[0]!.endpoint} has not come`,
@@ -196,8 +200,8 @@ class TestsSource implements Source {
     if (lacksCase) this.#only = [];
     for (const { key } of waiting) this.#tried.delete(key);
     // A damaged process has refused requests that write in a sound one.
-    for (const [key, { test, isWrite }] of this.#tried)
-      if (lacksCase || (failed.has(test) && !isWrite)) this.#tried.delete(key);
+    for (const [key, { test, isError }] of this.#tried)
+      if (lacksCase || (runs.length === 1 && failed.has(test) && isError)) this.#tried.delete(key);
     return true;
   }
 

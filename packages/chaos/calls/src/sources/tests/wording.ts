@@ -57,11 +57,18 @@ export function declinedObstacle({ cause }: Message<'decline'>): Obstacle {
   return { cause: 'test-setup', why, fix };
 }
 
+export const BREAKS_TESTS: Obstacle = {
+  cause: 'test-setup',
+  why: 'earlier cases kept breaking the tests, which then ran without any',
+  fix: 'Run its tests alone, with --test.',
+};
+
 export const replacedPart = ({ kind, name }: Message<'replaced'>): LeftOut =>
   ({
     mock: { what: name, why: 'the tests replace it by a mock, so it is not tested' },
     mail: { what: 'the delivery of mail', why: 'the tests keep mail in memory, so it is counted and not tested' },
     job: { what: `the job ${name}`, why: 'no worker runs beside the tests, so it is counted and not tested' },
+    limit: { what: name, why: 'cases would use it up, so it does not count them' },
     cache: { what: `the cache ${name}`, why: 'the tests keep it in memory, so it is not tested' },
   })[kind];
 

@@ -1,0 +1,12 @@
+import type { Around, Internal } from '../hooks/wrap.ts';
+import { reportMock } from '../mocks/registry.ts';
+import { state } from '../pause/state.ts';
+
+/** Cases would use up a rate limit in memory, for themselves and for the test. So each of their requests counts as the first. */
+export const uncounted =
+  (firstHit: (args: Internal[]) => unknown): Around =>
+  (count, args) => {
+    if (!state.isPaused) return count(...args);
+    reportMock('the rate limit', 'limit');
+    return firstHit(args);
+  };
