@@ -3,8 +3,8 @@ const { mkdirSync, rmdirSync } = require('fs');
 const { describe, it } = require('../runner.js');
 
 /** Tests that fail beside each other. */
-module.exports = () =>
-  describe('alone', ...(globalThis.it ? [] : [{ concurrency: true }]), () => {
+module.exports = (group) =>
+  describe(group, ...(globalThis.it ? [] : [{ concurrency: true }]), () => {
     for (const name of ['first', 'second']) {
       (it.concurrent ?? it)(name, async () => {
         mkdirSync('lock');

@@ -1,1 +1,1 @@
-require('./alone.js')();
+require('./alone.js')('other');
