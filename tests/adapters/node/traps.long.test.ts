@@ -57,6 +57,18 @@ test('an uncaught error is a finding unless the application handles it, and the 
   expect(tests, said).toEqual({ passed: 3, failed: [], runs: 1 });
 });
 
+test.each(['required', 'imported', 'fastify', 'nest'])(
+  'a rate limit counts the test, and no case: %s',
+  async (LIMIT) => {
+    const project = await shop('node --test traps/limits.spec.js', { packages: 'limits', variables: { LIMIT } });
+
+    const { said, status, tests, leftOut } = await copyOf(project).run('races');
+
+    expect({ status, tests }, said).toEqual({ status: 0, tests: { passed: 1, failed: [], runs: 1 } });
+    expect(leftOut).toContain('the rate limit');
+  },
+);
+
 test.each([
   ['driver', 'postgres', /add redis to --with/],
   ['bytes', 'redis', /127\.0\.0\.1:\d+/],

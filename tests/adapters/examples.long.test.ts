@@ -1,0 +1,26 @@
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { root } from '../workspaces.ts';
+import { modulesOf } from './node/packages.ts';
+import { copyOf } from './project.ts';
+import { pythonOf } from './python/environments.ts';
+
+const examples = {
+  pytest: async () => ({ command: [await pythonOf('newest'), '-m', 'pytest'] }),
+  supertest: async () => ({ command: [process.execPath, '--test'], modules: await modulesOf('quick') }),
+};
+
+test.for(Object.entries(examples))(
+  'the example for %s needs no flag, fails at its line, and passes when it is fixed',
+  { timeout: 600_000 },
+  async ([name, install]) => {
+    const project = { folder: join(root, 'examples', name), ...(await install()) };
+
+    const buggy = await copyOf(project).run();
+    const fixed = await copyOf({ ...project, variables: { FIXED: '1' } }).run();
+
+    expect(buggy, buggy.said).toMatchObject({ status: 1, endpoints: { 'POST /cards/{id}/spend': 'failed' } });
+    expect(buggy.said).toMatch(/at: cards\.(py|js):\d+/);
+    expect(fixed, fixed.said).toMatchObject({ status: 0, tests: { passed: 1 } });
+  },
+);
