@@ -1,6 +1,97 @@
 # Model-labelled failures, by application and finding id. README.md explains the labels.
 
-ihatemoney: {}
+ihatemoney:
+  serial-order-3b0655c0:
+    endpoint: POST /api/projects/{project_id}/members
+    label: worth fixing
+    reason: >-
+      MemberForm.validate_name in forms.py refuses a name that is taken, but no constraint does, so a project gets one
+      participant twice.
+  serial-order-cda6c9fd:
+    endpoint: PUT /api/projects/{project_id}
+    label: harmless
+    reason: >-
+      ProjectHandler.put in api/common.py stores the same change twice, which only doubles an entry of the history.
+  serial-order-d872e0fc:
+    endpoint: PUT /api/projects/{project_id}
+    label: harmless
+    reason: >-
+      ProjectHandler.put in api/common.py stores the same change twice, which only doubles an entry of the history.
+  serial-order-df737812:
+    endpoint: PUT /api/projects/{project_id}
+    label: harmless
+    reason: >-
+      ProjectHandler.put in api/common.py copies older values into the history, and the current data is right.
+  serial-order-8239c6ee:
+    endpoint: DELETE /api/projects/{project_id}
+    label: harmless
+    reason: >-
+      ProjectHandler.delete in api/common.py stores the same change twice, which only doubles an entry of the history.
+  serial-order-e6bd76ee:
+    endpoint: DELETE /api/projects/{project_id}
+    label: harmless
+    reason: >-
+      ProjectHandler.delete in api/common.py leaves an entry of the history without its end, and the current data is
+      right.
+  serial-order-dd42415a:
+    endpoint: PUT /api/projects/{project_id}/members/{member_id}
+    label: harmless
+    reason: >-
+      MemberHandler.put in api/common.py stores the same change twice, which only doubles an entry of the history.
+  serial-order-b3e2bb12:
+    endpoint: PUT /api/projects/{project_id}/members/{member_id}
+    label: harmless
+    reason: >-
+      MemberHandler.put in api/common.py copies older values into the history, and the current data is right.
+  serial-order-2056ce59:
+    endpoint: PUT /api/projects/{project_id}/members/{member_id}
+    label: harmless
+    reason: >-
+      MemberHandler.put in api/common.py leaves an entry of the history without its end, and the current data is right.
+  serial-order-f7da2a3d:
+    endpoint: PUT /api/projects/{project_id}/members/{member_id}
+    label: harmless
+    reason: >-
+      MemberHandler.put in api/common.py writes only the fields that differ from its read, so two edits merge, and each
+      value is one that a user sent.
+  serial-order-9bc9a630:
+    endpoint: PUT /api/projects/{project_id}/members/{member_id}
+    label: harmless
+    reason: >-
+      MemberHandler.put in api/common.py writes only the fields that differ from its read, so two edits merge, and each
+      value is one that a user sent.
+  serial-order-d48a41e4:
+    endpoint: PUT /api/projects/{project_id}/members/{member_id}
+    label: harmless
+    reason: >-
+      MemberHandler.put in api/common.py writes only the fields that differ from its read, so two edits merge, and each
+      value is one that a user sent.
+  serial-order-5799d1bc:
+    endpoint: DELETE /api/projects/{project_id}/members/{member_id}
+    label: harmless
+    reason: >-
+      MemberHandler.delete in api/common.py stores the same change twice, which only doubles an entry of the history.
+  serial-order-3ca37780:
+    endpoint: DELETE /api/projects/{project_id}/members/{member_id}
+    label: harmless
+    reason: >-
+      MemberHandler.delete in api/common.py copies older values into the history, and the current data is right.
+  serial-order-baea6c0f:
+    endpoint: DELETE /api/projects/{project_id}/members/{member_id}
+    label: harmless
+    reason: >-
+      MemberHandler.delete in api/common.py copies older values into the history, and the current data is right.
+  serial-order-997937eb:
+    endpoint: PUT /api/projects/{project_id}/bills/{bill_id}
+    label: harmless
+    reason: >-
+      BillHandler.put in api/common.py leaves an entry of the history without its end, and the current data is right.
+  serial-order-8150aab8:
+    endpoint: PUT /api/projects/{project_id}/bills/{bill_id}
+    label: harmless
+    reason: >-
+      BillHandler.put in api/common.py writes only the fields that differ from its read, so two edits merge, and each
+      value is one that a user sent.
 
 # Paths start at better-auth/dist/.
 better-auth:
