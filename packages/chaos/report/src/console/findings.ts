@@ -1,10 +1,10 @@
-import { withoutControls } from '../markup.ts';
 import { type CaseFinding, type FindingWithEvidence, findingsOf } from '@qflow/core';
 import picocolors from 'picocolors';
 import { outlineOf, pictureOf } from '../cases/text.ts';
 import { placesWithCallers } from '../findings/callers.ts';
 import { endpointsOfGroup, type Group, groupsOf } from '../findings/groups.ts';
 import { consequenceWords, extentOf, findingCounts, placeTexts, statusWords } from '../findings/wording.ts';
+import { withoutControls } from '../markup.ts';
 import { trailOf } from '../story/trail.ts';
 import { firstOf, readable } from '../story/wording.ts';
 import { paintOf } from './paint.ts';
