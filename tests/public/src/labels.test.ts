@@ -23,5 +23,7 @@ test.each([
 test('the committed table is valid', () => {
   const yaml = readFileSync(new URL('../labels.yaml', import.meta.url), 'utf8');
 
-  expect(() => parseTable(yaml, ['better-auth', 'kinto', 'parse-server', 'placement', 'vendure'])).not.toThrow();
+  expect(() =>
+    parseTable(yaml, ['better-auth', 'ihatemoney', 'kinto', 'parse-server', 'placement', 'vendure']),
+  ).not.toThrow();
 });

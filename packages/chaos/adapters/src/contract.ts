@@ -3,7 +3,16 @@
 /** Holds `Settings` as JSON. An adapter reads it once, since tests replace the environment. */
 export const SETTINGS_VARIABLE = 'QFLOW_CHAOS_ADAPTER';
 
-export type StoreProtocol = 'postgres' | 'mysql' | 'redis' | 'mongodb';
+export const STORE_PROTOCOLS = ['postgres', 'mysql', 'redis', 'mongodb'] as const;
+
+export type StoreProtocol = (typeof STORE_PROTOCOLS)[number];
+
+/** A mail or a job that tests keep in memory counts like a call of this protocol. */
+export const REPLACED_PROTOCOL = 'http';
+
+/** The package that ends the stop `missing-driver`. */
+export const djangoDriverOf = (protocol: StoreProtocol): string =>
+  protocol === 'mysql' ? 'mysqlclient' : 'psycopg[binary]';
 
 export interface Settings {
   /** The root of the project. */

@@ -16,6 +16,13 @@ type Task = (db: Session, id: number, pool: { free: number }) => Promise<unknown
 type Card = State & { readonly id: number };
 
 const IN_PROCESS = 'the tests run in its process';
+const abilities = {
+  concurrency: true,
+  background: true,
+  kills: IN_PROCESS,
+  connections: IN_PROCESS,
+  deployments: IN_PROCESS,
+} as const;
 
 /** A source that the product lacks. Its entries are functions with an exit code, and each works only during its turn. */
 async function runTasks(tasks: Record<string, Task>, more: Partial<Source> = {}) {
@@ -61,13 +68,7 @@ async function runTasks(tasks: Record<string, Task>, more: Partial<Source> = {})
     const coverage = new Coverage(instruments.log);
     for (const name of Object.keys(tasks)) coverage.plan(name, { endpoint: { name, requests: 1 } }, 'cut-short');
     const source: Source = {
-      abilities: {
-        concurrency: true,
-        background: true,
-        kills: IN_PROCESS,
-        connections: IN_PROCESS,
-        deployments: IN_PROCESS,
-      },
+      abilities,
       budget: budgets.brief,
       entriesLastFor: 'turn',
       coverage,
@@ -116,6 +117,7 @@ describe('a source without HTTP, whose entries last for their turn', () => {
     expect(leftOut.map(({ kind, lacks }) => `${kind}: ${lacks}`)).toEqual([
       'kills: kills',
       'timer-faults: kills',
+      'series: connections',
       'idle-connections: connections',
       'refused-logins: connections',
       'first-use-races: deployments',
@@ -132,8 +134,11 @@ describe('a source without HTTP, whose entries last for their turn', () => {
 });
 
 describe('a kind that is new to its source', () => {
+  const asUsual = { abilities: { ...abilities, connections: true } } as const;
+  const asNew = { ...asUsual, newKinds: [series] };
+
   test('only warns where it would fail', async () => {
-    const [usual, fresh] = [await runTasks({ leak }), await runTasks({ leak }, { newKinds: [series] })];
+    const [usual, fresh] = [await runTasks({ leak }, asUsual), await runTasks({ leak }, asNew)];
 
     expect([usual.outcomes.leak, fresh.outcomes.leak]).toEqual(['failed', 'passed']);
     expect(usual.findings.at(-1)).toMatchObject({ check: 'serves-again' });
@@ -143,7 +148,7 @@ describe('a kind that is new to its source', () => {
   test('leaves the verdict alone where it misses its call', async () => {
     const missing = vi.spyOn(series, 'caseOf').mockReturnValue({ attempt: async () => null });
     onTestFinished(() => missing.mockRestore());
-    const [usual, fresh] = [await runTasks({ sound }), await runTasks({ sound }, { newKinds: [series] })];
+    const [usual, fresh] = [await runTasks({ sound }, asUsual), await runTasks({ sound }, asNew)];
 
     expect([usual.outcomes.sound, fresh.outcomes.sound]).toEqual(['not-reached', 'passed']);
     expect(fresh.leftOut.at(-1)).toMatchObject({ what: expect.stringContaining('21 errors'), check: 'new-cases' });
@@ -152,7 +157,7 @@ describe('a kind that is new to its source', () => {
   test('leaves the verdict alone after a defect of the tool, and the result names that', async () => {
     const broken = vi.spyOn(series, 'caseOf').mockReturnValue({ attempt: () => Promise.reject(new TypeError('slip')) });
     onTestFinished(() => broken.mockRestore());
-    const { outcomes, leftOut } = await runTasks({ sound }, { newKinds: [series] });
+    const { outcomes, leftOut } = await runTasks({ sound }, asNew);
 
     expect(outcomes.sound).toBe('passed');
     expect(leftOut.at(-1)).toMatchObject({ why: expect.stringMatching(/^internal error.*slip/), check: 'new-cases' });

@@ -1,3 +1,4 @@
+import { REPLACED_PROTOCOL } from '@qflow/adapters';
 import type { CallProtocol, Cluster, Service, TracedCall } from '@qflow/core';
 import { traitsOf, whyUndecoded } from '@qflow/protocols';
 import {
@@ -117,9 +118,9 @@ export class Stores {
     this.foreignKeys = keys.flat();
   }
 
-  /** A mail or a job that tests keep in memory counts like a call to another service. */
   onReplaced(name: string): void {
-    if (!this.#sourceOf(REPLACED)) this.#sources.push({ service: REPLACED, protocol: 'http', mirror: new Mirror() });
+    if (!this.#sourceOf(REPLACED))
+      this.#sources.push({ service: REPLACED, protocol: REPLACED_PROTOCOL, mirror: new Mirror() });
     const { mirror } = this.#sourceOf(REPLACED)!;
     mirror.set(name, `${name} ${mirror.rowsOf(name).size}`, '{}');
   }

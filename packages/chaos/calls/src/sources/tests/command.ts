@@ -1,12 +1,18 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { adapterVariables, claimsFolderOf, type TestSettings } from '@qflow/adapters';
+import {
+  adapterVariables,
+  claimsFolderOf,
+  storeVariables,
+  type TestSettings,
+  variablesInFiles,
+  variablesOfClients,
+} from '@qflow/adapters';
 import type { Cluster, ProgramExit } from '@qflow/core';
 import type { Application } from '@qflow/systems';
 import { stacksFileOf } from '../../code/stacks-file.ts';
 import { UNBOUNDED_MS } from '../../recording/source.ts';
 import type { TestStores } from './stores.ts';
-import { storeVariables, variablesInFiles, variablesOfClients } from './variables.ts';
 
 export const TESTS_LOG = 'tests.log';
 

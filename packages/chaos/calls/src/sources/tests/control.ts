@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createServer, type IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { json } from 'node:stream/consumers';
-import { HEADERS, type Messages } from '@qflow/adapters';
+import { HEADERS, type Messages, STORE_PROTOCOLS } from '@qflow/adapters';
 import * as z from 'zod';
 
 /** A body of 16 MB in Base64, with its headers. */
@@ -22,7 +22,7 @@ export type Handlers = {
 const name = z.string().transform((text) => text.slice(0, 2_000).replace(/\p{Cc}/gu, ' '));
 const texts = z.record(z.string(), z.string());
 const port = z.int().min(1).max(65_535);
-const protocol = z.enum(['postgres', 'mysql', 'redis', 'mongodb']);
+const protocol = z.enum(STORE_PROTOCOLS);
 /** Python sends None. */
 const optional = <Value>(schema: z.ZodType<Value>) => schema.nullish().transform((value) => value ?? undefined);
 

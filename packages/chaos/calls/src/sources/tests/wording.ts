@@ -1,4 +1,4 @@
-import type { Stop } from '@qflow/adapters';
+import { djangoDriverOf, type Stop } from '@qflow/adapters';
 import type { LeftOut } from '@qflow/core';
 import { explain, type Obstacle } from '../../engine/untested.ts';
 import type { Message } from './control.ts';
@@ -25,7 +25,7 @@ export function describeStop(stop: Stop): string {
     case 'needs-login':
       return `the client of ${stop.protocol} insists on a login, which the run's store lacks; leave out its user and password for the tests`;
     case 'missing-driver':
-      return `the tests use SQLite, which cannot show races; to run them on ${stop.protocol}: pip install ${stop.protocol === 'mysql' ? 'mysqlclient' : "'psycopg[binary]'"}`;
+      return `the tests use SQLite, which cannot show races; to run them on ${stop.protocol}: pip install '${djangoDriverOf(stop.protocol)}'`;
     case 'misfit':
       return `the adapter does not fit ${stop.library} ${stop.version} (${stop.detail}); please report it, and meanwhile use another version, or ${TRAFFIC}`;
   }

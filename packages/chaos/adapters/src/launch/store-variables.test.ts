@@ -1,6 +1,6 @@
-import type { OwnStore } from '@qflow/adapters';
 import { expect, test } from 'vitest';
-import { storeVariables } from './variables.ts';
+import type { OwnStore } from '../contract.ts';
+import { storeVariables } from './store-variables.ts';
 
 const stores: readonly OwnStore[] = [
   { name: 'mongo', protocol: 'mongodb', proxiedPort: 3, directPort: 13, user: '' },

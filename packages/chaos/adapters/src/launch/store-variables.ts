@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseEnv } from 'node:util';
-import type { OwnStore, StoreProtocol } from '@qflow/adapters';
+import type { OwnStore, StoreProtocol } from '../contract.ts';
 
 type Variables = Readonly<Record<string, string>>;
 
