@@ -22,6 +22,8 @@ beforeAll(async () => {
   }
   cpSync(join(root, 'examples/race/chaos.yaml'), join(place, 'application.yaml'));
   writeFileSync(join(place, 'proxies.json'), '[]');
+  writeFileSync(join(place, 'tests.yaml'), 'target: { services: { db: postgres }, tests: { run: pytest } }');
+  writeFileSync(join(place, 'chaos-baseline.yaml'), '');
   for (const seed of [1, 2]) {
     const made = await ran(['run', 'nodes/multiple-failures', '--env', 'simulation', '--seed', String(seed)]);
     expect(made).toMatchObject({ exitCode: 0 });
@@ -112,6 +114,10 @@ function inPlaceOf(words: readonly string[]): string[] {
       .replace('COMMAND', 'run'),
   );
   if (words.join(' ') === 'merge') return ['merge', '--help'];
+  if (words[0] === 'test') {
+    const file = words.includes('--with') ? [] : ['tests.yaml'];
+    return ['test', ...file, '--dry-run', ...filled.slice(1).filter((word) => word !== 'chaos.yaml')];
+  }
   if (words[0] === 'proxy') return [...filled, '--port', '0'];
   if (words[0] === 'init') return [...filled, 'another.yaml'];
   if (words[0] === 'explore')
