@@ -60,12 +60,13 @@ describe('on PostgreSQL', withPostgres, () => {
 `);
   });
 
-  test('--quick finds a change in two commits, names the call with its log line, and stops there', async () => {
+  test('--quick finds a change in two commits, names the call with its line and its log, and stops there', async () => {
     const { said, details } = await project({ ...ordersWith('torn'), experiments: ['calls/order'] }).run('--quick');
 
     expect(causesOf(details), said).toEqual(['half-done: orders']);
     expect(said).toContain('server got an error from db for "insert into orders (product, name) values (?)"');
-    expect(said).toContain('log: server | Error: deadlock detected');
+    expect(said).toMatch(/at: \S*orders\.mjs:\d+ in order/);
+    expect(JSON.stringify(details[0]!.checks)).toContain('Error: deadlock detected');
     expect(details[0]!.cases!.map(({ outcome }) => outcome)).toContain('skipped');
   });
 

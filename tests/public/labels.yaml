@@ -86,6 +86,11 @@ ihatemoney:
     label: harmless
     reason: >-
       BillHandler.put in api/common.py leaves an entry of the history without its end, and the current data is right.
+  serial-order-afd93712:
+    endpoint: DELETE /api/projects/{project_id}/bills/{bill_id}
+    label: harmless
+    reason: >-
+      BillHandler.delete in api/common.py stores the same change twice, which only doubles an entry of the history.
   serial-order-8150aab8:
     endpoint: PUT /api/projects/{project_id}/bills/{bill_id}
     label: harmless
