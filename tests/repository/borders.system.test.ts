@@ -115,6 +115,7 @@ const breaches: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'border-of-chaos-checkers': { 'chaos/checkers/src/breach.ts': "export * from '@qflow/core';" },
   'border-of-chaos-core': { 'chaos/core/src/breach.ts': "export * from '@qflow/environments';" },
   'border-of-chaos-environments': { 'chaos/environments/src/breach.ts': "export * from '@qflow/targets';" },
+  'border-of-chaos-outside': { 'chaos/outside/src/breach.ts': "export * from '@qflow/adapters';" },
   'border-of-chaos-adapters': { 'chaos/adapters/src/breach.ts': "export * from '@qflow/core';" },
   'border-of-chaos-systems': {
     'chaos/systems/src/breach.ts': "export * from '@qflow/environments';",

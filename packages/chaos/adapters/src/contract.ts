@@ -19,9 +19,22 @@ export interface Settings {
   readonly directory: string;
   /** While this file exists, each call that a store answers with an error appends its stack, as a line of JSON. */
   readonly stacksFile: string;
-  /** Absent in a server of `traffic` or of written operations, where the adapter only gives stacks. */
+  /** Absent in a server of `traffic` or of written operations, where the adapter pauses nothing. */
   readonly tests?: TestSettings;
+  readonly egress?: EgressSettings | undefined;
 }
+
+/** `Egress` of the core, which describes the fields. A connection that matches a route goes to `to`, with its bytes unchanged. */
+export interface EgressSettings {
+  readonly ports: readonly number[];
+  readonly routes: readonly { readonly host: string; readonly port: number; readonly to: number }[];
+  readonly refuses: boolean;
+  readonly logFile: string;
+  readonly trustFile?: string | undefined;
+}
+
+/** A line of JSON in `logFile`. A process with an adapter writes its pid once, and an unnamed address before it refuses or dials that. */
+export type EgressLine = { readonly pid: number } | { readonly host: string; readonly port?: number };
 
 /** There the Node.js processes of one command share their ports. The tool removes it afterwards. */
 export const claimsFolderOf = ({ stacksFile }: Settings): string => `${stacksFile}.claims`;

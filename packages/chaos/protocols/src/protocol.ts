@@ -1,3 +1,5 @@
+import type { Socket } from 'node:net';
+import type { TLSSocket } from 'node:tls';
 import type { Grammar } from './wire/framer.ts';
 import type { Decoder, Session } from './wire/session.ts';
 
@@ -43,6 +45,12 @@ export interface Protocol {
    * connection closes when it returns. Default: the connection closes at once.
    */
   whileStarting?(reply: (bytes: Buffer) => void): Grammar;
+  /** For a protocol that starts TLS in its own way, where a provider's host stands for a service of the run. */
+  readonly provider?: {
+    readonly ports: readonly number[];
+    /** Plays the provider's side of TLS for a caller that has dialled `port`, and passes plain bytes on. A close or a reset passes too. */
+    relay(caller: Socket, service: Socket, port: number, secure: (plain: Socket) => Promise<TLSSocket>): void;
+  };
   /** The container images of its servers. */
   readonly images?: {
     readonly named: RegExp;

@@ -3,6 +3,7 @@ import type { Random } from '@qflow/ports';
 import type { Client, PlannedOperation } from './client.ts';
 import type { CommandControl } from './commands.ts';
 import type { DiskControl, HarmControl, LinkControl, ProcessControl } from './controls.ts';
+import type { EgressControl } from './egress.ts';
 import type { FirstStart } from './first-start.ts';
 import type { Folders } from './folders.ts';
 import type { ClusterNode } from './node.ts';
@@ -73,6 +74,7 @@ export interface Cluster extends ReleasedClusterControls {
   readonly harms?: HarmControl;
   readonly links?: LinkControl;
   readonly firstStart?: FirstStart | undefined;
+  readonly egress?: EgressControl | undefined;
   /** Controls that the target's extension adds, by name. */
   readonly controls?: Readonly<Record<string, unknown>>;
 

@@ -3,6 +3,7 @@ import type { ClientSigner, Ports, Verifier } from '@qflow/ports';
 import type { Client, PlannedOperation } from './client.ts';
 import type { Cluster, ClusterNode, Observation, RunClock } from './cluster.ts';
 import type { ComposeProject } from './compose-project.ts';
+import type { Egress } from './egress.ts';
 import type { Extension } from './extension.ts';
 import type { PreparedFirstStart } from './first-start.ts';
 import type { Capability } from './harms/table.ts';
@@ -114,7 +115,7 @@ export interface PrepareRequest {
   /** Runs a one-off command on this machine, with logs under `name`. Rejects unless it succeeds. Absent unless nodes are processes. */
   readonly run?: (job: {
     readonly name: string;
-    readonly command: Pick<CommandSpecification, 'executable' | 'arguments' | 'environment' | 'directory'>;
+    readonly command: Pick<CommandSpecification, 'executable' | 'arguments' | 'environment' | 'directory' | 'egress'>;
     readonly withinMs: number;
     /** The index of the node whose links carry its connections to a `fixedPort`. Default: no links do. */
     readonly actsAs?: number | undefined;
@@ -231,6 +232,7 @@ export interface CommandSpecification extends ReleasedCommandFields {
   readonly environment: Readonly<Record<string, string>>;
   /** Where it is started; absent: where the framework runs. */
   readonly directory?: string;
+  readonly egress?: Egress | undefined;
   readonly dataDirectory: string;
   /** The append log that disk faults damage. */
   readonly logFile: string;
