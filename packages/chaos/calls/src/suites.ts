@@ -1,5 +1,12 @@
 import { CALL_TAP, type Cases, defaultStopConditions, type Experiment, FIRST_START, type Target } from '@qflow/core';
-import { type Application, appExperiment, applicationOf, type ItemOperation, items } from '@qflow/systems';
+import {
+  type Application,
+  appExperiment,
+  applicationOf,
+  type ItemOperation,
+  items,
+  outsideNamed,
+} from '@qflow/systems';
 import { callsReached, checkOf } from './cases/checks.ts';
 import { type CheckName, NEW_CASES } from './cases/rules.ts';
 import { instrumentsOf } from './harness/instruments.ts';
@@ -148,7 +155,7 @@ export function trafficExperiment(application: Application, selection: TrafficSe
 }
 
 function start(application: Application): Definition {
-  const external = application.services.find((service) => service.external);
+  const external = application.services.find((service) => service.external && !service.isStandIn);
   return {
     name: 'calls/start',
     question: 'Does the first start finish when it is killed after any of its writes, and runs again?',
@@ -203,6 +210,6 @@ function experimentOf(
     onlyIfNamed: true,
     workload: items(application),
     stopConditions: defaultStopConditions.filter(({ stop }) => stop.startsWith('host-')),
-    checks: [...names.map(checkOf), ...ofCoverage],
+    checks: [...names.map(checkOf), outsideNamed, ...ofCoverage],
   };
 }

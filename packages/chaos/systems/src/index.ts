@@ -6,6 +6,14 @@ export { appExperiment, WITHIN_MS } from './application/experiment.ts';
 export { type FirstRequest, openSession } from './application/first-requests.ts';
 export { exitOf as runInvariant, filledIn as withAddresses } from './application/invariant.ts';
 export { type ItemOperation, plainOperation } from './application/operations.ts';
+export {
+  explainUnnamed,
+  outsideNamed,
+  recordWarnings,
+  unnamedIn,
+  warningsOf,
+  whyUnguarded,
+} from './application/outside.ts';
 export { QUICK_EXPERIMENTS, quickNames } from './application/quick.ts';
 export { canSend, type Reply, sendSingle, showsPromised, type Use, useOf } from './application/single.ts';
 export { items } from './application/workload.ts';

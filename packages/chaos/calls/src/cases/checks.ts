@@ -39,10 +39,14 @@ export const checkOf = (name: CheckName): Checker => ({
   },
 });
 
+export const UNANSWERED_EVENT = 'case-unanswered';
+
 export const callsReached: Checker = {
   name: 'calls-reached',
   meaning: 'Each case has met the call that it aims at.',
   check(history) {
+    const [open] = valuesOfEvents<Record<'name' | 'why', string>>(history, UNANSWERED_EVENT);
+    if (open !== undefined) return inconclusive(`in "${open.name}", ${open.why}`);
     const cases = casesIn(history);
     const missed = cases.filter(({ outcome }) => outcome === 'not-reached');
     if (missed.length === 0) return pass();

@@ -1,5 +1,6 @@
 import { type CaseResult, caseEvents, wasInjected } from '@qflow/core';
 import type { Attempt, Case } from '../cases/case.ts';
+import { UNANSWERED_EVENT } from '../cases/checks.ts';
 import { Findings, sightingOf } from '../cases/findings/findings.ts';
 import { fails, pairingOf } from '../cases/findings/sighting.ts';
 import { NEW_CASES } from '../cases/rules.ts';
@@ -7,11 +8,13 @@ import { type Subject, titleOf } from '../cases/subject.ts';
 import { groupsOf } from '../effects/facts.ts';
 import { NO_TIME } from '../harness/case-log.ts';
 import type { Instruments } from '../harness/instruments.ts';
+import { Unanswered } from '../harness/outside-calls.ts';
 import type { Sampling } from '../harness/sampler.ts';
 import type { Candidate } from '../kinds/kind.ts';
 import { WAITS } from '../trace/waits.ts';
 import { confirmed, reached } from './confirm.ts';
 import type { Coverage } from './coverage.ts';
+import { obstacleOf } from './untested.ts';
 
 const QUICK_CASES = 12;
 /** So many run whatever the time is, since a pass without cases would say nothing. */
@@ -51,7 +54,8 @@ export class CaseRunner {
 
   /** The most telling first. A source with a verdict for each entry tells the progress and the rest itself. */
   async run(context: Sampling, selected: readonly Selected[]): Promise<void> {
-    const { run, log } = context;
+    const { run, log, outside } = context;
+    await outside.warn();
     // Made only now, so that it knows the stacks which the runs without a fault have logged.
     this.#findings ??= new Findings(context);
     for (const { result, isNew } of selected) if (!isNew) log.record(caseEvents.case, result);
@@ -67,7 +71,11 @@ export class CaseRunner {
         break;
       }
       if (!this.#coverage) run.onCase(one.result.name, place + 1, most);
-      const isRed = await this.#runOne(context, one, this.#findings);
+      const isRed = await this.#runOne(
+        context,
+        { ...one, attempt: () => outside.during(one.attempt) },
+        this.#findings,
+      ).catch((thrown) => (thrown instanceof Unanswered ? this.#leaveOpen(one, thrown) : Promise.reject(thrown)));
       if (isQuick && isRed) break;
     }
     await this.#findings.locate();
@@ -90,6 +98,19 @@ export class CaseRunner {
     this.#end(one, { ...one.result, outcome: counted.isSkipped ? 'skipped' : outcome, durationMs });
     if (!isKnown) await context.waits.sleep('log', WAITS.log.ms);
     return areNew.includes(true);
+  }
+
+  /** The other cases go on, since a failure among them still counts. */
+  async #leaveOpen(one: Selected & Case, unanswered: Unanswered): Promise<false> {
+    const { log, recorder, deferral, processes } = this.#instruments;
+    await Promise.all([recorder.tap.release('deliver'), recorder.tap.disconnect([])]);
+    await deferral.finish();
+    await processes.newExits();
+    if (one.isNew) log.leaveOut(`the case "${one.result.name}"`, unanswered.message, { check: NEW_CASES });
+    else if (this.#coverage) this.#coverage.end(titleOf(one.subject!), obstacleOf(unanswered));
+    else log.record(UNANSWERED_EVENT, { name: one.result.name, why: unanswered.message });
+    this.#end(one, { ...one.result, outcome: 'not-reached' });
+    return false;
   }
 
   #end({ isNew, subject, requests = [] }: Selected & Case, result: CaseResult): void {

@@ -1,5 +1,6 @@
 import { NotServed } from '../harness/entry.ts';
 import { INTERNAL_ADVICE, internalErrorIn } from '../harness/internal-error.ts';
+import { Unanswered } from '../harness/outside-calls.ts';
 import { describeUnseen, type Unseen } from '../sight/unseen.ts';
 
 /** The reason why an endpoint gets no verdict. */
@@ -11,7 +12,7 @@ export type Obstacle =
       readonly cause: 'rows-differ' | 'written-back' | 'numbers-differ' | 'read-differs' | 'dependency-differs';
       readonly subject: string;
     }
-  | { readonly cause: 'refused' | 'test-setup'; readonly why: string; readonly fix: string }
+  | { readonly cause: 'refused' | 'test-setup' | 'outside'; readonly why: string; readonly fix: string }
   | { readonly cause: 'not-reached'; readonly call: string }
   | { readonly cause: 'unseen'; readonly unseen: Unseen }
   | { readonly cause: 'error' | 'internal-error'; readonly message: string };
@@ -28,6 +29,7 @@ export class Untested extends Error {
 
 export function obstacleOf(thrown: unknown): Obstacle {
   if (thrown instanceof Untested) return thrown.obstacle;
+  if (thrown instanceof Unanswered) return { cause: 'outside', ...thrown.explained };
   if (thrown instanceof NotServed) return { cause: 'status-differs', response: thrown.reply.response };
   const internal = internalErrorIn(thrown);
   return { cause: internal ? 'internal-error' : 'error', message: internal ?? (thrown as Error).message };
@@ -93,6 +95,7 @@ export function explain(obstacle: Obstacle): { readonly why: string; readonly fi
       };
     case 'unseen':
       return { why: describeUnseen(obstacle.unseen), fix: SKIP };
+    case 'outside':
     case 'refused':
     case 'test-setup':
       return { why: obstacle.why, fix: obstacle.fix };

@@ -1,8 +1,8 @@
 import type { Json } from '@qflow/checkers';
+import { excerptOf } from '@qflow/host/secrets';
 import type { Entry } from '../harness/entry.ts';
 import type { Instruments } from '../harness/instruments.ts';
 import { partsOf } from '../races/varied-text.ts';
-import { excerptOf } from '../recording/excerpt.ts';
 import { type HttpRequest, type HttpResponse, jsonIn } from '../recording/message.ts';
 import { replay } from '../recording/replay.ts';
 import { httpStatus } from './http.ts';

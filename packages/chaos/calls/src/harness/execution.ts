@@ -4,6 +4,7 @@ import type { Names } from '../effects/fields.ts';
 import { isSameTable } from '../trace/point.ts';
 import type { Reply, Scenario, State } from './entry.ts';
 import type { Instruments } from './instruments.ts';
+import { type OutsideCalls, Unanswered } from './outside-calls.ts';
 import type { Words } from './words.ts';
 
 export const LETTERS = ['A', 'B'] as const;
@@ -17,6 +18,7 @@ export class Execution {
   readonly #scenario: Scenario;
   readonly #state: State;
   readonly #hasReads: () => boolean;
+  readonly #missed: ReturnType<OutsideCalls['begin']>;
   #names: Names;
 
   /** @throws NotServed */
@@ -24,17 +26,25 @@ export class Execution {
     const { origin, entries } = scenario;
     for (const entry of entries) await instruments.requester.profileOf(entry);
     await instruments.deferral.finish();
-    const execution = new Execution(instruments, scenario, await origin.restore(entries), hasReads);
+    const missed = instruments.outside.begin();
+    const execution = new Execution(instruments, scenario, await origin.restore(entries), hasReads, missed);
     if (origin.isCached) await execution.#read();
     return execution.fromNow();
   }
 
-  private constructor(instruments: Instruments, scenario: Scenario, state: State, hasReads: () => boolean) {
+  private constructor(
+    instruments: Instruments,
+    scenario: Scenario,
+    state: State,
+    hasReads: () => boolean,
+    missed = instruments.outside.begin(),
+  ) {
     this.#names = this.words = state.words;
     this.#instruments = instruments;
     this.#scenario = scenario;
     this.#state = state;
     this.#hasReads = hasReads;
+    this.#missed = missed;
   }
 
   /** Its calls and its effect count from here. */
@@ -74,10 +84,13 @@ export class Execution {
     return [...(await this.observeStores()), ...(await this.#read())];
   }
 
+  /** @throws Unanswered, so that no such run becomes a reference */
   async observeStores(): Promise<readonly Fact[]> {
     const { stores, requester, deferral } = this.#instruments;
     const { origin, entries } = this.#scenario;
     await deferral.finish();
+    const missed = this.#missed();
+    if (missed !== undefined) throw new Unanswered(missed);
     const changes = await stores.changes();
     // A row that the background writes in some runs must not take the name of an id from the request's own row.
     const tables = [...new Set(requester.usualCalls.flatMap(({ writes }) => writes))];

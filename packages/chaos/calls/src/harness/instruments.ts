@@ -8,6 +8,7 @@ import { CaseLog } from './case-log.ts';
 import { Deferral } from './deferral.ts';
 import { INTERNAL_ADVICE, internalErrorIn } from './internal-error.ts';
 import { Learnt } from './learnt.ts';
+import { OutsideCalls } from './outside-calls.ts';
 import { Processes } from './processes.ts';
 import { Requester } from './requester.ts';
 
@@ -28,9 +29,22 @@ export function instrumentsOf(
   const deferral = new Deferral(run, recorder, processes);
   const requester = new Requester(run, application, recorder, deferral, learnt);
   const stores = new Stores(application, run.cluster, openStore);
+  const outside = new OutsideCalls(run, application);
   recorder.filter.ignored = services.flatMap(({ name, nodes }) => (requests.ignore?.includes(name) ? nodes : []));
   recorder.listeners.add((call) => stores.onCall(call));
-  return Object.freeze({ run, application, log, waits, learnt, recorder, processes, deferral, requester, stores });
+  return Object.freeze({
+    run,
+    application,
+    log,
+    waits,
+    learnt,
+    recorder,
+    processes,
+    deferral,
+    requester,
+    stores,
+    outside,
+  });
 }
 
 /**
@@ -38,7 +52,7 @@ export function instrumentsOf(
  * @param wasSilent an earlier experiment has listened, and has found none
  */
 export async function observing(
-  { run, log, waits, recorder, deferral, stores }: Instruments,
+  { run, log, waits, recorder, deferral, stores, outside }: Instruments,
   work: () => Promise<void>,
   wasSilent = false,
 ): Promise<void> {
@@ -51,7 +65,13 @@ export async function observing(
     throw internal === undefined ? thrown : new Error(`${internal}. ${INTERNAL_ADVICE}`);
   } finally {
     const { tap } = recorder;
-    await Promise.allSettled([deferral.resume(), tap.release('deliver'), tap.disconnect([]), stores.close()]);
+    await Promise.allSettled([
+      deferral.resume(),
+      tap.release('deliver'),
+      tap.disconnect([]),
+      stores.close(),
+      outside.warn(),
+    ]);
     if (!run.signal.aborted) log.record(caseEvents.waits, waits.sumsMs);
   }
 }

@@ -5,7 +5,7 @@ import { WAITS } from '../trace/waits.ts';
 
 /** Undefined where the run can replace all data and processes. */
 export function whyNoDeployments({ application, run }: Instruments): string | undefined {
-  const external = application.services.find((service) => service.external);
+  const external = application.services.find((service) => service.external && !service.isStandIn);
   if (external !== undefined) return `the run has not started ${external.name}`;
   return run.cluster.firstStart === undefined ? 'this environment cannot make one' : undefined;
 }

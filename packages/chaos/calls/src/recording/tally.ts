@@ -1,5 +1,5 @@
+import { credentialsOf } from '@qflow/host/secrets';
 import type { Application } from '@qflow/systems';
-import { credentialsOf } from './excerpt.ts';
 import type { Forwarded, HttpRequest } from './message.ts';
 import { documentedRouteOf } from './routes.ts';
 

@@ -26,6 +26,8 @@ export interface Service {
   readonly budget?: { readonly name: string; readonly nodes: number };
   /** It runs without the framework, so only its links can fail. */
   readonly external?: true;
+  /** An external service that the tool itself plays, so that its calls may be repeated. */
+  readonly isStandIn?: true;
   /** False where it is given no `{data}`, so that no disk fault can reach it. */
   readonly hasData?: boolean;
   /** A restart loses its stored files, so production runs never end its nodes. */

@@ -7,10 +7,14 @@ export function firstStartOf(
   { nodes, processes }: Pick<Cluster, 'nodes' | 'processes'>,
 ): FirstStart | undefined {
   const { services = [] } = request.target;
-  if (firstStart === undefined || processes === undefined || services.some(({ external }) => external))
+  if (
+    firstStart === undefined ||
+    processes === undefined ||
+    services.some(({ external, isStandIn }) => external && !isStandIn)
+  )
     return undefined;
-  const dependencies = nodes.filter(
-    ({ service }) => services.find(({ name }) => name === service)?.role === 'dependency',
+  const dependencies = nodes.filter(({ service }) =>
+    services.some(({ name, role, isStandIn }) => name === service && role === 'dependency' && !isStandIn),
   );
   return {
     ...firstStart,

@@ -7,6 +7,7 @@ export {
   valuesNamed,
 } from './credentials.ts';
 export { maskedDocument } from './document.ts';
+export { credentialsOf, excerptOf } from './excerpt.ts';
 export { growingMask, type Mask, maskedError, maskOf } from './mask.ts';
 export { isCredentialName, roleInPair, secrecyOf } from './names.ts';
 export { isSecretPair } from './pairs.ts';

@@ -2,6 +2,9 @@ import { clipped, type Grammar } from '../wire/framer.ts';
 
 // The framing of HTTP/1 messages, after RFC 9112, section 6.
 
+/** One link carries the calls to all providers, so the gateway names the origin of each. */
+export const ORIGIN_HEADER = 'x-qflow-origin';
+
 export interface Head {
   /** The words of the request line or status line. */
   readonly start: readonly string[];
@@ -11,6 +14,7 @@ export interface Head {
   readonly closes: boolean;
   readonly encoding: string | null;
   readonly idempotencyKey: string | null;
+  readonly origin: string | null;
 }
 
 export function* head(): Grammar<Head> {
@@ -20,6 +24,7 @@ export function* head(): Grammar<Head> {
   let expectsContinue = false;
   let encoding: string | null = null;
   let idempotencyKey: string | null = null;
+  let origin: string | null = null;
   let closes = first.endsWith('HTTP/1.0');
   for (let line = yield 'line'; line !== ''; line = yield 'line') {
     if (/^transfer-encoding:.*chunked$/i.test(line)) length = 'chunked';
@@ -27,9 +32,10 @@ export function* head(): Grammar<Head> {
     expectsContinue ||= /^expect:\s*100-continue/i.test(line);
     encoding ??= /^content-encoding:\s*(.*)/i.exec(line)?.[1] ?? null;
     idempotencyKey ??= /^[^:]{0,40}idempoten[^:]*:\s*(.*)/i.exec(line)?.[1] ?? null;
+    if (line.startsWith(`${ORIGIN_HEADER}: `)) origin = line.slice(ORIGIN_HEADER.length + 2);
     closes ||= /^connection:.*\bclose\b/i.test(line);
   }
-  return { start: first.split(' '), length, expectsContinue, closes, encoding, idempotencyKey };
+  return { start: first.split(' '), length, expectsContinue, closes, encoding, idempotencyKey, origin };
 }
 
 /** Returns the start of the content. @param halfway is called in the middle of a body, or of each of its chunks */

@@ -21,7 +21,7 @@ function leavesOf(value: unknown, path: string): (readonly [string, string])[] {
 }
 
 /** Of JSON, also where it is clipped, of XML, of a form, or of plain text. */
-function fieldsOf(response: string): (readonly [string, string])[] {
+export function fieldsOf(response: string): (readonly [string, string])[] {
   try {
     // A double would round a long id.
     return leavesOf(JSON.parse(response.replace(/(":\s*)(\d{16,})(?=\s*[,}])/g, '$1"$2"')), '');

@@ -7,12 +7,18 @@ import type { Head } from './grammar.ts';
 
 export const safeMethods = ['GET', 'HEAD', 'OPTIONS'];
 
-export function describeRequest({ start: [method = '', target = ''], idempotencyKey }: Head): Description {
+export function describeRequest({ start: [method = '', target = ''], idempotencyKey, origin }: Head): Description {
   // A request to a forward proxy names its origin, too.
   const path = utf8(target).replace(/^\w+:\/\/[^/?]*|[?#;].*/g, '');
   const segments = path.split('/').map((segment) => (isId(segment) ? '#' : segment));
-  const touches = [segments[1] || '/'];
-  const common = { protocol: 'http', shape: bounded(`${method} ${segments.join('/') || '/'}`), touches } as const;
+  // The port of a mock may change with each run.
+  const host = origin?.replace(/^\w+:\/\/|:\d+$/g, '') ?? '';
+  const touches = [host || segments[1] || '/'];
+  const common = {
+    protocol: 'http',
+    shape: bounded(`${method} ${host}${segments.join('/') || '/'}`),
+    touches,
+  } as const;
   if (method === 'CONNECT') return { kind: 'housekeeping', writes: [], ...common };
   if (safeMethods.includes(method)) return { kind: 'read', writes: [], ...common };
   return {

@@ -7,6 +7,7 @@ import { honestErrors } from './checks/honest-errors.ts';
 import { itemCheck } from './checks/items.ts';
 import { ownValues } from './checks/own-values.ts';
 import { invariant } from './invariant.ts';
+import { outsideNamed } from './outside.ts';
 import { atWork } from './signals.ts';
 import { items } from './workload.ts';
 
@@ -85,5 +86,6 @@ function promisesOf(application: Application): readonly Checker[] {
     ...(application.operations.some(({ read, hasValue }) => read && hasValue) ? [ownValues(application)] : []),
     ...(application.invariant === undefined ? [] : [invariant()]),
     honestErrors(application.requests),
+    ...(application.requests.outside === undefined ? [] : [outsideNamed]),
   ];
 }

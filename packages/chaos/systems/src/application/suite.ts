@@ -59,6 +59,8 @@ function scenariosOf(service: Service, application: Application): readonly Scena
   );
   if (role === 'server') return asProcess;
   const asDependency = ofDependency(service, application);
+  // A file also lists hosts that its operations never call.
+  if (service.isStandIn) return asDependency.map((one) => ({ ...one, onlyIfNamed: true }));
   if (isBackend) return [...asDependency, ...asProcess];
   const [own, others] = role === 'dependency' ? [asDependency, asProcess] : [asProcess, asDependency];
   // A guessed role may change in the trial, and a name has to be known before that.

@@ -21,7 +21,7 @@ export function checkTraffic(
       'overwrites stored data, and this system runs already; let the run start it, by "start" or a Compose file',
     );
   const { run, env, openapi, repeatCallsTo } = traffic;
-  const outside = services.filter(({ external }) => external).map(({ name }) => name);
+  const outside = services.filter(({ external, isStandIn }) => external && !isStandIn).map(({ name }) => name);
   const stranger = repeatCallsTo.find((name) => !outside.includes(name));
   if (stranger !== undefined)
     throw refusal(`there is no service "${stranger}" with a "url"; remove it`, 'repeatCallsTo');

@@ -2,6 +2,7 @@ import { type Due, REFUSED, type Workload } from '@qflow/core';
 import { type Application, newKey, operationNamed, probeOf, readOf, writeOf } from './application.ts';
 import { invariantOf } from './invariant.ts';
 import type { ItemOperation } from './operations.ts';
+import { recordWarnings, warningsOf } from './outside.ts';
 import { settle } from './settle.ts';
 
 export const ITEMS = 'items';
@@ -27,7 +28,10 @@ export function items(application: Application): Workload {
     begin: () => (isReadOnly ? () => readOf() : lifecycles(application)),
     probe: () => probeOf(application),
     finalReads: () => [],
-    settle: (run, deadlineNs) => settle(application, run, deadlineNs),
+    settle: (run, deadlineNs) =>
+      settle(application, run, deadlineNs).finally(async () => {
+        if (application.requests.outside) recordWarnings(run, await warningsOf(application, run.cluster));
+      }),
     ...invariantOf(application),
   };
 }

@@ -10,6 +10,7 @@ import {
 import { applicationFrom, hasOnlyTraffic, isItemKey, newKey, valueFor } from '../application/application.ts';
 import type { DescribedTarget } from '../application/described.ts';
 import { FirstRequests } from '../application/first-requests.ts';
+import { withinOutside } from '../application/outside.ts';
 import { firstItems } from '../application/preflight.ts';
 import { readyClient } from '../application/ready-client.ts';
 import { withSingleRequests } from '../application/single-client.ts';
@@ -38,7 +39,7 @@ import { MOST_PRINTED } from './services/prepare.ts';
 export function hostedSystem(
   requests: Requests,
   hosting: Hosting,
-  secrets = new Set<string>(),
+  secrets = hosting.secrets ?? new Set<string>(),
 ): OwnSystem & { readonly checks: readonly Checker[] } {
   const { name, version, login, setup, rate, read, write, cas, mismatch, ready, leader } = requests;
   const { target, directory, hint, program, experiments = [], metrics = [] } = hosting;
@@ -137,9 +138,11 @@ export function hostedSystem(
     workloads: isApplication ? [ITEMS] : ['register', 'set', ITEMS],
     prepare,
     preflight: async (request) =>
-      (await (request.workload.name === ITEMS
-        ? firstItems(application, request)
-        : conventions!.tried(() => readBack(request)))) ?? observer.whyNoLeader(request),
+      (await withinOutside(application, request.cluster, () =>
+        request.workload.name === ITEMS
+          ? firstItems(application, request)
+          : conventions!.tried(() => readBack(request)),
+      )) ?? observer.whyNoLeader(request),
     described: () => ({ application, isApplication, secrets, stepListeners }),
   };
   return {

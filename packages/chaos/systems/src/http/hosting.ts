@@ -1,4 +1,5 @@
-import type { Cluster, DeployRequest, DirectedLink, Experiment, Metric, Target } from '@qflow/core';
+import type { Cluster, DeployRequest, DirectedLink, Egress, Experiment, Metric, Target } from '@qflow/core';
+import type { Outside } from '@qflow/outside';
 import type * as z from 'zod';
 import type { NeededProgram } from '../system/program.ts';
 import type { Called } from './leader.ts';
@@ -20,7 +21,14 @@ export interface Hosting {
   /** The port that this deployment was told as `{traffic.url}`. */
   trafficPortOf?(cluster: Cluster): number | undefined;
   /** They take the place of the server. `filled` gives their placeholders the addresses of its links. */
-  readonly tests?: Tests & { filled(text: string, cluster: Cluster): string };
+  readonly tests?: Tests & {
+    filled(text: string, cluster: Cluster): string;
+    egressOf(cluster: Cluster): Egress | undefined;
+  };
+  /** Present where `outside` leads a host somewhere. */
+  outsideOf?(cluster: Cluster): Outside | undefined;
+  /** The credentials that its deployments learn. */
+  readonly secrets?: Set<string>;
   /** The description gives the application the plain HTTP address of the recording proxy. */
   readonly tellsTrafficUrl?: boolean;
   /** Present where roles are guessed: the hosting as the connections of a trial show it, and a line for each change. Null: none. */

@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { termsSchema } from '../system/terms.ts';
 import { operationsSchema } from './operations.ts';
+import { outsideSchema } from './outside.ts';
 import { applicationPromises, invariantSchema } from './promises.ts';
 import { mistakesIn, unknownIn } from './request-rules.ts';
 import { headersSchema, request, responseKeys, stepsSchema } from './request-schemas.ts';
@@ -32,6 +33,9 @@ export const requestsSchema = z.object({
   write: request('PUT /{key} {value}').optional(),
   operations: operationsSchema.optional(),
   traffic: trafficSchema.optional(),
+  outside: outsideSchema.optional(),
+  /** Consent that cases repeat the real calls of a program whose connections this machine cannot refuse. */
+  allowOutsideCalls: z.boolean('must be true or false').optional(),
   /** Sent first, and again after a 401. Other requests take `{login.PATH}` from the last response. */
   login: stepsSchema('POST /session').optional(),
   /** Sent once for each deployment, after the login. */

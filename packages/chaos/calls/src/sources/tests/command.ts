@@ -45,9 +45,14 @@ export async function runTests(
   const settings = {
     directory,
     stacksFile: stacksFileOf(cluster)!,
+    egress: tests!.egressOf(cluster),
     tests: { ...given, stores: stores.addresses, servicePorts: others.map((name) => Number(fill(`{${name}.port}`))) },
   };
-  const environment = { ...own, ...adapterVariables(settings, own) };
+  const environment = {
+    ...own,
+    ...adapterVariables(settings, own),
+    ...hosting.outsideOf?.(cluster)?.trust.variables(own, directory),
+  };
   const options = { withStdout: true, signal, logFile: logFileOf(cluster, TESTS_LOG) };
   let exit: ProgramExit | undefined;
   for (const [executable = '', ...words] of tests!.run) {

@@ -51,6 +51,7 @@ export async function probeOf(
     hasFiles: false,
     reset: () => server.reset(),
   }).restore([]);
+  const missed = instruments.outside.begin();
   await recorder.begin();
   await stores.mark();
   const sentMs = recorder.nowMs;
@@ -58,11 +59,13 @@ export async function probeOf(
   const tookMs = recorder.nowMs - sentMs;
   await recorder.rest(WAITS.silence.ms);
   const [changes, [gap], refusal] = [await stores.take(), stores.gapsOf(recorder.trace), server.takeRefusal()];
+  const unanswered = missed();
   const route = announced.route ?? (response && routeIn(response));
   const endpoint = endpointOf({ request, route });
   const probe: Probe = {
     ...announced,
     ...summaryOf(recorder.trace.filter(({ isOfJob }) => !isOfJob)),
+    ...(unanswered && { obstacle: { cause: 'outside', ...unanswered } }),
     ...(refusal && { obstacle: refusedObstacle(refusal) }),
     route,
     place,

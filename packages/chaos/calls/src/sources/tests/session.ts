@@ -28,6 +28,7 @@ export class Session {
   readonly survey: Survey;
   readonly runs: TestRun[] = [];
   readonly #startedAtMs = Date.now();
+  #hasUsedStores = false;
 
   static async use(run: CaseRun, application: Application, work: (session: Session) => Promise<void>): Promise<void> {
     const server = new PausedServer(run, application);
@@ -42,9 +43,9 @@ export class Session {
   /** Runs the command once. @param only the names of its tests, or none for all */
   async *run<Item>(only: readonly string[], visitor: Visitor<Item>): AsyncIterable<Item> {
     const { instruments } = this.server;
-    // Each run finds the stores as the first did.
-    await (this.runs.length > 0 ? deployAnew : openStores)(instruments);
-    const stores = await openTestStores(instruments.application, instruments.run.cluster);
+    if (!this.#hasUsedStores && instruments.application.requests.outside?.some(({ records }) => records))
+      await instruments.outside.record(() => this.#record(only));
+    const stores = await this.#openStores();
     try {
       yield* this.#runOn(stores, only, visitor);
       for (const { what, why } of stores.timeline.leftOut) instruments.log.leaveOut(what, why);
@@ -53,11 +54,36 @@ export class Session {
     }
   }
 
+  /** Each run finds the stores as the first did. */
+  async #openStores(): Promise<TestStores> {
+    const { instruments } = this.server;
+    await (this.#hasUsedStores ? deployAnew : openStores)(instruments);
+    this.#hasUsedStores = true;
+    return openTestStores(instruments.application, instruments.run.cluster);
+  }
+
+  /** A pause comes before the test's own request, so its cases need the answers of an earlier run. */
+  async #record(only: readonly string[]): Promise<void> {
+    const { run, outside } = this.server.instruments;
+    run.tell?.('The tests first run without cases, to record their outside calls.');
+    const stores = await this.#openStores();
+    const wants = ({ key }: Announced): boolean => {
+      outside.beforeRequest(key);
+      return false;
+    };
+    const tests = new TestRun(this.server, stores, { wants, onDeclined: () => undefined });
+    await tests
+      .pauses(only, this.#startedAtMs)
+      .next()
+      .finally(() => stores.timeline.close());
+  }
+
   async *#runOn<Item>(stores: TestStores, only: readonly string[], visitor: Visitor<Item>): AsyncIterable<Item> {
     const { server, survey } = this;
     const pauses = new Pauses(server, stores, survey);
     const tests = new TestRun(server, stores, {
       wants(announced) {
+        server.instruments.outside.beforeRequest(announced.key);
         pauses.note(announced);
         return visitor.wants(announced) && survey.isWorthProbing(announced);
       },

@@ -63,7 +63,7 @@ export class TestRun {
   }
 
   /** A test stays paused until the next is asked for. An early return ends the command. @throws Error where an adapter stops the run */
-  async *pauses(only: readonly string[], startedAtMs: number): AsyncIterable<Announced> {
+  async *pauses(only: readonly string[], startedAtMs: number): AsyncGenerator<Announced> {
     const [{ run, application }, stopping] = [this.#server.instruments, this.#stopping];
     run.signal.throwIfAborted();
     const { port, token, close } = await openControl(this.#handlers(), {

@@ -1,8 +1,7 @@
 import type { KnownTraffic } from '@qflow/core';
-import { looksRandom } from '@qflow/host/secrets';
+import { excerptOf, looksRandom } from '@qflow/host/secrets';
 import { digestOf, isCaseOf } from '../../cases/case-id.ts';
 import { groupsOf } from '../../effects/facts.ts';
-import { excerptOf } from '../../recording/excerpt.ts';
 import { matchesEndpoint } from '../../recording/routes.ts';
 import { changedCells, type Effects } from './effects.ts';
 import { withoutIds } from './endpoint-names.ts';

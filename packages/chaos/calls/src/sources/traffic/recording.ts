@@ -51,7 +51,7 @@ export async function withRecording<Result>(
   };
   try {
     await openStores(instruments);
-    const tape = await recordTape(instruments, timeline, source);
+    const tape = await instruments.outside.record(() => recordTape(instruments, timeline, source));
     const tablesOfJobs = recorder.durableCalls.flatMap(({ isOfJob, writes }) => (isOfJob ? writes : []));
     const effects = new Effects(tape, {
       hasDatabase: stores.hasDatabase,

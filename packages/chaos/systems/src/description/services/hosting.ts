@@ -12,16 +12,17 @@ import { type NodePlace, placesFor, unclaimedPorts } from '../../system/place.ts
 import { type NeededProgram, whyMissing } from '../../system/program.ts';
 import { WrongSetting } from '../../system/wrong-setting.ts';
 import type { WrittenSystem } from '../schema.ts';
+import type { OpenEgress } from './egress.ts';
 import { addressOf } from './external.ts';
 import { withTemplates } from './files.ts';
 import { mistakeInProcesses } from './mistakes.ts';
 import { type Deployment, prepareServices, startTimeoutOf } from './prepare.ts';
 import type { WrittenService } from './schema.ts';
-import { definitionsOf, SERVER, textsOf, topologyOf } from './topology.ts';
+import { calleeOf, definitionsOf, SERVER, textsOf, topologyOf } from './topology.ts';
 
 /** A key-value store without services keeps the node names n1, n2 and so on. */
-const isApplication = ({ services, operations, traffic, read }: WrittenSystem): boolean =>
-  (services ?? operations ?? traffic) !== undefined ||
+const isApplication = ({ services, operations, traffic, outside, read }: WrittenSystem): boolean =>
+  (services ?? operations ?? traffic ?? outside) !== undefined ||
   read === undefined ||
   holesOf(read).some((name) => name !== 'key') ||
   holesOf(read).length === 0;
@@ -47,9 +48,13 @@ export function servicesHosting(written: WrittenSystem, directory: string): Host
   let places: readonly NodePlace[] = [];
   let copy: Deployment['copy'];
   /** By the folder of the first server. */
-  const deployed = new Map<string | undefined, { trafficPort: number | undefined; fill(text: string): string }>();
+  const deployed = new Map<
+    string | undefined,
+    { trafficPort: number | undefined; egress: OpenEgress; fill(text: string): string }
+  >();
   const deploymentOf = (cluster: Cluster) => deployed.get(cluster.locate?.(cluster.nodes[0]!).dataDirectory);
-  const { tests } = description;
+  const { tests, outside = [] } = description;
+  const secrets = new Set<string>();
 
   return {
     directory,
@@ -58,7 +63,15 @@ export function servicesHosting(written: WrittenSystem, directory: string): Host
       whyNotTwo: (environment) => whyNotTwo(description, environment),
     },
     trafficPortOf: (cluster) => deploymentOf(cluster)?.trafficPort,
-    ...(tests && { tests: { ...tests, filled: (text, cluster) => deploymentOf(cluster)!.fill(text) } }),
+    ...(tests && {
+      tests: {
+        ...tests,
+        filled: (text, cluster) => deploymentOf(cluster)!.fill(text),
+        egressOf: (cluster) => deploymentOf(cluster)!.egress.byNode[0],
+      },
+    }),
+    outsideOf: (cluster) => deploymentOf(cluster)?.egress.outside,
+    secrets,
     tellsTrafficUrl: byIndex.flatMap(textsOf).some((text) => text.includes('{traffic.url}')),
     called: () => calledAt(places.slice(0, servers.nodes.length)),
     ...(program === undefined ? {} : { program }),
@@ -72,7 +85,9 @@ export function servicesHosting(written: WrittenSystem, directory: string): Host
       isStartTimeoutDefault: [description, ...byIndex].every((one) => 'url' in one || one.startsWithin === undefined),
       ...(hasPeers || services === undefined ? { dialsDirectly: true } : {}),
       // A network namespace has no route to a server outside it.
-      ...(tests || topology.some(({ external }) => external) ? { environment: 'processes' } : {}),
+      ...(tests || outside.some(calleeOf) || topology.some(({ external }) => external)
+        ? { environment: 'processes' }
+        : {}),
       labels: async () => ({ origin: 'run', ...ownLabels(), ...description.labels }),
       commandLine: (index) =>
         (index === 0 && tests ? tests.run.map(line).join(', then ') : describe(byIndex[index]!)) +
@@ -85,11 +100,15 @@ export function servicesHosting(written: WrittenSystem, directory: string): Host
         const { runId = '' } = request;
         if (description.reuse === true && copy?.runId !== runId) copy = { runId };
         const trafficPort = description.traffic && (description.traffic.port ?? (await unclaimedPorts(1)));
-        const { fillForServer: fill, ...prepared } = await prepareServices(
-          { description, services, directory, places: own, copy, trafficPort },
+        const {
+          fillForServer: fill,
+          egress,
+          ...prepared
+        } = await prepareServices(
+          { description, services, directory, places: own, copy, trafficPort, secrets },
           request,
         );
-        deployed.set(own[0]!.data, { trafficPort, fill });
+        deployed.set(own[0]!.data, { trafficPort, egress, fill });
         places = own;
         return prepared;
       },
@@ -120,7 +139,7 @@ const refusalsOf =
     const isRelative = typeof nodes === 'object' && ('sameAs' in nodes || 'nextTo' in nodes);
     const external = reachedBy(nodes, services).find((service) => service.external);
     if (isRelative || external === undefined || needs.every((need) => need.startsWith('links.'))) return null;
-    return `${external.name} is named by "url", so only its links can fail`;
+    return `${external.name} ${external.isStandIn ? 'has no process' : 'is named by "url"'}, so only its links can fail`;
   };
 
 function programsOf(description: WrittenSystem, base: string): readonly NeededProgram[] {
@@ -129,7 +148,8 @@ function programsOf(description: WrittenSystem, base: string): readonly NeededPr
     const saidIn = name === SERVER ? {} : { saidIn: `target.services.${name}` };
     if ('url' in service) return [];
     if ('preset' in service) return [{ ...presets[service.preset].program(), ...saidIn }];
-    const [program = ''] = (name === SERVER && description.tests?.run[0]) || service.start;
+    const [program] = (name === SERVER && description.tests?.run[0]) || service.start;
+    if (program === undefined) return [];
     // `before` may build the program.
     const isKnownLater = 'PATH' in service.env || (before !== undefined && program.includes('/'));
     return isKnownLater ? [] : [{ name: program, directory: resolve(base, service.directory ?? '.'), ...saidIn }];
@@ -139,7 +159,8 @@ function programsOf(description: WrittenSystem, base: string): readonly NeededPr
 }
 
 function describe(service: WrittenService): string {
-  if ('start' in service) return line(service.start);
+  if ('start' in service)
+    return service.start.length > 0 ? line(service.start) : '(the tool answers for the hosts under "outside")';
   if ('preset' in service) {
     const settings = Object.entries(service.settings).map(([name, value]) => `${name}=${value}`);
     return line([presets[service.preset].program().name, ...settings]);

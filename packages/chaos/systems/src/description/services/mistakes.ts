@@ -2,11 +2,12 @@ import { CLIENTS } from '@qflow/core';
 import { placeholders, tellsWhereToListen, unknownIn } from '../../http/placeholders.ts';
 import { presets } from '../../presets/catalogue.ts';
 import { databasePartsOf } from '../../system/database-url.ts';
+import { protocolOf } from './external.ts';
 import { hasFiles } from './files.ts';
 import { referencesIn, withoutForeignBraces } from './references.ts';
 import type { WrittenService } from './schema.ts';
 import { mistakeBesideTests } from './tests.ts';
-import { definitionsOf, type Processes, SERVER, textsOf, topologyOf } from './topology.ts';
+import { definitionsOf, OUTSIDE, type Processes, SERVER, textsOf, topologyOf } from './topology.ts';
 
 type Path = (string | number)[];
 
@@ -22,7 +23,11 @@ const reserved = new RegExp(
 
 /** The first mistake in the services and placeholders of a description. */
 export function mistakeInProcesses(description: Processes): Mistake | undefined {
-  const mistake = mistakeBesideTests(description) ?? inNames(description)[0] ?? inPlaceholders(description)[0];
+  const mistake =
+    mistakeBesideTests(description) ??
+    inNames(description)[0] ??
+    inOutside(description)[0] ??
+    inPlaceholders(description)[0];
   // Ports and addresses may stand in templates, which the hosting reads.
   if (hasFiles(description) && description.templates === undefined) return mistake;
   return mistake ?? inServices(description)[0] ?? inServer(description);
@@ -52,6 +57,20 @@ const inNames = ({ services = {} }: Processes): readonly Mistake[] =>
     const isTaken = reserved.test(name) || Object.hasOwn(placeholders, `{${name}}`);
     return isTaken ? { path, message: `the name "${name}" is reserved; choose another` } : [];
   });
+
+function inOutside({ outside, services = {} }: Processes): readonly Mistake[] {
+  if (outside !== undefined && OUTSIDE in services)
+    return [{ path: ['services', OUTSIDE], message: 'the hosts under "outside" have this name; choose another' }];
+  return (outside ?? []).flatMap(({ key, service: name }) => {
+    if (name === undefined) return [];
+    const [service, path] = [Object.hasOwn(services, name) ? services[name] : undefined, ['outside', key, 'service']];
+    if (service === undefined) return { path, message: `there is no service "${name}"; add it under "services"` };
+    const isEncrypted = 'url' in service && protocolOf(service.url) === undefined;
+    return isEncrypted
+      ? { path, message: `${name} would get these calls without TLS; give it a plain "url", such as http://` }
+      : [];
+  });
+}
 
 function inPlaceholders(description: Processes): readonly Mistake[] {
   const { nodes, services } = description;
@@ -118,7 +137,8 @@ const placedTexts = (
 function inServices(description: Processes): readonly Mistake[] {
   const definitions = definitionsOf(description);
   const [, ...others] = topologyOf(description);
-  return others.flatMap(({ name, role }) => {
+  return others.flatMap(({ name, role, isStandIn }) => {
+    if (isStandIn) return [];
     const [service, path] = [definitions.get(name)!, ['services', name]];
     if ('start' in service) {
       const needsPort = role === 'dependency' || service.ready !== undefined;

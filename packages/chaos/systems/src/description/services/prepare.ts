@@ -9,6 +9,7 @@ import {
   startTimeoutMs,
 } from '@qflow/core';
 import { hostClock, inherited } from '@qflow/host';
+import { normalHost } from '@qflow/outside';
 import { HttpObserver } from '../../http/observe.ts';
 import { filledIn, tellsHost } from '../../http/placeholders.ts';
 import { presets } from '../../presets/catalogue.ts';
@@ -17,6 +18,7 @@ import type { Command } from '../../presets/preset.ts';
 import { restoreSnapshot } from '../../presets/snapshot.ts';
 import type { NodePlace } from '../../system/place.ts';
 import type { WrittenSystem } from '../schema.ts';
+import { type OpenEgress, openEgress } from './egress.ts';
 import { addressOf, movedTo } from './external.ts';
 import { removeFiles, writeFiles } from './files.ts';
 import { areCopyable, copyOf, type Migrated } from './migrated.ts';
@@ -32,6 +34,7 @@ export interface Deployment {
   readonly directory: string;
   readonly places: readonly NodePlace[];
   readonly trafficPort?: number | undefined;
+  readonly secrets: Set<string>;
   /** With `reuse`, all deployments of a run share this. Null: the data has proved not to be copyable. */
   readonly copy?: { readonly runId: string; migrated?: Migrated | null } | undefined;
 }
@@ -56,9 +59,9 @@ export const MOST_PRINTED = 65_536;
 export async function prepareServices(
   deployment: Deployment,
   { run, linkAddress, tapsCalls }: PrepareRequest,
-): Promise<PreparedTarget & { readonly fillForServer: Fill }> {
+): Promise<PreparedTarget & { readonly fillForServer: Fill; readonly egress: OpenEgress }> {
   if (run === undefined || linkAddress === undefined) throw new Error('Services need --env processes or namespaces');
-  const { description, services, directory, copy, trafficPort } = deployment;
+  const { description, services, directory, copy, trafficPort, secrets } = deployment;
   const nodes = nodesOf(deployment);
   const nodeOf = (service: string) => nodes.find(({ place }) => place.service === service);
   const filler =
@@ -91,6 +94,16 @@ export async function prepareServices(
   const migrated = copy?.migrated;
   await initialize(migrated);
 
+  const { outside: rules, tests } = description;
+  // In the environment `namespaces` no route leads out. Tests without `outside` have the guard of their pauses.
+  const hasEgress = normalHost(nodes[0]!.place.host) === 'localhost' && (rules !== undefined || (tapsCalls && !tests));
+  const egress: OpenEgress = hasEgress
+    ? await openEgress({ rules, services: services ?? [], nodes, linkAddress, trafficPort, secrets })
+    : { byNode: [] };
+  const { outside } = egress;
+  // The tests need the real results of the start, such as a customer that a seed creates.
+  outside?.setRecording(true);
+
   function commandOf(service: CommandService, fill: Fill): Command {
     const [executable = '', ...words] = service.start.map(fill);
     const variables = Object.entries(service.env).map(([name, value]) => [name, fill(value)]);
@@ -101,7 +114,8 @@ export async function prepareServices(
 
   const processOf = ({ service, place, url }: ServiceNode): Command & Partial<CommandSpecification> => {
     if ('url' in service) return { executable: '', arguments: [], environment: {} };
-    if (standsForTests(service)) return { executable: '', arguments: [], environment: {}, hasNoProcess: true };
+    if (hasNoProcess(service))
+      return { executable: '', arguments: [], environment: {}, hasNoProcess: true, egress: egress.byNode[place.index] };
     const startsWithinMs = startTimeoutOf(service, description);
     if ('preset' in service) {
       const { command, stopSignal, settingsForReader } = presets[service.preset];
@@ -112,7 +126,7 @@ export async function prepareServices(
     const isWorker = role === 'worker' && service.ready === undefined;
     const command = commandOf(service, overLinks({ service, place, url }));
     return {
-      ...(tapsCalls && calls.length > 0 ? withAdapters(command, deployment) : command),
+      ...(rules || (tapsCalls && calls.length > 0) ? withAdapters(command, deployment, egress, place.index) : command),
       stopSignal: service.stopSignal ?? 'SIGTERM',
       startsWithinMs,
       isWorker,
@@ -122,10 +136,14 @@ export async function prepareServices(
   const { before = [], env, startsWithin = 0 } = description;
   const server = nodes[0]!;
   let output = '';
+  const beforeOf = (index: number, fill: Fill): Command => {
+    const command = commandOf({ start: before[index]!, env }, fill);
+    return rules ? withAdapters(command, deployment, egress, server.place.index) : command;
+  };
   const runBefore = (index: number, fill: Fill, signal?: AbortSignal, actsAs?: number): Promise<void> =>
     run({
       name: index === 0 ? 'before' : `before.${index + 1}`,
-      command: commandOf({ start: before[index]!, env }, fill),
+      command: beforeOf(index, fill),
       withinMs: Math.max(beforeWithinMs, startsWithin),
       signal,
       actsAs,
@@ -165,13 +183,21 @@ export async function prepareServices(
   return {
     command: (index) => ({ ...locationOf(nodes[index]!), ...processOf(nodes[index]!) }),
     observe: async (node, endpoint, withinMs) => ({ node, ...(await observe(nodes[node.index]!, endpoint, withinMs)) }),
-    close: removeAllFiles,
+    setUp: async () => outside?.setRecording(false),
+    close() {
+      outside?.close();
+      removeAllFiles();
+    },
+    egress,
     fillForServer: overLinks(server),
     copyData: copy && migrated === undefined && before.length > 0 && areCopyable(nodes) ? copyData : undefined,
     beforeOutput: migrated?.output,
     firstStart: {
       commands: before.length,
-      initialize: () => initialize(),
+      initialize() {
+        outside?.provider.memory.clear();
+        return initialize();
+      },
       run: (index, signal) => runBefore(index, overLinks(server), signal, server.place.index),
       runSecond,
     },
@@ -186,11 +212,22 @@ export async function prepareServices(
   };
 }
 
-/** The adapters tell the source line of a failed call. */
-function withAdapters(command: Command, { directory, places }: Deployment): Command {
-  const settings = { directory, stacksFile: stacksFileBeside(places[0]!.data) };
-  const variables = serverVariables(settings, { ...command, environment: { ...inherited(), ...command.environment } });
-  return { ...command, environment: { ...command.environment, ...variables } };
+/** The adapters tell the source line of a failed call, and keep a process to its addresses. */
+function withAdapters(
+  command: Command,
+  { directory, places }: Deployment,
+  { outside, byNode }: OpenEgress,
+  index: number,
+) {
+  const [egress, environment] = [byNode[index], { ...inherited(), ...command.environment }];
+  const variables = {
+    ...serverVariables(
+      { directory, stacksFile: stacksFileBeside(places[0]!.data), egress },
+      { ...command, environment },
+    ),
+    ...outside?.trust.variables(environment, command.directory ?? directory),
+  };
+  return { ...command, egress, environment: { ...command.environment, ...variables } };
 }
 
 export function startTimeoutOf(service: WrittenService, { startsWithin }: WrittenSystem): number {
@@ -221,10 +258,11 @@ function locationOf({ place: { data }, url }: ServiceNode): Omit<CommandSpecific
   return { dataDirectory: data, logFile: join(data, 'log'), eventsFile, listening, listens: () => null };
 }
 
-const standsForTests = (service: WrittenService): boolean => 'start' in service && service.start.length === 0;
+/** The place of the tests, or the stand-in of `outside`. */
+const hasNoProcess = (service: WrittenService): boolean => 'start' in service && service.start.length === 0;
 
 function observe({ service, place, url }: ServiceNode, endpoint: string, withinMs: number) {
-  if (standsForTests(service)) return { answered: true };
+  if (hasNoProcess(service)) return { answered: true };
   if ('preset' in service) return probe(addressOf(endpoint), presets[service.preset].ping, withinMs);
   if ('url' in service || service.ready === undefined) {
     return probe(addressOf(endpoint), endpoint === url ? 'open' : 'open-behind-gateway', withinMs);

@@ -1,4 +1,5 @@
 import type { Service } from '@qflow/core';
+import { hasStandIn, type Rule } from '@qflow/outside';
 import { presets } from '../../presets/catalogue.ts';
 import { protocolOf } from './external.ts';
 import { referencesIn, withoutForeignBraces } from './references.ts';
@@ -6,6 +7,12 @@ import type { CommandService, WrittenService } from './schema.ts';
 
 /** The service that `start` runs, and that gets the requests. */
 export const SERVER = 'server';
+
+/** The service that stands for all hosts with a stub or a recording. */
+export const OUTSIDE = 'outside';
+
+/** It has no process, since the tool plays it. */
+const standIn: CommandService = { start: [], env: {} };
 
 /** The keys of a description that say which processes run. */
 export interface Processes extends Omit<CommandService, 'start'> {
@@ -16,6 +23,7 @@ export interface Processes extends Omit<CommandService, 'start'> {
   readonly services?: Readonly<Record<string, WrittenService>> | undefined;
   readonly traffic?: { readonly port?: number | undefined } | undefined;
   readonly tests?: Pick<CommandService, 'env'> | undefined;
+  readonly outside?: readonly Rule[] | undefined;
   readonly tolerates?: number | undefined;
 }
 
@@ -32,6 +40,8 @@ export function definitionsOf(description: Processes): ReadonlyMap<string, Writt
   });
   return new Map<string, WrittenService>([
     [SERVER, { start, env: { ...env, ...description.tests?.env }, templates, port, stopSignal }],
+    // Dependencies start in this order, and may call it.
+    ...(description.outside?.some(hasStandIn) ? [[OUTSIDE, standIn] as const] : []),
     ...others,
   ]);
 }
@@ -46,11 +56,13 @@ export const textsOf = (service: WrittenService): readonly string[] =>
       ]
     : [];
 
+export const calleeOf = (rule: Rule): string | undefined => (hasStandIn(rule) ? OUTSIDE : rule.service);
+
 const fixedPortOf = (service: WrittenService): number | undefined => ('preset' in service ? service.port : undefined);
 
 /**
  * Derives roles and calls from the placeholders: a service that another one names is a dependency.
- * So is a preset with a fixed port, which any command may call, and any preset beside tests.
+ * So are a preset with a fixed port and a service under `outside`, which any command may call, and any preset beside tests.
  */
 export function topologyOf(description: Processes): readonly Service[] {
   const { nodes, tolerates, before = [] } = description;
@@ -58,15 +70,28 @@ export function topologyOf(description: Processes): readonly Service[] {
   const names = (texts: readonly string[], name: string) =>
     texts.flatMap(referencesIn).some((one) => one.name === name && one.path !== 'data');
   const isOfTests = (service: WrittenService): boolean => description.tests !== undefined && 'preset' in service;
+  const routed = (description.outside ?? []).map(calleeOf);
 
   return definitions.map(([name, service]): Service => {
+    if (service === standIn)
+      return {
+        name,
+        nodes: [name],
+        role: 'dependency',
+        tolerance: 0,
+        calls: [],
+        hasData: false,
+        protocol: 'http',
+        external: true,
+        isStandIn: true,
+      };
     const others = definitions.filter(([other]) => other !== name);
     const calls = others
       .filter(
         ([other, callee]) =>
           names(textsOf(service), other) ||
           (name === SERVER && isOfTests(callee)) ||
-          ('start' in service && fixedPortOf(callee) !== undefined),
+          ('start' in service && (fixedPortOf(callee) !== undefined || routed.includes(other))),
       )
       .map(([other]) => other);
     const isShared = [...before.flat(), ...definitions.flatMap(([, one]) => textsOf(one))].some((text) =>
@@ -91,7 +116,10 @@ export function topologyOf(description: Processes): readonly Service[] {
     return {
       name,
       nodes: [name],
-      role: names(mentions, name) || fixedPort !== undefined || isOfTests(service) ? 'dependency' : 'worker',
+      role:
+        names(mentions, name) || fixedPort !== undefined || isOfTests(service) || routed.includes(name)
+          ? 'dependency'
+          : 'worker',
       tolerance: 0,
       calls,
       hasData,

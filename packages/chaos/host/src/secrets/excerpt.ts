@@ -1,15 +1,15 @@
-import {
-  credentialsIn,
-  growingMask,
-  isCredentialName,
-  isSecretField,
-  looksRandom,
-  maskedDocument,
-  quotedIfWord,
-} from '@qflow/host/secrets';
-import type { HttpRequest, HttpResponse } from './message.ts';
+import type { IncomingHttpHeaders } from 'node:http';
+import { credentialsIn, isSecretField } from './credentials.ts';
+import { maskedDocument } from './document.ts';
+import { growingMask } from './mask.ts';
+import { isCredentialName } from './names.ts';
+import { looksRandom } from './paths.ts';
+import { quotedIfWord } from './words.ts';
 
-type Message = HttpRequest | HttpResponse;
+type Message = { readonly headers: IncomingHttpHeaders; readonly body: Buffer } & (
+  | { readonly method: string; readonly url: string }
+  | { readonly status: number }
+);
 
 const MOST_CHARACTERS = 160;
 /** Credentials are looked for in so much of a body. */

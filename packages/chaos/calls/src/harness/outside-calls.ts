@@ -1,0 +1,91 @@
+import type { CaseRun } from '@qflow/core';
+import { type Explained, explainMiss, type Outside } from '@qflow/outside';
+import { type Application, explainUnnamed, recordWarnings, unnamedIn, warningsOf, whyUnguarded } from '@qflow/systems';
+
+/** An outside call has not got the answer of its provider, so the outcome of its request proves nothing. */
+export class Unanswered extends Error {
+  override readonly name = 'Unanswered';
+  readonly explained: Explained;
+
+  constructor(explained: Explained) {
+    super(`${explained.why}. ${explained.fix}`);
+    this.explained = explained;
+  }
+}
+
+/** The calls of the application to other addresses than those of its services. */
+export class OutsideCalls {
+  readonly #run: CaseRun;
+  readonly #application: Application;
+  readonly #outside: Outside | undefined;
+  readonly #told = new Set<string>();
+  readonly #positions = new Map<string, number>();
+  /** The attempts of each unnamed address, when they were last read. */
+  readonly #attempts = new Map<string, number>();
+  /** The application also meets these refusals without a fault. */
+  readonly #usual = new Set<string>();
+
+  constructor(run: CaseRun, application: Application) {
+    this.#run = run;
+    this.#application = application;
+    this.#outside = application.hosting.outsideOf?.(run.cluster);
+  }
+
+  /** Lets calls pass to the hosts with `record` while the user's tests run. @throws Error where replays could reach the outside */
+  async record<Result>(runTests: () => Promise<Result>): Promise<Result> {
+    this.#outside?.setRecording(true);
+    const result = await runTests().finally(() => this.#outside?.setRecording(false));
+    await this.warn();
+    const why = await whyUnguarded(this.#application, this.#run.cluster);
+    if (why !== null) throw new Error(why);
+    return result;
+  }
+
+  /** For tests that run again: each request is answered from the place that it had in the recording. */
+  beforeRequest(key: string): void {
+    const { provider } = this.#outside ?? {};
+    if (provider === undefined) return;
+    provider.forgetWrites();
+    provider.memory.position = this.#positions.get(key) ?? provider.memory.position;
+    this.#positions.set(key, provider.memory.position);
+  }
+
+  async warn(): Promise<void> {
+    const fresh = (await warningsOf(this.#application, this.#run.cluster)).filter((one) => !this.#told.has(one));
+    recordWarnings(this.#run, fresh);
+    for (const warning of fresh) {
+      this.#told.add(warning);
+      this.#run.tell?.(`Warning: ${warning}`);
+    }
+  }
+
+  /** Before a rewind or a new item. The result tells the first call since then that had no proper answer. */
+  begin(): () => Explained | undefined {
+    const { provider, misses } = this.#outside ?? {};
+    const from = misses?.count ?? 0;
+    provider?.forgetWrites();
+    return () => misses?.since(from).map(explainMiss)[0];
+  }
+
+  /** Runs one attempt of a case. A refusal that only cases meet, such as that of a refund, would pass for a bug. @throws Unanswered */
+  async during<Result>(attempt: () => Promise<Result>): Promise<Result> {
+    if (this.#application.requests.outside === undefined) return attempt();
+    for (const { key } of await this.#newRefusals()) this.#usual.add(key);
+    const missed = this.begin();
+    const attempted = attempt();
+    await Promise.allSettled([attempted]);
+    const refusal = (await this.#newRefusals()).find(({ key }) => !this.#usual.has(key));
+    const explained = missed() ?? (refusal && explainUnnamed(this.#application, refusal));
+    if (explained !== undefined) throw new Unanswered(explained);
+    return attempted;
+  }
+
+  async #newRefusals() {
+    const all = await unnamedIn(this.#application, this.#run.cluster);
+    const fresh = all
+      .map((one) => ({ ...one, key: `${one.node} ${one.host} ${one.port}` }))
+      .filter(({ key, attempts }) => attempts !== this.#attempts.get(key));
+    for (const { key, attempts } of fresh) this.#attempts.set(key, attempts);
+    return fresh;
+  }
+}

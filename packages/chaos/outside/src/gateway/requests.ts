@@ -1,0 +1,46 @@
+import { Agent, createServer, type RequestListener, type Server, request as send } from 'node:http';
+import type { Socket } from 'node:net';
+import { ORIGIN_HEADER } from '@qflow/protocols';
+
+export type Address = { readonly host: string; readonly port: number };
+
+/** A held call may wait for long, and an idle connection that closes would be a fault that nobody has injected. */
+export const patientServer = (listener: RequestListener): Server =>
+  createServer({ keepAliveTimeout: 0, requestTimeout: 0, headersTimeout: 0 }, listener);
+
+interface Passage {
+  /** The proxy of the caller's link. */
+  readonly link: Address;
+  /** Undefined for a host that this connection may not name. */
+  originOf(hostHeader: string): string | undefined;
+  reset(): void;
+  onInvalid(): void;
+}
+
+/** Passes the requests of one connection on, each with its origin. A break on either side reaches the other. */
+export function passRequests(caller: Socket, { link, originOf, reset, onInvalid }: Passage): void {
+  const agent = new Agent({ keepAlive: true, maxSockets: 1 });
+  caller.on('close', () => agent.destroy());
+  const server = patientServer((request, response) => {
+    const {
+      method,
+      url: path = '',
+      headers: { expect, ...headers },
+    } = request;
+    const origin = path.startsWith('/') ? originOf(headers.host ?? '') : undefined;
+    if (origin === undefined) {
+      onInvalid();
+      return reset();
+    }
+    const call = send({ ...link, agent, method, path, headers: { ...headers, [ORIGIN_HEADER]: origin } }, (answer) => {
+      response.writeHead(answer.statusCode!, answer.rawHeaders);
+      answer.on('error', () => caller.destroySoon()).pipe(response);
+    });
+    request.on('error', () => undefined).pipe(call.on('error', reset));
+  });
+  server.on('clientError', ({ code = '' }: NodeJS.ErrnoException) => {
+    if (code.startsWith('HPE_') && code !== 'HPE_INVALID_EOF_STATE') onInvalid();
+    caller.destroy();
+  });
+  server.emit('connection', caller);
+}

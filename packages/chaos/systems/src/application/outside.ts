@@ -1,0 +1,93 @@
+import { type Checker, fail, pass } from '@qflow/checkers';
+import { type Cluster, type UnnamedAddress, valuesOfEvents, type WorkloadRun } from '@qflow/core';
+import { type Explained, explainMiss, lineFor, nameOfAddress, ruleFor } from '@qflow/outside';
+import type { Application } from './application.ts';
+
+const EVENT = 'outside-warning';
+const MOST_NAMED = 5;
+
+/** Without the addresses that the description expects to be refused. */
+export async function unnamedIn({ requests }: Application, cluster: Cluster): Promise<readonly UnnamedAddress[]> {
+  const all = (await cluster.egress?.unnamed()) ?? [];
+  return all.filter(({ host, port }) => !ruleFor(requests.outside ?? [], host, port)?.refuses);
+}
+
+export function explainUnnamed({ requests, hosting }: Application, address: UnnamedAddress): Explained {
+  const [{ node }, name] = [address, nameOfAddress(address)];
+  const add = hosting.target.compose
+    ? 'Add a mock to the Compose file, with that name as its network alias'
+    : `Add under "outside": ${lineFor(address)}`;
+  if (requests.outside !== undefined)
+    return {
+      why: `the connection of ${node} to ${name} was refused, since "outside" does not name it`,
+      fix: `${add}. If the application does without it, write "${name}: refuse".`,
+    };
+  return {
+    why: `${node} connects to ${name}, which the file does not name, so cases repeat its calls for real and do not test them`,
+    fix: `${add}${hosting.target.compose ? ', and write "outside: {}"' : ''}.`,
+  };
+}
+
+async function unguardedIn(cluster: Cluster): Promise<readonly string[]> {
+  const all = (await cluster.egress?.unguarded()) ?? [];
+  return all.map(
+    ({ node, program, why }) =>
+      `"outside" cannot hold ${program} in ${node}: it has no adapter for Node.js or Python, and ${why}`,
+  );
+}
+
+/** The reason why no request may be repeated, or null. */
+export async function whyUnguarded({ requests }: Application, cluster: Cluster): Promise<string | null> {
+  const [first] = requests.outside === undefined || requests.allowOutsideCalls ? [] : await unguardedIn(cluster);
+  return first === undefined
+    ? null
+    : `${first}. Use a Linux machine that allows user namespaces, or consent to many real calls with "allowOutsideCalls: true"`;
+}
+
+/** All that the deployment has dialled so far without a proper answer. */
+export async function warningsOf(application: Application, cluster: Cluster): Promise<readonly string[]> {
+  const { hosting, requests } = application;
+  const explained = [
+    ...(await unnamedIn(application, cluster)).map((one) => explainUnnamed(application, one)),
+    ...(hosting.outsideOf?.(cluster)?.misses.since(0) ?? []).map(explainMiss),
+  ];
+  const unguarded = requests.allowOutsideCalls ? await unguardedIn(cluster) : [];
+  return [
+    ...new Set([
+      ...explained.map(({ why, fix }) => `${why}. ${fix}`),
+      ...unguarded.map((why) => `${why}. Its calls are real.`),
+    ]),
+  ];
+}
+
+/** For the first requests of a deployment. A refused connection is the likely cause of their problem. */
+export async function withinOutside(
+  application: Application,
+  cluster: Cluster,
+  whyUnfit: () => Promise<string | null>,
+): Promise<string | null> {
+  const problem = (await whyUnguarded(application, cluster)) ?? (await whyUnfit());
+  if (problem === null || application.requests.outside === undefined) return problem;
+  return [problem, ...(await warningsOf(application, cluster)).slice(0, 1)].join('. Also, ');
+}
+
+export function recordWarnings(
+  { cluster, history }: Pick<WorkloadRun, 'cluster' | 'history'>,
+  warnings: readonly string[],
+): void {
+  for (const value of warnings)
+    history.nodeEvent({ node: cluster.nodes[0]!.name, event: EVENT, value, honest: true, time: cluster.clock.nowNs() });
+}
+
+export const outsideNamed: Checker = {
+  name: 'outside-named',
+  meaning: 'The file names each address that the application dials, and each outside call has an answer.',
+  onlyWarns: true,
+  isFinalOnceFailed: true,
+  advice: () => 'docs/testing/outside.md explains "outside".',
+  check(history) {
+    const all = [...new Set(valuesOfEvents<string>(history, EVENT))];
+    const more = all.length > MOST_NAMED ? ` The history has ${all.length - MOST_NAMED} more.` : '';
+    return all.length === 0 ? pass() : fail(`${all.slice(0, MOST_NAMED).join(' Also, ')}${more}`, []);
+  },
+};

@@ -1,0 +1,69 @@
+import { dirname, join } from 'node:path';
+import type { Egress, PrepareRequest, Service } from '@qflow/core';
+import { normalHost, Outside, type Rule } from '@qflow/outside';
+import type { NodePlace } from '../../system/place.ts';
+import { addressOf } from './external.ts';
+import type { WrittenService } from './schema.ts';
+import { calleeOf } from './topology.ts';
+
+interface Given extends Required<Pick<PrepareRequest, 'linkAddress'>> {
+  /** Absent: the description has no `outside`, so nothing is refused. */
+  readonly rules: readonly Rule[] | undefined;
+  readonly services: readonly Service[];
+  readonly nodes: readonly { readonly place: NodePlace; readonly service: WrittenService }[];
+  readonly trafficPort: number | undefined;
+  readonly secrets: Set<string>;
+}
+
+export interface OpenEgress {
+  readonly outside?: Outside | undefined;
+  /** By index. Only the user's own commands have one. */
+  readonly byNode: readonly (Egress | undefined)[];
+}
+
+/** Opens the gateway and the stand-in, and lists the addresses that each node may dial. */
+export async function openEgress(given: Given): Promise<OpenEgress> {
+  const { rules = [], services, nodes, secrets } = given;
+  const outside = rules.some(calleeOf) ? await Outside.open(rules, dirname(nodes[0]!.place.data), secrets) : undefined;
+  try {
+    const byNode: (Egress | undefined)[] = [];
+    for (const { place, service } of nodes) {
+      if (services.some(({ name, isStandIn }) => isStandIn && name === place.service))
+        await outside!.listen(place.port());
+      else if ('start' in service) byNode[place.index] = await egressOf(place, given, outside);
+    }
+    return { outside, byNode };
+  } catch (thrown) {
+    outside?.close();
+    throw thrown;
+  }
+}
+
+async function egressOf(own: NodePlace, given: Given, outside: Outside | undefined): Promise<Egress> {
+  const { rules, services, nodes, linkAddress, trafficPort } = given;
+  const serviceAt = (place: NodePlace) => services.find(({ name }) => name === place.service);
+  const linkTo = ({ index }: NodePlace) => linkAddress(own.index, index);
+  const others = nodes.filter(({ place }) => place.index !== own.index);
+  const callees = others.filter(({ place }) => serviceAt(own)?.calls?.includes(place.service!));
+  const ofRules = (rules ?? []).flatMap((rule) => {
+    const { place } = callees.find((one) => one.place.service === calleeOf(rule)) ?? {};
+    return place ? outside!.routesFor({ rule, link: linkTo(place), protocol: serviceAt(place)?.protocol }) : [];
+  });
+  // `before` runs as the first server, and gets the address of such a service as it is written.
+  const ofUrls = (own.index === 0 ? others : callees).flatMap(({ place, service }) => {
+    if (!('url' in service) || rules === undefined) return [];
+    const { host, port } = addressOf(service.url);
+    return { host: normalHost(host), port, to: linkTo(place).port };
+  });
+  return {
+    ports: [
+      ...callees.map(({ place }) => linkTo(place).port),
+      ...others.flatMap(({ place }) => (serviceAt(place)?.external ? [] : place.ports)),
+      ...[trafficPort, ...services.map(({ fixedPort }) => fixedPort)].flatMap((port) => port ?? []),
+    ],
+    routes: [...(await Promise.all(ofRules)).flat(), ...ofUrls],
+    refuses: rules !== undefined,
+    logFile: join(dirname(own.data), 'egress.jsonl'),
+    trustFile: outside?.trust.bundle,
+  };
+}

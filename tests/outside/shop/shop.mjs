@@ -1,0 +1,73 @@
+// Pays orders at https://pay.test. VARIANT chooses the way, and the default is sound.
+import { createServer } from 'node:http';
+import pg from 'pg';
+
+const { VARIANT, DATABASE_URL, PORT, WITHOUT_SDK } = process.env;
+// No configuration has it, so only its calls can teach the masker.
+const API_KEY = 'Kq7Wm2Zr9Xv4Lp8Tn3Bd6Hs';
+const stripe = WITHOUT_SDK
+  ? undefined
+  : new (await import('stripe')).default(API_KEY, { host: 'pay.test', telemetry: false });
+export const pool = new pg.Pool({ connectionString: DATABASE_URL });
+pool.on('error', () => undefined).on('connect', (client) => client.on('error', () => undefined));
+await pool.query('create table if not exists orders (id serial primary key, charge text unique)');
+
+async function post(path, fields, key) {
+  const headers = { authorization: `Bearer ${API_KEY}`, ...(key && { 'idempotency-key': key }) };
+  const response = await fetch(new URL(path, 'https://pay.test'), {
+    method: 'POST',
+    headers,
+    body: new URLSearchParams(fields),
+  });
+  if (!response.ok) throw new Error(`the provider answered ${response.status}`);
+  return response.json();
+}
+
+const plain = (fields) => post('/v1/charges', fields);
+const keyed = (fields, idempotencyKey = fields.description) =>
+  stripe?.charges.create(fields, { idempotencyKey }) ?? post('/v1/charges', fields, idempotencyKey);
+const variants = {
+  'random-key': (fields) => stripe.charges.create(fields),
+  'no-key': (fields) => plain(fields).catch(() => plain(fields)),
+  'changing-parameter': (fields) => keyed({ ...fields, 'metadata[at]': Date.now() }),
+  searches: async (fields) => (await stripe.charges.search({ query: fields.description })).data[0] ?? plain(fields),
+};
+const afterFailure = {
+  refunds: (charge) => post('/v1/refunds', { charge }, `refund-${charge}`),
+  alerts: (charge) => post('https://alerts.test/events', { charge }),
+};
+
+async function pay(db, order) {
+  await db.query('begin');
+  const { rowCount } = await db.query('select 1 from orders where id = $1 and charge is null for update', [order]);
+  if (rowCount > 0) {
+    const { id } = await (variants[VARIANT] ?? keyed)({ amount: 500, description: `order-${order}` });
+    await db.query('update orders set charge = $2 where id = $1', [order, id]).catch(async (error) => {
+      await afterFailure[VARIANT]?.(id);
+      throw error;
+    });
+  }
+  await db.query('commit');
+  return { paid: true };
+}
+
+async function handle({ method, url }, db) {
+  const order = Number(url.split('/')[2]) || 0;
+  if (method === 'GET')
+    return (await db.query('select charge is not null as paid from orders where id = $1', [order])).rows[0];
+  return order ? pay(db, order) : (await db.query('insert into orders default values returning id')).rows[0];
+}
+
+export const server = createServer(async (request, response) => {
+  let db;
+  try {
+    db = await pool.connect();
+    const body = await handle(request, db);
+    db.release();
+    response.writeHead(body ? 200 : 404, { 'content-type': 'application/json' }).end(JSON.stringify(body));
+  } catch (error) {
+    console.error(`${error.message}, as ${API_KEY}`);
+    db?.release(true);
+    response.writeHead(500).end();
+  }
+}).listen(PORT ?? 0, '127.0.0.1');
