@@ -4,6 +4,7 @@ export const programs = {
   'host/watchdog/main': 'packages/chaos/host/src/undo/watchdog/main.ts',
   // Undo journals hold this path.
   'docker/sweep/main': 'packages/chaos/compose/src/docker/sweep/main.ts',
+  'presets/smtp/main': 'packages/chaos/systems/src/presets/smtp/main.ts',
   ...Object.fromEntries(
     [
       'disks/server/main',

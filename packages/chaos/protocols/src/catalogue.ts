@@ -6,10 +6,11 @@ import { mysql } from './mysql/mysql.ts';
 import { postgres } from './postgres/postgres.ts';
 import type { Protocol, Traits } from './protocol.ts';
 import { redis } from './redis/redis.ts';
+import { smtp } from './smtp/smtp.ts';
 
 type Name = NonNullable<Service['protocol']>;
 
-const catalogue: Record<Name, Protocol> = { postgres, mysql, mongodb, redis, amqp, http };
+const catalogue: Record<Name, Protocol> = { postgres, mysql, mongodb, redis, amqp, smtp, http };
 
 export const protocols = Object.entries(catalogue).map(([name, protocol]) => ({ name: name as Name, ...protocol }));
 

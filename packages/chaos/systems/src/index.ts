@@ -49,6 +49,7 @@ export { nats } from './presets/nats/nats.ts';
 export { postgres } from './presets/postgres/postgres.ts';
 export { type RedisOptions, redis } from './presets/redis/redis.ts';
 export { presetSchemas } from './presets/schemas.ts';
+export { saveInbox } from './presets/smtp/save-inbox.ts';
 export { descriptionOf, withDescription } from './system/description.ts';
 export { labelsOf, ownLabels } from './system/labels.ts';
 export type { Naming } from './system/naming.ts';

@@ -53,7 +53,7 @@ export interface TracedCall {
   readonly comment?: string;
   /** The cause of an error that the dependency itself has given. */
   readonly error?: 'deadlock';
-  /** Of an HTTP write, whose effect no store shows. It holds payload, so results never do. */
+  /** Of an HTTP write or a mail, whose effect no store shows. It holds payload, so results never do. */
   readonly http?: HttpWrite;
 }
 

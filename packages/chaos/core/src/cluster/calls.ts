@@ -9,6 +9,7 @@ const decoded = {
   mysql: { connectsOnDemand: false },
   postgres: { connectsOnDemand: true },
   redis: { connectsOnDemand: false },
+  smtp: { connectsOnDemand: true },
 };
 
 export type DecodedProtocol = keyof typeof decoded;

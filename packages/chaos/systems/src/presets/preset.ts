@@ -18,6 +18,8 @@ export interface Preset {
   readonly startsWithinMs?: number;
   readonly ping: Ping;
   url(port: number): string;
+  /** The origin at which a mail server serves `/mails` over HTTP. */
+  inboxUrl?(place: NodePlace): string;
   /** Whether its folder holds all data after a graceful stop, and serves at another port. Default: no. */
   isCopyable?(settings: ServerSettings): boolean;
   /** Defaults that make readings of its data quicker. Other experiments go without, since a log changes how a server fails. */
