@@ -10,7 +10,7 @@ const MAX_CONTENT = 64 * 1024;
 /** A trap decides at MAIL FROM, before recipients and subject are known. So all mails have one shape. */
 export const sending: Description = {
   protocol: 'smtp',
-  shape: 'send mail',
+  shape: 'MAIL',
   kind: 'write',
   touches: ['mail'],
   writes: ['mail'],
