@@ -36,8 +36,8 @@ export interface EgressSettings {
 /** A line of JSON in `logFile`. A process with an adapter writes its pid once, and an unnamed address before it refuses or dials that. */
 export type EgressLine = { readonly pid: number } | { readonly host: string; readonly port?: number };
 
-/** There the Node.js processes of one command share their ports. The tool removes it afterwards. */
-export const claimsFolderOf = ({ stacksFile }: Settings): string => `${stacksFile}.claims`;
+/** There the processes of one command share their ports. The tool removes it afterwards. */
+export const claimsFolderOf = ({ stacksFile, egress }: Settings): string => `${egress?.logFile ?? stacksFile}.claims`;
 
 export interface TestSettings {
   /** Of the tool. Every port of this contract is on 127.0.0.1. */

@@ -9,6 +9,10 @@ from . import lines
 def install() -> None:
     settings = json.loads(os.environ["QFLOW_CHAOS_ADAPTER"])
     lines.install(settings)
+    if "tests" in settings or "egress" in settings:
+        from .guard import network
+
+        network.install()
     if "tests" in settings:
         from . import libraries
 

@@ -1,4 +1,4 @@
-"""The means of every hook. An internal that a library lacks stops the run as a misfit."""
+"""The means of every hook. An internal that a library lacks stops a run of tests as a misfit."""
 
 import sys
 from collections.abc import Callable, Iterator
@@ -45,7 +45,10 @@ def fitting(library: str) -> Iterator[None]:
         yield
     except (AttributeError, ImportError, TypeError) as error:
         name = library.partition(".")[0]
-        tool.stop("misfit", library=name.lstrip("_"), version=_version_of(name), detail=str(error))
+        if run.settings:
+            tool.stop("misfit", library=name.lstrip("_"), version=_version_of(name), detail=str(error))
+        if run.refuses:
+            raise RuntimeError(f"qflow-chaos cannot guard the connections of {name} {_version_of(name)}") from error
 
 
 def _version_of(package: str) -> str:
@@ -111,6 +114,14 @@ def _around(original: Function, hook: Function) -> Function:
 
     is_async = hasattr(original, "__code__") and original.__code__.co_flags & _CO_COROUTINE
     return wraps(original)(call_async if is_async else call)
+
+
+def audit(checks: dict[str, Function]) -> None:
+    def check(event: str, arguments: tuple[Any, ...]) -> None:
+        if event in checks:
+            checks[event](*arguments)
+
+    sys.addaudithook(check)
 
 
 def instances(kind: Any) -> Callable[[], list[Any]]:

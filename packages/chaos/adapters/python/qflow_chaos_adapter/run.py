@@ -9,7 +9,12 @@ HOST = "127.0.0.1"
 _settings = json.loads(os.environ["QFLOW_CHAOS_ADAPTER"])
 directory: str = os.path.realpath(_settings["directory"])
 stacks_file: str = _settings["stacksFile"]
-settings: dict[str, Any] = _settings["tests"]
+# Each is empty where the contract has none.
+settings: dict[str, Any] = _settings.get("tests", {})
+egress: dict[str, Any] = _settings.get("egress", {})
+refuses: bool = egress.get("refuses", False)
+# The application may clear its environment later.
+variables = dict(os.environ)
 
 is_fork = False
 test: str | None = None

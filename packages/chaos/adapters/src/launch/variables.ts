@@ -11,9 +11,11 @@ export const adapterVariables = (settings: Settings, own: Readonly<Record<string
   [SETTINGS_VARIABLE]: JSON.stringify(settings),
   NODE_OPTIONS: [preloadOption(pathOf('node.cjs')), own.NODE_OPTIONS].filter(Boolean).join(' '),
   PYTHONPATH: [pathOf('python'), own.PYTHONPATH].filter(Boolean).join(delimiter),
+  // npm's search for updates would count as a refused call of the application.
+  ...(settings.egress?.refuses && { npm_config_update_notifier: 'false' }),
 });
 
-/** A server only gains source lines, so it gets no adapter that might stop its start. Python skips a folder that it cannot read. */
+/** A server gets no adapter that might stop its start. Python skips a folder that it cannot read. */
 export function serverVariables(settings: Settings, launch: Launch): Readonly<Record<string, string>> {
   const { environment } = launch;
   if (environment[SETTINGS_VARIABLE] !== undefined) return {};

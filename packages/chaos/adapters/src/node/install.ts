@@ -15,9 +15,8 @@ import { hookJestMocks } from './mocks/jest.ts';
 import { hookNock } from './mocks/nock.ts';
 import { hookSinon } from './mocks/sinon.ts';
 import { hookVitestMocks } from './mocks/vitest.ts';
-import { watchListeners } from './network/own-ports.ts';
+import { guardNetwork } from './network/install.ts';
 import { hookSockets } from './network/sockets.ts';
-import { guardUdp } from './network/udp.ts';
 import { catchErrors } from './pause/errors.ts';
 import { hookJest } from './runners/jest.ts';
 import { hookMocha, isMocha } from './runners/mocha.ts';
@@ -36,12 +35,11 @@ export function install(): void {
   extendTimeouts();
   catchErrors();
 
+  guardNetwork(false);
   hookSockets();
-  watchListeners();
   hookMongodb();
   hookPgPool();
 
-  guardUdp();
   guardFiles();
   guardProcesses();
   guardSqlite();

@@ -1,11 +1,11 @@
 """Catches the drivers without a hook: by their usual ports, or else by the first bytes that they want to send."""
 
-from _socket import AF_INET6, SOCK_STREAM
+from _socket import SOCK_STREAM
 from typing import Any
 from weakref import WeakKeyDictionary
 
 from .. import hooks, run, stores, tool
-from ..guard import connections
+from ..guard import connections, hosts, sockets
 from . import greetings
 
 _PROTOCOLS = {str(port): protocol for protocol, port in stores.USUAL_PORTS.items()}
@@ -34,17 +34,9 @@ def hook_class(kind: Any) -> None:
     def connect(original: Any, link: Any, address: Any) -> Any:
         if link.type == SOCK_STREAM:
             if store := store_for(address):
-                address = (f"::ffff:{run.HOST}" if link.family == AF_INET6 else run.HOST, store.port)
+                address = (sockets.in_family(link.family, run.HOST), store.port)
             _silent[link] = address
-        # The audit event comes only after the lookup of a name.
-        if run.is_fork:
-            connections.check(address)
         return original(link, address)
-
-    @hooks.wrap_in_forks(kind, "sendto")
-    def send_datagram(original: Any, link: Any, *args: Any) -> Any:
-        connections.check(args[-1])
-        return original(link, *args)
 
     @hooks.wrap(kind, "sendmsg")
     def send_parts(original: Any, link: Any, buffers: Any, *args: Any) -> Any:
@@ -62,10 +54,10 @@ def hook_class(kind: Any) -> None:
 def store_for(address: Any) -> stores.Store | None:
     if not isinstance(address, tuple):
         return None
-    host, port = address[:2]
-    named = stores.at_port(port) if host in connections.LOOPBACK else None
+    name, port = hosts.name_of(address[0]), address[1]
+    named = stores.at_port(port) if hosts.is_local(name) else None
     protocol = named.protocol if named else _PROTOCOLS.get(str(port))
-    return stores.choose(protocol, host, port) if protocol else None
+    return stores.choose(protocol, name, port) if protocol else None
 
 
 def hand_over(link: Any, successor: Any) -> None:

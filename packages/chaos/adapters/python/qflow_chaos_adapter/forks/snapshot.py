@@ -9,7 +9,8 @@ from collections.abc import Callable
 from contextlib import suppress
 from os import _exit, close, fork, getpid, kill, killpg, pipe, read, setpgid, waitpid, write
 
-from .. import guard, hooks, run, serving, timeouts
+from .. import hooks, run, serving, timeouts
+from ..guard import connections, files, processes
 from ..guard.journal import Journal
 from ..serving import Response
 from . import descriptors, http, server
@@ -78,7 +79,7 @@ class Snapshot:
         # `random` takes a new seed by itself.
         if "numpy.random" in sys.modules:
             sys.modules["numpy.random"].seed()
-        guard.install(self._journal, self._inherited.listening)
+        hooks.audit(connections.checks(self._inherited.listening) | files.checks(self._journal) | processes.checks())
         server.serve(self._requests, self._sender_of, on_first_use)
 
     def _reset(self, worker: "_Worker") -> None:

@@ -1,4 +1,4 @@
-"""Gives the tests the standard loop. uvloop cannot run in a fork, and it connects past every hook."""
+"""Puts the standard loop in the place of uvloop, which cannot run in a fork, and connects past every hook."""
 
 import asyncio
 from typing import Any

@@ -1,52 +1,106 @@
-"""Refuses connections, datagrams and name lookups that would leave the run."""
+"""Routes, passes or refuses connections, datagrams and name lookups: in cases, and with `egress` at all times."""
 
-from _socket import AF_INET, AF_INET6, gethostname, inet_pton
-from contextlib import suppress
+from _socket import AF_INET, AF_INET6, SOCK_DGRAM, herror
+from errno import ECONNREFUSED
 from os import fsdecode
 from typing import Any
 
-from .. import run, stores
+from .. import run
 from ..hooks import Function
+from . import egress_log, hosts, own_ports
 from .refusal import refuse
 
-LOOPBACK = ("", "localhost", run.HOST, "0.0.0.0", "::1", f"::ffff:{run.HOST}")
+INTERNET = (AF_INET, AF_INET6)
 
-_allowed: set[object] = {run.settings["port"], *run.settings["servicePorts"], *(one.proxied_port for one in stores.own)}
+_stores = run.settings.get("stores", [])
+_direct_ports = [store["directPort"] for store in _stores]
+_allowed: list[object] = [
+    *run.egress.get("ports", []),
+    *(route["to"] for route in hosts.routes),
+    *(store["proxiedPort"] for store in _stores),
+    *([run.settings["port"], *run.settings["servicePorts"]] if run.settings else []),
+]
 
 
 def checks(listening: set[object]) -> dict[str, Function]:
-    _allowed.update(listening)
+    """Audit events also come from a bare `_socket`, which has no hooks."""
+    _allowed.extend(listening)
     return {
-        **dict.fromkeys(("socket.connect", "socket.sendto", "socket.sendmsg"), lambda _, address: check(address)),
-        "socket.getaddrinfo": lambda host, port, *_: _check_lookup(host, port),
-        "socket.gethostbyname": _check_lookup,
-        "socket.gethostbyaddr": _check_name,
-        "socket.getnameinfo": lambda address: _check_name(address[0]),
+        # Programs connect a datagram socket only to learn their own address, and that sends nothing.
+        "socket.connect": lambda link, address: None if is_udp(link) else check_socket(link, address),
+        **dict.fromkeys(("socket.sendto", "socket.sendmsg"), check_socket),
+        "socket.getaddrinfo": lambda host, port, *_: check_lookup(host, port),
+        "socket.gethostbyname": check_lookup,
+        "socket.gethostbyaddr": _check_reverse_lookup,
+        "socket.getnameinfo": lambda address: None if run.refuses else _check_reverse_lookup(address[0]),
     }
 
 
-def check(address: Any) -> None:
-    if isinstance(address, tuple):
-        if address[0] not in LOOPBACK or address[1] not in _allowed:
-            refuse("connection", name_of(address))
-    elif address is not None and address not in _allowed:
-        refuse("connection", name_of(address))
+def is_udp(link: Any) -> bool:
+    return link.type == SOCK_DGRAM and link.family in INTERNET
+
+
+def has_host(link: Any, address: Any) -> bool:
+    return link.family in INTERNET and isinstance(address, tuple) and len(address) >= 2
+
+
+def lead(host: object, port: object) -> int | None:
+    """Returns the port on loopback to dial instead. An address without a route is checked."""
+    routed = hosts.routed_port(hosts.name_of(host), port)
+    if routed is None:
+        check(host, port)
+    return routed
+
+
+def check_socket(link: Any, address: Any) -> None:
+    if has_host(link, address):
+        check(address[0], address[1], is_udp(link))
+    elif address is not None:
+        check_path(address)
+
+
+def check_path(path: Any) -> None:
+    if run.is_fork and path not in _allowed:
+        refuse("connection", name_of(path))
+
+
+def check(host: object, port: object, is_datagram: bool = False) -> None:
+    name = hosts.name_of(host)
+    is_named = port in _allowed or (port in _direct_ports and not run.is_fork)
+    if not (hosts.is_local(name) and (is_named or (run.egress and own_ports.is_own(port, is_datagram)))):
+        _check_foreign(name, port)
 
 
 def name_of(address: Any) -> str:
-    return f"{address[0]}:{address[1]}" if isinstance(address, tuple) else fsdecode(address)
+    return f"{hosts.name_of(address[0])}:{address[1]}" if isinstance(address, tuple) else fsdecode(address)
 
 
-def _check_lookup(host: str | bytes | None, port: object = None) -> None:
-    name = fsdecode(host or "")
-    for family in (AF_INET, AF_INET6):
-        with suppress(OSError):
-            inet_pton(family, name)
-            return
-    _check_name(name, port)
+def check_lookup(host: str | bytes | None, port: object = None) -> None:
+    name = hosts.name_of(host)
+    if not hosts.is_local(name) and not hosts.is_address(fsdecode(host or "")):
+        _check_foreign(name, port)
 
 
-def _check_name(name: str, port: object = None) -> None:
+def _check_reverse_lookup(host: str) -> None:
+    name = hosts.name_of(host)
     # The id of each mail has the full name of this machine.
-    if name not in (*LOOPBACK, gethostname()):
-        refuse("connection", f"{name}:{port}" if port else name)
+    if hosts.is_local(name):
+        return
+    if run.refuses:
+        raise herror(1, "Unknown host")
+    _check_foreign(name, None)
+
+
+def _check_foreign(name: str, port: object) -> None:
+    target = f"{name}:{port}" if port else name
+    is_refused = run.refuses or run.is_fork
+    if not run.egress:
+        if is_refused:
+            refuse("connection", target)
+        return
+    # A route carries no datagrams and no queries, but the description does name its address.
+    is_named = hosts.routed_port(name, port) if port else hosts.has_route(name)
+    if not is_named:
+        egress_log.log_address(name, port, is_refused)
+    if is_refused:
+        raise ConnectionRefusedError(ECONNREFUSED, f'qflow-chaos refuses {target}. Add it under "outside".')

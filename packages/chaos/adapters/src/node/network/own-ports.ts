@@ -1,8 +1,12 @@
+import type { EventEmitter } from 'node:events';
 import { Server, type Socket } from 'node:net';
 import { wrap } from '../hooks/wrap.ts';
+import { quietly } from '../lines/hooks.ts';
 import { isInApplication } from '../pause/state.ts';
 import { followTool } from '../tool/channel.ts';
 import { claim, isClaimed, release } from '../tool/claims.ts';
+import { isUnderTests } from '../tool/settings.ts';
+import { isLocal, nameOf } from './hosts.ts';
 
 export interface Destination {
   readonly host?: string | undefined;
@@ -10,31 +14,42 @@ export interface Destination {
   readonly path?: string | undefined;
 }
 
-const LOOPBACK = /^(localhost|(::ffff:)?127\.0\.0\.1|0\.0\.0\.0|::1?)$/;
-
+/** The claims of this thread, which hold even where the shared folder cannot be written. */
+const ports = new Set<string>();
 const paths = new Set<string>();
 const ofApplication = new WeakMap<Socket, boolean>();
 
-export const addressOf = ({ host, port, path }: Destination): string => path || `${host || 'localhost'}:${port}`;
-export const isLoopback = ({ host, path }: Destination): boolean => !path && LOOPBACK.test(host || 'localhost');
+export const addressOf = ({ host, port, path }: Destination): string => path || `${nameOf(host)}:${port}`;
+export const isLoopback = ({ host, path }: Destination): boolean => !path && isLocal(nameOf(host));
 
-/** A Node.js process of the command listens there. */
-export const isOwn = (to: Destination): boolean =>
-  to.path ? paths.has(to.path) : isLoopback(to) && isClaimed(`server-${to.port}`);
+type Listener = 'server' | 'udp';
+
+/** A process of the command listens there. */
+export function isOwn(to: Destination, kind: Listener = 'server'): boolean {
+  if (to.path) return paths.has(to.path);
+  const name = `${kind}-${Number(to.port)}`;
+  return isLoopback(to) && (ports.has(name) || isClaimed(name));
+}
+
+export function claimPort(listener: EventEmitter, kind: Listener, port: number): void {
+  const name = `${kind}-${port}`;
+  ports.add(name);
+  release(name);
+  quietly(() => claim(name));
+  listener.prependOnceListener('close', () => {
+    ports.delete(name);
+    release(name);
+  });
+}
 
 export function watchListeners(): void {
   function note(this: Server) {
     const address = this.address();
-    followTool();
+    if (isUnderTests) followTool();
     if (typeof address === 'string') {
       paths.add(address);
       this.once('close', () => paths.delete(address));
-    } else if (address !== null) {
-      const name = `server-${address.port}`;
-      release(name);
-      claim(name);
-      this.prependOnceListener('close', () => release(name));
-    }
+    } else if (address) claimPort(this, 'server', address.port);
   }
   wrap(Server.prototype, 'listen', (listen, args, server: Server) => {
     const result = listen(...args);

@@ -1,19 +1,17 @@
 import http2 from 'node:http2';
 import net, { type Socket } from 'node:net';
 import tls from 'node:tls';
-import { refusal } from '../guard/refusal.ts';
 import { libraryNamed } from '../hooks/library.ts';
-import { nextTick } from '../hooks/originals.ts';
 import type { Around, Internal } from '../hooks/wrap.ts';
 import { state } from '../pause/state.ts';
 import { openConnection, type StoreConnection } from '../stores/connections.ts';
 import { stopAtStoreBytes, storeFor } from '../stores/recognize.ts';
 import { tell } from '../tool/channel.ts';
-import { settings } from '../tool/settings.ts';
-import { addressOf, type Destination, isLoopback, isOwn, isUsedByApplication, noteSender } from './own-ports.ts';
+import { checkForeign, isNamedPort, normalized, refusesForeign, routeOf } from './connections.ts';
+import { addressOf, type Destination, isOwn, isUsedByApplication, noteSender } from './own-ports.ts';
 
 interface Peer {
-  readonly address: string;
+  readonly to: Destination;
   readonly kind: 'own' | 'service' | 'foreign';
   hasWritten?: boolean;
 }
@@ -23,17 +21,16 @@ const stores = new WeakMap<Socket, StoreConnection>();
 const peers = new WeakMap<Socket, Peer>();
 
 function peerAt(to: Destination): Peer {
-  const isService = isLoopback(to) && settings.tests.servicePorts.includes(Number(to.port));
-  return { address: addressOf(to), kind: isService ? 'service' : isOwn(to) ? 'own' : 'foreign' };
+  if (routeOf(to) !== undefined) return { to, kind: 'service' };
+  return { to, kind: isOwn(to) ? 'own' : isNamedPort(to) ? 'service' : 'foreign' };
 }
 
-const refusalOf = ({ kind, address }: Peer) =>
-  state.isPaused && kind === 'foreign' ? refusal('connection', address) : undefined;
+/** For a connection that is older than the pause. */
+const refusalOf = ({ kind, to }: Peer) => (state.isPaused && kind === 'foreign' ? checkForeign(to) : undefined);
 
 const lead: Around = (connect, args, socket) => {
-  const [to, listener] = Array.isArray(args[0])
-    ? args[0]
-    : need((net as Internal)._normalizeArgs, '_normalizeArgs')(args);
+  need((net as Internal)._normalizeArgs, '_normalizeArgs');
+  const [to, listener] = normalized(args);
   const store = storeFor(to);
   if (store !== undefined) {
     if (socket.encrypted) tell('stop', { cause: 'needs-tls', protocol: store.protocol });
@@ -41,15 +38,8 @@ const lead: Around = (connect, args, socket) => {
     return connect({ host: '127.0.0.1', port: store.proxiedPort }, listener ?? undefined);
   }
   const peer = peerAt(to);
-  const error = refusalOf(peer);
-  if (error === undefined) {
-    peers.set(socket, peer);
-    return connect(...args);
-  }
-  // Writes wait while a socket connects, and an HTTP request adds its listeners one tick later.
-  socket.connecting = true;
-  nextTick(nextTick, () => socket.destroy(error));
-  return socket;
+  if (peer.kind !== 'foreign' || !refusesForeign(to)) peers.set(socket, peer);
+  return connect(...args);
 };
 
 const bytesOf = ({ chunk, encoding }: Internal): Buffer =>
@@ -64,7 +54,7 @@ const inspect: Around = (write, args, socket) => {
   const peer = peers.get(socket);
   if (peer === undefined) return write(...args);
   if (peer.kind === 'own') noteSender(socket);
-  if (peer.kind === 'foreign' && !peer.hasWritten) stopAtStoreBytes(bytes(), peer.address);
+  if (peer.kind === 'foreign' && !peer.hasWritten) stopAtStoreBytes(bytes(), addressOf(peer.to));
   peer.hasWritten = true;
   const error = refusalOf(peer);
   return error === undefined ? write(...args) : done(error);

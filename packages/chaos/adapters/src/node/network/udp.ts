@@ -1,9 +1,10 @@
 import { Socket } from 'node:dgram';
-import { refusal } from '../guard/refusal.ts';
 import { nextTick } from '../hooks/originals.ts';
 import { type Internal, wrap } from '../hooks/wrap.ts';
 import { state } from '../pause/state.ts';
-import { addressOf, type Destination, isLoopback } from './own-ports.ts';
+import { settings } from '../tool/settings.ts';
+import { checkForeign, isNamedPort } from './connections.ts';
+import { claimPort, type Destination, isOwn } from './own-ports.ts';
 
 function destinationOf(socket: Socket, args: Internal[]): Destination {
   try {
@@ -16,19 +17,15 @@ function destinationOf(socket: Socket, args: Internal[]): Destination {
 }
 
 export function guardUdp(): void {
-  const bound = new Set<number>();
   wrap(Socket.prototype, 'bind', (bind, args, socket: Socket) => {
-    socket.once('listening', () => {
-      const { port } = socket.address();
-      bound.add(port);
-      socket.once('close', () => bound.delete(port));
-    });
+    socket.prependOnceListener('listening', () => claimPort(socket, 'udp', socket.address().port));
     return bind(...args);
   });
   wrap(Socket.prototype, 'send', (send, args, socket) => {
-    const to = state.isPaused && destinationOf(socket, args);
-    if (!to || (isLoopback(to) && bound.has(Number(to.port)))) return send(...args);
-    const error = refusal('connection', addressOf(to));
-    if (typeof args.at(-1) === 'function') nextTick(args.at(-1), error);
+    const to = (state.isPaused || settings.egress) && destinationOf(socket, args);
+    const error = !to || isNamedPort(to) || isOwn(to, 'udp') ? undefined : checkForeign(to);
+    if (error === undefined) return send(...args);
+    const done = args[args.length - 1];
+    if (typeof done === 'function') nextTick(done, error);
   });
 }

@@ -4,6 +4,9 @@ import { files } from '../hooks/originals.ts';
 
 export const settings: Required<Settings> = JSON.parse(process.env[SETTINGS_VARIABLE]!);
 
+/** A server has no `tests`, so the modules that it loads ask this first. */
+export const isUnderTests = settings.tests !== undefined;
+
 const root = files.realpathSync(settings.directory);
 
 /** Relative to the project where it lies inside. */

@@ -1,0 +1,62 @@
+// Routes, passes or refuses each connection: in pauses, and with `egress` at all times.
+import net from 'node:net';
+import { refusal } from '../guard/refusal.ts';
+import { setTimeout } from '../hooks/originals.ts';
+import { type Around, type Internal, wrap } from '../hooks/wrap.ts';
+import { state } from '../pause/state.ts';
+import { isUnderTests, settings } from '../tool/settings.ts';
+import { logAddress } from './egress-log.ts';
+import { isLocal, nameOf, routedPort } from './hosts.ts';
+import { addressOf, type Destination, isOwn } from './own-ports.ts';
+
+const { egress, tests } = settings;
+
+const namedPorts = new Set([
+  ...(egress ? [...egress.ports, ...egress.routes.map(({ to }) => to)] : []),
+  ...(isUnderTests ? [tests.port, ...tests.servicePorts, ...tests.stores.map((one) => one.proxiedPort)] : []),
+]);
+
+export const routeOf = ({ host, port, path }: Destination): number | undefined =>
+  path ? undefined : routedPort(nameOf(host), Number(port));
+
+export const isNamedPort = ({ host, port, path }: Destination): boolean =>
+  !path && namedPorts.has(Number(port)) && isLocal(nameOf(host));
+
+export const refusesForeign = ({ path }: Destination): boolean => state.isPaused || (!path && egress?.refuses === true);
+
+/** Reports an address outside the run. Returns the error for the application, if the address is refused. */
+export function checkForeign(to: Destination): Error | undefined {
+  const isRefused = refusesForeign(to);
+  if (egress === undefined || to.path) return isRefused ? refusal('connection', addressOf(to)) : undefined;
+  const [address, port] = [nameOf(to.host), Number(to.port)];
+  // A route carries no datagrams, but the description does name its address.
+  if (routeOf(to) === undefined) logAddress(address, port, isRefused ? 'refused' : 'dialled');
+  if (!isRefused) return undefined;
+  const target = port ? `${address}:${port}` : address;
+  const error = new Error(`connect ECONNREFUSED ${target}: qflow-chaos refuses this address. Add it under "outside".`);
+  return Object.assign(error, { code: 'ECONNREFUSED', syscall: 'connect', address, port });
+}
+
+/** The options and the listener, from any form of the arguments of `connect`. */
+export const normalized = (args: Internal[]): Internal[] =>
+  Array.isArray(args[0]) ? args[0] : (net as Internal)._normalizeArgs(args);
+
+const guard: Around = (connect, args, socket) => {
+  const [to, listener] = normalized(args);
+  const port = routeOf(to);
+  if (port !== undefined) {
+    connect({ ...to, host: '127.0.0.1', port, localAddress: undefined }, listener ?? undefined);
+    // A later STARTTLS verifies this name.
+    socket._host = nameOf(to.host);
+    return socket;
+  }
+  const error = isNamedPort(to) || isOwn(to) ? undefined : checkForeign(to);
+  if (error === undefined) return connect(...args);
+  // After a failed lookup the socket is as after any failed connection, and can connect again.
+  const lookup = (_host: string, _options: unknown, done: (error: Error) => void) => setTimeout(done, 0, error);
+  return connect({ host: 'refused.invalid', port: 0, lookup }, listener ?? undefined);
+};
+
+export function guardConnections(): void {
+  wrap(net.Socket.prototype, 'connect', guard);
+}
