@@ -4,6 +4,7 @@ import { hostClock, readHost } from '@qflow/host';
 import { createRandom } from '@qflow/simulation';
 import { fileServersOf } from '../disks/volume-control.ts';
 import { type DeployedNodes, observeAt } from './deployed-nodes.ts';
+import { egressControl } from './egress/egress-control.ts';
 import { faultControls } from './fault-controls.ts';
 import { helperPrograms } from './helpers.ts';
 import type { Infrastructure } from './infrastructure.ts';
@@ -45,6 +46,7 @@ export function deployedCluster(infrastructure: Infrastructure, deployed: Deploy
     ...controls,
     client,
     logs: deployed.logs,
+    egress: egressControl(nodes),
     observe: (withinMs) =>
       Promise.all(
         nodes.map((found) =>
