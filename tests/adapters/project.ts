@@ -42,7 +42,7 @@ export function copyOf({ folder, command, stores, variables, modules }: Project)
   return { cwd, start, run: (...flags: readonly string[]) => start(...flags).ended };
 }
 
-function resultIn(out: string) {
+export function resultIn(out: string) {
   const path = join(out, 'result.json');
   const result = existsSync(path) ? resultSchema.parse(JSON.parse(readFileSync(path, 'utf8'))) : undefined;
   const details = result === undefined ? [] : categoriesOf(result).flatMap((one) => one.details);

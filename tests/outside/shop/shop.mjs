@@ -1,5 +1,9 @@
 // Pays orders at https://pay.test. VARIANT chooses the way, and the default is sound.
+
+import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
+import { homedir } from 'node:os';
+import { setImmediate } from 'node:timers/promises';
 import pg from 'pg';
 
 const { VARIANT, DATABASE_URL, PORT, WITHOUT_SDK } = process.env;
@@ -26,7 +30,14 @@ async function post(path, fields, key) {
 const plain = (fields) => post('/v1/charges', fields);
 const keyed = (fields, idempotencyKey = fields.description) =>
   stripe?.charges.create(fields, { idempotencyKey }) ?? post('/v1/charges', fields, idempotencyKey);
+/** After one failure it charges without end, so calls are under way when a test kills the tool. */
+async function insist(fields) {
+  writeFileSync(`${homedir()}/insisting`, String(process.pid));
+  for (;;) await plain(fields).catch(() => setImmediate());
+}
+
 const variants = {
+  insists: (fields) => plain(fields).catch(() => insist(fields)),
   'random-key': (fields) => stripe.charges.create(fields),
   'no-key': (fields) => plain(fields).catch(() => plain(fields)),
   'changing-parameter': (fields) => keyed({ ...fields, 'metadata[at]': Date.now() }),

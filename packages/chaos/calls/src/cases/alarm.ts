@@ -72,7 +72,7 @@ interface Evidence {
   doubled: Compared & { repeats: readonly Line[] };
   'repeated-message': Compared & { repeats: readonly Line[] };
   /** Without a status, the retry was acknowledged. `leftover` is the warning about the state before it. */
-  'stuck-retry': Compared & { status?: number; leftover?: Alarm };
+  'stuck-retry': Compared & { status?: number; leftover?: Alarm; refused?: string };
   'blocked-retry': Compared & { status: number };
   invariant: { summary: string };
   'open-transaction': { last: TracedCall };

@@ -89,8 +89,10 @@ const sentences: { readonly [Rule in RuleName]: (alarm: Alarm<Rule>) => string }
   'refused-but-done': ({ status }) => `the request was refused with ${status}, and has taken effect`,
   doubled: ({ repeats }) => `the request takes effect twice on ${namesOf(repeats)}`,
   'repeated-message': ({ repeats }) => `${namesOf(repeats)} is called twice`,
-  'stuck-retry': ({ status, subject }) =>
-    status === undefined ? `the retry was acknowledged without its whole effect on ${subject}` : everyRetryGets(status),
+  'stuck-retry': ({ status, subject, refused }) =>
+    status === undefined
+      ? `the retry was acknowledged without its whole effect on ${subject}`
+      : `${refused ? `${refused} has taken effect, its repeat is refused, and ` : ''}${everyRetryGets(status)}`,
   'blocked-retry': ({ status }) => everyRetryGets(status),
   invariant: ({ summary }) => `the command of "invariant" ${summary}`,
   'open-transaction': ({ last }) => `${last.from} leaves a transaction open on ${last.to}, after "${brief(last)}"`,

@@ -6,7 +6,7 @@ import type { Context } from '../cases/context.ts';
 import { onlyWarns } from '../cases/rules.ts';
 import { linesIn, storedIn } from '../effects/compare.ts';
 import type { Fact } from '../effects/facts.ts';
-import { isLease, isQueued, isWrittenBy } from '../effects/roles.ts';
+import { isLease, isQueued, isSent, isWrittenBy } from '../effects/roles.ts';
 import { blamesCaller, isError } from '../effects/status.ts';
 import type { Reply } from '../harness/entry.ts';
 import type { Execution } from '../harness/execution.ts';
@@ -208,6 +208,8 @@ async function retry(
     // A lock that expires only delays the retry. A store that is not decoded may hide one.
     const usual = plain.samples[0]!.facts.filter(isLease);
     const isLocked = facts.some((fact) => isLease(fact) && !usual.some(({ subject }) => subject === fact.subject));
+    const refused = isDone ? undefined : refusedAgain(context, facts);
+    if (refused !== undefined) return [{ rule: 'stuck-retry', ...evidence, refused: refused.shape }];
     if (isLocked || expected.calls.some(isTurn) || isDone || !(model.isRetried || wasUntouched))
       return [{ rule: 'blocked-retry', ...evidence }];
     return [
@@ -219,6 +221,12 @@ async function retry(
   if (alarms.length > 0) steps.push({ lane: 0, kind: 'note', text: 'the client retries' }, ...ofRetry);
   return alarms;
 }
+
+/** The call of a retry that another service refuses, since it has carried out that of the first attempt: charged, and never paid. */
+const refusedAgain = ({ recorder }: FaultContext, facts: readonly Fact[]): Point | undefined =>
+  recorder.trace.find(
+    (call) => call.outcome === 'error' && facts.some((fact) => isSent(fact) && isWrittenBy(fact, call)),
+  );
 
 /** A lock or a rate limit that has lost its expiry, and does not get it back from the next request. */
 async function endlessKeys(context: FaultContext, execution: Execution): Promise<readonly Alarm[]> {

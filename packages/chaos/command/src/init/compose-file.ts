@@ -92,6 +92,7 @@ export function inContainers(compose: ComposeFile, fromFile: string, hasFramewor
         first === undefined && 'name the service that gets the requests, and the port inside its container',
       ),
       reuse: true,
+      outside: {},
     },
   };
 }

@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { composeFileOf, inContainers } from './compose-file.ts';
 import { frameworkOf, unknownFramework } from './frameworks/catalogue.ts';
 import type { Framework } from './frameworks/framework.ts';
+import { mailVariablesOf, outsideOf } from './outside.ts';
 import { Project } from './project.ts';
 import { Marked, marked, type Proposal, unmarked } from './proposal.ts';
 import { type Server, serverOf, servers, withoutPreset } from './servers.ts';
@@ -37,12 +38,18 @@ function asProcesses(project: Project, framework: Framework, images: readonly st
   const { name, start, before = [], workers, libraries, startsWithin } = framework;
   const variables = variablesOf(project, framework.sources);
   const used = serversOf(variables, images, libraries);
-  const services = { ...Object.fromEntries(used.map(({ service, preset }) => [service, preset])), ...workers };
+  const ofMail = mailVariablesOf(variables, framework.sources?.test('settings.py') ? 'False' : 'false');
+  const services = {
+    ...Object.fromEntries(used.map(({ service, preset }) => [service, preset])),
+    ...(Object.keys(ofMail).length > 0 && { mail: 'smtp' }),
+    ...workers,
+  };
   const names = Object.keys(services);
   const others = new Set([...images, ...libraries].flatMap((one) => withoutPreset.exec(one)?.[1] ?? []));
   const example = exampleFileOf(project);
-  const env = environmentOf(framework, used, variables);
-  const remote = variables.filter((one) => one.isRemote && !(one.name in env)).map((one) => one.name);
+  const env = { ...environmentOf(framework, used, variables), ...ofMail };
+  const kept = variables.filter((one) => !(one.name in env));
+  const remote = kept.filter((one) => one.isRemote && one.webHost === undefined).map((one) => one.name);
   const hasStore = used.some(({ service }) => ['db', 'mongo'].includes(service)) || 'DATABASE_URL' in env;
   return {
     found: [
@@ -76,6 +83,7 @@ function asProcesses(project: Project, framework: Framework, images: readonly st
         services,
         others.size > 0 && `there is no preset for ${[...others].join(', ')}; add a command or { url: … } if needed`,
       ),
+      outside: outsideOf(libraries, kept),
     },
   };
 }

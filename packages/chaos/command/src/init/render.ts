@@ -21,11 +21,17 @@ const hints = {
   promises: '{ becomes: { state: done } }     # fields that each item has in the end',
 };
 
+const OF_OUTSIDE =
+  '# The run refuses all other hosts, for downloads too, and names them; see docs/testing/outside.md.\n';
+
+const textOf = (contents: unknown): string =>
+  new Document(contents).toString({ singleQuote: true, lineWidth: 0, flowCollectionPadding: false });
+
 export function render(proposals: readonly Proposal[], traffic = 'manual'): string {
   const unused = Object.entries(hints).filter(([key]) => proposals.every(({ keys }) => isEmpty(keys[key])));
   const parts = [
-    ...proposals.map(({ keys }) =>
-      new Document(nodeOf(keys)).toString({ singleQuote: true, lineWidth: 0, flowCollectionPadding: false }),
+    ...proposals.map(
+      ({ keys: { outside, ...keys } }) => textOf(nodeOf(keys)) + (outside ? OF_OUTSIDE + textOf({ outside }) : ''),
     ),
     `# To test every write endpoint, use this in place of the requests above; see docs/testing/traffic.md.\n# traffic: ${traffic}\n`,
     unused.map(([key, hint]) => `# ${key}: ${hint}\n`).join(''),

@@ -17,6 +17,8 @@ export interface Variable {
   readonly scheme: string;
   readonly hasExample: boolean;
   readonly isRemote: boolean;
+  /** Of a remote HTTP URL in the example file. */
+  readonly webHost: string | undefined;
 }
 
 /** `process.env.A`; `getenv("A", "default")` and its like; a tag of a Go struct; a usual name in quotes. */
@@ -49,10 +51,18 @@ export function variablesOf(project: Project, sources: RegExp | undefined): read
       const [, scheme = '', product] = /^((?:jdbc:)?([a-z\d]+)(?:\+\w+)?):\/\//.exec(value) ?? [];
       const isRemote = /^\w+:\/\/([^/]*@)?(?!127\.|0\.|(\w+\.)?example\.)[\w-]+\./.test(examples[name] ?? '');
       const server = serverOf(product ?? (kindOfDatabase.test(name) ? value.replace(/.*\./, '') : ''));
-      return { name, scheme, server, hasExample: Boolean(examples[name]), isRemote };
+      return {
+        name,
+        scheme,
+        server,
+        hasExample: Boolean(examples[name]),
+        isRemote,
+        webHost: isRemote ? webHost.exec(examples[name]!)?.[1]?.toLowerCase() : undefined,
+      };
     });
 }
 
+const webHost = /^https?:\/\/(?:[^/]*@)?([\w-]{1,63}(?:\.[\w-]{1,63}){1,9}(?::[1-9]\d{0,3})?)(?:[/?]|$)/;
 const kindOfDatabase = /^DB$|(^|_)(DB|DATABASE)_(TYPE|DIALECT|DRIVER|CLIENT|CONNECTION|ADAPTER|ENGINE)$/;
 const anyDatabase = /(^|_)(DB|DATABASE|SQL|DATASOURCE)_|^(?=DSN$)/;
 

@@ -33,6 +33,7 @@ const ofChecks = new Map<string, Description>([
   ['drains', ['crash', 'requests are dropped']],
   ['whole-traffic', ['minor', 'the recording is incomplete']],
   ['stores-used', ['minor', 'a described store is idle']],
+  ['outside-named', ['minor', 'an outside call is not tested']],
   ['lives', ['crash', 'a process exits']],
   ['stays-up', ['crash', 'a node exits']],
 ]);

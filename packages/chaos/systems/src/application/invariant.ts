@@ -86,6 +86,7 @@ export async function filledIn(
       const named = services.find((service) => service.name === name);
       const [service, part] =
         named === undefined ? [services[0]!, proxy ? inner.replace(/^traffic\./, '') : inner] : [named, path ?? 'url'];
+      if (part === 'inbox') return application.hosting.inboxOf?.(service.name, cluster);
       if (part === 'data') {
         return cluster.locate?.(cluster.nodes.find((node) => node.name === service.nodes[0])!).dataDirectory;
       }

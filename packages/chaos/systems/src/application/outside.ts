@@ -84,7 +84,7 @@ export const outsideNamed: Checker = {
   meaning: 'The file names each address that the application dials, and each outside call has an answer.',
   onlyWarns: true,
   isFinalOnceFailed: true,
-  advice: () => 'docs/testing/outside.md explains "outside".',
+  advice: () => 'Give each host a stub, a recording or a mock, as docs/testing/outside.md shows.',
   check(history) {
     const all = [...new Set(valuesOfEvents<string>(history, EVENT))];
     const more = all.length > MOST_NAMED ? ` The history has ${all.length - MOST_NAMED} more.` : '';

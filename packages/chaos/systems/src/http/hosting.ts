@@ -27,6 +27,8 @@ export interface Hosting {
   };
   /** Present where `outside` leads a host somewhere. */
   outsideOf?(cluster: Cluster): Outside | undefined;
+  /** Of a mail server that the run has built in. */
+  inboxOf?(service: string, cluster: Cluster): string | undefined;
   /** The credentials that its deployments learn. */
   readonly secrets?: Set<string>;
   /** The description gives the application the plain HTTP address of the recording proxy. */

@@ -15,6 +15,10 @@ type Cure = { readonly cure?: string };
 
 /** The cures of the rules ask for a transaction, which spans no other service and no second store. */
 export function cureOfFault({ alarm, requests = [] }: Sighting): Cure {
+  if (alarm.rule === 'stuck-retry' && alarm.refused)
+    return {
+      cure: 'Send the same parameters with each use of an idempotency key, or look the first result up when its repeat is refused.',
+    };
   if (alarm.rule !== 'incomplete' && alarm.rule !== 'half-done' && alarm.rule !== 'minor-difference') return {};
   const lines = storedIn(linesIn(alarm.mismatch));
   const commits = (requests[0]?.calls ?? []).filter(({ isDurable, isOfJob }) => isDurable && !isOfJob);

@@ -58,7 +58,7 @@ export class Pauses {
     const { recorder, processes } = server.instruments;
     if (!(await this.#isAtRest())) return this.#survey.onDeclined(announced, { cause: 'transaction' });
     [this.#before, this.#more] = [await this.#stores.checkpoint(this.#tape.length === 0), []];
-    const restoreSequences = await timeline.saveSequences();
+    const restoreCounts = await this.#stores.saveCounts();
     const probe = await probeOf(server, timeline, announced, this.#before, this.#tape.length);
     if (!probe.isRead || probe.path) this.#tape.push(probe);
     await processes.newExits();
@@ -70,7 +70,7 @@ export class Pauses {
     await checkpointOrigin(server.instruments, timeline, this.#before, { restarts: false, hasFiles: false }).restore(
       [],
     );
-    await restoreSequences();
+    await restoreCounts();
   }
 
   /** With the earlier requests of its test. */

@@ -1,6 +1,6 @@
 import type { OwnStore, StoreProtocol } from '@qflow/adapters';
 import type { Cluster } from '@qflow/core';
-import type { Application } from '@qflow/systems';
+import { type Application, saveInbox } from '@qflow/systems';
 import { storesOf } from '../../rewind/stores.ts';
 import { type Checkpoint, Timeline } from '../../rewind/timeline.ts';
 import { storeUrlOf } from '../../state/dependencies.ts';
@@ -19,6 +19,7 @@ export async function openTestStores(application: Application, cluster: Cluster)
     }),
   );
   const timeline = await Timeline.open(application, cluster);
+  const inboxes = application.services.flatMap(({ name }) => application.hosting.inboxOf?.(name, cluster) ?? []);
   const marks = new Map<Checkpoint, string>();
   const ownOf = (store: string) => proved.find(({ name }) => name === store)!.own;
   /** Two processes may ask for one database at once. */
@@ -35,6 +36,12 @@ export async function openTestStores(application: Application, cluster: Cluster)
     addresses,
     timeline,
     checkpoint,
+
+    /** Gives the function that hides the cases of a pause from its test, which counts on its next id and on its mails. */
+    async saveCounts(): Promise<() => Promise<unknown>> {
+      const saved = await Promise.all([timeline.saveSequences(), ...inboxes.map(saveInbox)]);
+      return () => Promise.all(saved.map((restore) => restore()));
+    },
 
     login({ store, ...login }: Message<'login'>): Promise<void> {
       lastLogin = lastLogin.then(() => ownOf(store).admit(login));

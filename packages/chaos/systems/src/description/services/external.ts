@@ -20,7 +20,7 @@ export const protocolOf = (url: string): Service['protocol'] => schemeOf(url)?.p
 
 /** Databases, caches and brokers. */
 export const keepsData = (url: string): boolean =>
-  !/^https?:/i.test(url) && schemeOf(url.replace('+srv', '')) !== undefined;
+  !/^(https?|smtp):/i.test(url) && schemeOf(url.replace('+srv', '')) !== undefined;
 
 export function addressOf(url: string): Address {
   const { hostname, port } = new URL(url);

@@ -12,11 +12,10 @@ import { type NodePlace, placesFor, unclaimedPorts } from '../../system/place.ts
 import { type NeededProgram, whyMissing } from '../../system/program.ts';
 import { WrongSetting } from '../../system/wrong-setting.ts';
 import type { WrittenSystem } from '../schema.ts';
-import type { OpenEgress } from './egress.ts';
 import { addressOf } from './external.ts';
 import { withTemplates } from './files.ts';
 import { mistakeInProcesses } from './mistakes.ts';
-import { type Deployment, prepareServices, startTimeoutOf } from './prepare.ts';
+import { type Addresses, type Deployment, prepareServices, startTimeoutOf } from './prepare.ts';
 import type { WrittenService } from './schema.ts';
 import { calleeOf, definitionsOf, SERVER, textsOf, topologyOf } from './topology.ts';
 
@@ -48,10 +47,7 @@ export function servicesHosting(written: WrittenSystem, directory: string): Host
   let places: readonly NodePlace[] = [];
   let copy: Deployment['copy'];
   /** By the folder of the first server. */
-  const deployed = new Map<
-    string | undefined,
-    { trafficPort: number | undefined; egress: OpenEgress; fill(text: string): string }
-  >();
+  const deployed = new Map<string | undefined, Addresses>();
   const deploymentOf = (cluster: Cluster) => deployed.get(cluster.locate?.(cluster.nodes[0]!).dataDirectory);
   const { tests, outside = [] } = description;
   const secrets = new Set<string>();
@@ -70,6 +66,7 @@ export function servicesHosting(written: WrittenSystem, directory: string): Host
         egressOf: (cluster) => deploymentOf(cluster)!.egress.byNode[0],
       },
     }),
+    inboxOf: (service, cluster) => deploymentOf(cluster)?.inboxOf(service),
     outsideOf: (cluster) => deploymentOf(cluster)?.egress.outside,
     secrets,
     tellsTrafficUrl: byIndex.flatMap(textsOf).some((text) => text.includes('{traffic.url}')),
@@ -100,15 +97,11 @@ export function servicesHosting(written: WrittenSystem, directory: string): Host
         const { runId = '' } = request;
         if (description.reuse === true && copy?.runId !== runId) copy = { runId };
         const trafficPort = description.traffic && (description.traffic.port ?? (await unclaimedPorts(1)));
-        const {
-          fillForServer: fill,
-          egress,
-          ...prepared
-        } = await prepareServices(
+        const { addresses, ...prepared } = await prepareServices(
           { description, services, directory, places: own, copy, trafficPort, secrets },
           request,
         );
-        deployed.set(own[0]!.data, { trafficPort, egress, fill });
+        deployed.set(own[0]!.data, addresses);
         places = own;
         return prepared;
       },

@@ -45,7 +45,8 @@ function inServer(description: Processes): Mistake | undefined {
 function partsOf(service: WrittenService | undefined): readonly string[] {
   if (service === undefined || 'start' in service) return ['host', 'port', 'data'];
   if ('url' in service) return ['host', 'port', ...databasePartsOf(service.url).keys()];
-  return ['host', 'port', 'data', ...databasePartsOf(presets[service.preset].url(1)).keys()];
+  const { url, inboxUrl } = presets[service.preset];
+  return ['host', 'port', 'data', ...(inboxUrl ? ['inbox'] : databasePartsOf(url(1)).keys())];
 }
 
 const inNames = ({ services = {} }: Processes): readonly Mistake[] =>

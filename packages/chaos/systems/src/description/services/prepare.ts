@@ -48,6 +48,14 @@ interface ServiceNode {
 
 type Fill = (text: string) => string;
 
+/** Of one deployment. */
+export interface Addresses extends Pick<Deployment, 'trafficPort'> {
+  readonly egress: OpenEgress;
+  /** As the first server gets its placeholders. */
+  readonly fill: Fill;
+  inboxOf(service: string): string | undefined;
+}
+
 const beforeWithinMs = 120_000;
 /** A case ends the second instance of a node long before. */
 const SECOND_LIVES_MS = 3_600_000;
@@ -59,18 +67,22 @@ export const MOST_PRINTED = 65_536;
 export async function prepareServices(
   deployment: Deployment,
   { run, linkAddress, tapsCalls }: PrepareRequest,
-): Promise<PreparedTarget & { readonly fillForServer: Fill; readonly egress: OpenEgress }> {
+): Promise<PreparedTarget & { readonly addresses: Addresses }> {
   if (run === undefined || linkAddress === undefined) throw new Error('Services need --env processes or namespaces');
   const { description, services, directory, copy, trafficPort, secrets } = deployment;
   const nodes = nodesOf(deployment);
   const nodeOf = (service: string) => nodes.find(({ place }) => place.service === service);
+  const inboxOf = (name: string): string | undefined => {
+    const { service, place } = nodeOf(name) ?? {};
+    return service && 'preset' in service ? presets[service.preset].inboxUrl?.(place!) : undefined;
+  };
   const filler =
     (place: NodePlace, urlOf: (callee: ServiceNode) => string): Fill =>
     (text) =>
       withServices(
         filledIn(trafficPort ? text.replaceAll('{traffic.url}', `http://127.0.0.1:${trafficPort}`) : text, place),
         (name) => nodeOf(name) && urlOf(nodeOf(name)!),
-        (name) => nodeOf(name)?.place.data,
+        (name, part) => (part === 'data' ? nodeOf(name)?.place.data : inboxOf(name)),
       );
   const overLinks = ({ place, url }: ServiceNode): Fill =>
     filler(place, (callee) =>
@@ -188,8 +200,7 @@ export async function prepareServices(
       outside?.close();
       removeAllFiles();
     },
-    egress,
-    fillForServer: overLinks(server),
+    addresses: { trafficPort, egress, inboxOf, fill: overLinks(server) },
     copyData: copy && migrated === undefined && before.length > 0 && areCopyable(nodes) ? copyData : undefined,
     beforeOutput: migrated?.output,
     firstStart: {

@@ -12,14 +12,14 @@ export const templateScope: PlaceholderScope = { form: /^[a-z]/, notAfter: ['$',
 /** A template without those braces. */
 export const withoutForeignBraces = (template: string): string => template.replace(/[${]\{+/g, ' ');
 
-/** Fills in the services for which `urlOf` has a URL, and `dataOf` a folder. */
+/** Fills in the services for which `urlOf` has a URL. `directOf` has the parts that no link leads to. */
 export const withServices = (
   text: string,
   urlOf: (service: string) => string | undefined,
-  dataOf: (service: string) => string | undefined,
+  directOf: (service: string, part: 'data' | 'inbox') => string | undefined,
 ): string =>
   fillPlaceholders(text, serviceScope, ({ name, path }) => {
-    if (path === 'data') return dataOf(name);
+    if (path === 'data' || path === 'inbox') return directOf(name, path);
     const url = urlOf(name);
     if (url === undefined || path === undefined) return url;
     return path === 'host' || path === 'port' ? addressOf(url)[path] : databasePartsOf(url).get(path);

@@ -1,3 +1,4 @@
+import { presets } from '../../presets/catalogue.ts';
 import { keepsData } from './external.ts';
 import type { Processes } from './topology.ts';
 
@@ -25,6 +26,6 @@ export function mistakeBesideTests(description: Processes): { path: string[]; me
       : 'cases would repeat each call to it many times; replace the "url" by a command that starts a mock';
     return { path: ['services', name], message };
   }
-  if (Object.values(services).some((one) => 'preset' in one)) return undefined;
+  if (Object.values(services).some((one) => 'preset' in one && keepsData(presets[one.preset].url(1)))) return undefined;
   return { path: ['tests'], message: 'need a store of the run; add one, as in "services: { db: postgres }"' };
 }

@@ -1,7 +1,7 @@
 import type { Service } from '@qflow/core';
 import { hasStandIn, type Rule } from '@qflow/outside';
 import { presets } from '../../presets/catalogue.ts';
-import { protocolOf } from './external.ts';
+import { keepsData, protocolOf } from './external.ts';
 import { referencesIn, withoutForeignBraces } from './references.ts';
 import type { CommandService, WrittenService } from './schema.ts';
 
@@ -97,7 +97,8 @@ export function topologyOf(description: Processes): readonly Service[] {
     const isShared = [...before.flat(), ...definitions.flatMap(([, one]) => textsOf(one))].some((text) =>
       text.includes(`{${name}.data}`),
     );
-    const hasData = 'preset' in service || isShared || usesFolder(service);
+    const hasData =
+      ('preset' in service && keepsData(presets[service.preset].url(1))) || isShared || usesFolder(service);
     if (name === SERVER) {
       const count = Number(nodes);
       const servers = count === 1 ? [name] : Array.from({ length: count }, (_, index) => `${name}-${index + 1}`);
