@@ -18,6 +18,7 @@ const SETS = {
   oldest: 'jest@26.6.3 supertest@6.1.3 express@4.17.1 mongoose@5.13.22 pg@8.5.1',
   limits: `express@5.1.0 express-rate-limit@8.7.6 fastify@5.6.1 @fastify/rate-limit@11.3.0 pg@8.16.3 supertest@7.1.4
     @nestjs/core@10.4.20 @nestjs/common@10.4.20 @nestjs/platform-express@10.4.20 @nestjs/throttler@6.8.0 reflect-metadata@0.2.2 rxjs@7.8.2`,
+  outside: `@aws-sdk/client-s3@3.1200.0 axios@1.23.0 got@14.6.6 nodemailer@11.4.1 openai@6.49.0 stripe@23.4.0 undici@7.30.5`,
   node20: 'node@20.19.5',
   node24: 'node@24.10.0',
 };

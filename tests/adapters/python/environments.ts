@@ -6,9 +6,10 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import type { Project } from '../project.ts';
 
-/** The packages of conda-forge under each file of `pins/`. `quick` takes the machine's Python. mysqlclient has no wheels. */
+/** The packages of conda-forge under each file of `pins/`. An empty list takes the machine's Python. mysqlclient has no wheels. */
 const interpreters = {
   quick: [],
+  outside: [],
   // The client library of MySQL 9 cannot log in to MariaDB.
   oldest: ['python=3.10', 'pip', 'mysqlclient=2.2.4', 'mysql-libs=8'],
   newest: ['python=3.15', 'pip'],

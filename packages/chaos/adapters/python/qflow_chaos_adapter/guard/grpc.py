@@ -4,7 +4,7 @@ import os
 import re
 from typing import Any
 
-from .. import hooks
+from .. import hooks, run
 from . import connections
 
 _TARGET = re.compile(r"(?:[\w-]+://[^/]*/|dns:|ipv[46]:)?\[?(.*?)\]?(?::(\d+))?", re.DOTALL)
@@ -12,10 +12,11 @@ _TARGET = re.compile(r"(?:[\w-]+://[^/]*/|dns:|ipv[46]:)?\[?(.*?)\]?(?::(\d+))?"
 
 def install(module: Any) -> None:
     @hooks.wrap(module.Channel, "__init__")
-    def open_channel(original: Any, channel: Any, /, target: Any, *args: Any, **kwargs: Any) -> None:
+    def open_channel(original: Any, channel: Any, /, target: Any, options: Any, *args: Any, **kwargs: Any) -> None:
         if not str(target).startswith(("unix:", "unix-abstract:")) and (parts := _TARGET.fullmatch(str(target))):
             try:
-                connections.check(parts[1], int(parts[2] or 443))
+                if port := connections.lead(parts[1], int(parts[2] or 443)):
+                    target, options = f"{run.HOST}:{port}", (*options, ("grpc.default_authority", parts[1]))
             except ConnectionRefusedError:
                 target = f"unix:{os.devnull}/refused-by-qflow-chaos"
-        original(channel, target, *args, **kwargs)
+        original(channel, target, options, *args, **kwargs)

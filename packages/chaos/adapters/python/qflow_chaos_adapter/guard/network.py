@@ -11,13 +11,15 @@ _ALWAYS = {
 }
 _WITH_EGRESS = {
     "ssl": "guard.trust:install",
+    "aiohttp.resolver": "guard.pycares:remember_names",
     "eventlet.support.greendns": "guard.sockets:hook_lookups",
     "grpc._channel": "guard.grpc:install",
     "grpc.aio._channel": "guard.grpc:install",
 }
 _IN_SERVERS = {
-    "psycopg": "guard.libpq:install_in_psycopg",
-    "psycopg2": "guard.libpq:install_in_psycopg2",
+    "psycopg": "guard.databases:install_in_psycopg",
+    "psycopg2": "guard.databases:install_in_psycopg2",
+    "MySQLdb.connections": "guard.databases:install_in_mysqlclient",
 }
 _WHERE_REFUSING = {
     "pycares": "guard.pycares:install",

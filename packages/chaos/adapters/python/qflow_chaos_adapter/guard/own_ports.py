@@ -4,6 +4,7 @@ from contextlib import suppress
 from os import getpid, kill, mkdir, readlink, symlink, unlink
 
 from .. import run
+from .child_ports import is_port_of_child
 
 _FOLDER = f"{run.egress.get('logFile')}.claims"
 
@@ -35,4 +36,4 @@ def is_own(port: object, is_datagram: bool) -> bool:
     with suppress(OSError, ValueError):
         kill(int(readlink(f"{_FOLDER}/{name}")), 0)
         return True
-    return False
+    return not is_datagram and is_port_of_child(port)

@@ -17,3 +17,14 @@ def install(pycares: Any) -> None:
     def query(original: Any, channel: Any, /, name: Any, *args: Any, **kwargs: Any) -> Any:
         connections.check_lookup(name)
         return original(channel, name, *args, **kwargs)
+
+
+def remember_names(resolvers: Any) -> None:
+    """Where nothing is refused, a report would otherwise have only the address."""
+
+    @hooks.wrap(resolvers.AsyncResolver, "resolve")
+    async def resolve(original: Any, /, *args: Any, **kwargs: Any) -> Any:
+        found = await original(*args, **kwargs)
+        for one in found:
+            hosts.remember(one["host"], hosts.name_of(one["hostname"]))
+        return found

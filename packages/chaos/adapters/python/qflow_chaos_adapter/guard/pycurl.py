@@ -9,8 +9,8 @@ from .. import run
 from . import connections, hosts
 
 _PORTS = {"https": 443, "smtp": 25, "smtps": 465, "ftp": 21}
-# libcurl follows a redirect by itself. This last rule leads all other addresses to a port that no server uses.
-_NOWHERE = f"::{run.HOST}:1"
+# libcurl follows a redirect by itself. This last rule gives all other addresses a port that it rejects.
+_NOWHERE = f"::{run.HOST}:65536"
 
 
 def install(pycurl: Any) -> None:

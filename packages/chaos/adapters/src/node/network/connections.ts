@@ -5,9 +5,10 @@ import { setTimeout } from '../hooks/originals.ts';
 import { type Around, type Internal, wrap } from '../hooks/wrap.ts';
 import { state } from '../pause/state.ts';
 import { isUnderTests, settings } from '../tool/settings.ts';
+import { isPortOfChild } from './child-ports.ts';
 import { logAddress } from './egress-log.ts';
-import { isLocal, nameOf, routedPort } from './hosts.ts';
-import { addressOf, type Destination, isOwn } from './own-ports.ts';
+import { nameOf, routedPort } from './hosts.ts';
+import { addressOf, type Destination, isLoopback, isOwn } from './own-ports.ts';
 
 const { egress, tests } = settings;
 
@@ -19,8 +20,11 @@ const namedPorts = new Set([
 export const routeOf = ({ host, port, path }: Destination): number | undefined =>
   path ? undefined : routedPort(nameOf(host), Number(port));
 
-export const isNamedPort = ({ host, port, path }: Destination): boolean =>
-  !path && namedPorts.has(Number(port)) && isLocal(nameOf(host));
+export const isNamedPort = (to: Destination): boolean => namedPorts.has(Number(to.port)) && isLoopback(to);
+
+/** No reset reaches such a child, so cases may not call it. */
+const isOfChild = (to: Destination): boolean =>
+  egress !== undefined && !state.isPaused && isLoopback(to) && isPortOfChild(Number(to.port));
 
 export const refusesForeign = ({ path }: Destination): boolean => state.isPaused || (!path && egress?.refuses === true);
 
@@ -50,7 +54,7 @@ const guard: Around = (connect, args, socket) => {
     socket._host = nameOf(to.host);
     return socket;
   }
-  const error = isNamedPort(to) || isOwn(to) ? undefined : checkForeign(to);
+  const error = isNamedPort(to) || isOwn(to) || isOfChild(to) ? undefined : checkForeign(to);
   if (error === undefined) return connect(...args);
   // After a failed lookup the socket is as after any failed connection, and can connect again.
   const lookup = (_host: string, _options: unknown, done: (error: Error) => void) => setTimeout(done, 0, error);
