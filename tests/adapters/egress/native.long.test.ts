@@ -21,7 +21,7 @@ test.for([
 
   const said = await run(await pythonOf(environment), 'native.py', client, unnamed.port, real.port);
 
-  expect(said[0]).toContain('qflow-chaos');
+  expect(said[0]).toMatch(/qflow-chaos refuses|refused-by-qflow-chaos/);
   expect(addresses()).toEqual([`localhost:${unnamed.port}`]);
   expect([unnamed, real, gateway].map(({ seen }) => seen.connections > 0)).toEqual([false, false, true]);
 });

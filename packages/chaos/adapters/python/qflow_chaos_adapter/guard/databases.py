@@ -6,12 +6,18 @@ from typing import Any
 from .. import hooks, run
 from . import connections
 
+_ADDRESS = ("hostaddr", "host", "port")
+
 
 def install_in_psycopg(psycopg: Any) -> None:
-    @hooks.wrap(psycopg.BaseConnection, "_connect_gen")
     def connect(original: Any, kind: Any, /, conninfo: str = "", **kwargs: Any) -> Any:
-        changes = _lead_libpq(psycopg, psycopg.conninfo.conninfo_to_dict(conninfo))
-        return original(kind, psycopg.conninfo.make_conninfo(conninfo, **changes), **kwargs)
+        named = {key: str(kwargs[key]) for key in _ADDRESS if kwargs.get(key) is not None}
+        changes = _lead_libpq(psycopg, psycopg.conninfo.conninfo_to_dict(conninfo) | named)
+        return original(kind, conninfo, **(kwargs | changes))
+
+    for kind in (psycopg.Connection, psycopg.AsyncConnection):
+        hooks.wrap(kind, "connect")(connect)
+    psycopg.connect = psycopg.Connection.connect
 
 
 def install_in_psycopg2(psycopg2: Any) -> None:
@@ -35,7 +41,7 @@ def install_in_mysqlclient(module: Any) -> None:
 
 def _lead_libpq(driver: Any, given: dict[str, str]) -> dict[str, object]:
     """Returns the parameters to replace."""
-    address, host, port = (given.get(key) or os.getenv(f"PG{key.upper()}", "") for key in ("hostaddr", "host", "port"))
+    address, host, port = (given.get(key) or os.getenv(f"PG{key.upper()}", "") for key in _ADDRESS)
     names = (address or host).split(",")
     for name, number in zip(names, port.split(",") * len(names), strict=False):
         is_tcp = name and not name.startswith(("/", "@"))
