@@ -11,6 +11,7 @@ export const programs = {
       'namespaces/network/main',
       'namespaces/network/probe-end/main',
       'namespaces/packet-switch/main',
+      'deployment/egress/holder/main',
       'deployment/links/main',
       'deployment/links/probe-worker',
       'simulation/endless/watchdog-worker',

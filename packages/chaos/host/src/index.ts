@@ -30,9 +30,10 @@ export {
 } from './processes/identity.ts';
 export { causeIn, endOfOutput, followOutput } from './processes/last-words.ts';
 export { type Launch, settle, standingFor, startService } from './processes/launch.ts';
-export { mainProcessesOf } from './processes/main-processes.ts';
+export { isLauncher, mainProcessesOf } from './processes/main-processes.ts';
 export { processesMarked, variableOf } from './processes/marked-processes.ts';
 export { markOf, markVariable } from './processes/marks.ts';
+export { mayUseNetwork } from './processes/network-users.ts';
 export { processTable } from './processes/process-tables/of-this-machine.ts';
 export { ClusterNotReady, startsWithinHint, untilReady } from './processes/ready.ts';
 export { DiskUntouched, NodeDidNotStart, NodeIsDown, NodeIsUp } from './processes/refusals.ts';
@@ -49,7 +50,8 @@ export {
   untilReaped,
   untilState,
 } from './processes/signals.ts';
-export { listenerAmong, serverAmong } from './processes/sockets.ts';
+export { type OpenSocket, socketTable } from './processes/socket-table.ts';
+export { listenerAmong, serverAmong, socketsOf } from './processes/sockets.ts';
 export {
   coverageOptions,
   describeExit,

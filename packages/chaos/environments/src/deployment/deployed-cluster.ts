@@ -46,7 +46,7 @@ export function deployedCluster(infrastructure: Infrastructure, deployed: Deploy
     ...controls,
     client,
     logs: deployed.logs,
-    egress: egressControl(nodes),
+    egress: egressControl(nodes, infrastructure.isolation),
     observe: (withinMs) =>
       Promise.all(
         nodes.map((found) =>
@@ -61,6 +61,7 @@ export function deployedCluster(infrastructure: Infrastructure, deployed: Deploy
     residue: async () => (isStopped ? leftovers(infrastructure) : controls.harms.residue()),
     host: readHost(directory, probe, living, () => [
       ...network.processes(),
+      ...infrastructure.isolation.processes(),
       ...helpers.processes(),
       ...fileServersOf(nodes),
     ]),

@@ -5,6 +5,7 @@ import { onItsVolume } from '../disks/node-on-volume.ts';
 import { type ExtensionSlot, extensionSlot } from '../extension-slot.ts';
 import { externalNode } from './external-node.ts';
 import type { Infrastructure } from './infrastructure.ts';
+import type { Program } from './network.ts';
 import { followEvents } from './node-events.ts';
 import { type NodeProcess, nodeProcess } from './node-process.ts';
 import { type SelfHarm, selfHarm } from './self-harm.ts';
@@ -25,7 +26,7 @@ export interface DeployedNodes {
 
 /** Wires each node to the runtime, the network and the history. Starts none. */
 export function deployedNodes(infrastructure: Infrastructure): DeployedNodes {
-  const { request, closing, runtime, network, prepared, slots, logs, journal, watchdog } = infrastructure;
+  const { request, closing, runtime, network, prepared, slots, logs, journal, watchdog, isolation } = infrastructure;
   const { target, history } = request;
   const extension = extensionSlot(target);
   const exitListeners = [extension.onExit];
@@ -40,7 +41,10 @@ export function deployedNodes(infrastructure: Infrastructure): DeployedNodes {
       logPath: join(logs, name),
       register: journal.register,
       uncared: () => watchdog.lost(),
-      wrap: (program) => network.wrap(index, slot.volume.wrap?.(program, slot.specification.directory) ?? program),
+      async wrap(command) {
+        const onVolume = (program: Program) => slot.volume.wrap?.(program, command.directory) ?? program;
+        return network.wrap(index, await isolation.wrap(command, onVolume));
+      },
       onListening: (listening) => network.lead(index, listening),
       observe: (endpoint) => observeAt(slot.node, endpoint, prepared, 1_000),
       async onExit(exit) {

@@ -20,6 +20,7 @@ interface Caller {
 export class FixedPorts {
   readonly #servers: Server[] = [];
   readonly #callers = new Set<Caller>();
+  readonly #nodeAt = new Map<number, number>();
   #network: Network | undefined;
 
   /** @throws Error where a port is taken */
@@ -27,13 +28,10 @@ export class FixedPorts {
     for (const { name, fixedPort: port } of services) {
       if (port === undefined) continue;
       const { index } = nodes.find(({ service }) => service === name)!;
+      this.#nodeAt.set(port, index);
       // "localhost" may mean either address.
       for (const host of ['127.0.0.1', '::1']) {
-        const server = createServer({ pauseOnConnect: true }, (socket) => {
-          socket.on('error', () => undefined);
-          this.#admit(socket, index).catch(() => socket.destroy());
-        });
-        this.#servers.push(server.on('error', () => undefined));
+        const server = this.#serverFor(index);
         await once(server.listen(port, host), 'listening').catch(({ code }) => {
           if (host === '::1' && ['EADDRNOTAVAIL', 'EAFNOSUPPORT'].includes(code)) return;
           const problem =
@@ -42,6 +40,15 @@ export class FixedPorts {
         });
       }
     }
+  }
+
+  has(port: number): boolean {
+    return this.#nodeAt.has(port);
+  }
+
+  /** Takes over a listener that stands for this port in the network namespace of another process. */
+  serve(port: number, listener: Server, networkOf: number): void {
+    this.#serverFor(this.#nodeAt.get(port)!, networkOf).listen(listener);
   }
 
   leadInto(network: Network): void {
@@ -68,8 +75,18 @@ export class FixedPorts {
     for (const server of this.#servers) server.close();
   }
 
-  async #admit(socket: Socket, to: number): Promise<void> {
-    const hasDialled = await diallersOf(socket);
+  #serverFor(to: number, networkOf?: number): Server {
+    const server = createServer({ pauseOnConnect: true }, (socket) => {
+      socket.on('error', () => undefined);
+      this.#admit(socket, to, networkOf).catch(() => socket.destroy());
+    });
+    this.#servers.push(server.on('error', () => undefined));
+    return server;
+  }
+
+  async #admit(socket: Socket, to: number, networkOf?: number): Promise<void> {
+    const { localPort = 0, remotePort = 0 } = socket;
+    const hasDialled = await diallersOf({ localPort, remotePort, networkOf });
     const callers = [...this.#callers].filter(({ index }) => index !== to);
     const isDialler = ({ pids }: Caller): boolean => pids.some(hasDialled);
     const isDiallerNow = (caller: Caller): boolean => {

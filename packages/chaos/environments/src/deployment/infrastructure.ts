@@ -3,6 +3,7 @@ import { type SchedulingProbe, startSchedulingProbe } from '@qflow/host';
 import { FuseVolume } from '../disks/fuse-volume.ts';
 import type { Closing } from './close-in-reverse.ts';
 import { directoryVolume } from './directory-volume.ts';
+import { Isolation } from './egress/isolation.ts';
 import { FixedPorts } from './fixed-ports.ts';
 import { jobRunner } from './job.ts';
 import type { Network, OpenNetwork, Program } from './network.ts';
@@ -27,6 +28,7 @@ export interface Infrastructure extends SafetyNet {
   readonly closing: Closing;
   readonly runtime: Runtime;
   readonly network: Network;
+  readonly isolation: Isolation;
   readonly probe: SchedulingProbe;
   readonly prepared: PreparedTarget;
   readonly slots: readonly Pick<NodeProcess, 'node' | 'specification' | 'volume'>[];
@@ -42,7 +44,8 @@ export async function openInfrastructure(
   const net = await spreadSafetyNet(request, options, closing, () => runtime.killAll());
   const { directory, mark } = net;
   const fixedPorts = new FixedPorts();
-  const runtime: Runtime = fixedPorts.following(openRuntime({ mark, size }));
+  const isolation = new Isolation(mark, fixedPorts);
+  const runtime: Runtime = isolation.following(fixedPorts.following(openRuntime({ mark, size })));
 
   const nodes = clusterNodesOf(target, size);
   const names = nodes.map(({ name }) => name);
@@ -58,9 +61,11 @@ export async function openInfrastructure(
     closing.hold('the scheduling probe', startSchedulingProbe(), (started) => started.stop()),
   ]);
   fixedPorts.leadInto(network);
+  isolation.leadInto(network);
+  closing.add('the network namespaces', () => isolation.close());
 
   const { linkAddress, hostOf } = network;
-  const run = jobRunner(runtime, net, request.signal);
+  const run = jobRunner(runtime, isolation, net, request.signal);
   const { tapsCalls } = request;
   const prepared = await target.prepare({ size, seed, directory, linkAddress, hostOf, runId, harmMs, tapsCalls, run });
   closing.add("the target's connections", async () => prepared.close?.());
@@ -70,14 +75,17 @@ export async function openInfrastructure(
       if (specification === undefined) {
         throw new Error(`The target "${target.name}" has no command that starts a node as a process`);
       }
-      const { dataDirectory } = specification;
+      const { dataDirectory, egress, hasNoProcess } = specification;
+      // It opens while the dependencies start. The start of the node reports a failure.
+      const namespace = isolation.namespaceOf(hasNoProcess ? undefined : egress);
+      namespace.catch(() => undefined);
       const enter = (program: Program) => network.wrap(node.index, program);
       const opening: Promise<Volume> = request.fuseDisks?.includes(node.name)
-        ? Promise.resolve(new FuseVolume({ directory: dataDirectory, mark, enter }))
+        ? namespace.then((own) => new FuseVolume({ directory: dataDirectory, mark, enter: own?.enter ?? enter }))
         : openVolume(node, dataDirectory);
       const volume = await closing.hold(`the volume of ${node.name}`, opening, (opened) => opened.close());
       return { node, specification, volume };
     }),
   );
-  return { ...net, request, closing, runtime, network, probe, prepared, slots };
+  return { ...net, request, closing, runtime, network, isolation, probe, prepared, slots };
 }

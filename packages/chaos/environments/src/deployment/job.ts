@@ -1,18 +1,26 @@
 import { join } from 'node:path';
 import type { PrepareRequest } from '@qflow/core';
 import { describeExit, followOutput, startsWithinHint } from '@qflow/host';
+import type { Isolation } from './egress/isolation.ts';
 import type { Runtime } from './runtime.ts';
 import type { SafetyNet } from './safety-net.ts';
 
 /** Runs one-off commands, such as migrations, under the same watchdog as the nodes. */
 export const jobRunner =
-  (runtime: Runtime, { logs, journal }: SafetyNet, ofRun?: AbortSignal): NonNullable<PrepareRequest['run']> =>
+  (
+    runtime: Runtime,
+    isolation: Isolation,
+    { logs, journal }: SafetyNet,
+    ofRun?: AbortSignal,
+  ): NonNullable<PrepareRequest['run']> =>
   async ({ name, command, withinMs, actsAs = -1, signal = ofRun, onOutput = () => undefined }) => {
     signal?.throwIfAborted();
     const logPath = join(logs, name);
     const output = followOutput([`${logPath}.err`, `${logPath}.out`]);
-    const job = await runtime
-      .start({ node: { name, index: actsAs }, command, logPath, isJob: true, onOutput })
+    const node = { name, index: actsAs };
+    const job = await isolation
+      .wrap(command)
+      .then((program) => runtime.start({ node, command: { ...command, ...program }, logPath, isJob: true, onOutput }))
       .catch((error: Error) => Promise.reject(new Error(`"${name}" failed: ${error.message}`)));
     const kill = (): void => void job.signal('SIGKILL');
     const timer = setTimeout(kill, withinMs);

@@ -1,4 +1,4 @@
-import type { Socket } from 'node:net';
+import type { Server, Socket } from 'node:net';
 import type {
   CommandSpecification,
   DeployRequest,
@@ -30,6 +30,8 @@ export interface Network {
   peerAddress?(index: number): Listening['link'];
   /** Takes over a connection to the fixed port of node `to`. It passes the link of node `from`, or else no link. */
   admit?(socket: Socket, from: number | undefined, to: number): Promise<void>;
+  /** Leads a listener of another network namespace to this port on loopback. Calls `listen` again after a fault has closed the port. */
+  serve?(port: number, listen: () => Promise<Server>): Promise<void>;
   /** The node is down, and dialling it is refused. */
   leave(index: number): void;
   /** Where clients reach the API of this node, under the rules of their links, given what `lead` resolved with. */

@@ -53,7 +53,7 @@ export interface NodeProcessOptions {
   /** Why nobody would end a process that is started now, or null. */
   uncared(): string | null;
   /** How its program is started where its network is. */
-  wrap(program: Program): Program;
+  wrap(command: CommandSpecification): Promise<Program>;
   /** Resolves with the base address at which this process reaches its API. */
   onListening(listening: Listening): Promise<string>;
   /** Whether it answers there: asked only of a node that does not say where it listens. */
@@ -89,7 +89,8 @@ export function nodeProcess(options: NodeProcessOptions): NodeProcess {
     await latest?.released();
     const output = followOutput([`${logPath}.err`, `${logPath}.out`]);
     const address = addressIn(specification);
-    const started = await runtime.start({ node, command: commandOf(options), logPath, onOutput: address.read });
+    const command = await commandOf(options);
+    const started = await runtime.start({ node, command, logPath, onOutput: address.read });
     // Asked once the process is there: whoever undoes everything from now on finds it.
     const uncared = options.uncared();
     if (uncared !== null) {
@@ -189,10 +190,10 @@ const undosOf = (
   { node, specification: { harmFile: file } }: NodeProcessOptions,
 ): readonly Undo[] => (file === undefined ? [undo] : [undo, { undo: 'lift', on: node.name, process: identity, file }]);
 
-function commandOf({ specification, wrap }: NodeProcessOptions) {
-  const { executable, arguments: words } = wrap(specification);
-  const { environment, directory } = specification;
-  return { executable, arguments: words, environment, ...(directory === undefined ? {} : { directory }) };
+async function commandOf({ specification, wrap }: NodeProcessOptions) {
+  const { executable, arguments: words } = await wrap(specification);
+  const { environment, directory, egress } = specification;
+  return { executable, arguments: words, environment, egress, ...(directory === undefined ? {} : { directory }) };
 }
 
 /** The address that a node was given, or else the first one that its output names. */

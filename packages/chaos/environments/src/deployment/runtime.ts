@@ -47,7 +47,7 @@ export interface Resources {
 
 export interface StartRequest {
   readonly node: ClusterNode;
-  readonly command: Pick<CommandSpecification, 'executable' | 'arguments' | 'environment' | 'directory'>;
+  readonly command: Pick<CommandSpecification, 'executable' | 'arguments' | 'environment' | 'directory' | 'egress'>;
   /** Standard output and error are appended to `PATH.out` and `PATH.err`. */
   readonly logPath: string;
   /** It ends with its first process, and leaves no daemon. */

@@ -7,7 +7,7 @@ import type { DeploymentOptions } from '../deployment/safety-net.ts';
 import { commands } from './commands.ts';
 import { openNamespacedNetwork } from './network.ts';
 import { lackOf } from './preflight/finding.ts';
-import { examineHost } from './preflight/preflight.ts';
+import { examineForFaults } from './preflight/preflight.ts';
 import { whyNoNamespaces } from './preflight/why-no-namespaces.ts';
 
 const onLinux: readonly Capability[] = [
@@ -45,7 +45,7 @@ export function namespaces(options: DeploymentOptions = {}): Environment {
       if (why !== null) {
         return why;
       }
-      lack ??= examineHost(options.state).then((findings) => lackOf(findings, 'namespaces'));
+      lack ??= examineForFaults(options.state).then((findings) => lackOf(findings, 'namespaces'));
       return lack;
     },
     deploy: (request) => deploy(request, options, { network: openNamespacedNetwork }),

@@ -32,6 +32,7 @@ export const openProxiedNetwork: OpenNetwork = async ({
       if (address === undefined) socket.resetAndDestroy();
       else await proxies.forward(socket, address);
     },
+    serve: proxies.serve,
     leave(index) {
       listening.delete(index);
       // Links that are closed already lead nowhere.

@@ -1,3 +1,4 @@
+import { Server } from 'node:net';
 import { parentPort } from 'node:worker_threads';
 
 /** The messages of a channel. All are JSON. */
@@ -34,7 +35,7 @@ interface ServeOptions {
   onError?(message: string): void;
 }
 
-/** Serves the parent's `channelTo`, in a thread or over IPC. */
+/** Serves the parent's `channelTo`, in a thread or over IPC. There, a listening server that a method returns moves to the parent. */
 export function serve<Served extends Methods<Served>>(
   methods: Served,
   { exit = () => process.exit(0), onError }: ServeOptions = {},
@@ -43,7 +44,9 @@ export function serve<Served extends Methods<Served>>(
     const input = handle === undefined ? request.input : [...request.input, handle];
     const response = await respond(methods, { ...request, input });
     if (response.error !== undefined) onError?.(response.error);
+    const { id, value } = response;
     if (parentPort !== null) parentPort.postMessage(response);
+    else if (value instanceof Server) process.send?.({ id }, value, () => value.close());
     else if (process.connected) process.send?.(response, () => undefined);
   });
   if (parentPort !== null) return;

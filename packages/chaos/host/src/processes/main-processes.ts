@@ -15,6 +15,10 @@ const logFilter = /^(tee|cat|grep|sed|[gm]?awk|jq|ts|logger)$/;
 const isNamed = (pattern: RegExp, { pid }: KernelView): boolean =>
   processTable.namesOf(pid).some((name) => pattern.test(name));
 
+/** Whether the process only starts a program, or passes its output on. */
+export const isLauncher = (view: KernelView): boolean =>
+  [shell, launcher, logFilter].some((pattern) => isNamed(pattern, view));
+
 /**
  * The processes that a stop signal is meant for: the first ones below shells and launchers. Many of those die of the signal
  * without passing it on, which says nothing about the program.

@@ -11,6 +11,17 @@ export function fileOf(pid: number, name: string): string {
   }
 }
 
+/** `socket:[inode]` of every socket that a process holds. Undefined where it is gone, or another user's. */
+export function socketsOf(pid: number): readonly string[] | undefined {
+  try {
+    return readdirSync(`/proc/${pid}/fd`)
+      .map((name) => fileOf(pid, name))
+      .filter((file) => file.startsWith('socket:'));
+  } catch {
+    return undefined;
+  }
+}
+
 /** `socket:[inode]` of every TCP socket that is bound to this local port, in the network of a process. */
 export type SocketsOnPort = (pid: number, port: number) => ReadonlySet<string>;
 

@@ -115,7 +115,7 @@ function toProcess(
   });
   // A request that cannot be sent fails with the child's end.
   child.stdin?.on('error', () => undefined);
-  if (hasIpc) child.on('message', receive);
+  if (hasIpc) child.on('message', (message: Message, value) => receive(value ? { ...message, value } : message));
   else createInterface({ input: child.stdout! }).on('line', (line) => receive(messageIn(line)));
 
   // Node.js emits no `close` after `disconnect()`, so the exit and the outputs are awaited one by one.

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
+import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
 import type { CallLog, LinkTap } from '@qflow/protocols';
 import { type Directions, join } from './connection.ts';
 
@@ -13,6 +13,8 @@ export interface Gate {
   readonly address: Address;
   connections(): number;
   isListening(): boolean;
+  /** Takes over a listener of another network namespace. It closes with the gate's port, and does not open again. */
+  adopt(listener: Server): Server;
   /** Lets those in whose handshakes no cut holds any more, and closes or opens the port as the rules say. */
   reconsider(): void;
   /** Ends every connection and stops listening. */
@@ -62,12 +64,16 @@ export async function openGate({
   const end = (socket: Socket): void => void (closing === 'reset' ? socket.resetAndDestroy() : socket.destroy());
   let connections = 0;
 
-  const server = createServer({ ...socketOptions, pauseOnConnect: true }, (dialler) => {
+  const newServer = (): Server => createServer({ ...socketOptions, pauseOnConnect: true }, accept);
+  const server = newServer();
+  const adopted: Server[] = [];
+
+  function accept(dialler: Socket): void {
     track(dialler);
     const caller = { dialler, connection: {} };
     dialler.once('close', () => held.delete(caller));
     letIn(caller);
-  });
+  }
 
   function track(socket: Socket): void {
     sockets.add(socket);
@@ -120,6 +126,7 @@ export async function openGate({
   function shut(): void {
     clearTimeout(reopening);
     server.close();
+    for (const other of adopted.splice(0)) other.close();
     for (const socket of sockets) {
       end(socket);
     }
@@ -129,6 +136,12 @@ export async function openGate({
     address: { host, port },
     connections: () => connections,
     isListening: () => server.listening,
+    adopt(listener) {
+      const other = newServer().listen(listener);
+      if (isRefusing) other.close();
+      else adopted.push(other);
+      return other.on('error', () => undefined);
+    },
     reconsider() {
       if (isRefusing !== directions.forward.rules.some(({ rule }) => rule.kind === 'refuse')) {
         isRefusing = !isRefusing;

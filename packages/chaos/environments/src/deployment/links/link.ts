@@ -27,6 +27,7 @@ export interface Link {
   setProbe(upstream: Address | null): void;
   /** Opens a further way in, for a listener with several ports. Resolves with its address. */
   addGate(upstream: Address): Promise<Address>;
+  readonly adopt: Gate['adopt'];
   isListening(): boolean;
   counters(): LinkTraffic;
   /** What rules hold back is looked at again. */
@@ -76,6 +77,7 @@ export async function openLink(ends: LinkEnds, listen?: Address, calls?: Tap): P
       gate.reconsider();
       return gate.address;
     },
+    adopt: main.adopt,
     isListening: main.isListening,
     counters: () => ({
       connections: main.connections(),

@@ -1,4 +1,4 @@
-import type { Socket } from 'node:net';
+import type { Server, Socket } from 'node:net';
 import {
   type Call,
   type CallControl,
@@ -30,6 +30,8 @@ export interface Links {
   leadClients(to: number, upstream: Address | null): Promise<void>;
   /** Hands a connection over to the process of the links, which leads it to that address. */
   forward(socket: Socket, to: Address): Promise<void>;
+  /** See `Network.serve`. A link accepts on such a listener as on its own, so a call takes no further hop. */
+  serve(port: number, listen: () => Promise<Server>): Promise<void>;
   /** From now on, probes on every link lead there. */
   leadProbes(upstream: Address | null): Promise<void>;
 
@@ -66,6 +68,14 @@ export async function openLinks(
   const nameOf = (index: number): string => names[index] ?? '';
   const found = (dialler: string, listener: string): OpenedLink | undefined =>
     all.find((link) => link.dialler === dialler && link.listener === listener);
+
+  const served: { readonly port: number; listen(): Promise<Server> }[] = [];
+  async function handOver(id: number): Promise<void> {
+    const { port, listen } = served[id]!;
+    // This process accepts too until it has closed its copy. Only a caller under a fault can be that early.
+    const listener = (await listen()).on('connection', (early) => early.resetAndDestroy());
+    await call('serve', id, port, listener).finally(() => listener.close());
+  }
 
   const tap: CallTap = {
     async read() {
@@ -107,10 +117,14 @@ export async function openLinks(
     lead: (to, upstream) => call('lead', nameOf(to), 'nodes', upstream),
     leadClients: (to, upstream) => call('lead', nameOf(to), CLIENTS, upstream),
     forward: (socket, to) => call('forward', to, socket),
+    serve: (port, listen) => handOver(served.push({ port, listen }) - 1),
     leadProbes: (upstream) => call('leadProbes', upstream),
 
     apply: (request, links) => call('apply', request, links),
-    remove: (rule) => call('remove', rule),
+    async remove(rule) {
+      await call('remove', rule);
+      if (served.length > 0) for (const id of await call('takeClosed')) await handOver(id);
+    },
     rules: () => call('rules'),
     ruleCounters: (rule) => call('ruleCounters', rule),
     counters: () => call('counters'),

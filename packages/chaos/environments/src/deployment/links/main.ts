@@ -1,8 +1,8 @@
-import type { Socket } from 'node:net';
+import type { Server, Socket } from 'node:net';
 import type { CLIENTS } from '@qflow/core';
 import { serve } from '@qflow/host/child';
 import { Tap } from '@qflow/protocols';
-import { forward } from '../gateway.ts';
+import { forward, leadTo } from '../gateway.ts';
 import { type Address, type Link, type LinkEnds, openLink } from './link.ts';
 import { proxyMethods } from './proxy-methods.ts';
 
@@ -13,6 +13,8 @@ const clients: typeof CLIENTS = 'clients';
 
 const links: Link[] = [];
 const tap = new Tap();
+/** The listeners of other network namespaces that links have taken over, by the number that the framework gave them. */
+const adopted = new Map<number, Server>();
 
 export interface OpenedLink extends LinkEnds {
   readonly address: Address;
@@ -32,6 +34,17 @@ const methods = {
     }
   },
   forward: (to: Address, socket: Socket): void => forward(socket, to),
+  serve(id: number, port: number, listener: Server): void {
+    const link = links.find(({ address }) => address.port === port);
+    if (link === undefined) leadTo(listener, { host: '127.0.0.1', port });
+    else adopted.set(id, link.adopt(listener));
+  },
+  /** Tells each listener once that a rule has closed. */
+  takeClosed(): readonly number[] {
+    const closed = [...adopted].filter(([, server]) => !server.listening).map(([id]) => id);
+    for (const id of closed) adopted.delete(id);
+    return closed;
+  },
   leadProbes(upstream: Address | null): void {
     for (const link of links) link.setProbe(upstream);
   },

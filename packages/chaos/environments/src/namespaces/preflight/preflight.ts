@@ -9,6 +9,7 @@ import {
   whyOthersAreUnknown,
   whyStateIsUnwritable,
 } from '@qflow/host';
+import { tryEgressNamespace } from '../../deployment/egress/try-namespace.ts';
 import { type Attempt, attempts } from './attempts.ts';
 import { type Finding, install } from './finding.ts';
 import { openThrowAway, type ThrowAway } from './throw-away.ts';
@@ -19,6 +20,21 @@ import { whyNoNamespaces } from './why-no-namespaces.ts';
  * hundred milliseconds.
  */
 export async function examineHost(state = stateDirectory()): Promise<readonly Finding[]> {
+  return [...(await examineForFaults(state)), await outsideCalls()];
+}
+
+async function outsideCalls(): Promise<Finding> {
+  const support = await tryEgressNamespace();
+  const what = 'a network namespace for "outside", which refuses unnamed calls in all languages';
+  if (support.why !== null) {
+    const remedy = 'adapters guard only Node.js and Python, and other programs need "allowOutsideCalls: true"';
+    return { what, neededFor: [], why: support.why, remedy };
+  }
+  const limit = support.countsRefusals ? '' : ' (without nft it reports only names, and no addresses or ports)';
+  return { what: what + limit, neededFor: [], why: null };
+}
+
+export async function examineForFaults(state = stateDirectory()): Promise<readonly Finding[]> {
   const basics: readonly Finding[] = [
     {
       what: `processes told apart (${existsSync('/proc/self/stat') ? '/proc' : 'ps'})`,

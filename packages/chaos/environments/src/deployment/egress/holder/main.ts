@@ -1,0 +1,83 @@
+import { once } from 'node:events';
+import { createServer, type Server, type Socket } from 'node:net';
+import type { Egress } from '@qflow/core';
+import { serve } from '@qflow/host/child';
+import { forward, leadTo } from '../../gateway.ts';
+import type { Address } from '../../links/gate.ts';
+import { type Exit, exitsOf, isLoopback, keyOf } from '../addresses.ts';
+import type { Attempted } from '../attempts.ts';
+import { Listeners } from './listeners.ts';
+import { raiseLoopback } from './loopback.ts';
+import { Names } from './names.ts';
+import { countRefusals, type Refusals } from './refusals.ts';
+import { coverSystemFiles } from './system-files.ts';
+
+// Holds the network and mount namespaces of one node. Connections pass their border only over listeners that were made on the other side.
+
+let exits: readonly Exit[];
+let names: Names;
+let listeners: Listeners;
+let refusals: Refusals | undefined;
+let listening: ReadonlyMap<string, Address> = new Map();
+/** The listeners on the tool's loopback, by the address that they have on both sides. */
+const entrances = new Map<string, Server>();
+const refusedPorts = new Set<number>();
+
+function mirror(addresses: ReadonlyMap<string, Address>): void {
+  listening = addresses;
+  for (const [key, server] of entrances) {
+    if (addresses.has(key)) continue;
+    server.close();
+    entrances.delete(key);
+  }
+  for (const [key, value] of addresses)
+    if (!entrances.has(key)) process.send?.({ event: 'listening', value }, () => {});
+}
+
+async function refusedAddresses(): Promise<readonly Attempted[]> {
+  const refused = ((await refusals?.()) ?? []).filter((one) => !exits.some((exit) => keyOf(exit) === keyOf(one)));
+  // A program may have dialled its own port just before it listened there.
+  const fresh = refused.filter(({ host, port }) => isLoopback(host) && !refusedPorts.has(port));
+  if (fresh.length > 0) await listeners.refresh();
+  for (const { port } of fresh) refusedPorts.add(port);
+  return refused
+    .filter(({ host, port }) => !(isLoopback(host) && listeners.ports.has(port)))
+    .map((one) => ({ ...one, host: isLoopback(one.host) ? 'localhost' : (names.nameOf(one.host) ?? one.host) }));
+}
+
+const methods = {
+  async open(egress: Pick<Egress, 'ports' | 'routes' | 'trustFile'>) {
+    const wanted = exitsOf(egress);
+    [refusals] = await Promise.all([countRefusals(wanted), coverSystemFiles(egress)]);
+    const countsRefusals = refusals !== undefined;
+    exits = await raiseLoopback(wanted, countsRefusals);
+    listeners = new Listeners(exits, mirror);
+    names = new Names(egress.routes, countsRefusals);
+    await names.listen();
+    return { exits, countsRefusals };
+  },
+  /** The tool gets the listener, and serves it. */
+  async listen({ host, port }: Address): Promise<Server> {
+    const server = createServer((early) => early.resetAndDestroy());
+    await once(server.listen({ host, port }), 'listening');
+    return server;
+  },
+  /** The server listens where the tool is. */
+  serve(address: Address, server: Server): void {
+    leadTo(server, address);
+    if (listening.has(keyOf(address))) entrances.set(keyOf(address), server);
+    else server.close();
+  },
+  admit: (address: Address, socket: Socket): void => forward(socket, address),
+  refresh: () => listeners.refresh(),
+  /** The lookups of a name count for the lowest port at which it was dialled. */
+  async unnamed(): Promise<readonly Attempted[]> {
+    const refused = (await refusedAddresses()).toSorted((one, other) => one.port! - other.port!);
+    const lookups = names.lookups.all().map((one) => ({ ...refused.find(({ host }) => host === one.host), ...one }));
+    return [...refused, ...lookups];
+  },
+};
+
+export type HolderMethods = typeof methods;
+
+serve(methods);

@@ -1,0 +1,90 @@
+import { createServer, type Server } from 'node:net';
+import { resolve } from 'node:path';
+import type { ProcessIdentity } from '@qflow/core';
+import { type Channel, channelTo, entryFile, findProgram, sparingOptions, spawnProcess } from '@qflow/host';
+import { systemPath } from '../../namespaces/system-path.ts';
+import type { Address } from '../links/gate.ts';
+import type { Program } from '../network.ts';
+import type { Exit } from './addresses.ts';
+import type { HolderMethods } from './holder/main.ts';
+
+type Holder = Channel<HolderMethods>;
+
+/** A network with only loopback. A port that a program opens in it appears on the tool's loopback too. */
+export interface Namespace extends Pick<Holder, 'close'>, Pick<HolderMethods, 'refresh' | 'unnamed'> {
+  readonly holder: ProcessIdentity;
+  readonly exits: readonly Exit[];
+  /** False without nft: only lookups are reported. */
+  readonly countsRefusals: boolean;
+  /** A listener inside, for a process outside to serve. */
+  listen(exit: Exit): Promise<Server>;
+  /** Runs a program inside as root, with the same pid. @throws Error once the holder has ended */
+  enter(program: Program): Program;
+  /** Gives a program that has entered its user and its directory back. */
+  asUser(program: Program, directory?: string): Program;
+}
+
+interface NamespaceOptions {
+  /** A user namespace has a single user, so root goes without one: its programs may switch to another user. */
+  readonly isPrivileged: boolean;
+  readonly mark?: string;
+}
+
+/** Its `cause` is the reason alone. */
+const failure = (cause: string) => new Error(`The network namespace of a node fails: ${cause}`, { cause });
+
+/** A node may have a PATH of its own, so the tool is named by its full path. */
+const behind = (tool: string, options: readonly string[], { executable, arguments: words }: Program): Program => ({
+  executable: findProgram(tool, systemPath()) ?? tool,
+  arguments: [...options, '--', executable, ...words],
+});
+
+export async function openNamespace(
+  egress: Parameters<HolderMethods['open']>[0],
+  { isPrivileged, ...marked }: NamespaceOptions,
+): Promise<Namespace> {
+  const spaces = (...ofUser: string[]) => ['--net', '--mount', ...(isPrivileged ? [] : ['--user', ...ofUser])];
+  const { child, identity } = await spawnProcess({
+    ...behind('unshare', [...spaces('--map-root-user'), '--propagation=slave'], {
+      executable: process.execPath,
+      arguments: [...sparingOptions, entryFile(import.meta.url, 'deployment/egress/holder/main.js')],
+    }),
+    // `nft -i` would write its history to the user's home.
+    environment: { PATH: systemPath(), HOME: '/dev/null' },
+    ...marked,
+    stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
+  });
+  const { call, close, events, ended } = channelTo<HolderMethods>(child, { failure });
+  let endReason: string | undefined;
+  void ended.then((reason) => {
+    endReason = reason;
+  });
+  events.on('listening', (address: Address) => openEntrance(address, call));
+  const opened = await call('open', egress).catch((error) => close().then(() => Promise.reject(error)));
+  const ownUser = isPrivileged ? [] : [`--map-user=${process.getuid?.()}`, `--map-group=${process.getgid?.()}`];
+
+  return {
+    ...opened,
+    holder: identity,
+    close,
+    refresh: () => call('refresh'),
+    unnamed: () => call('unnamed'),
+    listen: (exit) => call('listen', exit),
+    enter(program) {
+      // Its pid may belong to a process in the machine's network by now.
+      if (endReason !== undefined) throw failure(endReason);
+      return behind('nsenter', [`--target=${identity.pid}`, ...spaces('--preserve-credentials')], program);
+    },
+    asUser: (program, directory = '.') => behind('unshare', [...ownUser, `--wd=${resolve(directory)}`], program),
+  };
+}
+
+/** Where the port is taken, the holder asks again after its next scan. */
+function openEntrance(address: Address, call: Holder['call']): void {
+  // Both processes accept until the holder has confirmed.
+  const server = createServer({ pauseOnConnect: true }, (socket) => {
+    call('admit', address, socket).catch(() => socket.destroy());
+  });
+  const close = (): void => void server.close();
+  server.on('error', () => undefined).listen(address, () => call('serve', address, server).then(close, close));
+}

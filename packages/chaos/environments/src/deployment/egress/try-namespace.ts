@@ -1,0 +1,41 @@
+import { findProgram, ProgramFailed, runProgram } from '@qflow/host';
+import { systemPath } from '../../namespaces/system-path.ts';
+import { openNamespace } from './namespace.ts';
+
+/** `why` is a clause. */
+export type NamespaceSupport =
+  | { readonly why: string }
+  | { readonly why: null; readonly isPrivileged: boolean; readonly countsRefusals: boolean };
+
+const packages = { unshare: 'util-linux', nsenter: 'util-linux', mount: 'mount', ip: 'iproute2' };
+
+let support: Promise<NamespaceSupport> | undefined;
+
+/** Whether this user can run a program in a namespace with only loopback. Tries that once. */
+export function tryEgressNamespace(): Promise<NamespaceSupport> {
+  support ??= examine();
+  return support;
+}
+
+async function examine(): Promise<NamespaceSupport> {
+  if (process.platform !== 'linux') return { why: 'only Linux has network namespaces' };
+  for (const [name, source] of Object.entries(packages)) {
+    if (findProgram(name, systemPath()) === undefined)
+      return { why: `a network namespace needs the program "${name}" (apt-get install ${source})` };
+  }
+  const asRoot = process.getuid?.() === 0 ? await attempt(true) : undefined;
+  return asRoot?.why === null ? asRoot : attempt(false);
+}
+
+async function attempt(isPrivileged: boolean): Promise<NamespaceSupport> {
+  try {
+    const { enter, asUser, close, countsRefusals } = await openNamespace({ ports: [], routes: [] }, { isPrivileged });
+    const program = enter(asUser({ executable: process.execPath, arguments: ['--version'] }, '/'));
+    await runProgram([program.executable, ...program.arguments]).finally(close);
+    return { why: null, isPrivileged, countsRefusals };
+  } catch (error) {
+    const { cause, message } = error as Error;
+    const [reason = ''] = String((error instanceof ProgramFailed ? error.errors : cause) || message).split('\n');
+    return { why: `this user cannot set up a network namespace (${reason.slice(0, 160)})` };
+  }
+}
