@@ -83,7 +83,7 @@ describe(
     describe.each([1000, 0])('in a namespace, with uid %i', (uid) => {
       let app: Awaited<ReturnType<typeof deployed>>;
       beforeAll(async () => {
-        app = await deployed({ uid });
+        app = await deployed({ uid, moreRoutes: [{ host: 'same-port.test', port: 8000, to: 8002 }] });
         return app.stop;
       });
 
@@ -96,7 +96,7 @@ describe(
       test('reaches its routes and ports, with half closes and resets', async () => {
         await app.call('mock', 'late');
         const addresses = {
-          pay: ['PAY.test:443', '192.0.2.7:443', '[2001:db8::7]:443', '127.0.0.1:8002'],
+          pay: ['PAY.test:443', 'same-port.test:8000', '192.0.2.7:443', '[2001:db8::7]:443', '127.0.0.1:8002'],
           files: ['a.b.files.test:80', 'localhost:25'],
           db: [`127.0.0.1:${app.link}`, `[::1]:${app.link}`, 'localhost:5432'],
           late: ['127.0.0.1:8005'],
@@ -152,6 +152,15 @@ describe(
 
         await app.dial('127.0.0.1:8004');
         expect(await app.call('unnamed')).toContainEqual({ node: 'app', host: 'localhost', port: 8004, attempts: 2 });
+      });
+
+      test('has its datagrams to other hosts refused and named', async () => {
+        for (const host of ['192.0.2.53', '2001:db8::53']) {
+          await expect(app.call('job', ['bash', '-c', 'echo >"$0"', `/dev/udp/${host}/53`])).rejects.toThrow(
+            'not permitted',
+          );
+          expect(await app.unnamed()).toContain(`${host} 53`);
+        }
       });
 
       test("finds the run's certificates in the system's bundle", needs(existsSync(BUNDLE), BUNDLE), async () => {

@@ -59,14 +59,20 @@ function placeOf(name, directory) {
 }
 
 /** Resolves with the port of the link to `db`. */
-async function deploy({ directory, start, refuses = true, fuseDisks }) {
+async function deploy({ directory, start, refuses = true, moreRoutes = [], fuseDisks }) {
   await Promise.all(['db', 'pay', 'files', 'unnamed'].map(mock));
   const [logFile, trustFile] = ['egress.jsonl', 'trust.pem'].map((name) => join(directory, name));
   writeFileSync(trustFile, 'the certificates of the run');
   let link;
   async function prepare({ linkAddress, run }) {
     link = linkAddress(0, 1).port;
-    const egress = { ports: [link, FIXED_PORT, ports.late], routes, refuses, logFile, trustFile };
+    const egress = {
+      ports: [link, FIXED_PORT, ports.late],
+      routes: [...routes, ...moreRoutes],
+      refuses,
+      logFile,
+      trustFile,
+    };
     const commandOf = ([executable, ...words]) => ({
       executable,
       arguments: words,

@@ -6,10 +6,10 @@ import { forward, leadTo } from '../../gateway.ts';
 import type { Address } from '../../links/gate.ts';
 import { type Exit, exitsOf, isLoopback, keyOf } from '../addresses.ts';
 import type { Attempted } from '../attempts.ts';
+import { type Firewall, openFirewall } from './firewall.ts';
 import { Listeners } from './listeners.ts';
 import { raiseLoopback } from './loopback.ts';
 import { Names } from './names.ts';
-import { countRefusals, type Refusals } from './refusals.ts';
 import { coverSystemFiles } from './system-files.ts';
 
 // Holds the network and mount namespaces of one node. Connections pass their border only over listeners that were made on the other side.
@@ -17,7 +17,7 @@ import { coverSystemFiles } from './system-files.ts';
 let exits: readonly Exit[];
 let names: Names;
 let listeners: Listeners;
-let refusals: Refusals | undefined;
+let firewall: Firewall | undefined;
 let listening: ReadonlyMap<string, Address> = new Map();
 /** The listeners on the tool's loopback, by the address that they have on both sides. */
 const entrances = new Map<string, Server>();
@@ -35,7 +35,9 @@ function mirror(addresses: ReadonlyMap<string, Address>): void {
 }
 
 async function refusedAddresses(): Promise<readonly Attempted[]> {
-  const refused = ((await refusals?.()) ?? []).filter((one) => !exits.some((exit) => keyOf(exit) === keyOf(one)));
+  const refused = ((await firewall?.refusals()) ?? []).filter(
+    (one) => !exits.some((exit) => keyOf(exit) === keyOf(one)),
+  );
   // A program may have dialled its own port just before it listened there.
   const fresh = refused.filter(({ host, port }) => isLoopback(host) && !refusedPorts.has(port));
   if (fresh.length > 0) await listeners.refresh();
@@ -48,13 +50,13 @@ async function refusedAddresses(): Promise<readonly Attempted[]> {
 const methods = {
   async open(egress: Pick<Egress, 'ports' | 'routes' | 'trustFile'>) {
     const wanted = exitsOf(egress);
-    [refusals] = await Promise.all([countRefusals(wanted), coverSystemFiles(egress)]);
-    const countsRefusals = refusals !== undefined;
+    [firewall] = await Promise.all([openFirewall(wanted), coverSystemFiles(egress)]);
+    const countsRefusals = firewall !== undefined;
     exits = await raiseLoopback(wanted, countsRefusals);
     listeners = new Listeners(exits, mirror);
     names = new Names(egress.routes, countsRefusals);
     await names.listen();
-    return { exits, countsRefusals };
+    return { exits: exits.filter((exit) => !firewall?.redirected.includes(exit)), countsRefusals };
   },
   /** The tool gets the listener, and serves it. */
   async listen({ host, port }: Address): Promise<Server> {
