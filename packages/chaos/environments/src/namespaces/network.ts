@@ -2,12 +2,12 @@ import { readdirSync, readlinkSync } from 'node:fs';
 import { createServer } from 'node:net';
 import type { ProcessIdentity, ResidueFinding } from '@qflow/core';
 import { channelTo, entryFile, processesMarked, spawnProcess } from '@qflow/host';
+import { systemPath } from '../deployment/linux/system-path.ts';
 import type { Network, OpenNetwork, Program } from '../deployment/network.ts';
 import { addressOf } from './address.ts';
 import { linkControl } from './link-control.ts';
 import type { NetworkMethods, Way } from './network/main.ts';
 import { linkPort, placesOf } from './network/places.ts';
-import { systemPath } from './system-path.ts';
 
 /** A network namespace for each node, behind a bridge; all of it in a user namespace of its own, so that no privilege is needed. */
 export const openNamespacedNetwork: OpenNetwork = async ({ names, services, mark, history }): Promise<Network> => {

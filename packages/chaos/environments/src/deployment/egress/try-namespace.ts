@@ -1,5 +1,5 @@
 import { findProgram, ProgramFailed, runProgram } from '@qflow/host';
-import { systemPath } from '../../namespaces/system-path.ts';
+import { systemPath } from '../linux/system-path.ts';
 import { openNamespace } from './namespace.ts';
 
 /** `why` is a clause. */

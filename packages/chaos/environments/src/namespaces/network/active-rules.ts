@@ -1,6 +1,6 @@
 import type { AppliedRule, LinkCounter, LinkTraffic } from '@qflow/core';
+import { inNetworkOf, run } from '../../deployment/linux/programs.ts';
 import type { Namespaces } from './namespaces.ts';
-import { inNetworkOf, run } from './programs.ts';
 import {
   bridgeChange,
   bridgeTable,

@@ -1,7 +1,7 @@
+import { type NftSession, nftSession } from '../../deployment/linux/nft-session.ts';
+import { inNetworkOf, run, spawnInNewNetwork } from '../../deployment/linux/programs.ts';
 import { bridgeBatch, clientsBatch, nodeBatch } from './device-commands.ts';
-import { type NftSession, nftSession } from './nft-session.ts';
 import { type Place, type Places, placesOf } from './places.ts';
-import { inNetworkOf, run, spawnInNewNetwork } from './programs.ts';
 import { bridgeBase, bridgeTable, receiverBase } from './ruleset.ts';
 
 /**

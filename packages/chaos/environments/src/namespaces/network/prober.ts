@@ -1,8 +1,8 @@
 import type { LinkProbe, ProbeRequest } from '@qflow/core';
 import { channelTo, entryFile } from '@qflow/host/programs';
+import { inNetworkOf, spawnHere } from '../../deployment/linux/programs.ts';
 import type { Namespaces } from './namespaces.ts';
 import type { ProbeEndMethods } from './probe-end/main.ts';
-import { inNetworkOf, spawnHere } from './programs.ts';
 
 /** Measures links from end to end: an end in each namespace, for every link that starts or ends there. */
 export interface Prober {

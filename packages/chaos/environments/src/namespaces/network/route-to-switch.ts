@@ -1,3 +1,4 @@
+import { inNetworkOf, run, spawnInNewNetwork } from '../../deployment/linux/programs.ts';
 import { packetRuleOf } from '../packet-switch/packet-rule.ts';
 import { type PacketSwitch, startPacketSwitch } from '../packet-switch/packet-switch.ts';
 import type { Detour } from './active-rules.ts';
@@ -10,7 +11,6 @@ import {
   underlayAddress,
 } from './device-commands.ts';
 import type { Namespaces } from './namespaces.ts';
-import { inNetworkOf, run, spawnInNewNetwork } from './programs.ts';
 import { enforcerOf, returningBase } from './ruleset.ts';
 
 /**

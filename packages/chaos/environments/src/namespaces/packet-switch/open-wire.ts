@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
 import type { ProcessIdentity } from '@qflow/core';
 import { type ProgramFailed, runProgram, type SpawnedProcess, SpawnFailed, spawnProcess } from '@qflow/host';
-import { systemPath } from '../system-path.ts';
+import { systemPath } from '../../deployment/linux/system-path.ts';
 import { usualWire, type WireNode, type WireSettings, wireCommands } from './wire.ts';
 
 /** This host cannot lay the wire, or not this one. */

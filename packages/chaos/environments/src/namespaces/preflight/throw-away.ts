@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
 import { type ProgramFailed, runProgram, spawnProcess } from '@qflow/host';
-import { systemPath } from '../system-path.ts';
+import { systemPath } from '../../deployment/linux/system-path.ts';
 import type { Command } from './attempts.ts';
 
 /** A user and network namespace to try things in; gone with `close`, and with this process. */

@@ -1,9 +1,9 @@
 import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
-import { type NftSession, nftSession } from '../../../namespaces/network/nft-session.ts';
-import { spawnHere } from '../../../namespaces/network/programs.ts';
 import type { Address } from '../../links/gate.ts';
+import { type NftSession, nftSession } from '../../linux/nft-session.ts';
+import { spawnHere } from '../../linux/programs.ts';
 import { type Exit, isLoopback } from '../addresses.ts';
 
 export interface Firewall {

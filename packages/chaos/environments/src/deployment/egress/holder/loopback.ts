@@ -1,6 +1,6 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { isIPv6 } from 'node:net';
-import { run } from '../../../namespaces/network/programs.ts';
+import { run } from '../../linux/programs.ts';
 import { type Exit, isLoopback } from '../addresses.ts';
 
 /**

@@ -2,7 +2,7 @@ import { chmodSync, existsSync, mkdtempSync, readFileSync, realpathSync, rmSync,
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Egress } from '@qflow/core';
-import { run } from '../../../namespaces/network/programs.ts';
+import { run } from '../../linux/programs.ts';
 import { isLoopback, routedAddressOf } from '../addresses.ts';
 import { NAME_SERVER, SEARCH_DOMAIN } from './names.ts';
 
