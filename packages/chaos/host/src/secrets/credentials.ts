@@ -82,7 +82,9 @@ function inHeader(name: string, value: string): readonly string[] {
   const [, scheme = '', token = ''] = /^(\w+) +(\S+)$/.exec(value) ?? [];
   const login = /^basic$/i.test(scheme) ? Buffer.from(token, 'base64').toString() : '';
   const parameters = [...value.matchAll(/=\s*"?([^\s;,"]{6,})/g)].map(([, part = '']) => part);
-  return [value, token, login, login.slice(login.indexOf(':') + 1), ...parameters].filter((part) => part !== '');
+  // An API key may stand in place of the user.
+  const password = login.slice(login.indexOf(':') + 1) || (isWord(login.slice(0, -1)) ? '' : login.slice(0, -1));
+  return [value, token, login, password, ...parameters].filter((part) => part !== '');
 }
 
 function inText(text: string): readonly string[] {
