@@ -93,11 +93,12 @@ export class Isolation {
     if (support.why !== null) return undefined;
     const namespace = await openNamespace(egress, { isPrivileged: support.isPrivileged, mark: this.#mark });
     this.#running.set(egress.logFile, namespace);
-    for (const exit of namespace.exits) {
+    const serving = namespace.exits.map(async (exit) => {
       const listen = () => namespace.listen(exit);
       if (this.#fixedPorts.has(exit.to)) this.#fixedPorts.serve(exit.to, await listen(), namespace.holder.pid);
       else await this.#network?.serve?.(exit.to, listen);
-    }
+    });
+    await Promise.all(serving);
     return namespace;
   }
 }
