@@ -104,6 +104,14 @@ target.services.NAME:
   stopSignal: *stopSignal
   role: For Compose, overrides the [role](../compose.md#services) that the run finds.
   allowsExits: For Compose, the service may exit, and its restart policy starts it again.
+target.outside.NAME:
+  stub: Answers by call, such as `POST /v1/labels/{id}/void`. The first match counts.
+  record: Calls without a stub pass to the real host while the application starts and the tests run.
+  service: The service that gets the calls, without TLS.
+target.outside.NAME.stub.NAME:
+  status: The status of the answer.
+  headers: Its headers.
+  body: Text, or a value that is sent as JSON. `{id}` is a fresh id. Default the fields of the request, with an `id`.
 target.operations.NAME:
   write: The request that changes something.
   read: The request that shows the change. Default that of the operation which `write` names.

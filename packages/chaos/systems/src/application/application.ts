@@ -39,6 +39,8 @@ export function applicationFrom(requests: Requests, hosting: Hosting, services: 
     if (name === undefined || names.includes(name)) continue;
     throw new WrongSetting(key.split('.'), `there is no service "${name}"; known are ${names.join(', ')}`);
   }
+  if (requests.outside !== undefined && (hosting.outsideOf ?? hosting.target.compose) === undefined)
+    throw new WrongSetting(['outside'], 'nothing would be refused here; it needs "start", "tests" or a Compose file');
   checkTraffic(requests, hosting, services);
   return { requests, operations: itemOperationsOf(requests), hosting, services, invariant, holds: new Map() };
 }
