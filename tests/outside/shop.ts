@@ -1,6 +1,6 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, lstatSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
@@ -89,7 +89,7 @@ export const runShop = (shop: Shop) => startShop(shop).end();
 /** The folder is also the tool's home. */
 function filesWith(text: string, folder: string): readonly string[] {
   return readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((name) => {
-    if (!statSync(join(folder, name)).isFile()) return false;
+    if (!lstatSync(join(folder, name)).isFile()) return false;
     const bytes = readFileSync(join(folder, name));
     return (name.endsWith('.gz') ? gunzipSync(bytes) : bytes).includes(text);
   });
