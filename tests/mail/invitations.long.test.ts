@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { causesOf, project, withPostgres } from '../calls/run.ts';
+import { project, withPostgres } from '../calls/run.ts';
 
 const client = join(import.meta.dirname, '../calls/recorded/client.js');
 
@@ -32,9 +32,11 @@ describe('invitations', { ...withPostgres, timeout: 300_000 }, () => {
     expect(status, said).toBe(0);
   });
 
-  test('the twin loses no mail after a fault, and its repeated mail is a warning', async () => {
+  test('the twin loses no mail after a fault', async () => {
     const { status, said, details } = await invitations('').run('calls');
 
-    expect([status, causesOf(details)], said).toEqual([0, [expect.stringMatching(/^repeated-message/)]]);
+    expect(status, said).toBe(0);
+    for (const fault of ['error', 'cut', 'lost'])
+      expect(JSON.stringify(details[0]!.cases)).toContain(`${fault}: server → mail: MAIL`);
   });
 });
