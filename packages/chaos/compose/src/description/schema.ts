@@ -63,6 +63,16 @@ export const composeSchema = z
     reuse: z.boolean('must be true or false').optional(),
   })
   .superRefine(checkRequests)
+  .superRefine(({ outside, compose }, context) => {
+    if (outside === undefined || context.issues.length > 0) return;
+    const refuse = (message: string, ...path: string[]) =>
+      context.addIssue({ code: 'custom', path: ['outside', ...path], message });
+    const answered = outside.find(({ refuses }) => !refuses);
+    if (compose.project !== undefined)
+      refuse('this project runs already, so the run cannot close its networks; name its Compose file instead');
+    else if (answered !== undefined)
+      refuse('can only be "refuse" with Compose; add a mock service with this host as its network alias', answered.key);
+  })
   .refine(({ reuse, compose }) => reuse !== true || compose.project === undefined, {
     path: ['reuse'],
     error: 'this project runs already, so the run deploys nothing; remove it',

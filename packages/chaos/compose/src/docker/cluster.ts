@@ -41,7 +41,7 @@ export async function openCluster(site: Site, closing: Closing): Promise<Cluster
     closing,
   );
   const { links } = network;
-  const { inspections, startedAtMs } = await containersOf(site, network.openProxies);
+  const { inspections, startedAtMs } = await containersOf(site, network);
   const control = network.control();
   let restartsWithinMs = startTimeoutMs(target);
   containers = inspections.map((found, index) =>
@@ -104,6 +104,7 @@ export async function openCluster(site: Site, closing: Closing): Promise<Cluster
     host: readHost(directory, probe, () => []),
 
     ...(site.project.deployment && {
+      egress: network.egress,
       hasBothEnds: async ({ name }, port) => (await links.sidecar(name)).call('hasBothEnds', port),
     }),
 

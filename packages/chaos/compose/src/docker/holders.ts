@@ -94,7 +94,7 @@ export function withHolders(text: string, { request, id, image }: { request: Req
   };
 }
 
-const idle = {
+export const idle = {
   entrypoint: ['node', '--eval', 'setInterval(() => {}, 2 ** 30)'],
   pull_policy: 'never',
   healthcheck: { disable: true },

@@ -34,7 +34,7 @@ export interface Inspection {
       Record<string, readonly { readonly HostIp: string; readonly HostPort: string }[] | null>
     > | null;
     readonly Networks: Readonly<
-      Record<string, { readonly IPAddress: string; readonly GlobalIPv6Address: string }>
+      Record<string, { readonly IPAddress: string; readonly GlobalIPv6Address: string; readonly Gateway?: string }>
     > | null;
   };
 }

@@ -3,7 +3,7 @@ export const OWNER_LABEL = 'qflow-chaos.deployment';
 export const ROLE_LABEL = 'qflow-chaos.role';
 /** The service of the user's file, on a container that the run has given a service of its own. */
 export const SERVICE_LABEL = 'qflow-chaos.service';
-/** On a holder: the node whose network it holds. */
+/** On a holder: the node whose network it holds. The gateway has it too, since it is no service either. */
 export const HOLDER_LABEL = 'qflow-chaos.network-of';
 
 /** The arguments of `docker run` for a container of the framework's own. */

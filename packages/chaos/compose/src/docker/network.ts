@@ -11,6 +11,8 @@ import {
   PROXY_GROUP,
   withProxies,
 } from '@qflow/environments/containers';
+import { ProjectEgress } from './egress.ts';
+import { openGateway } from './gateway.ts';
 import { type Inspection, placementOf } from './inspection.ts';
 import { helperRun, sidecarOptions } from './labels.ts';
 import type { Site } from './project.ts';
@@ -46,11 +48,19 @@ export function projectNetwork(
   };
   const links = containerLinks(network);
   closing.add('the sidecars', links.close);
+  const { deployment } = site.project;
+  const egress = new ProjectEgress(network, links, deployment?.outside?.ownNames);
 
   return {
     links,
+    egress,
     /** The container that has the addresses and ports of a node. */
     ownerOf: (node: string): Inspection => ownerOf(node)!,
+
+    async closeOutside(gateway: Inspection): Promise<void> {
+      egress.gateway = await openGateway(site, gateway, closing);
+      void egress.gateway.ended.then((reason) => onLost(`the gateway container was lost: ${reason}`));
+    },
 
     async openProxies(started: typeof holders): Promise<void> {
       holders = started;
@@ -71,7 +81,7 @@ export function projectNetwork(
     /** Gives every node its sidecar, once all have started. */
     async serve(): Promise<void> {
       await Promise.all(network.nodes.filter(network.locate).map(links.sidecar));
-      await Promise.all([links.refresh(), proxies?.serve()]);
+      await Promise.all([links.refresh(), proxies?.serve(), egress.onStarted(Boolean(deployment?.jobs.length))]);
     },
   };
 }

@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { ComposeProject, DeployRequest } from '@qflow/core';
 import { startsWithinHint } from '@qflow/host';
 import { removeFailedSteps } from './engine.ts';
+import { GATEWAY, withGateway } from './gateway.ts';
 import { withHolders } from './holders.ts';
 import { type Inspection, inspect, serviceOf } from './inspection.ts';
 import type { Deployment, Keeper } from './keeper.ts';
@@ -32,18 +33,23 @@ interface Started {
   readonly startedAtMs: number | null;
 }
 
-/** Gets the holders by their nodes, before any service starts. Called only where the calls get proxies. */
-type OnHolders = (holders: ReadonlyMap<string, Inspection>) => Promise<void>;
+/** The steps before any service starts. */
+interface Preparation {
+  /** Called only with `outside`. */
+  closeOutside(gateway: Inspection): Promise<void>;
+  /** Gets the holders by their nodes. Called only where the calls get proxies. */
+  openProxies(holders: ReadonlyMap<string, Inspection>): Promise<void>;
+}
 
 /** The containers of the target's nodes, in their order, once all are healthy and all jobs are done. @throws Error in one line */
-export async function containersOf(site: Site, onHolders: OnHolders): Promise<Started> {
+export async function containersOf(site: Site, network: Preparation): Promise<Started> {
   const { containers, deployment } = site.project;
   if (deployment === undefined) {
     const found = await Promise.all(containers.map(({ id = '' }) => inspect(site.keeper, id)));
     await refuseFailed(site, found);
     return { inspections: found, startedAtMs: null };
   }
-  const { inspections: all, startedAtMs } = await up(site, deployment, onHolders);
+  const { inspections: all, startedAtMs } = await up(site, deployment, network);
   const inspections = containers.map(({ service }, index) => {
     const replica = containers.slice(0, index).filter((one) => one.service === service).length;
     return all.filter((one) => serviceOf(one) === service)[replica]!;
@@ -63,13 +69,14 @@ export async function ownContainers({ keeper, id }: Site, areHolders = false): P
   return all.sort((one, other) => one.Name.localeCompare(other.Name, 'en', { numeric: true }));
 }
 
-async function up(site: Site, deployment: OwnProject, onHolders: OnHolders): Promise<Started> {
+async function up(site: Site, deployment: OwnProject, network: Preparation): Promise<Started> {
   const { id, request } = site;
   const { jobs, migration } = deployment;
   const migrated = migratedOf(site);
   if (migrated) await restoreVolumes(site, migrated);
   const paths = migrated && migration?.writesCopies ? [] : deployment.copied;
-  const whole = deployment.model({ [OWNER_LABEL]: id }, await copy(site, deployment, paths));
+  const isolated = deployment.model({ [OWNER_LABEL]: id }, await copy(site, deployment, paths));
+  const whole = deployment.outside ? withGateway(isolated, site) : isolated;
   const plain = migrated ? migration!.withoutJobs(whole) : whole;
   const held = withHolders(plain, site);
   let compose = composeOn(site, held?.model ?? plain);
@@ -84,9 +91,15 @@ async function up(site: Site, deployment: OwnProject, onHolders: OnHolders): Pro
   // Pulls missing images, which takes no time from the start. It also fills new volumes from the images.
   if (!built.has(deployment) || migrates) await compose(['create'], PREPARE_MS);
   built.add(deployment);
+  if (deployment.outside) {
+    await compose(['up', '--detach', GATEWAY], UP_MS);
+    await network.closeOutside((await ownContainers(site, true)).find((one) => serviceOf(one) === GATEWAY)!);
+  }
   if (held !== null) {
     if (held.holders.length > 0) await compose(['up', '--detach', ...held.holders], UP_MS);
-    await onHolders(new Map((await ownContainers(site, true)).map((one) => [one.Config.Labels[HOLDER_LABEL]!, one])));
+    await network.openProxies(
+      new Map((await ownContainers(site, true)).map((one) => [one.Config.Labels[HOLDER_LABEL]!, one])),
+    );
   }
   const startedAtMs = performance.now();
   if (migrates) {

@@ -33,6 +33,8 @@ export interface ComposeProject {
     };
     /** A deployment that passed serves the next experiment. */
     readonly isReused?: boolean;
+    /** Present where the containers may reach only each other. `ownNames` are their host names, in lower case. */
+    readonly outside?: { readonly ownNames: readonly string[] } | undefined;
     readonly hasBuilds: boolean;
     /** Paths that containers may write to. They get a copy. */
     readonly copied: readonly string[];

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import type { RelayRule } from './effects.ts';
+import { gatewayMethods } from './gateway.ts';
 import {
   createFilter,
   detourOf,
@@ -16,7 +17,7 @@ import { listenForProbes, monotonicMs, probeMethods } from './probes.ts';
 import { callMethods } from './proxies.ts';
 import { openRelay, type Relay } from './relay.ts';
 import { emit, serialQueue, serve } from './serve.ts';
-import { hasBothEnds, listeningPorts, peers } from './sockets.ts';
+import { dialled, hasBothEnds, listeningPorts, peers } from './sockets.ts';
 import type { Counter } from './stages.ts';
 
 // The sidecar's agent: it runs in the network of one node.
@@ -46,7 +47,9 @@ async function commit(commands: readonly string[], hasFaults: boolean): Promise<
 
 const methods = {
   ...callMethods,
+  ...gatewayMethods,
   ...probeMethods,
+  dialled,
   hasBothEnds,
   listeningPorts,
   peers,

@@ -3,6 +3,11 @@ import { PROBE_PORT } from './kernel.ts';
 
 const ESTABLISHED = '01';
 const LISTENING = '0A';
+/** Linux picks the ports of clients from here on. */
+const FIRST_CLIENT_PORT = 32_768;
+
+const isIpv4 = (hex: string): boolean => /^(0{16}FFFF0000)?\w{8}$/.test(hex);
+const dotted = (hex: string): string => Buffer.from(hex.slice(-8), 'hex').reverse().join('.');
 
 function sockets() {
   const tables = ['/proc/net/tcp', '/proc/net/tcp6'].filter(existsSync).map((path) => readFileSync(path, 'utf8'));
@@ -37,10 +42,21 @@ export function hasBothEnds(clientPort: number): boolean {
 export function peers(): readonly { readonly address: string; readonly isCaller: boolean }[] {
   const ports = listeningPorts();
   const found = sockets()
-    .filter(({ peer, state }) => state !== LISTENING && /^(0{16}FFFF0000)?\w{8}$/.test(peer))
+    .filter(({ peer, state }) => state !== LISTENING && isIpv4(peer))
     .map(({ peer, port }) => ({
-      address: Buffer.from(peer.slice(-8), 'hex').reverse().join('.'),
+      address: dotted(peer),
       isCaller: ports.includes(port),
     }));
+  return [...new Map(found.map((one) => [JSON.stringify(one), one])).values()];
+}
+
+/** The IPv4 addresses beyond loopback that the node dials. A connection that its peer has closed first is gone at once. */
+export function dialled(): readonly { readonly host: string; readonly port: number }[] {
+  const all = sockets();
+  const served = all.filter(({ state }) => state === LISTENING).map(({ port }) => port);
+  const found = all
+    .filter(({ peer, port }) => isIpv4(peer) && port >= FIRST_CLIENT_PORT && !served.includes(port))
+    .map(({ peer, peerPort }) => ({ host: dotted(peer), port: peerPort }))
+    .filter(({ host }) => !host.startsWith('127.'));
   return [...new Map(found.map((one) => [JSON.stringify(one), one])).values()];
 }
