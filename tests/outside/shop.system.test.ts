@@ -5,7 +5,7 @@ test('a second charge fails, while the provider gets one call and no file gets a
   ...withShop,
   timeout: 180_000,
 }, async () => {
-  const shop = startShop({ variant: 'no-key', words: ['calls', '--quick'] });
+  const shop = startShop({ variant: 'no-key', words: ['calls'], keys: { restarts: false } });
 
   const { status, said, calls, failures } = await shop.end();
 

@@ -54,6 +54,5 @@ export class Outside {
 
   close(): void {
     this.#listeners.close();
-    this.trust.remove();
   }
 }

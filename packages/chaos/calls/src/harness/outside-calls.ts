@@ -2,6 +2,8 @@ import type { CaseRun } from '@qflow/core';
 import { type Explained, explainMiss, type Outside } from '@qflow/outside';
 import { type Application, explainUnnamed, recordWarnings, unnamedIn, warningsOf, whyUnguarded } from '@qflow/systems';
 
+const SCAN_MS = 50;
+
 /** An outside call has not got the answer of its provider, so the outcome of its request proves nothing. */
 export class Unanswered extends Error {
   override readonly name = 'Unanswered';
@@ -34,7 +36,12 @@ export class OutsideCalls {
   /** Lets calls pass to the hosts with `record` while the user's tests run. @throws Error where replays could reach the outside */
   async record<Result>(runTests: () => Promise<Result>): Promise<Result> {
     this.#outside?.setRecording(true);
-    const result = await runTests().finally(() => this.#outside?.setRecording(false));
+    // The connection of a program without an adapter shows only while it is open.
+    const scanning = setInterval(() => this.#run.cluster.egress?.unnamed().catch(() => undefined), SCAN_MS);
+    const result = await runTests().finally(() => {
+      this.#outside?.setRecording(false);
+      clearInterval(scanning);
+    });
     await this.warn();
     const why = await whyUnguarded(this.#application, this.#run.cluster);
     if (why !== null) throw new Error(why);

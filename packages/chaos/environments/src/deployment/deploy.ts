@@ -9,6 +9,8 @@ import { type Infrastructure, openInfrastructure, type Platform } from './infras
 import type { NodeProcess } from './node-process.ts';
 import type { DeploymentOptions } from './safety-net.ts';
 
+const MOST_NAMED = 3;
+
 /** Starts the cluster on this platform. A failure ends everything that was started before it. */
 export async function deploy(request: DeployRequest, options: DeploymentOptions, platform: Platform): Promise<Cluster> {
   request.history.startClock(hostClock);
@@ -18,7 +20,12 @@ export async function deploy(request: DeployRequest, options: DeploymentOptions,
     const deployed = deployedNodes(infrastructure);
     const cluster = deployedCluster(infrastructure, deployed);
     await unlessAborted(request.signal, async () => {
-      await Promise.all([infrastructure.watchdog.watching, startInOrder(infrastructure, deployed)]);
+      await Promise.all([
+        infrastructure.watchdog.watching,
+        startInOrder(infrastructure, deployed).catch(async (error) =>
+          Promise.reject(await withRefusals(error, infrastructure, cluster)),
+        ),
+      ]);
       const exited = () => deployed.nodes.find((found) => found.state() === 'gone')?.node;
       await untilReady(cluster, exited, startTimeoutMs(request.target));
       await infrastructure.prepared.setUp?.(deployed.nodes.map(({ endpoint }) => endpoint()));
@@ -36,6 +43,16 @@ export async function deploy(request: DeployRequest, options: DeploymentOptions,
     });
     throw error;
   }
+}
+
+/** A refused download or lookup is the likely cause of a failed start, and the program's own message may not name it. */
+async function withRefusals(error: unknown, { slots }: Infrastructure, { egress }: Cluster): Promise<unknown> {
+  const refuses = slots.some(({ specification }) => specification.egress?.refuses);
+  const refused = (refuses && (await egress?.unnamed().catch(() => []))) || [];
+  const names = new Set(refused.map(({ host, port }) => (port ? `${host}:${port}` : host)));
+  if (names.size > 0 && error instanceof Error)
+    error.message += `. The run has refused ${[...names].slice(0, MOST_NAMED).join(', ')}; add a host that the start needs under "outside"`;
+  return error;
 }
 
 /** Starts the dependencies one after the other, runs `before`, and starts the rest together. */

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { rootCertificates } from 'node:tls';
 import { javaStoreOf } from './java-store.ts';
@@ -15,9 +15,9 @@ export class Trust {
   readonly #certificate: string;
   readonly #javaStore: string;
 
-  constructor(certificate: string, directory: string) {
+  constructor(certificate: string, folder: string) {
     this.#certificate = certificate;
-    this.#folder = mkdtempSync(join(directory, 'certificates-'));
+    this.#folder = folder;
     this.bundle = this.#fileWith(rootCertificates);
     this.#javaStore = join(this.#folder, 'roots.jks');
     writeFileSync(this.#javaStore, javaStoreOf([certificate, ...rootCertificates]));
@@ -31,10 +31,6 @@ export class Trust {
       NODE_EXTRA_CA_CERTS: this.#fileWith(ownIn('NODE_EXTRA_CA_CERTS')),
       JAVA_TOOL_OPTIONS: `"-Djavax.net.ssl.trustStore=${this.#javaStore}" ${own.JAVA_TOOL_OPTIONS ?? ''}`.trim(),
     };
-  }
-
-  remove(): void {
-    rmSync(this.#folder, { recursive: true, force: true });
   }
 
   #fileWith(others: readonly string[]): string {

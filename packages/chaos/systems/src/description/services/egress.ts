@@ -1,3 +1,5 @@
+import { randomUUID } from 'node:crypto';
+import { mkdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { Egress, PrepareRequest, Service } from '@qflow/core';
 import { normalHost, Outside, type Rule } from '@qflow/outside';
@@ -19,27 +21,35 @@ export interface OpenEgress {
   readonly outside?: Outside | undefined;
   /** By index. Only the user's own commands have one. */
   readonly byNode: readonly (Egress | undefined)[];
+  close?(): void;
 }
 
 /** Opens the gateway and the stand-in, and lists the addresses that each node may dial. */
 export async function openEgress(given: Given): Promise<OpenEgress> {
   const { rules = [], services, nodes, secrets } = given;
-  const outside = rules.some(calleeOf) ? await Outside.open(rules, dirname(nodes[0]!.place.data), secrets) : undefined;
+  // The certificates and the adapters' notes serve only this deployment, and are no results.
+  const folder = join(dirname(nodes[0]!.place.data), `egress-${randomUUID()}`);
+  mkdirSync(folder);
+  const outside = rules.some(calleeOf) ? await Outside.open(rules, folder, secrets) : undefined;
+  function close(): void {
+    outside?.close();
+    rmSync(folder, { recursive: true, force: true });
+  }
   try {
     const byNode: (Egress | undefined)[] = [];
     for (const { place, service } of nodes) {
       if (services.some(({ name, isStandIn }) => isStandIn && name === place.service))
         await outside!.listen(place.port());
-      else if ('start' in service) byNode[place.index] = await egressOf(place, given, outside);
+      else if ('start' in service) byNode[place.index] = await egressOf(place, given, folder, outside);
     }
-    return { outside, byNode };
+    return { outside, byNode, close };
   } catch (thrown) {
-    outside?.close();
+    close();
     throw thrown;
   }
 }
 
-async function egressOf(own: NodePlace, given: Given, outside: Outside | undefined): Promise<Egress> {
+async function egressOf(own: NodePlace, given: Given, folder: string, outside: Outside | undefined): Promise<Egress> {
   const { rules, services, nodes, linkAddress, trafficPort } = given;
   const serviceAt = (place: NodePlace) => services.find(({ name }) => name === place.service);
   const linkTo = ({ index }: NodePlace) => linkAddress(own.index, index);
@@ -63,7 +73,7 @@ async function egressOf(own: NodePlace, given: Given, outside: Outside | undefin
     ],
     routes: [...(await Promise.all(ofRules)).flat(), ...ofUrls],
     refuses: rules !== undefined,
-    logFile: join(dirname(own.data), 'egress.jsonl'),
+    logFile: join(folder, `${own.name}.jsonl`),
     trustFile: outside?.trust.bundle,
   };
 }

@@ -197,7 +197,7 @@ export async function prepareServices(
     observe: async (node, endpoint, withinMs) => ({ node, ...(await observe(nodes[node.index]!, endpoint, withinMs)) }),
     setUp: async () => outside?.setRecording(false),
     close() {
-      outside?.close();
+      egress.close?.();
       removeAllFiles();
     },
     addresses: { trafficPort, egress, inboxOf, fill: overLinks(server) },
