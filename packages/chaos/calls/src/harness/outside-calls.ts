@@ -2,7 +2,7 @@ import type { CaseRun } from '@qflow/core';
 import { type Explained, explainMiss, type Outside } from '@qflow/outside';
 import { type Application, explainUnnamed, recordWarnings, unnamedIn, warningsOf, whyUnguarded } from '@qflow/systems';
 
-const SCAN_MS = 50;
+const SCAN = { everyMs: 50, share: 0.05 };
 
 /** An outside call has not got the answer of its provider, so the outcome of its request proves nothing. */
 export class Unanswered extends Error {
@@ -36,11 +36,11 @@ export class OutsideCalls {
   /** Lets calls pass to the hosts with `record` while the user's tests run. @throws Error where replays could reach the outside */
   async record<Result>(runTests: () => Promise<Result>): Promise<Result> {
     this.#outside?.setRecording(true);
-    // The connection of a program without an adapter shows only while it is open.
-    const scanning = setInterval(() => this.#run.cluster.egress?.unnamed().catch(() => undefined), SCAN_MS);
+    const over = new AbortController();
+    if (this.#application.requests.outside === undefined) this.#scan(over.signal).catch(() => undefined);
     const result = await runTests().finally(() => {
       this.#outside?.setRecording(false);
-      clearInterval(scanning);
+      over.abort();
     });
     await this.warn();
     const why = await whyUnguarded(this.#application, this.#run.cluster);
@@ -85,6 +85,16 @@ export class OutsideCalls {
     const explained = missed() ?? (refusal && explainUnnamed(this.#application, refusal));
     if (explained !== undefined) throw new Unanswered(explained);
     return attempted;
+  }
+
+  /** The connection of a program without an adapter shows only while it is open. */
+  async #scan(signal: AbortSignal): Promise<void> {
+    const { egress, clock } = this.#run.cluster;
+    while (egress !== undefined && !signal.aborted) {
+      const beganNs = clock.nowNs();
+      await egress.unnamed();
+      await clock.sleep(Math.max(SCAN.everyMs, (clock.nowNs() - beganNs) / 1e6 / SCAN.share), signal);
+    }
   }
 
   async #newRefusals() {
