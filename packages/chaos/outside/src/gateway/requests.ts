@@ -33,7 +33,9 @@ export function passRequests(caller: Socket, { link, originOf, reset, onInvalid 
       return reset();
     }
     const call = send({ ...link, agent, method, path, headers: { ...headers, [ORIGIN_HEADER]: origin } }, (answer) => {
-      response.writeHead(answer.statusCode!, answer.rawHeaders);
+      // Stripe's SDK never reads a response that it retries, and the open connection would keep a test process from exiting.
+      const closing = answer.statusCode! >= 500 && { connection: 'close' };
+      response.writeHead(answer.statusCode!, { ...answer.headers, ...closing });
       answer.on('error', () => caller.destroySoon()).pipe(response);
     });
     request.on('error', () => undefined).pipe(call.on('error', reset));
