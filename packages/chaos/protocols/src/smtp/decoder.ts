@@ -2,7 +2,7 @@ import { type Grammar, MAX_TEXT } from '../wire/framer.ts';
 import { opaque } from '../wire/opaque.ts';
 import type { Decoder, OpenCall, Session } from '../wire/session.ts';
 import { housekeeping } from '../wire/tapped-connection.ts';
-import { isPositive, reply, type Verb, verbOf } from './grammar.ts';
+import { isPositive, opensSession, reply, type Verb, verbOf } from './grammar.ts';
 import { Mail, sending } from './mail.ts';
 
 const TRY_LATER = 451;
@@ -27,14 +27,18 @@ export class Smtp implements Decoder {
   /** The mail that the caller's next command may continue. */
   #mail: Mail | undefined;
   #isInContent = false;
+  #hasCallerSpoken = false;
 
   constructor(session: Session) {
     this.#session = session;
     this.#decoder = session.decoder(this.#requests(), this.#responses());
-    this.#keepHouse('connect');
+    const greeting = session.begin(true);
+    this.#pending.push({ onReply: () => session.complete(greeting, 'setup') });
   }
 
   fromCaller(bytes: Buffer): void {
+    if (!this.#hasCallerSpoken && !opensSession(bytes)) this.#giveUp('unknown');
+    this.#hasCallerSpoken = true;
     this.#decoder.fromCaller(bytes);
     if (!this.#pending[0]?.mail?.isRefused) return;
     this.#injectErrors();
@@ -47,14 +51,8 @@ export class Smtp implements Decoder {
 
   *#requests(): Grammar {
     const { tap } = this.#session;
-    let line = yield 'line';
-    // FTP begins with USER or AUTH TLS, and LMTP, which replies once for each recipient, with LHLO.
-    if (['other', 'AUTH'].includes(verbOf(line))) {
-      this.#giveUp('unknown');
-      // The rest of this read passes. A return would end the tap.
-      for (; ; yield 1) tap?.requests.pass();
-    }
-    for (; this.#pending.length < MAX_PENDING; line = yield 'line') {
+    while (this.#pending.length < MAX_PENDING) {
+      const line = yield 'line';
       if (this.#isInContent) this.#content(this.#mail!, line);
       else yield* this.#command(line);
       tap?.requests.pass();
@@ -73,13 +71,13 @@ export class Smtp implements Decoder {
     else this.#keepHouse(verb);
   }
 
-  #keepHouse(shape: Verb | 'connect'): void {
+  #keepHouse(shape: Verb): void {
     const call = this.#session.begin(true);
     this.#session.describe(call, () => housekeeping('smtp', shape));
     this.#pending.push({ onReply: (code) => this.#endHousekeeping(call, shape, code) });
   }
 
-  #endHousekeeping(call: OpenCall, shape: Verb | 'connect', code: number): void {
+  #endHousekeeping(call: OpenCall, shape: Verb, code: number): void {
     this.#session.settle(call, () => ({ outcome: isPositive(code) ? 'ok' : 'error' }), 'setup');
     if (shape === 'STARTTLS' && code === 220) this.#giveUp('tls');
   }

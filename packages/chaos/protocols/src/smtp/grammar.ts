@@ -21,3 +21,9 @@ export function* reply(): Grammar<{ readonly code: number; readonly texts: reado
 }
 
 export const isPositive = (code: number): boolean => code >= 200 && code < 400;
+
+/** FTP begins with USER or AUTH TLS, and LMTP, which replies once for each recipient, with LHLO. */
+export function opensSession(first: Buffer): boolean {
+  const start = first.toString('latin1', 0, 4).toUpperCase();
+  return verbs.some((verb) => verb !== 'AUTH' && verb.startsWith(start));
+}

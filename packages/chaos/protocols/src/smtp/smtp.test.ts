@@ -15,12 +15,12 @@ function callsOf(turns: readonly string[], size = 7) {
   const { tap, seen } = play([...hello, ...turns], [size]);
   const { ended, open } = tap.read();
   expect([seen, open]).toEqual([sides([...hello, ...turns]), []]);
-  return ended.slice(2);
+  return ended.slice(1);
 }
 
 bytesCompliance({
   turns: [...hello, `${envelope}BDAT 6\r\nQUIT\r\nBDAT 3 LAST\r\n.\r\n`, ok.repeat(4)],
-  shapes: ['connect', 'EHLO', 'MAIL'],
+  shapes: ['EHLO', 'MAIL'],
   failure: ['', '451 4.3.0'],
 });
 
