@@ -1,0 +1,1 @@
+await fetch(`${process.env.BASE_URL}/visits`, { method: 'POST' });
