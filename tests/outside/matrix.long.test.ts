@@ -13,7 +13,12 @@ import { offline } from './offline.ts';
 
 const run = promisify(execFile);
 const folder = join(import.meta.dirname, 'matrix');
-const OUTSIDE = { '*.mail.named.test': { service: 'mail' }, '*.named.test': 'stub' };
+const OUTSIDE = {
+  // botocore takes a 200 of S3 for an error if its body is not XML.
+  'boto3.named.test': { stub: { 'PUT /receipts/first': { status: 204 } } },
+  '*.mail.named.test': { service: 'mail' },
+  '*.named.test': 'stub',
+};
 
 /** Each prepares its clients in a copy of the folder, and returns their command. */
 const builds = {

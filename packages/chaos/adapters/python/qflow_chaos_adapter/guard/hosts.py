@@ -25,7 +25,7 @@ def _names_of_machine() -> set[str]:
     return names
 
 
-_of_machine = _names_of_machine()
+of_machine = _names_of_machine()
 
 
 def name_of(host: object) -> str:
@@ -38,7 +38,7 @@ def name_of(host: object) -> str:
 
 
 def is_local(name: str) -> bool:
-    return name in _of_machine or bool(_LOOPBACK.fullmatch(name))
+    return name in of_machine or bool(_LOOPBACK.fullmatch(name))
 
 
 def is_address(host: str) -> bool:
@@ -77,6 +77,8 @@ def placeholder_of(name: str) -> str | None:
 
     An unnamed host gets one too, so that its refusal can name the port.
     """
+    if run.refuses and name.endswith(".localhost") and not has_route(name):
+        return run.HOST
     if name == "localhost" or is_address(name) or not (has_route(name) or (run.refuses and not is_local(name))):
         return None
     address = inet_ntoa(b"\xf0" + crc32(name.encode(errors="replace")).to_bytes(4, "big")[1:])

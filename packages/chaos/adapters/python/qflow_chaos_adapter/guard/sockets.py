@@ -36,17 +36,27 @@ def in_family(family: int, address: str) -> str:
     return f"::ffff:{address}" if family == AF_INET6 else address
 
 
+def _connect_udp(connect: Any, link: Any, address: Any) -> Any:
+    """This sends nothing, so the check waits for the first datagram."""
+    _udp_peers[link] = address
+    if hosts.placeholder_of(hosts.name_of(address[0])):
+        address = (in_family(link.family, run.HOST), address[1])
+    elif run.is_fork:
+        connections.check_lookup(*address[:2])
+    result = connect(link, address)
+    # In a namespace that takes every address for its own, both ends are the same.
+    if (own := link.getsockname()[0]) != address[0]:
+        hosts.of_machine.add(own)
+    return result
+
+
 def _hook_class(kind: Any) -> None:
     @hooks.wrap(kind, "connect", "connect_ex")
     def connect(original: Any, link: Any, address: Any) -> Any:
         if not connections.has_host(link, address):
             connections.check_path(address)
         elif connections.is_udp(link):
-            _udp_peers[link] = address
-            if placeholder := hosts.placeholder_of(hosts.name_of(address[0])):
-                address = (in_family(link.family, placeholder), address[1])
-            elif run.is_fork:
-                connections.check_lookup(*address[:2])
+            return _connect_udp(original, link, address)
         elif port := connections.lead(*address[:2]):
             address = (in_family(link.family, run.HOST), port)
         return original(link, address)

@@ -56,6 +56,7 @@ export function remember(address: string, name: string): void {
  */
 export function placeholderOf(name: string): string | undefined {
   if (name === 'localhost' || isIP(name)) return undefined;
+  if (settings.egress?.refuses && name.endsWith('.localhost') && !hasRoute(name)) return '127.0.0.1';
   if (!hasRoute(name) && (!settings.egress?.refuses || isLocal(name))) return undefined;
   const hash = Buffer.from(name).reduce((sum, byte) => Math.imul(sum ^ byte, 16_777_619), 1);
   const address = [240, hash >>> 24, (hash >>> 16) & 255, (hash >>> 8) & 255].join('.');
