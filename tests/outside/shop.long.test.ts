@@ -72,6 +72,14 @@ describe("with Stripe's SDK", options, () => {
   });
 });
 
+test('a webhook that follows the response gets its faults', options, async () => {
+  const keys = { outside: { '*.test': 'stub' }, restarts: false };
+
+  const { said, warnings } = await runShop({ variant: 'announces', keys, words: ['calls'] });
+
+  expect(causesOf(warnings), said).toContain('repeated-message: POST alerts.test/events');
+});
+
 describe('the provider', options, () => {
   test('gets no refund, and the printed line for its stub gives a verdict', async () => {
     const first = await runShop({ variant: 'refunds' });

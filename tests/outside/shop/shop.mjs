@@ -48,6 +48,12 @@ const afterFailure = {
   alerts: (charge) => post('https://alerts.test/events', { charge }),
 };
 
+/** Follows the response, and tries twice without a key. */
+function announce(order) {
+  const send = () => post('https://alerts.test/events', { order });
+  send().catch(send).catch(console.error);
+}
+
 async function pay(db, order) {
   await db.query('begin');
   const { rowCount } = await db.query('select 1 from orders where id = $1 and charge is null for update', [order]);
@@ -59,6 +65,7 @@ async function pay(db, order) {
     });
   }
   await db.query('commit');
+  if (VARIANT === 'announces' && rowCount > 0) setTimeout(announce, 250, order);
   return { paid: true };
 }
 

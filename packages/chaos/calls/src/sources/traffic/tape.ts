@@ -80,13 +80,16 @@ export async function recordTape(
   const quietReads = new Map<string, number>();
   const traces = new Traces();
   const quietsMs = new Map<string, number>();
+  // A server without workers often sends its mail or webhook after the response.
+  const awaitsJobs =
+    requester.hasBackground ||
+    application.services.some(({ protocol }) => protocol && traitsOf(protocol).effect === 'sends');
   let before = await timeline.checkpoint();
 
   /** A checkpoint inside a job would lose that job. The first success of an endpoint shows how long its jobs stay silent. */
   async function rest(endpoint: string): Promise<void> {
     const respondedMs = recorder.nowMs;
-    if (!requester.hasBackground || !recorder.trace.some(({ isDurable }) => isDurable))
-      return recorder.rest(WAITS.silence.ms);
+    if (!awaitsJobs || !recorder.trace.some(({ isDurable }) => isDurable)) return recorder.rest(WAITS.silence.ms);
     await recorder.rest(quietsMs.get(endpoint) ?? WAITS.firstJob.ms);
     if (!quietsMs.has(endpoint) && recorder.background.mayLeaveWork(recorder.trace)) await requester.listen();
     const ends = recorder.trace.flatMap(({ isOfJob, endNs }) => (isOfJob ? endNs! / 1e6 : []));
@@ -133,7 +136,7 @@ export async function recordTape(
       response: gap ? 'uncompared' : typeof response === 'string' ? response : verdictOf(response),
       isRead,
       tookMs,
-      isAtRest: requester.hasBackground,
+      isAtRest: awaitsJobs,
       before,
       changes: clipped(changes),
       hasChangedFiles,
