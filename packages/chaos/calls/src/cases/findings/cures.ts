@@ -19,6 +19,12 @@ export function cureOfFault({ alarm, requests = [] }: Sighting): Cure {
     return {
       cure: 'Send the same parameters with each use of an idempotency key, or look the first result up when its repeat is refused.',
     };
+  if (
+    alarm.rule === 'stuck-retry' &&
+    alarm.status === undefined &&
+    linesIn(alarm.mismatch).every(({ fact }) => isSent(fact))
+  )
+    return { cure: OUTBOX };
   if (alarm.rule !== 'incomplete' && alarm.rule !== 'half-done' && alarm.rule !== 'minor-difference') return {};
   const lines = storedIn(linesIn(alarm.mismatch));
   const commits = (requests[0]?.calls ?? []).filter(({ isDurable, isOfJob }) => isDurable && !isOfJob);
