@@ -32,7 +32,10 @@ export function describeStop(stop: Stop): string {
 }
 
 const refusals = {
-  connection: ['the connection to', 'Mock that call in its test, or name its host under "outside" (docs/testing/outside.md).'],
+  connection: [
+    'the connection to',
+    'Mock that call in its test, or name its host under "outside" (docs/testing/outside.md).',
+  ],
   process: ['the child process', `Mock it in its test, or ${SKIP}.`],
   file: ['the change to the older file', `Let its test use a temporary folder, or ${SKIP}.`],
   sqlite: ['the write to SQLite in', `Keep that data in a store of the run, or ${SKIP}.`],
