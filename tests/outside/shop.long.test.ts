@@ -37,6 +37,7 @@ describe("with Stripe's SDK", options, () => {
       const { status, said, calls, failures } = await shop.end();
 
       expect([status, calls, causesOf(failures)], said).toEqual([1, ONE_CHARGE, [cause]]);
+      expect(failures[0]!.steps.filter(({ to, matters }) => to === 'outside' && matters)).toHaveLength(2);
       expect(shop.filesWith(API_KEY)).toEqual([]);
     });
 

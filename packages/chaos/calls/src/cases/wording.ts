@@ -15,6 +15,7 @@ import { STATUS } from '../effects/facts.ts';
 import type { Excuse } from '../effects/grader.ts';
 import type { Line } from '../effects/masks.ts';
 import { tableOf } from '../effects/names.ts';
+import { isSent } from '../effects/roles.ts';
 import { brief, isAmong } from '../trace/point.ts';
 import { type Alarm, brokenReadIn, type RuleName, type Sender, shownByReads } from './alarm.ts';
 import { onlyWarns } from './rules.ts';
@@ -188,6 +189,8 @@ export function excuseOf(alarm: Alarm, unsent: readonly string[] = []): string |
   const ways = rule === 'half-done' ? [mismatch, { missing: [], extra: alarm.left }] : [mismatch];
   const mayShow = (line: Line): boolean => isRead(line) || isAmong(line.fact.subject, unsent);
   const unread = ways.find((one) => linesIn(one).length > 0 && !linesIn(one).some(mayShow));
+  if (unread && linesIn(unread).every(({ fact }) => isSent(fact)))
+    return `If this call changes nothing that matters, as a search does, add under "target": ignore: ${listOf(unread)}`;
   return (
     unread &&
     `The reads that were sent do not show this. If it does no harm, add under "target": ignore: ${listOf(unread)}`

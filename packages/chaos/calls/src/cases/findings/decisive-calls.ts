@@ -18,6 +18,8 @@ export function decisiveCalls(sighting: Sighting): readonly Step[] {
     const writes = part.filter(({ call }) => call?.kind === 'write' && !call.isEmpty);
     return (
       writes.find(({ call }) => writesAny(call!, damage)) ??
+      // The row of a call to another service is named by its shape.
+      writes.find(({ call }) => damage.some(({ table }) => table === call!.shape)) ??
       writes.findLast(({ call }) => call!.writes.some((table) => faulted?.call?.touches.includes(table))) ??
       writes[0]
     );
