@@ -62,7 +62,7 @@ test.for([
 test("Django's SQLite is not swapped without a driver", async () => {
   const { run } = copyOf(await project('django-cards', 'quick', 'django test --settings settings', 'mysql'));
 
-  expect((await run('--try')).said).toContain('pip install mysqlclient');
+  expect((await run('--try')).said).toContain("pip install 'mysqlclient'");
 });
 
 test('other tests on SQLite get the fix', async () => {
