@@ -6,6 +6,7 @@ import { budgets } from '../cases/budget.ts';
 import type { Case } from '../cases/case.ts';
 import { callsReached, checkOf } from '../cases/checks.ts';
 import { Masks } from '../effects/masks.ts';
+import { OutsideCalls } from '../harness/outside-calls.ts';
 import type { Sampling } from '../harness/sampler.ts';
 import type { Candidate } from '../kinds/kind.ts';
 import { added } from '../testing/shorthand.ts';
@@ -47,7 +48,8 @@ async function historyOf(
     return { spec: { call: `call ${place}`, fault: 'cut', rank: 0 }, open: () => one };
   });
   const log = { record: (event: string, value: object) => events.push({ type: 'event', event, value }) };
-  const context = { run, log, sampler: { masks }, waits: new Waits(run as never) } as unknown as Sampling;
+  const outside = new OutsideCalls(run as never, { requests: {}, hosting: {} } as never);
+  const context = { run, log, outside, sampler: { masks }, waits: new Waits(run as never) } as unknown as Sampling;
   const runner = new CaseRunner(context);
   await runner.run(context, new Planner({ budget: budgets.thorough } as Offer, selection).select(cases));
   runner.verifySelection();

@@ -80,7 +80,7 @@ test('text of the document stays text', async () => {
   const staysText = fc.asyncProperty(fc.string({ unit, minLength: 1 }), async (said) => {
     const { target } = await from({ ...notesWith({ [said]: { enum: [said] } }), basePath: `/${said}` });
 
-    expect(Object.keys(target)).toEqual(['start', 'reuse', 'operations']);
+    expect(Object.keys(target)).toEqual(['start', 'reuse', 'outside', 'operations']);
     expect(target.operations.note.write.match(/\$|\{[\w.]+\}/g)).toEqual(['{value}']);
     expect(bodyOf(target.operations.note.write)).toEqual({ title: 0, [said]: said });
   });

@@ -106,12 +106,26 @@ test.each([
 test('takes the names of variables from .env files, and none of their values', async () => {
   const { target, text, out } = await initialized({
     '.env': 'STORE=mysql://me:hunter2@db.invalid/x\nJWT_SECRET=hunter2',
-    '.env.example': 'PAYMENTS=https://hunter2@pay.invalid',
+    '.env.example': 'PAYMENTS=https://hunter2@pay.invalid/hunter2\nFILES=sftp://files.invalid',
   });
 
   expect(target).toMatchObject({ envFile: '.env.example', env: { STORE: '{db}' }, services: { db: 'mysql' } });
-  expect(out).toContain('may call the hosts in PAYMENTS');
+  expect(target.outside).toEqual({ 'pay.invalid': 'stub' });
+  expect(out).toContain('may call the hosts in FILES;');
   expect(text + out).not.toContain('hunter2');
+});
+
+test('gives an SDK a stub, and mail the preset', async () => {
+  const { target } = await initialized({
+    'package.json': { scripts: { start: 'node app.js' }, dependencies: { express: '5', stripe: '23' } },
+    '.env.example': 'SMTP_HOST=smtp.invalid\nSMTP_PORT=465\nSMTP_SECURE=true',
+  });
+
+  expect(target).toMatchObject({
+    outside: { 'api.stripe.com': 'stub' },
+    services: { mail: 'smtp' },
+    env: { SMTP_HOST: '{mail.host}', SMTP_PORT: '{mail.port}', SMTP_SECURE: 'false' },
+  });
 });
 
 test('names the line at which a Compose file is broken', async () => {
