@@ -1,6 +1,11 @@
 /** A call that got no answer as its provider would give it. `call` is a method with a path, and `{id}` for each id. */
 export type Miss = { readonly host: string } & (
-  | { readonly cause: 'unanswered' | 'stale'; readonly call: string; readonly key: string; readonly records: boolean }
+  | {
+      readonly cause: 'unanswered' | 'stale' | 'repeated';
+      readonly call: string;
+      readonly key: string;
+      readonly records: boolean;
+    }
   | { readonly cause: 'handshake' | 'unreachable'; readonly code: string }
   | { readonly cause: 'not-http' }
 );

@@ -13,6 +13,11 @@ export function explainMiss(miss: Miss): Explained {
   const { host } = miss;
   if ('call' in miss) {
     const { cause, call, key, records } = miss;
+    if (cause === 'repeated')
+      return {
+        why: `${call} at ${host} is sent again for the same resource, and no recording shows whether it would be refused`,
+        fix: `Send the same idempotency key with each attempt, or ${MOCK}, and write "${keyOf(key)}: { service: NAME }".`,
+      };
     const line = `${keyOf(key)}: { ${records ? 'record: true, ' : ''}stub: { '${call}': { status: 200, body: { id: '{id}' } } } }`;
     return cause === 'stale'
       ? {

@@ -63,6 +63,8 @@ export interface HttpWrite {
   readonly target: string;
   /** The value of a header whose name has "idempoten" in it. */
   readonly idempotencyKey: string | null;
+  /** A stub or a recording has answered, so its response shows no change of state. */
+  readonly isOfStandIn?: true;
   readonly request: string;
   readonly response: string;
 }

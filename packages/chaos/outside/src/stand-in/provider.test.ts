@@ -65,6 +65,18 @@ describe('a replayed write', () => {
     expect([made.account, send(`POST /charges/${made.id}/capture`).id]).toEqual([account, made.id]);
   });
 
+  test.each([
+    [`POST /charges/${CHARGE}/capture`, ['repeated']],
+    [`POST /charges/${CHARGE}`, []],
+    ['POST /charges', []],
+  ])('that comes twice, as %s, has the misses %j', (line, expected) => {
+    record(line, { id: CHARGE });
+
+    for (const key of ['a', 'a', 'b']) send(line, recorded, { 'idempotency-key': key });
+
+    expect([causes(), misses.count]).toEqual([expected, expected.length]);
+  });
+
   test('gets a fresh number, also in its location', () => {
     provider.learn(callOf('POST /labels'), {
       status: 201,

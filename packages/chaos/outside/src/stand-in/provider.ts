@@ -30,7 +30,7 @@ export class Provider {
   readonly #recordings = new Recordings();
   readonly #misses: Misses;
   /** The writes that no real provider has seen. */
-  #writes: { readonly origin: string; readonly values: readonly string[] }[] = [];
+  #writes: { readonly origin: string; readonly path: string; readonly values: readonly string[] }[] = [];
 
   constructor(misses: Misses) {
     this.#misses = misses;
@@ -54,7 +54,7 @@ export class Provider {
     const stub = rule.stubs?.find((one) => matches(one, call));
     const found = isRead(call)
       ? this.#read(call, stub, rule)
-      : (this.memory.answerByKey(call) ?? this.#write(call, stub));
+      : (this.memory.answerByKey(call) ?? this.#write(call, stub, rule));
     if (found !== undefined) return found;
     const { why, fix } = explainMiss(this.#miss('unanswered', call, rule));
     return jsonAnswer(501, { error: { type: 'api_error', message: `qflow-chaos: ${why}. ${fix}` } });
@@ -79,7 +79,7 @@ export class Provider {
     );
   }
 
-  #write(call: Call, stub: Stub | undefined): Answer | undefined {
+  #write(call: Call, stub: Stub | undefined, rule: Rule): Answer | undefined {
     const [path, values] = [pathOf(call), valuesOf(call)];
     const earlier = this.memory.result(path);
     const id = earlier ? segmentsOf(call).at(-1)! : randomUUID();
@@ -89,10 +89,16 @@ export class Provider {
       : this.#recordings.replay(call, this.memory.position);
     if (answer !== undefined) this.memory.useKey(call, answer);
     if (answer === undefined || answer.status >= 400) return answer;
+    const [[, own = ''] = []] = idsIn(answer);
+    // An action such as a capture returns its resource, whose state decides on a second one.
+    const isAction = segmentsOf(call).slice(0, -1).includes(own);
+    if (isAction && this.#writes.some((one) => one.path === path)) this.#miss('repeated', call, rule);
     // A request for an OAuth token changes no data.
     if (!values.has('grant_type'))
-      this.#writes = [...this.#writes.slice(-MOST_WRITES), { origin: call.url.origin, values: [...values.values()] }];
-    const [[, own] = []] = idsIn(answer);
+      this.#writes = [
+        ...this.#writes.slice(-MOST_WRITES),
+        { origin: call.url.origin, path, values: [...values.values()] },
+      ];
     if (earlier || own)
       this.memory.setResult(
         earlier ? path : `${path}/${own}`,
@@ -101,7 +107,7 @@ export class Provider {
     return answer;
   }
 
-  #miss(cause: 'unanswered' | 'stale', call: Call, { key, records = false }: Rule) {
+  #miss(cause: 'unanswered' | 'stale' | 'repeated', call: Call, { key, records = false }: Rule) {
     const miss = { cause, host: call.url.host, call: nameOf(call), key, records };
     this.#misses.add(miss);
     return miss;

@@ -40,6 +40,12 @@ function isEcho(path: string, value: string, { target, request }: HttpWrite): bo
   return new RegExp(`${isOwnId(path) ? '(\\bid\\W+|/)' : `${name}s?(\\W*_?id)?\\W+`}${value}\\b`, 'i').test(sent);
 }
 
+/** Whether the response has the id at the end of the path, as after `POST /v1/customers/ID`. A clipped one has its own id first. */
+export function isUpdate({ target, response }: HttpWrite): boolean {
+  const [, id] = fieldsOf(response).find(([path]) => isOwnId(path.replace(/^0\./, ''))) ?? [];
+  return target.split('?')[0]!.endsWith(`/${id}`);
+}
+
 /** @param isIssued whether the service has generated this id before */
 export function exchangeOf(write: HttpWrite, isIssued: (id: string) => boolean): Exchange {
   const request = `${write.target} ${write.request}`;

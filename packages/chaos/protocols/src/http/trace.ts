@@ -24,7 +24,7 @@ export function describeRequest({ start: [method = '', target = ''], idempotency
   return {
     kind: 'write',
     writes: touches,
-    http: { method, target, idempotencyKey, request: '', response: '' },
+    http: { method, target, idempotencyKey, request: '', response: '', ...(host && { isOfStandIn: true }) },
     ...common,
   };
 }

@@ -47,3 +47,24 @@ test('an update counts once unless the resource changes again', () => {
   expect(rowsOf((id, call) => ({ id, cents: call * 10 }), 'PATCH /accounts/#')).toBe(2);
   expect(rowsOf(() => '', 'PUT /accounts/#')).toBe(1);
 });
+
+test.each([
+  ['an update', '/v1/customers/cus_1', 'name=Ann', '{"id":"cus_1"}', 1],
+  ['an update with a clipped response', '/v1/customers/cus_1?a=1', 'name=Ann', '{"id": "cus_1", "addr', 1],
+  ['a charge', '/v1/customers/cus_1/charges', 'amount=5', '{"id":"ch_1"}', 2],
+  ['a request for a token', '/token', 'grant_type=client_credentials', '{}', 0],
+])('%s at a stand-in, sent with two keys', (_, target, request, response, rows) => {
+  const mirror = new Mirror();
+
+  for (const serial of [1, 2])
+    recordHttpWrite(mirror, 'call', serial, {
+      method: 'POST',
+      target,
+      request,
+      response,
+      idempotencyKey: `${serial}`,
+      isOfStandIn: true,
+    });
+
+  expect(mirror.rowsOf('call').size).toBe(rows);
+});

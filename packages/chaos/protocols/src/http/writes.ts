@@ -1,6 +1,6 @@
 import type { HttpWrite } from '@qflow/core';
 import type { Mirror } from '../state/mirror.ts';
-import { type Exchange, exchangeOf, isRepetition } from './ids.ts';
+import { type Exchange, exchangeOf, isRepetition, isUpdate } from './ids.ts';
 
 const MAX_EXCHANGES = 1_000;
 /** The latest writes to each service. */
@@ -11,11 +11,14 @@ const histories = new WeakMap<Mirror, (Exchange & { readonly shape: string })[]>
  * key, get the same generated id back, or replace the same resource.
  */
 export function recordHttpWrite(mirror: Mirror, shape: string, serial: number, write: HttpWrite): void {
-  const { method, target, idempotencyKey, request } = write;
+  const { method, target, idempotencyKey, request, isOfStandIn } = write;
+  // A second token of the application's own does no harm.
+  if (isOfStandIn && /grant_type\W+client_credentials/.test(`${target} ${request}`)) return;
   const history = histories.get(mirror) ?? [];
   const exchange = exchangeOf(write, (id) => history.some(({ values }) => [...values.values()].includes(id)));
   histories.set(mirror, [...history.slice(-MAX_EXCHANGES), { shape, ...exchange }]);
-  const identity = method === 'PUT' || method === 'DELETE' ? '' : (idempotencyKey ?? serial);
+  const replaces = method === 'PUT' || method === 'DELETE' || (isOfStandIn && isUpdate(write));
+  const identity = replaces ? '' : (idempotencyKey ?? serial);
   if (
     identity === serial &&
     isRepetition(
