@@ -52,7 +52,7 @@ export function resultIn(out: string) {
     /** The cause, or else the outcome, by name. */
     endpoints: Object.fromEntries(result?.endpoints?.map(({ name, outcome, cause }) => [name, cause ?? outcome]) ?? []),
     failures: findings.filter(({ onlyWarns }) => !onlyWarns),
-    warnings: findings.filter(({ onlyWarns }) => onlyWarns),
+    warnings: details.flatMap(({ warnings = [] }) => warnings.flatMap(findingsOf)),
     leftOut: details.flatMap(({ leftOut = [] }) => leftOut.map(({ what, why }) => `${what}: ${why}`)).join('\n'),
     /** `runs` is above 1 where tests have failed after cases, and ran again. */
     tests: details[0]?.tests,
