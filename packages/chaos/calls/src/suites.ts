@@ -35,6 +35,7 @@ const ofRequests: readonly CheckName[] = [
   'serves-again',
   'across-systems',
   'clean-responses',
+  NEW_CASES,
 ];
 const ofSuites = {
   races: {
@@ -130,7 +131,7 @@ export function trafficExperiment(application: Application, selection: TrafficSe
     name: `${suites[0]}/${key}`,
     question: `Does each write endpoint stay right when ${suites.map((suite) => ofSuites[suite].when).join(', and when ')}?`,
     expectation: suites.map((suite) => ofSuites[suite].expectation).join(' '),
-    checks: ['lives', ...suites.flatMap((suite) => ofSuites[suite].checks), ...ofRequests, NEW_CASES],
+    checks: ['lives', ...suites.flatMap((suite) => ofSuites[suite].checks), ...ofRequests],
     cases: {
       description: tests
         ? `run ${source}; pause a test before a write, and run the cases there`

@@ -90,6 +90,18 @@ interface Evidence {
   'error-in-race': { sender: Sender; status: number; isOnPurpose: boolean };
   'response-in-race': Compared;
   'misleading-response': { sender: Sender; status: number; content?: 'other' | undefined };
+  /** `states`: the fields in which it has stopped. */
+  'stuck-job': Compared & { states: readonly (readonly [field: string, state: string])[] };
+  redelivery: Compared;
+  'event-order': Compared;
+  'torn-read': Compared;
+  /** `waiting` requests each hold a connection to the subject, and wait for another. */
+  'pool-deadlock': { waiting: number };
+  /** `stalled` is the first call of another request or its job that waits for the unanswered one. */
+  'stalled-work': { stalled: TracedCall };
+  'repeated-run': Compared & { repeats: readonly Line[] };
+  /** One run of `command` has put the state of `failure` right. */
+  'repaired-by-command': { failure: Alarm; command: string };
   'gave-up': { failure: Alarm };
   unrepeated: { failure: Alarm; attempts: number };
 }

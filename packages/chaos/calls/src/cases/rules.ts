@@ -65,7 +65,7 @@ export const checks = {
   [NEW_CASES]: {
     category: 'recovery',
     onlyWarns: true,
-    meaning: 'Recorded traffic also survives series of faults, broken connections, faults in reads, and first uses.',
+    meaning: 'The application also survives the kinds of case that earlier versions did not run here.',
   },
   'same-outcome': {
     category: 'safety',
@@ -244,6 +244,40 @@ export const rules: Readonly<Record<RuleName, Rule>> = {
   'misleading-response': {
     check: 'clean-responses',
     cure: 'Respond with 503 when a dependency fails, unless the fallback is intended.',
+  },
+  'stuck-job': {
+    check: 'all-or-nothing',
+    mayHeal: true,
+    cure: 'Keep the job in a queue that delivers it again, or let a sweep end it as failed. If that comes later, state promises.within, or name the sweep under "commands".',
+  },
+  redelivery: {
+    check: 'at-most-once',
+    cure: 'Store the id of each event under a unique constraint, in the transaction that carries it out, and acknowledge a known id.',
+  },
+  'event-order': {
+    check: 'across-systems',
+    cure: 'Senders promise no order. Compare the time or the version of an event with the stored one, or fetch the present state.',
+  },
+  'torn-read': {
+    check: 'correct-reads',
+    cure: 'Read these values in one statement, or in one transaction with REPEATABLE READ.',
+  },
+  'pool-deadlock': {
+    check: 'serves-again',
+    needsRestart: true,
+    cure: 'Make all queries of a request on the connection that it holds, and give the wait for a connection a timeout.',
+  },
+  'stalled-work': {
+    check: 'across-systems',
+    cure: 'Give this call a timeout, and keep other work out of the queue or the lock in which it waits.',
+  },
+  'repeated-run': {
+    check: 'across-systems',
+    cure: 'Store that the work is done, so that a second run skips it, or send an idempotency key.',
+  },
+  'repaired-by-command': {
+    check: 'across-systems',
+    cure: 'Check that the command runs often enough for this state to be harmless until then.',
   },
   'gave-up': {
     check: 'keeps-trying',

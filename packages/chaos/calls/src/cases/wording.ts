@@ -117,6 +117,16 @@ const sentences: { readonly [Rule in RuleName]: (alarm: Alarm<Rule>) => string }
   'response-in-race': () => 'the stored data is right, and no serial order gives these responses',
   'misleading-response': (alarm) =>
     alarm.sender === 'read' ? wrongRead(alarm) : `the client got ${alarm.status}, which blames its request`,
+  'stuck-job': ({ states }) =>
+    `the request was acknowledged, and its job stays at ${states.map((one) => one.join(' = ')).join(', ')}`,
+  redelivery: ({ mismatch }) => `the second delivery changes ${subjectsOf(mismatch)}`,
+  'event-order': ({ mismatch }) => `they leave another state of ${subjectsOf(mismatch)} than in the recorded order`,
+  'torn-read': () => 'its response mixes the states before and after that request',
+  'pool-deadlock': ({ waiting, subject }) =>
+    `${waiting} requests each hold a connection to ${subject}, and wait for a second one`,
+  'stalled-work': ({ stalled }) => `"${brief(stalled)}" of another request waits until that call ends`,
+  'repeated-run': ({ repeats }) => `${namesOf(repeats)} is called again`,
+  'repaired-by-command': ({ failure, command }) => `${sentenceOf(failure)}, until ${command} runs`,
   'gave-up': ({ failure }) => sentenceOf(failure),
   unrepeated: ({ failure, attempts }) => `in one of ${attempts} attempts, ${sentenceOf(failure)}`,
 };
@@ -142,7 +152,7 @@ const ofErrorPath = ({ rule, effect }: Alarm): readonly LinePair[] =>
       ) ?? []);
 
 export function differencesIn(alarm: Alarm): readonly CaseDifference[] {
-  if (alarm.rule === 'unrepeated') return differencesIn(alarm.failure);
+  if (alarm.rule === 'unrepeated' || alarm.rule === 'repaired-by-command') return differencesIn(alarm.failure);
   const ofState =
     alarm.mismatch === undefined
       ? []

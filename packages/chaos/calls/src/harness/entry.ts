@@ -25,6 +25,8 @@ export interface Entry {
   readonly follows?: true;
   /** Its callers repeat it. */
   readonly isRetried?: boolean;
+  /** It runs a command of `commands`, in a process of its own. */
+  readonly isCommand?: true;
   /** Its work has ended only when `Reply.untilShown` has. */
   readonly isAwaited?: boolean;
   /** The fields of its read that tell the state of its job. */

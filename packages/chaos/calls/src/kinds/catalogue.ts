@@ -1,5 +1,6 @@
 import type { CaseSpec } from '../cases/case.ts';
 import type { Starting } from '../start/oracle.ts';
+import { burst } from './burst.ts';
 import { callFaults } from './call-faults.ts';
 import { firstUseFaults } from './first-use-faults.ts';
 import { firstUseRaces } from './first-use-races.ts';
@@ -15,9 +16,11 @@ import { racingStarts } from './racing-starts.ts';
 import { readFaults } from './read-faults.ts';
 import { refusedLogins } from './refused-logins.ts';
 import { repeat } from './repeat.ts';
+import { secondRun } from './second-run.ts';
 import { series } from './series.ts';
 import { timerFaults } from './timer-faults.ts';
 import { timerRaces } from './timer-races.ts';
+import { unansweredCall } from './unanswered-call.ts';
 import { variantRaces } from './variant-races.ts';
 
 /** The kinds for an entry. Cases of one rank run in this order. */
@@ -32,13 +35,19 @@ export const kinds: readonly Kind[] = [
   kills,
   readFaults,
   repeat,
+  secondRun,
   timerFaults,
+  unansweredCall,
+  burst,
   series,
   idleConnections,
   refusedLogins,
   firstUseRaces,
   firstUseFaults,
 ];
+
+/** They came after files with traffic and written operations were released. */
+export const laterKinds: readonly Kind[] = [unansweredCall, burst];
 
 /** The kinds for the first start, which has no entry. Each is an experiment of its own. */
 export const kindsOfStart: readonly Kind<CaseSpec, object, Starting>[] = [racingStarts, killedStart];

@@ -27,6 +27,8 @@ export const WAITS = {
   lease: { ms: 4_000 },
   /** While a fault lasts. An outage and a disconnection end with the response. `sentMs` lets a written ack reach its broker. */
   fault: { slowMs: 300, disconnectedMs: 500, outageMs: 800, refusesLoginsMs: 250, sentMs: 100 },
+  /** For the requests of a burst to reach their first call. */
+  burst: {},
   /** For a process to exit over a lost connection. */
   exit: { ms: 200 },
   /** For a read to show a write. */

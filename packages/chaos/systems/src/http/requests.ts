@@ -62,6 +62,8 @@ export const requestsSchema = z.object({
   ignore: names('must be a list of tables and columns, as in [visits, users.last_seen]').optional(),
   /** Names whose differences fail, although they suggest a log or a message. */
   compare: names('must be a list of tables, columns and calls, as in [activity_log, POST /mails]').optional(),
+  /** Endpoints and operations whose sender repeats a request, as that of a webhook does. */
+  redelivered: names('must be a list of endpoints or operations, as in [POST /webhooks/*]').optional(),
   /** False: `calls` cuts the connections of a process instead of killing it. */
   restarts: z.boolean('must be true or false').optional(),
   /** Consent that `races` and `calls` read all data of these services, which the run has not started. */

@@ -24,6 +24,9 @@ const ofData: readonly RuleName[] = [
   'half-done',
   'half-done-across-systems',
   'doubled',
+  'redelivery',
+  'event-order',
+  'repeated-run',
   'repeated-message',
   'lost-message',
   'late-job',
@@ -34,6 +37,8 @@ const ofData: readonly RuleName[] = [
 export function damageOf(sighting: Sighting): readonly Damage[] {
   const { alarm } = sighting;
   if (alarm.rule === 'unrepeated') return damageOf({ ...sighting, alarm: alarm.failure });
+  if (alarm.rule === 'repaired-by-command')
+    return damageOf({ ...sighting, alarm: alarm.failure }).map((one) => ({ ...one, warning: true }));
   const trigger = triggerOf(sighting);
   const stored = storedPieces(sighting);
   const breaksRead = alarm.effect !== undefined && stored.length > 0 && brokenReadIn(alarm) !== undefined;
@@ -185,12 +190,14 @@ function piecesOfRule(sighting: Sighting): readonly Piece[] {
           alarm.error === undefined ? 'wrong state of start' : 'failed start',
         ),
       ];
+    case 'stalled-work':
     case 'gave-up':
       return [piece(alarm.subject)];
     case 'endless-key':
     case 'stuck-timer':
     case 'paused-timer':
       return [piece(undefined, alarm.subject)];
+    case 'torn-read':
     case 'foreign-read':
       return [{ endpoint: alarm.subject, ...piece() }];
     case 'wrong-read':
@@ -199,6 +206,7 @@ function piecesOfRule(sighting: Sighting): readonly Piece[] {
       return atEach(sighting, piece(undefined, point && lastChangeIn(sighting)[0]));
     case 'crash':
       return atEach(sighting, piece(point?.dependency, undefined, `crash of ${withoutNumber(alarm.subject)}`));
+    case 'pool-deadlock':
     case 'open-transaction':
       return atEach(sighting, piece(alarm.subject));
     case 'hang':

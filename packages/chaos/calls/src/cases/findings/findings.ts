@@ -25,6 +25,7 @@ const distinct = (texts: readonly string[]): string[] => [...new Set(texts)];
 
 export const sightingOf = (one: Omit<Sighting, 'alarm' | 'steps'>, { steps }: Attempt, alarm: Alarm): Sighting => ({
   ...one,
+  ...(one.corrects?.includes(alarm.rule) && { isNew: false }),
   steps,
   alarm,
 });

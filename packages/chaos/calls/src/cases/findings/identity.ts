@@ -51,6 +51,7 @@ function traitsOf(sighting: Sighting): readonly string[] {
   // Each commit of one preparation leaves a little more.
   if (alarm.rule === 'minor-difference' && alarm.excuse === 'retry') return [...operations, alarm.excuse];
   switch (alarm.rule) {
+    case 'repaired-by-command':
     case 'unrepeated':
       return [idWith({ ...sighting, alarm: alarm.failure })];
     // The damage is all that the second request writes, so it tells nothing.
@@ -82,12 +83,15 @@ function traitsOf(sighting: Sighting): readonly string[] {
       return [withoutNumber(alarm.subject), dependency, table];
     case 'crash':
       return [...operations, withoutNumber(alarm.subject), dependency];
+    case 'stalled-work':
+    case 'torn-read':
     case 'gave-up':
     case 'endless-key':
     case 'foreign-read':
     case 'stuck-timer':
     case 'paused-timer':
       return [alarm.subject];
+    case 'pool-deadlock':
     case 'open-transaction':
     case 'held-lock':
       return [...operations, alarm.subject];

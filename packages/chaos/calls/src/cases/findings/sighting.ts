@@ -7,7 +7,8 @@ import type { Step } from '../steps.ts';
 import type { Subject } from '../subject.ts';
 
 /** An alarm in the attempt of a case. */
-export interface Sighting<Rule extends RuleName = RuleName> extends Pick<Case, 'requests' | 'callsAsSecond'> {
+export interface Sighting<Rule extends RuleName = RuleName>
+  extends Pick<Case, 'requests' | 'callsAsSecond' | 'occasion' | 'corrects'> {
   readonly point?: Point | undefined;
   /** The kind of its case came after files with its source were released, so it fails none of them. */
   readonly isNew?: boolean;

@@ -25,9 +25,11 @@ export function phrasesOf(sighting: Sighting) {
     /** The operation alone where there is no race. */
     race: isRace(sighting) ? race : who,
     what: `${distinct.slice(0, MOST_NAMES).join(', ') || 'the item'}${more}`,
-    failure: isRace(sighting)
-      ? `${race} happens`
-      : (ofCall ?? (requests ? `${who} is sent twice` : 'idle connections break')),
+    failure:
+      sighting.occasion ??
+      (isRace(sighting)
+        ? `${race} happens`
+        : (ofCall ?? (requests ? `${who} is sent twice` : 'idle connections break'))),
   };
 }
 
@@ -80,5 +82,13 @@ export const titles: Readonly<
   'response-in-race': ['minor', ({ race }) => `${race} gives responses that no serial order gives`],
   'blocked-retry': ['minor', ({ who }) => `a retry of ${who} is turned away`],
   'misleading-response': ['minor', ({ failure }) => `a response misleads its client when ${failure}`],
+  'stuck-job': ['data', ({ who, what }) => `the job of ${who} gets stuck, and never finishes ${what}`],
+  redelivery: ['data', ({ who, what }) => `a second delivery to ${who} changes ${what} again`],
+  'event-order': ['minor', ({ who, what }) => `the order of two events for ${who} decides on ${what}`],
+  'torn-read': ['data', ({ subject }) => `${subject} mixes an old and a new state`],
+  'pool-deadlock': ['crash', ({ who, subject }) => `a burst of ${who} deadlocks the pool of ${subject}`],
+  'stalled-work': ['minor', ({ subject }) => `other work stalls while ${subject} does not answer`],
+  'repeated-run': ['minor', ({ who, what }) => `a second run of ${who} calls ${what} again`],
+  'repaired-by-command': ['minor', ({ race, what }) => `${race} leaves a wrong state of ${what} until a command runs`],
   unrepeated: ['minor', ({ race }) => `${race} failed once, and not again`],
 };

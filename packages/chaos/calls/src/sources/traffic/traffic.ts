@@ -8,6 +8,7 @@ import { runSource } from '../../engine/engine.ts';
 import { abilitiesOfServer, type Offer, type Source } from '../../engine/source.ts';
 import { type Obstacle, obstacleOf, Untested } from '../../engine/untested.ts';
 import { type Instruments, observing } from '../../harness/instruments.ts';
+import { laterKinds } from '../../kinds/catalogue.ts';
 import { firstUseFaults } from '../../kinds/first-use-faults.ts';
 import { firstUseRaces } from '../../kinds/first-use-races.ts';
 import { idleConnections } from '../../kinds/idle-connections.ts';
@@ -67,7 +68,15 @@ class TrafficSource implements Source {
   readonly budget: Budget;
   readonly coverage: Coverage;
   readonly entriesLastFor = 'restart';
-  readonly newKinds = [readFaults, series, idleConnections, refusedLogins, firstUseRaces, firstUseFaults];
+  readonly newKinds = [
+    readFaults,
+    series,
+    idleConnections,
+    refusedLogins,
+    firstUseRaces,
+    firstUseFaults,
+    ...laterKinds,
+  ];
   readonly isLate: () => boolean;
   readonly #recording: Recording;
   readonly #options: TrafficOptions;
