@@ -1,13 +1,15 @@
-// `main.mjs ROLE SCENARIO...`. A scenario has `tables`, `routes` and `traffic`. A route's handler gets the fields of the
+// `main.mjs ROLE SCENARIO...`. A scenario has `tables`, `routes`, `traffic` and maybe the `tick` of a timer. A route's handler gets the fields of the
 // request and each "*" of its path, and returns [status, body].
 import { createServer } from 'node:http';
 import { text } from 'node:stream/consumers';
+import * as background from './background.mjs';
 import * as changes from './changes.mjs';
 import * as grades from './grades.mjs';
 import * as paths from './paths.mjs';
+import * as reads from './reads.mjs';
 import { sql } from './shared.mjs';
 
-const all = { ...paths, ...changes, ...grades };
+const all = { ...paths, ...changes, ...grades, ...background, ...reads };
 const [role, ...names] = process.argv.slice(2);
 const scenarios = names.map((name) => all[name]);
 
@@ -41,7 +43,10 @@ const roles = {
     }
     process.exit(0);
   },
-  server: () => listen(route),
+  server() {
+    for (const { tick } of scenarios) if (tick) setInterval(() => tick().catch(console.log), 300);
+    listen(route);
+  },
   mail: () => listen((request) => text(request).then(() => [200])),
   async tests() {
     for (const { traffic } of scenarios) await traffic();

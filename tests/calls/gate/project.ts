@@ -10,15 +10,17 @@ interface Variant {
   readonly hasBug: boolean;
   readonly tests?: 'short' | 'reversed';
   readonly traffic?: object;
+  /** Of the target. */
+  readonly keys?: object;
   readonly accept?: readonly object[];
 }
 
 export const bug: Variant = { hasBug: true };
 export const twin: Variant = { hasBug: false };
 
-function targetOf(names: readonly string[], { hasBug, tests, traffic }: Variant) {
+function targetOf(names: readonly string[], { hasBug, tests, traffic, keys }: Variant) {
   const role = (name: string) => [process.execPath, join(import.meta.dirname, 'main.mjs'), name, ...names];
-  const sendsMail = names.includes('mail');
+  const sendsMail = names.includes('mail') || names.includes('renewal');
   return {
     start: role('server'),
     before: role('migrate'),
@@ -28,6 +30,7 @@ function targetOf(names: readonly string[], { hasBug, tests, traffic }: Variant)
     promises: { within: '1s' },
     // Only a restart empties the cache of that scenario.
     ...(!names.includes('sessionCache') && { restarts: false }),
+    ...keys,
   };
 }
 
@@ -53,6 +56,7 @@ export function application(suite: 'races' | 'calls', ...names: readonly string[
       said: said.replace(/\s+/g, ' '),
       endpoints,
       findings,
+      cases: details.flatMap(({ cases = [] }) => cases.map(({ name, outcome }) => `${outcome} ${name}`)),
       failures: findings.filter((one) => one.status === 'new'),
       failuresAt: (endpoint: string) => at(endpoint).filter((one) => one.status === 'new'),
       /** The distinct statuses of an endpoint's findings. */

@@ -47,6 +47,7 @@ type BothAccepted = Compared &
     expected: number;
     status: number;
   };
+export type JobState = readonly [field: string, state: string];
 type FailedStart = Compared & { error?: string | undefined; exchange?: string | undefined };
 
 /** The evidence of each rule. A status is only quoted, and 0 is a broken connection. */
@@ -63,7 +64,8 @@ interface Evidence {
   'vanishing-item': object;
   'wrong-read': Compared & { status: number; content?: 'lacking' | 'other' | undefined };
   incomplete: Compared;
-  'lost-job': Compared;
+  /** `stuckAt`: the fields in which its read shows a state that sound runs only pass through. */
+  'lost-job': Compared & { stuckAt?: readonly JobState[] };
   'lost-message': Compared;
   'lost-files': { files: readonly string[] };
   'half-done': HalfDone;
@@ -90,11 +92,14 @@ interface Evidence {
   'error-in-race': { sender: Sender; status: number; isOnPurpose: boolean };
   'response-in-race': Compared;
   'misleading-response': { sender: Sender; status: number; content?: 'other' | undefined };
-  /** `states`: the fields in which it has stopped. */
-  'stuck-job': Compared & { states: readonly (readonly [field: string, state: string])[] };
   redelivery: Compared;
+  /** The file does not say that the sender of `endpoint` repeats it. */
+  'possible-redelivery': Compared & { endpoint: string };
   'event-order': Compared;
   'torn-read': Compared;
+  'mixed-read': Compared;
+  /** `left`: the work that a job has done before it ended as failed. */
+  'failed-job': Compared & { left: readonly Line[] };
   /** `waiting` requests each hold a connection to the subject, and wait for another. */
   'pool-deadlock': { waiting: number };
   /** `stalled` is the first call of another request or its job that waits for the unanswered one. */
@@ -124,6 +129,8 @@ export type Alarm<Name extends RuleName = RuleName> = {
       readonly formerly?: readonly Alarm[];
     };
 }[Name];
+
+export const isStuckJob = (alarm: Alarm): boolean => alarm.rule === 'lost-job' && alarm.stuckAt !== undefined;
 
 export const causeOf = ({ rule, subject }: Alarm): string => `${rule}: ${subject}`;
 

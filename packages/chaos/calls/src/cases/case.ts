@@ -1,6 +1,6 @@
 import type { Entry, Scenario } from '../harness/entry.ts';
 import type { Point } from '../trace/point.ts';
-import type { Alarm, RuleName } from './alarm.ts';
+import type { Alarm } from './alarm.ts';
 import type { Step } from './steps.ts';
 
 export interface Attempt {
@@ -77,8 +77,8 @@ export interface Case {
   readonly callsAsSecond?: readonly (readonly Point[])[];
   /** For titles, where no call fails and no two requests race, as in `a burst of orders ends`. */
   readonly occasion?: string;
-  /** The rules that fail although its kind is new, since the earlier pass was a wrong result. */
-  readonly corrects?: readonly RuleName[];
+  /** Whether this alarm fails although its kind is new, since the earlier pass was a wrong result. */
+  corrects?(alarm: Alarm): boolean;
   /** Null: its call was not made. */
   attempt(): Promise<Attempt | null>;
   /** Takes more fault-free samples, before a failure is believed. */

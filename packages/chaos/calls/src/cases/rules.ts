@@ -90,6 +90,11 @@ interface Rule {
 export const OUTBOX =
   'If this call must not get lost, store it with the data (an outbox), and let a job repeat it until it succeeds.';
 
+const INBOX =
+  'Store the id of each event under a unique constraint, in the transaction that carries it out, and acknowledge a known id.';
+const ONE_SNAPSHOT =
+  'If these values must agree, read them in one statement or from one snapshot, as with REPEATABLE READ.';
+
 /** The ways in which a case can go wrong. */
 export const rules: Readonly<Record<RuleName, Rule>> = {
   'both-accepted': {
@@ -245,23 +250,18 @@ export const rules: Readonly<Record<RuleName, Rule>> = {
     check: 'clean-responses',
     cure: 'Respond with 503 when a dependency fails, unless the fallback is intended.',
   },
-  'stuck-job': {
-    check: 'all-or-nothing',
-    mayHeal: true,
-    cure: 'Keep the job in a queue that delivers it again, or let a sweep end it as failed. If that comes later, state promises.within, or name the sweep under "commands".',
+  'failed-job': {
+    check: 'across-systems',
+    cure: 'Undo these steps on the error path of the job, or try it again until it is done.',
   },
-  redelivery: {
-    check: 'at-most-once',
-    cure: 'Store the id of each event under a unique constraint, in the transaction that carries it out, and acknowledge a known id.',
-  },
+  redelivery: { check: 'at-most-once', cure: INBOX },
+  'possible-redelivery': { check: 'across-systems', cure: INBOX },
   'event-order': {
     check: 'across-systems',
     cure: 'Senders promise no order. Compare the time or the version of an event with the stored one, or fetch the present state.',
   },
-  'torn-read': {
-    check: 'correct-reads',
-    cure: 'Read these values in one statement, or in one transaction with REPEATABLE READ.',
-  },
+  'torn-read': { check: 'correct-reads', cure: ONE_SNAPSHOT },
+  'mixed-read': { check: 'clean-responses', cure: ONE_SNAPSHOT },
   'pool-deadlock': {
     check: 'serves-again',
     needsRestart: true,

@@ -1,5 +1,5 @@
 import type { TracedCall } from '@qflow/core';
-import type { Entry, Read, Reply, Scenario } from '../harness/entry.ts';
+import type { Entry, Origin, Read, Reply, Scenario } from '../harness/entry.ts';
 import type { Reference, Sampler } from '../harness/sampler.ts';
 import type { Words } from '../harness/words.ts';
 import type { Timer } from '../trace/timers.ts';
@@ -18,6 +18,10 @@ export interface Subject {
   /** Shows that the origin restores all that the entry depends on. @throws where its cases would compare nothing */
   verify?(): Promise<void>;
   pairs(plain: Reference, sampler: Sampler): AsyncIterable<Pair>;
+  /** The entry, each time with a later one on the same rows. */
+  sequels?(): readonly Sequel[];
+  /** Reads that work in its state, and that may query its tables in several calls. */
+  readsBeside?(): readonly Entry[];
   twoItems?(): readonly TwoItems[];
   /** A read whose origin has the effect of the entry. */
   read?(plain: Reference): Entry | undefined;
@@ -42,6 +46,11 @@ export interface Pair extends Scenario {
   readonly isOptional?: boolean;
   /** A reason to leave it out that takes time to find. */
   whyNot?(): Promise<string | undefined>;
+}
+
+export interface Sequel extends Pair {
+  /** The state before the second entry, which has the effect of the first. */
+  readonly afterFirst?: Origin;
 }
 
 type Send = () => Promise<Reply>;

@@ -17,7 +17,7 @@ import type { Line } from '../effects/masks.ts';
 import { tableOf } from '../effects/names.ts';
 import { isSent } from '../effects/roles.ts';
 import { brief, isAmong } from '../trace/point.ts';
-import { type Alarm, brokenReadIn, type RuleName, type Sender, shownByReads } from './alarm.ts';
+import { type Alarm, brokenReadIn, type Compared, type RuleName, type Sender, shownByReads } from './alarm.ts';
 import { onlyWarns } from './rules.ts';
 
 const senders: Readonly<Record<Sender, string>> = {
@@ -58,6 +58,8 @@ function noRecovery({ sender, status, exchange }: Alarm<'no-recovery'>): string 
 
 const bothAccepted = ({ loser, isOtherAccepted, expected, status }: Alarm<'both-accepted' | 'deleted-twice'>): string =>
   `${isOtherAccepted ? 'both were' : `${loser} was`} acknowledged, although one after the other ${loser} ${expected === status ? 'is refused' : `gets ${expected}`}`;
+
+const redelivery = ({ mismatch }: Compared): string => `the second delivery changes ${subjectsOf(mismatch)}`;
 
 const sentences: { readonly [Rule in RuleName]: (alarm: Alarm<Rule>) => string } = {
   'both-accepted': bothAccepted,
@@ -117,11 +119,12 @@ const sentences: { readonly [Rule in RuleName]: (alarm: Alarm<Rule>) => string }
   'response-in-race': () => 'the stored data is right, and no serial order gives these responses',
   'misleading-response': (alarm) =>
     alarm.sender === 'read' ? wrongRead(alarm) : `the client got ${alarm.status}, which blames its request`,
-  'stuck-job': ({ states }) =>
-    `the request was acknowledged, and its job stays at ${states.map((one) => one.join(' = ')).join(', ')}`,
-  redelivery: ({ mismatch }) => `the second delivery changes ${subjectsOf(mismatch)}`,
-  'event-order': ({ mismatch }) => `they leave another state of ${subjectsOf(mismatch)} than in the recorded order`,
-  'torn-read': () => 'its response mixes the states before and after that request',
+  'failed-job': ({ left }) => `its job ends as failed, and the change of ${namesOf(left)} stays`,
+  redelivery,
+  'possible-redelivery': redelivery,
+  'event-order': ({ mismatch }) => `the two leave another state of ${subjectsOf(mismatch)} than in their usual order`,
+  'torn-read': () => 'its response has a number that is right neither before nor after that request',
+  'mixed-read': () => 'its response mixes the states before and after that request',
   'pool-deadlock': ({ waiting, subject }) =>
     `${waiting} requests each hold a connection to ${subject}, and wait for a second one`,
   'stalled-work': ({ stalled }) => `"${brief(stalled)}" of another request waits until that call ends`,
@@ -175,6 +178,8 @@ const excuses: Readonly<Record<Excuse, string>> = {
   name: 'the name suggests a log, a message or a count of attempts',
 };
 
+const quoted = (name: string): string => (/^\w[\w./ -]*$/.test(name) ? name : `'${name.replaceAll("'", "''")}'`);
+
 /** The narrowest names that cover a difference, as a list in YAML. */
 function listOf(mismatch: Mismatch): string {
   const names = pairsIn(mismatch).flatMap((pair) => {
@@ -187,12 +192,14 @@ function listOf(mismatch: Mismatch): string {
     return isRow ? tableOf(fact) : columns.map((column) => `${tableOf(fact)}.${column.split('.')[0]}`);
   });
   const widest = [...new Set(names)].filter((name) => !names.some((other) => name.startsWith(`${other}.`)));
-  return `[${widest.map((name) => (/^\w[\w./ -]*$/.test(name) ? name : `'${name.replaceAll("'", "''")}'`)).join(', ')}]`;
+  return `[${widest.map(quoted).join(', ')}]`;
 }
 
 /** For a warning, its reason. For a failure that no read shows, the line that would excuse it. @param unsent the tables of recorded reads that are not compared */
 export function excuseOf(alarm: Alarm, unsent: readonly string[] = []): string | undefined {
   const { rule, mismatch } = alarm;
+  if (rule === 'possible-redelivery')
+    return `Only a warning, since this request merely looks like a webhook. If its sender repeats it, add under "target": redelivered: [${quoted(alarm.endpoint)}]`;
   if (rule === 'minor-difference' || rule === 'repeated-message' || rule === 'lost-message')
     return `Only a warning, since ${excuses[rule === 'minor-difference' ? alarm.excuse : 'name']}. To fail on it, add under "target": compare: ${listOf(mismatch)}`;
   if (mismatch === undefined || onlyWarns(rule) || rule === 'both-accepted' || brokenReadIn(alarm)) return undefined;

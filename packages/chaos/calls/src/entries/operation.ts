@@ -52,8 +52,14 @@ export async function sendUse(
     request: String(outcome.exchange?.request),
     response: String(outcome.exchange?.response),
     untilShown: () => untilShown(instruments, use),
+    ...(canSend(use, 'read') && { progress: () => progressOf(instruments, use) }),
     ...httpStatus(status, kind === 'silent'),
   };
+}
+
+async function progressOf(instruments: Instruments, use: Use) {
+  const reply = await exchange(instruments, use, 'read');
+  return { body: reply.body, isPromised: showsPromised(reply, 'read'), ...httpStatus(reply.status) };
 }
 
 async function untilShown(instruments: Instruments, use: Use): Promise<boolean> {

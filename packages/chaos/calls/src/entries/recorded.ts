@@ -1,6 +1,6 @@
 import type { Json } from '@qflow/checkers';
 import { excerptOf } from '@qflow/host/secrets';
-import type { Entry } from '../harness/entry.ts';
+import type { Entry, Reply, State } from '../harness/entry.ts';
 import type { Instruments } from '../harness/instruments.ts';
 import { partsOf } from '../races/varied-text.ts';
 import { type HttpRequest, type HttpResponse, jsonIn } from '../recording/message.ts';
@@ -26,6 +26,7 @@ export function recordedEntry(
   given: Omit<Entry, 'invoke'>,
   request: HttpRequest,
   accepts: (response: HttpResponse) => boolean,
+  onAccepted?: (response: HttpResponse, state: State) => Pick<Reply, 'progress'>,
 ): Entry {
   const [{ method, url, headers, body }, excerpt] = [request, excerptOf(request)];
   function entryWith(text: string): Entry {
@@ -37,10 +38,18 @@ export function recordedEntry(
   const entry: Entry = {
     ...given,
     input: body.length > MOST_VARIED_BYTES ? undefined : { text: `${url}\n${body.toString('latin1')}`, entryWith },
-    async invoke(_, lane) {
+    async invoke(state, lane) {
       const { response, ...end } = await sendRecorded(instruments, request, lane);
       const outcome = response && accepts(response) ? 'accepted' : 'unknown';
-      return { entry, outcome, request: excerpt, response: response ? excerptOf(response) : 'no response', ...end };
+      const more = response && outcome === 'accepted' && onAccepted?.(response, state);
+      return {
+        ...more,
+        entry,
+        outcome,
+        request: excerpt,
+        response: response ? excerptOf(response) : 'no response',
+        ...end,
+      };
     },
   };
   return entry;

@@ -4,6 +4,8 @@ import { compare, pairsIn } from '../effects/compare.ts';
 import { callsOf, entryIn } from '../harness/sampler.ts';
 import { commonTo, isOneOf, type Point } from '../trace/point.ts';
 import { WAITS } from '../trace/waits.ts';
+import { learnJobStates } from './job-end.ts';
+import type { JobStates } from './job-states.ts';
 import type { Expected } from './oracle.ts';
 
 /** The fault-free behaviour of one request, which its cases are compared with. */
@@ -11,6 +13,7 @@ export interface Model {
   readonly isRetried: boolean;
   /** Durable calls that the request makes only after a pause, as at the start of a rate limit's window. */
   readonly afterPause: readonly Point[];
+  readonly jobStates?: JobStates | undefined;
   /** The status that a repeat gets. */
   readonly repeatCode: number;
   /** Under the present masks. */
@@ -27,7 +30,8 @@ export const modelOf = once(async (context): Promise<Model> => {
   const repeat = twice.samples[0]!.replies[0]!;
   return {
     afterPause: await callsAfterPause(context),
-    isRetried: entryIn(plain).isRetried === true,
+    isRetried: entryIn(plain).isRetried === true || entryIn(plain).redelivery === 'declared',
+    jobStates: await learnJobStates(context),
     repeatCode: repeat.code,
     expected() {
       const [whole, ofNone, ofTwice] = [effectOf(plain), effectOf(none), effectOf(twice)];

@@ -15,6 +15,7 @@ import { isTurn } from '../trace/unscheduled.ts';
 import { WAITS } from '../trace/waits.ts';
 import { watchConsumers } from './consumers.ts';
 import { describeFault, inject, LANES, stepsOfRequest } from './inject.ts';
+import { judgeJobEnd } from './job-end.ts';
 import type { FaultContext } from './model.ts';
 import {
   isRenumbered,
@@ -25,6 +26,7 @@ import {
   withBestEffort,
 } from './oracle.ts';
 import type { CallFault } from './plan.ts';
+import { deliverAgain } from './redelivery.ts';
 
 /**
  * One fault at one call of a write. The client retries where that is safe.
@@ -48,6 +50,15 @@ export async function faultWrite(
     ? afterSuccess(context, execution, point)
     : afterFailure(context, execution, reply, steps, isBrief));
   if (alarms === undefined) return faultWrite(context, point, fault, false);
+  if (
+    reply.outcome === 'accepted' &&
+    reply.entry.redelivery &&
+    model.expected().isIdempotent &&
+    alarms.every(isMinor)
+  ) {
+    const again = await deliverAgain(context, execution, model.expected().whole);
+    if (again.alarms.length > 0) return { ...attempt(again.alarms), steps: [...steps, ...again.steps] };
+  }
   const mayLoseExpiry = traitsOf(point.protocol).usuallyCaches && alarms.every(({ rule }) => onlyWarns(rule));
   const endless = mayLoseExpiry ? await endlessKeys(context, execution) : [];
   return attempt(endless.length > 0 ? endless : alarms);
@@ -69,9 +80,9 @@ export async function sendWithFault(
   return reply;
 }
 
-export async function sendAndRest(context: Context, execution: Execution): Promise<readonly CaseStep[]> {
+export async function sendAndRest(context: Context, execution: Execution, lane = 0): Promise<readonly CaseStep[]> {
   await context.recorder.begin();
-  return stepsOfRequest(context, await execution.complete(), execution.words);
+  return stepsOfRequest(context, await execution.complete(lane), execution.words);
 }
 
 async function look({ sampler }: FaultContext, execution: Execution) {
@@ -95,9 +106,10 @@ export async function afterSuccess(
   const waiting: Alarm = { rule: 'late-job', ...compared({ missing: [], extra: [] }) };
   const alarms = await verifier.untilRight(async () => {
     const { facts, found } = await look(context, execution);
-    const wrong = judgeAcknowledged(found, model.expected()).filter(
-      ({ rule }) => !(isOptional && rule === 'incomplete'),
-    );
+    const wrong: Alarm[] = [];
+    for (const alarm of judgeAcknowledged(found, model.expected()))
+      if (!(isOptional && alarm.rule === 'incomplete'))
+        wrong.push(...(await judgeJobEnd(context, execution, alarm, found)));
     // A job that its queue still holds may run a second time.
     return wrong.every(isMinor) && point.isOfJob && facts.some(isUnfinished) ? [waiting] : wrong;
   });

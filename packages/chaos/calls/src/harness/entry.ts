@@ -25,6 +25,8 @@ export interface Entry {
   readonly follows?: true;
   /** Its callers repeat it. */
   readonly isRetried?: boolean;
+  /** It is an event, which its sender may deliver again at any time: the file says so, or it looks like a webhook. */
+  readonly redelivery?: 'declared' | 'suspected' | undefined;
   /** It runs a command of `commands`, in a process of its own. */
   readonly isCommand?: true;
   /** Its work has ended only when `Reply.untilShown` has. */
@@ -34,6 +36,8 @@ export interface Entry {
   readonly storesNothing?: boolean | undefined;
   /** Absent where its source has not watched it. */
   readonly hasJobs?: boolean;
+  /** A test has waited for its job through a silence of this length. */
+  readonly silentMs?: number;
   /** Its name means the same in every experiment of a run, so these share what they have learnt. */
   readonly isShared?: true;
   /** Reads that may show its effect, beside those of its state. */
@@ -51,6 +55,8 @@ export interface Reply extends Status {
   readonly response: string;
   /** Reads until the write shows as promised. Resolves with whether the first look was too early. */
   untilShown?(): Promise<boolean>;
+  /** The read by which its caller follows its job. `isPromised` is false for an end that the file rules out. */
+  progress?(): Promise<Status & { readonly body: Json; readonly isPromised?: boolean }>;
 }
 
 export interface Read {

@@ -35,7 +35,8 @@ export class Profiler {
 
   async learn(entry: Entry): Promise<Profile> {
     const recorder = this.#recorder;
-    const listensMs = entry.hasJobs === false ? WAITS.firstJob.whereNoneWasSeenMs : this.#sender.listensMs;
+    const usualMs = entry.hasJobs === false ? WAITS.firstJob.whereNoneWasSeenMs : this.#sender.listensMs;
+    const listensMs = Math.max(usualMs, 1.5 * (entry.silentMs ?? 0));
     const { size } = recorder.background.shared.keys;
     const first = await this.#observeFirst(entry, listensMs);
     const firstEndMs = recorder.nowMs;

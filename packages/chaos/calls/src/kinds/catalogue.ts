@@ -4,8 +4,11 @@ import { burst } from './burst.ts';
 import { callFaults } from './call-faults.ts';
 import { firstUseFaults } from './first-use-faults.ts';
 import { firstUseRaces } from './first-use-races.ts';
+import { heldReads } from './held-reads.ts';
 import { idleConnections } from './idle-connections.ts';
 import { invariant } from './invariant.ts';
+import { jobKills } from './job-kills.ts';
+import { jobRaces } from './job-races.ts';
 import { killedStart } from './killed-start.ts';
 import { kills } from './kills.ts';
 import type { Kind } from './kind.ts';
@@ -14,6 +17,7 @@ import { overlappingJobs } from './overlapping-jobs.ts';
 import { pairRaces } from './pair-races.ts';
 import { racingStarts } from './racing-starts.ts';
 import { readFaults } from './read-faults.ts';
+import { redeliveries } from './redeliveries.ts';
 import { refusedLogins } from './refused-logins.ts';
 import { repeat } from './repeat.ts';
 import { secondRun } from './second-run.ts';
@@ -29,12 +33,16 @@ export const kinds: readonly Kind[] = [
   pairRaces,
   variantRaces,
   otherItem,
+  heldReads,
+  jobRaces,
   timerRaces,
   overlappingJobs,
   callFaults,
   kills,
+  jobKills,
   readFaults,
   repeat,
+  redeliveries,
   secondRun,
   timerFaults,
   unansweredCall,
@@ -47,7 +55,7 @@ export const kinds: readonly Kind[] = [
 ];
 
 /** They came after files with traffic and written operations were released. */
-export const laterKinds: readonly Kind[] = [unansweredCall, burst];
+export const laterKinds: readonly Kind[] = [heldReads, jobRaces, jobKills, unansweredCall, burst];
 
 /** The kinds for the first start, which has no entry. Each is an experiment of its own. */
 export const kindsOfStart: readonly Kind<CaseSpec, object, Starting>[] = [racingStarts, killedStart];

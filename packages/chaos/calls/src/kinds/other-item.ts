@@ -1,4 +1,4 @@
-import { isDeepStrictEqual } from 'node:util';
+import { leavesOf } from '@qflow/systems';
 import type { Attempt } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
 import type { Context } from '../cases/context.ts';
@@ -7,13 +7,13 @@ import type { Reply } from '../harness/entry.ts';
 import { callsOf } from '../harness/sampler.ts';
 import { sendIntoTrap } from '../harness/trapped.ts';
 import { Script } from '../races/script.ts';
-import { brief, commonTo, hasData, type Point } from '../trace/point.ts';
+import { brief, closingCallIn, commonTo, hasData, type Point } from '../trace/point.ts';
 import { WAITS } from '../trace/waits.ts';
 import type { AtCall, Kind, Outline } from './kind.ts';
 
 type Known = { twoItems: readonly (TwoItems & { readonly calls: readonly Point[] })[] };
 
-/** A variable that two requests share may be set before any call and used after any, so the first two and the last are held. */
+/** A variable that two requests share may be set before any call and used after any, so the first two, the last and a closing commit are held. */
 export const otherItem: Kind<AtCall<{ items: number }>, Known> = {
   name: 'other-item',
   noun: 'races with the read of another item',
@@ -36,18 +36,17 @@ export const otherItem: Kind<AtCall<{ items: number }>, Known> = {
     return { twoItems };
   },
   plan: ({ twoItems }: Outline) =>
-    twoItems.flatMap(({ name, calls }, items) =>
-      calls
-        .filter((call) => hasData(call) && !call.isOfJob)
-        .map((point, place, { length }) => ({
-          call: `(${name}) ${nameOfCall(point)}`,
-          fault: 'with the read of another item',
-          point,
-          items,
-          rank: 2,
-          isEquivalent: place > 1 && place < length - 1,
-        })),
-    ),
+    twoItems.flatMap(({ name, calls }, items) => {
+      const points = calls.filter((call) => hasData(call) && !call.isOfJob);
+      return [...points, ...closingCallIn(calls)].map((point, place) => ({
+        call: `(${name}) ${nameOfCall(point)}`,
+        fault: 'with the read of another item',
+        point,
+        items,
+        rank: 2,
+        isEquivalent: place > 1 && place < points.length - 1,
+      }));
+    }),
   caseOf: ({ point, items }, context, { twoItems }) => ({
     requests: [twoItems[items]!],
     attempt: context.verifier.checked(() => race(context, twoItems[items]!, point), false),
@@ -75,16 +74,32 @@ async function race(context: Context, { name, subject, fresh }: TwoItems, point:
   const steps = await script.calls(0).response(0, raced[0]).response(1, raced[1]).steps;
   // The verifier looks for the values of other items. This also covers items without one.
   const alone = [await read(), await readOther()];
-  const isSwapped = (lane: number): boolean =>
-    isDeepStrictEqual(raced[lane]!.body, alone[1 - lane]!.body) &&
-    !isDeepStrictEqual(raced[lane]!.body, alone[lane]!.body);
-  const isWrong =
-    held === read && [...raced, ...alone].every(({ outcome }) => outcome === 'accepted') && [0, 1].some(isSwapped);
+  const areServed = held === read && [...raced, ...alone].every(({ outcome }) => outcome === 'accepted');
+  const swapped = areServed ? [0, 1].flatMap((lane) => swappedIn(raced[lane]!, alone[lane]!, alone[1 - lane]!)) : [];
+  // A clock or a count of views moves on.
+  const again = swapped.length > 0 ? [await read(), await readOther()] : [];
+  const isSteady = (path: string): boolean =>
+    again.every((one, lane) => partsIn(one).get(path) === partsIn(alone[lane]!).get(path));
   return {
     event: `${name} was held after "${brief(point)}" while another item was read`,
-    alarms:
-      isWrong && isDeepStrictEqual((await read()).body, alone[0]!.body) ? [{ rule: 'foreign-read', subject }] : [],
+    alarms: swapped.some(isSteady) ? [{ rule: 'foreign-read', subject }] : [],
     lanes: [`A: ${name}`, 'B: the read of another item'],
     steps,
   };
+}
+
+/** The whole body and each of its fields, as text. */
+const partsIn = ({ body }: Reply): ReadonlyMap<string, string> =>
+  new Map([['', body] as const, ...leavesOf({ body })].map(([path, value]) => [path, JSON.stringify(value)]));
+
+/** The parts in which a response has the value of the other item. A first read may well differ from later ones in a flag or a zero. */
+function swappedIn(raced: Reply, own: Reply, other: Reply): readonly string[] {
+  const [usual, foreign] = [partsIn(own), partsIn(other)];
+  return [...partsIn(raced)].flatMap(([path, text]) =>
+    text === foreign.get(path) &&
+    text !== usual.get(path) &&
+    (path === '' || !/^(true|false|null|0|""|\[\])$/.test(text))
+      ? path
+      : [],
+  );
 }

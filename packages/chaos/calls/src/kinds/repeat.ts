@@ -4,6 +4,7 @@ import { LANES } from '../faults/inject.ts';
 import { type FaultContext, faultCase, type Model, modelOf } from '../faults/model.ts';
 import { judgeRepeats } from '../faults/oracle.ts';
 import { sendAndRest } from '../faults/write.ts';
+import { entryIn } from '../harness/sampler.ts';
 import { quotaOfFaults } from './call-faults.ts';
 import type { Kind } from './kind.ts';
 
@@ -24,7 +25,9 @@ async function sendTwice(context: FaultContext): Promise<Attempt> {
   const steps = [...(await sendAndRest(context, execution)), ...(await sendAndRest(context, execution))];
   const { whole, grader } = model.expected();
   const alarms = await verifier.untilRight(async () =>
-    model.isRetried ? judgeRepeats(grader.grade(whole, sampler.linesOf(await execution.observe())), grader) : [],
+    entryIn(plain).isRetried
+      ? judgeRepeats(grader.grade(whole, sampler.linesOf(await execution.observe())), grader)
+      : [],
   );
   return { event: 'the client sent the request twice, without any fault', alarms, steps, lanes: LANES };
 }

@@ -12,8 +12,8 @@ import {
 import { type Fact, STATUS, STEP } from '../effects/facts.ts';
 import { type Graded, type Grader, type Grounds, isQueried } from '../effects/grader.ts';
 import type { Line } from '../effects/masks.ts';
-import { isNamedNote } from '../effects/names.ts';
-import { isWrittenBy } from '../effects/roles.ts';
+import { isNamedAmount, isNamedNote } from '../effects/names.ts';
+import { isSent, isWrittenBy } from '../effects/roles.ts';
 import { findsNothing, isError } from '../effects/status.ts';
 import type { Entry, Reply } from '../harness/entry.ts';
 import { LETTERS } from '../harness/execution.ts';
@@ -79,7 +79,8 @@ export function judgeState(race: Ending, expected: Expected, midJob?: MidJob): r
     linesIn(mismatch).length > 0 &&
     endings.every(({ order }) => order[0] === 0) &&
     linesIn(mismatch).some(isOfUnpausedJob);
-  if (isMix() || isBeforeJob) return [{ rule: 'late-job', ...evidence }];
+  if (isMix() || isBeforeJob || (linesIn(mismatch).length > 0 && hasDroppedResult(race, possible, grader)))
+    return [{ rule: 'late-job', ...evidence }];
   if (possible.length === 0) {
     const loser = isAccepted(ending, 0) ? 1 : 0;
     const statuses = { expected: ending.replies[loser]!.code, status: race.replies[loser]!.code };
@@ -113,6 +114,21 @@ export function judgeState(race: Ending, expected: Expected, midJob?: MidJob): r
     ) &&
     !storedIn(race.lines).every(grader.isCopy);
   return [isStale ? { rule: 'stale-read', after: 'race', ...evidence } : { rule: 'no-serial-order', ...evidence }];
+}
+
+/**
+ * A job may call another service, find its row changed, and drop the result. The stores are then those of one order, and the calls
+ * those of another. A payment whose record is dropped is lost.
+ */
+function hasDroppedResult({ lines, calls = [] }: Ending, possible: readonly Order[], grader: Grader): boolean {
+  const isCallOfJob = (line: Line): boolean =>
+    isSent(line.fact) &&
+    calls.some((call) => call.isOfJob && isWrittenBy(line.fact, call)) &&
+    !grader.isInsistedOn(line) &&
+    ![...line.fields.keys()].some(isNamedAmount);
+  return [isCallOfJob, (line: Line) => !isCallOfJob(line)].every((isPart) =>
+    possible.some((ending) => grader.matches(ending.lines.filter(isPart), lines.filter(isPart))),
+  );
 }
 
 /**

@@ -55,6 +55,19 @@ export const countOf = (call: Point, calls: readonly Point[]): number =>
 /** Whether it reads or changes data, and does not merely open or close a transaction. */
 export const hasData = ({ kind, isDurable }: Point): boolean => kind === 'read' || kind === 'write' || isDurable;
 
+/** The calls with which a request reads any of these tables. */
+export const queriesOf = (calls: readonly Point[], tables: readonly string[]): readonly Point[] =>
+  calls.filter(
+    ({ kind, isOfJob, touches }) => kind === 'read' && !isOfJob && touches.some((one) => isAmong(one, tables)),
+  );
+
+/** The call that ends the transaction of a read, where its response waits for that. */
+export const closingCallIn = (calls: readonly Point[]): readonly Point[] =>
+  calls
+    .filter(({ isOfJob }) => !isOfJob)
+    .slice(-1)
+    .filter((call) => !hasData(call));
+
 /** The lists of a statement, in the order in which they are left out. Its conditions say which rows it means, so they stay. */
 const lists = [
   /(?<=\bselect (?:distinct )?)(?:(?! from ).){31,}?(?= from )/g,

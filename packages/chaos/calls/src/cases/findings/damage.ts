@@ -25,6 +25,7 @@ const ofData: readonly RuleName[] = [
   'half-done-across-systems',
   'doubled',
   'redelivery',
+  'possible-redelivery',
   'event-order',
   'repeated-run',
   'repeated-message',
@@ -197,6 +198,7 @@ function piecesOfRule(sighting: Sighting): readonly Piece[] {
     case 'stuck-timer':
     case 'paused-timer':
       return [piece(undefined, alarm.subject)];
+    case 'mixed-read':
     case 'torn-read':
     case 'foreign-read':
       return [{ endpoint: alarm.subject, ...piece() }];

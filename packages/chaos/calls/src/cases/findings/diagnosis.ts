@@ -2,7 +2,7 @@ import type { Consequence } from '@qflow/core';
 import { linesIn, mismatchOf, subjectsOf } from '../../effects/compare.ts';
 import { isSent } from '../../effects/roles.ts';
 import { brief } from '../../trace/point.ts';
-import { type Alarm, brokenReadIn, shownByReads, storedDifferences } from '../alarm.ts';
+import { type Alarm, brokenReadIn, isStuckJob, shownByReads, storedDifferences } from '../alarm.ts';
 import { onlyWarns, rules } from '../rules.ts';
 import { cureOfFault, cureOfRace } from './cures.ts';
 import { statesIn } from './identity.ts';
@@ -85,6 +85,11 @@ function ofBrokenRead(sighting: Sighting, { title, consequence }: Diagnosis): Pa
 function ofLostJob(sighting: Sighting): Partial<Diagnosis> {
   const { who, what } = phrasesOf(sighting);
   const states = statesIn(sighting).map(([field, state]) => `; ${field} stays "${state}"`);
+  if (isStuckJob(sighting.alarm) && sighting.point?.isOfJob)
+    return {
+      title: `${who} reports success, and its job gets stuck${states.join('')}`,
+      cure: 'Keep the job in a queue that delivers it again, or let a sweep end it as failed. If that comes later, state promises.within, or name the sweep under "commands".',
+    };
   const how = sighting.point?.isOfJob ? 'its job never writes' : 'loses the job that writes';
   return { title: `${who} reports success, and ${how} ${what}${states.join('')}` };
 }

@@ -25,7 +25,7 @@ const distinct = (texts: readonly string[]): string[] => [...new Set(texts)];
 
 export const sightingOf = (one: Omit<Sighting, 'alarm' | 'steps'>, { steps }: Attempt, alarm: Alarm): Sighting => ({
   ...one,
-  ...(one.corrects?.includes(alarm.rule) && { isNew: false }),
+  ...(one.corrects?.(alarm) && { isNew: false }),
   steps,
   alarm,
 });

@@ -2,6 +2,7 @@ import { findingId, withoutNumber } from '@qflow/core';
 import { looksRandom, secrecyOf } from '@qflow/host/secrets';
 import { isStored, pairsIn, pathsThatDiffer } from '../../effects/compare.ts';
 import { isAmong } from '../../trace/point.ts';
+import type { JobState } from '../alarm.ts';
 import { checkNameOf, deadlockIn, faultedLane, isRace, operationsOf, requestIn, type Sighting } from './sighting.ts';
 import { isDoubled, isLostUpdate, lastWriter, traitOf, wrongRowsIn } from './wrong-rows.ts';
 
@@ -29,17 +30,21 @@ function laterTraitsOf(sighting: Sighting): readonly string[] {
   return [...(alarm.rule === 'lost-job' && !point?.isOfJob ? ['by its request'] : []), ...statesIn(sighting).flat()];
 }
 
-/** The fields of `becomes` in which an acknowledged request has stopped short. A value that is no plain name is masked. */
-export function statesIn({ alarm, requests }: Sighting): readonly (readonly [field: string, state: string])[] {
+/** The fields of its read in which an acknowledged request has stopped short. A value that is no plain name is masked. */
+export function statesIn({ alarm, requests }: Sighting): readonly JobState[] {
   if (alarm.rule !== 'lost-job' && alarm.rule !== 'incomplete') return [];
-  return (requests?.[0]?.stateFields ?? []).flatMap((field) => {
+  const promised = (requests?.[0]?.stateFields ?? []).flatMap((field): JobState[] => {
     const [, found] =
       pairsIn(alarm.mismatch).find((pair) => !isStored(pair) && pathsThatDiffer(...pair).includes(field)) ?? [];
     const state = found?.fields.get(field);
-    if (state === undefined) return [];
-    const isName = /^([a-z][a-z_ -]{0,30}|\d)$/i.test(state) && !looksRandom(state) && secrecyOf(field) === 'none';
-    return [[field, isName ? state : '*'] as const];
+    return state === undefined ? [] : [[field, state]];
   });
+  return (promised.length === 0 && alarm.rule === 'lost-job' ? (alarm.stuckAt ?? []) : promised).map(
+    ([field, state]) => {
+      const isName = /^([a-z][a-z_ -]{0,30}|\d)$/i.test(state) && !looksRandom(state) && secrecyOf(field) === 'none';
+      return [field, isName ? state : '*'];
+    },
+  );
 }
 
 function traitsOf(sighting: Sighting): readonly string[] {
@@ -84,6 +89,7 @@ function traitsOf(sighting: Sighting): readonly string[] {
     case 'crash':
       return [...operations, withoutNumber(alarm.subject), dependency];
     case 'stalled-work':
+    case 'mixed-read':
     case 'torn-read':
     case 'gave-up':
     case 'endless-key':

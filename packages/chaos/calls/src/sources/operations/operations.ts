@@ -15,7 +15,7 @@ import { IDLE_STORES_EVENT, idleStoresOf } from '../../sight/idle-stores.ts';
 import { trafficOf } from '../../state/dependencies.ts';
 import { meets } from '../../trace/timers.ts';
 import { entriesOf, readOf, variantOf, type Written, withInput } from './entries.ts';
-import { pairsOf } from './pairs.ts';
+import { pairsOf, readsBefore, sequelsAmong } from './pairs.ts';
 import { watchTrial } from './signs.ts';
 
 export const offerOfOperations = (instruments: Instruments): Offer => ({
@@ -59,6 +59,8 @@ export function subjectOf(instruments: Instruments, all: readonly Written[], ent
   return {
     ...after(entry.prefix, name, entry),
     others: operation.overwrites ? [after([entry], 'overwrite', variantOf(entry, { key: 'existing' }))] : [],
+    sequels: () => sequelsAmong(instruments, entry, all),
+    readsBeside: () => readsBefore(instruments, entry),
     twoItems: () => twoItemsOf(instruments, entry),
     read: ({ samples }) =>
       canSend(useIn(samples[0]!.replies[0]!), 'read') && operation.effect !== 'gone'

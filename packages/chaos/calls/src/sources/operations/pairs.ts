@@ -1,5 +1,5 @@
 import { type Application, canSend, holesIn, holesOf, type ItemOperation, useOf } from '@qflow/systems';
-import type { Pair } from '../../cases/subject.ts';
+import type { Pair, Sequel } from '../../cases/subject.ts';
 import type { Entry } from '../../harness/entry.ts';
 import type { Instruments } from '../../harness/instruments.ts';
 import { callsOf, type Reference, type Sampling } from '../../harness/sampler.ts';
@@ -57,8 +57,7 @@ export async function* pairsOf(context: Sampling, plain: Reference, tested: Test
   // Operations on other items may meet it in a row that was there before.
   const changesRows = sampler.effectOf(plain).some(({ fact }) => fact.kind === 'changed');
   for (const [name, variant] of variantsOf(application, first)) yield pair(name, variantOf(entry, variant));
-  if (canSend(useOf(operation, '', ''), 'read') || prefix.some((one) => one.operation.read !== undefined))
-    yield pair('its read', readOf(context, entry));
+  for (const read of readsBefore(context, entry)) yield pair('its read', read);
   if (first !== entry) return;
 
   for (const other of all.filter((one) => one !== entry)) {
@@ -97,3 +96,19 @@ function variantsOf(
 
 const headerHolesOf = (headers: Readonly<Record<string, string>>, { write }: ItemOperation): readonly string[] =>
   Object.values({ ...headers, ...write.headers }).flatMap(holesIn);
+
+/** The operations that follow an entry on its item, or that share a parent with it. */
+export function sequelsAmong(instruments: Instruments, entry: Written, all: readonly Written[]): readonly Sequel[] {
+  return all.flatMap((other) => {
+    const follows = other.parent === entry;
+    if (other === entry || !(follows || (entry.parent !== undefined && other.parent === entry.parent))) return [];
+    const entries = [entry, follows ? variantOf(other, { follows }) : other];
+    return { names: [entry.name, other.name], origin: itemOrigin(instruments, entry.prefix), entries, held: [0] };
+  });
+}
+
+/** The read that can be sent before an operation has run. */
+export const readsBefore = (instruments: Instruments, entry: Written): readonly Written[] =>
+  canSend(useOf(entry.operation, '', ''), 'read') || entry.prefix.some((one) => one.operation.read !== undefined)
+    ? [readOf(instruments, entry)]
+    : [];

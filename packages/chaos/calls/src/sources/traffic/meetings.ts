@@ -28,6 +28,26 @@ const isRepeat = ({ request: one }: Exchange, { request: other }: Exchange): boo
   one.headers.authorization === other.headers.authorization &&
   one.headers.cookie === other.headers.cookie;
 
+function dataOf(write: Write, traffic: Traffic): readonly Change[] {
+  const tables = traffic.tablesOf(write).filter((subject, _, all) => all.length === 1 || !isNamedRecord({ subject }));
+  return write.changes.filter(({ table }) => tables.includes(table));
+}
+
+/** The later writes that change a row of this one, the nearest first. `isNew`: this one has added that row. */
+export function sequelsIn(traffic: Traffic, first: Write) {
+  const own = new Map(dataOf(first, traffic).map((row) => [idOf(row), row]));
+  return traffic.tape
+    .slice(first.place + 1)
+    .filter(traffic.isWrite)
+    .slice(0, FARTHEST)
+    .flatMap((second) => {
+      const rows = dataOf(second, traffic).flatMap((row) => (row.before && own.get(idOf(row))) || []);
+      return rows.length === 0 || isRepeat(first, second)
+        ? []
+        : { first, second, isNew: rows.some(({ before }) => !before) };
+    });
+}
+
 /** Lists of alternatives: the first of each list that replays is raced. @param kindOf one pair stands for all of the same two kinds */
 export function meetingsIn(
   traffic: Traffic,
@@ -35,14 +55,7 @@ export function meetingsIn(
   kindOf = ({ endpoint }: Exchange) => endpoint,
 ): readonly (readonly Meeting[])[] {
   const writes = traffic.tape.filter(traffic.isWrite);
-  const rowsOf = new Map(
-    writes.map((write) => {
-      const tables = traffic
-        .tablesOf(write)
-        .filter((subject, _, all) => all.length === 1 || !isNamedRecord({ subject }));
-      return [write, write.changes.filter(({ table }) => tables.includes(table))];
-    }),
-  );
+  const rowsOf = new Map(writes.map((write) => [write, dataOf(write, traffic)]));
   const groups = new Map<string, Meeting[]>();
   function add(key: string, meeting: Meeting): void {
     if (!groups.has(key)) groups.set(key, []);

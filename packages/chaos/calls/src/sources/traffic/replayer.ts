@@ -1,9 +1,12 @@
 import { groupsOf } from '../../effects/facts.ts';
 import { recordedEntry, sendRecorded } from '../../entries/recorded.ts';
-import type { Entry, Origin, Read } from '../../harness/entry.ts';
+import { redeliveryOf } from '../../entries/webhooks.ts';
+import type { Entry, Origin, Read, State } from '../../harness/entry.ts';
 import { checkpointOrigin } from '../../origins/checkpoint.ts';
 import type { HttpResponse } from '../../recording/message.ts';
 import { isDeletion } from './endpoint-names.ts';
+import { idsIn, withNewIds } from './new-ids.ts';
+import { addressOfRead, pollAfter } from './polling.ts';
 import type { Replayable } from './recording.ts';
 import { type Exchange, type Verdict, verdictOf } from './tape.ts';
 
@@ -23,6 +26,8 @@ export class Replayer {
   readonly #recording: Replayable;
   readonly #restarts: boolean;
   readonly #entries = new Map<string, Entry>();
+  /** The response to the first write in each state. */
+  readonly #responses = new WeakMap<State, HttpResponse>();
 
   /** @param restarts the processes are down during each rewind */
   constructor(recording: Replayable, restarts: boolean) {
@@ -36,10 +41,7 @@ export class Replayer {
     const removes = (one: Exchange): boolean =>
       one.changes.some(({ after }) => after === undefined) && traffic.isWrite(one);
     const reads = traffic.tape.filter((one) => traffic.isRead(one) && !paths.isSkipped(one) && !removes(one));
-    const distinct = groupsOf(
-      reads,
-      ({ request: { url, headers, body } }) => `${url} ${headers.authorization} ${headers.cookie} ${body}`,
-    );
+    const distinct = groupsOf(reads, ({ request }) => addressOfRead(request));
     return groupsOf(distinct, ([first]) => first!.endpoint)
       .flatMap((all) =>
         all.map((same, round) => ({
@@ -58,6 +60,22 @@ export class Replayer {
     return this.#entries.get(key)!;
   }
 
+  /** A request on a row that `maker` adds. After a replay of that one, it names the new row. */
+  followerOf(exchange: Exchange, { ids = new Map() }: Exchange): Entry {
+    const original = this.entryOf(exchange);
+    const follower: Entry = {
+      ...original,
+      original,
+      follows: true,
+      invoke: async (state, lane) => {
+        const made = this.#responses.get(state);
+        const request = made ? withNewIds(exchange.request, ids, idsIn(made)) : exchange.request;
+        return { ...(await this.#make(exchange, exchange, request).invoke(state, lane)), entry: follower };
+      },
+    };
+    return follower;
+  }
+
   readOf(read: Exchange, write: Exchange): Entry {
     const given = {
       name: read.endpoint,
@@ -74,8 +92,8 @@ export class Replayer {
     return { name: endpoint, invoke: () => sendRecorded(this.#recording.instruments, request) };
   }
 
-  #make(exchange: Exchange, from: Exchange): Entry {
-    const [{ instruments, traffic, paths, former }, { request, endpoint: name }] = [this.#recording, exchange];
+  #make(exchange: Exchange, from: Exchange, request = exchange.request): Entry {
+    const [{ instruments, traffic, paths, former }, { endpoint: name }] = [this.#recording, exchange];
     const { exchanges = [] } = traffic.endpointOf(exchange) ?? {};
     const { sample, title = name } = paths.nearestTo(exchange) ?? {};
     const usual = traffic.isWrite(exchange) ? exchange.response : (sample?.response ?? SUCCESS);
@@ -89,9 +107,22 @@ export class Replayer {
       origin: this.#originOf(from),
       isRetried: Object.keys(request.headers).some((header) => header.includes('idempoten')),
       hasJobs: sample === undefined || exchanges.some((one) => one.hasJobs),
+      silentMs: exchanges.reduce((most, { silentMs = 0 }) => Math.max(most, silentMs), 0),
+      redelivery: redeliveryOf(
+        instruments.application,
+        [`${request.method} ${request.url.split('?')[0]}`, name],
+        Object.keys(request.headers),
+      ),
       reads: reads.map((read) => this.#readFrom(read)),
     } as const;
-    return recordedEntry(instruments, given, request, (response) => acknowledges(usual, verdictOf(response)));
+    const accepts = (response: HttpResponse) => acknowledges(usual, verdictOf(response));
+    const polled = given.hasJobs && [exchange, ...exchanges].find((one) => one.ids && pollAfter(one, traffic));
+    const poll = polled && pollAfter(polled, traffic);
+    return recordedEntry(instruments, given, request, accepts, (response, state) => {
+      if (!this.#responses.has(state)) this.#responses.set(state, response);
+      if (!poll || paths.isSkipped(poll)) return {};
+      return { progress: () => sendRecorded(instruments, withNewIds(poll.request, polled.ids!, idsIn(response))) };
+    });
   }
 
   #originOf({ before, hasChangedFiles }: Exchange): Origin {

@@ -1,16 +1,20 @@
-import type { Pair, Subject, TwoItems } from '../../cases/subject.ts';
+import type { Pair, Sequel, Subject, TwoItems } from '../../cases/subject.ts';
+import { groupsOf } from '../../effects/facts.ts';
 import { alone, NotServed, type Read } from '../../harness/entry.ts';
 import { callsOf } from '../../harness/sampler.ts';
 import { type Outline, outlineOf } from '../../kinds/kind.ts';
 import type { PairOutline } from '../../races/holds.ts';
-import { hasData } from '../../trace/point.ts';
+import { hasData, queriesOf } from '../../trace/point.ts';
 import { controlReplays } from './controls.ts';
 import { isSuccess, type Write } from './endpoints.ts';
-import type { Meeting } from './meetings.ts';
+import { type Meeting, sequelsIn } from './meetings.ts';
 import { nameOfPath, type Path } from './paths.ts';
 import type { Replayable } from './recording.ts';
 import { Replayer } from './replayer.ts';
 import type { Exchange } from './tape.ts';
+
+/** For each path. */
+const MOST = { sequels: 3, searchedWrites: 20, heldReads: 2 };
 
 /** Makes a subject of each path. Many share a read or a set-up, and the first to ask for one gets its cases. */
 export class Subjects {
@@ -52,6 +56,8 @@ export class Subjects {
         yield { names: [name, 'its duplicate'], origin, entries: [...entries, ...entries], held: [0] };
         yield* others();
       },
+      sequels: () => this.#sequelsOf(sample),
+      readsBeside: () => this.#readsBeside(sample).map((read) => replayer.readOf(read, sample)),
       twoItems: () => this.#readsOfTwoItems(sample).map(([own, other]) => this.#twoItemsOf(sample, own, other)),
       read: () => this.#faultedRead(sample).map((read) => replayer.readOf(read, sample))[0],
       firstUse: (plain) => {
@@ -89,6 +95,51 @@ export class Subjects {
     if (owner === undefined || (known?.isOld && former?.isSample(write) && !former.isSample(owner)))
       this.#owners.set(shared, write);
     return this.#owners.get(shared) === write;
+  }
+
+  /** One for each path that follows that of this write. A paused test has no later request yet, so there it is the second. */
+  #sequelsOf(write: Write): readonly Sequel[] {
+    const [{ traffic, paths }, replayer] = [this.#recording, this.#replayer];
+    const isPaused = write.test !== undefined;
+    const titleOf = (one: Exchange): string => paths.of(one)?.title ?? one.endpoint;
+    const all = traffic.tape
+      .filter(traffic.isWrite)
+      .filter((one) => isPaused || titleOf(one) === titleOf(write))
+      .slice(0, MOST.searchedWrites)
+      .flatMap((first) => sequelsIn(traffic, first))
+      .filter(({ first, second }) => (!isPaused || second === write) && ![first, second].some(paths.isSkipped))
+      .sort((one, other) => one.second.place - one.first.place - (other.second.place - other.first.place));
+    return groupsOf(all, ({ first, second }) => `${titleOf(first)} ${titleOf(second)}`)
+      .slice(0, MOST.sequels)
+      .map(([nearest]) => {
+        const { first, second, isNew } = nearest!;
+        const entries = [
+          replayer.entryOf(first),
+          isNew ? replayer.followerOf(second, first) : replayer.entryOf(second),
+        ];
+        const names = [first.endpoint, `the next ${titleOf(second)}`] as const;
+        return {
+          names,
+          entries,
+          origin: entries[0]!.origin,
+          afterFirst: entries[1]!.origin,
+          held: [0],
+          isOfNewPath: false,
+        };
+      });
+  }
+
+  /** The nearest reads that query its tables more than once. */
+  #readsBeside(write: Write): readonly Exchange[] {
+    const { traffic, paths } = this.#recording;
+    const tables = traffic.tablesOf(write);
+    const reads = traffic.tape
+      .filter((one) => traffic.isRead(one) && !traffic.endpointOf(one) && !paths.isSkipped(one))
+      .filter(({ calls }) => queriesOf(calls, tables).length > 1)
+      .sort((one, other) => Math.abs(one.place - write.place) - Math.abs(other.place - write.place));
+    return groupsOf(reads, ({ endpoint }) => endpoint)
+      .slice(0, MOST.heldReads)
+      .map(([nearest]) => nearest!);
   }
 
   #faultedRead(write: Write): readonly Exchange[] {

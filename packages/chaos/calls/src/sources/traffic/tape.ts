@@ -10,6 +10,8 @@ import type { Change, Gap } from '../../state/stores.ts';
 import type { Point } from '../../trace/point.ts';
 import { WAITS } from '../../trace/waits.ts';
 import { covers, EndpointNames, isQuery, withoutIds } from './endpoint-names.ts';
+import { type Ids, idsIn } from './new-ids.ts';
+import { addressOfRead, Polling } from './polling.ts';
 import { Traces } from './traces.ts';
 
 /** Rows that one request keeps for the choice of pairs. */
@@ -55,6 +57,10 @@ export interface Exchange {
   /** The shapes of its calls to other services that have succeeded. */
   readonly sent: readonly string[];
   readonly hasJobs: boolean;
+  /** The test has waited for its job through a silence of this length. */
+  readonly silentMs?: number;
+  /** Of the response to a write. */
+  readonly ids?: Ids;
   /** With those of its jobs. Requests with the same calls share them. */
   readonly calls: readonly Point[];
 }
@@ -79,6 +85,7 @@ export async function recordTape(
   const finalNames: (() => string)[] = [];
   const quietReads = new Map<string, number>();
   const traces = new Traces();
+  const polling = new Polling(requester.withinMs);
   const quietsMs = new Map<string, number>();
   // A server without workers often sends its mail or webhook after the response.
   const awaitsJobs =
@@ -103,7 +110,10 @@ export async function recordTape(
   const isBusy = () => recorder.until('silence', () => recorder.quietMs < WAITS.silence.withRecordedJobsMs, 0);
   await source.record(async (request, forward) => {
     const [isRead, route] = [isQuery(request), withoutIds(request.url)];
+    // Its last reading still joins the trace that it ends.
+    const { trace: earlier } = recorder;
     await recorder.begin();
+    if (isRead) polling.beforeRead(earlier);
     if (!isRead || ((quietReads.get(route) ?? 0) < QUIET_READS && !asset.test(route)))
       [before] = await Promise.all([timeline.checkpoint(), stores.take().then((rows) => names.learnKeys(rows))]);
     const sentMs = recorder.nowMs;
@@ -111,8 +121,11 @@ export async function recordTape(
     const tookMs = recorder.nowMs - sentMs;
     recorder.afterResponse();
     await recorder.rest(0);
-    const calls = summaryOf(recorder.trace.filter(({ isOfJob }) => !isOfJob));
-    const mayWrite = !isRead || recorder.trace.some((call) => !call.isOfJob && (call.isDurable || call.mayWrite));
+    const own = (isRead ? polling.callsOfRead(addressOfRead(request), recorder.trace) : recorder.trace).filter(
+      ({ isOfJob }) => !isOfJob,
+    );
+    const calls = summaryOf(own);
+    const mayWrite = !isRead || own.some((call) => call.isDurable || call.mayWrite);
     if (isRead) quietReads.set(route, mayWrite ? 0 : (quietReads.get(route) ?? 0) + 1);
     // Such a read is a script, a style or a picture, and shows no state.
     if (isRead && (typeof response === 'string' || (calls.touches.length === 0 && jsonIn(response.body) === undefined)))
@@ -123,6 +136,7 @@ export async function recordTape(
     const endpoint = name();
     finalNames.push(name);
     if (!isRead || early.length > 0) await rest(endpoint);
+    if (!isRead) polling.afterWrite(tape.length, recorder.nowMs - recorder.quietMs, recorder.nowMs);
     const changes = mayWrite ? await stores.take() : [];
     const after = mayWrite ? await timeline.checkpoint() : before;
     const hasChangedFiles = mayWrite && timeline.filesChanged(before, after).length > 0;
@@ -142,12 +156,20 @@ export async function recordTape(
       hasChangedFiles,
       hasJobs: recorder.trace.some(({ isOfJob, isDurable }) => isOfJob && isDurable),
       calls: traces.keep(endpoint, recorder.trace),
+      ...(!isRead && typeof response !== 'string' && { ids: idsIn(response) }),
       ...calls,
     });
     before = after;
     run.onCase(`recording: ${tape.length} requests`, 0, 0);
   }, isBusy);
-  const named = tape.map((one) => ({ ...one, endpoint: finalNames[one.place]!() }));
+  const named = tape.map((one) => {
+    const silentMs = polling.silencesMs.get(one.place);
+    return {
+      ...one,
+      endpoint: finalNames[one.place]!(),
+      ...(silentMs && { silentMs, hasJobs: true, isAtRest: false }),
+    };
+  });
   return withJoinedNames(withJoinedNames(named, 'endpoint'), 'formerEndpoint');
 }
 

@@ -1,0 +1,23 @@
+import type { Application } from '@qflow/systems';
+import type { Entry } from '../harness/entry.ts';
+import { matchesEndpoint } from '../recording/routes.ts';
+
+const ofPath = /(^|[^a-z])((web)?hooks?|ipn|callbacks?)([^a-z]|$)/i;
+const ofHeader = /signature|hmac|webhook|^svix-|-(delivery|event)(-id)?$|^ce-id$/i;
+
+/**
+ * Whether the sender of a request repeats it. A login marks an API that only manages webhooks.
+ * @param names those by which `redelivered` may know it, the last with its method and its path
+ */
+export function redeliveryOf(
+  { requests }: Pick<Application, 'requests'>,
+  names: readonly string[],
+  headers: readonly string[],
+): Entry['redelivery'] {
+  if (names.some((name) => matchesEndpoint(requests.redelivered ?? [], name))) return 'declared';
+  const route = names.at(-1)!;
+  if (!route.startsWith('POST ')) return undefined;
+  const hasLogin = headers.some((header) => /^(authorization|cookie|x-api-key)$/i.test(header));
+  const [isNamed, isSigned] = [ofPath.test(route), headers.some((header) => ofHeader.test(header))];
+  return (hasLogin ? isNamed && isSigned : isNamed || isSigned) ? 'suspected' : undefined;
+}

@@ -1,0 +1,137 @@
+import { type Alarm, compared } from '../cases/alarm.ts';
+import type { Attempt, Quota } from '../cases/case.ts';
+import { nameOfCall } from '../cases/case-id.ts';
+import type { Context } from '../cases/context.ts';
+import { caseRequest, requestOf } from '../cases/request.ts';
+import { compare, pathsThatDiffer } from '../effects/compare.ts';
+import { type Fact, factOfRead } from '../effects/facts.ts';
+import { Masks } from '../effects/masks.ts';
+import { isError } from '../effects/status.ts';
+import type { Reply, Scenario } from '../harness/entry.ts';
+import { entryIn } from '../harness/sampler.ts';
+import { sendIntoTrap } from '../harness/trapped.ts';
+import { writtenBy } from '../races/holds.ts';
+import { Script } from '../races/script.ts';
+import { brief, closingCallIn, type Point, queriesOf } from '../trace/point.ts';
+import { WAITS } from '../trace/waits.ts';
+import type { AtCall, Kind } from './kind.ts';
+
+const quota: Quota = { of: 'held reads', most: 3 };
+
+/** @property scenario has the write in its first lane, and the read in its second */
+type HeldRead = { readonly scenario: Scenario; readonly calls: readonly Point[] };
+
+/** Holds a read between two queries while a write runs. Its response has to be that of before, or that of after. */
+export const heldReads: Kind<AtCall<{ held: number }>, { heldReads: readonly HeldRead[] }> = {
+  name: 'held-reads',
+  noun: 'races of a read with a write',
+  suites: ['races'],
+  needs: ['concurrency'],
+  async learn({ subject, plain, sampler, recorder, requester }) {
+    const all: HeldRead[] = [];
+    for (const read of requester.gateBefore(entryIn(plain)) ? [] : (subject.readsBeside?.() ?? [])) {
+      const scenario = { ...plain.scenario, entries: [entryIn(plain), read] };
+      const { send } = await sampler.begin(scenario);
+      // A case reads before its hold too, which may fill a cache.
+      if ((await send(1)).meaning !== 'ok') continue;
+      await recorder.begin();
+      await send(1);
+      await recorder.rest(0);
+      all.push({ scenario, calls: [...recorder.trace] });
+    }
+    return { heldReads: all };
+  },
+  plan: ({ name, calls: ofWrite, heldReads: all = [] }) =>
+    all.flatMap(({ scenario, calls }, held) => {
+      const early = queriesOf(calls, [...writtenBy(ofWrite)]).slice(0, -1);
+      // The first queries of a framework only check the login.
+      return [...early.toReversed(), ...(early.length > 0 ? closingCallIn(calls) : [])].map((point, rank) => ({
+        call: `(${scenario.entries[1]!.name}) ${nameOfCall(point)}`,
+        fault: `read during ${name}`,
+        point,
+        held,
+        rank,
+        quota: { ...quota, most: 3 * quota.most },
+        whenBrief: { quota },
+      }));
+    }),
+  caseOf({ point, held }, context, { heldReads: all }) {
+    const { scenario, calls } = all[held]!;
+    return {
+      requests: [requestOf(context), caseRequest(context, scenario, calls, 1)],
+      attempt: context.verifier.checked(() => race(context, scenario, point), false),
+    };
+  },
+};
+
+async function race(context: Context, scenario: Scenario, point: Point): Promise<Attempt | null> {
+  const { sampler, requester } = context;
+  const [writer, reader] = scenario.entries.map(({ name }) => name) as [string, string];
+  const execution = await sampler.begin(scenario);
+  const { replies, words } = execution;
+  const read = () => execution.send(1);
+  const before = [await read(), await read()];
+  const { request, isTrapped } = await sendIntoTrap(context, point, 'hold', read);
+  if (!isTrapped) return null;
+  const script = new Script(context, words).request(1, request).calls(1);
+  const write = execution.send(0);
+  write.catch(() => undefined);
+  const { quietMs } = await requester.profileOf(scenario.entries[0]!);
+  const isDone = (): boolean => replies[0] !== undefined && requester.areJobsDone([replies[0]]);
+  await script.hold(
+    1,
+    () => isDone() || context.recorder.quietMs > WAITS.hold.stalledMs + quietMs,
+    WAITS.hold.mostMs + quietMs,
+    writer,
+  );
+  // Otherwise the read may rightly show a state between two commits of the write.
+  const hasEnded = isDone();
+  await script.request(0, write).calls(0).release(1);
+  const [raced, written] = await Promise.all([request, write]);
+  await execution.rest([0]);
+  const steps = await script.response(0, written).calls(1, 0).response(1, raced).steps;
+  const after = [await read(), await read()];
+  const factOf = (reply: Reply): Fact => factOfRead(reader, reply, words);
+  return {
+    event: `${reader} was held after "${brief(point)}" while ${writer} ran`,
+    alarms: hasEnded
+      ? judgeHeldRead(factOf(raced), before.map(factOf), after.map(factOf), context.application.requests.ignore)
+      : [],
+    lanes: [`A: ${writer}`, `B: ${reader}`],
+    steps,
+  };
+}
+
+/** @param before two reads, whose differences are masked */
+export function judgeHeldRead(
+  raced: Fact,
+  before: readonly Fact[],
+  after: readonly Fact[],
+  ignored?: readonly string[],
+): readonly Alarm[] {
+  const { subject, status } = raced;
+  if (isError(status) && ![...before, ...after].some((one) => isError(one.status)))
+    return [
+      {
+        rule: 'error-in-race',
+        subject,
+        sender: 'B',
+        status: status!.code,
+        isOnPurpose: status!.meaning === 'unavailable',
+      },
+    ];
+  if ([raced, ...before, ...after].some((one) => one.status?.meaning !== 'ok')) return [];
+  const masks = new Masks(ignored);
+  // The hold itself lengthens a duration that the response reports.
+  masks.hideFields(/(took|elapsed|latency|[._]ms|[a-z]Ms)$/);
+  for (const same of [before, after]) masks.learn(same.map((fact) => [fact]));
+  const [found, old, next] = [raced, before[0]!, after[0]!].map((fact) => masks.linesOf([fact])[0]);
+  const [sinceOld, untilNext] = [pathsThatDiffer(old, found), pathsThatDiffer(next, found)];
+  if (sinceOld.length === 0 || untilNext.length === 0) return [];
+  const isWrongNumber = (path: string): boolean =>
+    untilNext.includes(path) &&
+    !path.includes('[]') &&
+    [found, old, next].every((line) => /^-?[\d.]+$/.test(line!.fields.get(path) ?? ''));
+  const rule = sinceOld.some(isWrongNumber) ? 'torn-read' : 'mixed-read';
+  return [{ rule, ...compared(compare([next!], [found!]), 'after the write') }];
+}

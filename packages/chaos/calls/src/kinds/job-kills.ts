@@ -1,0 +1,33 @@
+import { isStuckJob } from '../cases/alarm.ts';
+import { nameOfCall } from '../cases/case-id.ts';
+import { groupsOf } from '../effects/facts.ts';
+import { modelOf } from '../faults/model.ts';
+import { isJob } from '../harness/profile.ts';
+import { hasData } from '../trace/point.ts';
+import { callFaults, type FaultKind } from './call-faults.ts';
+
+/** Kills the process that holds a job of which it has stored nothing yet. From its first durable call on, `kills` does that. */
+export const jobKills: FaultKind = {
+  name: 'job-kills',
+  noun: 'the kills of jobs',
+  suites: ['calls'],
+  needs: ['background', 'kills'],
+  breaks: 'processes',
+  learn: modelOf,
+  plan: ({ calls }) =>
+    groupsOf(
+      calls.filter((call) => call.isOfJob && hasData(call)),
+      ({ caller }) => caller,
+    ).flatMap((own) => {
+      const [first, write] = [own[0]!, own.find(isJob)];
+      // A job that a poll finds is in a store, and waits there for the next process.
+      if (write === undefined || first.isPoll) return [];
+      return [...new Set([first, write])].map((point) => ({
+        call: `(its job) ${nameOfCall(point)}`,
+        fault: 'killed before' as const,
+        point,
+        rank: 2,
+      }));
+    }),
+  caseOf: (spec, context, model) => ({ ...callFaults.caseOf(spec, context, model), corrects: isStuckJob }),
+};

@@ -1,0 +1,54 @@
+import type { Alarm } from '../cases/alarm.ts';
+import type { Context } from '../cases/context.ts';
+import type { Pair } from '../cases/subject.ts';
+import { linesIn } from '../effects/compare.ts';
+import type { Line } from '../effects/masks.ts';
+import { isWrittenBy } from '../effects/roles.ts';
+import { isJob } from '../harness/profile.ts';
+import { callsOf } from '../harness/sampler.ts';
+import type { Orders } from '../races/orders.ts';
+import { raceOf } from '../races/race.ts';
+import type { Kind } from './kind.ts';
+import { learnPairs, type RaceSpec, specsOfPairs } from './pair-races.ts';
+
+/** Holds the job of a recorded request that adds a row, while the next request on that row runs. A written operation has these pairs anyway. */
+export const jobRaces: Kind<RaceSpec, { sequels: readonly Orders[] }> = {
+  name: 'job-races',
+  noun: 'races of a job with the next request',
+  suites: ['races'],
+  needs: ['background'],
+  async learn(context) {
+    const { subject, plain } = context;
+    const all = plain.scenario.origin.isRewound && callsOf(plain).some(isJob) ? (subject.sequels?.() ?? []) : [];
+    const pairs = all
+      .filter(({ entries }) => entries[1]!.follows)
+      .map((pair) => ({ ...pair, isOptional: true, whyNot: () => whyNot(context, pair) }));
+    return { sequels: await learnPairs(context, pairs) };
+  },
+  plan: ({ sequels = [] }) => specsOfPairs(sequels),
+  caseOf: (spec, context, { sequels }) => ({
+    ...raceOf(context, sequels[spec.pair]!, spec),
+    corrects: (alarm) => isOverwritten(alarm, sequels[spec.pair]!),
+  }),
+};
+
+/** The second request may work only before the job, or only after it. */
+async function whyNot({ sampler, recorder }: Context, pair: Pair): Promise<string | undefined> {
+  for (const awaitsJob of [false, true]) {
+    const execution = await sampler.begin(pair);
+    await (awaitsJob ? execution.complete(0, true) : execution.send(0));
+    await recorder.rest(0);
+    const from = recorder.trace.length;
+    const { outcome } = await execution.send(1);
+    await execution.rest();
+    if (outcome === 'accepted' && recorder.trace.slice(from).some(({ isDurable, isOfJob }) => isDurable && !isOfJob))
+      return undefined;
+  }
+  return 'the second changes nothing after a replay of the first; write both as operations to race them';
+}
+
+function isOverwritten({ rule, mismatch }: Alarm, { calls: [first, second] }: Orders): boolean {
+  const isContested = ({ fact }: Line): boolean =>
+    [first!.filter(isJob), second!].every((calls) => calls.some((call) => isWrittenBy(fact, call)));
+  return (rule === 'no-serial-order' || rule === 'both-accepted') && linesIn(mismatch).some(isContested);
+}

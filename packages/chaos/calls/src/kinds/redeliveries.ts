@@ -1,0 +1,117 @@
+import { compared } from '../cases/alarm.ts';
+import type { Attempt, CaseSpec } from '../cases/case.ts';
+import type { Context } from '../cases/context.ts';
+import { caseRequest } from '../cases/request.ts';
+import type { Step } from '../cases/steps.ts';
+import type { Sequel } from '../cases/subject.ts';
+import { linesIn } from '../effects/compare.ts';
+import type { Line } from '../effects/masks.ts';
+import { isSent } from '../effects/roles.ts';
+import { LANES } from '../faults/inject.ts';
+import { deliverAgain } from '../faults/redelivery.ts';
+import { sendAndRest } from '../faults/write.ts';
+import { type Entry, NotServed } from '../harness/entry.ts';
+import type { Execution } from '../harness/execution.ts';
+import { callsOf, entryIn, type Reference } from '../harness/sampler.ts';
+import type { Kind } from './kind.ts';
+
+/** @property usual the runs without the second delivery, or in the usual order @property later the name of the request that follows the event */
+type Delivery = { readonly usual: Reference; readonly later?: string; readonly isSwapped?: true };
+
+/**
+ * Delivers an event again after its success and after a later request on its rows, and swaps two events. The race with its duplicate
+ * delivers it during the first delivery, and each fault is followed by another.
+ */
+export const redeliveries: Kind<CaseSpec & { delivery: number }, { deliveries: readonly Delivery[] }> = {
+  name: 'redeliveries',
+  noun: 'second deliveries of events',
+  suites: ['calls'],
+  needs: [],
+  async learn(context) {
+    const { subject, plain } = context;
+    const { redelivery, isRetried, test } = entryIn(plain);
+    const deliveries: Delivery[] = redelivery && !isRetried && !subject.hasOnlyPairs ? [{ usual: plain }] : [];
+    for (const sequel of ((redelivery ?? test) && subject.sequels?.()) || [])
+      if (sequel.entries[0]!.redelivery) deliveries.push(...(await deliveriesIn(context, sequel)));
+    return { deliveries };
+  },
+  plan: ({ deliveries = [] }) =>
+    deliveries.map(({ later = 'its success', isSwapped }, delivery) => ({
+      call: `the event, after ${later}`,
+      fault: isSwapped ? 'delivered late' : 'delivered again',
+      rank: 0,
+      delivery,
+    })),
+  caseOf({ delivery }, context, { deliveries }) {
+    const one = deliveries[delivery]!;
+    return {
+      requests: [caseRequest(context, one.usual.scenario, callsOf(context.plain))],
+      attempt: context.verifier.checked(() => (one.isSwapped ? swap : redeliver)(context, one), false),
+      relearn: () => context.sampler.extend(one.usual, 2),
+    };
+  },
+};
+
+async function deliveriesIn({ sampler, requester, log }: Context, sequel: Sequel): Promise<readonly Delivery[]> {
+  const {
+    afterFirst,
+    names: [name, later],
+  } = sequel;
+  const [first, second] = sequel.entries as [Entry, Entry];
+  const all: Delivery[] = [];
+  try {
+    // A receiver that fetches the present state relies on its provider, and a mock has not heard of the user's request.
+    const asksProvider = (await requester.profileOf(first)).calls.some(({ http, kind }) => http && kind === 'read');
+    if (asksProvider && !second.redelivery) return [];
+    all.push({
+      later,
+      usual: await sampler.reference({ ...sequel, origin: afterFirst ?? sequel.origin }, afterFirst ? [1] : [0, 1], 2),
+    });
+    if (second.redelivery && (afterFirst || !second.follows))
+      all.push({
+        later,
+        isSwapped: true,
+        usual: afterFirst ? await sampler.reference(sequel, [0, 1], 2) : all[0]!.usual,
+      });
+  } catch (thrown) {
+    if (!(thrown instanceof NotServed)) throw thrown;
+    log.leaveOut(`${name} after ${later}`, thrown.message);
+  }
+  return all.filter(({ usual }) => usual.samples.every(({ replies }) => replies[1]?.outcome === 'accepted'));
+}
+
+async function sendInTurn(context: Context, execution: Execution, order: readonly number[]): Promise<readonly Step[]> {
+  const steps: Step[] = [];
+  for (const lane of order) steps.push(...(await sendAndRest(context, execution, lane)));
+  return steps;
+}
+
+async function redeliver(context: Context, { usual, later = 'its success' }: Delivery): Promise<Attempt> {
+  const execution = await context.sampler.begin(usual.scenario);
+  const earlier = await sendInTurn(context, execution, usual.order);
+  const { alarms, steps } = await deliverAgain(context, execution, context.sampler.effectOf(usual));
+  return { event: `the event was delivered again after ${later}`, alarms, steps: [...earlier, ...steps], lanes: LANES };
+}
+
+async function swap(context: Context, { usual, later }: Delivery): Promise<Attempt> {
+  const { sampler, verifier } = context;
+  const execution = await sampler.begin(usual.scenario);
+  const steps = [...(await sendInTurn(context, execution, [1, 0]))];
+  // A receiver may refuse an early event, since its sender tries again.
+  if (execution.replies[1]!.outcome !== 'accepted') steps.push(...(await sendInTurn(context, execution, [1])));
+  const whole = sampler.effectOf(usual);
+  // A receiver that drops the stale event rightly sends fewer mails, and keeps a shorter history.
+  const isState = ({ name, fact }: Line): boolean =>
+    fact.store !== undefined &&
+    !isSent(fact) &&
+    fact.kind !== 'shared' &&
+    (fact.kind !== 'added' || whole.filter((one) => one.name === name).length < 2);
+  const alarms = await verifier.untilRight(async () => {
+    const found = sampler.linesOf(await execution.observeStores());
+    const mismatch = sampler
+      .graderFor({ after: 'fault', outcomes: [whole], others: sampler.effectOf(context.plain) })
+      .grade(whole.filter(isState), found.filter(isState));
+    return linesIn(mismatch).length === 0 ? [] : [{ rule: 'event-order', ...compared(mismatch, 'in the usual order') }];
+  });
+  return { event: `the event arrived only after ${later}`, alarms, steps, lanes: LANES };
+}
