@@ -277,9 +277,10 @@ test('a fault that stops a process without a word, and hangs, leaves it running 
     },
   };
 
-  const detail = await run(attached(), rude, { bounds: { injectWithinMs: 200 } });
+  const detail = await run(attached(), rude, { bounds: { injectWithinMs: 200 } }, { recovery: { withinMs: 1_000 } });
 
-  expect(detail.residue).toMatchObject([{ what: expect.stringContaining('n3') }]);
+  expect(detail.faults, detail.reason).toMatchObject([{ proof: { reason: expect.stringContaining('within 200 ms') } }]);
+  expect(detail.residue, detail.reason).toMatchObject([{ what: expect.stringContaining('n3') }]);
   expect(pidsOf(place).map(stateOf)).not.toContain('T');
   expect(await healthy()).toBe(true);
 });

@@ -1,0 +1,16 @@
+import type { Application } from '@qflow/systems';
+import { expect, test } from 'vitest';
+import { redeliveryOf } from './webhooks.ts';
+
+const application = { requests: { redelivered: ['PUT /events/*'] } } as Application;
+
+test.each([
+  ['PUT /events/*', ['authorization'], 'declared'],
+  ['POST /webhooks/bank', [], 'suspected'],
+  ['POST /billing', ['Stripe-Signature'], 'suspected'],
+  ['POST /repos/*/hooks', ['authorization'], undefined],
+  ['DELETE /webhooks/*', [], undefined],
+  ['POST /hookahs', [], undefined],
+])('%s with %j is %s', (name, headers, redelivery) => {
+  expect(redeliveryOf(application, [name], headers)).toBe(redelivery);
+});

@@ -1,0 +1,30 @@
+import { expect, test } from 'vitest';
+import { factOfRead } from '../effects/facts.ts';
+import { Times } from '../effects/generated.ts';
+import { httpStatus } from '../entries/http.ts';
+import { judgeHeldRead } from './held-reads.ts';
+
+let views = 0;
+const read = (body: object, status = 200) =>
+  factOfRead(
+    'GET /pots',
+    { ...httpStatus(status), body: { ...body, views: views++ } },
+    { nameOf: String, times: new Times() },
+  );
+const [before, after] = [
+  { sum: 200, count: 1, names: ['a'] },
+  { sum: 200, count: 2, names: ['a', 'b'] },
+];
+
+test.each([
+  [before, 200, []],
+  [after, 200, []],
+  [{ ...after, sum: 230 }, 200, ['torn-read']],
+  [{ ...after, count: 1 }, 200, ['mixed-read']],
+  [{}, 404, []],
+  [{}, 500, ['error-in-race']],
+])('a held read that gets %j with %i breaks %j', (body, status, rules) => {
+  const alarms = judgeHeldRead(read(body, status), [read(before), read(before)], [read(after), read(after)]);
+
+  expect(alarms.map(({ rule }) => rule)).toEqual(rules);
+});
