@@ -1,7 +1,7 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { cancellable, flagged, loop, reminders } from '../testing/actors.ts';
+import { cancellable, flagged, loop, receiver, reminders, twoLooks } from '../testing/actors.ts';
 import { charge, debit, retried, type Suite, scratchFolder, simulate } from '../testing/simulate.ts';
 import type { Handler, Program } from '../testing/simulated-application.ts';
 import type { RuleName } from './alarm.ts';
@@ -36,6 +36,24 @@ const sending =
 const twins: Readonly<Record<RuleName, Twins>> = {
   'both-accepted': ['races', (bug) => readThenWrite(() => !bug, 60)],
   'no-serial-order': ['races', (bug) => readThenWrite(() => !bug, 10)],
+  redelivery: ['calls', (bug) => receiver(bug, ['spend'])],
+  'possible-redelivery': ['calls', (bug) => receiver(bug, [])],
+  'event-order': [
+    'calls',
+    (bug) => ({
+      keys: { redelivered: ['spend', 'cancel'] },
+      operations: { cancel: 'POST /cards/{card.id}/cancel' },
+      spend: async ({ db, id }) =>
+        void (await db.update(
+          'cards',
+          id,
+          ({ isSeen, state }) => !isSeen && { isSeen: true, state: bug ? 'paid' : (state ?? 'paid') },
+        )),
+      cancel: async ({ db, id }) => void (await db.update('cards', id, () => ({ state: 'refunded' }))),
+    }),
+  ],
+  'torn-read': ['races', (bug) => twoLooks(bug, ({ cents }, { spent = 0 }) => ({ sum: cents + spent }))],
+  'mixed-read': ['races', (bug) => twoLooks(bug, ({ cents }, { spent = 0 }) => ({ cents, spent }))],
   'deleted-twice': [
     'races',
     (bug) => ({
@@ -385,6 +403,11 @@ const releasedIds: Readonly<Record<RuleName, readonly string[]>> = {
   'failed-first-use': ['serial-order-e50f63f3'],
   'gave-up': ['keeps-trying-446e7451'],
   'single-use-command': ['runs-twice-51812a52'],
+  redelivery: ['at-most-once-285a6721'],
+  'possible-redelivery': ['across-systems-a230b2e1'],
+  'event-order': ['across-systems-6322f41b'],
+  'torn-read': ['new-cases-09f9197b'],
+  'mixed-read': ['new-cases-1c54b2af'],
 };
 
 describe.each(Object.entries(twins))('%s', (rule, [suite, program, alsoBroken = []]) => {

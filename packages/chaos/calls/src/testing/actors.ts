@@ -1,5 +1,6 @@
+import { charge, retried } from './simulate.ts';
 import type { Process, Program } from './simulated-application.ts';
-import type { Session } from './simulated-session.ts';
+import type { Row, Session } from './simulated-session.ts';
 
 type Tick = (db: Session) => Promise<unknown>;
 
@@ -56,5 +57,45 @@ export const cancellable = (bug: 'ignores-claim' | 'overwrites' | 'stamps' | und
     if (!isOpen((await db.select('cards', id))!.status)) return 409;
     const changed = await db.update('cards', id, ({ status }) => isOpen(status) && { status: 'cancelled' });
     return changed || bug === 'ignores-claim' ? 200 : 409;
+  },
+});
+
+/** `spend` receives events. The sound one counts each once. */
+export const receiver = (bug: boolean, redelivered: readonly string[]): Program => ({
+  keys: { redelivered },
+  operation: { write: 'POST /hooks/{card.id} {"event": {value}}' },
+  spend: ({ db, id, value }) =>
+    db.transaction(async () => {
+      if ((await db.insert('seen', { id: value })) || bug) await charge({ db, id });
+      return 200;
+    }),
+});
+
+/** `spend` starts a job in the server, which notes its errors. The sound start ends the jobs that a kill has left. */
+export const analysis = (bug?: 'stays-running' | 'keeps-part' | 'keeps-fee'): Program => ({
+  async spend({ db, id, later }) {
+    await retried(() => db.update('cards', id, () => ({ status: 'running' })));
+    later(50, (job) => {
+      const end = (status: string) => job.update('cards', id, (card) => card.status === 'running' && { status });
+      const step = () =>
+        bug === 'keeps-fee' ? job.update('fees', 1, ({ sum = 0 }) => ({ sum: sum + 1 })) : job.insert('parts');
+      const work = () => step().then(() => end('done'));
+      return (bug?.startsWith('keeps') ? work() : job.transaction(work)).catch(() => end('failed'));
+    });
+    return 200;
+  },
+  async boot({ connect }) {
+    if (bug !== 'stays-running')
+      await connect().updateAll('cards', ({ status }) => (status === 'running' ? { status: 'failed' } : {}));
+  },
+});
+
+/** A read looks at its card twice, and `spend` moves cents within that card. */
+export const twoLooks = (bug: boolean, show: (first: Row, second: Row) => Row): Program => ({
+  spend: async ({ db, id }) =>
+    void (await db.update('cards', id, ({ cents, spent = 0 }) => ({ cents: cents - 10, spent: spent + 10 }))),
+  async read({ db, id }) {
+    const [first, second] = [await db.select('cards', id), await db.select('cards', id)];
+    return show(first!, bug ? second! : first!);
   },
 });
