@@ -21,7 +21,7 @@ export class SimulatedTap implements CallTap {
   #trap: Trap | undefined;
   #matches = 0;
   #trapped: number | null = null;
-  #resume: ((response: 'deliver' | 'lose') => void) | undefined;
+  readonly #held: ((response: 'deliver' | 'lose') => void)[] = [];
   readonly #parked = new Map<number | null, ((response: 'deliver') => void) | undefined>();
   #ids = 0;
   #down: DisconnectOptions | undefined;
@@ -51,14 +51,13 @@ export class SimulatedTap implements CallTap {
   }
 
   async release(response: 'deliver' | 'lose'): Promise<void> {
-    this.#resume?.(response);
-    [this.#trap, this.#resume] = [undefined, undefined];
+    for (const resume of this.#held.splice(0)) resume(response);
+    this.#trap = undefined;
   }
 
   async park(isParked: boolean): Promise<void> {
     if (isParked) {
-      this.#parked.set(this.#trapped, this.#resume);
-      this.#resume = undefined;
+      this.#parked.set(this.#trapped, this.#held.pop());
     } else {
       for (const resume of this.#parked.values()) resume?.('deliver');
       this.#parked.clear();
@@ -106,7 +105,7 @@ export class SimulatedTap implements CallTap {
     };
     const hold = async (action: Trap['action']): Promise<void> => {
       if (!this.#catches(call, action)) return;
-      if ((await new Promise((resume) => (this.#resume = resume))) === 'lose') throw broken();
+      if ((await new Promise((resume) => this.#held.push(resume))) === 'lose') throw broken();
     };
     this.#open.add(call);
     await hold('hold-request');
@@ -125,7 +124,9 @@ export class SimulatedTap implements CallTap {
 
   #catches({ id, shape }: TracedCall, action: Trap['action']): boolean {
     const trap = this.#trap;
-    if (trap?.action !== action || trap.shape !== shape || ++this.#matches !== trap.occurrence) return false;
+    if (trap?.action !== action || trap.shape !== shape) return false;
+    if (trap.catchesAll) return ++this.#matches >= trap.occurrence;
+    if (++this.#matches !== trap.occurrence) return false;
     this.#trapped = id;
     return true;
   }

@@ -69,7 +69,7 @@ export interface HttpWrite {
   readonly response: string;
 }
 
-/** An action on one future call. It is applied once. */
+/** An action on one future call. It is applied once, unless it `catchesAll`. */
 export interface Trap {
   /** Any of these nodes calls any of those. */
   readonly from: readonly string[];
@@ -79,6 +79,8 @@ export interface Trap {
   readonly occurrence: number;
   /** For `hold`: empty results do not count, so that a poll is held only when it has found work. */
   readonly skipsEmpty: boolean;
+  /** For `hold-request`: each later match waits too. These calls show as open, and none as `trapped`. */
+  readonly catchesAll?: true;
   /**
    * `hold`: the dependency carries the call out, and the response waits for `release`.
    * `hold-request`: the call stays open, and reaches the dependency at `release`.

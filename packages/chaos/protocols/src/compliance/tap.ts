@@ -95,6 +95,17 @@ export function tapCompliance(
     expect(await stored()).toBe(1);
   });
 
+  test('a trap that catches all holds the request of each connection until the release', async () => {
+    const clients = [await open(link.port), await open(link.port)];
+    await trap('hold-request', add[0], { catchesAll: true });
+    const adding = Promise.all(clients.map((client) => client.add(key)));
+    await until(async () => (await read()).open.filter(({ shape }) => shape === add[0]).length === 2);
+    expect([await stored(), (await read()).trapped]).toEqual([0, null]);
+    await link.tap.release('deliver');
+    await adding;
+    expect(await stored()).toBe(2);
+  });
+
   test('an error has no effect, and the same calls work afterwards', async () => {
     const client = await open(link.port);
     for (const [step, [shape, error]] of [

@@ -41,6 +41,7 @@ export class Recorder {
   /** Counts a call that matches the trap, and tells whether it is the wanted occurrence. */
   catches({ id }: TracedCall): boolean {
     if (this.#armed === undefined || this.#armed.counted.add(id).size < this.#armed.occurrence) return false;
+    if (this.#armed.catchesAll) return true;
     if (this.#armed.action !== 'hold-commit') this.#trapped = id;
     this.#armed = undefined;
     return true;

@@ -161,7 +161,9 @@ export class TappedConnection {
     return trace;
   }
 
-  #spring({ action }: Trap, trace: Trace, { fail, split }: Rewrites): void {
+  #spring({ action, catchesAll }: Trap, trace: Trace, { fail, split }: Rewrites): void {
+    // A pipelined call already waits behind the held one.
+    if (catchesAll && this.requests.isHeld) return;
     if (action === 'hold' || (action === 'error' && !fail) || !this.#recorder.catches(trace.call)) return;
     if (action === 'cut') {
       this.requests.drop();
