@@ -24,6 +24,10 @@ export class Learnt {
   /** The calls with which an operation has written only the tables that they name. */
   readonly surveyed = new Map<string, string>();
   readonly watched = new Map<string, Watched>();
+  /** The entries that have had a burst. */
+  readonly bursts = new Set<string>();
+  /** The long waits for a timeout of the application that have been in vain. */
+  readonly waitedOut = new Set<string>();
 
   static in(run: CaseRun): Learnt {
     const key = run.shared ?? run;

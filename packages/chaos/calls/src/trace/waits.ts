@@ -27,8 +27,12 @@ export const WAITS = {
   lease: { ms: 4_000 },
   /** While a fault lasts. An outage and a disconnection end with the response. `sentMs` lets a written ack reach its broker. */
   fault: { slowMs: 300, disconnectedMs: 500, outageMs: 800, refusesLoginsMs: 250, sentMs: 100 },
-  /** For the requests of a burst to reach their first call. */
-  burst: {},
+  /** For a burst to fill a pool, for that pool's timeout, and for the silence of a deadlock. `itemsMs` bounds the making of items. */
+  burst: { itemsMs: 100, fullMs: 100, timeoutMs: 2_200, longestTimeoutMs: 6_000, deadlockMs: 300 },
+  /** For service after a burst, unless `promises.within` gives its time. Pools and circuit breakers take up to a minute by default. */
+  recovery: { ms: 65_000, rateLimitMs: 1_200, pauseMs: 250 },
+  /** For other work beside an unanswered call. The margin keeps the end of that wait apart from a timeout of the same length. */
+  stall: { marginMs: 1_000 },
   /** For a process to exit over a lost connection. */
   exit: { ms: 200 },
   /** For a read to show a write. */
