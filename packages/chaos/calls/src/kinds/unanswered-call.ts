@@ -1,11 +1,65 @@
-import { NOTHING } from '../cases/case.ts';
-import type { Kind } from './kind.ts';
+import type { Attempt } from '../cases/case.ts';
+import { nameOfCall } from '../cases/case-id.ts';
+import type { Context } from '../cases/context.ts';
+import { requestOf } from '../cases/request.ts';
+import { groupsOf } from '../effects/facts.ts';
+import { holdBeside, nextRequest, someRead } from '../faults/stall.ts';
+import { NotServed } from '../harness/entry.ts';
+import { callsOf, entryIn } from '../harness/sampler.ts';
+import { hasData, keyOf, type Point } from '../trace/point.ts';
+import { WAITS } from '../trace/waits.ts';
+import type { AtCall, Kind } from './kind.ts';
 
-export const unansweredCall: Kind = {
+const isOutside = (call: Point): boolean => ['http', 'smtp'].includes(call.protocol) && hasData(call) && !call.isPoll;
+
+/** Holds one outside call, and warns where the work of other requests waits for it. */
+export const unansweredCall: Kind<AtCall, { isUnfit: boolean }> = {
   name: 'unanswered-call',
-  noun: 'unanswered-call',
+  noun: 'calls that never answer',
   suites: ['calls'],
-  needs: [],
-  plan: () => [],
-  caseOf: () => ({ attempt: async () => NOTHING }),
+  needs: ['concurrency'],
+  learn: async ({ plain, requester, run }) => ({
+    isUnfit: Boolean(entryIn(plain).isCommand || requester.gateBefore(entryIn(plain))) || run.selection === 'quick',
+  }),
+  plan: ({ calls, isUnfit }) =>
+    groupsOf(isUnfit ? [] : calls.filter(isOutside), keyOf).map(([point]) => ({
+      call: nameOfCall(point!),
+      fault: 'no answer',
+      point: point!,
+      rank: 5,
+      quota: { of: `unanswered ${keyOf(point!)} ${point!.isOfJob}`, most: 2, isForRun: true },
+    })),
+  caseOf: ({ point }, context) => ({
+    requests: [requestOf(context)],
+    occasion: `${point.dependency} does not answer`,
+    async attempt() {
+      const attempt = context.verifier.checked(() => findStall(context, point), false);
+      const found = await attempt().catch((thrown) => (thrown instanceof NotServed ? null : Promise.reject(thrown)));
+      // Races judge all else that two requests do to each other.
+      return found && { ...found, alarms: found.alarms.filter(({ rule }) => rule === 'stalled-work') };
+    },
+  }),
 };
+
+async function findStall(context: Context, point: Point): Promise<Attempt | null> {
+  const { plain, log, learnt, requester } = context;
+  const ofRead = await holdBeside(context, point, someRead);
+  const isReadStalled = ofRead !== null && ofRead.alarms.length > 0;
+  const other = isReadStalled ? someRead : nextRequest;
+  const found = isReadStalled ? ofRead : await holdBeside(context, point, other);
+  if (found === null || found.alarms.length === 0) return found;
+  if (!point.isOfJob && !found.wasAnswered && !ofRead?.wasAnswered) {
+    // A server with one thread, as in development, waits behind a call to its store just as well.
+    const control = callsOf(plain).find((call) => !call.isOfJob && !isOutside(call));
+    if (!control || !(await holdBeside(context, control, other))?.wasAnswered) {
+      log.leaveOut(`stalls behind ${point.dependency}`, `${point.caller} was not seen to serve two requests at once`);
+      return { ...found, alarms: [] };
+    }
+  }
+  // The call's own timeout gets the time to end the stall, once.
+  const wait = `answer ${entryIn(plain).name} ${keyOf(point)}`;
+  if (learnt.waitedOut.has(wait)) return found;
+  const lasting = await holdBeside(context, point, other, requester.withinMs + WAITS.stall.marginMs);
+  if (lasting?.alarms.length) learnt.waitedOut.add(wait);
+  return lasting;
+}
