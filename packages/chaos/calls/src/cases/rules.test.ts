@@ -2,6 +2,7 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { cancellable, flagged, loop, receiver, reminders, twoLooks } from '../testing/actors.ts';
+import { pooled, queued } from '../testing/crowded.ts';
 import { charge, debit, retried, type Suite, scratchFolder, simulate } from '../testing/simulate.ts';
 import type { Handler, Program } from '../testing/simulated-application.ts';
 import type { RuleName } from './alarm.ts';
@@ -75,6 +76,8 @@ const twins: Readonly<Record<RuleName, Twins>> = {
     }),
     ['half-done-across-systems'],
   ],
+  'pool-deadlock': ['races', pooled],
+  'stalled-work': ['calls', queued],
   'both-won': [
     'races',
     (bug) => ({
@@ -401,6 +404,8 @@ const releasedIds: Readonly<Record<RuleName, readonly string[]>> = {
   'broken-start': ['start-resumes-df42c479'],
   'racing-starts': ['starts-together-6cb7920f'],
   'failed-first-use': ['serial-order-e50f63f3'],
+  'pool-deadlock': ['new-cases-c3e70acf'],
+  'stalled-work': ['new-cases-a7b74e05'],
   'gave-up': ['keeps-trying-446e7451'],
   'single-use-command': ['runs-twice-51812a52'],
   redelivery: ['at-most-once-285a6721'],
