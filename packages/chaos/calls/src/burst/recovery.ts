@@ -1,7 +1,7 @@
 import type { Context } from '../cases/context.ts';
+import { isError } from '../effects/status.ts';
 import { type Entry, NotServed, type Reply, type State } from '../harness/entry.ts';
 import { WAITS } from '../trace/waits.ts';
-import { hasFailed } from './send.ts';
 
 /** Resolves with the last reply where no plain request is accepted in time. A rate limit may last for hours, and gets only a moment. */
 export async function untilServed(context: Context, entry: Entry, used: State, withinMs: number) {
@@ -12,7 +12,7 @@ export async function untilServed(context: Context, entry: Entry, used: State, w
     const reply = await sendPlain(context, entry, used);
     if (reply.outcome === 'accepted') return undefined;
     const waitedMs = reply.meaning === 'timeout' ? recorder.nowMs - beganMs : sentAfterMs;
-    if (waitedMs >= (hasFailed(reply) ? withinMs : WAITS.recovery.rateLimitMs)) return reply;
+    if (waitedMs >= (isError(reply) ? withinMs : WAITS.recovery.rateLimitMs)) return reply;
     recorder.tellWait('the application to serve again after a burst (promises.within)', waitedMs, withinMs);
     await recorder.listen('recovery', Math.max(WAITS.recovery.pauseMs, sentAfterMs / 10));
   }
@@ -25,7 +25,7 @@ async function sendPlain({ recorder, requester }: Context, entry: Entry, used: S
     const reply = await requester.send(() => entry.invoke(used, 0));
     if (reply.meaning === 'timeout') return reply;
     await requester.rest(entry.effect === 'read' ? [] : [reply]);
-    if (hasFailed(reply) && recorder.trace.length === 0) return reply;
+    if (isError(reply) && recorder.trace.length === 0) return reply;
   }
   try {
     const reply = await (await requester.fresh(entry))();

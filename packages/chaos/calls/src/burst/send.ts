@@ -1,12 +1,11 @@
 import type { Context } from '../cases/context.ts';
+import { isError } from '../effects/status.ts';
 import type { Entry, Reply, State } from '../harness/entry.ts';
 import { WAITS } from '../trace/waits.ts';
 import { isDeadlocked, type PoolUse } from './pool.ts';
 
 /** `most` stays below the 100 connections of a default PostgreSQL, for a server without a pool. */
 const REQUESTS = { spare: 4, usual: 32, most: 64 };
-
-export const hasFailed = ({ meaning }: Reply): boolean => ['error', 'unavailable', 'timeout'].includes(meaning);
 
 /** Many requests of one entry at once, all to one server. */
 export class Burst {
@@ -78,7 +77,7 @@ export class Burst {
     const hasBacklog = this.replies.some(({ meaning }) => meaning === 'timeout');
     const restMs = quietMs + (hasBacklog ? WAITS.hold.mostMs + 2 * tookMs : 0);
     await recorder.until('burst', () => silentMs() > restMs, WAITS.recovery.ms, 'the work of a burst');
-    return wasStuck && this.replies.slice(early).some(hasFailed);
+    return wasStuck && this.replies.slice(early).some(isError);
   }
 
   /** Requests share an item where more would take long, and a rewound origin has only one. */

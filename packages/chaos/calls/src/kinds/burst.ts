@@ -1,12 +1,13 @@
 import { type PoolUse, poolUseIn } from '../burst/pool.ts';
 import { restoreService, untilServed } from '../burst/recovery.ts';
-import { Burst, hasFailed } from '../burst/send.ts';
+import { Burst } from '../burst/send.ts';
 import type { Alarm } from '../cases/alarm.ts';
 import type { Attempt, Quota } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
 import type { Context } from '../cases/context.ts';
 import { caseRequest, requestOf } from '../cases/request.ts';
 import { callSteps, requestStep, responseStep, type Step } from '../cases/steps.ts';
+import { isError } from '../effects/status.ts';
 import { alone, type Entry, exchangeOf, NotServed } from '../harness/entry.ts';
 import { entryIn } from '../harness/sampler.ts';
 import { brief, type Point } from '../trace/point.ts';
@@ -55,7 +56,7 @@ export const burst: Kind<AtCall<PoolUse & { isOfRead: boolean }>, Known> = {
     return {
       requests: [spec.isOfRead ? caseRequest(context, alone(entry), read) : requestOf(context)],
       occasion: `a burst of ${entry.name} ends`,
-      corrects: ['no-recovery'],
+      corrects: ({ rule }) => rule === 'no-recovery',
       async attempt() {
         // A deadlock may need the waiting requests, which a timeout would remove.
         const short = spec.beforeSecond && (await checkedBurst(context, entry, spec, false));
@@ -121,7 +122,7 @@ async function judgeService(
   );
   if (reply === undefined) return [];
   await restoreService(context, entry, states[0]!);
-  if (!hasFailed(reply)) {
+  if (!isError(reply)) {
     log.leaveOut(
       `the recovery from a burst of ${entry.name}`,
       `later requests get ${reply.code}, as from a rate limit`,
@@ -133,8 +134,8 @@ async function judgeService(
 }
 
 function stepsOf({ replies, pool, states }: Burst, { point, beforeSecond }: PoolUse, isDeadlock: boolean): Step[] {
-  const [reply, { words }] = [replies.find(hasFailed) ?? replies[0]!, states[0]!];
-  const { length: failed } = replies.filter(hasFailed);
+  const [reply, { words }] = [replies.find(isError) ?? replies[0]!, states[0]!];
+  const { length: failed } = replies.filter(isError);
   return [
     requestStep(0, reply, words),
     ...callSteps([point], () => 0),

@@ -46,10 +46,10 @@ export const kinds: readonly Kind[] = [
   secondRun,
   timerFaults,
   unansweredCall,
-  burst,
   series,
   idleConnections,
   refusedLogins,
+  burst,
   firstUseRaces,
   firstUseFaults,
 ];
