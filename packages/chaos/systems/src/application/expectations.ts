@@ -4,6 +4,7 @@ import { REFUSED } from '@qflow/core';
 import { leavesOf } from '../http/fields.ts';
 import { fieldsIn, holesOf } from '../http/request-template.ts';
 import { type Application, isWrite, operationNamed, readsOf } from './application.ts';
+import type { ItemOperation } from './operations.ts';
 
 export type ItemPromise = 'kept' | 'becomes' | 'once';
 
@@ -100,9 +101,7 @@ export function expectationsIn(
     return [
       ...(isReadable ? servers : []).flatMap((server) => [
         ...(effect === null ? [] : [expect('kept', 'read', server, ofKept)]),
-        ...(becomes === undefined
-          ? []
-          : [expect('becomes', 'read', server, (read) => wrongField(read, becomes as Json))]),
+        ...(becomes === undefined ? [] : [expect('becomes', 'read', server, (read) => wrongField(read, becomes))]),
       ]),
       ...(isRefused
         ? [expect('kept', 'read', servers[0]!, ({ result }) => (result === write.value ? refusedWrite : null))]
@@ -154,18 +153,30 @@ function wrongValue({ result }: Operation, acknowledged: Operation, writes: read
   return source.outcome === 'ok' ? { kind: 'stale', text: 'shows an older value' } : refusedWrite;
 }
 
-export function wrongField({ result, completion }: Operation, becomes: Json): Problem | null {
+/** The paths and values of each end that `becomes` allows. */
+export const endsOf = (becomes: ItemOperation['becomes'] = {}) => [becomes].flat().map((end) => leavesOf(end as Json));
+
+/** Null if the read has all fields of one end. Otherwise it tells the first wrong field of each. */
+export function wrongField({ result, completion }: Operation, becomes: ItemOperation['becomes']): Problem | null {
   if (result === null) return { kind: 'unfinished', text: 'is missing' };
   const fields: Readonly<Record<string, Json>> = Object(completion?.exchange?.fields);
-  for (const [path, written] of leavesOf(becomes)) {
-    const wanted = typeof written === 'string' ? written.replaceAll('{value}', String(result)) : written;
-    const found = fields[path] ?? null;
-    const isSame = typeof wanted === 'object' ? isDeepStrictEqual(found, wanted) : String(found) === String(wanted);
-    if (!isSame)
-      return { kind: 'unfinished', text: `has ${path} ${JSON.stringify(found)}, not ${JSON.stringify(wanted)}` };
+  const filled = (value: Json): Json =>
+    typeof value === 'string' ? value.replaceAll('{value}', String(result)) : value;
+  const wanted = new Map<string, Set<string>>();
+  for (const end of endsOf(becomes)) {
+    const wrong = end.find(([path, value]) => !isSame(fields[path] ?? null, filled(value)));
+    if (wrong === undefined) return null;
+    const [path, value] = wrong;
+    wanted.set(path, new Set(wanted.get(path)).add(JSON.stringify(filled(value))));
   }
-  return null;
+  const texts = [...wanted].map(
+    ([path, values]) => `${path} ${JSON.stringify(fields[path] ?? null)}, not ${[...values].join(' or ')}`,
+  );
+  return { kind: 'unfinished', text: `has ${texts.join(', and ')}` };
 }
+
+const isSame = (found: Json, wanted: Json): boolean =>
+  typeof wanted === 'object' ? isDeepStrictEqual(found, wanted) : String(found) === String(wanted);
 
 function wrongCount({ completion }: Operation, isAcknowledged: boolean): Problem | null {
   const count = Number(completion?.exchange?.count ?? 0);

@@ -160,7 +160,7 @@ async function brokenPromise(
 
 /** A read that repeats its query holds the value whatever is stored. So the tool reads an item that nobody has written. */
 async function echoIn(
-  { name, subject, hasValue, read, becomes = {} }: ItemOperation,
+  { name, subject, hasValue, read, becomes }: ItemOperation,
   run: WorkloadRun,
   like: string,
 ): Promise<string | null> {
@@ -172,7 +172,7 @@ async function echoIn(
   const outcome = await send(run, { ...readOf(), value: { of: name, like } });
   if (outcome.type !== 'ok' || outcome.value === null) return null;
   // A promise may tell a stored item from an echo.
-  if (outcome.exchange?.count === 0 || wrongField(operations(run.history.soFar()).at(-1)!, becomes as Json) !== null)
+  if (outcome.exchange?.count === 0 || wrongField(operations(run.history.soFar()).at(-1)!, becomes) !== null)
     return null;
   const remedy =
     'Name the field of the stored value with "valueAt: PATH", or the text of an empty result with "nothing: TEXT"';

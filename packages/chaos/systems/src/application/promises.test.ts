@@ -341,3 +341,25 @@ test('a cure is given only where the evidence supports it', () => {
   expect(cureOf({}, { type: 'ok', f: 'read', value: null }, problem('unfinished'))).toBeUndefined();
   expect(cureOf({}, { type: 'ok', f: 'read', value: 'late' })).toBeUndefined();
 });
+
+test.each([
+  [{ state: 'done', tags: ['a', 'b'] }, null],
+  [{ state: 'failed' }, null],
+  [{ state: 'new' }, 'has state "new", not "done" or "failed"'],
+  [{ state: 'done', tags: 'a' }, 'has tags "a", not ["a","b"], and state "done", not "failed"'],
+])('becomes with several ends judges %j', async (fields, problem) => {
+  const becomes = [{ state: 'done', tags: ['a', 'b'] }, { state: 'failed' }];
+  const application = () =>
+    notes({ becomes }, (text, _, isWritten) => (isWritten ? [200, { text, ...fields }] : [404]));
+
+  expect(await application().preflight()).toEqual(problem && expect.stringContaining(problem));
+  expect(await application().verdict('becomes')).toMatchObject({ verdict: problem ? 'fail' : 'pass' });
+});
+
+test.each([
+  [[], 'must have at least one end'],
+  [['done'], 'must be fields of the read'],
+  [[{}], 'must be fields of the read'],
+])('becomes refuses %j', (becomes, message) => {
+  expect(() => notes({ becomes }, () => [404])).toThrow(message);
+});

@@ -1,11 +1,12 @@
 import type { Json } from '@qflow/checkers';
 import { isComposite, reportsAbsence, reportsError } from '../http/envelope.ts';
 import type { Answer } from '../http/exchange.ts';
-import { documentOf, leavesOf, valueAt } from '../http/fields.ts';
+import { documentOf, valueAt } from '../http/fields.ts';
 import { holesOf, sourceOf } from '../http/request-template.ts';
 import type { Requests } from '../http/requests.ts';
 import { isGone, isSuccess, says } from '../http/responses.ts';
 import { type Application, operationNamed, valueFor } from './application.ts';
+import { endsOf } from './expectations.ts';
 import { foreignValuesIn } from './foreign-values.ts';
 import type { ItemOperation } from './operations.ts';
 import type { Item } from './written.ts';
@@ -56,7 +57,9 @@ export function valueIn(
   const ofOthers = saysNothing ? {} : foreignValuesIn(record, conventions.storedPartOf(document), key);
   if (value === undefined) return saysNothing || !isError(document) ? { value: null, facts: ofOthers } : null;
 
-  const fields = leavesOf((becomes ?? {}) as Json).map(([path]) => [path, valueAt(document, path) ?? null]);
+  const fields = endsOf(becomes)
+    .flat()
+    .map(([path]) => [path, valueAt(document, path) ?? null]);
   const facts = {
     ...ofOthers,
     ...(becomes === undefined ? {} : { fields: Object.fromEntries(fields) }),

@@ -82,5 +82,5 @@ export function showsPromised({ outcome, use: { operation, value } }: Reply, req
   if (effect === 'gone') return outcome.value === null;
   if (effect === 'stored' && (hasValue ? outcome.value !== value : outcome.value === null)) return false;
   const read = { result: outcome.value, completion: outcome } as Operation;
-  return becomes === undefined || wrongField(read, becomes as Json) === null;
+  return becomes === undefined || wrongField(read, becomes) === null;
 }

@@ -19,14 +19,16 @@ export const invariantSchema = either(Array.isArray, z.array(z.string()), readBy
 );
 
 const fieldsWanted = 'must be fields of the read with their final values, as in { state: indexed }';
+const endsWanted = 'must have at least one end, as in [{ state: done }, { state: failed }]';
 const requestsWanted = 'must be [read], [write] or [read, write]';
+
+const endSchema = z
+  .record(z.string().min(1), z.unknown(), fieldsWanted)
+  .refine((fields) => Object.keys(fields).length > 0, fieldsWanted);
 
 /** The promises that an application may add to those of any system. */
 export const applicationPromises = {
-  becomes: z
-    .record(z.string().min(1), z.unknown(), fieldsWanted)
-    .refine((fields) => Object.keys(fields).length > 0, fieldsWanted)
-    .optional(),
+  becomes: either(Array.isArray, z.array(endSchema).min(1, endsWanted), endSchema).optional(),
   once: z
     .strictObject({
       ask: readBy(askOf, `must be a request such as "${askExample}"`).optional(),
