@@ -65,7 +65,9 @@ export function itemClient(application: Application, written: Written, sender: S
       const fields: Filling = Object.assign({}, ...found);
       item.fields = { ...item.fields, ...fields };
       const lacks = isRepeat ? undefined : written.lackIn(name, response.status, body);
-      return { value, facts: lacks === undefined ? fields : { ...fields, lacks } };
+      const sent = item.values.map((one) => one.value);
+      const shows = sent.length > 1 ? sent.filter((one) => response.text.toLowerCase().includes(one)) : [];
+      return { value, facts: { ...fields, ...(lacks !== undefined && { lacks }), ...(shows.length > 0 && { shows }) } };
     }
 
     return outcomeOf(

@@ -3,6 +3,7 @@ import { type Experiment, experiment, register } from '@qflow/core';
 import { answersUnderstood } from '../system/understood.ts';
 import { type Application, hasOnlyTraffic, isWriteOnly } from './application.ts';
 import { frameworkChecks } from './checks/by-name.ts';
+import { freshResponses } from './checks/fresh-responses.ts';
 import { honestErrors } from './checks/honest-errors.ts';
 import { itemCheck } from './checks/items.ts';
 import { ownValues } from './checks/own-values.ts';
@@ -84,6 +85,9 @@ function promisesOf(application: Application): readonly Checker[] {
   return [
     ...stated.map((name) => itemCheck(name, application)),
     ...(application.operations.some(({ read, hasValue }) => read && hasValue) ? [ownValues(application)] : []),
+    ...(application.operations.some(({ hasValue, chain, overwrites }) => hasValue && (overwrites || chain.length > 1))
+      ? [freshResponses]
+      : []),
     ...(application.invariant === undefined ? [] : [invariant()]),
     honestErrors(application.requests),
     ...(application.requests.outside === undefined ? [] : [outsideNamed]),

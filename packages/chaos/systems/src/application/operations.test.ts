@@ -5,6 +5,7 @@ import { experimentsOf } from '../description/experiments-of.ts';
 import { httpSystem } from '../description/target.ts';
 import { type PlainRequest, requestFor } from '../http/request-template.ts';
 import type { Sender } from '../http/sender.ts';
+import { freshResponses } from './checks/fresh-responses.ts';
 import { honestErrors } from './checks/honest-errors.ts';
 import { itemCheck } from './checks/items.ts';
 import { ownValues } from './checks/own-values.ts';
@@ -54,6 +55,7 @@ async function runOf(description: object, respond: Server) {
   const checks = [
     ...(['kept', 'becomes', 'once'] as const).map((one) => itemCheck(one, application)),
     ownValues(application),
+    freshResponses,
     honestErrors({}),
   ];
   const failures = checks.flatMap((check) => {
@@ -318,4 +320,25 @@ test.each<[string, boolean, (own: string, other: string, isFaulty: boolean) => u
   );
 
   expect(failures).toEqual(fails ? [expect.stringMatching(/^own-values: \d+ of/)] : []);
+});
+
+test.each<[string, boolean, (old: string, now: string, isFaulty: boolean) => Reply]>([
+  ['a lagging replica', true, (old, now, isFaulty) => [200, { text: isFaulty ? old : now }]],
+  ['a long stale body', true, (old, now, isFaulty) => [200, ['word '.repeat(999), isFaulty ? old : now]]],
+  ['the new value', false, (_, now) => [200, { now }]],
+  ['both values', false, (old, now) => [200, { old, now }]],
+  ['a get-and-set', false, (old) => [200, { old }]],
+  ['a get-and-set that repeats its call', false, (old, now, isFaulty) => [200, { old: isFaulty ? now : old }]],
+  ['a change that is only queued', false, (old, now, isFaulty) => [202, { text: isFaulty ? old : now }]],
+])('fresh-responses warns of %s: %s', async (_, warns, replyOf) => {
+  const texts = new Map<string, string>();
+  const description = { write: 'PUT /{key} {value}', read: 'GET /{key}', services: {} };
+  const { failures } = await runOf(description, ({ path, body }, isFaulty) => {
+    const old = texts.get(path);
+    if (body === undefined) return old === undefined ? [404] : [200, { text: old }];
+    texts.set(path, body.text);
+    return old === undefined ? [201] : replyOf(old, body.text, isFaulty);
+  });
+
+  expect(failures).toEqual(warns ? [expect.stringMatching(/^fresh-responses: \d+ of/)] : []);
 });

@@ -10,8 +10,7 @@ const unavailable = (name: string): Checker => ({
 
 /** Lets an experiment in a file name a promise. `withItems` puts the application's own check in its place. */
 export const promiseChecks = Object.fromEntries(
-  [...frameworkChecks, 'kept', 'becomes', 'once', 'invariant', 'own-values', 'honest-errors'].map((name) => [
-    name,
-    () => unavailable(name),
-  ]),
+  [...frameworkChecks, 'kept', 'becomes', 'once', 'invariant', 'own-values', 'fresh-responses', 'honest-errors'].map(
+    (name) => [name, () => unavailable(name)],
+  ),
 );
