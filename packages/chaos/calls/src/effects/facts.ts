@@ -3,7 +3,7 @@ import { traitsOf } from '@qflow/protocols';
 import { KEYLESS, type RowTraits } from '@qflow/protocols/readers';
 import type { Change, ForeignKey } from '../state/stores.ts';
 import { type Fields, fieldsOf, isEarlier, labelsIn, type Names, withLabels } from './fields.ts';
-import { idToken, stepOfTime, uuidsIn, withoutTimes } from './generated.ts';
+import { firstTimeIn, idToken, stepOfTime, uuidsIn, withoutTimes } from './generated.ts';
 import type { Status } from './status.ts';
 
 /** One part of the effect of a run: a row that it left, or a response. */
@@ -18,6 +18,10 @@ export interface Fact extends RowTraits {
   readonly owner: string;
   /** The key of such a row, where every run has the same rows. It may be a secret. */
   readonly row?: string;
+  /** The key of a new row, unless it is a UUID. It may be a secret, too. */
+  readonly newKey?: string;
+  /** The times that a row has got, in milliseconds by path. In `fields`, those near the present have lost their values. */
+  readonly times?: () => ReadonlyMap<string, readonly number[]>;
   /** Of a changed row: those that differ. A number or a time also has its step, under its path with `STEP`. */
   readonly fields: Fields;
   readonly before?: Fields;
@@ -81,8 +85,17 @@ export function factsOf(
     // A late job of an earlier case is not the doing of this one.
     if ((before === undefined || after === undefined) && isEarlier(before ?? after!, nameOf)) return [];
     const row = names.isRewound && before !== undefined && !key.startsWith(KEYLESS) ? key : '';
-    const base = { store: { service, protocol }, subject: table, row, ...traits };
-    if (before === undefined) return [{ kind: 'added', owner: '', fields: written(service, table, after!), ...base }];
+    const base = {
+      store: { service, protocol },
+      subject: table,
+      row,
+      ...traits,
+      ...(after !== undefined && { times: newTimesOf(before, after, names) }),
+    };
+    if (before === undefined) {
+      const newKey = key.startsWith(KEYLESS) || uuidsIn(key).length > 0 ? '' : withLabels(key, nameOf);
+      return [{ kind: 'added', owner: '', newKey, fields: written(service, table, after!), ...base }];
+    }
     const old = fieldsOf(before, names);
     const owner = [...new Set(labelsIn([...old.values()].join()))].sort().join(' ');
     if (after === undefined) return [{ kind: 'removed', owner, fields: new Map(), ...base }];
@@ -90,6 +103,25 @@ export function factsOf(
       { kind: 'changed', owner, fields: changedFields(old, written(service, table, after)), before: old, ...base },
     ];
   });
+}
+
+/** Only races ask for them, so they are read on demand. */
+function newTimesOf(before: string | undefined, after: string, { nameOf }: Names): NonNullable<Fact['times']> {
+  let times: ReadonlyMap<string, readonly number[]> | undefined;
+  function read() {
+    const [old, now] = [before, after].map((row) => fieldsOf(row, { nameOf, times: { nameOf: () => '' } }));
+    return [...now!].map(([path, values]) => {
+      const kept = new Set(old!.get(path));
+      return [
+        path,
+        values
+          .filter((one) => !kept.has(one))
+          .map(firstTimeIn)
+          .filter(Number.isFinite),
+      ] as const;
+    });
+  }
+  return () => (times ??= new Map(read()));
 }
 
 function changedFields(before: Fields, after: Fields): Fields {

@@ -55,7 +55,7 @@ const msOfNumber = (digits: string): number | undefined =>
   [1e3, 1, 1e-3, 1e-6].map((unit) => Number(digits) * unit).find((ms) => Math.abs(ms - Date.now()) < NEAR_MS);
 
 export interface GeneratedNames {
-  readonly times: Times;
+  readonly times: Pick<Times, 'nameOf'>;
   /** The new rows of one run, by the UUID that is their key. */
   readonly rows?: ReadonlyMap<string, string>;
 }
@@ -79,6 +79,12 @@ export const spelt = (text: string, spelling: 'exact' | 'renamed' | 'erased'): s
   });
 
 export const hasTime = (text: string): boolean => withoutTimes(text) !== text;
+
+/** The first time in a text, in milliseconds since 1970, or since midnight for a time of day. NaN: it has none with a value. */
+export function firstTimeIn(text: string): number {
+  const [, value] = /⟦time (\d[^|]*)\|/.exec(text) ?? [];
+  return value === undefined ? Number.NaN : msOfDate(value.includes('-') ? value : `1970-01-01T${value}`);
+}
 
 /** Two rows may have the same time by chance, but not the same id. */
 export const withoutTimes = (text: string): string =>
