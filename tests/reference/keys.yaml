@@ -124,7 +124,7 @@ target.operations.NAME:
   stores: *stores
   nothing: *nothing
   valueAt: *valueAt
-  becomes: &becomes Fields that the read of each acknowledged item has in the end.
+  becomes: &becomes Fields that the read of each acknowledged item has in the end. A list of maps allows several ends.
   once: &once The place that counts the effects of a write, which must be one.
 target.operations.NAME.once: &counted
   ask: The request that lists or counts the effects. It bypasses the fault proxies. Default the read.

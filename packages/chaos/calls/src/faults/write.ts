@@ -14,17 +14,11 @@ import type { Point } from '../trace/point.ts';
 import { isTurn } from '../trace/unscheduled.ts';
 import { WAITS } from '../trace/waits.ts';
 import { watchConsumers } from './consumers.ts';
+import { isGap } from './gap.ts';
 import { describeFault, inject, LANES, stepsOfRequest } from './inject.ts';
 import { judgeJobEnd } from './job-end.ts';
 import type { FaultContext } from './model.ts';
-import {
-  isRenumbered,
-  judgeAcknowledged,
-  judgeRepeats,
-  judgeUnacknowledged,
-  WITHOUT_REQUEST,
-  withBestEffort,
-} from './oracle.ts';
+import { judgeAcknowledged, judgeRepeats, judgeUnacknowledged, WITHOUT_REQUEST, withBestEffort } from './oracle.ts';
 import type { CallFault } from './plan.ts';
 import { deliverAgain } from './redelivery.ts';
 
@@ -153,6 +147,8 @@ async function afterFailure(
     return [{ ...first, retry: last!.outcome === 'accepted' ? 'stuck-retry' : 'blocked-retry' }];
   if (alarms.some(({ rule }) => !onlyWarns(rule))) return alarms;
 
+  if (model.isRetried)
+    isUntouched ||= grader.matches(storedIn(none), context.sampler.linesOf(await execution.observeStores()));
   const isSafe = model.isRetried || expected.isIdempotent || isUntouched;
   const ofRetry = isSafe ? await retry(context, execution, isUntouched, steps) : [];
   if (ofRetry.some(({ rule }) => !onlyWarns(rule)))
@@ -206,8 +202,9 @@ async function retry(
       return minorIn(done).map((alarm) => ({ ...alarm, when: 'retried' }));
     if (reply.outcome === 'accepted') {
       // A rewind also sets back a counter of ids that is no sequence, so no reference has shown its gaps.
-      const isGap = wasUntouched && plain.scenario.origin.isRewound && isRenumbered(mismatch);
-      if (isGap && !mismatch.extra.some((line) => grader.isInsistedOn(line))) return [minorAlarm('gap', mismatch)];
+      const mayDerive = plain.scenario.origin.isRewound === true && !model.isRetried;
+      const hasGap = wasUntouched && isGap(mismatch, expected.whole, found, mayDerive);
+      if (hasGap && !mismatch.extra.some((line) => grader.isInsistedOn(line))) return [minorAlarm('gap', mismatch)];
       // A request that seemed to have left nothing may have been waiting in a queue.
       if (!model.isRetried && !expected.isIdempotent && judgeRepeats(mismatch, grader).length > 0) return [];
       return judgeAcknowledged(found, expected).map((alarm) =>

@@ -14,6 +14,7 @@ import { type Graded, type Grader, type Grounds, isQueried } from '../effects/gr
 import type { Line } from '../effects/masks.ts';
 import { isNamedAmount, isNamedNote } from '../effects/names.ts';
 import { isSent, isWrittenBy } from '../effects/roles.ts';
+import { sameTimesIn } from '../effects/same-times.ts';
 import { findsNothing, isError } from '../effects/status.ts';
 import type { Entry, Reply } from '../harness/entry.ts';
 import { LETTERS } from '../harness/execution.ts';
@@ -101,8 +102,21 @@ export function judgeState(race: Ending, expected: Expected, midJob?: MidJob): r
   }
 
   const differing = linesIn(mismatch);
-  if (differing.length === 0)
-    return [...judgeBodies(race, expected, grader), ...withEffect(effect, minorIn(mismatch, ending.name))];
+  if (differing.length === 0) {
+    const alarms = [...judgeBodies(race, expected, grader), ...withEffect(effect, minorIn(mismatch, ending.name))];
+    const times = grader.grade(
+      [],
+      sameTimesIn(
+        race,
+        candidates.filter(({ lines }) => grader.matches(lines, race.lines)),
+      ),
+    );
+    if (times.extra.length === 0) return alarms;
+    return [
+      { rule: 'no-serial-order', ...compared(times, ending.name), subject, effect: { ...effect, differences: times } },
+      ...alarms,
+    ];
+  }
   const stored = storedIn(differing);
   if (mismatch.missing.length === 0 && mismatch.extra.every(grader.isMessage))
     return [{ rule: 'repeated-message', repeats: mismatch.extra, ...evidence }];

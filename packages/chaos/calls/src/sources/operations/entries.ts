@@ -36,7 +36,7 @@ export function entriesOf(instruments: Instruments): readonly Written[] {
         headers.map(([header]) => header),
       ),
       isAwaited: becomes !== undefined,
-      stateFields: leavesOf((becomes ?? {}) as Json).map(([path]) => path),
+      stateFields: [...new Set([becomes ?? []].flat().flatMap((end) => leavesOf(end as Json).map(([path]) => path)))],
       isShared: true,
       invoke: (item: Item, lane) => item.send(lane),
     };
