@@ -32,6 +32,16 @@ test('experiments follow from the services, and checks from the promises', () =>
   expect(checksOf('nodes/acknowledged-writes')).toEqual([...common, 'completed-operations']);
 });
 
+test('the silence of a store ends with a round for its replica alone', () => {
+  const services = { db: 'postgres', copy: 'follow {port} {data} {db.port}' };
+  const all = experimentsOf(httpSystem({ ...notes, services, env: { DB: '{db}', COPY: '{copy.port}' } }), []);
+  const roundsOf = (wanted: string) =>
+    all.find(({ name }) => name === wanted)!.timeline.map(({ fault }) => fault.nodes);
+
+  expect(roundsOf('app/db-silent').slice(2)).toEqual([{ names: ['db'] }, { names: ['db', 'copy'] }]);
+  expect(roundsOf('app/copy-silent')).toHaveLength(3);
+});
+
 test('a key-value store keeps its experiments, and gets the suite only by name', () => {
   const { defaults, checksOf } = planOf({ write: 'PUT /{key} {value}', read: 'GET /{key}' });
 

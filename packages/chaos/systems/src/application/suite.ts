@@ -26,7 +26,7 @@ interface Scenario {
   readonly when: string;
   fault(round: number): Fault;
   /** The length of each round. A single one may miss its moment. */
-  readonly lastsMs: readonly [number, number, number];
+  readonly lastsMs: readonly [number, number, number, ...number[]];
   /** The victim's calls are delayed around each signal. */
   readonly isSlowed?: boolean;
   readonly checks?: readonly Checker[];
@@ -34,6 +34,7 @@ interface Scenario {
 }
 
 const GAP_MS = 500;
+const LAG_MS = 2_000;
 const DELAY_MS = 200;
 /** The first round is long enough to show retries and a circuit breaker. */
 const OUTAGE_MS = [3_000, 1_000, 1_000] as const;
@@ -72,10 +73,19 @@ export function byRole({ services }: Application) {
   return [having('dependency'), having('worker'), having('server')] as const;
 }
 
-function ofDependency(service: Service, { requests, hosting }: Application): readonly Scenario[] {
+function ofDependency(service: Service, { requests, hosting, services }: Application): readonly Scenario[] {
   const nodes = { names: [...service.nodes] };
   // A fifth of the requests must reach their timeout within the silence, or a missing timeout would not show.
   const silenceMs = 1.25 * (requests.timeout ?? TIMEOUT_MS);
+  // A store that calls this one copies it. After a common silence it lags only by chance, so it gets a round of its own.
+  const copies = services.flatMap(({ role, hasData, calls, nodes: own }) =>
+    service.hasData && role === 'dependency' && hasData && calls?.includes(service.name) ? own : [],
+  );
+  const lags = copies.length > 0 && (hosting.target.environment ?? 'processes') === 'processes';
+  const toCopies = {
+    nodes: { names: [...service.nodes, ...copies] },
+    shape: { regions: [service.nodes.length, copies.length] },
+  };
   const general: Scenario[] = [
     service.external === true
       ? { name: 'down', when: 'refuses connections', fault: () => refuseConnections({ nodes }), lastsMs: OUTAGE_MS }
@@ -83,8 +93,8 @@ function ofDependency(service: Service, { requests, hosting }: Application): rea
     {
       name: 'silent',
       when: 'is silent for longer than a client waits',
-      fault: () => stallLinks({ nodes }),
-      lastsMs: [silenceMs, silenceMs, silenceMs],
+      fault: (round) => stallLinks(round < 3 ? { nodes } : toCopies),
+      lastsMs: [silenceMs, silenceMs, silenceMs, ...(lags ? [LAG_MS] : [])],
     },
     {
       name: 'answer-lost',
