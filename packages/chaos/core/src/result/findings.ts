@@ -34,6 +34,7 @@ const ofChecks = new Map<string, Description>([
   ['whole-traffic', ['minor', 'the recording is incomplete']],
   ['stores-used', ['minor', 'a described store is idle']],
   ['outside-named', ['minor', 'an outside call is not tested']],
+  ['fresh-responses', ['minor', 'a write responds with the older value']],
   ['lives', ['crash', 'a process exits']],
   ['stays-up', ['crash', 'a node exits']],
 ]);

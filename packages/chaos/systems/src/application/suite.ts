@@ -82,10 +82,13 @@ function ofDependency(service: Service, { requests, hosting, services }: Applica
     service.hasData && role === 'dependency' && hasData && calls?.includes(service.name) ? own : [],
   );
   const lags = copies.length > 0 && (hosting.target.environment ?? 'processes') === 'processes';
-  const toCopies = {
-    nodes: { names: [...service.nodes, ...copies] },
-    shape: { regions: [service.nodes.length, copies.length] },
-  };
+  const lag = (): Fault => ({
+    ...stallLinks({
+      nodes: { names: [...service.nodes, ...copies] },
+      shape: { regions: [service.nodes.length, copies.length] },
+    }),
+    describe: () => `hold all bytes between ${service.name} and ${copies.join(', ')}`,
+  });
   const general: Scenario[] = [
     service.external === true
       ? { name: 'down', when: 'refuses connections', fault: () => refuseConnections({ nodes }), lastsMs: OUTAGE_MS }
@@ -93,7 +96,7 @@ function ofDependency(service: Service, { requests, hosting, services }: Applica
     {
       name: 'silent',
       when: 'is silent for longer than a client waits',
-      fault: (round) => stallLinks(round < 3 ? { nodes } : toCopies),
+      fault: (round) => (round < 3 ? stallLinks({ nodes }) : lag()),
       lastsMs: [silenceMs, silenceMs, silenceMs, ...(lags ? [LAG_MS] : [])],
     },
     {

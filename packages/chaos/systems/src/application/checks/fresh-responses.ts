@@ -33,7 +33,7 @@ export const freshResponses: Checker = {
     const names = [...new Set(stale.map(({ write }) => `"${write.f}"`))].join(' and ');
     return fail(
       `${stale.length} of ${judged.length} responses to updates were stale: ${names} succeeded, and showed the older value`,
-      [first.older!, first.write].flatMap((one) => linesOf(one)),
+      [first.write, first.older!].flatMap((one) => linesOf(one)),
     );
   },
 };
