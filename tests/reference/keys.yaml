@@ -64,6 +64,7 @@ target:
   invariant: &invariant A command that must exit with 0 in the end, such as an audit of the database.
   ignore: Services, tables, columns, keys and HTTP calls that `races` and `calls` do not compare.
   compare: Services, tables, columns, keys and HTTP calls whose differences fail, although their name suggests a log or a message.
+  commands: By name, the [commands that a scheduler runs](../commands.md). `races` and `calls` test them.
   redelivered: Endpoints and operations [whose sender repeats its requests](../background.md#webhooks).
   restarts: With `false`, `calls` cuts the connections of a caller instead of killing it.
   tests: In place of `start`, the command of [tests that call the application in their own process](../tests.md).

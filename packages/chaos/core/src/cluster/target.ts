@@ -123,6 +123,8 @@ export interface PrepareRequest {
     readonly signal?: AbortSignal | undefined;
     /** Receives standard output as it comes. */
     onOutput?(text: string): void;
+    /** Called unless it could not start. Null: a signal has ended it. */
+    onExit?(exitCode: number | null): void;
   }) => Promise<void>;
 }
 

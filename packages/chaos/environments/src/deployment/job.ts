@@ -13,7 +13,7 @@ export const jobRunner =
     { logs, journal }: SafetyNet,
     ofRun?: AbortSignal,
   ): NonNullable<PrepareRequest['run']> =>
-  async ({ name, command, withinMs, actsAs = -1, signal = ofRun, onOutput = () => undefined }) => {
+  async ({ name, command, withinMs, actsAs = -1, signal = ofRun, onOutput = () => undefined, onExit }) => {
     signal?.throwIfAborted();
     const logPath = join(logs, name);
     const output = followOutput([`${logPath}.err`, `${logPath}.out`]);
@@ -29,6 +29,7 @@ export const jobRunner =
       if (signal?.aborted) kill();
       await journal.register(job.undo);
       const exit = await job.exited;
+      onExit?.(exit.exitCode);
       signal?.throwIfAborted();
       if (exit.exitCode === 0) return;
       throw new Error(

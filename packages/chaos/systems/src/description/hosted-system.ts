@@ -67,12 +67,15 @@ export function hostedSystem(
   async function prepare(request: PrepareRequest): Promise<PreparedTarget> {
     const { run } = request;
     let printed = '';
-    const listening = (also?: (text: string) => void) => (text: string) => {
-      also?.(text);
+    // Only `before` asks for its output. The last line of another job must not take the place of its fields.
+    const listening = (also: (text: string) => void) => (text: string) => {
+      also(text);
       printed = (printed + text).slice(-MOST_PRINTED);
     };
     const prepared = await target.prepare(
-      run === undefined ? request : { ...request, run: (job) => run({ ...job, onOutput: listening(job.onOutput) }) },
+      run === undefined
+        ? request
+        : { ...request, run: (job) => run({ ...job, ...(job.onOutput && { onOutput: listening(job.onOutput) }) }) },
     );
     printed += prepared.beforeOutput ?? '';
     // A hosting tells the addresses of its latest deployment, and this one may run beside a later one.

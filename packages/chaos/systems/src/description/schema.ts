@@ -50,7 +50,7 @@ export const writtenSystemSchema = z
   .superRefine((description, context) => {
     const { nodes, start, upgrade, downgrade, ipv6 } = description;
     const refuse = (path: string, message: string): void => context.addIssue({ code: 'custom', path: [path], message });
-    for (const key of (['services', 'before', 'files', 'stopSignal', 'outside'] as const).filter(
+    for (const key of (['services', 'before', 'files', 'stopSignal', 'outside', 'commands'] as const).filter(
       (one) => description[one] !== undefined,
     )) {
       if (Array.isArray(nodes))

@@ -18,6 +18,18 @@ export const commandsSchema = either(
   commandSchema.transform((one) => [one]),
 );
 
+/** The commands that a scheduler runs. Each name is also that of a log file. */
+export const namedCommandsSchema = z
+  .record(z.string(), commandSchema, 'must be names with commands, as in { remind: python manage.py remind }')
+  .superRefine((commands, context) => {
+    for (const name of Object.keys(commands).filter((one) => !/^[a-z][\w-]{0,63}$/i.test(one)))
+      context.addIssue({
+        code: 'custom',
+        path: [name],
+        message: 'the name must be up to 64 letters, digits, "_" and "-", a letter first',
+      });
+  });
+
 /** YAML reads `PORT: {port}` as a map with nothing under `port`. */
 const variable: z.ZodType<string, string | number | boolean> = z.preprocess((said) => {
   if (typeof said === 'number' || typeof said === 'boolean') return String(said);

@@ -7,7 +7,16 @@ import type { Requests } from './requests.ts';
 import type { Tests } from './traffic.ts';
 
 /** How a described system runs. The description's requests and promises add the clients and the checks. */
+export interface CommandEnd {
+  /** Null: a signal has ended it. */
+  readonly exitCode: number | null;
+  /** Of a run that has failed by itself, with the end of its output. */
+  readonly error?: string;
+}
+
 export interface Hosting {
+  /** Runs one of `commands` over the links of the first server, until the signal kills it. Rejects if it cannot start. */
+  runCommand?(name: string, cluster: Cluster, signal: AbortSignal): Promise<CommandEnd>;
   /** Its `observe` is used for dependencies and workers. Servers are observed by the `ready` request. */
   readonly target: Omit<Target, 'name' | 'version' | 'workloads' | 'preflight'>;
   /** Base of relative paths, and the working directory of `invariant`. */

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { termsSchema } from '../system/terms.ts';
+import { namedCommandsSchema } from './command-schema.ts';
 import { operationsSchema } from './operations.ts';
 import { outsideSchema } from './outside.ts';
 import { applicationPromises, invariantSchema } from './promises.ts';
@@ -33,6 +34,7 @@ export const requestsSchema = z.object({
   write: request('PUT /{key} {value}').optional(),
   operations: operationsSchema.optional(),
   traffic: trafficSchema.optional(),
+  commands: namedCommandsSchema.optional(),
   outside: outsideSchema.optional(),
   /** Consent that cases repeat the real calls of a program whose connections this machine cannot refuse. */
   allowOutsideCalls: z.boolean('must be true or false').optional(),

@@ -66,6 +66,7 @@ export function servicesHosting(written: WrittenSystem, directory: string): Host
         egressOf: (cluster) => deploymentOf(cluster)!.egress.byNode[0],
       },
     }),
+    runCommand: (name, cluster, signal) => deploymentOf(cluster)!.runCommand(name, signal),
     inboxOf: (service, cluster) => deploymentOf(cluster)?.inboxOf(service),
     outsideOf: (cluster) => deploymentOf(cluster)?.egress.outside,
     secrets,
@@ -136,7 +137,7 @@ const refusalsOf =
   };
 
 function programsOf(description: WrittenSystem, base: string): readonly NeededProgram[] {
-  const { before, env } = description;
+  const { before, env, commands = {} } = description;
   const ofServices = [...definitionsOf(description)].flatMap(([name, service]): readonly NeededProgram[] => {
     const saidIn = name === SERVER ? {} : { saidIn: `target.services.${name}` };
     if ('url' in service) return [];
@@ -147,8 +148,14 @@ function programsOf(description: WrittenSystem, base: string): readonly NeededPr
     const isKnownLater = 'PATH' in service.env || (before !== undefined && program.includes('/'));
     return isKnownLater ? [] : [{ name: program, directory: resolve(base, service.directory ?? '.'), ...saidIn }];
   });
-  if (before === undefined || 'PATH' in env) return ofServices;
-  return [...ofServices, { name: before[0]![0]!, directory: base, saidIn: 'target.before' }];
+  if ('PATH' in env) return ofServices;
+  const ofCommands = Object.entries(commands).flatMap(([name, [program = '']]) =>
+    before !== undefined && program.includes('/')
+      ? []
+      : { name: program, directory: base, saidIn: `target.commands.${name}` },
+  );
+  if (before === undefined) return [...ofServices, ...ofCommands];
+  return [...ofServices, ...ofCommands, { name: before[0]![0]!, directory: base, saidIn: 'target.before' }];
 }
 
 function describe(service: WrittenService): string {

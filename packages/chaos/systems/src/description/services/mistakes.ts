@@ -79,6 +79,9 @@ function inPlaceholders(description: Processes): readonly Mistake[] {
   const known = [...names.map((name) => `{${name}}`), ...Object.keys(placeholders)];
   const texts = [
     ...placedTexts([], description),
+    ...Object.entries(description.commands ?? {}).map(
+      ([name, words]): PlacedText => ({ path: ['commands', name], text: words.join(' ') }),
+    ),
     ...placedTexts(['tests'], { env: description.tests?.env ?? {} }),
     ...(typeof nodes === 'number' ? [] : nodes).flatMap((node, index) => placedTexts(['nodes', index], node)),
     ...Object.entries(services ?? {}).flatMap(([name, one]) =>

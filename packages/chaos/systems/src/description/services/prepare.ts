@@ -10,6 +10,7 @@ import {
 } from '@qflow/core';
 import { hostClock, inherited } from '@qflow/host';
 import { normalHost } from '@qflow/outside';
+import type { CommandEnd } from '../../http/hosting.ts';
 import { HttpObserver } from '../../http/observe.ts';
 import { filledIn, tellsHost } from '../../http/placeholders.ts';
 import { presets } from '../../presets/catalogue.ts';
@@ -54,10 +55,11 @@ export interface Addresses extends Pick<Deployment, 'trafficPort'> {
   /** As the first server gets its placeholders. */
   readonly fill: Fill;
   inboxOf(service: string): string | undefined;
+  runCommand(name: string, signal: AbortSignal): Promise<CommandEnd>;
 }
 
 const beforeWithinMs = 120_000;
-/** A case ends the second instance of a node long before. */
+/** A case ends the second instance of a node, or one of `commands`, long before. */
 const SECOND_LIVES_MS = 3_600_000;
 const POLL_MS = 20;
 /** The end of the output of `before`, whose last line requests may take fields of. */
@@ -185,6 +187,27 @@ export async function prepareServices(
       rmSync(place.data, { recursive: true, force: true });
     }
   };
+  const runCommand = async (name: string, signal: AbortSignal): Promise<CommandEnd> => {
+    const { index } = server.place;
+    const plain = commandOf({ start: description.commands![name]!, env }, overLinks(server));
+    let exitCode: number | null | undefined;
+    try {
+      await run({
+        name: `command.${name}`,
+        command: withAdapters(plain, deployment, egress, index),
+        withinMs: SECOND_LIVES_MS,
+        signal,
+        actsAs: index,
+        onExit(code) {
+          exitCode = code;
+        },
+      });
+      return { exitCode: 0 };
+    } catch (thrown) {
+      if (exitCode === undefined) throw thrown;
+      return signal.aborted ? { exitCode } : { exitCode, error: (thrown as Error).message };
+    }
+  };
   const copyData = (): void => {
     removeAllFiles();
     const data = copyOf(nodes);
@@ -200,7 +223,7 @@ export async function prepareServices(
       egress.close?.();
       removeAllFiles();
     },
-    addresses: { trafficPort, egress, inboxOf, fill: overLinks(server) },
+    addresses: { trafficPort, egress, inboxOf, runCommand, fill: overLinks(server) },
     copyData: copy && migrated === undefined && before.length > 0 && areCopyable(nodes) ? copyData : undefined,
     beforeOutput: migrated?.output,
     firstStart: {

@@ -20,6 +20,7 @@ export interface Processes extends Omit<CommandService, 'start'> {
   readonly start?: readonly string[] | undefined;
   readonly upgrade?: readonly string[] | undefined;
   readonly before?: readonly (readonly string[])[] | undefined;
+  readonly commands?: Readonly<Record<string, readonly string[]>> | undefined;
   readonly services?: Readonly<Record<string, WrittenService>> | undefined;
   readonly traffic?: { readonly port?: number | undefined } | undefined;
   readonly tests?: Pick<CommandService, 'env'> | undefined;
@@ -70,6 +71,7 @@ export function topologyOf(description: Processes): readonly Service[] {
   const names = (texts: readonly string[], name: string) =>
     texts.flatMap(referencesIn).some((one) => one.name === name && one.path !== 'data');
   const isOfTests = (service: WrittenService): boolean => description.tests !== undefined && 'preset' in service;
+  const ofCommands = Object.values(description.commands ?? {}).flat();
   const routed = (description.outside ?? []).map(calleeOf);
 
   return definitions.map(([name, service]): Service => {
@@ -90,7 +92,7 @@ export function topologyOf(description: Processes): readonly Service[] {
       .filter(
         ([other, callee]) =>
           names(textsOf(service), other) ||
-          (name === SERVER && isOfTests(callee)) ||
+          (name === SERVER && (isOfTests(callee) || names(ofCommands, other))) ||
           ('start' in service && (fixedPortOf(callee) !== undefined || routed.includes(other))),
       )
       .map(([other]) => other);
@@ -111,7 +113,7 @@ export function topologyOf(description: Processes): readonly Service[] {
         hasData,
       };
     }
-    const mentions = [...before.flat(), ...others.flatMap(([, other]) => textsOf(other))];
+    const mentions = [...before.flat(), ...ofCommands, ...others.flatMap(([, other]) => textsOf(other))];
     const protocol = protocolBy(name, service, mentions);
     const fixedPort = fixedPortOf(service);
     return {
