@@ -14,6 +14,7 @@ import { instrumentsOf, observing } from './harness/instruments.ts';
 import { WARNING_EVENT } from './recording/record.ts';
 import { describeIdle, IDLE_STORES_EVENT, type IdleStores } from './sight/idle-stores.ts';
 import { describeUnseen, UNSEEN_EVENT, type Unseen } from './sight/unseen.ts';
+import { previewCommands } from './sources/commands/after-operations.ts';
 import { describeOperations } from './sources/operations/describe.ts';
 import { describeTests } from './sources/tests/describe.ts';
 import { describeTraffic } from './sources/traffic/describe.ts';
@@ -67,7 +68,8 @@ export async function describeCalls(
       // Other suites run without cases too.
       if (experiments.every(({ cases }) => cases !== undefined)) problem = written.problem;
     }
-    if (application.requests.traffic === undefined) return;
+    if (application.requests.traffic === undefined)
+      return void lines.push(...(await previewCommands(instruments, SUITES)));
     const names = experiments.flatMap(({ name }) => namesBehind(name));
     const chosen = SUITES.filter((suite) => names.includes(`${suite}/traffic`));
     const recorded = await describeTraffic(instruments, chosen.length > 0 ? chosen : SUITES);

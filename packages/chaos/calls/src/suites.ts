@@ -1,4 +1,12 @@
-import { CALL_TAP, type Cases, defaultStopConditions, type Experiment, FIRST_START, type Target } from '@qflow/core';
+import {
+  CALL_TAP,
+  type CaseRun,
+  type Cases,
+  defaultStopConditions,
+  type Experiment,
+  FIRST_START,
+  type Target,
+} from '@qflow/core';
 import {
   type Application,
   appExperiment,
@@ -9,10 +17,12 @@ import {
 } from '@qflow/systems';
 import { callsReached, checkOf } from './cases/checks.ts';
 import { type CheckName, NEW_CASES } from './cases/rules.ts';
+import { runnableCommands } from './harness/commands.ts';
 import { instrumentsOf } from './harness/instruments.ts';
 import { isOfApplication } from './rewind/stores.ts';
 import { storesUsed } from './sight/idle-stores.ts';
 import { writesSeen } from './sight/unseen.ts';
+import { testCommands } from './sources/commands/after-operations.ts';
 import { testOperation } from './sources/operations/operations.ts';
 import { testStart } from './sources/start.ts';
 import { testsPass } from './sources/tests/checks.ts';
@@ -62,8 +72,7 @@ export function withCallSuites(experiments: readonly Experiment[], target: Targe
     ...operations.map((one) => faults(application, one)),
     ...(operations.length > 0 ? [start(application)] : []),
   ];
-  const suites =
-    (application.requests.traffic ?? application.hosting.tests) === undefined ? [] : (['races', 'calls'] as const);
+  const suites = rewoundSourceOf(application) ? (['races', 'calls'] as const) : [];
   const added = [
     ...definitions.map((one) => experimentOf(application, one)),
     ...suites.map((suite) => trafficExperiment(application, { suites: [suite] })),
@@ -90,7 +99,7 @@ function slugOf({ operations, requests }: Application, operation: ItemOperation)
   const slugs = operations.map(({ name }) => name.replace(/(?<=[a-z\d])(?=[A-Z])|_/g, '-').toLowerCase());
   const place = operations.indexOf(operation);
   const slug = slugs[place]!;
-  const isTaken = slug === 'start' || (slug === 'traffic' && requests.traffic !== undefined);
+  const isTaken = slug === 'start' || ((slug === 'traffic' || slug === 'commands') && requests[slug] !== undefined);
   return isTaken || slugs.indexOf(slug) < place ? `${slug}-${place + 1}` : slug;
 }
 
@@ -120,37 +129,62 @@ const faults = (application: Application, operation: ItemOperation): Definition 
   },
 });
 
+const quoted = (commands: 'manual' | readonly (readonly string[])[]): string =>
+  commands === 'manual' ? 'manual requests' : commands.map((words) => `"${words.join(' ')}"`).join(', ');
+
+/** The source whose cases rewind the stores. Traffic tests the commands together with its endpoints. */
+function rewoundSourceOf(application: Application) {
+  const [{ tests }, { traffic }] = [application.hosting, application.requests];
+  if (tests)
+    return {
+      key: 'tests',
+      unit: 'write endpoint',
+      description: `run ${quoted(tests.run)}; pause a test before a write, and run the cases there`,
+      checks: [testsPass],
+      test: (run: CaseRun, selection: TrafficSelection) =>
+        testInTests(run, application, optionsFor(selection), selection.tests),
+    };
+  if (traffic)
+    return {
+      key: 'traffic',
+      unit: 'write endpoint',
+      description: `record ${quoted(traffic.run)}; for each case, rewind the stores and replay a write`,
+      checks: [wholeTraffic, storesUsed],
+      test: (run: CaseRun, selection: TrafficSelection) =>
+        testTraffic(instrumentsOf(run, application), optionsFor(selection)),
+    };
+  if (runnableCommands(application).length === 0) return undefined;
+  return {
+    key: 'commands',
+    unit: 'command',
+    description: 'send each operation; for each case, rewind the stores and run a command',
+    checks: [],
+    test: (run: CaseRun, selection: TrafficSelection) =>
+      testCommands(instrumentsOf(run, application), optionsFor(selection)),
+  };
+}
+
 /** Records once, also for both suites. `namesBehind` reads its name. */
 export function trafficExperiment(application: Application, selection: TrafficSelection): Experiment {
   const { suites, part: { index = 0, count = 1 } = {}, isQuick = false, endsAtMs } = selection;
   const hasRaces = suites.includes('races');
-  const { tests } = application.hosting;
-  const [key, { run: commands }] = [tests ? 'tests' : 'traffic', tests ?? application.requests.traffic!];
-  const source = commands === 'manual' ? 'manual requests' : commands.map((words) => `"${words.join(' ')}"`).join(', ');
+  const { key, unit, description, checks, test } = rewoundSourceOf(application)!;
   const definition: Definition = {
     name: `${suites[0]}/${key}`,
-    question: `Does each write endpoint stay right when ${suites.map((suite) => ofSuites[suite].when).join(', and when ')}?`,
+    question: `Does each ${unit} stay right when ${suites.map((suite) => ofSuites[suite].when).join(', and when ')}?`,
     expectation: suites.map((suite) => ofSuites[suite].expectation).join(' '),
     checks: ['lives', ...suites.flatMap((suite) => ofSuites[suite].checks), ...ofRequests],
     cases: {
-      description: tests
-        ? `run ${source}; pause a test before a write, and run the cases there`
-        : `record ${source}; for each case, rewind the stores and replay a write`,
+      description,
       needs: hasRaces ? [...needs, 'processes.pause'] : needs,
       victims: application.services.filter(isOfApplication).flatMap(({ nodes }) => nodes).length,
       rewinds: true,
       isPartial: isQuick || (endsAtMs ?? selection.tests) !== undefined,
-      run: async (run) =>
-        tests
-          ? testInTests(run, application, optionsFor(selection), selection.tests)
-          : testTraffic(instrumentsOf(run, application), optionsFor(selection)),
+      run: async (run) => test(run, selection),
     },
   };
   return {
-    ...experimentOf(application, definition, [
-      ...(tests ? [testsPass] : [wholeTraffic, storesUsed]),
-      endpointsTested(selection, key),
-    ]),
+    ...experimentOf(application, definition, [...checks, endpointsTested(selection, key)]),
     name: `${suites.join('+')}/${key}${count > 1 ? `@${index + 1}-of-${count}` : ''}`,
   };
 }

@@ -9,6 +9,7 @@ import type { Budget } from './budget.ts';
 import type { Attempt, Case } from './case.ts';
 import { Leaks } from './leaks.ts';
 import { rules } from './rules.ts';
+import { Sweeps } from './sweeps.ts';
 
 type Given = Sampling & { readonly budget: Budget };
 
@@ -17,6 +18,7 @@ export class Verifier {
   readonly #context: Given;
   readonly #plain: Reference;
   readonly #leaks: Leaks;
+  readonly #sweeps: Sweeps;
   /** Causes that have had all of `promises.within` once. */
   readonly #waitedOut = new Set<string>();
   #hasLeftHalfDone = false;
@@ -32,6 +34,7 @@ export class Verifier {
     this.#context = context;
     this.#plain = plain;
     this.#leaks = leaks;
+    this.#sweeps = new Sweeps(context, plain.scenario.origin);
   }
 
   /** Whether a half-done request has had all of `promises.within`, in an application that does nothing by itself. */
@@ -64,6 +67,7 @@ export class Verifier {
       if (waitedMs >= limitMs) {
         for (const alarm of alarms) if (!isCutShort(alarm)) this.#waitedOut.add(causeOf(alarm));
         this.#hasLeftHalfDone ||= limitMs > WAITS.repair.leastMs && alarms.some(({ rule }) => rule === 'half-done');
+        await this.#sweeps.afterWait(alarms, look, waitedMs);
         return alarms;
       }
       recorder.tellWait(
@@ -82,7 +86,7 @@ export class Verifier {
    */
   checked(attempt: Case['attempt'], mayBreakService: boolean): Case['attempt'] {
     const { recorder, requester, deferral } = this.#context;
-    return async () => {
+    return this.#sweeps.excusing(async () => {
       // The leak of a reference is not the doing of this case.
       if ((await this.#leaks.find()).length > 0) await this.#restart();
       requester.foreignReads.trust();
@@ -94,7 +98,7 @@ export class Verifier {
       await recorder.tap.release('deliver');
       await deferral.finish();
       return found && { ...found, alarms: await this.#aftermath(found, mayBreakService) };
-    };
+    });
   }
 
   async #aftermath(attempt: Attempt, mayBreakService: boolean): Promise<readonly Alarm[]> {
@@ -152,12 +156,13 @@ export class Verifier {
   async invariant(): Promise<readonly Alarm[]> {
     const { application, run } = this.#context;
     if (application.invariant === undefined || this.#invariantBreaches > 1) return [];
-    const alarms = await this.untilRight(async () => {
+    async function look(): Promise<readonly Alarm[]> {
       const { code, summary } = await runInvariant(application, run.cluster);
       if (code === null) throw new Error(`the command of "invariant" ${summary}`);
       return code === 0 ? [] : [{ rule: 'invariant', subject: 'the command', summary }];
-    });
-    this.#invariantBreaches = alarms.length === 0 ? 0 : this.#invariantBreaches + 1;
+    }
+    const alarms = await this.#sweeps.excuseInPlace(await this.untilRight(look), look);
+    this.#invariantBreaches = alarms[0]?.rule === 'invariant' ? this.#invariantBreaches + 1 : 0;
     return alarms;
   }
 

@@ -7,10 +7,11 @@ import { NotServed } from '../harness/entry.ts';
 import type { Instruments } from '../harness/instruments.ts';
 import { callsOf, entryIn } from '../harness/sampler.ts';
 import { kinds } from '../kinds/catalogue.ts';
+import { kindsOfCommands } from '../kinds/commands.ts';
 import { type Candidate, casesOf, type Kind, outlineOf, type Suite } from '../kinds/kind.ts';
 import { pairRaces } from '../kinds/pair-races.ts';
 import { findLateWrites, type Tried } from '../sight/late-writes.ts';
-import { listenForSlowTimers, listStrays } from '../sight/slow-timers.ts';
+import { listenForSlowTimers, listStrays, SLOW_TIMER_ADVICE } from '../sight/slow-timers.ts';
 import { UNSEEN_EVENT } from '../sight/unseen.ts';
 import { brief } from '../trace/point.ts';
 import { Planner } from './planner.ts';
@@ -54,6 +55,11 @@ class Engine {
   /** The abilities of a paused test depend on its process. */
   get #kinds(): readonly Kind[] {
     return this.#planner.kindsOf(kinds, this.#suites);
+  }
+
+  #kindsFor({ scenario, hasOnlyPairs }: Subject): readonly Kind[] {
+    if (scenario.entries[0]!.isCommand) return this.#planner.kindsOf(kindsOfCommands, this.#suites);
+    return this.#kinds.filter((one) => !hasOnlyPairs || one === pairRaces);
   }
 
   async run(): Promise<void> {
@@ -126,7 +132,7 @@ class Engine {
     const all = [];
     for await (const context of profile(this.#instruments, this.#source, subject)) {
       contexts.push(context);
-      for (const kind of this.#kinds.filter((one) => !subject.hasOnlyPairs || one === pairRaces))
+      for (const kind of this.#kindsFor(subject))
         if (this.#phaseOf(kind) !== 'last' && (context.subject === subject || kind.dependsOnState))
           all.push(...(await this.#candidatesOf(kind, context)));
     }
@@ -137,7 +143,7 @@ class Engine {
 
   async #planLast(kind: Kind, context: Context): Promise<readonly Selected[]> {
     const [{ coverage }, name] = [this.#source, titleOf(context.subject)];
-    if (coverage?.outcomeOf(name) === 'untested') return [];
+    if (coverage?.outcomeOf(name) === 'untested' || entryIn(context.plain).isCommand) return [];
     try {
       return this.#select(await this.#candidatesOf(kind, context), context.subject);
     } catch (thrown) {
@@ -197,7 +203,10 @@ class Engine {
     );
     // Otherwise they may still prove to be timers.
     for (const call of budget.awaitsSlowTimers ? [] : others)
-      log.leaveOut(`"${brief(call)}"`, 'it is made in the background, and no case has waited for it');
+      log.leaveOut(
+        `"${brief(call)}"`,
+        `it is made in the background, and no case has waited for it; ${SLOW_TIMER_ADVICE}`,
+      );
   }
 
   /** @param open loses each entry that can have no further case @param isNew no obstacle changes a verdict */

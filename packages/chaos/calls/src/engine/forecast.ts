@@ -35,11 +35,12 @@ export function forecastOf(
   suites: readonly Suite[],
   outlines: readonly Outline[],
   pace: Pace,
+  catalogue = kinds,
 ): Forecast {
   const { originMs = 0, requestsMs = 0 } = pace;
   const all = outlines.flatMap((outline, place) =>
     planner
-      .kindsOf(kinds, suites)
+      .kindsOf(catalogue, suites)
       .filter(({ dependsOnState }) => place === 0 || dependsOnState)
       .flatMap((kind) => kind.plan(outline).map((spec) => ({ spec, isRace: kind.suites.includes('races') }))),
   );

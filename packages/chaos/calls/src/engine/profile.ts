@@ -35,5 +35,6 @@ export function untested(unseen: Unseen): never {
 export async function verifyReplay({ sampler, plain }: Context): Promise<void> {
   if (!plain.scenario.origin.isRewound) return;
   const { isWhole, replies } = await repeatAfterRewind(sampler, plain, await sampler.begin(plain.scenario));
-  if (!isWhole) throw new Untested({ cause: 'stopped-replaying', response: replies[0]!.response });
+  const { entry, response } = replies[0]!;
+  if (!isWhole) throw new Untested({ cause: entry.isCommand ? 'command-differs' : 'stopped-replaying', response });
 }

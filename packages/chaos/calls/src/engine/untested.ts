@@ -13,6 +13,8 @@ export type Obstacle =
       readonly subject: string;
     }
   | { readonly cause: 'refused' | 'test-setup' | 'outside'; readonly why: string; readonly fix: string }
+  | { readonly cause: 'no-work'; readonly states: number; readonly tables: readonly string[] }
+  | { readonly cause: 'command-fails' | 'command-differs'; readonly response: string }
   | { readonly cause: 'not-reached'; readonly call: string }
   | { readonly cause: 'unseen'; readonly unseen: Unseen }
   | { readonly cause: 'error' | 'internal-error'; readonly message: string };
@@ -30,7 +32,11 @@ export class Untested extends Error {
 export function obstacleOf(thrown: unknown): Obstacle {
   if (thrown instanceof Untested) return thrown.obstacle;
   if (thrown instanceof Unanswered) return { cause: 'outside', ...thrown.explained };
-  if (thrown instanceof NotServed) return { cause: 'status-differs', response: thrown.reply.response };
+  if (thrown instanceof NotServed)
+    return {
+      cause: thrown.reply.entry.isCommand ? 'command-differs' : 'status-differs',
+      response: thrown.reply.response,
+    };
   const internal = internalErrorIn(thrown);
   return { cause: internal ? 'internal-error' : 'error', message: internal ?? (thrown as Error).message };
 }
@@ -87,6 +93,18 @@ export function explain(obstacle: Obstacle): { readonly why: string; readonly fi
       return {
         why: `another service refuses "${obstacle.subject}" when it is repeated`,
         fix: 'Use a mock that keeps no state, or write an operation for it.',
+      };
+    case 'no-work':
+      return {
+        why: `it found no work in the ${obstacle.states} states that were tried`,
+        fix: `Let a request or "before" leave a row that is due${obstacle.tables.length > 0 ? ` in ${obstacle.tables.join(' or ')}` : ''}, or shorten its waiting time in "env".`,
+      };
+    case 'command-fails':
+      return { why: obstacle.response, fix: 'Name a command that does its work once, and exits with 0.' };
+    case 'command-differs':
+      return {
+        why: `a later run from the same state ended otherwise: ${obstacle.response}`,
+        fix: 'Keep its files, such as a lock, in {data}, and let its rows stay due while the test runs.',
       };
     case 'not-reached':
       return {

@@ -15,6 +15,10 @@ const actions: Partial<Record<CallFault, Trap['action']>> = {
   'killed before': 'drop',
 };
 
+/** A command calls over the links of the first server. */
+export const isOfEntry = ({ requester }: Instruments, { from, isOfJob }: Point): boolean =>
+  !isOfJob && from === requester.servers[0]!.name;
+
 /** Sends a request, with a fault at one of its calls. Null: the call was not made. */
 export async function inject(
   context: Instruments,
@@ -22,7 +26,7 @@ export async function inject(
   fault: CallFault,
   send: () => Promise<Reply>,
 ): Promise<Reply | null> {
-  const { recorder, processes, application, requester, waits } = context;
+  const { recorder, processes, application, requester, waits, commands } = context;
   const { tap } = recorder;
   const { request, isTrapped } = await sendIntoTrap(context, point, actions[fault] ?? 'hold', send);
   if (!isTrapped) return null;
@@ -36,6 +40,9 @@ export async function inject(
     await tap.disconnect([]);
   } else if (!isKill(fault)) {
     await tap.release(fault === 'lost' ? 'lose' : 'deliver');
+  } else if (commands.isRunning && isOfEntry(context, point)) {
+    await commands.kill();
+    await tap.release('lose');
   } else if (application.requests.restarts === false) {
     await tap.disconnect([from]);
     await tap.release('lose');
@@ -49,20 +56,21 @@ export async function inject(
   return reply;
 }
 
-/** @param calls those of the request without a fault */
+/** @param calls those of the request without a fault @param command the one that has made the call */
 export function describeFault(
   { application }: Instruments,
   point: Point,
   fault: CallFault,
   calls: readonly Point[] = [],
+  command?: string,
 ) {
-  const { caller, dependency } = point;
+  const [caller, { dependency }] = [command ?? point.caller, point];
   const call = `"${brief(point)}"`;
   const next = calls
     .slice(calls.findIndex((one) => isSame(one, point)) + 1 || calls.length)
-    .find((one) => one.caller === caller && one.isDurable);
+    .find((one) => one.caller === point.caller && one.isDurable);
   const between = `after ${call}${next === undefined ? '' : `, before "${brief(next)}"`}`;
-  const death = application.requests.restarts === false ? 'lost all its connections' : 'died';
+  const death = application.requests.restarts === false && !command ? 'lost all its connections' : 'died';
   return {
     cut: { event: `${caller} lost its connection to ${dependency} at ${call}`, mark: 'the connection is cut' },
     error: { event: `${caller} got an error from ${dependency} for ${call}`, mark: `${dependency} returns an error` },

@@ -5,6 +5,7 @@ import { Recorder } from '../trace/recorder.ts';
 import { unscheduledIn } from '../trace/unscheduled.ts';
 import { Waits } from '../trace/waits.ts';
 import { CaseLog } from './case-log.ts';
+import { Commands } from './commands.ts';
 import { Deferral } from './deferral.ts';
 import { INTERNAL_ADVICE, internalErrorIn } from './internal-error.ts';
 import { Learnt } from './learnt.ts';
@@ -44,6 +45,7 @@ export function instrumentsOf(
     requester,
     stores,
     outside,
+    commands: new Commands(run, application),
   });
 }
 
@@ -52,11 +54,12 @@ export function instrumentsOf(
  * @param wasSilent an earlier experiment has listened, and has found none
  */
 export async function observing(
-  { run, log, waits, recorder, deferral, stores, outside }: Instruments,
+  { run, log, waits, recorder, deferral, stores, outside, commands }: Instruments,
   work: () => Promise<void>,
   wasSilent = false,
 ): Promise<void> {
   try {
+    commands.tellUnused(log);
     if (!wasSilent || !(await recorder.isStillSilent())) await recorder.listenWhileIdle();
     await work();
     for (const { what, why } of await unscheduledIn(run.cluster, recorder.filter)) log.leaveOut(what, why);
@@ -66,6 +69,7 @@ export async function observing(
   } finally {
     const { tap } = recorder;
     await Promise.allSettled([
+      commands.kill(),
       deferral.resume(),
       tap.release('deliver'),
       tap.disconnect([]),

@@ -1,11 +1,46 @@
-import { NOTHING } from '../cases/case.ts';
+import { type Alarm, compared } from '../cases/alarm.ts';
+import type { Attempt, CaseSpec } from '../cases/case.ts';
+import type { Context } from '../cases/context.ts';
+import { requestOf } from '../cases/request.ts';
+import { compare } from '../effects/compare.ts';
+import { isSent } from '../effects/roles.ts';
+import { LANES_OF_COMMAND } from '../faults/command.ts';
+import { sendAndRest } from '../faults/write.ts';
+import { entryIn } from '../harness/sampler.ts';
 import type { Kind } from './kind.ts';
 
-export const secondRun: Kind = {
+/** Without any fault. A scheduler may fire twice, and so do two machines with the same crontab. */
+export const secondRun: Kind<CaseSpec, { sends: boolean }> = {
   name: 'second-run',
-  noun: 'second-run',
+  noun: 'the second run of a command',
   suites: ['calls'],
   needs: [],
-  plan: () => [],
-  caseOf: () => ({ attempt: async () => NOTHING }),
+  learn: async ({ plain }) => ({ sends: entryIn(plain).isCommand === true && plain.samples[0]!.facts.some(isSent) }),
+  plan: ({ sends }) => (sends ? [{ call: 'the command, run twice', fault: 'none', rank: -1 }] : []),
+  caseOf: (_, context) => ({
+    requests: [requestOf(context)],
+    occasion: `${entryIn(context.plain).name} runs twice`,
+    attempt: context.verifier.checked(() => runTwice(context), false),
+  }),
 };
+
+async function runTwice(context: Context): Promise<Attempt> {
+  const { sampler, plain } = context;
+  const execution = await sampler.begin(plain.scenario);
+  async function run() {
+    const steps = await sendAndRest(context, execution);
+    return { steps, sent: sampler.linesOf((await execution.observeStores()).filter(isSent)) };
+  }
+  const [first, second] = [await run(), await run()];
+  // Other calls are for the next rows of a batch.
+  const repeats = compare(first.sent, second.sent).extra.filter(({ text }) =>
+    first.sent.some((one) => one.text === text),
+  );
+  const alarm: Alarm = { rule: 'repeated-run', repeats, ...compared({ missing: [], extra: repeats }, 'after one run') };
+  return {
+    event: `${entryIn(plain).name} ran twice, without any fault`,
+    alarms: repeats.length > 0 ? [alarm] : [],
+    steps: [...first.steps, ...second.steps],
+    lanes: LANES_OF_COMMAND,
+  };
+}

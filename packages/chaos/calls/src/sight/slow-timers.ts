@@ -4,6 +4,8 @@ import { brief, keyOf, type Point } from '../trace/point.ts';
 import { meets } from '../trace/timers.ts';
 import { WAITS } from '../trace/waits.ts';
 
+export const SLOW_TIMER_ADVICE = 'shorten a slow timer for the test, or name its command under "commands"';
+
 /** The calls between requests that write, or that look where this entry writes. */
 function straysOf({ recorder, requester }: Instruments, plain: Reference): readonly Point[] {
   const calls = callsOf(plain);
@@ -26,6 +28,6 @@ export function listStrays(instruments: Instruments, plain: Reference): void {
   if (stray !== undefined)
     instruments.log.leaveOut(
       `"${brief(stray)}"${others.length > 0 ? ` and ${others.length} more calls` : ''} in the background`,
-      'only the calls that follow each request, or come every 5 s or sooner, are held and failed',
+      `only the calls that follow each request, or come every 5 s or sooner, are held and failed; ${SLOW_TIMER_ADVICE}`,
     );
 }

@@ -107,7 +107,7 @@ export function whyUntested(endpoints: readonly EndpointResult[], source = 'traf
   const subject = `${isOneOfMany ? 'a path of ' : ''}${first.name}${others.length > 0 ? ` and ${others.length} more are` : ' is'}`;
   return gone.length > 0
     ? `${subject} tested in the baseline file, and gone from the ${source}`
-    : `${subject} untested; fix the cause, or accept it by "${source}.skip" or --update-baseline`;
+    : `${subject} untested; fix the cause, or accept it by ${source === 'commands' ? '' : `"${source}.skip" or `}--update-baseline`;
 }
 
 /** The worst of those with one key, with the cases of all. */

@@ -25,7 +25,10 @@ export const wholeTraffic: Checker = {
 
 export const endpointsTested = (selection: TrafficSelection, source = 'traffic'): Checker => ({
   name: ENDPOINTS_TESTED,
-  meaning: `Each path of the selected write endpoints has a verdict, unless "${source}.skip" or the baseline file names it.`,
+  meaning:
+    source === 'commands'
+      ? 'Each selected command has a verdict, unless the baseline file names it.'
+      : `Each path of the selected write endpoints has a verdict, unless "${source}.skip" or the baseline file names it.`,
   check(history) {
     const why = whyUntested(endpointsIn(history), source);
     if (why !== undefined) return inconclusive(why);

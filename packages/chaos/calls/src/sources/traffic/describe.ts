@@ -3,6 +3,8 @@ import { Planner } from '../../engine/planner.ts';
 import { explain } from '../../engine/untested.ts';
 import type { Instruments } from '../../harness/instruments.ts';
 import type { Suite } from '../../kinds/kind.ts';
+import { describeCommands } from '../commands/describe.ts';
+import { momentsOfTraffic } from '../commands/moments.ts';
 import { obstacleIn, type Traffic } from './endpoints.ts';
 import type { Path } from './paths.ts';
 import { dueWith, withRecording } from './recording.ts';
@@ -40,16 +42,19 @@ export const describeTraffic = (instruments: Instruments, suites: readonly Suite
         );
       return own.map((row, place) => ({ ...row, name: place === 0 ? endpoint.name : '' }));
     });
+    const commands = await describeCommands(instruments, await momentsOfTraffic(recording, false), planner, suites);
+    const sum = sumOf([...rows, ...commands]);
     const { length } = traffic.endpoints;
     const width = Math.max(...rows.map(({ name }) => name.length));
     const lines = [
       `Write endpoints of the traffic: ${length}${rows.length > length ? `, with ${rows.length} paths` : ''}`,
       ...rows.map(({ name, text }) => `  ${name.padEnd(width)}  ${text}`),
       ...(traffic.queries.length === 0 ? [] : [`These only query, and count as reads: ${traffic.queries.join(', ')}`]),
+      ...commands.map(({ line }) => line),
       ...timeline.leftOut.map(({ what, why }) => `Left out: ${what}: ${why}`),
-      `Expected: ${describeForecast(sumOf(rows))}. Findings, jobs and restarts add to that.`,
+      `Expected: ${describeForecast(sum)}. Findings, jobs and restarts add to that.`,
     ];
-    return { lines, problem: sumOf(rows).cases === 0 ? whyNoCase(traffic) : undefined };
+    return { lines, problem: sum.cases === 0 ? whyNoCase(traffic) : undefined };
   });
 
 const whyNoCase = ({ tape }: Traffic): string =>

@@ -7,6 +7,7 @@ import { Coverage } from '../../engine/coverage.ts';
 import { runSource } from '../../engine/engine.ts';
 import { abilitiesOfServer, type Offer, type Source } from '../../engine/source.ts';
 import { type Obstacle, obstacleOf, Untested } from '../../engine/untested.ts';
+import { titleOfCommand } from '../../entries/command.ts';
 import { type Instruments, observing } from '../../harness/instruments.ts';
 import { laterKinds } from '../../kinds/catalogue.ts';
 import { firstUseFaults } from '../../kinds/first-use-faults.ts';
@@ -19,6 +20,9 @@ import { series } from '../../kinds/series.ts';
 import { matchesEndpoint } from '../../recording/routes.ts';
 import { brief, isAmong } from '../../trace/point.ts';
 import type { Timer } from '../../trace/timers.ts';
+import { momentsOfTraffic } from '../commands/moments.ts';
+import type { Moment } from '../commands/search.ts';
+import { CommandSubjects } from '../commands/subjects.ts';
 import { type Endpoint, obstacleIn } from './endpoints.ts';
 import type { Meeting } from './meetings.ts';
 import type { Path } from './paths.ts';
@@ -59,7 +63,8 @@ export const offerOfTraffic = (application: Application): Offer => ({
 
 /** Tests each path of the traffic. */
 export function testTraffic(instruments: Instruments, options: TrafficOptions): Promise<void> {
-  const test = (recording: Recording) => runSource(instruments, new TrafficSource(recording, options), options.suites);
+  const test = async (recording: Recording) =>
+    runSource(instruments, new TrafficSource(recording, options, await momentsOfTraffic(recording)), options.suites);
   return observing(instruments, () => withRecording(instruments, test, options));
 }
 
@@ -80,11 +85,12 @@ class TrafficSource implements Source {
   readonly isLate: () => boolean;
   readonly #recording: Recording;
   readonly #options: TrafficOptions;
+  readonly #commands: CommandSubjects;
   readonly #writtenBack: Untested[] = [];
   /** The paths whose controls have failed. */
   readonly #remembered: Path[] = [];
 
-  constructor(recording: Recording, options: TrafficOptions) {
+  constructor(recording: Recording, options: TrafficOptions, moments: readonly Moment[]) {
     const { application, recorder, log } = recording.instruments;
     const endMs = recorder.nowMs + options.budgetMs();
     ({ abilities: this.abilities, budget: this.budget } = offerOfTraffic(application));
@@ -92,9 +98,10 @@ class TrafficSource implements Source {
     this.isLate = () => recorder.nowMs > endMs;
     this.#recording = recording;
     this.#options = options;
+    this.#commands = new CommandSubjects(recording.instruments, this.coverage, moments, options.isSelected);
   }
 
-  *subjects(): Iterable<Subject> {
+  async *subjects(): AsyncIterable<Subject> {
     const [{ run, log, recorder }, { coverage }] = [this.#recording.instruments, this];
     const chosen = this.#choose();
     const subjects = new Subjects(this.#recording);
@@ -110,6 +117,7 @@ class TrafficSource implements Source {
       yield { ...subject, verify: () => this.#verify(subject, path) };
       run.tell?.(`[${place + 1}/${chosen.length}] ${coverage.lineOf(path.title)}`);
     }
+    yield* this.#commands.all(this.isLate);
   }
 
   async *subjectsAfterRestart(): AsyncIterable<Subject> {
@@ -176,7 +184,7 @@ class TrafficSource implements Source {
   /** Lists every endpoint and path, and gives the paths that this experiment tests. */
   #choose(): readonly Path[] {
     const { instruments, traffic, paths, former, known, isWhole } = this.#recording;
-    const { run, log, application } = instruments;
+    const { run, log, application, commands } = instruments;
     const { selection } = run;
     const causeFor = (title: string, one: Exchange) => {
       const isWanted =
@@ -196,7 +204,11 @@ class TrafficSource implements Source {
     }
     const isFull = typeof selection !== 'object' && !this.#options.hasPatterns;
     for (const gone of (isFull && known?.gone(isWhole)) || [])
-      if (!matchesEndpoint(application.requests.traffic!.skip, gone.name)) log.record(caseEvents.endpoint, gone);
+      if (
+        !matchesEndpoint(application.requests.traffic!.skip, gone.name) &&
+        !commands.names.map(titleOfCommand).includes(gone.name)
+      )
+        log.record(caseEvents.endpoint, gone);
     for (const path of paths.all) this.#plan(path, causeFor(path.title, path.sample));
     return paths.all.filter(({ title, sample }) => causeFor(title, sample) === 'cut-short');
   }

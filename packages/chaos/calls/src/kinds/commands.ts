@@ -1,0 +1,62 @@
+import { requestOf } from '../cases/request.ts';
+import { faultCommand } from '../faults/command.ts';
+import { faultCase, modelOf } from '../faults/model.ts';
+import type { Order } from '../races/oracle.ts';
+import type { Orders } from '../races/orders.ts';
+import { habitsOf } from '../sight/command-habits.ts';
+import { callFaults, type FaultKind } from './call-faults.ts';
+import { invariant } from './invariant.ts';
+import { kills } from './kills.ts';
+import type { Kind } from './kind.ts';
+import { pairRaces } from './pair-races.ts';
+import { secondRun } from './second-run.ts';
+
+/** A run that finds the lock of another may exit with 0, and do nothing. */
+function withYieldingRun(orders: Orders): Orders {
+  const yielded = (one: Order): Order =>
+    one.order.length === 1 ? { ...one, replies: orders.entries.map(() => one.replies[one.order[0]!]) } : one;
+  function expected() {
+    const usual = orders.expected();
+    return { ...usual, endings: usual.endings.map(yielded) };
+  }
+  return orders.entries.every(({ isCommand }) => isCommand) ? { ...orders, expected } : orders;
+}
+
+const races: typeof pairRaces = {
+  ...pairRaces,
+  async learn(context) {
+    await habitsOf(context);
+    const known = await pairRaces.learn!(context);
+    return { ...known, pairs: known.pairs.map(withYieldingRun) };
+  },
+};
+
+const withNextRun: Pick<FaultKind, 'learn' | 'caseOf'> = {
+  learn: (context) => habitsOf(context).then(() => modelOf(context)),
+  caseOf: ({ point, fault }, context, model) => ({
+    requests: [requestOf(context)],
+    ...faultCase(context, model, async (faulted) => faultCommand(faulted, await habitsOf(context), point, fault)),
+  }),
+};
+
+const faults: FaultKind = { ...callFaults, ...withNextRun };
+
+/** They cost no restart, and harm no other entry. */
+const ownKills: FaultKind = {
+  ...faults,
+  name: 'command-kills',
+  noun: 'the kills of a command',
+  plan: (outline) =>
+    kills
+      .plan(outline)
+      .flatMap((spec) => (spec.point.isOfJob ? [] : { ...spec, whenBrief: { quota: { of: 'own kills', most: 8 } } })),
+};
+
+const killsOfJobs: FaultKind = {
+  ...kills,
+  ...withNextRun,
+  plan: (outline) => kills.plan(outline).filter(({ point }) => point.isOfJob),
+};
+
+/** The kinds for a command. Each run is a new process, so those about pools, idle connections and first uses would show nothing. */
+export const kindsOfCommands: readonly Kind[] = [invariant, races, secondRun, faults, ownKills, killsOfJobs];

@@ -1,0 +1,51 @@
+import { KnownTraffic } from '@qflow/core';
+import { Coverage } from '../../engine/coverage.ts';
+import { runSource } from '../../engine/engine.ts';
+import { Planner } from '../../engine/planner.ts';
+import { titleOfCommand } from '../../entries/command.ts';
+import { type Instruments, observing, openStores } from '../../harness/instruments.ts';
+import type { Suite } from '../../kinds/kind.ts';
+import { Timeline } from '../../rewind/timeline.ts';
+import { offerOfTraffic, type TrafficOptions } from '../traffic/traffic.ts';
+import { describeCommands } from './describe.ts';
+import { momentsOfOperations } from './moments.ts';
+import type { Moment } from './search.ts';
+import { CommandSubjects } from './subjects.ts';
+
+/** A command works on all rows, so a fresh item would not give it the same state twice. */
+async function withMoments<Result>(instruments: Instruments, use: (moments: readonly Moment[]) => Promise<Result>) {
+  const timeline = await Timeline.open(instruments.application, instruments.run.cluster);
+  try {
+    await openStores(instruments);
+    return await use(await momentsOfOperations(instruments, timeline));
+  } finally {
+    await timeline.close();
+  }
+}
+
+/** Tests each command in the states that written operations leave. */
+export function testCommands(instruments: Instruments, options: TrafficOptions): Promise<void> {
+  const { run, log, application, commands, recorder } = instruments;
+  const coverage = new Coverage(
+    log,
+    run.baseline && new KnownTraffic(run.baseline, commands.names.map(titleOfCommand), options.isPartial === true),
+  );
+  function test(moments: readonly Moment[]): Promise<void> {
+    const endMs = recorder.nowMs + options.budgetMs();
+    const subjects = () =>
+      new CommandSubjects(instruments, coverage, moments, options.isSelected).all(() => recorder.nowMs > endMs);
+    return runSource(
+      instruments,
+      { ...offerOfTraffic(application), entriesLastFor: 'restart', coverage, subjects },
+      options.suites,
+    );
+  }
+  return observing(instruments, () => withMoments(instruments, test));
+}
+
+export async function previewCommands(instruments: Instruments, suites: readonly Suite[]): Promise<readonly string[]> {
+  if (instruments.commands.names.length === 0) return [];
+  const planner = new Planner(offerOfTraffic(instruments.application));
+  const rows = await withMoments(instruments, (moments) => describeCommands(instruments, moments, planner, suites));
+  return rows.map(({ line }) => line);
+}

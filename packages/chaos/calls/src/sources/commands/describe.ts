@@ -1,0 +1,40 @@
+import { describeForecast, type Forecast, forecastOf } from '../../engine/forecast.ts';
+import type { Planner } from '../../engine/planner.ts';
+import { explain, obstacleOf } from '../../engine/untested.ts';
+import type { Instruments } from '../../harness/instruments.ts';
+import { kindsOfCommands } from '../../kinds/commands.ts';
+import { outlineOf, type Suite } from '../../kinds/kind.ts';
+import { effectOf, findWork, type Moment } from './search.ts';
+import { isSkipped, pairWithItself, pairWithRequest } from './subjects.ts';
+
+/** One line for each command, for `--try`. */
+export async function describeCommands(
+  instruments: Instruments,
+  moments: readonly Moment[],
+  planner: Planner,
+  suites: readonly Suite[],
+): Promise<readonly (Forecast & { readonly line: string })[]> {
+  const without = (text: string) => ({ cases: 0, ms: 0, text });
+  async function rowOf(command: string) {
+    if (isSkipped(instruments, command)) return without('skipped');
+    const { best, partners } = await findWork(instruments, command, moments);
+    const first = best.entry.name;
+    const pairs = [
+      { ...pairWithItself(best), first, calls: [best.calls, best.calls] },
+      ...partners.map((one) => ({ ...pairWithRequest(one), first, calls: [one.calls, one.moment.next!.calls] })),
+    ];
+    const outline = { ...outlineOf(instruments.application, first, best.calls), pairs };
+    const forecast = forecastOf(planner, suites, [outline], { requestsMs: best.tookMs }, kindsOfCommands);
+    return { ...forecast, text: `${describeForecast(forecast)}; ${effectOf(best)}` };
+  }
+  const rows = [];
+  for (const command of instruments.commands.names) {
+    const row = await rowOf(command).catch((thrown) => {
+      instruments.run.signal.throwIfAborted();
+      const { why, fix } = explain(obstacleOf(thrown));
+      return without(`untested: ${why}. ${fix}`);
+    });
+    rows.push({ ...row, line: `Command ${command}: ${row.text}` });
+  }
+  return rows;
+}

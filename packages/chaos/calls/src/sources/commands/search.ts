@@ -1,0 +1,159 @@
+import { traitsOf } from '@qflow/protocols';
+import { whyUnguarded } from '@qflow/systems';
+import { groupsOf } from '../../effects/facts.ts';
+import { Untested } from '../../engine/untested.ts';
+import { type CommandReply, commandEntry } from '../../entries/command.ts';
+import type { Entry, Origin } from '../../harness/entry.ts';
+import type { Instruments } from '../../harness/instruments.ts';
+import { Unanswered } from '../../harness/outside-calls.ts';
+import type { Change } from '../../state/stores.ts';
+import { hasData, isAmong, type Point } from '../../trace/point.ts';
+import { meets } from '../../trace/timers.ts';
+import { WAITS } from '../../trace/waits.ts';
+import { changedCells } from '../traffic/effects.ts';
+
+/** Each state costs a run. The search goes on to `withoutWork` while none has given the command work. */
+const MOST_STATES = { usual: 16, withoutWork: 48 };
+/** A batch of so many rows has a first, a middle and a last one. */
+const BATCH = 3;
+const MOST_PARTNERS = 6;
+
+interface Work {
+  readonly entry: Entry;
+  readonly calls: readonly Point[];
+  readonly changes: readonly Change[];
+}
+
+/** A state that can be restored. */
+export interface Moment {
+  readonly origin: Origin;
+  /** The write that has succeeded in it, and has led to the next moment. */
+  readonly next?: Work & { readonly title: string; readonly isSkipped: boolean };
+}
+
+/** One run of a command without a fault. */
+export interface Probe extends Work {
+  readonly moment: Moment;
+  readonly reply: CommandReply;
+  readonly tookMs: number;
+}
+
+const isSending = ({ protocol }: Change): boolean => traitsOf(protocol).effect === 'sends';
+
+function partsOf(change: Change): readonly string[] {
+  const { table, before, after } = change;
+  if (isSending(change)) return [`calls ${table}`];
+  if (before === undefined || after === undefined) return [`${before === undefined ? 'adds' : 'removes'} ${table}`];
+  return changedCells(change).map(({ column }) => `changes ${table}.${column}`);
+}
+
+const groupedParts = ({ changes }: Work) => groupsOf(changes.flatMap(partsOf).sort(), String);
+
+export const effectOf = (work: Work): string =>
+  groupedParts(work)
+    .map(([part]) => part)
+    .join('; ');
+
+/** The most kinds of change win, and then the smallest whole batch. */
+function scoreOf(probe: Probe): number {
+  const parts = groupedParts(probe);
+  const rows = Math.max(...parts.map(({ length }) => length));
+  return (BATCH + 1) * parts.length + Math.min(rows, BATCH) + 1 / (rows + 1);
+}
+
+const meet = (one: Work, other: Work): boolean => one.calls.some((call) => meets(call, other.calls));
+
+/** Runs a command in the states around the writes that meet its tables. @throws Untested where it works in none */
+export async function findWork(instruments: Instruments, command: string, moments: readonly Moment[]) {
+  const probes: Probe[] = [];
+  const working: Probe[] = [];
+  let open = moments.slice(-1);
+  while (open.length > 0 && probes.length < MOST_STATES[working.length > 0 ? 'usual' : 'withoutWork']) {
+    const { hasWork, ...probe } = await probeAt(instruments, command, open[0]!);
+    if (probe.reply.meaning === 'timeout')
+      throw new Untested({ cause: 'command-fails', response: probe.reply.response });
+    probes.push(probe);
+    if (hasWork) working.push(probe);
+    open = candidatesIn(moments, probes).filter((one) => !probes.some(({ moment }) => moment === one));
+  }
+  const [best] = working.toSorted((one, other) => scoreOf(other) - scoreOf(one));
+  if (best === undefined) throw whyNoWork(probes);
+  const partners = partnersIn(working);
+  return {
+    best,
+    partners: partners.slice(0, MOST_PARTNERS),
+    isWhole:
+      partners.length <= MOST_PARTNERS &&
+      open.every(({ next }) => !next || probes.some(({ moment }) => moment.next?.title === next.title)),
+  };
+}
+
+/** In rounds with one write of each path. The others come last, since a view or a job may hide where a write meets a command. */
+function candidatesIn(moments: readonly Moment[], probes: readonly Probe[]): readonly Moment[] {
+  const near = moments.filter(({ next }) => next && probes.some((probe) => meet(probe, next)));
+  const rounds = groupsOf(near, ({ next }) => next!.title)
+    .flatMap((same) => same.map((moment, round) => ({ moment, round })))
+    .sort((one, other) => one.round - other.round);
+  const isIdle = probes.every(({ changes, reply }) => changes.length === 0 && reply.outcome === 'accepted');
+  return [
+    moments[0]!,
+    ...rounds.flatMap(({ moment }) => [moments[moments.indexOf(moment) + 1]!, moment]),
+    ...(isIdle ? moments : []),
+  ];
+}
+
+/** One for each path. A write that changes a row of the command comes before one that only shares a table. */
+function partnersIn(working: readonly Probe[]): readonly Probe[] {
+  const sharesRow = ({ changes, moment }: Probe): boolean =>
+    moment.next!.changes.some(
+      ({ table, key, before }) => before && changes.some((one) => one.table === table && one.key === key),
+    );
+  const all = working
+    .filter((probe) => probe.moment.next?.isSkipped === false && (sharesRow(probe) || meet(probe, probe.moment.next)))
+    .sort((one, other) => Number(sharesRow(other)) - Number(sharesRow(one)));
+  return groupsOf(all, ({ moment }) => moment.next!.title).map(([first]) => first!);
+}
+
+function whyNoWork(probes: readonly Probe[]): Untested {
+  const { reply } = probes.find((one) => one.reply.outcome !== 'accepted') ?? {};
+  if (reply !== undefined) return new Untested({ cause: 'command-fails', response: reply.error ?? reply.response });
+  const tables = probes.flatMap(({ calls }) => calls.flatMap(({ isEmpty, touches }) => (isEmpty ? touches : [])));
+  return new Untested({ cause: 'no-work', states: probes.length, tables: [...new Set(tables)].slice(0, BATCH) });
+}
+
+async function probeAt(instruments: Instruments, command: string, moment: Moment) {
+  const { recorder, requester, stores, outside } = instruments;
+  const entry = commandEntry(instruments, command, moment.origin);
+  const missed = outside.begin();
+  const send = await requester.fresh(entry);
+  async function run(): Promise<Probe> {
+    await recorder.begin();
+    await stores.mark();
+    const beganMs = recorder.nowMs;
+    const reply = (await send()) as CommandReply;
+    const tookMs = recorder.nowMs - beganMs;
+    await recorder.rest(WAITS.silence.ms);
+    const writes = recorder.trace.some((call) => !call.isOfJob && (call.isDurable || call.mayWrite));
+    if (writes && requester.hasBackground) await requester.listen();
+    const calls = [...recorder.trace];
+    const written = calls.flatMap((call) => call.writes);
+    // Beside a database, a key that expires is a lock.
+    const isWork = ({ table, expires }: Change): boolean =>
+      !(expires && stores.hasDatabase) && (isAmong(table, written) || !recorder.background.writes(table));
+    return { entry, moment, reply, tookMs, calls, changes: writes ? (await stores.changes()).filter(isWork) : [] };
+  }
+  const probe = await run();
+  const unguarded = await whyUnguarded(instruments.application, instruments.run.cluster);
+  if (unguarded !== null) throw new Error(unguarded);
+  const unanswered = missed();
+  if (unanswered !== undefined) throw new Unanswered(unanswered);
+  const isIdle = probe.changes.length === 0 || (findsNothing(probe) && effectOf(await run()) === effectOf(probe));
+  return { ...probe, hasWork: probe.reply.outcome === 'accepted' && !isIdle };
+}
+
+/** Such a run may only have noted that it has run. */
+function findsNothing({ calls, changes }: Probe): boolean {
+  const changed = changes.map(({ table }) => table);
+  const others = calls.filter((call) => hasData(call) && call.touches.some((table) => !isAmong(table, changed)));
+  return !changes.some(isSending) && others.length > 0 && others.every(({ isEmpty }) => isEmpty);
+}

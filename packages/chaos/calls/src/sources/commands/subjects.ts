@@ -1,0 +1,106 @@
+import { isCaseOf } from '../../cases/case-id.ts';
+import type { Pair, Subject } from '../../cases/subject.ts';
+import type { Coverage } from '../../engine/coverage.ts';
+import { obstacleOf } from '../../engine/untested.ts';
+import { pathIdOf, titleOfCommand } from '../../entries/command.ts';
+import { alone } from '../../harness/entry.ts';
+import type { Instruments } from '../../harness/instruments.ts';
+import { matchesEndpoint } from '../../recording/routes.ts';
+import { effectOf, findWork, type Moment, type Probe } from './search.ts';
+
+export const isSkipped = ({ application }: Instruments, command: string): boolean =>
+  matchesEndpoint(application.requests.traffic?.skip ?? [], titleOfCommand(command));
+
+export const pairWithItself = ({ entry }: Probe): Pair => ({
+  names: [entry.name, 'a second run'],
+  origin: entry.origin,
+  entries: [entry, entry],
+  held: [0],
+});
+
+export const pairWithRequest = ({ entry, moment: { next } }: Probe): Pair => ({
+  names: [entry.name, next!.title],
+  origin: next!.entry.origin,
+  entries: [entry, next!.entry],
+  held: [0, 1],
+  isOptional: true,
+});
+
+/** Lists each command in the coverage, and makes a subject of each that has work. */
+export class CommandSubjects {
+  readonly #instruments: Instruments;
+  readonly #coverage: Coverage;
+  readonly #moments: readonly Moment[];
+  readonly #chosen: string[] = [];
+
+  constructor(
+    instruments: Instruments,
+    coverage: Coverage,
+    moments: readonly Moment[],
+    isSelected: (title: string, command: string) => boolean,
+  ) {
+    this.#instruments = instruments;
+    this.#coverage = coverage;
+    this.#moments = moments;
+    const { selection } = instruments.run;
+    for (const command of instruments.commands.names) {
+      const title = titleOfCommand(command);
+      const isWanted =
+        typeof selection === 'object'
+          ? isCaseOf(title, selection.only)
+          : selection !== 'none' && isSelected(title, command);
+      const cause = isSkipped(instruments, command) ? 'skip' : isWanted ? 'cut-short' : 'not-selected';
+      this.#plan(command, cause);
+      if (cause === 'cut-short') this.#chosen.push(command);
+    }
+  }
+
+  async *all(isLate: () => boolean): AsyncIterable<Subject> {
+    const [{ run }, coverage] = [this.#instruments, this.#coverage];
+    for (const [place, command] of this.#chosen.entries()) {
+      if (isLate() && coverage.results.some(({ cases }) => cases > 0)) {
+        this.#plan(command, 'no-time');
+        continue;
+      }
+      const title = titleOfCommand(command);
+      run.onCase(title, place + 1, this.#chosen.length);
+      const subject = await this.#subjectOf(command).catch((thrown) => {
+        run.signal.throwIfAborted();
+        coverage.end(title, obstacleOf(thrown));
+      });
+      if (subject) yield subject;
+      run.tell?.(coverage.lineOf(title));
+    }
+  }
+
+  async #subjectOf(command: string): Promise<Subject> {
+    const [{ log }, coverage] = [this.#instruments, this.#coverage];
+    const { best, partners, isWhole } = await findWork(this.#instruments, command, this.#moments);
+    const { name } = best.entry;
+    this.#plan(command, 'cut-short', effectOf(best));
+    return {
+      name,
+      scenario: alone(best.entry),
+      async *pairs() {
+        yield pairWithItself(best);
+        if (!isWhole)
+          log.leaveOut(`further races of ${name}`, 'many requests share its tables, and only the nearest are tried');
+        for (const pair of partners.map(pairWithRequest))
+          yield {
+            ...pair,
+            whyNot: async () =>
+              coverage.outcomeOf(pair.names[1]) === 'untested' ? 'that request is untested' : undefined,
+          };
+      },
+    };
+  }
+
+  #plan(command: string, cause: Parameters<Coverage['plan']>[2], effect = ''): void {
+    const [name, id] = [titleOfCommand(command), pathIdOf(command)];
+    this.#coverage.plan(
+      name,
+      { endpoint: { name, requests: 1 }, path: { id, effect, request: id, requests: 1 } },
+      cause,
+    );
+  }
+}
