@@ -99,6 +99,16 @@ describe('a command', withPostgres, () => {
     );
   });
 
+  test('runs only once if it calls no described service', async () => {
+    const { endpoints, said } = await invoices([], { commands: { other: 'true' } }).run(
+      'races',
+      '--endpoint',
+      'command *',
+    );
+
+    expect(endpoints['command other'], said).toBe('command-unseen');
+  });
+
   test('keeps its finding under --case and in a baseline file', async () => {
     const { run } = invoices(['unlocked']);
     const [finding] = findingsIn((await run('races')).details);

@@ -34,7 +34,10 @@ const sending =
     spend: async ({ db, value }) => void (await retried(() => db.post(target, bug ? null : value))),
   });
 
-const twins: Readonly<Record<RuleName, Twins>> = {
+/** Their twins are in `job-end.test.ts`, and those of commands run on real stores. */
+const elsewhere: readonly RuleName[] = ['failed-job', 'repeated-run', 'repaired-by-command'];
+
+const twins: Partial<Record<RuleName, Twins>> = {
   'both-accepted': ['races', (bug) => readThenWrite(() => !bug, 60)],
   'no-serial-order': ['races', (bug) => readThenWrite(() => !bug, 10)],
   redelivery: ['calls', (bug) => receiver(bug, ['spend'])],
@@ -365,7 +368,7 @@ const twins: Readonly<Record<RuleName, Twins>> = {
 };
 
 // Baseline files hold such ids since 0.4.0. A difference is a broken promise, and no reason to renew the values.
-const releasedIds: Readonly<Record<RuleName, readonly string[]>> = {
+const releasedIds: Partial<Record<RuleName, readonly string[]>> = {
   'both-accepted': ['serial-order-ff9a0b2c'],
   'no-serial-order': ['serial-order-7f425b64'],
   'both-won': ['serial-order-d20d0b39'],
@@ -433,5 +436,5 @@ describe.each(Object.entries(twins))('%s', (rule, [suite, program, alsoBroken = 
 });
 
 test('every rule has its twins', () => {
-  expect(Object.keys(twins).sort()).toEqual(Object.keys(all).sort());
+  expect([...Object.keys(twins), ...elsewhere].sort()).toEqual(Object.keys(all).sort());
 });

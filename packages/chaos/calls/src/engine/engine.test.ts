@@ -116,10 +116,12 @@ describe('a source without HTTP, whose entries last for their turn', () => {
     expect(cases.map(({ fault }) => fault)).not.toContain('killed');
     expect(leftOut.map(({ kind, lacks }) => `${kind}: ${lacks}`)).toEqual([
       'kills: kills',
+      'job-kills: kills',
       'timer-faults: kills',
       'series: connections',
       'idle-connections: connections',
       'refused-logins: connections',
+      'burst: connections',
       'first-use-races: deployments',
       'first-use-faults: kills',
     ]);

@@ -10,6 +10,7 @@ import { kinds } from '../kinds/catalogue.ts';
 import { kindsOfCommands } from '../kinds/commands.ts';
 import { type Candidate, casesOf, type Kind, outlineOf, type Suite } from '../kinds/kind.ts';
 import { pairRaces } from '../kinds/pair-races.ts';
+import { redeliveries } from '../kinds/redeliveries.ts';
 import { findLateWrites, type Tried } from '../sight/late-writes.ts';
 import { listenForSlowTimers, listStrays, SLOW_TIMER_ADVICE } from '../sight/slow-timers.ts';
 import { UNSEEN_EVENT } from '../sight/unseen.ts';
@@ -59,7 +60,7 @@ class Engine {
 
   #kindsFor({ scenario, hasOnlyPairs }: Subject): readonly Kind[] {
     if (scenario.entries[0]!.isCommand) return this.#planner.kindsOf(kindsOfCommands, this.#suites);
-    return this.#kinds.filter((one) => !hasOnlyPairs || one === pairRaces);
+    return this.#kinds.filter((one) => !hasOnlyPairs || one === pairRaces || one === redeliveries);
   }
 
   async run(): Promise<void> {

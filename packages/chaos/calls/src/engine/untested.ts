@@ -6,7 +6,7 @@ import { describeUnseen, type Unseen } from '../sight/unseen.ts';
 /** The reason why an endpoint gets no verdict. */
 export type Obstacle =
   | { readonly cause: 'never-succeeded'; readonly statuses: readonly number[] }
-  | { readonly cause: 'stream' | 'too-large' | 'no-change' | 'only-files' | 'no-call' }
+  | { readonly cause: 'stream' | 'too-large' | 'no-change' | 'only-files' | 'no-call' | 'command-unseen' }
   | { readonly cause: 'status-differs' | 'stopped-replaying'; readonly response: string }
   | {
       readonly cause: 'rows-differ' | 'written-back' | 'numbers-differ' | 'read-differs' | 'dependency-differs';
@@ -98,6 +98,11 @@ export function explain(obstacle: Obstacle): { readonly why: string; readonly fi
       return {
         why: `it found no work in the ${obstacle.states} states that were tried`,
         fix: `Let a request or "before" leave a row that is due${obstacle.tables.length > 0 ? ` in ${obstacle.tables.join(' or ')}` : ''}, or shorten its waiting time in "env".`,
+      };
+    case 'command-unseen':
+      return {
+        why: 'it made no call to a described service, so it ran only once',
+        fix: 'Let it take its addresses from "env", and turn off a timer that makes the same calls.',
       };
     case 'command-fails':
       return { why: obstacle.response, fix: 'Name a command that does its work once, and exits with 0.' };

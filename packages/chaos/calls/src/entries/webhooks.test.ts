@@ -1,5 +1,7 @@
 import type { Application } from '@qflow/systems';
 import { expect, test } from 'vitest';
+import { receiver } from '../testing/actors.ts';
+import { simulate } from '../testing/simulate.ts';
 import { redeliveryOf } from './webhooks.ts';
 
 const application = { requests: { redelivered: ['PUT /events/*'] } } as Application;
@@ -13,4 +15,11 @@ test.each([
   ['POST /hookahs', [], undefined],
 ])('%s with %j is %s', (name, headers, redelivery) => {
   expect(redeliveryOf(application, [name], headers)).toBe(redelivery);
+});
+
+test('a name that matches no request gets a warning', async () => {
+  const told: string[] = [];
+  await simulate('races', receiver(false, ['POST /hooks/*', 'POST /hoks/*']), { tell: (line) => told.push(line) });
+
+  expect(told.filter((line) => line.includes('redelivered'))).toEqual([expect.stringContaining('/hoks/')]);
 });

@@ -34,7 +34,7 @@ export const burst: Kind<AtCall<PoolUse & { isOfRead: boolean }>, Known> = {
   breaks: 'connections',
   async learn({ plain, subject, requester, recorder, learnt, run }) {
     const entry = entryIn(plain);
-    if (entry.isCommand || requester.gateBefore(entry) || run.selection === 'quick') return { isUnfit: true };
+    if (requester.gateBefore(entry) || run.selection === 'quick') return { isUnfit: true };
     const hasSlowJobs = (await requester.profileOf(entry)).quietMs > WAITS.firstJob.ms;
     const isSpared = hasSlowJobs || learnt.bursts.size >= quota.most || learnt.bursts.has(entry.name);
     const reader = subject.read?.(plain);

@@ -1,10 +1,10 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { reminders } from '../testing/actors.ts';
+import { analysis, receiver, reminders, twoLooks } from '../testing/actors.ts';
 import { charge, simulate } from '../testing/simulate.ts';
 import type { Program } from '../testing/simulated-application.ts';
 import { kinds, kindsOfStart } from './catalogue.ts';
 
-/** Gives every kind something to do. */
+/** Gives most kinds something to do. */
 const program = (): Program => ({
   ...reminders(true),
   operation: { write: 'POST /cards/{card.id}/spend/1 {"note": {value}}' },
@@ -20,8 +20,13 @@ const program = (): Program => ({
 
 async function outcomesOfAll() {
   const all = [];
-  for (const suite of ['first-races', 'first-calls', 'start', 'together'] as const) {
-    const { cases, findings } = await simulate(suite, program());
+  for (const [suite, tested] of [
+    ...(['first-races', 'first-calls', 'start', 'together'] as const).map((one) => [one, program()] as const),
+    ['calls', receiver(true, ['spend'])],
+    ['calls', analysis('stays-running')],
+    ['races', twoLooks(true, (first, second) => ({ first, second }))],
+  ] as const) {
+    const { cases, findings } = await simulate(suite, tested);
     all.push(
       ...cases.map(({ id, outcome }) => `${id} ${outcome}`),
       ...findings.map(({ id, summary }) => `${id} ${summary}`),
@@ -44,5 +49,6 @@ test('every kind plans cases that run alike from their JSON', async () => {
   }
 
   expect(await outcomesOfAll()).toEqual(usual);
-  expect([...idle].map(({ name }) => name)).toEqual([]);
+  // No simulated store is rewound. That kind has the specs of `pair-races`.
+  expect([...idle].map(({ name }) => name)).toEqual(['job-races']);
 });

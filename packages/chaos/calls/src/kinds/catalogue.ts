@@ -20,7 +20,6 @@ import { readFaults } from './read-faults.ts';
 import { redeliveries } from './redeliveries.ts';
 import { refusedLogins } from './refused-logins.ts';
 import { repeat } from './repeat.ts';
-import { secondRun } from './second-run.ts';
 import { series } from './series.ts';
 import { timerFaults } from './timer-faults.ts';
 import { timerRaces } from './timer-races.ts';
@@ -43,7 +42,6 @@ export const kinds: readonly Kind[] = [
   readFaults,
   repeat,
   redeliveries,
-  secondRun,
   timerFaults,
   unansweredCall,
   series,

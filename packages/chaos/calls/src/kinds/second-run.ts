@@ -15,7 +15,7 @@ export const secondRun: Kind<CaseSpec, { sends: boolean }> = {
   noun: 'the second run of a command',
   suites: ['calls'],
   needs: [],
-  learn: async ({ plain }) => ({ sends: entryIn(plain).isCommand === true && plain.samples[0]!.facts.some(isSent) }),
+  learn: async ({ plain }) => ({ sends: plain.samples[0]!.facts.some(isSent) }),
   plan: ({ sends }) => (sends ? [{ call: 'the command, run twice', fault: 'none', rank: -1 }] : []),
   caseOf: (_, context) => ({
     requests: [requestOf(context)],

@@ -1,3 +1,4 @@
+import { traitsOf } from '@qflow/protocols';
 import type { Attempt } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
 import type { Context } from '../cases/context.ts';
@@ -10,7 +11,8 @@ import { hasData, keyOf, type Point } from '../trace/point.ts';
 import { WAITS } from '../trace/waits.ts';
 import type { AtCall, Kind } from './kind.ts';
 
-const isOutside = (call: Point): boolean => ['http', 'smtp'].includes(call.protocol) && hasData(call) && !call.isPoll;
+const isOutside = (call: Point): boolean =>
+  traitsOf(call.protocol).effect === 'sends' && !traitsOf(call.protocol).isBroker && hasData(call) && !call.isPoll;
 
 /** Holds one outside call, and warns where the work of other requests waits for it. */
 export const unansweredCall: Kind<AtCall, { isUnfit: boolean }> = {
@@ -19,7 +21,7 @@ export const unansweredCall: Kind<AtCall, { isUnfit: boolean }> = {
   suites: ['calls'],
   needs: ['concurrency'],
   learn: async ({ plain, requester, run }) => ({
-    isUnfit: Boolean(entryIn(plain).isCommand || requester.gateBefore(entryIn(plain))) || run.selection === 'quick',
+    isUnfit: requester.gateBefore(entryIn(plain)) !== undefined || run.selection === 'quick',
   }),
   plan: ({ calls, isUnfit }) =>
     groupsOf(isUnfit ? [] : calls.filter(isOutside), keyOf).map(([point]) => ({

@@ -6,7 +6,6 @@ import type { Called } from './leader.ts';
 import type { Requests } from './requests.ts';
 import type { Tests } from './traffic.ts';
 
-/** How a described system runs. The description's requests and promises add the clients and the checks. */
 export interface CommandEnd {
   /** Null: a signal has ended it. */
   readonly exitCode: number | null;
@@ -14,6 +13,7 @@ export interface CommandEnd {
   readonly error?: string;
 }
 
+/** How a described system runs. The description's requests and promises add the clients and the checks. */
 export interface Hosting {
   /** Runs one of `commands` over the links of the first server, until the signal kills it. Rejects if it cannot start. */
   runCommand?(name: string, cluster: Cluster, signal: AbortSignal): Promise<CommandEnd>;

@@ -6,6 +6,7 @@ import { type Alarm, brokenReadIn, isStuckJob, shownByReads, storedDifferences }
 import { onlyWarns, rules } from '../rules.ts';
 import { cureOfFault, cureOfRace } from './cures.ts';
 import { statesIn } from './identity.ts';
+import { diagnoseCommand } from './of-commands.ts';
 import { deadlockIn, isRace, type Sighting } from './sighting.ts';
 import { phrasesOf, titles } from './titles.ts';
 import { isDoubled, isLaggingCount, isLostUpdate, isOrphaned, lastWriter, wrongRowsIn } from './wrong-rows.ts';
@@ -29,6 +30,7 @@ export function diagnose(sighting: Sighting, uncaught?: string): Diagnosis {
     cure: rules[rule].cure,
     ...cureOfFault(sighting),
     ...particular(sighting, uncaught),
+    ...diagnoseCommand(sighting),
   };
   return { ...usual, ...ofBrokenRead(sighting, usual) };
 }

@@ -13,6 +13,7 @@ import { decisiveCalls } from './decisive-calls.ts';
 import { diagnose } from './diagnosis.ts';
 import { formerIdsOf, idOf } from './identity.ts';
 import { Locator } from './locator.ts';
+import { sentenceOfCommand } from './of-commands.ts';
 import { checkNameOf, fails, isRace, pairingOf, type Sighting } from './sighting.ts';
 
 type Context = Pick<Instruments, 'run' | 'application' | 'log' | 'waits'>;
@@ -130,7 +131,7 @@ export class Findings {
       cause: causeOf(alarm),
       cases: [],
       ...(tests.length > 0 && { tests }),
-      summary: `${event}: ${sentenceOf(alarm)}`,
+      summary: `${event}: ${sentenceOfCommand(sighting) ?? sentenceOf(alarm)}`,
       ...(excuse !== undefined && { excuse }),
       lanes,
       steps: condensed(steps, decisiveCalls(sighting)),

@@ -72,6 +72,9 @@ export async function findWork(instruments: Instruments, command: string, moment
     const { hasWork, ...probe } = await probeAt(instruments, command, open[0]!);
     if (probe.reply.meaning === 'timeout')
       throw new Untested({ cause: 'command-fails', response: probe.reply.response });
+    // It may have worked on a database of its own, which no rewind reaches.
+    if (probe.reply.outcome === 'accepted' && probes.length === 0 && probe.calls.every(({ isOfJob }) => isOfJob))
+      throw new Untested({ cause: 'command-unseen' });
     probes.push(probe);
     if (hasWork) working.push(probe);
     open = candidatesIn(moments, probes).filter((one) => !probes.some(({ moment }) => moment === one));

@@ -2,7 +2,7 @@ import type { Json } from '@qflow/checkers';
 import { type Application, holesIn, type ItemOperation, leavesOf, operationNamed } from '@qflow/systems';
 import { groupsOf } from '../../effects/facts.ts';
 import type { OperationEntry } from '../../entries/operation.ts';
-import { redeliveryOf } from '../../entries/webhooks.ts';
+import { redeliveryOf, routeOf } from '../../entries/webhooks.ts';
 import type { Entry } from '../../harness/entry.ts';
 import type { Instruments } from '../../harness/instruments.ts';
 import { type Item, itemOrigin } from '../../origins/item.ts';
@@ -32,7 +32,7 @@ export function entriesOf(instruments: Instruments): readonly Written[] {
       isRetried: isRetried || headers.some(([header, value]) => /idempoten/i.test(header) && holesIn(value).length > 0),
       redelivery: redeliveryOf(
         application,
-        [name, `${write.method} ${write.path.split('?')[0]}`],
+        [name, routeOf(write.method, write.path)],
         headers.map(([header]) => header),
       ),
       isAwaited: becomes !== undefined,

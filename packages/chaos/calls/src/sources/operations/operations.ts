@@ -4,6 +4,7 @@ import type { Subject, TwoItems } from '../../cases/subject.ts';
 import { runSource } from '../../engine/engine.ts';
 import { abilitiesOfServer, type Offer } from '../../engine/source.ts';
 import { sendUse, useIn } from '../../entries/operation.ts';
+import { listUnknownWebhooks } from '../../entries/webhooks.ts';
 import { alone, type Reply } from '../../harness/entry.ts';
 import { type Instruments, observing, openStores } from '../../harness/instruments.ts';
 import { callsOf } from '../../harness/sampler.ts';
@@ -30,6 +31,7 @@ export function testOperation(instruments: Instruments, name: string, suite: Sui
   const entry = all.find((one) => one.name === name)!;
   const findSigns = watchTrial(instruments, entry);
   async function work(): Promise<void> {
+    if (!application.requests.traffic) listUnknownWebhooks(instruments, []);
     const signs = await findSigns();
     await openStores(instruments);
     const subjects = () => [{ ...subjectOf(instruments, all, entry, suite), firstUse: () => signs }];

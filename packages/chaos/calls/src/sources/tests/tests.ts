@@ -6,8 +6,10 @@ import type { Subject } from '../../cases/subject.ts';
 import { Coverage } from '../../engine/coverage.ts';
 import { runSource } from '../../engine/engine.ts';
 import type { Offer, Source } from '../../engine/source.ts';
+import { listUnknownWebhooks } from '../../entries/webhooks.ts';
 import { NO_TIME } from '../../harness/case-log.ts';
 import type { Instruments } from '../../harness/instruments.ts';
+import { unansweredCall } from '../../kinds/unanswered-call.ts';
 import type { Meeting } from '../traffic/meetings.ts';
 import type { TrafficOptions } from '../traffic/traffic.ts';
 import { type Pauses, pairOf } from './pauses.ts';
@@ -41,6 +43,7 @@ interface Progress {
 class TestsSource implements Source {
   readonly budget = budgets.brief;
   readonly entriesLastFor = 'turn';
+  readonly newKinds = [unansweredCall];
   readonly coverage: Coverage;
   readonly #session: Session;
   readonly #instruments: Instruments;
@@ -229,6 +232,7 @@ class TestsSource implements Source {
       if (cause === 'cut-short' && !isCutShort) coverage.end(endpoint.name, obstacle!);
     }
     coverage.recordAll();
+    if (!this.#isPartial) listUnknownWebhooks(this.#instruments, [...survey.names]);
     for (const gone of (!this.#options.hasPatterns && this.#known?.gone(isWhole)) || [])
       if (!survey.isSkipped(gone.name)) log.record(caseEvents.endpoint, gone);
   }

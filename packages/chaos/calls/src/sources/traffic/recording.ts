@@ -1,4 +1,5 @@
 import { KnownTraffic } from '@qflow/core';
+import { listUnknownWebhooks, routeOf } from '../../entries/webhooks.ts';
 import { type Instruments, openStores } from '../../harness/instruments.ts';
 import { TrafficRecorder } from '../../recording/record.ts';
 import { Timeline } from '../../rewind/timeline.ts';
@@ -61,7 +62,7 @@ export async function withRecording<Result>(
     const traffic = new Traffic(tape, (one) => effects.exceedsRead(one));
     await timeline.reviewServices(application, run.cluster);
     tellLeftOut();
-    if (traffic.endpoints.length === 0)
+    if (traffic.endpoints.length + instruments.commands.names.length === 0)
       throw new Error('the traffic has only reads; "traffic" needs tests that also write');
     // Replays would write to a database that the run does not know.
     const idle = idleStoresOf(application.services, await trafficOf(run.cluster));
@@ -73,6 +74,10 @@ export async function withRecording<Result>(
         'they make no GET a write endpoint',
       );
 
+    listUnknownWebhooks(
+      instruments,
+      tape.flatMap(({ endpoint, request }) => [endpoint, routeOf(request.method, request.url)]),
+    );
     const known =
       run.baseline && new KnownTraffic(run.baseline, [...new Set(tape.map(({ endpoint }) => endpoint))], isPartial);
     const former = new FormerTraffic(tape, stores.foreignKeys);

@@ -1,6 +1,6 @@
 import { groupsOf } from '../../effects/facts.ts';
 import { recordedEntry, sendRecorded } from '../../entries/recorded.ts';
-import { redeliveryOf } from '../../entries/webhooks.ts';
+import { redeliveryOf, routeOf } from '../../entries/webhooks.ts';
 import type { Entry, Origin, Read, State } from '../../harness/entry.ts';
 import { checkpointOrigin } from '../../origins/checkpoint.ts';
 import type { HttpResponse } from '../../recording/message.ts';
@@ -110,7 +110,7 @@ export class Replayer {
       silentMs: exchanges.reduce((most, { silentMs = 0 }) => Math.max(most, silentMs), 0),
       redelivery: redeliveryOf(
         instruments.application,
-        [`${request.method} ${request.url.split('?')[0]}`, name],
+        [routeOf(request.method, request.url), name],
         Object.keys(request.headers),
       ),
       reads: reads.map((read) => this.#readFrom(read)),
