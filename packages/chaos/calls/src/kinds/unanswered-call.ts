@@ -8,11 +8,16 @@ import { holdBeside, nextRequest, someRead } from '../faults/stall.ts';
 import { NotServed } from '../harness/entry.ts';
 import { callsOf, entryIn } from '../harness/sampler.ts';
 import { hasData, keyOf, type Point } from '../trace/point.ts';
+import { isTurn } from '../trace/unscheduled.ts';
 import { WAITS } from '../trace/waits.ts';
 import type { AtCall, Kind } from './kind.ts';
 
 const isOutside = (call: Point): boolean =>
-  traitsOf(call.protocol).effect === 'sends' && !traitsOf(call.protocol).isBroker && hasData(call) && !call.isPoll;
+  traitsOf(call.protocol).effect === 'sends' &&
+  !traitsOf(call.protocol).isBroker &&
+  !isTurn(call) &&
+  hasData(call) &&
+  !call.isPoll;
 
 /** Holds one outside call, and warns where the work of other requests waits for it. */
 export const unansweredCall: Kind<AtCall, { isUnfit: boolean }> = {
