@@ -158,7 +158,7 @@ export const floors = {
     ['harness'],
     ['sight'],
     ['cases'],
-    ['faults', 'races', 'start'],
+    ['burst', 'faults', 'races', 'start'],
     // No kind and no oracle can ask for its source, since entries, origins and sources stand above them.
     ['kinds'],
     ['engine'],

@@ -1,6 +1,6 @@
 import { factOf, isStored, type LinePair, pairsIn } from '../effects/compare.ts';
 import { nameOfFact } from '../effects/facts.ts';
-import { titleOfCommand } from '../entries/command.ts';
+import { titleOfCommand } from '../harness/commands.ts';
 import type { Origin } from '../harness/entry.ts';
 import type { Instruments } from '../harness/instruments.ts';
 import { WAITS } from '../trace/waits.ts';

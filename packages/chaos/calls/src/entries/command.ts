@@ -1,4 +1,5 @@
 import { digestOf } from '../cases/case-id.ts';
+import { titleOfCommand } from '../harness/commands.ts';
 import type { Entry, Origin, Reply } from '../harness/entry.ts';
 import type { Instruments } from '../harness/instruments.ts';
 
@@ -7,9 +8,6 @@ const KILLED = 137;
 
 /** @property error with the end of its output */
 export type CommandReply = Reply & { readonly error: string | undefined };
-
-/** Its name among the endpoints. */
-export const titleOfCommand = (command: string): string => `command ${command}`;
 
 /** A command has one path, whichever state gives it work. */
 export const pathIdOf = (command: string): string => digestOf(titleOfCommand(command));

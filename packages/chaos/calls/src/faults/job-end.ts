@@ -12,7 +12,7 @@ import type { Point } from '../trace/point.ts';
 import { sees } from '../trace/timers.ts';
 import { WAITS } from '../trace/waits.ts';
 import { type JobStates, judgeJobState, type Shown } from './job-states.ts';
-import type { FaultContext } from './model.ts';
+import type { Expected } from './oracle.ts';
 
 /** Each takes a run. With more, a state that none has shown could pass for an error's. */
 const MOST_STEPS = 8;
@@ -59,12 +59,12 @@ export async function learnJobStates(context: Context): Promise<JobStates | unde
 
 /** A job that has not done its work is sound if its read says so. @param found the effect that has raised the alarm */
 export async function judgeJobEnd(
-  context: FaultContext,
+  context: Context,
+  { jobStates, expected }: { readonly jobStates?: JobStates | undefined; expected(): Expected },
   execution: Execution,
   alarm: Alarm,
   found: readonly Line[],
 ): Promise<readonly Alarm[]> {
-  const { jobStates, expected } = context.model;
   if (!jobStates || !execution.replies[0]?.progress || (alarm.rule !== 'lost-job' && alarm.rule !== 'incomplete'))
     return [alarm];
   const { shown, isPromised } = await progressOf(context, execution);

@@ -103,7 +103,7 @@ export async function afterSuccess(
     const wrong: Alarm[] = [];
     for (const alarm of judgeAcknowledged(found, model.expected()))
       if (!(isOptional && alarm.rule === 'incomplete'))
-        wrong.push(...(await judgeJobEnd(context, execution, alarm, found)));
+        wrong.push(...(await judgeJobEnd(context, model, execution, alarm, found)));
     // A job that its queue still holds may run a second time.
     return wrong.every(isMinor) && point.isOfJob && facts.some(isUnfinished) ? [waiting] : wrong;
   });

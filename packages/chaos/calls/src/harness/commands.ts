@@ -6,6 +6,9 @@ const FIRST_RUN_MS = 60_000;
 /** Beyond three times its usual length. An idle pool may keep a failed process alive for 10 s. */
 const MARGIN_MS = 20_000;
 
+/** Its name among the endpoints. */
+export const titleOfCommand = (command: string): string => `command ${command}`;
+
 function whyNotRun({ hosting }: Application): string | undefined {
   if (hosting.tests)
     return 'no other process can count on the data of a paused test; use "start" with "traffic" or "operations"';

@@ -2,7 +2,7 @@ import { KnownTraffic } from '@qflow/core';
 import { Coverage } from '../../engine/coverage.ts';
 import { runSource } from '../../engine/engine.ts';
 import { Planner } from '../../engine/planner.ts';
-import { titleOfCommand } from '../../entries/command.ts';
+import { titleOfCommand } from '../../harness/commands.ts';
 import { type Instruments, observing, openStores } from '../../harness/instruments.ts';
 import type { Suite } from '../../kinds/kind.ts';
 import { Timeline } from '../../rewind/timeline.ts';

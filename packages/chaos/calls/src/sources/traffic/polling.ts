@@ -1,9 +1,6 @@
-import { groupsOf } from '../../effects/facts.ts';
 import { isJob } from '../../harness/profile.ts';
 import type { HttpRequest } from '../../recording/message.ts';
 import type { Point } from '../../trace/point.ts';
-import type { Traffic } from './endpoints.ts';
-import type { Exchange } from './tape.ts';
 
 /** Follows the reads that a test sends after a write. A job that writes meanwhile is one that the test waits for. */
 export class Polling {
@@ -53,18 +50,6 @@ export class Polling {
     this.beforeRead(calls);
     return calls;
   }
-}
-
-/** The read by which a test has followed a write: the one that it has sent most often before its next write. */
-export function pollAfter(write: Exchange, { tape, isRead }: Traffic): Exchange | undefined {
-  const later = tape.slice(write.place + 1);
-  const end = later.findIndex((one) => !one.isRead && !isRead(one));
-  const ids = [...(write.ids?.values() ?? [])];
-  const scoreOf = (same: readonly Exchange[]): number =>
-    same.length + Number(same[0]!.request.url.split(/[/?=&]/).some((part) => ids.includes(part))) / 2;
-  return groupsOf(later.slice(0, end < 0 ? undefined : end).filter(isRead), ({ request }) =>
-    addressOfRead(request),
-  ).toSorted((one, other) => scoreOf(other) - scoreOf(one))[0]?.[0];
 }
 
 export const addressOfRead = ({ url, headers, body }: HttpRequest): string =>

@@ -5,8 +5,9 @@ import type { Entry, Origin, Read, State } from '../../harness/entry.ts';
 import { checkpointOrigin } from '../../origins/checkpoint.ts';
 import type { HttpResponse } from '../../recording/message.ts';
 import { isDeletion } from './endpoint-names.ts';
+import type { Traffic } from './endpoints.ts';
 import { idsIn, withNewIds } from './new-ids.ts';
-import { addressOfRead, pollAfter } from './polling.ts';
+import { addressOfRead } from './polling.ts';
 import type { Replayable } from './recording.ts';
 import { type Exchange, type Verdict, verdictOf } from './tape.ts';
 
@@ -20,6 +21,18 @@ const acknowledges = (usual: Verdict, { status, location, reportsError }: Verdic
 
 /** The last part of a path may be a generated name. */
 const parentOf = (path: string): string => path.replace(/(?<=.\/)[^/]+\/?$/, '*');
+
+/** The read by which a test has followed a write: the one that it has sent most often before its next write. */
+function pollAfter(write: Exchange, { tape, isRead }: Traffic): Exchange | undefined {
+  const later = tape.slice(write.place + 1);
+  const end = later.findIndex((one) => !one.isRead && !isRead(one));
+  const ids = [...(write.ids?.values() ?? [])];
+  const scoreOf = (same: readonly Exchange[]): number =>
+    same.length + Number(same[0]!.request.url.split(/[/?=&]/).some((part) => ids.includes(part))) / 2;
+  return groupsOf(later.slice(0, end < 0 ? undefined : end).filter(isRead), ({ request }) =>
+    addressOfRead(request),
+  ).toSorted((one, other) => scoreOf(other) - scoreOf(one))[0]?.[0];
+}
 
 /** Turns recorded requests into entries. */
 export class Replayer {

@@ -7,7 +7,7 @@ import { Coverage } from '../../engine/coverage.ts';
 import { runSource } from '../../engine/engine.ts';
 import { abilitiesOfServer, type Offer, type Source } from '../../engine/source.ts';
 import { type Obstacle, obstacleOf, Untested } from '../../engine/untested.ts';
-import { titleOfCommand } from '../../entries/command.ts';
+import { titleOfCommand } from '../../harness/commands.ts';
 import { type Instruments, observing } from '../../harness/instruments.ts';
 import { laterKinds } from '../../kinds/catalogue.ts';
 import { firstUseFaults } from '../../kinds/first-use-faults.ts';
