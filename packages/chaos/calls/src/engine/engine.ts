@@ -5,6 +5,7 @@ import { type Subject, titleOf } from '../cases/subject.ts';
 import { NO_TIME } from '../harness/case-log.ts';
 import { NotServed } from '../harness/entry.ts';
 import type { Instruments } from '../harness/instruments.ts';
+import { Unanswered } from '../harness/outside-calls.ts';
 import { callsOf, entryIn } from '../harness/sampler.ts';
 import { kinds } from '../kinds/catalogue.ts';
 import { kindsOfCommands } from '../kinds/commands.ts';
@@ -233,6 +234,10 @@ class Engine {
         }
         await this.#runner.run(context, cases);
         coverage?.end(name, 'passed');
+      }).catch((thrown) => {
+        // Without a verdict for each entry, an obstacle would end an experiment that earlier versions have passed.
+        if (!isNew || !(thrown instanceof NotServed || thrown instanceof Unanswered)) throw thrown;
+        return void log.leaveOut(`${noun} of ${name}`, thrown.message, { check: NEW_CASES });
       });
       if (obstacle === undefined) continue;
       open.delete(plan);

@@ -19,7 +19,7 @@ const MOST_STEPS = 8;
 
 async function progressOf({ requester }: Context, { replies: [reply], words }: Execution) {
   const { meaning, body, isPromised = true } = await requester.send(reply!.progress!);
-  const fields = [...fieldsOf(meaning === 'ok' ? body : {}, words)].filter(([path]) => !path.includes('[]'));
+  const fields = [...fieldsOf(meaning === 'ok' ? body : {}, words)].filter(([, { length }]) => length === 1);
   const shown: Shown = new Map(fields.map(([path, [value]]) => [path, value!]));
   return { shown, isPromised };
 }

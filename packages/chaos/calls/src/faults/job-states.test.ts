@@ -19,6 +19,8 @@ test.each([
   [{}, named, []],
   [{ isReady: false, error: 'no disk' }, flagged, 'failed'],
   [{ isReady: false, error: null, tries: 3 }, flagged, [['isReady', 'false']]],
+  [{ url: null }, statesOf({ url: null }, { url: '/a.png' }), [['url', 'empty']]],
+  [{ views: 0 }, statesOf({ views: 0 }, { views: 1 }), []],
   [{ status: 2, percent: 0 }, numbered, 'failed'],
   [{ status: 0, percent: 40 }, numbered, [['status', '0']]],
 ])('a job whose read shows %j', (found, states, end) => {

@@ -32,7 +32,15 @@ export function judgeJobState(found: Shown, { passing, ends }: JobStates): 'fail
       : /err|fail/i.test(path) && !isUnset(value) && [...valuesIn(all, path)].every(isUnset);
   if ([...found].some(isFailure)) return 'failed';
   const flags = moving.filter((path) => /^(true|false)$/.test(found.get(path) ?? ''));
-  return [...found].filter(
-    ([path, value]) => (named.length > 0 ? named : flags).includes(path) && !valuesIn(ends, path).has(value),
+  const states = named.length > 0 ? named : flags;
+  if (states.length > 0)
+    return [...found].filter(([path, value]) => states.includes(path) && !valuesIn(ends, path).has(value));
+  // Without a field for its state, a job is under way until its result shows.
+  const result = [...ends[0]!.keys()].find(
+    (path) =>
+      isUnset(found.get(path)) &&
+      valuesIn(passing, path).has(found.get(path)) &&
+      ![...valuesIn(ends, path)].some(isUnset),
   );
+  return result === undefined ? [] : [[result, 'empty']];
 }

@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { analysis, receiver, reminders, twoLooks } from '../testing/actors.ts';
+import { analysis, blind, receiver, reminders, twoLooks } from '../testing/actors.ts';
 import { charge, simulate } from '../testing/simulate.ts';
 import type { Program } from '../testing/simulated-application.ts';
 import { kinds, kindsOfStart } from './catalogue.ts';
@@ -24,6 +24,7 @@ async function outcomesOfAll() {
     ...(['first-races', 'first-calls', 'start', 'together'] as const).map((one) => [one, program()] as const),
     ['calls', receiver(true, ['spend'])],
     ['calls', analysis('stays-running')],
+    ['races', blind('nothing')],
     ['races', twoLooks(true, (first, second) => ({ first, second }))],
   ] as const) {
     const { cases, findings } = await simulate(suite, tested);

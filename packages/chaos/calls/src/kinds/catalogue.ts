@@ -1,5 +1,6 @@
 import type { CaseSpec } from '../cases/case.ts';
 import type { Starting } from '../start/oracle.ts';
+import { blindJobs } from './blind-jobs.ts';
 import { burst } from './burst.ts';
 import { callFaults } from './call-faults.ts';
 import { firstUseFaults } from './first-use-faults.ts';
@@ -34,6 +35,7 @@ export const kinds: readonly Kind[] = [
   otherItem,
   heldReads,
   jobRaces,
+  blindJobs,
   timerRaces,
   overlappingJobs,
   callFaults,
@@ -53,7 +55,7 @@ export const kinds: readonly Kind[] = [
 ];
 
 /** They came after files with traffic and written operations were released. */
-export const laterKinds: readonly Kind[] = [heldReads, jobRaces, jobKills, unansweredCall, burst];
+export const laterKinds: readonly Kind[] = [heldReads, jobRaces, blindJobs, jobKills, unansweredCall, burst];
 
 /** The kinds for the first start, which has no entry. Each is an experiment of its own. */
 export const kindsOfStart: readonly Kind<CaseSpec, object, Starting>[] = [racingStarts, killedStart];

@@ -99,3 +99,16 @@ export const twoLooks = (bug: boolean, show: (first: Row, second: Row) => Row): 
     return show(first!, bug ? second! : first!);
   },
 });
+
+/** The job of `spend` stores its result without a look at its card. @param keeps whether it spares a card that `cancel` has closed */
+export const blind = (keeps: 'nothing' | 'status' | 'all'): Program => ({
+  operations: { cancel: 'POST /cards/{card.id}/cancel {"of": {spend.value}}' },
+  async spend({ db, id, later }) {
+    await db.update('cards', id, ({ status }) => status === undefined && { status: 'new', result: null });
+    const done = { status: 'done', result: 'text' };
+    const ofClosed = { nothing: done, status: { result: 'text' }, all: false as const }[keeps];
+    later(50, (job) => job.update('cards', id, ({ status }) => (status === 'closed' ? ofClosed : done)));
+    return 200;
+  },
+  cancel: async ({ db, id }) => void (await db.update('cards', id, () => ({ status: 'closed', result: null }))),
+});

@@ -1,0 +1,105 @@
+import { traitsOf } from '@qflow/protocols';
+import { type Alarm, compared } from '../cases/alarm.ts';
+import type { Attempt } from '../cases/case.ts';
+import { nameOfCall } from '../cases/case-id.ts';
+import type { Context } from '../cases/context.ts';
+import { caseRequest } from '../cases/request.ts';
+import type { Sequel } from '../cases/subject.ts';
+import { linesIn } from '../effects/compare.ts';
+import { LETTERS } from '../harness/execution.ts';
+import { isJob } from '../harness/profile.ts';
+import { callsOf, entryIn, type Reference } from '../harness/sampler.ts';
+import { sendIntoTrap } from '../harness/trapped.ts';
+import { writtenBy } from '../races/holds.ts';
+import { overwrittenIn } from '../races/mid-job.ts';
+import { Script } from '../races/script.ts';
+import { brief, type Point } from '../trace/point.ts';
+import { WAITS } from '../trace/waits.ts';
+import type { AtCall, Kind } from './kind.ts';
+
+/** @property serial the runs in which the second request follows the job @property point the job's last write to a table of that request */
+type Overtaken = {
+  readonly pair: Sequel;
+  readonly serial: Reference;
+  readonly jobAlone: Reference;
+  readonly point: Point;
+};
+
+/**
+ * Lets the next request on a row overtake the write of a job. A job that never looks at its row overwrites that request whenever it
+ * runs last, so the other races take this for a serial order.
+ */
+export const blindJobs: Kind<AtCall<{ pair: number }>, { overtaken: readonly Overtaken[] }> = {
+  name: 'blind-jobs',
+  noun: 'requests that overtake a job',
+  suites: ['races'],
+  needs: ['background'],
+  async learn({ subject, plain, sampler, requester }) {
+    const overtaken: Overtaken[] = [];
+    const hasJob = callsOf(plain).some(isJob) && !requester.gateBefore(entryIn(plain));
+    for (const pair of (hasJob && subject.sequels?.()) || []) {
+      if (!pair.entries[1]!.follows || requester.gateBefore(pair.entries[1]!)) continue;
+      const serial = await sampler.reference(pair, [0, 1], 2);
+      const written = writtenBy(callsOf(serial, 1).filter(({ isOfJob }) => !isOfJob));
+      const point = callsOf(serial).findLast(
+        ({ isOfJob, isPoll, kind, writes, protocol }) =>
+          isOfJob &&
+          !isPoll &&
+          kind === 'write' &&
+          traitsOf(protocol).effect === 'stores' &&
+          writes.some((one) => written.has(one)),
+      );
+      if (point) overtaken.push({ pair, serial, point, jobAlone: await sampler.reference(pair, [0], 1) });
+    }
+    return { overtaken };
+  },
+  plan: ({ overtaken = [] }) =>
+    overtaken.map(({ point, pair: { names } }, pair) => ({
+      call: nameOfCall(point),
+      fault: `overtaken by ${names[1]}`,
+      point,
+      pair,
+      rank: 1,
+    })),
+  caseOf({ pair }, context, { overtaken }) {
+    const one = overtaken[pair]!;
+    return {
+      requests: [0, 1].map((lane) => caseRequest(context, one.pair, callsOf(one.serial, lane), lane)),
+      attempt: context.verifier.checked(() => overtake(context, one), false),
+      relearn: () => context.sampler.extend(one.serial, 2),
+      corrects: ({ rule }) => rule === 'no-serial-order',
+    };
+  },
+};
+
+async function overtake(context: Context, { pair, serial, jobAlone, point }: Overtaken): Promise<Attempt | null> {
+  const { sampler, verifier } = context;
+  const execution = await sampler.begin(pair);
+  const stored = async () => sampler.linesOf(await execution.observeStores());
+  const { request, isTrapped } = await sendIntoTrap(context, point, 'hold-request', execution.send);
+  if (!isTrapped) return null;
+  const first = await request;
+  const script = new Script(context, execution.words).request(0, first).calls(0).response(0, first);
+  const atHold = await stored();
+  const second = execution.send(1);
+  second.catch(() => undefined);
+  await script.hold(0, () => execution.replies[1], WAITS.hold.mostMs, pair.names[1]);
+  const midJob = { atHold, atRelease: await stored() };
+  await script.request(1, second).calls(1).release(0);
+  const reply = await second;
+  await execution.rest();
+  const steps = await script.response(1, reply).calls(0).steps;
+
+  async function look(): Promise<readonly Alarm[]> {
+    const ends = { race: await stored(), serial: sampler.effectOf(serial), jobAlone: sampler.effectOf(jobAlone) };
+    const grader = sampler.graderFor({ after: 'race', outcomes: [ends.serial], others: ends.jobAlone });
+    const lost = overwrittenIn(grader.grade(ends.serial, ends.race), midJob, ends);
+    return linesIn(lost).length === 0 ? [] : [{ rule: 'no-serial-order', ...compared(lost, 'A, then B') }];
+  }
+  return {
+    event: `the job of A (${pair.names[0]}) was held before "${brief(point)}" while B (${pair.names[1]}) ran`,
+    alarms: reply.outcome === 'accepted' ? await verifier.untilRight(look) : [],
+    lanes: pair.names.map((name, lane) => `${LETTERS[lane]}: ${name}`),
+    steps,
+  };
+}
