@@ -67,7 +67,12 @@ async function charge() {
       : 'select name from orders where not paid';
   for (const { name } of (await pool.query(claim)).rows) {
     const headers = BUG === 'double-charge' ? {} : { 'idempotency-key': name };
-    const { ok } = await fetch(`${PAYMENTS_URL}/charges`, { method: 'POST', headers, body: name });
+    const { ok } = await fetch(`${PAYMENTS_URL}/charges`, {
+      method: 'POST',
+      headers,
+      body: name,
+      signal: AbortSignal.timeout(5_000),
+    });
     if (ok) await pool.query('update orders set paid = true where name = $1', [name]);
   }
 }

@@ -59,7 +59,8 @@ export async function sendUse(
 
 async function progressOf(instruments: Instruments, use: Use) {
   const reply = await exchange(instruments, use, 'read');
-  return { body: reply.body, isPromised: showsPromised(reply, 'read'), ...httpStatus(reply.status) };
+  const isPromised = use.operation.becomes === undefined || showsPromised(reply, 'read');
+  return { body: reply.body, isPromised, ...httpStatus(reply.status) };
 }
 
 async function untilShown(instruments: Instruments, use: Use): Promise<boolean> {

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { Json } from '@qflow/checkers';
 import { isComposite, reportsAbsence, reportsError } from '../http/envelope.ts';
 import type { Answer } from '../http/exchange.ts';
@@ -51,8 +52,12 @@ export function valueIn(
     // A value with a flipped bit is wrong data, which tells more than a missing item.
     return whole.length > 0 ? whole : (new RegExp(`${key}[a-uw-z][1-9]`).exec(part) ?? []);
   };
+  // An end such as `state: failed` looks like the report of an error.
+  const isAtEnd = endsOf(becomes).some(
+    (end) => end.length > 0 && end.every(([path, wanted]) => isDeepStrictEqual(valueAt(document, path), wanted)),
+  );
   // A record without a value of ours is there if the read returns anything.
-  const isThere = !hasValue && !saysNothing && !reportsError(document) && hasContent(document);
+  const isThere = !hasValue && !saysNothing && (isAtEnd || !reportsError(document)) && hasContent(document);
   const [value = isThere ? own[0]?.value : undefined] = conventions.valuesIn(response, valuesIn);
   const ofOthers = saysNothing ? {} : foreignValuesIn(record, conventions.storedPartOf(document), key);
   if (value === undefined) return saysNothing || !isError(document) ? { value: null, facts: ofOthers } : null;
