@@ -22,7 +22,38 @@ export interface Settings {
   /** Absent in a server of `traffic` or of written operations, where the adapter pauses nothing. */
   readonly tests?: TestSettings;
   readonly egress?: EgressSettings | undefined;
+  /** Only with `--since`. */
+  readonly coverage?: CoverageSettings | undefined;
 }
+
+/** The adapter tells which functions of the changed files run. All paths are absolute, and have no symbolic links. */
+export interface CoverageSettings {
+  /** All processes of a deployment append to it, a `CoverageLine` at a time. The first creates it. */
+  readonly logFile: string;
+  readonly service: string;
+  /** Of the repository. */
+  readonly root: string;
+  readonly files: readonly string[];
+}
+
+/**
+ * A line of JSON in `logFile`. It names the source where a source map leads to an existing file, and else the file that runs.
+ * It is written before the end of the response, and before the next of `Messages`. Work after a response or in a worker is written
+ * by the time of its next call to a service, or right after its last.
+ */
+export type CoverageLine =
+  /**
+   * A file below `root`, outside `node_modules` and `site-packages`. Also a possible copy of one of `files` in any place: it has the
+   * same name, in a folder of the same name. A process tells each at least once.
+   */
+  | { readonly service: string; readonly loaded: string }
+  /**
+   * A function of `files` has begun, since the tool's last reading. `line` counts from 1, and lies between its first decorator and
+   * its first statement. The body of a module or a class is no function.
+   */
+  | { readonly file: string; readonly line: number }
+  /** This process cannot tell, or no longer can, as where another profiler has taken its place. */
+  | { readonly service: string; readonly isBlind: true };
 
 /** `Egress` of the core, which describes the fields. A connection that matches a route goes to `to`, with its bytes unchanged. */
 export interface EgressSettings {
