@@ -38,8 +38,7 @@ export interface CoverageSettings {
 
 /**
  * A line of JSON in `logFile`. It names the source where a source map leads to an existing file, and else the file that runs.
- * It is written before the end of the response, and before the next of `Messages`. Work after a response or in a worker is written
- * by the time of its next call to a service, or right after its last.
+ * It is written by the time that `CoverageLog.take` reads, or its process exits. A signal that kills Node.js loses its latest functions.
  */
 export type CoverageLine =
   /**

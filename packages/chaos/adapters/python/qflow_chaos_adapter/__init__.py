@@ -17,3 +17,7 @@ def install() -> None:
         from . import libraries
 
         libraries.install()
+    if "coverage" in settings:
+        from . import coverage
+
+        coverage.install(settings["coverage"])

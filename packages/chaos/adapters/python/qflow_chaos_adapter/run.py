@@ -8,10 +8,10 @@ HOST = "127.0.0.1"
 
 _settings = json.loads(os.environ["QFLOW_CHAOS_ADAPTER"])
 directory: str = os.path.realpath(_settings["directory"])
-stacks_file: str = _settings["stacksFile"]
 # Each is empty where the contract has none.
 settings: dict[str, Any] = _settings.get("tests", {})
 egress: dict[str, Any] = _settings.get("egress", {})
+logs = (_settings["stacksFile"], egress.get("logFile"), _settings.get("coverage", {}).get("logFile"))
 refuses: bool = egress.get("refuses", False)
 # The application may clear its environment later.
 variables = dict(os.environ)

@@ -1,7 +1,7 @@
 import { SETTINGS_VARIABLE, type Settings } from '../contract.ts';
 import { quietly } from './lines/hooks.ts';
 import { installLines } from './lines/install.ts';
-import { RELAY_VARIABLE } from './variables.ts';
+import { LOADER_VARIABLE, RELAY_VARIABLE } from './variables.ts';
 
 const LAUNCHER = /\/(npm|npx|yarn|pnpm|tsc)(-cli)?(\.c?js)?$/;
 
@@ -14,3 +14,7 @@ if (settings !== null) installLines(settings);
 if (process.env[RELAY_VARIABLE]) require('./tool/relay.ts').relay();
 else if (settings?.tests && !isLauncher) require('./install.ts').install();
 else if (settings?.egress) quietly(() => require('./network/install.ts').guardNetwork(isLauncher));
+
+if (settings?.coverage && !isLauncher && !process.env[LOADER_VARIABLE]) {
+  quietly(() => require('./coverage/install.ts').installCoverage());
+}

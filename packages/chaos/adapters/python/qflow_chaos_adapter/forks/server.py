@@ -17,7 +17,7 @@ def serve(listener: socket, sender_of: SenderOf, on_first_use: Callable[[], obje
     on_first_use()
     while descriptors.readable(listener.fileno(), waits=True):
         if link := http.accept(listener):
-            start_new_thread(_handle, (link, sender_of))
+            start_new_thread(_handle, (link, sender_of), is_for_one_request=True)
 
 
 def _handle(link: socket, sender_of: SenderOf) -> None:

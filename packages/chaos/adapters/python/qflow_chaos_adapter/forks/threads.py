@@ -1,5 +1,19 @@
 """The threads of the system, taken before gevent can replace them."""
 
-from _thread import RLock, allocate_lock, start_new_thread  # type: ignore[attr-defined,unused-ignore]
+from _thread import RLock, allocate_lock  # type: ignore[attr-defined,unused-ignore]
+from _thread import start_new_thread as _start
+from collections.abc import Callable
 
-__all__ = ["RLock", "allocate_lock", "start_new_thread"]
+__all__ = ["RLock", "allocate_lock", "at_start", "start_new_thread"]
+
+# The hooks of `threading` do not reach these threads.
+at_start: list[Callable[[bool], None]] = []
+
+
+def start_new_thread(main: Callable[..., object], args: tuple[object, ...], is_for_one_request: bool = False) -> int:
+    def run(*args: object) -> None:
+        for hook in at_start:
+            hook(is_for_one_request)
+        main(*args)
+
+    return _start(run if at_start else main, args)

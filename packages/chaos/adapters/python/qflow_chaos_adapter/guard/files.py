@@ -41,7 +41,7 @@ def checks(journal: Journal) -> dict[str, hooks.Function]:
         change(_entry(target, target_folder))
 
     def open_file(file: Any, _mode: object, flags: int) -> None:
-        if isinstance(file, int) or not flags & _WRITING or file in (run.stacks_file, run.egress.get("logFile")):
+        if isinstance(file, int) or not flags & _WRITING or file in run.logs:
             return
         path = _content(file)
         status = status_of(path)

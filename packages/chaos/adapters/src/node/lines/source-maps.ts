@@ -6,23 +6,24 @@ import type { SourceFrame } from '../../failed-call.ts';
 import { quietly } from './hooks.ts';
 
 /** Both numbers count from 1. */
-interface Position {
+export interface Position {
   readonly file: string;
   readonly line: number;
   readonly column: number;
 }
 
-interface PlacedMap {
+export interface PlacedMap {
   readonly map: SourceMap | undefined;
   /** Its sources are relative to this folder. */
   readonly folder: string;
+  readonly sources?: readonly string[];
 }
 
 // Tests mock these later.
 const { existsSync, readFileSync } = fs;
 const mapsOfFiles = new Map<string, PlacedMap | undefined>();
 
-const pathOf = (name: string): string => (name.startsWith('file:') ? fileURLToPath(name) : name);
+export const pathOf = (name: string): string => (name.startsWith('file:') ? fileURLToPath(name) : name);
 
 /** The place in the source, where that file exists. Undefined for the code of Node.js itself. */
 export function frameOf(site: NodeJS.CallSite): SourceFrame | undefined {
@@ -33,12 +34,7 @@ export function frameOf(site: NodeJS.CallSite): SourceFrame | undefined {
     quietly(() => through({ map: findSourceMap(name), folder: dirname(running.file) }, running)) ??
     quietly(() => asPrinted(site)) ??
     running;
-  if (!mapsOfFiles.has(loaded.file))
-    mapsOfFiles.set(
-      loaded.file,
-      quietly(() => mapNamedIn(loaded.file)),
-    );
-  const { file, line } = quietly(() => through(mapsOfFiles.get(loaded.file), loaded)) ?? loaded;
+  const { file, line } = quietly(() => through(mapOfFile(loaded.file), loaded)) ?? loaded;
   return { function: site.getFunctionName() || undefined, file, line };
 }
 
@@ -50,21 +46,56 @@ function asPrinted(site: NodeJS.CallSite): Position | undefined {
   return existsSync(file) ? { file, line: Number(line), column: Number(column) } : undefined;
 }
 
-function mapNamedIn(file: string): PlacedMap | undefined {
-  const [, url] = /^\/\/# sourceMappingURL=(\S+)$/m.exec(readFileSync(file, 'utf8')) ?? [];
-  if (url === undefined) return undefined;
-  const isInline = url.startsWith('data:');
-  const path = isInline ? file : resolve(dirname(file), decodeURIComponent(url));
-  const payload = JSON.parse(String(isInline ? Buffer.from(url.split(',')[1]!, 'base64') : readFileSync(path)));
-  return { map: new SourceMap(payload), folder: resolve(dirname(path), payload.sourceRoot ?? '') };
+export function mapOfFile(file: string): PlacedMap | undefined {
+  if (!mapsOfFiles.has(file))
+    mapsOfFiles.set(
+      file,
+      quietly(() => mapNamedIn(file)),
+    );
+  return mapsOfFiles.get(file);
 }
 
-function through(placed: PlacedMap | undefined, { line, column }: Position): Position | undefined {
-  const entry: Partial<SourceMapping> = placed?.map?.findEntry(line - 1, column - 1) ?? {};
-  const { originalSource, originalLine = 0, originalColumn = 0 } = entry;
-  if (placed === undefined || originalSource === undefined) return undefined;
+function mapNamedIn(file: string): PlacedMap | undefined {
+  // A bundle may keep the comments of its parts, before its own.
+  const [, url] = [...readFileSync(file, 'utf8').matchAll(/^\/\/# sourceMappingURL=(\S+)$/gm)].pop() ?? [];
+  return url === undefined ? undefined : mapAt(url, file);
+}
+
+/** @param url as `file` names it */
+export function mapAt(url: string, file: string): PlacedMap {
+  const isInline = url.startsWith('data:');
+  const path = isInline ? file : resolve(dirname(file), decodeURIComponent(url));
+  const payload = JSON.parse(isInline ? String(Buffer.from(url.split(',')[1]!, 'base64')) : readFileSync(path, 'utf8'));
+  const sections: { map: { sources: string[] } }[] = payload.sections ?? [{ map: payload }];
+  let decoded: SourceMap | undefined;
+  return {
+    // Coverage needs only the sources of most maps.
+    get map() {
+      decoded ??= new SourceMap(payload);
+      return decoded;
+    },
+    folder: resolve(dirname(path), payload.sourceRoot ?? ''),
+    sources: sections.flatMap(({ map }) => map.sources),
+  };
+}
+
+/** Only the existing files. */
+export const sourcesOf = (placed: PlacedMap | undefined): readonly string[] =>
+  placed?.sources?.flatMap((source) => quietly(() => fileOf(placed, source)) ?? []) ?? [];
+
+/** The last entry up to this position. */
+export const entryAt = (placed: PlacedMap | undefined, { line, column }: Position): Partial<SourceMapping> =>
+  placed?.map?.findEntry(line - 1, column - 1) ?? {};
+
+export function through(placed: PlacedMap | undefined, position: Position): Position | undefined {
+  const { originalSource, originalLine = 0, originalColumn = 0 } = entryAt(placed, position);
+  const file = placed && originalSource && fileOf(placed, originalSource);
+  return file ? { file, line: originalLine + 1, column: originalColumn + 1 } : undefined;
+}
+
+function fileOf({ folder }: PlacedMap, source: string): string | undefined {
   // Webpack names its sources from the root of the project.
-  const [, ofWebpack] = /^webpack:\/\/.*?\/(\.\.?\/.*)/.exec(originalSource) ?? [];
-  const file = ofWebpack === undefined ? resolve(placed.folder, pathOf(originalSource)) : resolve(ofWebpack);
-  return existsSync(file) ? { file, line: originalLine + 1, column: originalColumn + 1 } : undefined;
+  const [, ofWebpack] = /^webpack:\/\/.*?\/(\.\.?\/.*)/.exec(source) ?? [];
+  const file = ofWebpack === undefined ? resolve(folder, pathOf(source)) : resolve(ofWebpack);
+  return existsSync(file) ? file : undefined;
 }

@@ -3,10 +3,14 @@ import type { Messages } from '../../contract.ts';
 import { putFilesBack } from '../guard/journal.ts';
 import { exit, kill, monotonicMs } from '../hooks/originals.ts';
 import { RELAY_VARIABLE } from '../variables.ts';
+import { blocking } from './blocking.ts';
 import type { RelayData } from './relay.ts';
 import { settings } from './settings.ts';
 
 type Message<Name extends keyof Messages> = Parameters<Messages[Name]>[0];
+
+// Coverage hooks this function later.
+const { wait } = Atomics;
 
 let relay: ReturnType<typeof startRelay> | undefined;
 let resume = () => {};
@@ -33,8 +37,11 @@ export function tell<Name extends keyof Messages>(name: Name, message: Message<N
   const fromMs = monotonicMs();
   const { replies, hasReply } = followTool();
   Atomics.store(hasReply, 0, 0);
-  replies.postMessage({ name, message });
-  while (Atomics.load(hasReply, 0) === 0) Atomics.wait(hasReply, 0, 0);
+  blocking.hasTold = true;
+  blocking.around(() => {
+    replies.postMessage({ name, message });
+    while (Atomics.load(hasReply, 0) === 0) wait(hasReply, 0, 0);
+  });
   waitedMs += monotonicMs() - fromMs;
   return receiveMessageOnPort(replies)?.message ?? leave();
 }
