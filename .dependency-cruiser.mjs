@@ -154,7 +154,7 @@ export const floors = {
   ],
   'chaos/calls': [
     ['code', 'recording', 'state', 'trace'],
-    ['effects', 'rewind'],
+    ['changes', 'effects', 'rewind'],
     ['harness'],
     ['sight'],
     ['cases'],

@@ -1,2 +1,3 @@
+export { type Changes, changesSince } from './changes/changes.ts';
 export { describeCalls } from './describe.ts';
 export { quickCaseNames, trafficExperiment, withCallSuites } from './suites.ts';

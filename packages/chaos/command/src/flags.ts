@@ -21,6 +21,7 @@ export function addRunFlags(run: Command): void {
   option('--details', 'with --dry-run: print the whole plan of each experiment');
   option('--quick', 'run a short set of the most telling experiments, and state its time beforehand');
   option('--for <time>', 'run the most telling experiments that fit into this time, such as 60s, and name the rest');
+  option('--since <ref>', 'test only the endpoints whose code has changed since the merge base with this branch');
   option('--last-failed', 'run the experiments that have failed and not passed since');
   option(
     '--env <name>',
@@ -107,7 +108,7 @@ export function addRunFlags(run: Command): void {
 /** `test` takes the flags of `run` that apply to cases. A printed command may have any other, so those are only hidden. */
 export function addTestFlags(test: Command, run: Command): void {
   const shown =
-    /^--(config|try|quick|for|last-failed|shard|jobs|case|endpoint|test|all-cases|out|report|fail-on|(update-)?baseline|verbose|json)$/;
+    /^--(config|try|quick|for|since|last-failed|shard|jobs|case|endpoint|test|all-cases|out|report|fail-on|(update-)?baseline|verbose|json)$/;
   test.optionsGroup('What to run:');
   test.option(
     '--with <stores>',

@@ -24,6 +24,8 @@ export class Verifier {
   #hasLeftHalfDone = false;
   #slowestRepairMs = 0;
   #invariantBreaches = 0;
+  /** Present within `briefly`: the causes that have had less than their time. */
+  #cutShort: Set<string> | undefined;
 
   /** @param plain has just run, so the transactions and locks that are open now are the application's habit */
   static async after(context: Given, plain: Reference): Promise<Verifier> {
@@ -43,7 +45,20 @@ export class Verifier {
   }
 
   hasWaitedFor(alarm: Alarm): boolean {
-    return this.#waitedOut.has(causeOf(alarm));
+    return this.#waitedOut.has(causeOf(alarm)) || this.#cutShort?.has(causeOf(alarm)) === true;
+  }
+
+  /** Gives each wrong state only the time of a known cause. The breach of an invariant may outlast its attempt, so that keeps all. */
+  async briefly<Result>(
+    work: () => Promise<Result>,
+  ): Promise<{ readonly result: Result; readonly wasCutShort: boolean }> {
+    const cutShort = new Set<string>();
+    this.#cutShort = this.#context.application.invariant === undefined ? cutShort : undefined;
+    try {
+      return { result: await work(), wasCutShort: cutShort.size > 0 };
+    } finally {
+      this.#cutShort = undefined;
+    }
   }
 
   /**
@@ -64,9 +79,12 @@ export class Verifier {
       const alarms = await look();
       if (alarms.length === 0) this.#slowestRepairMs = Math.max(this.#slowestRepairMs, waitedMs);
       const limitMs = Math.max(0, ...alarms.map((alarm) => this.#limitMs(alarm, isCutShort(alarm))));
-      if (waitedMs >= limitMs) {
-        for (const alarm of alarms) if (!isCutShort(alarm)) this.#waitedOut.add(causeOf(alarm));
-        this.#hasLeftHalfDone ||= limitMs > WAITS.repair.leastMs && alarms.some(({ rule }) => rule === 'half-done');
+      const isWhole = waitedMs >= limitMs;
+      if (isWhole || (this.#cutShort && waitedMs >= this.#briefMs(alarms))) {
+        const causes = isWhole ? this.#waitedOut : this.#cutShort!;
+        for (const alarm of alarms) if (!isWhole || !isCutShort(alarm)) causes.add(causeOf(alarm));
+        this.#hasLeftHalfDone ||=
+          isWhole && limitMs > WAITS.repair.leastMs && alarms.some(({ rule }) => rule === 'half-done');
         await this.#sweeps.afterWait(alarms, look, waitedMs);
         return alarms;
       }
@@ -180,6 +198,11 @@ export class Verifier {
     await this.#plainRequest();
   }
 
+  /** A server that does not serve would be restarted, and the next attempt may not meet the same state. */
+  #briefMs(alarms: readonly Alarm[]): number {
+    return Math.max(WAITS.repair.leastMs, ...alarms.map((alarm) => this.#limitMs(alarm, alarm.rule !== 'no-recovery')));
+  }
+
   #limitMs(alarm: Alarm, isBrief: boolean): number {
     const { requester, recorder, application, budget } = this.#context;
     const { hasBackground, withinMs } = requester;
@@ -191,7 +214,7 @@ export class Verifier {
       !['no-recovery', 'stale-read'].includes(alarm.rule);
     if (isFinal && application.requests.promises?.within === undefined) return WAITS.repair.leastMs;
     const polls = recorder.timers.flatMap(({ calls }) => calls).filter((poll) => meets(poll, callsOf(this.#plain)));
-    if (isBrief || this.hasWaitedFor(alarm))
+    if (isBrief || this.#waitedOut.has(causeOf(alarm)))
       return Math.min(
         withinMs,
         Math.max(

@@ -5,6 +5,7 @@ import { sightingOf } from '../cases/findings/findings.ts';
 import { idOf } from '../cases/findings/identity.ts';
 import type { Sighting } from '../cases/findings/sighting.ts';
 import { onlyWarns } from '../cases/rules.ts';
+import type { Verifier } from '../cases/verifier.ts';
 import type { Instruments } from '../harness/instruments.ts';
 import type { Sampler } from '../harness/sampler.ts';
 import { WAITS } from '../trace/waits.ts';
@@ -15,7 +16,7 @@ type Given = Pick<Instruments, 'run' | 'waits'> & { readonly sampler: Pick<Sampl
 type Opened = Case & Pick<Sighting, 'point' | 'isNew'>;
 
 /** Null: no try has met its call. A case that decides no verdict gets one further try. */
-export async function reached({ run: { cluster }, waits }: Given, one: Opened): Promise<Timed | null> {
+async function reached({ run: { cluster }, waits }: Given, one: Opened): Promise<Timed | null> {
   for (const pauseMs of [0, ...WAITS.missedCall.pausesMs.slice(0, one.isNew ? 1 : undefined)]) {
     await waits.sleep('missedCall', pauseMs);
     const time = cluster.clock.nowNs();
@@ -23,6 +24,22 @@ export async function reached({ run: { cluster }, waits }: Given, one: Opened): 
     if (attempt !== null) return { time, durationMs: (cluster.clock.nowNs() - time) / 1e6, ...attempt };
   }
   return null;
+}
+
+/**
+ * Under a baseline file, the first attempt hardly waits for repairs. It counts only where the file covers all its alarms, since only
+ * an attempt shows which finding a case has.
+ */
+export async function firstAttempt(
+  context: Given & { readonly verifier?: Pick<Verifier, 'briefly'> },
+  one: Opened,
+  isCovered: (attempt: Attempt) => boolean,
+): Promise<Timed | null> {
+  if (context.run.baseline?.isUpdated !== false || context.verifier === undefined) return reached(context, one);
+  const { result, wasCutShort } = await context.verifier.briefly(() => reached(context, one));
+  return !wasCutShort || (result !== null && result.alarms.length > 0 && isCovered(result))
+    ? result
+    : reached(context, one);
 }
 
 /** A failure stands only if the runs without a fault are still as they were. */

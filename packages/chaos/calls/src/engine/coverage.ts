@@ -24,6 +24,8 @@ interface Planned extends Pick<EndpointResult, 'isNew' | 'formerName'> {
   readonly path?: Pick<PathResult, 'id' | 'effect' | 'request' | 'requests'>;
 }
 
+type Known = Pick<KnownTraffic, 'excuses' | 'isUntestable'>;
+
 interface Row {
   readonly planned: Planned;
   verdict: Pick<EndpointResult, 'outcome' | 'cause' | 'why' | 'fix'>;
@@ -37,10 +39,10 @@ interface Row {
 export class Coverage {
   readonly #log: Pick<CaseLog, 'record'>;
   readonly #rows = new Map<string, Row>();
-  readonly #known: Pick<KnownTraffic, 'excuses'> | undefined;
+  readonly #known: Known | undefined;
   readonly #explain: typeof explain;
 
-  constructor(log: Pick<CaseLog, 'record'>, known?: Pick<KnownTraffic, 'excuses'>, inOwnWords = explain) {
+  constructor(log: Pick<CaseLog, 'record'>, known?: Known, inOwnWords = explain) {
     this.#explain = inOwnWords;
     this.#known = known;
     this.#log = log;
@@ -49,6 +51,13 @@ export class Coverage {
   /** Undefined for an actor that is no write, such as a read or a timer. */
   outcomeOf(title: string): EndpointResult['outcome'] | undefined {
     return this.#rows.get(title)?.verdict.outcome;
+  }
+
+  /** A partner that is not selected has no controls, so the baseline file tells whether it replays. */
+  mayRace(title: string): boolean {
+    const { verdict, planned } = this.#rows.get(title) ?? {};
+    if (verdict?.cause !== 'not-selected') return verdict?.outcome !== 'untested';
+    return !this.#known?.isUntestable(planned!.endpoint.name, planned!.path?.id);
   }
 
   get results(): readonly Pick<EndpointResult, 'outcome' | 'cases'>[] {
@@ -74,6 +83,14 @@ export class Coverage {
     this.#record(planned);
   }
 
+  /** Takes back the verdict of a path whose cases have not all run, unless it has failed. */
+  skip(title: string, cause: 'no-time'): void {
+    const row = this.#rows.get(title)!;
+    if (row.verdict.outcome === 'passed' || row.verdict.outcome === 'skipped')
+      row.verdict = { outcome: 'skipped', cause };
+    this.#record(row.planned);
+  }
+
   /** @param actors the titles of all requests in the case */
   count(
     title: string,
@@ -97,8 +114,9 @@ export class Coverage {
 
   end(title: string, end: 'passed' | 'failed' | Obstacle): void {
     const row = this.#rows.get(title)!;
-    const { outcome } = row.verdict;
-    const isSettled = outcome === 'failed' || (outcome === 'untested' && end !== 'failed');
+    const { outcome, cause } = row.verdict;
+    // A few pairs give a partner no verdict: its other findings would count as fixed.
+    const isSettled = cause === 'not-selected' || outcome === 'failed' || (outcome === 'untested' && end !== 'failed');
     if (!isSettled)
       row.verdict =
         typeof end === 'string' ? { outcome: end } : { outcome: 'untested', cause: end.cause, ...this.#explain(end) };

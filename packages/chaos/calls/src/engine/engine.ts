@@ -1,4 +1,4 @@
-import { caseEvents, mayStayUntested } from '@qflow/core';
+import { caseEvents, hasVerdict, mayStayUntested } from '@qflow/core';
 import type { Context } from '../cases/context.ts';
 import { NEW_CASES } from '../cases/rules.ts';
 import { type Subject, titleOf } from '../cases/subject.ts';
@@ -50,7 +50,7 @@ class Engine {
     this.#instruments = instruments;
     this.#source = source;
     this.#planner = new Planner(source, instruments.run.selection, instruments.log);
-    this.#runner = new CaseRunner(instruments, source.coverage);
+    this.#runner = new CaseRunner(instruments, source);
     this.#suites = suites;
   }
 
@@ -82,13 +82,16 @@ class Engine {
   async #test(subject: Subject): Promise<Tested> {
     const { recorder, log } = this.#instruments;
     const fromMs = recorder.nowMs;
-    const first = await this.#plan(subject);
+    const first = await this.#runner.measured('plan', () => this.#plan(subject));
     const { context, cases, kills } = (await this.#planForSlowTimer(first)) ?? first;
-    await this.#runner.run(context, cases);
+    const isInTime = await this.#runner.run(context, cases);
     // Until they have run, none of their findings counts as fixed.
     for (const { result } of kills) log.record(caseEvents.case, result);
     await verifyReplay(context);
-    this.#source.coverage?.end(titleOf(subject), 'passed');
+    const { coverage } = this.#source;
+    if (isInTime || subject.hasOnlyPairs || !coverage?.results.some(hasVerdict))
+      coverage?.end(titleOf(subject), 'passed');
+    else coverage.skip(titleOf(subject), 'no-time');
     return { context, cases, kills, fromMs, plain: context.plain, toMs: recorder.nowMs };
   }
 
@@ -100,7 +103,7 @@ class Engine {
     for (const one of tested) plans.push(await this.#runForSlowTimer(one));
     const open = new Set(plans);
     if (!this.#isOver && plans.some(({ kills }) => kills.length > 0)) {
-      await this.#instruments.processes.restartAll();
+      if (!this.#source.deadline?.isOver) await this.#instruments.processes.restartAll();
       await this.#runLate('the kills', open, async ({ kills }) => kills);
     }
     for (const kind of this.#kinds.filter((one) => this.#phaseOf(one) === 'last')) {
@@ -195,10 +198,10 @@ class Engine {
   }
 
   async #findLateWrites(tested: readonly Tested[]): Promise<void> {
-    const [{ coverage, budget, isLate }, { log }] = [this.#source, this.#instruments];
+    const [{ coverage, budget, deadline }, { log }] = [this.#source, this.#instruments];
     const others = await findLateWrites(this.#instruments, tested, ({ context: { subject } }, search) =>
       this.#guarded(subject, async () => {
-        const isOpen = (coverage?.outcomeOf(titleOf(subject)) ?? 'passed') === 'passed' && !isLate?.();
+        const isOpen = (coverage?.outcomeOf(titleOf(subject)) ?? 'passed') === 'passed' && !deadline?.isOver;
         const unseen = isOpen && (await search());
         if (unseen) return coverage ? untested(unseen) : log.record(UNSEEN_EVENT, unseen);
       }),
@@ -213,19 +216,19 @@ class Engine {
 
   /** @param open loses each entry that can have no further case @param isNew no obstacle changes a verdict */
   async #runLate(noun: string, open: Set<Plan>, casesFor: (plan: Plan) => Promise<readonly Selected[]>, isNew = false) {
-    const [{ coverage, isLate }, { run, log }, all] = [this.#source, this.#instruments, [...open]];
+    const [{ coverage, deadline }, { run, log }, all] = [this.#source, this.#instruments, [...open]];
     const leaveOut = (whose: string, why: string) =>
       log.leaveOut(`${noun} of ${whose}, and the kinds of case after them`, why, { check: NEW_CASES });
     for (const [place, plan] of all.entries()) {
       const [{ context }, name] = [plan, titleOf(plan.context.subject)];
       if (this.#isOver) return;
-      const whyNone = isLate?.() ? NO_TIME : run.supervisor?.excusedRestart()?.message;
+      const whyNone = deadline?.isOver ? NO_TIME : run.supervisor?.excusedRestart()?.message;
       if (whyNone !== undefined) {
         open.clear();
         return leaveOut(`${all.length - place} endpoints`, whyNone);
       }
       const obstacle = await this.#obstacleTo(async () => {
-        const cases = await casesFor(plan);
+        const cases = await this.#runner.measured('plan', () => casesFor(plan));
         if (cases.length === 0) return;
         if (coverage) run.onCase(`${noun} of ${name}`, place + 1, all.length);
         if (await this.#obstacleTo(() => verifyReplay(context))) {

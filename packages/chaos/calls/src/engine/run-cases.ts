@@ -1,6 +1,7 @@
 import { type CaseResult, caseEvents, wasInjected } from '@qflow/core';
 import type { Attempt, Case } from '../cases/case.ts';
 import { UNANSWERED_EVENT } from '../cases/checks.ts';
+import type { Context } from '../cases/context.ts';
 import { Findings, sightingOf } from '../cases/findings/findings.ts';
 import { fails, pairingOf } from '../cases/findings/sighting.ts';
 import { NEW_CASES } from '../cases/rules.ts';
@@ -12,13 +13,17 @@ import { Unanswered } from '../harness/outside-calls.ts';
 import type { Sampling } from '../harness/sampler.ts';
 import type { Candidate } from '../kinds/kind.ts';
 import { WAITS } from '../trace/waits.ts';
-import { confirmed, reached } from './confirm.ts';
+import { confirmed, firstAttempt } from './confirm.ts';
 import type { Coverage } from './coverage.ts';
+import type { Deadline } from './deadline.ts';
+import type { Source } from './source.ts';
 import { obstacleOf } from './untested.ts';
 
 const QUICK_CASES = 12;
 /** So many run whatever the time is, since a pass without cases would say nothing. */
 const LEAST_CASES = 3;
+
+type Given = Sampling & Partial<Pick<Context, 'verifier'>>;
 
 export type Selected = Candidate & {
   readonly result: CaseResult;
@@ -30,12 +35,14 @@ export type Selected = Candidate & {
 export class CaseRunner {
   readonly #instruments: Instruments;
   readonly #coverage: Coverage | undefined;
+  readonly #source: Pick<Source, 'deadline'>;
   #findings: Findings | undefined;
   #hasRun = false;
 
-  constructor(instruments: Instruments, coverage?: Coverage) {
+  constructor(instruments: Instruments, source: Pick<Source, 'coverage' | 'deadline'> = {}) {
     this.#instruments = instruments;
-    this.#coverage = coverage;
+    this.#coverage = source.coverage;
+    this.#source = source;
   }
 
   /** Whether the case of `--case` has run. */
@@ -52,41 +59,54 @@ export class CaseRunner {
       );
   }
 
-  /** The most telling first. A source with a verdict for each entry tells the progress and the rest itself. */
-  async run(context: Sampling, selected: readonly Selected[]): Promise<void> {
+  readonly measured: Deadline['measure'] = (step, work) => this.#source.deadline?.measure(step, work) ?? work();
+
+  /**
+   * The most telling first. A source with a verdict for each entry tells the progress and the rest itself.
+   * Resolves with false where the deadline has come first.
+   */
+  async run(context: Given, selected: readonly Selected[]): Promise<boolean> {
     const { run, log, outside } = context;
     await outside.warn();
     // Made only now, so that it knows the stacks which the runs without a fault have logged.
     this.#findings ??= new Findings(context);
+    const findings = this.#findings;
     for (const { result, isNew } of selected) if (!isNew) log.record(caseEvents.case, result);
     const isQuick = run.selection === 'quick';
     const ranked = selected
       .map((one) => ({ ...one, ...one.open(), point: one.spec.point }))
       .sort((one, other) => one.spec.rank - other.spec.rank);
     const most = isQuick ? Math.min(QUICK_CASES, ranked.length) : ranked.length;
+    let isInTime = true;
     for (const [place, one] of ranked.entries()) {
+      if (this.#source.deadline?.cuts(place >= LEAST_CASES)) {
+        log.leaveOut(`${restOf(ranked, place)} of ${titleOf(one.subject!)}`, NO_TIME);
+        isInTime = false;
+        break;
+      }
       if (place === most || (place >= LEAST_CASES && log.spentShare > 1)) {
         const why = place === most ? `--quick runs the ${QUICK_CASES} most telling` : NO_TIME;
         if (!this.#coverage) log.leaveOut(restOf(ranked, place), why);
         break;
       }
       if (!this.#coverage) run.onCase(one.result.name, place + 1, most);
-      const isRed = await this.#runOne(
-        context,
-        { ...one, attempt: () => outside.during(one.attempt) },
-        this.#findings,
+      const isRed = await this.measured('case', () =>
+        this.#runOne(context, { ...one, attempt: () => outside.during(one.attempt) }, findings),
       ).catch((thrown) => (thrown instanceof Unanswered ? this.#leaveOpen(one, thrown) : Promise.reject(thrown)));
       if (isQuick && isRed) break;
     }
-    await this.#findings.locate();
+    await this.measured('lines', () => findings.locate());
+    return isInTime;
   }
 
   /** Resolves with whether it fails the run. */
-  async #runOne(context: Sampling, one: Selected & Case, findings: Findings): Promise<boolean> {
-    const first = await reached(context, one);
+  async #runOne(context: Given, one: Selected & Case, findings: Findings): Promise<boolean> {
     const sightingsIn = (attempt: Attempt) => attempt.alarms.map((alarm) => sightingOf(one, attempt, alarm));
-    const isKnown = first === null || sightingsIn(first).every((sighting) => findings.has(sighting));
-    const counted = isKnown ? first : await confirmed(context, one, first);
+    const first = await firstAttempt(context, one, (attempt) =>
+      sightingsIn(attempt).every((own) => findings.isInBaseline(own)),
+    );
+    const unseen = first === null ? [] : sightingsIn(first).filter((own) => !findings.has(own));
+    const counted = unseen.every((own) => findings.isInBaseline(own)) ? first : await confirmed(context, one, first!);
     if (first === null || counted === null) {
       this.#end(one, { ...one.result, outcome: 'not-reached' });
       return false;
@@ -96,7 +116,7 @@ export class CaseRunner {
     const outcome = sightings.some(fails) ? 'failed' : sightings.length > 0 ? 'warned' : 'held';
     const durationMs = Math.round(first.durationMs);
     this.#end(one, { ...one.result, outcome: counted.isSkipped ? 'skipped' : outcome, durationMs });
-    if (!isKnown) await context.waits.sleep('log', WAITS.log.ms);
+    if (unseen.length > 0) await context.waits.sleep('log', WAITS.log.ms);
     return areNew.includes(true);
   }
 

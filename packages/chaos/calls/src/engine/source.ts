@@ -3,6 +3,7 @@ import type { Budget } from '../cases/budget.ts';
 import type { Subject } from '../cases/subject.ts';
 import type { Ability, Kind } from '../kinds/kind.ts';
 import type { Coverage } from './coverage.ts';
+import type { Deadline } from './deadline.ts';
 
 /** The part of a source that decides on the plan. */
 export interface Offer {
@@ -26,8 +27,7 @@ export interface Source extends Offer {
   readonly newKinds?: readonly Kind[];
   /** With it each entry has a verdict of its own, and an obstacle ends only that entry. */
   readonly coverage?: Coverage;
-  /** Whether its time is over. */
-  isLate?(): boolean;
+  readonly deadline?: Deadline | undefined;
 }
 
 /** Of an application that the run has started. @param whyNoDeployments beyond `restarts: false`, where kills only cut connections */

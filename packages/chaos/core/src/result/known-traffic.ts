@@ -39,6 +39,10 @@ export class KnownTraffic {
     return entries.some(({ cause }) => cause !== 'no-time' || this.#isPartial);
   }
 
+  isUntestable(name: string, id: string | undefined): boolean {
+    return this.#untested(name, id).some(({ cause }) => cause !== 'no-time');
+  }
+
   /** Whether a faster machine has only come further than the run that wrote the file. */
   isBeyondItsTime({ endpoint, path }: Pairing): boolean {
     return this.#isPartial && this.#untested(endpoint, path).some(({ cause }) => cause === 'no-time');

@@ -1,4 +1,4 @@
-import { trafficExperiment } from '@qflow/calls';
+import { type Changes, trafficExperiment } from '@qflow/calls';
 import { type Experiment, isInScope, Misuse, type SafetyRules, suiteOf, type Target } from '@qflow/core';
 import { applicationOf } from '@qflow/systems';
 import type { RunFlags } from '../terminal/run-flags.ts';
@@ -9,6 +9,7 @@ interface Run extends Pick<Exploration, 'jobs' | 'budgetMs'> {
   readonly target: Target;
   readonly shard: ShardNumber | undefined;
   readonly rules: SafetyRules;
+  readonly changes?: Changes | undefined;
 }
 
 /**
@@ -18,7 +19,7 @@ interface Run extends Pick<Exploration, 'jobs' | 'budgetMs'> {
 export function withSelectedEndpoints(
   experiments: readonly Experiment[],
   flags: RunFlags,
-  { target, shard, jobs, budgetMs, rules }: Run,
+  { target, shard, jobs, budgetMs, rules, changes }: Run,
 ): readonly Experiment[] {
   const chosen = experiments.filter(({ cases }) => cases?.rewinds);
   if (flags.test !== undefined && applicationOf(target)?.application.hosting.tests === undefined)
@@ -42,6 +43,7 @@ export function withSelectedEndpoints(
         suites: (['races', 'calls'] as const).filter((suite) => group.map(suiteOf).includes(suite)),
         patterns: flags.endpoint,
         tests: flags.test,
+        changes,
         part: { index, count },
         isQuick: flags.quick === true,
         endsAtMs: shareMs && performance.now() + (place + 1) * shareMs,

@@ -10,7 +10,9 @@ import { resolveRequest } from './request.ts';
 /** The experiments and endpoints of this system that have failed and not passed since, and the seed of the last failure. @throws Misuse */
 export async function lastFailed(names: readonly string[], flags: RunFlags, io: Io, catalogues: Catalogues) {
   const refuse = (why: string) => new Misuse('--last-failed', `--last-failed ${why}`);
-  const other = (['quick', 'seeds', 'shard', 'try', 'endpoint'] as const).find((flag) => flags[flag] !== undefined);
+  const other = (['quick', 'seeds', 'shard', 'try', 'endpoint', 'since'] as const).find(
+    (flag) => flags[flag] !== undefined,
+  );
   if (other !== undefined) throw refuse(`chooses the experiments itself; leave out --${other}`);
   const request = await resolveRequest(names, flags, io, catalogues);
   const { target, environment, experiments, known, out = 'results' } = request;

@@ -45,6 +45,7 @@ import { configuredFor } from './one-run.ts';
 import { greatestSeed } from './seed-range.ts';
 import { type Shard, shardOf } from './shard.ts';
 import { withSidecarImage } from './sidecar-image.ts';
+import { watchChanges } from './since.ts';
 
 /** What is to be run, all of it resolved and known to exist. */
 export interface RunRequest extends Exploration {
@@ -213,10 +214,12 @@ export async function resolveRequest(
   const configFlag = `--config ${shellWord(flags.config ?? '')}`;
   const how = configuration ?? (draws ? ('drawn' as const) : ('own' as const));
   const shard = shardOf(flags, file.seed, io);
+  const outputs = ['results', out, baseline?.file];
+  const changes = await watchChanges(flags, { ...io, target, experiments, outputs, warnings });
   // A range configures each of its runs on its own.
   const configuredOnes = withSelectedCases(
     seeds === null && !exploration.isRealSearch
-      ? withSelectedEndpoints(experiments, flags, { ...exploration, target, shard, rules }).map((own) =>
+      ? withSelectedEndpoints(experiments, flags, { ...exploration, target, shard, rules, changes }).map((own) =>
           configuredFor({ configuration: how, settings, seed }, own, target, registry),
         )
       : experiments,

@@ -35,6 +35,7 @@ export interface RunFlags {
   readonly try?: true;
   readonly case?: string;
   readonly endpoint?: readonly string[];
+  readonly since?: string;
   readonly test?: readonly string[];
   /** Of the command `test`: its words after `--`, and the `target` and the flags that stand for them. */
   readonly ownTests?: {

@@ -1,3 +1,4 @@
+import type { CoverageSettings } from '@qflow/adapters';
 import type { Cluster, DeployRequest, DirectedLink, Egress, Experiment, Metric, Target } from '@qflow/core';
 import type { Outside } from '@qflow/outside';
 import type * as z from 'zod';
@@ -34,6 +35,8 @@ export interface Hosting {
     filled(text: string, cluster: Cluster): string;
     egressOf(cluster: Cluster): Egress | undefined;
   };
+  /** Present where processes get adapters. Once `watched` is set, those of later deployments tell which functions run. */
+  readonly coverage?: { watched?: Pick<CoverageSettings, 'root' | 'files'> | undefined };
   /** Present where `outside` leads a host somewhere. */
   outsideOf?(cluster: Cluster): Outside | undefined;
   /** Of a mail server that the run has built in. */

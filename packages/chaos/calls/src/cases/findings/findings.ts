@@ -52,6 +52,12 @@ export class Findings {
     );
   }
 
+  /** Whether an unexpired entry covers it. An update of the file has to confirm all that it writes. */
+  isInBaseline(sighting: Sighting): boolean {
+    const { baseline, statusOf } = this.#context.run;
+    return baseline?.isUpdated === false && statusOf?.({ ...forGate(sighting), id: idOf(sighting) }) === 'accepted';
+  }
+
   /** Tells whether this case alone would fail the run. @param attempt has just ended, and began at `time` */
   add(sighting: Sighting, attempt: Attempt & { readonly time: number }, caseId: string, endpoint?: string): boolean {
     const { run } = this.#context;

@@ -1,5 +1,6 @@
 import { KnownTraffic } from '@qflow/core';
 import { Coverage } from '../../engine/coverage.ts';
+import { Deadline } from '../../engine/deadline.ts';
 import { runSource } from '../../engine/engine.ts';
 import { Planner } from '../../engine/planner.ts';
 import { titleOfCommand } from '../../harness/commands.ts';
@@ -31,12 +32,11 @@ export function testCommands(instruments: Instruments, options: TrafficOptions):
     run.baseline && new KnownTraffic(run.baseline, commands.names.map(titleOfCommand), options.isPartial === true),
   );
   function test(moments: readonly Moment[]): Promise<void> {
-    const endMs = recorder.nowMs + options.budgetMs();
-    const subjects = () =>
-      new CommandSubjects(instruments, coverage, moments, options.isSelected).all(() => recorder.nowMs > endMs);
+    const deadline = new Deadline(recorder, coverage, options);
+    const subjects = () => new CommandSubjects(instruments, coverage, moments, options.isSelected).all(deadline);
     return runSource(
       instruments,
-      { ...offerOfTraffic(application), entriesLastFor: 'restart', coverage, subjects },
+      { ...offerOfTraffic(application), entriesLastFor: 'restart', coverage, subjects, deadline },
       options.suites,
     );
   }

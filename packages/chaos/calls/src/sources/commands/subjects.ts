@@ -1,6 +1,7 @@
 import { isCaseOf } from '../../cases/case-id.ts';
 import type { Pair, Subject } from '../../cases/subject.ts';
 import type { Coverage } from '../../engine/coverage.ts';
+import type { Deadline } from '../../engine/deadline.ts';
 import { obstacleOf } from '../../engine/untested.ts';
 import { pathIdOf } from '../../entries/command.ts';
 import { titleOfCommand } from '../../harness/commands.ts';
@@ -56,10 +57,10 @@ export class CommandSubjects {
     }
   }
 
-  async *all(isLate: () => boolean): AsyncIterable<Subject> {
+  async *all(deadline: Deadline): AsyncIterable<Subject> {
     const [{ run }, coverage] = [this.#instruments, this.#coverage];
     for (const [place, command] of this.#chosen.entries()) {
-      if (isLate() && coverage.results.some(({ cases }) => cases > 0)) {
+      if (deadline.isOver) {
         this.#plan(command, 'no-time');
         continue;
       }

@@ -2,6 +2,7 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
   adapterVariables,
+  CoverageLog,
   claimsFolderOf,
   storeVariables,
   type TestSettings,
@@ -42,9 +43,11 @@ export async function runTests(
   }
   for (const [name, text] of Object.entries(env)) own[name] = fill(text);
   const others = services[0]!.calls!.filter((name) => !stores.addresses.some((store) => store.name === name));
+  const [stacksFile, watched] = [stacksFileOf(cluster)!, hosting.coverage?.watched];
   const settings = {
     directory,
-    stacksFile: stacksFileOf(cluster)!,
+    stacksFile,
+    coverage: watched && { ...watched, service: services[0]!.name, logFile: new CoverageLog(stacksFile).path },
     egress: tests!.egressOf(cluster),
     tests: { ...given, stores: stores.addresses, servicePorts: others.map((name) => Number(fill(`{${name}.port}`))) },
   };

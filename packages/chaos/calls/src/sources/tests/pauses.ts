@@ -44,6 +44,11 @@ export class Pauses {
     this.#survey = survey;
   }
 
+  /** The cases of the present pause send these too. */
+  get reads(): readonly Announced[] {
+    return this.#reads;
+  }
+
   /** Takes each request, also without a pause. */
   note(announced: Announced): void {
     const { test, request } = announced;

@@ -18,14 +18,14 @@ const SEE_LOG = `the output is in the results, in deployment/logs/${TESTS_LOG}`;
 export interface Visitor<Item> {
   wants(announced: Announced): boolean;
   visit(probe: Probe, announced: Announced, pauses: Pauses): AsyncIterable<Item>;
-  /** Ends the command after a pause. */
+  /** Ends the command. */
   isLate?(): boolean;
 }
 
 /** All runs of the tests in one experiment or trial. */
 export class Session {
   readonly server: PausedServer;
-  readonly survey: Survey;
+  survey: Survey;
   readonly runs: TestRun[] = [];
   readonly #startedAtMs = Date.now();
   #hasUsedStores = false;
@@ -37,7 +37,17 @@ export class Session {
 
   private constructor(server: PausedServer) {
     this.server = server;
-    this.survey = new Survey(server.instruments.application.hosting.tests!.skip);
+    this.survey = this.#newSurvey();
+  }
+
+  /** The next run then meets the same paths and pairs as the first. */
+  forget(): void {
+    this.runs.length = 0;
+    this.survey = this.#newSurvey();
+  }
+
+  #newSurvey(): Survey {
+    return new Survey(this.server.instruments.application.hosting.tests!.skip);
   }
 
   /** Runs the command once. @param only the names of its tests, or none for all */
@@ -88,6 +98,7 @@ export class Session {
         return visitor.wants(announced) && survey.isWorthProbing(announced);
       },
       onDeclined: survey.onDeclined,
+      isLate: () => visitor.isLate?.() === true,
     });
     this.runs.push(tests);
     for await (const announced of tests.pauses(only, this.#startedAtMs)) {

@@ -28,6 +28,8 @@ export interface Chooser {
   /** Whether the test is to pause before it. */
   wants(announced: Announced): boolean;
   onDeclined(announced: Announced, message: Message<'decline'>): void;
+  /** Ends the command, which then has no `exit`. */
+  isLate?(): boolean;
 }
 
 /** One run of the command of the tests. */
@@ -39,7 +41,7 @@ export class TestRun {
   readonly #server: PausedServer;
   readonly #stores: TestStores;
   readonly #chooser: Chooser;
-  /** Its reason is an error, or `idle`. */
+  /** Its reason is an error, `idle` or `late`. */
   readonly #stopping = new AbortController();
   readonly #counts = new Map<string, number>();
   /** By pid. */
@@ -99,7 +101,8 @@ export class TestRun {
     }
     run.signal.throwIfAborted();
     this.throwIfStopped();
-    if (stopping.signal.reason === 'idle')
+    if (stopping.signal.reason === 'late') this.exit = undefined;
+    else if (stopping.signal.reason === 'idle')
       this.exit = {
         code: null,
         summary: `was silent for ${this.#idleMs / 1_000} s ("tests.idleTimeout"), and ${this.exit.summary}`,
@@ -119,6 +122,7 @@ export class TestRun {
     if (this.#pause !== undefined) return;
     this.#server.instruments.run.heartbeat?.();
     if (performance.now() - this.#heardAtMs > this.#idleMs) this.#stopping.abort('idle');
+    if (this.#chooser.isLate?.()) this.#stopping.abort('late');
   }
 
   #resume(): void {

@@ -4,19 +4,23 @@ import { budgets } from '../../cases/budget.ts';
 import { digestOf, isCaseOf } from '../../cases/case-id.ts';
 import type { Subject } from '../../cases/subject.ts';
 import { Coverage } from '../../engine/coverage.ts';
+import { Deadline } from '../../engine/deadline.ts';
 import { runSource } from '../../engine/engine.ts';
 import type { Offer, Source } from '../../engine/source.ts';
 import { listUnknownWebhooks } from '../../entries/webhooks.ts';
 import { NO_TIME } from '../../harness/case-log.ts';
 import type { Instruments } from '../../harness/instruments.ts';
+import { Since } from '../../harness/since.ts';
 import { unansweredCall } from '../../kinds/unanswered-call.ts';
 import type { Meeting } from '../traffic/meetings.ts';
 import type { TrafficOptions } from '../traffic/traffic.ts';
+import { AffectedInTests } from './affected.ts';
+import { mayMeet } from './borrow.ts';
 import { type Pauses, pairOf } from './pauses.ts';
 import { endpointOf, type Probe, type WriteProbe } from './probe.ts';
-import { Session } from './session.ts';
+import { Session, type Visitor } from './session.ts';
 import type { Announced } from './test-run.ts';
-import { BREAKS_TESTS, explainInTests } from './wording.ts';
+import { ANOTHER_PATH, BREAKS_TESTS, explainInTests } from './wording.ts';
 
 /** So many tests are tried for a path that gets no verdict. */
 const MOST_TRIES = 3;
@@ -56,16 +60,21 @@ class TestsSource implements Source {
   readonly #raced = new Set<string>();
   /** The requests that a further run of the command need not try again, by their keys. */
   readonly #tried = new Map<string, { readonly test: string; readonly isError: boolean }>();
-  #endMs: number | undefined;
+  readonly #affected: AffectedInTests | undefined;
+  deadline: Deadline | undefined;
 
   constructor(session: Session, options: TrafficOptions, only: readonly string[]) {
     this.#session = session;
     this.#instruments = session.server.instruments;
     this.#options = options;
     this.#only = only;
+    this.#affected = options.changes && new AffectedInTests(new Since(this.#instruments, options.changes));
     this.coverage = new Coverage(
       this.#instruments.log,
-      { excuses: (unit) => this.#known?.excuses(unit) === true },
+      {
+        excuses: (unit) => this.#known?.excuses(unit) === true,
+        isUntestable: (name, id) => this.#known?.isUntestable(name, id) === true,
+      },
       explainInTests,
     );
   }
@@ -76,13 +85,26 @@ class TestsSource implements Source {
     return { concurrency: true, kills, connections: inTests, background: inTests, deployments: inTests };
   }
 
-  readonly isLate = (): boolean => this.#hasCases && this.#instruments.recorder.nowMs > this.#endMs!;
-
   async *subjects(): AsyncIterable<Subject> {
-    const visitor = { wants: this.#wants.bind(this), visit: this.#visit.bind(this), isLate: this.isLate };
+    yield* this.#runTests();
+    if (this.#preparesRunForMissed()) yield* this.#runTests();
+    this.#conclude();
+  }
+
+  async *#runTests(): AsyncIterable<Subject> {
+    const visitor: Visitor<Subject> = {
+      wants: (announced) => {
+        this.#affected?.beforeRequest(announced);
+        return this.#wants(announced);
+      },
+      visit: (probe, announced, pauses) => {
+        const visit = this.#visit(probe, announced, pauses);
+        return this.#affected?.afterTrial(probe, announced, visit) ?? visit;
+      },
+      isLate: () => this.deadline?.isOver === true,
+    };
     do yield* this.#session.run(this.#only, visitor);
     while (this.#preparesAnotherRun());
-    this.#conclude();
   }
 
   /** The names grow with each test. */
@@ -127,11 +149,10 @@ class TestsSource implements Source {
     const [{ run, recorder, stores }, { survey }, { coverage }] = [this.#instruments, this.#session, this];
     const isWrite = survey.add(probe, announced);
     this.#tried.set(probe.key, { test: probe.test, isError: !(Object(probe.response).status < 500) });
-    this.#endMs ??= recorder.nowMs + this.#options.budgetMs();
-    const isDue = isWrite && this.#begins(probe);
+    this.deadline ??= new Deadline(recorder, coverage, this.#options);
+    const isDue = isWrite && this.#begins(probe, pauses);
     const hasRaces = this.#options.suites.includes('races');
-    const mayRace = ({ path, isWeak }: Probe): boolean =>
-      !isWeak && coverage.outcomeOf(path?.title ?? '') !== 'untested';
+    const mayRace = ({ path, isWeak }: Probe): boolean => !isWeak && coverage.mayRace(path?.title ?? '');
     const isNew = (all: readonly Meeting[]): boolean =>
       hasRaces &&
       mayRace(all[0]!.first as WriteProbe) &&
@@ -142,20 +163,30 @@ class TestsSource implements Source {
     const sample = isWrite ? probe : (meetings[0]?.[0]?.first as WriteProbe | undefined);
     if (sample?.path === undefined) return;
     const { title } = sample.path;
-    if (!isDue && (meetings.length === 0 || !['passed', 'failed'].includes(coverage.outcomeOf(title) ?? ''))) return;
-    run.onCase(title, 0, 0);
+    // With `--since`, another path still runs those of its pairs that have an affected request.
+    const asPartner = this.#affected?.hasPassedOver(title) ? this.#affected : undefined;
+    const hasOwnCases = isDue && !asPartner;
+    if (
+      asPartner ? !coverage.mayRace(title) : !isDue && !['passed', 'failed'].includes(coverage.outcomeOf(title) ?? '')
+    )
+      return;
     const donors = survey.paths.filter(
       (one) => mayRace(one) && one.path.title !== title && !survey.isSkipped(one.endpoint),
     );
-    if (isDue && hasRaces) meetings.push(...(await pauses.borrowFor(sample, donors)).filter(isNew));
-    const distinct = new Map(meetings.toReversed().map((all) => [pairOf(all), all]));
-    yield await pauses.subjectOf(sample, [...distinct.values()], !isDue);
+    const borrows =
+      isDue && hasRaces && (!asPartner || donors.some((one) => asPartner.has(one) && mayMeet(one, sample)));
+    if (borrows) meetings.push(...(await pauses.borrowFor(sample, donors)).filter(isNew));
+    const due = meetings.filter(([one]) => !asPartner || [one!.first, one!.second].some(asPartner.has));
+    if (!hasOwnCases && due.length === 0) return;
+    run.onCase(title, 0, 0);
+    const distinct = new Map(due.toReversed().map((all) => [pairOf(all), all]));
+    yield await pauses.subjectOf(sample, [...distinct.values()], !hasOwnCases);
     if (coverage.outcomeOf(title) !== 'untested') for (const pair of distinct.keys()) this.#raced.add(pair);
-    if (isDue) run.tell?.(coverage.lineOf(title));
+    if (hasOwnCases) run.tell?.(coverage.lineOf(title));
   }
 
   /** Lists the path of a request, and tells whether that request is to stand for it. */
-  #begins(probe: WriteProbe): boolean {
+  #begins(probe: WriteProbe, { reads }: Pauses): boolean {
     const { title, ...own } = probe.path;
     const { endpoint, paths } = this.#session.survey.seen.get(probe.endpoint)!;
     const isNeedless = probe.isWeak && [...paths.values()].some(({ isWeak }) => !isWeak);
@@ -173,7 +204,8 @@ class TestsSource implements Source {
     }
     this.#waiting.delete(title);
     path.request = request;
-    this.coverage.plan(title, { endpoint, path }, cause);
+    const isPassedOver = cause === 'cut-short' && this.#affected?.admits(probe, reads) === false;
+    this.coverage.plan(title, { endpoint, path }, isPassedOver ? 'not-selected' : cause);
     progress.tries += 1;
     return cause === 'cut-short';
   }
@@ -208,6 +240,21 @@ class TestsSource implements Source {
     return true;
   }
 
+  #preparesRunForMissed(): boolean {
+    if (this.#affected === undefined || this.#session.runs.at(-1)!.exit === undefined) return false;
+    this.#affected.conclude(this.#session.survey.paths);
+    const { missed } = this.#affected;
+    if (missed.length === 0) return false;
+    this.#instruments.run.tell?.(`The tests run again, since the changes also select ${missed[0]}.`);
+    for (const [title, progress] of this.#progress) {
+      progress.path.requests = 0;
+      if (this.#affected.hasPassedOver(title)) progress.tries = 0;
+    }
+    this.#tried.clear();
+    this.#session.forget();
+    return true;
+  }
+
   #conclude(): void {
     const [{ log }, { survey, runs }, { coverage }] = [this.#instruments, this.#session, this];
     const isWhole = this.#session.conclude(this.#only) === undefined;
@@ -220,10 +267,17 @@ class TestsSource implements Source {
         { endpoint: survey.seen.get(name)!.endpoint, path: this.#progress.get(path.title)!.path },
         'cut-short',
       );
-      coverage.end(path.title, { cause: 'error', message: 'its test took another path when it ran again' });
+      coverage.end(path.title, ANOTHER_PATH);
     }
+    for (const title of this.#affected?.missed ?? []) {
+      coverage.skip(title, 'no-time');
+      if (!isCutShort) coverage.end(title, ANOTHER_PATH);
+    }
+    this.#affected?.report([...survey.seen.keys()], isWhole && !isCutShort);
     for (const { endpoint, obstacle } of survey.pathless) {
-      const cause = this.#causeFor(endpoint.name);
+      const asked = this.#causeFor(endpoint.name);
+      const cause =
+        asked === 'cut-short' && this.#affected?.has({ endpoint: endpoint.name }) === false ? 'not-selected' : asked;
       if (obstacle === undefined && cause !== 'skip') {
         log.leaveOut(endpoint.name, 'it only queries, so it counts as a read');
         continue;

@@ -66,6 +66,8 @@ export const BREAKS_TESTS: Obstacle = {
   fix: 'Run its tests alone, with --test.',
 };
 
+export const ANOTHER_PATH: Obstacle = { cause: 'error', message: 'its test took another path when it ran again' };
+
 export const replacedPart = ({ kind, name }: Message<'replaced'>): LeftOut =>
   ({
     mock: { what: name, why: 'the tests replace it by a mock, so it is not tested' },

@@ -8,6 +8,7 @@ import {
   WHOLE_TRAFFIC,
   whyUntested,
 } from '@qflow/core';
+import { AFFECTED_EVENT, type Affected } from '../../harness/since.ts';
 import { WARNING_EVENT } from '../../recording/record.ts';
 import { isOfPart, isWanted, type TrafficSelection } from './selection.ts';
 
@@ -38,6 +39,15 @@ export const endpointsTested = (selection: TrafficSelection, source = 'traffic')
     const wanted = all.filter(
       ({ name, formerName = name }) => isWanted(selection, name) || isWanted(selection, formerName),
     );
+    const [affected] = valuesOfEvents<Affected>(history, AFFECTED_EVENT);
+    if (affected && !all.some(hasVerdict) && (wanted.length > 0 || all.length === 0)) {
+      if (!affected.isWhole)
+        return inconclusive(`the ${source} did not run to a good end, so the changed code may have been missed`);
+      // A full run would have no case for the others either.
+      const isDue = ({ name, cause, isKnown }: (typeof all)[number]): boolean =>
+        affected.names.includes(name) && !isKnown && cause !== 'skip' && cause !== 'no-case';
+      if (!wanted.some(isDue)) return pass();
+    }
     if (all.some(hasVerdict) || wanted.some(({ name, cause }) => cause !== 'skip' && !isOfPart(selection, name)))
       return pass();
     return inconclusive(

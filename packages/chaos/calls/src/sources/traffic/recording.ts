@@ -1,6 +1,7 @@
 import { KnownTraffic } from '@qflow/core';
 import { listUnknownWebhooks, routeOf } from '../../entries/webhooks.ts';
 import { type Instruments, openStores } from '../../harness/instruments.ts';
+import type { Since } from '../../harness/since.ts';
 import { TrafficRecorder } from '../../recording/record.ts';
 import { Timeline } from '../../rewind/timeline.ts';
 import { describeIdle, IDLE_ADVICE, IDLE_STORES_EVENT, idleStoresOf } from '../../sight/idle-stores.ts';
@@ -43,6 +44,7 @@ export async function withRecording<Result>(
   instruments: Instruments,
   use: (recording: Recording) => Promise<Result>,
   { recordsMs = Number.POSITIVE_INFINITY, isPartial = false } = {},
+  since?: Since,
 ): Promise<Result> {
   const { application, run, log, recorder, stores } = instruments;
   const timeline = await Timeline.open(application, run.cluster);
@@ -52,7 +54,7 @@ export async function withRecording<Result>(
   };
   try {
     await openStores(instruments);
-    const tape = await instruments.outside.record(() => recordTape(instruments, timeline, source));
+    const tape = await instruments.outside.record(() => recordTape(instruments, timeline, source, since));
     const tablesOfJobs = recorder.durableCalls.flatMap(({ isOfJob, writes }) => (isOfJob ? writes : []));
     const effects = new Effects(tape, {
       hasDatabase: stores.hasDatabase,

@@ -7,7 +7,7 @@ const QUICK_MS = { recording: 60_000, cases: 30_000 };
 const LEAST_RECORDING_MS = 5_000;
 
 /** The part of the traffic that one experiment tests, as the command line chooses it. */
-export interface TrafficSelection extends Pick<TrafficOptions, 'suites'> {
+export interface TrafficSelection extends Pick<TrafficOptions, 'suites' | 'changes'> {
   readonly patterns?: readonly string[] | undefined;
   /** The names of the project's own tests to run. */
   readonly tests?: readonly string[] | undefined;
@@ -32,6 +32,7 @@ export function optionsFor(selection: TrafficSelection): TrafficOptions {
   return {
     ...selection,
     isPartial: isQuick === true || endsAtMs !== undefined,
+    isStrict: endsAtMs !== undefined,
     hasPatterns: selection.patterns !== undefined,
     isSelected: (endpoint, formerName) =>
       [endpoint, formerName].some((name) => isWanted(selection, name)) && isOfPart(selection, endpoint),

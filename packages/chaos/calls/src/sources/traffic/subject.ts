@@ -57,7 +57,7 @@ export class Subjects {
         yield* others();
       },
       sequels: () => this.#sequelsOf(sample),
-      readsBeside: () => this.#readsBeside(sample).map((read) => replayer.readOf(read, sample)),
+      readsBeside: () => readsBeside(this.#recording, sample).map((read) => replayer.readOf(read, sample)),
       twoItems: () => this.#readsOfTwoItems(sample).map(([own, other]) => this.#twoItemsOf(sample, own, other)),
       read: () => this.#faultedRead(sample).map((read) => replayer.readOf(read, sample))[0],
       firstUse: (plain) => {
@@ -127,19 +127,6 @@ export class Subjects {
           isOfNewPath: false,
         };
       });
-  }
-
-  /** The nearest reads that query its tables more than once. */
-  #readsBeside(write: Write): readonly Exchange[] {
-    const { traffic, paths } = this.#recording;
-    const tables = traffic.tablesOf(write);
-    const reads = traffic.tape
-      .filter((one) => traffic.isRead(one) && !traffic.endpointOf(one) && !paths.isSkipped(one))
-      .filter(({ calls }) => queriesOf(calls, tables).length > 1)
-      .sort((one, other) => Math.abs(one.place - write.place) - Math.abs(other.place - write.place));
-    return groupsOf(reads, ({ endpoint }) => endpoint)
-      .slice(0, MOST.heldReads)
-      .map(([nearest]) => nearest!);
   }
 
   #faultedRead(write: Write): readonly Exchange[] {
@@ -235,4 +222,16 @@ export class Subjects {
     }
     return undefined;
   }
+}
+
+/** The nearest reads that query its tables more than once. */
+export function readsBeside({ traffic, paths }: Replayable, write: Write): readonly Exchange[] {
+  const tables = traffic.tablesOf(write);
+  const reads = traffic.tape
+    .filter((one) => traffic.isRead(one) && !traffic.endpointOf(one) && !paths.isSkipped(one))
+    .filter(({ calls }) => queriesOf(calls, tables).length > 1)
+    .sort((one, other) => Math.abs(one.place - write.place) - Math.abs(other.place - write.place));
+  return groupsOf(reads, ({ endpoint }) => endpoint)
+    .slice(0, MOST.heldReads)
+    .map(([nearest]) => nearest!);
 }

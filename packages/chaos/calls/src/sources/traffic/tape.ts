@@ -1,7 +1,9 @@
+import type { CoverageLine } from '@qflow/adapters';
 import { traitsOf } from '@qflow/protocols';
 import { reportsError } from '@qflow/systems';
 import { groupsOf } from '../../effects/facts.ts';
 import type { Instruments } from '../../harness/instruments.ts';
+import type { Since } from '../../harness/since.ts';
 import { type HttpRequest, type HttpResponse, jsonIn } from '../../recording/message.ts';
 import type { TrafficRecorder } from '../../recording/record.ts';
 import { documentedRouteOf } from '../../recording/routes.ts';
@@ -19,6 +21,9 @@ const MOST_CHANGES = 200;
 /** A checkpoint reads every store. A route that has written nothing so often in a row uses the latest one, as a script or a picture does. */
 const QUIET_READS = 3;
 const asset = /\.([cm]?[jt]sx?|css|map|png|jpe?g|svg|webp|ico|woff2?|vue|svelte)$/;
+
+/** Stands for jobs and timers, in place of an endpoint. */
+export const BACKGROUND = 'the background';
 
 /** The parts of a response that tell an acknowledgement from a refusal. */
 export interface Verdict {
@@ -77,6 +82,7 @@ export async function recordTape(
   context: Instruments,
   timeline: Timeline,
   source: TrafficRecorder,
+  since?: Since,
 ): Promise<readonly Exchange[]> {
   const { run, application, recorder, requester, stores } = context;
   const tape: Exchange[] = [];
@@ -92,6 +98,16 @@ export async function recordTape(
     requester.hasBackground ||
     application.services.some(({ protocol }) => protocol && traitsOf(protocol).effect === 'sends');
   let before = await timeline.checkpoint();
+  /** The functions of each exchange, which gets its final name only at the end. */
+  const functions: CoverageLine[][] = [];
+  since?.note({ kind: 'start' });
+
+  function noteLateFunctions(): void {
+    const lines = since?.log.take() ?? [];
+    const lastWrite = tape.findLastIndex(({ isRead }) => !isRead);
+    for (const place of new Set([lastWrite, tape.length - 1])) functions[place]?.push(...lines);
+    since?.note(tape.length === 0 ? { kind: 'start' } : { kind: 'request', endpoint: BACKGROUND }, lines);
+  }
 
   /** A checkpoint inside a job would lose that job. The first success of an endpoint shows how long its jobs stay silent. */
   async function rest(endpoint: string): Promise<void> {
@@ -116,10 +132,12 @@ export async function recordTape(
     if (isRead) polling.beforeRead(earlier);
     if (!isRead || ((quietReads.get(route) ?? 0) < QUIET_READS && !asset.test(route)))
       [before] = await Promise.all([timeline.checkpoint(), stores.take().then((rows) => names.learnKeys(rows))]);
+    noteLateFunctions();
     const sentMs = recorder.nowMs;
     const response = await forward();
     const tookMs = recorder.nowMs - sentMs;
     recorder.afterResponse();
+    const called = since?.log.take() ?? [];
     await recorder.rest(0);
     const own = (isRead ? polling.callsOfRead(addressOfRead(request), recorder.trace) : recorder.trace).filter(
       ({ isOfJob }) => !isOfJob,
@@ -129,7 +147,8 @@ export async function recordTape(
     if (isRead) quietReads.set(route, mayWrite ? 0 : (quietReads.get(route) ?? 0) + 1);
     // Such a read is a script, a style or a picture, and shows no state.
     if (isRead && (typeof response === 'string' || (calls.touches.length === 0 && jsonIn(response.body) === undefined)))
-      return;
+      return since?.note({ kind: kindOf(response), endpoint: route }, called);
+    functions.push([...called]);
     const early = mayWrite ? await stores.changes() : [];
     names[isRead ? 'learnKeys' : 'learn'](early);
     const { name, former } = names.of(request, calls.touches, documentedRouteOf(application, request));
@@ -162,6 +181,7 @@ export async function recordTape(
     before = after;
     run.onCase(`recording: ${tape.length} requests`, 0, 0);
   }, isBusy);
+  noteLateFunctions();
   const named = tape.map((one) => {
     const silentMs = polling.silencesMs.get(one.place);
     return {
@@ -170,8 +190,14 @@ export async function recordTape(
       ...(silentMs && { silentMs, hasJobs: true, isAtRest: false }),
     };
   });
-  return withJoinedNames(withJoinedNames(named, 'endpoint'), 'formerEndpoint');
+  const joined = withJoinedNames(withJoinedNames(named, 'endpoint'), 'formerEndpoint');
+  for (const { endpoint, place, response } of joined)
+    since?.note({ kind: kindOf(response), endpoint }, functions[place]);
+  return joined;
 }
+
+const kindOf = (response: string | { readonly status: number }) =>
+  typeof response === 'string' || response.status < 400 ? 'request' : 'refusal';
 
 /** A value that was never stored, as in a refused request, is a parameter too where another request has one in its place. */
 function withJoinedNames(tape: readonly Exchange[], key: 'endpoint' | 'formerEndpoint'): readonly Exchange[] {

@@ -3,12 +3,15 @@ import type { Application } from '@qflow/systems';
 import { type Budget, budgets } from '../../cases/budget.ts';
 import { isCaseOf } from '../../cases/case-id.ts';
 import type { Subject } from '../../cases/subject.ts';
+import type { Changes } from '../../changes/changes.ts';
 import { Coverage } from '../../engine/coverage.ts';
+import { Deadline, type TimeLimit } from '../../engine/deadline.ts';
 import { runSource } from '../../engine/engine.ts';
 import { abilitiesOfServer, type Offer, type Source } from '../../engine/source.ts';
 import { type Obstacle, obstacleOf, Untested } from '../../engine/untested.ts';
 import { titleOfCommand } from '../../harness/commands.ts';
 import { type Instruments, observing } from '../../harness/instruments.ts';
+import { Since } from '../../harness/since.ts';
 import { laterKinds } from '../../kinds/catalogue.ts';
 import { firstUseFaults } from '../../kinds/first-use-faults.ts';
 import { firstUseRaces } from '../../kinds/first-use-races.ts';
@@ -23,6 +26,7 @@ import type { Timer } from '../../trace/timers.ts';
 import { momentsOfTraffic } from '../commands/moments.ts';
 import type { Moment } from '../commands/search.ts';
 import { CommandSubjects } from '../commands/subjects.ts';
+import { affectedIn } from './affected.ts';
 import { type Endpoint, obstacleIn } from './endpoints.ts';
 import type { Meeting } from './meetings.ts';
 import type { Path } from './paths.ts';
@@ -43,17 +47,17 @@ const ofMemory: readonly Obstacle['cause'][] = [
   'read-differs',
 ];
 
-export interface TrafficOptions {
+export interface TrafficOptions extends TimeLimit {
   readonly suites: readonly Suite[];
   isSelected(endpoint: string, formerName: string): boolean;
   /** It tests only as much as its time allows. */
   readonly isPartial?: boolean;
   /** The user has chosen the endpoints, so others may be missing. */
   readonly hasPatterns?: boolean;
+  /** Only the endpoints that they affect are tested. */
+  readonly changes?: Changes | undefined;
   /** After this time the recording ends. */
   readonly recordsMs?: number;
-  /** Called when the recording has ended. After so long no further path begins. */
-  budgetMs(): number;
 }
 
 export const offerOfTraffic = (application: Application): Offer => ({
@@ -63,9 +67,16 @@ export const offerOfTraffic = (application: Application): Offer => ({
 
 /** Tests each path of the traffic. */
 export function testTraffic(instruments: Instruments, options: TrafficOptions): Promise<void> {
-  const test = async (recording: Recording) =>
-    runSource(instruments, new TrafficSource(recording, options, await momentsOfTraffic(recording)), options.suites);
-  return observing(instruments, () => withRecording(instruments, test, options));
+  const since = options.changes && new Since(instruments, options.changes);
+  async function test(recording: Recording): Promise<void> {
+    const moments = await momentsOfTraffic(recording);
+    const affected = since && (await affectedIn(recording, moments, since));
+    since?.report([...affected!], recording.isWhole);
+    const isSelected: TrafficOptions['isSelected'] = (name, formerName) =>
+      options.isSelected(name, formerName) && affected?.has(name) !== false;
+    await runSource(instruments, new TrafficSource(recording, { ...options, isSelected }, moments), options.suites);
+  }
+  return observing(instruments, () => withRecording(instruments, test, options, since));
 }
 
 class TrafficSource implements Source {
@@ -82,7 +93,7 @@ class TrafficSource implements Source {
     firstUseFaults,
     ...laterKinds,
   ];
-  readonly isLate: () => boolean;
+  readonly deadline: Deadline;
   readonly #recording: Recording;
   readonly #options: TrafficOptions;
   readonly #commands: CommandSubjects;
@@ -92,10 +103,9 @@ class TrafficSource implements Source {
 
   constructor(recording: Recording, options: TrafficOptions, moments: readonly Moment[]) {
     const { application, recorder, log } = recording.instruments;
-    const endMs = recorder.nowMs + options.budgetMs();
     ({ abilities: this.abilities, budget: this.budget } = offerOfTraffic(application));
     this.coverage = new Coverage(log, recording.known);
-    this.isLate = () => recorder.nowMs > endMs;
+    this.deadline = new Deadline(recorder, this.coverage, options);
     this.#recording = recording;
     this.#options = options;
     this.#commands = new CommandSubjects(recording.instruments, this.coverage, moments, options.isSelected);
@@ -108,7 +118,7 @@ class TrafficSource implements Source {
     for (const name of this.#recording.traffic.queries) log.leaveOut(name, 'it only queries, so it counts as a read');
     recorder.forgetDurableCalls();
     for (const [place, path] of chosen.entries()) {
-      if (this.isLate() && coverage.results.some(({ cases }) => cases > 0)) {
+      if (this.deadline.isOver) {
         this.#plan(path, 'no-time');
         continue;
       }
@@ -117,7 +127,7 @@ class TrafficSource implements Source {
       yield { ...subject, verify: () => this.#verify(subject, path) };
       run.tell?.(`[${place + 1}/${chosen.length}] ${coverage.lineOf(path.title)}`);
     }
-    yield* this.#commands.all(this.isLate);
+    yield* this.#commands.all(this.deadline);
   }
 
   async *subjectsAfterRestart(): AsyncIterable<Subject> {
@@ -127,9 +137,9 @@ class TrafficSource implements Source {
     let vain = 0;
     recorder.forgetDurableCalls();
     for (const path of restarts && !traffic!.restartOnRewind ? this.#remembered : []) {
-      if (this.isLate() && known?.testedPath(path.endpoint.name, path.id)) this.#plan(path, 'no-time');
-      if (this.isLate() || vain === MOST_VAIN_RESTARTS) continue;
-      const subject = await this.#afterRestart(path);
+      if (this.deadline.isOver && known?.testedPath(path.endpoint.name, path.id)) this.#plan(path, 'no-time');
+      if (this.deadline.isOver || vain === MOST_VAIN_RESTARTS) continue;
+      const subject = await this.deadline.measure('plan', () => this.#afterRestart(path));
       vain = subject === undefined ? vain + 1 : 0;
       if (subject === undefined) continue;
       this.#plan(path, 'cut-short');
@@ -176,7 +186,7 @@ class TrafficSource implements Source {
     const mayRace = ({ first, second }: Meeting): boolean =>
       [first, second]
         .map(this.#recording.paths.nearestTo)
-        .every((one) => one === undefined || one === path || this.coverage.outcomeOf(one.title) !== 'untested');
+        .every((one) => one === undefined || one === path || this.coverage.mayRace(one.title));
     const due = dueWith(path, order, this.#recording).map((all) => all.filter(mayRace));
     return { ...subjects.of(path, due), hasTimer: (timer) => this.#pathOf(timer) === path };
   }

@@ -51,6 +51,7 @@ export function servicesHosting(written: WrittenSystem, directory: string): Host
   const deploymentOf = (cluster: Cluster) => deployed.get(cluster.locate?.(cluster.nodes[0]!).dataDirectory);
   const { tests, outside = [] } = description;
   const secrets = new Set<string>();
+  const coverage: Hosting['coverage'] = {};
 
   return {
     directory,
@@ -70,6 +71,7 @@ export function servicesHosting(written: WrittenSystem, directory: string): Host
     inboxOf: (service, cluster) => deploymentOf(cluster)?.inboxOf(service),
     outsideOf: (cluster) => deploymentOf(cluster)?.egress.outside,
     secrets,
+    coverage,
     tellsTrafficUrl: byIndex.flatMap(textsOf).some((text) => text.includes('{traffic.url}')),
     called: () => calledAt(places.slice(0, servers.nodes.length)),
     ...(program === undefined ? {} : { program }),
@@ -99,7 +101,7 @@ export function servicesHosting(written: WrittenSystem, directory: string): Host
         if (description.reuse === true && copy?.runId !== runId) copy = { runId };
         const trafficPort = description.traffic && (description.traffic.port ?? (await unclaimedPorts(1)));
         const { addresses, ...prepared } = await prepareServices(
-          { description, services, directory, places: own, copy, trafficPort, secrets },
+          { description, services, directory, places: own, copy, trafficPort, secrets, ...coverage },
           request,
         );
         deployed.set(own[0]!.data, addresses);

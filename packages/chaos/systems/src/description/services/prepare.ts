@@ -1,6 +1,6 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { serverVariables, stacksFileBeside } from '@qflow/adapters';
+import { CoverageLog, serverVariables, stacksFileBeside } from '@qflow/adapters';
 import {
   type CommandSpecification,
   type PreparedTarget,
@@ -10,7 +10,7 @@ import {
 } from '@qflow/core';
 import { hostClock, inherited } from '@qflow/host';
 import { normalHost } from '@qflow/outside';
-import type { CommandEnd } from '../../http/hosting.ts';
+import type { CommandEnd, Hosting } from '../../http/hosting.ts';
 import { HttpObserver } from '../../http/observe.ts';
 import { filledIn, tellsHost } from '../../http/placeholders.ts';
 import { presets } from '../../presets/catalogue.ts';
@@ -28,7 +28,7 @@ import type { CommandService, WrittenService } from './schema.ts';
 import { placeBeside } from './second-instance.ts';
 import { definitionsOf, SERVER, textsOf } from './topology.ts';
 
-export interface Deployment {
+export interface Deployment extends NonNullable<Hosting['coverage']> {
   readonly description: WrittenSystem;
   readonly services: readonly Service[] | undefined;
   /** The target's working directory. */
@@ -140,7 +140,9 @@ export async function prepareServices(
     const isWorker = role === 'worker' && service.ready === undefined;
     const command = commandOf(service, overLinks({ service, place, url }));
     return {
-      ...(rules || (tapsCalls && calls.length > 0) ? withAdapters(command, deployment, egress, place.index) : command),
+      ...(rules || (tapsCalls && (calls.length > 0 || deployment.watched))
+        ? withAdapters(command, deployment, egress, place.index)
+        : command),
       stopSignal: service.stopSignal ?? 'SIGTERM',
       startsWithinMs,
       isWorker,
@@ -152,7 +154,9 @@ export async function prepareServices(
   let output = '';
   const beforeOf = (index: number, fill: Fill): Command => {
     const command = commandOf({ start: before[index]!, env }, fill);
-    return rules ? withAdapters(command, deployment, egress, server.place.index) : command;
+    return rules || deployment.watched
+      ? withAdapters(command, deployment, egress, server.place.index, 'before')
+      : command;
   };
   const runBefore = (index: number, fill: Fill, signal?: AbortSignal, actsAs?: number): Promise<void> =>
     run({
@@ -194,7 +198,7 @@ export async function prepareServices(
     try {
       await run({
         name: `command.${name}`,
-        command: withAdapters(plain, deployment, egress, index),
+        command: withAdapters(plain, deployment, egress, index, `the command ${name}`),
         withinMs: SECOND_LIVES_MS,
         signal,
         actsAs: index,
@@ -249,14 +253,21 @@ export async function prepareServices(
 /** The adapters tell the source line of a failed call, and keep a process to its addresses. */
 function withAdapters(
   command: Command,
-  { directory, places }: Deployment,
+  { directory, places, watched }: Deployment,
   { outside, byNode }: OpenEgress,
   index: number,
+  service = places[index]!.service ?? SERVER,
 ) {
+  const stacksFile = stacksFileBeside(places[0]!.data);
   const [egress, environment] = [byNode[index], { ...inherited(), ...command.environment }];
   const variables = {
     ...serverVariables(
-      { directory, stacksFile: stacksFileBeside(places[0]!.data), egress },
+      {
+        directory,
+        stacksFile,
+        egress,
+        coverage: watched && { ...watched, service, logFile: new CoverageLog(stacksFile).path },
+      },
       { ...command, environment },
     ),
     ...outside?.trust.variables(environment, command.directory ?? directory),

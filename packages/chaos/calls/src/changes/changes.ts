@@ -1,0 +1,92 @@
+import { lstat, readFile, realpath } from 'node:fs/promises';
+import { dirname, join, relative, sep } from 'node:path';
+import { isTestFile } from '../code/plumbing.ts';
+import { compareSources, type SourceChange } from './compare.ts';
+import { openRepository } from './repository.ts';
+
+/** The adapters get the list in a variable. */
+const MOST_SOURCES = 300;
+const MOST_SOURCE_BYTES = 2 ** 20;
+
+/** The first match counts. Any other file may change each request, as a query or a lock file does. */
+const roles = [
+  [
+    'inert',
+    /\.(md|mdx|rst|adoc|png|jpe?g|gif|svg|webp|ico|pdf|woff2?|[ot]tf|s?css|sass|less|pot?|mo|py[ci]|d\.[cm]?ts|log|sarif)$/i,
+  ],
+  [
+    'inert',
+    /(^|\/)(\.git(hub\/.*|ignore|attributes|keep)|\.editorconfig|(LICEN[CS]E|README|CHANGE(LOG|S)|AUTHORS|CODEOWNERS)(\.txt)?)$/,
+  ],
+  [
+    'global',
+    /(^|\/)(migrations?|migrate|alembic|requirements)\/|(requirements|constraints)[^/]*\.txt$|\.sql$|(^|\/)(\.env[^/]*|setup\.py)$/,
+  ],
+  ['global', /settings(\/\w+)?\.py$|(^|[/.])config(\/[^/]+)?\.(py|[cm]?[jt]s)$/],
+  ['source', /\.(py|[cm]?[jt]s|[jt]sx)$/],
+  ['template', /\.(html?|jinja2?|j2|njk|ejs|hbs|handlebars|mustache|pug|liquid|mjml|vue|svelte)$|(^|\/)templates\//],
+  ['data', /\.(json|ya?ml|toml|ini|cfg|conf|lock|prisma|graphql|gql|lua|sh)$/],
+] as const;
+
+/** Marks a folder that a program has made: a virtual environment, or the results of a run. */
+const madeFolder = /\/(pyvenv\.cfg|result\.json|unfinished\.json)$/;
+
+export interface ChangedSource extends SourceChange {
+  /** From the root of the repository. */
+  readonly path: string;
+  readonly isTest: boolean;
+}
+
+/** The difference between the work tree and a merge base. */
+export interface Changes {
+  readonly ref: string;
+  readonly root: string;
+  /** By their absolute paths. */
+  readonly sources: ReadonlyMap<string, ChangedSource>;
+  readonly templates: readonly string[];
+  /** The reason why they select every endpoint, whatever runs. */
+  readonly whyAll?: string;
+  /** Git ignores this absolute path, or it lies outside. */
+  isGenerated(file: string): boolean;
+}
+
+/** @param own the absolute paths that this tool writes @throws Misuse */
+export async function changesSince(ref: string, directory: string, own: readonly string[] = []): Promise<Changes> {
+  const { root, added, deleted, modified, tracked, untracked, textAtBase } = await openRepository(ref, directory);
+  const [project, ...written] = await Promise.all([directory, ...own].map((path) => realpath(path).catch(() => path)));
+  const made = untracked.filter((path) => madeFolder.test(path)).map((path) => join(root, dirname(path)));
+  const isIn = (folders: readonly string[], path: string) =>
+    folders.some((one) => join(root, path, sep).startsWith(one + sep));
+  const outputs = [...written, ...made].filter(
+    (one) => !tracked.some((path) => roleOf(path) === 'source' && isIn([one], path)),
+  );
+  // An untracked file of an unknown type is an output or a download.
+  const paths = [...modified, ...added, ...deleted, ...untracked.filter(roleOf)].filter((path) => !isIn(outputs, path));
+
+  const known = new Set([...tracked, ...untracked]);
+  const [sources, templates] = [new Map<string, ChangedSource>(), paths.filter((path) => roleOf(path) === 'template')];
+  const changes = { ref, root, sources, templates, isGenerated: (file: string) => !known.has(relative(root, file)) };
+  for (const path of paths) {
+    const file = join(root, path);
+    const [role, isTest] = [roleOf(path), isTestFile(relative(project!, file))];
+    const isReadable = role === 'source' && !deleted.includes(path);
+    if (role === 'inert' || role === 'template' || (isTest && role !== 'global' && !isReadable)) continue;
+    if (!isReadable) return { ...changes, whyAll: `${path} ${deleted.includes(path) ? 'is gone' : 'has changed'}` };
+    if (sources.size === MOST_SOURCES) return { ...changes, whyAll: `over ${MOST_SOURCES} source files have changed` };
+    const change = await changeOf(file, modified.includes(path) ? await textAtBase(path) : '');
+    if (change === undefined) return { ...changes, whyAll: `${path} has changed` };
+    if (change.hasChangedOutsideFunctions || change.functions.some((one) => one.change))
+      sources.set(file, { ...change, path, isTest });
+  }
+  return changes;
+}
+
+const roleOf = (path: string) => roles.find(([, pattern]) => pattern.test(path))?.[0];
+
+/** Undefined for a link or a submodule. A file that cannot be parsed has changed as a whole. */
+async function changeOf(file: string, before: string): Promise<SourceChange | undefined> {
+  const [stats, whole] = [await lstat(file), { functions: [], hasChangedOutsideFunctions: true }];
+  if (!stats.isFile()) return undefined;
+  if (Math.max(stats.size, before.length) > MOST_SOURCE_BYTES) return whole;
+  return compareSources(file, before, await readFile(file, 'utf8')).catch(() => whole);
+}

@@ -1,0 +1,53 @@
+import { hasVerdict } from '@qflow/core';
+import type { Coverage } from './coverage.ts';
+
+/** For the search for late writes, the end of the deployment, and the reports. */
+const RESERVE = { ms: 10_000, mostShare: 0.2 };
+
+export interface TimeLimit {
+  /** Called when the recording has ended. */
+  budgetMs(): number;
+  /** The user has named the time of the whole run. Otherwise a path that has begun runs to its end. */
+  readonly isStrict?: boolean;
+}
+
+/** The end of the time for the paths of one source. */
+export class Deadline {
+  readonly #clock: { readonly nowMs: number };
+  readonly #coverage: Pick<Coverage, 'results'>;
+  readonly #endMs: number;
+  readonly #isStrict: boolean;
+  readonly #longestMs = { plan: 0, case: 0, lines: 0 };
+
+  constructor(
+    clock: { readonly nowMs: number },
+    coverage: Pick<Coverage, 'results'>,
+    { budgetMs, isStrict = false }: TimeLimit,
+  ) {
+    const ms = budgetMs();
+    this.#clock = clock;
+    this.#coverage = coverage;
+    this.#isStrict = isStrict;
+    this.#endMs = clock.nowMs + ms - (isStrict ? Math.min(RESERVE.ms, RESERVE.mostShare * ms) : 0);
+  }
+
+  /** No further path begins. Never before the first case, since a run without one says nothing. */
+  get isOver(): boolean {
+    const { plan, case: one, lines } = this.#longestMs;
+    const neededMs = this.#isStrict ? Math.max(plan, one + lines) : 0;
+    return this.#clock.nowMs + neededMs > this.#endMs && this.#coverage.results.some(({ cases }) => cases > 0);
+  }
+
+  /** No further case of the present path begins. @param hasEnough its cases so far would do for the only verdict of the run */
+  cuts(hasEnough: boolean): boolean {
+    return this.#isStrict && this.isOver && (hasEnough || this.#coverage.results.some(hasVerdict));
+  }
+
+  /** A step cannot be interrupted, so the next one begins only if the longest so far would still fit. */
+  async measure<Result>(step: 'plan' | 'case' | 'lines', work: () => Promise<Result>): Promise<Result> {
+    const fromMs = this.#clock.nowMs;
+    return work().finally(() => {
+      this.#longestMs[step] = Math.max(this.#longestMs[step], this.#clock.nowMs - fromMs);
+    });
+  }
+}
