@@ -30,6 +30,7 @@ const orderOf = async (id) => (await db.query('select * from orders where id = $
 const create = async () => [200, (await db.query('insert into orders default values returning id')).rows[0]];
 
 export const server = createServer(async (request, response) => {
+  if (request.method === 'GET') return response.end();
   const [, , id, action = 'create'] = request.url.split('/');
   const given = JSON.parse(Buffer.concat(await request.toArray()));
   const [status, body = {}] = await { create, tip, ship, cancel }[action](id, given).catch(respondToError);
