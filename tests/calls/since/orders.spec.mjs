@@ -1,4 +1,4 @@
-// With BASE_URL these tests are traffic, and otherwise they run the application in their process.
+// With SERVER_URL these tests are traffic, and otherwise they run the application in their process.
 import assert from 'node:assert';
 import { after, test } from 'node:test';
 
@@ -7,7 +7,7 @@ async function start() {
   after(() => Promise.all([server.close(), db.end()]));
   return `http://127.0.0.1:${server.address().port}`;
 }
-const url = process.env.BASE_URL ?? (await start());
+const url = process.env.SERVER_URL ?? (await start());
 
 async function post(path, body = {}, status = 200) {
   const response = await fetch(`${url}/orders${path}`, { method: 'POST', body: JSON.stringify(body) });

@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { install } from './install.ts';
 
 export const folder = join(import.meta.dirname, '..');
-const command = join(folder, '../../packages/chaos/command/dist/main.js');
 /** This limit only ends a run that hangs. */
 const RUN_WITHIN_MS = 30 * 60_000;
 
@@ -12,6 +11,8 @@ export interface Variant {
   readonly ORDER?: 'reversed' | 'mixed';
   /** The file of a hook with a race. */
   readonly PLANT?: string;
+  /** Another built checkout of the tool. */
+  readonly checkout?: string;
 }
 
 export const resultsFolder = (part: string): string =>
@@ -19,6 +20,7 @@ export const resultsFolder = (part: string): string =>
 
 /** Runs the tool on one application. `result` is undefined where the run wrote none. */
 export function runTool(name: string, out: string, flags: readonly string[], variant: Variant = {}) {
+  const command = join(variant.checkout ?? join(folder, '../..'), 'packages/chaos/command/dist/main.js');
   mkdirSync(out, { recursive: true });
   // The tool refuses a folder that holds other files.
   const log = openSync(`${out}.log`, 'w');

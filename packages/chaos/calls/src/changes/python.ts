@@ -17,7 +17,11 @@ const undecorated = (node: SyntaxNode): SyntaxNode => (node.name === 'DecoratedS
 
 /** @throws SyntaxError */
 export function outlineOfPython(written: string): Outline {
-  const source = written.replace(/^\uFEFF/, '').replaceAll('\r\n', '\n');
+  // The grammar lacks a `yield` without a value.
+  const source = written
+    .replace(/^\uFEFF/, '')
+    .replaceAll('\r\n', '\n')
+    .replace(/\byield(?= *(#|$))/gm, 'yield None');
   const functions: SourceFunction[] = [];
   const ifUsed = usedNamesIn(source);
   const starts = [0, ...Array.from(source.matchAll(/\n/g), ({ index }) => index + 1)];

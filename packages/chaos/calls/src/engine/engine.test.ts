@@ -1,4 +1,4 @@
-import { caseEvents, endpointsIn, type LeftOut, valuesOfEvents, wasInjected } from '@qflow/core';
+import { type CaseRun, caseEvents, endpointsIn, type LeftOut, valuesOfEvents, wasInjected } from '@qflow/core';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { budgets } from '../cases/budget.ts';
 import type { Subject } from '../cases/subject.ts';
@@ -9,6 +9,7 @@ import { charge, simulate } from '../testing/simulate.ts';
 import type { Session } from '../testing/simulated-session.ts';
 import { WAITS } from '../trace/waits.ts';
 import { Coverage } from './coverage.ts';
+import { Deadline } from './deadline.ts';
 import { runSource } from './engine.ts';
 import type { Source } from './source.ts';
 
@@ -25,7 +26,11 @@ const abilities = {
 } as const;
 
 /** A source that the product lacks. Its entries are functions with an exit code, and each works only during its turn. */
-async function runTasks(tasks: Record<string, Task>, more: Partial<Source> = {}) {
+async function runTasks(
+  tasks: Record<string, Task>,
+  more: Partial<Source> = {},
+  { forMs, ...given }: Partial<CaseRun> & { forMs?: number } = {},
+) {
   let connect: () => Session;
   const pool = { free: 0 };
   function* subjectsOf({ requester }: Instruments): Iterable<Subject> {
@@ -73,15 +78,25 @@ async function runTasks(tasks: Record<string, Task>, more: Partial<Source> = {})
       entriesLastFor: 'turn',
       coverage,
       subjects: () => subjectsOf(instruments),
+      ...(forMs && {
+        deadline: new Deadline(instruments.recorder, coverage, {
+          budgetMs: () => forMs - instruments.recorder.nowMs,
+          isStrict: true,
+        }),
+      }),
       ...more,
     };
     await openStores(instruments);
     await runSource(instruments, source, ['races', 'calls']);
   }
-  const end = await simulate((instruments) => observing(instruments, () => work(instruments)), {
-    spend: async () => 500,
-    boot: async (process) => ([connect, pool.free] = [process.connect, 10]),
-  });
+  const end = await simulate(
+    (instruments) => observing(instruments, () => work(instruments)),
+    {
+      spend: async () => 500,
+      boot: async (process) => ([connect, pool.free] = [process.connect, 10]),
+    },
+    given,
+  );
   const outcomes = Object.fromEntries(
     endpointsIn(end.history).map(({ name, outcome, cause }) => [name, cause ?? outcome]),
   );
@@ -175,4 +190,28 @@ test('the result sums the waits by name, and counts no moment twice', async () =
   expect(Object.keys(sumsMs)[0]).toBe('repair');
   expect(sumsMs.idle).toBeGreaterThanOrEqual(WAITS.idle.ms);
   expect(Object.values(sumsMs).reduce((sum, ms) => sum + ms) / tookMs).toSatisfy((share) => share > 0.9 && share <= 1);
+});
+
+describe('under a baseline file', () => {
+  const under = (status: 'new' | 'accepted', isUpdated = false) =>
+    runTasks({ torn }, { budget: budgets.thorough }, { baseline: { untested: [], isUpdated }, statusOf: () => status });
+  const repairMsOf = ({ history }: Awaited<ReturnType<typeof under>>): number =>
+    valuesOfEvents<{ repair: number }>(history, caseEvents.waits)[0]!.repair;
+
+  test('only a covered finding is spared the wait for its repair, and it stays the same finding', async () => {
+    const [covered, fresh, written] = [await under('accepted'), await under('new'), await under('accepted', true)];
+
+    expect([covered, fresh, written].map((one) => repairMsOf(one) >= 10_000)).toEqual([false, true, true]);
+    expect(covered.findings.at(-1)).toMatchObject({
+      id: fresh.findings.at(-1)!.id,
+      damage: fresh.findings.at(-1)!.damage,
+    });
+  });
+});
+
+test('a deadline ends an entry between its cases, and that entry gets no verdict', async () => {
+  const { outcomes, leftOut } = await runTasks({ sound, torn }, {}, { forMs: 1 });
+
+  expect(outcomes).toEqual({ sound: 'passed', torn: 'no-time' });
+  expect(leftOut).toContainEqual({ what: expect.stringMatching(/cases .* of torn$/), why: 'the time was over' });
 });

@@ -1,5 +1,5 @@
 import type { History } from '@qflow/checkers';
-import { type CaseSelection, casesIn } from '@qflow/core';
+import { type CaseRun, type CaseSelection, casesIn } from '@qflow/core';
 import { expect, test } from 'vitest';
 import { compared } from '../cases/alarm.ts';
 import { budgets } from '../cases/budget.ts';
@@ -18,11 +18,16 @@ import type { Offer } from './source.ts';
 /** Each script gives the attempts of one case: `x` fails, `.` holds, and any other misses its call. */
 async function historyOf(
   scripts: readonly string[],
-  { selection, learnsMask }: { selection?: CaseSelection; learnsMask?: 'relearn' | 'recheck' } = {},
+  {
+    selection,
+    learnsMask,
+    ...gate
+  }: Pick<CaseRun, 'baseline' | 'statusOf'> & { selection?: CaseSelection; learnsMask?: 'relearn' | 'recheck' } = {},
 ) {
   const events: object[] = [];
   const masks = new Masks();
   const run = {
+    ...gate,
     selection,
     onCase: () => undefined,
     cluster: { clock: { nowNs: () => 0, sleep: async () => undefined } },
@@ -97,4 +102,14 @@ test('a call that is never met leaves the experiment inconclusive, also in the r
 test('one case runs by its name, and an unknown name is an error', async () => {
   expect(outcomesOf(await historyOf(['xx', '.'], { selection: { only: 'cut: call 1' } }))).toEqual(['held']);
   await expect(historyOf(['.'], { selection: { only: 'abc' } })).rejects.toThrow('there is no case "abc"');
+});
+
+test.each([
+  ['accepted', false, 'failed'],
+  ['accepted', true, 'warned'],
+  ['new', false, 'warned'],
+] as const)('a single failure that is %s (in an update: %s) has %s', async (status, isUpdated, outcome) => {
+  const history = await historyOf(['x..'], { baseline: { untested: [], isUpdated }, statusOf: () => status });
+
+  expect(outcomesOf(history)).toEqual([outcome]);
 });

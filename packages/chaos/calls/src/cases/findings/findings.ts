@@ -109,6 +109,7 @@ export class Findings {
         signal.throwIfAborted();
       }
     }
+    await this.#locator.untilLogged();
   }
 
   /** A new kind of case may only show a known cause once more. */

@@ -24,6 +24,8 @@ export class Locator {
   readonly #context: Context;
   readonly #startNs: number;
   readonly #probes = new Map<string, readonly Frame[]>();
+  /** The log of the latest probe has arrived by then. */
+  #loggedAtNs = 0;
   #sources: Promise<Sources> | undefined;
 
   /** No fault has been injected yet, so the stacks that are logged by now belong to none. */
@@ -51,6 +53,12 @@ export class Locator {
       places.push(...placeOf(logged.length > 0 ? logged : ofTags).map((place) => ({ ...place, call: shape })));
     }
     return [...new Map(places.map((place) => [JSON.stringify(place), place])).values()];
+  }
+
+  /** Keeps the log of the latest probe apart from later work. */
+  async untilLogged(): Promise<void> {
+    const leftMs = (this.#loggedAtNs - this.#context.run.cluster.clock.nowNs()) / 1e6;
+    if (leftMs > 0) await this.#context.waits.sleep('log', Math.ceil(leftMs) + 1);
   }
 
   async #framesOf(sighting: Sighting, step: Step): Promise<readonly Frame[]> {
@@ -88,18 +96,22 @@ export class Locator {
       await using stacks = await watchStacks(stacksFileOf(cluster));
       const fromNs = cluster.clock.nowNs();
       if (!(await send())) return;
-      await this.#context.waits.sleep('log', WAITS.log.ms);
-      const failed = injectedAmong(await stacks.read(), call.protocol);
-      const frames = failed === undefined ? [] : await sources.ofCall(failed);
-      this.#probes.set(key, frames);
-      if (frames.length > 0) return;
+      const mayHaveEarlierLines = fromNs < this.#loggedAtNs;
+      this.#loggedAtNs = cluster.clock.nowNs() + WAITS.log.ms * 1e6;
+      const hasStack = async (): Promise<boolean> => {
+        const failed = injectedAmong(await stacks.read(), call.protocol);
+        if (failed !== undefined) this.#probes.set(key, await sources.ofCall(failed));
+        return this.#probes.get(key)!.length > 0;
+      };
+      if ((await hasStack()) || (await this.untilLogged().then(hasStack))) return;
+      if (mayHaveEarlierLines) return void this.#probes.delete(key);
       const [logged] = await this.#own(await this.#logged(fromNs, Infinity));
       // Other deployments may write into the same files, so a second stack there leaves both in doubt.
       const filed = logged === undefined ? await this.#own(stacksIn(await gained())) : [];
       const stack = logged ?? (new Set(filed.map(textOf)).size === 1 ? filed[0] : undefined);
       this.#probes.set(key, stack?.frames ?? []);
     });
-    return this.#probes.get(key)!;
+    return this.#probe(request, call);
   }
 
   async #logged(fromNs: number, toNs: number): Promise<readonly Stack[]> {
