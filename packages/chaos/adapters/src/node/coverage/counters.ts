@@ -1,4 +1,6 @@
 import { type Debugger, type Profiler, Session } from 'node:inspector';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import type { CoverageLine } from '../../contract.ts';
 import type { Internal } from '../hooks/wrap.ts';
 import { Script } from './script.ts';
@@ -15,12 +17,15 @@ interface Watched {
   script?: Script;
 }
 
+const MANY_SCRIPTS = 3000;
+
 const { post } = Session.prototype;
 
 /** V8's counts of calls in this thread. */
 export class Counters {
   readonly #session = new Session();
   readonly #watched = new Map<string, Watched>();
+  #newScripts = 0;
 
   constructor() {
     this.#session.connect();
@@ -32,9 +37,24 @@ export class Counters {
     return this.#watched.size > 0;
   }
 
+  get holdsManyScripts(): boolean {
+    return this.#newScripts > MANY_SCRIPTS;
+  }
+
+  /** V8 keeps all code that has run while it counts, and each reading visits that code. */
+  restart(): void {
+    this.#newScripts = 0;
+    this.#post('Profiler.stopPreciseCoverage');
+    collectGarbage();
+    this.#start();
+  }
+
   /** The listener also gets all earlier scripts. */
   onScript(listener: (script: Parsed) => void): void {
-    this.#session.on('Debugger.scriptParsed', ({ params }) => listener(params));
+    this.#session.on('Debugger.scriptParsed', ({ params }) => {
+      this.#newScripts++;
+      listener(params);
+    });
     this.#post('Debugger.enable', { maxScriptsCacheSize: 0 });
     this.#post('Debugger.setSkipAllPauses', { skip: true });
   }
@@ -92,4 +112,10 @@ export class Counters {
     if (reply[0]) throw reply[0];
     return reply[1];
   }
+}
+
+function collectGarbage(): void {
+  setFlagsFromString('--expose-gc');
+  runInNewContext('gc()');
+  if (globalThis.gc === undefined) setFlagsFromString('--no-expose-gc');
 }

@@ -3,6 +3,7 @@ import { Session } from 'node:inspector';
 import { syncBuiltinESMExports } from 'node:module';
 import { Server } from 'node:net';
 import v8 from 'node:v8';
+import vm from 'node:vm';
 import { isMainThread, MessagePort } from 'node:worker_threads';
 import { type Around, wrap } from '../hooks/wrap.ts';
 import { around } from '../lines/hooks.ts';
@@ -13,12 +14,24 @@ import { Recorder } from './recorder.ts';
 
 /** @public main.ts requires it */
 export function installCoverage(): void {
+  if (startsOnlyTestFiles()) return;
   const recorder = new Recorder();
   flushBeforeEnds(recorder);
   flushBeforeBlocks(recorder);
   yieldToProfilers(recorder);
+  if (isUnderTests)
+    wrap(vm, 'createContext', (create, args) => {
+      recorder.releaseOldScripts();
+      return create(...args);
+    });
   syncBuiltinESMExports();
 }
+
+/** The first process of `node --test` has no inspector, and would count as blind. */
+const startsOnlyTestFiles = (): boolean =>
+  process.execArgv.includes('--test') &&
+  !process.env.NODE_TEST_CONTEXT &&
+  !/test-(isolation.none|global-setup)/.test(process.execArgv.join());
 
 function flushBeforeEnds(recorder: Recorder): void {
   const flushing: Around = (call, args) => {

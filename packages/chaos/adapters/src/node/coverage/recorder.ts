@@ -36,6 +36,13 @@ export class Recorder {
     this.#attempt((counters) => stateOf('paused') || append(this.#take(counters)));
   }
 
+  /** Jest loads all modules anew in a context for each test file. */
+  releaseOldScripts(): void {
+    if (!this.#counters?.holdsManyScripts || stateOf('paused')) return;
+    this.flush();
+    this.#attempt((counters) => counters.restart());
+  }
+
   /** A blocked thread cannot answer, so it tells its functions beforehand. */
   whileBlocked<Result>(block: () => Result): Result {
     if (this.#answered === undefined) return block();

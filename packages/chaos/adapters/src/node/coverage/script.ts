@@ -8,6 +8,8 @@ const LINE_BREAK = /\r\n|[\n\r\u2028\u2029]/g;
 /** Jest, Vitest and `Module.wrap` put a function around a module, which no map accounts for. */
 const WRAPPER =
   /^(?:\(\{"Object\.<anonymous>":function\(|'use strict';async \(|\(function \(exports, )[^)]*\)[ =>]*\{+ ?/;
+/** The fields of a class, and the counters of Istanbul, whose map names a wrong line. */
+const NO_FUNCTION = /^(?:<\w+_initializer>|cov_[\da-z]{8,11})$/;
 
 /** Code that V8 runs, and that stems from a changed file. */
 export class Script {
@@ -41,7 +43,7 @@ export class Script {
   /** Empty for the body of a module or a class, and for a function of an unchanged file. */
   linesOf(name: string, { startOffset, endOffset }: Profiler.CoverageRange): readonly CoverageLine[] {
     const isModule = startOffset < this.#wrapperLength || (name === '' && endOffset - startOffset >= this.#length);
-    if (isModule || /^<\w+_initializer>$/.test(name)) return [];
+    if (isModule || NO_FUNCTION.test(name)) return [];
     return this.#startsOf(startOffset, endOffset)
       .map((running) => through(this.#sources.map, running) ?? running)
       .map((loaded) => through(mapOfFile(loaded.file), loaded) ?? loaded)
