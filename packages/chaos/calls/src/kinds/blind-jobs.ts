@@ -32,6 +32,8 @@ type Overtaken = {
 export const blindJobs: Kind<AtCall<{ pair: number }>, { overtaken: readonly Overtaken[] }> = {
   name: 'blind-jobs',
   noun: 'requests that overtake a job',
+  description:
+    'Lets the next request on a row overtake the write of a job. A job that then overwrites it always fails.',
   suites: ['races'],
   needs: ['background'],
   async learn({ subject, plain, sampler, requester }) {

@@ -29,6 +29,8 @@ interface Known {
 export const burst: Kind<AtCall<PoolUse & { isOfRead: boolean }>, Known> = {
   name: 'burst',
   noun: 'bursts',
+  description:
+    'Holds more requests than the pool has connections, and releases them together. A server that stays broken always fails.',
   suites: ['races'],
   needs: ['concurrency', 'connections'],
   breaks: 'connections',

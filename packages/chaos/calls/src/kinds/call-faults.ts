@@ -15,10 +15,10 @@ export type FaultKind = Kind<AtCall<{ fault: CallFault }>, Model>;
 export const specsOfFaults = ({ label, calls, afterPause = [] }: Outline & Partial<Model>) =>
   [...faultsAt(calls), ...faultsAt(afterPause)].map((one) => ({ call: label + nameOfCall(one.point), ...one }));
 
-/** Fails each call of an entry and of its jobs. */
 export const callFaults: FaultKind = {
   name: 'call-faults',
   noun: 'faults at single calls',
+  description: 'Injects a fault at each call of a request and of its jobs.',
   suites: ['calls'],
   needs: [],
   dependsOnState: true,

@@ -46,6 +46,7 @@ const ownKills: FaultKind = {
   ...faults,
   name: 'command-kills',
   noun: 'the kills of a command',
+  description: 'Kills a command at its durable calls. Its next run has to finish the batch.',
   plan: (outline) =>
     kills
       .plan(outline)

@@ -18,6 +18,8 @@ type Part = Candidate & { readonly use: FirstUse };
 export const firstUseFaults: Kind<CaseSpec & { readonly part: number }, { parts: readonly Part[] }> = {
   name: 'first-use-faults',
   noun: 'faults in first uses',
+  description:
+    'Fails the calls that only a first request makes, which finds a failed set-up that the process remembers.',
   suites: ['calls'],
   needs: ['kills', 'deployments'],
   breaks: 'deployment',

@@ -16,6 +16,7 @@ import { type RaceSpec, specsOfPairs } from './pair-races.ts';
 export const firstUseRaces: Kind<RaceSpec, { uses: readonly FirstUse[]; orders: readonly Orders[] }> = {
   name: 'first-use-races',
   noun: 'races of first uses',
+  description: 'Races two first requests after a start.',
   suites: ['races'],
   needs: ['concurrency', 'deployments'],
   breaks: 'deployment',

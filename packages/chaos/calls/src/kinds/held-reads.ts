@@ -25,6 +25,8 @@ type HeldRead = { readonly scenario: Scenario; readonly calls: readonly Point[] 
 export const heldReads: Kind<AtCall<{ held: number }>, { heldReads: readonly HeldRead[] }> = {
   name: 'held-reads',
   noun: 'races of a read with a write',
+  description:
+    'Holds a read between two queries while a write runs, which finds a total from two snapshots. A mere mix of old and new fields always only warns.',
   suites: ['races'],
   needs: ['concurrency'],
   async learn({ subject, plain, sampler, recorder, requester }) {

@@ -9,6 +9,7 @@ const quota: Quota = { of: 'cuts of idle connections', most: 1, isForRun: true }
 export const idleConnections: Kind<CaseSpec, Model> = {
   name: 'idle-connections',
   noun: 'cuts of idle connections',
+  description: 'Cuts all idle connections, which finds a process that exits over a lost connection.',
   suites: ['calls'],
   needs: ['connections'],
   breaks: 'connections',

@@ -5,6 +5,7 @@ import type { Kind } from './kind.ts';
 export const invariant: Kind = {
   name: 'invariant',
   noun: 'the invariant without a fault',
+  description: 'Runs the command of `invariant` after requests without a fault.',
   suites: ['races', 'calls'],
   needs: [],
   plan: ({ hasInvariant }) => (hasInvariant ? [{ call: 'requests in turn', fault: 'none', rank: -1 }] : []),

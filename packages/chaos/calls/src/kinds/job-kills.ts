@@ -10,6 +10,7 @@ import { callFaults, type FaultKind } from './call-faults.ts';
 export const jobKills: FaultKind = {
   name: 'job-kills',
   noun: 'the kills of jobs',
+  description: 'Kills the process of a job that has stored nothing yet. A job that stays stuck always fails.',
   suites: ['calls'],
   needs: ['background', 'kills'],
   breaks: 'processes',

@@ -15,6 +15,8 @@ import { learnPairs, type RaceSpec, specsOfPairs } from './pair-races.ts';
 export const jobRaces: Kind<RaceSpec, { sequels: readonly Orders[] }> = {
   name: 'job-races',
   noun: 'races of a job with the next request',
+  description:
+    'Holds the job of a request that adds a row, while the next request on that row runs. A job that undoes that request always fails.',
   suites: ['races'],
   needs: ['background'],
   async learn(context) {

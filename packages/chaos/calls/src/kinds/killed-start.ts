@@ -30,10 +30,11 @@ interface Kill {
   readonly next: Point | undefined;
 }
 
-/** Kills `before` and the first start after each durable call, and starts again. */
 export const killedStart: Kind<AtCall<Kill>, Starts, Starting> = {
   name: 'killed-start',
   noun: 'kills during the start',
+  description:
+    'Kills `before` and the first start after each durable call, and runs them again. Of over twelve calls it takes one of each kind.',
   suites: ['calls'],
   needs: ['kills', 'deployments'],
   async learn(context) {

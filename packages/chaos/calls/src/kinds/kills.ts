@@ -6,11 +6,11 @@ import { callFaults, type FaultKind, specsOfFaults } from './call-faults.ts';
 /** For each caller, under a brief budget. */
 const MOST_KILLS = 2;
 
-/** Kills the caller of each durable call. */
 export const kills: FaultKind = {
   ...callFaults,
   name: 'kills',
   noun: 'the kills',
+  description: 'Kills the caller at each durable call.',
   needs: ['kills'],
   breaks: 'processes',
   plan(outline) {

@@ -46,6 +46,8 @@ export interface Kind<Spec extends CaseSpec = CaseSpec, Known extends object = o
   readonly name: string;
   /** Its cases, as the result lists them where they are left out. */
   readonly noun: string;
+  /** Its row in the reference of the manual, in Markdown. */
+  readonly description: string;
   readonly suites: readonly Suite[];
   readonly needs: readonly Ability[];
   /** The damage that may outlast its cases. The engine runs these late where other entries would suffer from it. */

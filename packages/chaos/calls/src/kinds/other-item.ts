@@ -17,6 +17,8 @@ type Known = { twoItems: readonly (TwoItems & { readonly calls: readonly Point[]
 export const otherItem: Kind<AtCall<{ items: number }>, Known> = {
   name: 'other-item',
   noun: 'races with the read of another item',
+  description:
+    'Holds a request while another item is read, which finds a variable that requests share. `test` has no such case.',
   suites: ['races'],
   needs: ['concurrency'],
   async learn({ subject, plain, recorder }) {

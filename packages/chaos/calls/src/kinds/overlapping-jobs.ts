@@ -18,10 +18,11 @@ const CUT_OFF_SHARE = 0.5;
 /** @property ticksMs the time of two ticks, and 0 for a queue */
 type Overlap = { readonly point: Point; readonly holdsMs: number; readonly ticksMs: number };
 
-/** Holds a job until the next tick or a second delivery runs it again. */
 export const overlappingJobs: Kind<AtCall<Overlap>, { overlaps: readonly Overlap[] }> = {
   name: 'overlapping-jobs',
   noun: 'races of a job with itself',
+  description:
+    'Holds a job until the next tick or a second delivery runs it again. The two runs must have the effect of one.',
   suites: ['races'],
   needs: ['background'],
   learn: async (context) => ({ overlaps: await overlapsOf(context) }),

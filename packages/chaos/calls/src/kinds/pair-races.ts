@@ -49,10 +49,11 @@ export async function learnPairs(context: Context, pairs: AsyncIterable<Pair> | 
   return all;
 }
 
-/** Holds an entry after each call, and runs another that can meet it. */
 export const pairRaces: Kind<RaceSpec, { pairs: readonly Orders[] }> = {
   name: 'pair-races',
   noun: 'races of two requests',
+  description:
+    'Holds a request after a call, or before an implicit commit, while its duplicate or another request on the same data runs.',
   suites: ['races'],
   needs: ['concurrency'],
   dependsOnState: true,

@@ -29,10 +29,11 @@ interface InTurn extends Rivals {
 
 type Spec = AtCall<Pick<Hold, 'action'> & { rivals: number }>;
 
-/** Holds one instance after each call of its first start, and starts another on the same stores. */
 export const racingStarts: Kind<Spec, { all: readonly InTurn[]; startMs: number }, Starting> = {
   name: 'racing-starts',
   noun: 'races of the start',
+  description:
+    'Holds `before` and the first start at their calls while a second instance starts, also with `nodes: 1`.',
   suites: ['races'],
   needs: ['concurrency', 'deployments'],
   learn,

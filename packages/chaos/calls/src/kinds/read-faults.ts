@@ -50,6 +50,7 @@ export const readModelOf = once(async ({ subject, plain, sampler, recorder }): P
 export const readFaults: Kind<AtCall<{ fault: CallFault }>, ReadModel> = {
   name: 'read-faults',
   noun: 'faults in reads',
+  description: 'Fails the calls of a read, which finds an error that becomes a 404 or an empty list.',
   suites: ['calls'],
   needs: [],
   learn: readModelOf,

@@ -25,6 +25,8 @@ type Delivery = { readonly usual: Reference; readonly later?: string; readonly i
 export const redeliveries: Kind<CaseSpec & { delivery: number }, { deliveries: readonly Delivery[] }> = {
   name: 'redeliveries',
   noun: 'second deliveries of events',
+  description:
+    'Delivers a webhook again after its success and after a later request on its rows, and swaps two events.',
   suites: ['calls'],
   needs: [],
   async learn(context) {

@@ -15,6 +15,7 @@ const linkOf = ({ caller, dependency }: Point): string => `${caller} → ${depen
 export const refusedLogins: Kind<AtCall> = {
   name: 'refused-logins',
   noun: 'refused logins',
+  description: 'Breaks the connections of a link and refuses new ones for a moment, as a restarting database does.',
   suites: ['calls'],
   needs: ['connections'],
   breaks: 'connections',

@@ -12,6 +12,7 @@ import type { Kind } from './kind.ts';
 export const repeat: Kind<CaseSpec, Model> = {
   name: 'repeat',
   noun: 'requests that are sent twice',
+  description: 'Sends a request twice without a fault. A request that clients retry must count once.',
   suites: ['calls'],
   needs: [],
   learn: modelOf,

@@ -16,6 +16,7 @@ import { ITS_READ, type ReadModel, readModelOf } from './read-faults.ts';
 export const series: Kind<AtCall<{ single: 'cut' | 'error'; isOfRead: boolean }>, Model & ReadModel> = {
   name: 'series',
   noun: 'series of faults',
+  description: 'Fails or cuts one call 21 times in a row, which finds a pool that loses a connection with each error.',
   suites: ['calls'],
   needs: ['connections'],
   breaks: 'connections',

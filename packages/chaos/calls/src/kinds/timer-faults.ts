@@ -12,10 +12,10 @@ import type { Point } from '../trace/point.ts';
 import { meets, type Timer } from '../trace/timers.ts';
 import type { AtCall, Kind } from './kind.ts';
 
-/** Fails each call of a timer while it has the work of a request to do. */
 export const timerFaults: Kind<AtCall<{ fault: CallFault; timer: Timer }>, Model & { timers: readonly Timer[] }> = {
   name: 'timer-faults',
   noun: 'the faults of timers',
+  description: 'Fails each call of a timer, which has to go on and finish the work of the request.',
   suites: ['calls'],
   needs: ['background', 'kills'],
   // A timer that has stopped needs a restart too.

@@ -18,6 +18,7 @@ import type { AtCall, Kind } from './kind.ts';
 export const timerRaces: Kind<AtCall<{ timer: Timer; met: readonly Point[] }>, { timers: readonly Timer[] }> = {
   name: 'timer-races',
   noun: 'races with timers',
+  description: 'Holds a tick while the request runs, and the request during a tick.',
   suites: ['races'],
   needs: ['background'],
   learn: async (context) => ({ timers: timersBeside(context) }),

@@ -19,10 +19,11 @@ const isOutside = (call: Point): boolean =>
   hasData(call) &&
   !call.isPoll;
 
-/** Holds one outside call, and warns where the work of other requests waits for it. */
 export const unansweredCall: Kind<AtCall, { isUnfit: boolean }> = {
   name: 'unanswered-call',
   noun: 'calls that never answer',
+  description:
+    'Leaves an HTTP or SMTP call unanswered, which finds other work that waits behind it for longer than `promises.within`.',
   suites: ['calls'],
   needs: ['concurrency'],
   learn: async ({ plain, requester, run }) => ({

@@ -20,6 +20,8 @@ const MOST_NUMBERS = 3;
 export const variantRaces: Kind<RaceSpec, { variants: readonly Orders[] }> = {
   name: 'variant-races',
   noun: 'races with varied requests',
+  description:
+    'Races a request against a copy with the same ids in another order, or with an adjacent index, as in `/segments/1`. The index is not varied beside a service with `url`, or in a recorded request with a job.',
   suites: ['races'],
   needs: ['concurrency'],
   dependsOnState: true,
