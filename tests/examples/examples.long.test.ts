@@ -45,7 +45,6 @@ test.each([
   ['own-plugin', 'test'],
   ['own-check', 'test'],
   ['own-protocol', 'test'],
-  ['github-actions', 'chaos'],
 ])('%s passes', (example, script) => {
   expect(running(example, script)).toMatchObject({ status: 0 });
 });

@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { placeholders } from '@qflow/systems';
 import { expect, test } from 'vitest';
@@ -12,6 +12,24 @@ test('there is a line about each example', () => {
 
   expect(folders.filter((name) => !readme.includes(`[${name}](${name})`))).toEqual([]);
 });
+
+test('no example depends on the package by its name, which a stranger could publish', () => {
+  const manifests = readdirSync(examples)
+    .map((name) => join(examples, name, 'package.json'))
+    .filter(existsSync);
+
+  expect(manifests).not.toEqual([]);
+  expect(manifests.filter((file) => readFileSync(file, 'utf8').includes('"qflow-chaos":'))).toEqual([]);
+});
+
+test.each(['examples/README.md', 'examples/qflow/README.md', 'docs/testing/getting-started.md', 'docs/testing/ci.md'])(
+  '%s installs the packed file of this version',
+  (page) => {
+    const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+
+    expect(readFileSync(join(root, page), 'utf8')).toContain(`/qflow-chaos-${version}.tgz`);
+  },
+);
 
 test('pages show the examples as they are', () => {
   const shown = (page: string, example: string, part = (text: string): string => text): void =>

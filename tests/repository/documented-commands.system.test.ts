@@ -1,4 +1,4 @@
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
@@ -82,7 +82,7 @@ const scriptsOf = (folder: string): Readonly<Record<string, string>> =>
 
 /** What examples.long.test.ts and package.system.test.ts run as it stands. Benches take minutes: pages.test.ts looks that they are there. */
 const examples = readdirSync(join(root, 'examples'), { withFileTypes: true })
-  .filter((entry) => entry.isDirectory() && entry.name !== 'public')
+  .filter((entry) => existsSync(join(root, 'examples', entry.name, 'package.json')))
   .flatMap(({ name }) => Object.entries(scriptsOf(join('examples', name))))
   .flatMap(([name, script]) => [`npm run ${name}`, script]);
 const isRunElsewhere = (command: string): boolean =>

@@ -1,37 +1,43 @@
 name: Chaos
-on: [push, pull_request]
+on:
+  pull_request:
+  schedule:
+    - cron: '17 2 * * *'
+
+permissions:
+  contents: read
+  actions: read
+  security-events: write
 
 jobs:
   chaos:
     runs-on: ubuntu-latest
-    timeout-minutes: 15
+    timeout-minutes: 120
     steps:
       - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0 # --since needs the merge base.
       - uses: actions/setup-node@v4
         with:
           node-version: 22
+      - run: sudo apt-get update && sudo apt-get install -y postgresql
       - run: npm ci
-      # What is known of the runs before: the report shows them beside this one.
-      - uses: actions/cache/restore@v4
-        with:
-          path: results/chaos/history
-          key: chaos-${{ github.run_id }}-${{ github.run_attempt }}
-          restore-keys: chaos-
-      # Fails on a finding that the baseline file lacks (1), and when nothing could be shown (3).
-      - run: npm run chaos -- --baseline chaos-baseline.yaml
-      - name: Show the result in the summary of the run
-        if: always()
+      # Only a pull request has GITHUB_BASE_REF. Unlike npx, this path never downloads a package.
+      - run: >-
+          node_modules/.bin/qflow-chaos test ${GITHUB_BASE_REF:+--since "origin/$GITHUB_BASE_REF"}
+          --baseline chaos-baseline.yaml --report html,markdown,sarif --out results/chaos
+          -- node --test
+      - if: always() && hashFiles('results/chaos/report.md') != ''
         run: cat results/chaos/report.md >> "$GITHUB_STEP_SUMMARY"
-      - uses: actions/cache/save@v4
-        if: always()
+      - if: always() && hashFiles('results/chaos/report.sarif') != ''
+        uses: github/codeql-action/upload-sarif@v4
         with:
-          path: results/chaos/history
-          key: chaos-${{ github.run_id }}-${{ github.run_attempt }}
-      - uses: actions/upload-artifact@v4
-        if: always()
+          sarif_file: results/chaos/report.sarif
+      - if: always()
+        uses: actions/upload-artifact@v4
         with:
           name: chaos
-          # Reports, histories and logs are masked. The data folders of nodes are not, so they stay here.
+          # The data folders of nodes are not masked, so they stay here.
           path: |
             results/chaos/*.*
             results/chaos/**/history.jsonl

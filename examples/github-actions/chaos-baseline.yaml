@@ -1,4 +1,0 @@
-# Known findings of Qflow Chaos. "--update-baseline" rewrites this list, and keeps each "why" and "until".
-
-findings: []
-tested: []
