@@ -8,6 +8,7 @@ import { cliPage } from './cli.ts';
 import { exitCodesPage } from './exit-codes.ts';
 import { experimentsPage } from './experiments.ts';
 import { faultsPage } from './faults.ts';
+import { kindsPage } from './kinds.ts';
 import { libraryPage } from './library.ts';
 import { settingsPage } from './settings.ts';
 import { whatWorksWherePage } from './what-works-where.ts';
@@ -19,6 +20,7 @@ const pages = {
   faults: faultsPage,
   'what-works-where': whatWorksWherePage,
   checks: checksPage,
+  kinds: kindsPage,
   library: libraryPage,
   settings: settingsPage,
   'exit-codes': exitCodesPage,

@@ -1,0 +1,64 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { kinds, kindsOfStart, laterKinds } from '../../packages/chaos/calls/src/kinds/catalogue.ts';
+import { kindsOfCommands } from '../../packages/chaos/calls/src/kinds/commands.ts';
+import type { Ability, Kind } from '../../packages/chaos/calls/src/kinds/kind.ts';
+import { root } from '../workspaces.ts';
+import { page, table } from './markdown.ts';
+
+const lackingInTests: readonly Ability[] = ['connections', 'background', 'deployments'];
+
+/** Read from the source, since a source of entries cannot be made without a running application. */
+function newKindsOf(source: string): readonly Kind[] {
+  const text = readFileSync(join(root, 'packages/chaos/calls/src/sources', source, `${source}.ts`), 'utf8');
+  const names = /newKinds(?: =|:) (\[[^\]]*\]|\w+)/.exec(text)?.[1]?.match(/\w+/g);
+  if (!names) throw new Error(`${source}.ts lists no newKinds`);
+  return names.flatMap((name) => {
+    const found =
+      name === 'laterKinds' ? laterKinds : kinds.find((kind) => kind.name.replaceAll('-', '') === name.toLowerCase());
+    if (found === undefined) throw new Error(`"${name}" of ${source}.ts is no kind of the catalogue`);
+    return found;
+  });
+}
+
+export function kindsPage(): string {
+  const sources = ['tests', 'traffic', 'operations'].map((name) => ({ name, newKinds: newKindsOf(name) }));
+  const warnsIn = (kind: Kind): string =>
+    sources.flatMap(({ name, newKinds }) => (newKinds.includes(kind) ? name : [])).join(', ');
+  const ofRequests = (some: readonly Kind[]): string =>
+    table(
+      [...columns, 'only warns in'],
+      some.map((kind) => [...rowOf(kind), warnsIn(kind)]),
+    );
+  const needsServer = ({ needs }: Kind): boolean => needs.some((one) => lackingInTests.includes(one));
+  const isShared = ({ name }: Kind): boolean => kinds.some((kind) => kind.name === name);
+
+  return page(
+    '# Kinds of case',
+    'This page is printed from the catalogue of [`races` and `calls`](../races-and-calls.md). Where a kind only warns, its cases come last, `--quick` may leave them out, and its findings belong to the check `new-cases`. `--fail-on warning` fails the run on them. `leftOut` in `result.json` names each kind that could not run.',
+    '## For requests',
+    ofRequests(kinds.filter((kind) => !needsServer(kind))),
+    '## For a running server',
+    '[`test`](../tests.md) has none of these. [Jobs and timers](../background.md) have rules of their own.',
+    ofRequests(kinds.filter(needsServer)),
+    'A **burst** has up to 64 requests, and any of them may fail. It goes to three endpoints, and to each that takes a second connection. Its hold lasts 2.2 s, or 6 s with `--all-cases`, so a longer timeout of the pool goes untested. Afterwards a plain request must work within a stated `promises.within`, or else 65 s.',
+    'A **first use** makes other calls than later requests, as for a default row or a token. One within `login` or `setup` goes unseen. Each case takes a start, so an operation gets up to twelve, or three where a start takes over 8 s. Traffic gets three in each suite, none where a start takes over 4 s, and no races where it only loads data; `--all-cases` lifts these limits. `--quick`, `restarts: false` and a service with `url` leave first uses out.',
+    '## For the first start',
+    'These are `calls/start`, and `races/start`, which runs only by its full name. Starts and first uses compare no ids, nor the numbers and durations that migration tools give their runs.',
+    table(columns, kindsOfStart.map(rowOf)),
+    '## For commands',
+    `[Commands](../commands.md) get ${kindsOfCommands
+      .filter(isShared)
+      .map(({ noun }) => noun)
+      .join(', ')}, and these:`,
+    table(columns, kindsOfCommands.filter((kind) => !isShared(kind)).map(rowOf)),
+  );
+}
+
+const columns = ['kind', 'suite', 'case'];
+
+const rowOf = ({ noun, suites, description }: Pick<Kind, 'noun' | 'suites' | 'description'>): readonly string[] => [
+  noun,
+  suites.join(', '),
+  description,
+];
