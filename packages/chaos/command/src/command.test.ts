@@ -211,7 +211,7 @@ test('help is for newcomers: it says what it does, shows examples and explains t
   const { exitCode, out } = await ran('--help');
 
   expect(exitCode).toBe(0);
-  expect(out).toContain('qflow-chaos run --quick');
+  expect(out).toMatch(/qflow-chaos test -- pytest.*Commands:.*qflow-chaos run --quick/s);
   expect(out).toMatch(/\n {2}2 +misuse/);
 });
 

@@ -29,7 +29,7 @@ import {
   plainSwitch,
   updateBaselineHelp,
 } from './flags.ts';
-import { groupCommands, help } from './help.ts';
+import { description, groupCommands, help } from './help.ts';
 import type { ServeFlags } from './serve/flags.ts';
 
 /**
@@ -152,9 +152,7 @@ interface Actions {
 
 function programOf(io: Io, actions: Actions): Command {
   const program = new Command('qflow-chaos')
-    .description(
-      'Injects real faults into a distributed system, and judges from the recorded history whether it survived.',
-    )
+    .description(description)
     .helpOption('--help, -h', 'print this help')
     .addHelpText('after', help)
     // Misuse is one line of our own, with the nearest valid name.

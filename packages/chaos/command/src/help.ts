@@ -21,28 +21,22 @@ function helpWithGroups(command: Command, helper: Help): string {
   });
 }
 
+export const description = `Finds races and failure bugs by injecting real faults. Start with your tests:
+
+  $ qflow-chaos test -- pytest`;
+
 export const help = `
 Examples:
-  $ qflow-chaos test -- pytest                       find races from your own tests, without a file
-  $ qflow-chaos init                                 describe your own system in chaos.yaml,
+  $ qflow-chaos test -- npm test                     find races from your own tests, without a file
+  $ qflow-chaos test --since main -- pytest          test only the endpoints that a change touches
+  $ qflow-chaos init                                 in any language: describe your system in chaos.yaml,
   $ qflow-chaos run chaos.yaml --quick               test it (docs/testing/getting-started.md),
   $ qflow-chaos report                               and open the report
-  $ qflow-chaos run chaos.yaml races calls           hold and fail each call that a request makes
-  $ qflow-chaos run --quick                          without a file: test Qflow, the bundled engine
-  $ qflow-chaos run nodes                            all experiments of a suite
-  $ qflow-chaos run nodes/leader-failure --seed 42   one experiment, with the same random choices each time
-  $ qflow-chaos run nodes --env simulation           in virtual time, where one seed gives one run
-  $ qflow-chaos run --env simulation --seeds 1..200  many seeds, each with a scenario of its own
+  $ qflow-chaos run chaos.yaml --dry-run             print the plan; start nothing
   $ qflow-chaos explore --config chaos.yaml          search your system for failures, for ten minutes
-  $ qflow-chaos coverage --config chaos.yaml         print what of your system's code never ran
-  $ qflow-chaos replay results/.../run.json          repeat a simulated run exactly
-  $ qflow-chaos run nodes --dry-run                  print the plan; start nothing
-  $ qflow-chaos history                              list earlier runs; see also compare and trend
-  $ qflow-chaos serve --config chaos.yaml            run schedules, with an API and a dashboard
+  $ qflow-chaos run --quick                          without a file: test Qflow, the bundled engine
+  $ qflow-chaos run nodes --env simulation           one suite in virtual time, where one seed gives one run
   $ qflow-chaos halt "customers complain"            stop and heal your runs; with sudo, those of all users
-  $ qflow-chaos recover                              undo what a killed run left
-  $ qflow-chaos doctor --env namespaces              check what this machine can do
-  $ qflow-chaos proxy                                run faulty links for a test suite of your own
 
 Exit codes:
 ${endings.map(({ code, means }) => `  ${code.padEnd(13)}  ${means}`).join('\n')}
