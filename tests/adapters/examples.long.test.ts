@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { root } from '../workspaces.ts';
@@ -10,6 +11,9 @@ const examples = {
   supertest: async () => ({ command: [process.execPath, '--test'], modules: await modulesOf('quick') }),
 };
 
+const [, shown = ''] = /-- pytest\n(.*?)```/s.exec(readFileSync(join(root, 'README.md'), 'utf8'))!;
+const linesOfReadme = shown.split('\n').filter((line) => line.trim() !== '…');
+
 test.for(Object.entries(examples))(
   'the example for %s needs no flag, fails at its line, and passes when it is fixed',
   { timeout: 600_000 },
@@ -21,6 +25,7 @@ test.for(Object.entries(examples))(
 
     expect(buggy, buggy.said).toMatchObject({ status: 1, endpoints: { 'POST /cards/{id}/spend': 'failed' } });
     expect(buggy.said).toMatch(/at: cards\.(py|js):\d+/);
+    if (name === 'pytest') expect(linesOfReadme.filter((line) => !buggy.said.includes(line))).toEqual([]);
     expect(fixed, fixed.said).toMatchObject({ status: 0, tests: { passed: 1 } });
   },
 );
