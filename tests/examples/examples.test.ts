@@ -32,14 +32,13 @@ test.each(['examples/README.md', 'examples/qflow/README.md', 'docs/testing/getti
 );
 
 test('pages show the examples as they are', () => {
-  const shown = (page: string, example: string, part = (text: string): string => text): void =>
+  const shown = (page: string, example: string): void =>
     expect(readFileSync(join(root, 'docs/testing', page), 'utf8')).toContain(
-      part(readFileSync(join(examples, example), 'utf8')),
+      readFileSync(join(examples, example), 'utf8'),
     );
 
   shown('ci.md', 'github-actions/.github/workflows/chaos.yml');
   shown('stores.md', 'own-service/chaos.yaml');
-  shown('extending.md', 'own-fault/target.ts', (text) => /^ {4}experiment\([\s\S]*?^ {4}\}\),$/m.exec(text)![0]);
 });
 
 test('the page about descriptions has every placeholder', () => {

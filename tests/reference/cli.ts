@@ -15,26 +15,29 @@ async function helpOf(...words: readonly string[]): Promise<string> {
 const flagEntry = /^ {2}(--[\w-]+).*\n(?: {4,}.*\n)*/gm;
 const unwrapped = (entry: string): string => entry.replaceAll(/\s+/g, ' ');
 
-/** The help of a command, in which the flags that `run` describes alike are only named. */
-function section(name: string, help: string, ofRun: readonly string[]): readonly string[] {
-  const shared: string[] = [];
+/** The help of a command, which only names the flags that an earlier command describes alike. */
+function section(name: string, help: string, homeOf: (entry: string) => string): readonly string[] {
+  const shared = new Map<string, readonly string[]>();
   const own = help.replaceAll(flagEntry, (entry, flag: string) => {
     if (['--help', '--version'].includes(flag)) return '';
-    if (name === 'run' || !ofRun.includes(unwrapped(entry))) return entry;
-    shared.push(code(flag));
+    const home = homeOf(entry);
+    if (home === name) return entry;
+    shared.set(home, [...(shared.get(home) ?? []), code(flag)]);
     return '';
   });
   return [
     `## ${name}`,
-    ['```text', own.replace(/Options:\s*$/, '').trimEnd(), '```'].join('\n'),
-    ...(shared.length === 0 ? [] : [`As for [\`run\`](#run): ${shared.join(', ')}.`]),
+    ['```text', own.replace(/\n[A-Z].*:\s*$/, '').trimEnd(), '```'].join('\n'),
+    ...[...shared].map(([home, flags]) => `As for [${code(home)}](#${home}): ${flags.join(', ')}.`),
   ];
 }
 
 export async function cliPage(): Promise<string> {
   const names = [...(await helpOf()).matchAll(/^ {2}([a-z]+) \[options\]/gm)].map(([, name = '']) => name);
-  const ofRun = [...(await helpOf('run')).matchAll(flagEntry)].map(([entry]) => unwrapped(entry));
-  const parts = await Promise.all(names.map(async (name) => section(name, await helpOf(name), ofRun)));
+  const helps = await Promise.all(names.map((name) => helpOf(name)));
+  const entries = helps.map((help) => (help.match(flagEntry) ?? []).map(unwrapped));
+  const homeOf = (entry: string): string => names[entries.findIndex((own) => own.includes(unwrapped(entry)))]!;
+  const parts = names.map((name, at) => section(name, helps[at]!, homeOf));
   return page(
     '# The command line',
     'This page is printed from `--help`, which every command takes, as it does `--version`. [Exit codes](exit-codes.md) have their own page.',

@@ -35,7 +35,7 @@ export function kindsPage(): string {
 
   return page(
     '# Kinds of case',
-    'This page is printed from the catalogue of [`races` and `calls`](../races-and-calls.md). Where a kind only warns, its cases come last, `--quick` may leave them out, and its findings belong to the check `new-cases`. `--fail-on warning` fails the run on them. `leftOut` in `result.json` names each kind that could not run.',
+    'This page is printed from the catalogue of [`races` and `calls`](../races-and-calls.md). Where a kind only warns, its cases come last, and its findings belong to the check `new-cases`. `--fail-on warning` fails the run on them. `--quick` has no burst and no unanswered call, and in traffic no kind that only warns. `leftOut` in `result.json` names each kind that could not run.',
     '## For requests',
     ofRequests(kinds.filter((kind) => !needsServer(kind))),
     '## For a running server',

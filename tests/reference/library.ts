@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from '../workspaces.ts';
-import { code, page, table } from './markdown.ts';
-import { summariesOf } from './summaries.ts';
+import { code, page } from './markdown.ts';
+import { commentedIn } from './summaries.ts';
 
 /** Groups whose members have a page of their own. */
 const pages: Readonly<Record<string, string>> = { Faults: 'faults.md', Checks: 'checks.md' };
@@ -14,7 +14,7 @@ export function libraryPage(): string {
   const groups = [...source('index.ts').matchAll(/^\/\/ (.+)\n\n(export(?:.+\n)+)/gm)];
   return page(
     '# Exports',
-    'Every name that `qflow-chaos` exports. [The library](../extending.md#the-library) and [plugins](../extending.md#plugins) show them in use. The type declarations describe all options.',
+    'Every name that `qflow-chaos` exports. [The library](../extending.md#the-library) and [plugins](../extending.md#plugins) show them in use. The type declarations describe each name and its options, so your editor shows them.',
     ...groups.flatMap(([, title = '', text = '']) => section(title, exportsIn(text))),
     '## Deprecated',
     'These are internal parts of the framework. They keep working for programs of earlier releases; do not use them in new ones.',
@@ -41,10 +41,7 @@ const listed = (all: readonly Exported[]): string => all.map(({ name }) => code(
 function section(title: string, all: readonly Exported[]): readonly string[] {
   if (all.length === 0) return [];
   if (title in pages) return [`## ${title}`, `${listed(all)}. See [${title.toLowerCase()}](${pages[title]}).`];
-  const rows = all.map(({ name, from }) => {
-    const summary = summariesOf(from.startsWith('.') ? 'qflow-chaos' : from).get(name);
-    if (summary === undefined) throw new Error(`the export "${name}" of ${from} has no comment`);
-    return [code(name), summary];
-  });
-  return [`## ${title}`, table(['name', 'what it is'], rows)];
+  const bare = all.find(({ name, from }) => !commentedIn(from.startsWith('.') ? 'qflow-chaos' : from).has(name));
+  if (bare !== undefined) throw new Error(`the export "${bare.name}" of ${bare.from} has no comment`);
+  return [`## ${title}`, listed(all)];
 }

@@ -1,12 +1,4 @@
-import {
-  ChaosTestRunner,
-  capabilities,
-  clusterNodesOf,
-  type Environment,
-  type Experiment,
-  settingsSchema,
-  type Target,
-} from '@qflow/core';
+import { capabilities, clusterNodesOf, type Environment, type Experiment, type Target } from '@qflow/core';
 import { experimentsOf, hostedSystem } from '@qflow/systems';
 import { hostingKindOf } from '../../packages/chaos/runner/src/configuration/hostings.ts';
 import { catalogues } from '../../packages/chaos/runner/src/plugins/catalogues.ts';
@@ -85,9 +77,3 @@ export const setups: readonly Setup[] = [
   ...(await Promise.all(Object.entries(descriptions).map(([kind, written]) => described(kind, written)))).flat(),
   ...[...registry.targets.names.filter((name) => name !== 'qflow'), 'qflow'].flatMap(preset),
 ];
-
-/** The decision that `run` makes before it starts anything. */
-export async function isRunnable(experiment: Experiment, { environment, target }: Setup): Promise<boolean> {
-  const runner = new ChaosTestRunner({ environment, target, settings: settingsSchema.parse({}), seed: 1, runId: '' });
-  return (await runner.unrunnable(experiment)) === null;
-}

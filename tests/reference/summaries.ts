@@ -29,19 +29,19 @@ export const checksIn = (folder: string) =>
     })),
   );
 
-const declared = /\/\*\*((?:(?!\*\/)[\s\S])*)\*\/\nexport (?:async function|function|const|class) (\w+)/g;
-const summaries = new Map<string, ReadonlyMap<string, string>>();
+const afterComment = /\*\/\nexport (?:async function|function|const|class) (\w+)/g;
+const commentedNames = new Map<string, ReadonlySet<string>>();
 
-/** The first sentence of the comment above each exported value of a workspace package. */
-export function summariesOf(workspace: string): ReadonlyMap<string, string> {
-  if (!summaries.has(workspace)) {
-    const found = sourcesIn(join('../node_modules', workspace, 'src')).flatMap((text) => [...text.matchAll(declared)]);
-    summaries.set(
+/** The exported values of a workspace package that have a comment above them. */
+export function commentedIn(workspace: string): ReadonlySet<string> {
+  if (!commentedNames.has(workspace)) {
+    const sources = sourcesIn(join('../node_modules', workspace, 'src'));
+    commentedNames.set(
       workspace,
-      new Map(found.map(([, comment = '', name = '']) => [name, firstParagraph(comment).split(/(?<=\.) /)[0]!])),
+      new Set(sources.flatMap((text) => [...text.matchAll(afterComment)].map(([, name = '']) => name))),
     );
   }
-  return summaries.get(workspace)!;
+  return commentedNames.get(workspace)!;
 }
 
 function sourcesIn(folder: string): readonly string[] {

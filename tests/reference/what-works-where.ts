@@ -1,24 +1,17 @@
 import { at, type Fault, type FaultData, misfit } from '@qflow/core';
 import { code, merged, page, table } from './markdown.ts';
-import { isRunnable, registry, type Setup, setups } from './setups.ts';
+import { registry, type Setup, setups } from './setups.ts';
 
 const kinds = [...new Set(setups.map(({ kind }) => kind))];
 const operatorSteps = ['operator-step', 'failover'];
 
-export async function whatWorksWherePage(): Promise<string> {
+export function whatWorksWherePage(): string {
   const faults = registry.faults.names
     .filter((kind) => !operatorSteps.includes(kind))
-    .map((kind) => row(kind, async (setup) => examplesOf(kind, setup).every((fault) => isInjectable(fault, setup))));
-  const names = [...new Set(setups.flatMap(({ experiments }) => experiments.map(({ name }) => name)))];
-  const experiments = names.sort().map((name) =>
-    row(name, async (setup) => {
-      const experiment = setup.experiments.find((one) => one.name === name);
-      return experiment !== undefined && isRunnable(experiment, setup);
-    }),
-  );
+    .map((kind) => row(kind, (setup) => examplesOf(kind, setup).every((fault) => isInjectable(fault, setup))));
   return page(
     '# What works where',
-    'Each cell names the [environments](../concepts.md#environments) in which a fault or an experiment runs: **P**rocesses, **N**amespaces, **D**ocker, **K**ubernetes, **S**imulation. It does not predict the verdict. For your own file and machine, `--dry-run` lists each experiment that cannot run, with the reason.',
+    'Each cell names the [environments](../concepts.md#environments) in which a fault works: **P**rocesses, **N**amespaces, **D**ocker, **K**ubernetes, **S**imulation.',
     [
       '- The *application* is [one server](../applications.md) with PostgreSQL (`db`) and an HTTP dependency (`api`).',
       '- The *HTTP store* is [three equal nodes](../stores.md) with `read`, `write` and `leader`.',
@@ -27,16 +20,15 @@ export async function whatWorksWherePage(): Promise<string> {
       '- In Docker, `races`, `calls` and HTTP faults need [a project that the run starts](../compose.md#single-calls). `calls/start` and `races/start` stay out, and so do the resilience patterns of a killed dependency. Kubernetes has none of these.',
       '- On Kubernetes, rights and pod settings limit the faults, and [further experiments](../kubernetes.md#faults) follow from the workloads.',
     ].join('\n'),
-    '## Faults',
-    ...listed('fault', await Promise.all(faults)),
+
+    ...listed(faults),
     '## Experiments',
-    'An experiment may run without an optional fault or check that the target does not support. The plan and the report name those.',
-    ...listed('experiment', await Promise.all(experiments)),
+    'An experiment runs where the target has its faults and the operations of its workload. `qflow-chaos list --config chaos.yaml` marks those that do not fit your system, and `--dry-run` gives the reasons. An experiment may run without an optional fault or check, and the plan and the report name those.',
   );
 }
 
-async function row(name: string, works: (setup: Setup) => Promise<boolean>): Promise<readonly string[]> {
-  const results = await Promise.all(setups.map(works));
+function row(name: string, works: (setup: Setup) => boolean): readonly string[] {
+  const results = setups.map(works);
   const cellOf = (kind: string): string =>
     setups
       .filter((setup, index) => setup.kind === kind && results[index])
@@ -46,14 +38,14 @@ async function row(name: string, works: (setup: Setup) => Promise<boolean>): Pro
 }
 
 /** Rows with nothing but the last column, which is Qflow's, get a table of their own. */
-function listed(noun: string, rows: readonly (readonly string[])[]): readonly string[] {
+function listed(rows: readonly (readonly string[])[]): readonly string[] {
   const ofQflow = rows.filter((cells) => cells.slice(1, -1).join('') === '' && cells.at(-1) !== '');
   const general = rows.filter((cells) => !ofQflow.includes(cells)).map((cells) => cells.map((cell) => cell || '–'));
   return [
-    table([noun, ...kinds], merged(general)),
+    table(['fault', ...kinds], merged(general)),
     `**Only Qflow** gets these:`,
     table(
-      [noun, 'qflow'],
+      ['fault', 'qflow'],
       merged(ofQflow).map((cells) => [cells[0]!, cells.at(-1)!]),
     ),
   ];

@@ -39,7 +39,8 @@ test('every bench that a page names is there', () => {
   const named = pages.flatMap((page) =>
     [...textOf(page).matchAll(/npm run bench -- ([\w ]+)/g)].flatMap(([, names = '']) => names.trim().split(' ')),
   );
+  const listed = textOf('docs/inside/figures.md').match(/(?<=^\| (?:`\w+`, )*`)\w+/gm) ?? [];
 
-  expect(named.length).toBeGreaterThan(0);
-  expect(named.filter((name) => !new RegExp(`\\b${name}\\b`).test(known))).toEqual([]);
+  expect(listed.length).toBeGreaterThan(0);
+  expect([...named, ...listed].filter((name) => !new RegExp(`\\b${name}\\b`).test(known))).toEqual([]);
 });

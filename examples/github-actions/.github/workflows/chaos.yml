@@ -2,7 +2,7 @@ name: Chaos
 on:
   pull_request:
   schedule:
-    - cron: '17 2 * * *'
+    - cron: "17 2 * * *"
 
 permissions:
   contents: read

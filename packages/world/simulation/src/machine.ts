@@ -15,7 +15,7 @@ export interface MachineLimits {
   readonly fuelPerMs: number;
 }
 
-/** A machine that nothing is short on. The rate of the sandbox is what docs/inside/figures.md has. */
+/** A machine that nothing is short on. The rate of the sandbox comes from packages/qflow/sandbox/bench. */
 export const idleMachine: MachineLimits = {
   stepMs: 0,
   inboxBytes: null,

@@ -1,4 +1,4 @@
-// What a step costs. Prints a page for docs/inside/figures.md:
+// What a step costs. Prints a page of figures:
 //   npm run build && node packages/qflow/sandbox/bench/dist/sandbox.js
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
