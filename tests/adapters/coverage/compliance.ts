@@ -92,7 +92,7 @@ export function runnerCompliance(name: string, setupOf: SetupOf, count = 1): voi
       const { port } = tool.address() as AddressInfo;
       const tests = { port, token: TOKEN, startedAtMs: Date.now(), stores: [], servicePorts: [], only: [] };
 
-      const { status, said } = await application.start({}, tests).ended;
+      const { status, said } = await application.start(tests).ended;
 
       expect(told, said).toEqual(Array(count).fill(['/begin start', '/request', '/pause', '/end plain']).flat());
       expect(status, said).toBe(0);

@@ -47,8 +47,8 @@ export function covered({ extension, command, variables, modules, files, prepare
   const source = readFileSync(changed, 'utf8').split('\n');
   const loaded = new Set<string>();
 
-  function start(more: Readonly<Record<string, string>> = {}, tests?: TestSettings) {
-    const own = { PATH: process.env.PATH, TMPDIR: root, ...variables, ...more };
+  function start(tests?: TestSettings) {
+    const own = { PATH: process.env.PATH, TMPDIR: root, ...variables };
     const env = {
       ...own,
       ...adapterVariables({ directory: root, stacksFile, coverage, ...(tests && { tests }) }, own),

@@ -1,3 +1,3 @@
 import { server } from './app.js';
 
-if (!process.env.IS_SCRIPT) server.listen(0, '127.0.0.1', () => console.log(`port ${server.address().port}`));
+server.listen(0, '127.0.0.1', () => console.log(`port ${server.address().port}`));

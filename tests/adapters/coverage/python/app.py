@@ -28,7 +28,7 @@ def application(environ, respond):
     return []
 
 
-if "IS_SCRIPT" not in os.environ and __name__ == "__main__":
+if __name__ == "__main__":
     server = make_server("127.0.0.1", 0, application)
     print("port", server.server_port, flush=True)
     server.serve_forever()
