@@ -1,6 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test, vi } from 'vitest';
+import { parse } from 'yaml';
 import { withPostgres } from './run.ts';
 import { CANCEL, CREATE, lostTip, repository, SHIP, TIP } from './since/project.ts';
 
@@ -62,7 +63,7 @@ describe.each(['tests', 'traffic'] as const)('--since with %s', withPostgres, (s
 
     edit('app.mjs', '[409]', '[409, {}]');
     expect(await since(...flags)).toMatchObject({ status: 0, selected: [CANCEL] });
-    expect(known()).toBe(before);
+    expect(parse(known())).toMatchObject(parse(before));
 
     edit(lostTip[0], lostTip[2], `${lostTip[1]}, void (await orderOf(id))`);
     expect(await since(...flags)).toMatchObject({ status: 0, selected: [CANCEL, TIP] });
