@@ -130,7 +130,8 @@ function changedFields(before: Fields, after: Fields): Fields {
     const [old = [], now = []] = [before.get(path), after.get(path)];
     const minutes = stepOfTime(old.join(), now.join());
     if (minutes === 0 || old.join('\0') === now.join('\0')) continue;
-    fields.set(path, now.length === 0 ? ['(none)'] : now);
+    // An empty text would count as masked.
+    fields.set(path, now.length === 0 ? ['(none)'] : now.map((value) => value || '""'));
     const step = minutes || Number((numberIn(now) - numberIn(old)).toFixed(6));
     if (!Number.isNaN(step) && !isIdColumn(path)) fields.set(path + STEP, [String(step)]);
   }

@@ -95,3 +95,9 @@ test.each([
   expect(differences([[]], [factOf('smtp_password')]).join()).not.toContain('hunter');
   expect(differences([[]], [factOf('theme')]).join()).toContain('hunter');
 });
+
+test('a column that is emptied has changed', () => {
+  const lines = new Masks().linesOf([row('articles', { post: 'text' }, { post: '' })]);
+
+  expect(differencesOf(compare([], lines))).toMatchObject([{ found: 'post = ""' }]);
+});
