@@ -101,6 +101,18 @@ describe('--since beside requests', withPostgres, () => {
     expect(ended.said).not.toContain('every endpoint');
   });
 
+  test('tests everything in each job after a change to a script of "before"', async () => {
+    const before = [[process.execPath, 'prepare.mjs']];
+    const { cwd, edit, since, commit } = repository('traffic', { before, reuse: true });
+    writeFileSync(join(cwd, 'prepare.mjs'), 'const prepare = () => 1;\nprepare();\n');
+    commit();
+    edit('prepare.mjs', '1', '2');
+
+    const ended = await since('calls', '--jobs', '2');
+
+    expect(ended, ended.said).toMatchObject({ status: 0, selected: { length: 4 } });
+  });
+
   test('tests everything where the server has no adapter', async () => {
     const { edit, since } = repository('traffic', {
       start: ['env', '-u', 'NODE_OPTIONS', process.execPath, 'app.mjs'],

@@ -98,7 +98,8 @@ export function servicesHosting(written: WrittenSystem, directory: string): Host
         const ports = byIndex.map((service) => ('start' in service ? service.port : undefined));
         const own = await placesFor({ ...request, services }, dataOf, ports);
         const { runId = '' } = request;
-        if (description.reuse === true && copy?.runId !== runId) copy = { runId };
+        // Each deployment has to show which changed code its `before` runs.
+        if (description.reuse === true && !coverage.watched && copy?.runId !== runId) copy = { runId };
         const trafficPort = description.traffic && (description.traffic.port ?? (await unclaimedPorts(1)));
         const { addresses, ...prepared } = await prepareServices(
           { description, services, directory, places: own, copy, trafficPort, secrets, ...coverage },
