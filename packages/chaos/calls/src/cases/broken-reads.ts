@@ -40,9 +40,11 @@ export async function withBrokenReads(
   if (alarms.some(({ rule }) => rules[rule].needsRestart || rule === 'crash' || rule === 'invariant')) return attempt;
 
   const results = resultsOf(context);
-  const key = JSON.stringify(
+  const leftover = JSON.stringify(
     storedDifferences(alarm).map((pair) => [pair.map((line) => line?.name), pathsThatDiffer(...pair)]),
   );
+  // A read that has had no time to recover must not decide a whole attempt.
+  const key = context.verifier.isBrief && !results.has(leftover) ? `brief ${leftover}` : leftover;
   const failure = onlyWarns(alarm.rule) ? failureFrom(alarm) : alarm;
   if (!results.has(key))
     await context.verifier.checked(async () => {

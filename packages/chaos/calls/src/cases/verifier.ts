@@ -44,11 +44,16 @@ export class Verifier {
     return this.#hasLeftHalfDone && this.#slowestRepairMs < WAITS.repair.leastMs && this.#context.requester.isSilent;
   }
 
+  /** Within `briefly`. */
+  get isBrief(): boolean {
+    return this.#cutShort !== undefined;
+  }
+
   hasWaitedFor(alarm: Alarm): boolean {
     return this.#waitedOut.has(causeOf(alarm)) || this.#cutShort?.has(causeOf(alarm)) === true;
   }
 
-  /** Gives each wrong state only the time of a known cause. The breach of an invariant may outlast its attempt, so that keeps all. */
+  /** Gives each wrong state hardly any time. The breach of an invariant may outlast its attempt, so that keeps all. */
   async briefly<Result>(
     work: () => Promise<Result>,
   ): Promise<{ readonly result: Result; readonly wasCutShort: boolean }> {
@@ -80,7 +85,7 @@ export class Verifier {
       if (alarms.length === 0) this.#slowestRepairMs = Math.max(this.#slowestRepairMs, waitedMs);
       const limitMs = Math.max(0, ...alarms.map((alarm) => this.#limitMs(alarm, isCutShort(alarm))));
       const isWhole = waitedMs >= limitMs;
-      if (isWhole || (this.#cutShort && waitedMs >= this.#briefMs(alarms))) {
+      if (isWhole || (this.isBrief && alarms.every((alarm) => waitedMs >= this.#briefMs(alarm)))) {
         const causes = isWhole ? this.#waitedOut : this.#cutShort!;
         for (const alarm of alarms) if (!isWhole || !isCutShort(alarm)) causes.add(causeOf(alarm));
         this.#hasLeftHalfDone ||=
@@ -198,9 +203,12 @@ export class Verifier {
     await this.#plainRequest();
   }
 
-  /** A server that does not serve would be restarted, and the next attempt may not meet the same state. */
-  #briefMs(alarms: readonly Alarm[]): number {
-    return Math.max(WAITS.repair.leastMs, ...alarms.map((alarm) => this.#limitMs(alarm, alarm.rule !== 'no-recovery')));
+  #briefMs(alarm: Alarm): number {
+    // Its server would be restarted, so a second attempt may not meet the same state.
+    if (alarm.rule === 'no-recovery') return this.#limitMs(alarm, false);
+    if (this.#context.requester.isSilent && this.#slowestRepairMs < WAITS.repair.firstPauseMs)
+      return WAITS.repair.firstPauseMs;
+    return Math.max(WAITS.repair.leastMs, this.#limitMs(alarm, true));
   }
 
   #limitMs(alarm: Alarm, isBrief: boolean): number {
