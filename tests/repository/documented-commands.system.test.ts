@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -24,6 +25,13 @@ beforeAll(async () => {
   writeFileSync(join(place, 'proxies.json'), '[]');
   writeFileSync(join(place, 'tests.yaml'), 'target: { services: { db: postgres }, tests: { run: pytest } }');
   writeFileSync(join(place, 'chaos-baseline.yaml'), '');
+  const author = ['-c', 'user.name=test', '-c', 'user.email=test@example.org'];
+  for (const line of [
+    'init --quiet',
+    'commit --allow-empty --message Start',
+    'update-ref refs/remotes/origin/main HEAD',
+  ])
+    execFileSync('git', [...author, ...line.split(' ')], { cwd: place });
   for (const seed of [1, 2]) {
     const made = await ran(['run', 'nodes/multiple-failures', '--env', 'simulation', '--seed', String(seed)]);
     expect(made).toMatchObject({ exitCode: 0 });
