@@ -32,3 +32,30 @@ test('no baseline file excuses an internal error, and no error advises "skip"', 
   expect([shown.a!.isKnown, shown.b!.isKnown]).toEqual([undefined, true]);
   expect(JSON.stringify(shown)).not.toContain('skip');
 });
+
+test('a partner that is not selected gets no verdict from its pairs, but is untested where one misses its call', () => {
+  const { coverage, shown } = planned();
+  coverage.plan('b', { endpoint: { name: 'b', requests: 1 } }, 'not-selected');
+  const causes = ['failed', 'not-reached', 'failed'].map((outcome) => {
+    coverage.count('b', { outcome } as CaseResult, ['a', 'b']);
+    coverage.end('b', 'passed');
+    return `${shown.b!.outcome}: ${shown.b!.cause}`;
+  });
+
+  expect(causes).toEqual(['skipped: not-selected', 'untested: not-reached', 'untested: not-reached']);
+});
+
+test('a partner that is not selected races unless the baseline file says that it cannot be tested', () => {
+  const untested = [
+    { endpoint: 'late', cause: 'no-time' },
+    { endpoint: 'unsteady', cause: 'status-differs' },
+  ];
+  const names = ['sound', 'late', 'unsteady'];
+  const coverage = new Coverage(
+    { record: () => undefined },
+    new KnownTraffic({ untested, isUpdated: false }, names, true),
+  );
+  for (const name of names) coverage.plan(name, { endpoint: { name, requests: 1 } }, 'not-selected');
+
+  expect(names.filter((name) => coverage.mayRace(name))).toEqual(['sound', 'late']);
+});

@@ -28,6 +28,7 @@ type Known = Pick<KnownTraffic, 'excuses' | 'isUntestable'>;
 
 interface Row {
   readonly planned: Planned;
+  readonly isSelected: boolean;
   verdict: Pick<EndpointResult, 'outcome' | 'cause' | 'why' | 'fix'>;
   cases: number;
   /** It has taken part in a case. No other one passes. */
@@ -75,6 +76,7 @@ export class Coverage {
   plan(title: string, planned: Planned, cause: 'skip' | 'not-selected' | 'no-time' | 'cut-short'): void {
     this.#rows.set(title, {
       planned,
+      isSelected: cause !== 'not-selected',
       verdict: { outcome: 'skipped', cause },
       cases: 0,
       hasCase: false,
@@ -114,10 +116,11 @@ export class Coverage {
 
   end(title: string, end: 'passed' | 'failed' | Obstacle): void {
     const row = this.#rows.get(title)!;
-    const { outcome, cause } = row.verdict;
-    // A few pairs give a partner no verdict: its other findings would count as fixed.
-    const isSettled = cause === 'not-selected' || outcome === 'failed' || (outcome === 'untested' && end !== 'failed');
-    if (!isSettled)
+    const { outcome } = row.verdict;
+    // A few pairs give a partner no verdict: its other findings would count as fixed. A pair that could not run must still show.
+    const mayEnd = row.isSelected || typeof end !== 'string';
+    const isSettled = outcome === 'failed' || (outcome === 'untested' && end !== 'failed');
+    if (mayEnd && !isSettled)
       row.verdict =
         typeof end === 'string' ? { outcome: end } : { outcome: 'untested', cause: end.cause, ...this.#explain(end) };
     this.#record(row.planned);
