@@ -1,30 +1,15 @@
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { kinds, kindsOfStart, laterKinds } from '../../packages/chaos/calls/src/kinds/catalogue.ts';
+import { kinds, kindsOfStart, newKindsIn } from '../../packages/chaos/calls/src/kinds/catalogue.ts';
 import { kindsOfCommands } from '../../packages/chaos/calls/src/kinds/commands.ts';
 import type { Ability, Kind } from '../../packages/chaos/calls/src/kinds/kind.ts';
-import { root } from '../workspaces.ts';
 import { page, table } from './markdown.ts';
 
 const lackingInTests: readonly Ability[] = ['connections', 'background', 'deployments'];
 
-/** Read from the source, since a source of entries cannot be made without a running application. */
-function newKindsOf(source: string): readonly Kind[] {
-  const text = readFileSync(join(root, 'packages/chaos/calls/src/sources', source, `${source}.ts`), 'utf8');
-  const names = /newKinds(?: =|:) (\[[^\]]*\]|\w+)/.exec(text)?.[1]?.match(/\w+/g);
-  if (!names) throw new Error(`${source}.ts lists no newKinds`);
-  return names.flatMap((name) => {
-    const found =
-      name === 'laterKinds' ? laterKinds : kinds.find((kind) => kind.name.replaceAll('-', '') === name.toLowerCase());
-    if (found === undefined) throw new Error(`"${name}" of ${source}.ts is no kind of the catalogue`);
-    return found;
-  });
-}
-
 export function kindsPage(): string {
-  const sources = ['tests', 'traffic', 'operations'].map((name) => ({ name, newKinds: newKindsOf(name) }));
   const warnsIn = (kind: Kind): string =>
-    sources.flatMap(({ name, newKinds }) => (newKinds.includes(kind) ? name : [])).join(', ');
+    Object.entries(newKindsIn)
+      .flatMap(([name, newKinds]) => (newKinds.includes(kind) ? name : []))
+      .join(', ');
   const ofRequests = (some: readonly Kind[]): string =>
     table(
       [...columns, 'only warns in'],

@@ -8,7 +8,7 @@ import { listUnknownWebhooks } from '../../entries/webhooks.ts';
 import { alone, type Reply } from '../../harness/entry.ts';
 import { type Instruments, observing, openStores } from '../../harness/instruments.ts';
 import { callsOf } from '../../harness/sampler.ts';
-import { laterKinds } from '../../kinds/catalogue.ts';
+import { newKindsIn } from '../../kinds/catalogue.ts';
 import type { Suite } from '../../kinds/kind.ts';
 import { whyNoDeployments } from '../../origins/deployment.ts';
 import { itemOrigin, newUse, prepare } from '../../origins/item.ts';
@@ -37,7 +37,7 @@ export function testOperation(instruments: Instruments, name: string, suite: Sui
     const subjects = () => [{ ...subjectOf(instruments, all, entry, suite), firstUse: () => signs }];
     await runSource(
       instruments,
-      { ...offerOfOperations(instruments), entriesLastFor: 'run', newKinds: laterKinds, subjects },
+      { ...offerOfOperations(instruments), entriesLastFor: 'run', newKinds: newKindsIn.operations, subjects },
       [suite],
     );
     // One operation need not call a database, so this only warns.

@@ -11,7 +11,7 @@ import { listUnknownWebhooks } from '../../entries/webhooks.ts';
 import { NO_TIME } from '../../harness/case-log.ts';
 import type { Instruments } from '../../harness/instruments.ts';
 import { Since } from '../../harness/since.ts';
-import { unansweredCall } from '../../kinds/unanswered-call.ts';
+import { newKindsIn } from '../../kinds/catalogue.ts';
 import type { Meeting } from '../traffic/meetings.ts';
 import type { TrafficOptions } from '../traffic/traffic.ts';
 import { AffectedInTests } from './affected.ts';
@@ -47,7 +47,7 @@ interface Progress {
 class TestsSource implements Source {
   readonly budget = budgets.brief;
   readonly entriesLastFor = 'turn';
-  readonly newKinds = [unansweredCall];
+  readonly newKinds = newKindsIn.tests;
   readonly coverage: Coverage;
   readonly #session: Session;
   readonly #instruments: Instruments;

@@ -12,14 +12,8 @@ import { type Obstacle, obstacleOf, Untested } from '../../engine/untested.ts';
 import { titleOfCommand } from '../../harness/commands.ts';
 import { type Instruments, observing } from '../../harness/instruments.ts';
 import { Since } from '../../harness/since.ts';
-import { laterKinds } from '../../kinds/catalogue.ts';
-import { firstUseFaults } from '../../kinds/first-use-faults.ts';
-import { firstUseRaces } from '../../kinds/first-use-races.ts';
-import { idleConnections } from '../../kinds/idle-connections.ts';
+import { newKindsIn } from '../../kinds/catalogue.ts';
 import type { Suite } from '../../kinds/kind.ts';
-import { readFaults } from '../../kinds/read-faults.ts';
-import { refusedLogins } from '../../kinds/refused-logins.ts';
-import { series } from '../../kinds/series.ts';
 import { matchesEndpoint } from '../../recording/routes.ts';
 import { brief, isAmong } from '../../trace/point.ts';
 import type { Timer } from '../../trace/timers.ts';
@@ -84,15 +78,7 @@ class TrafficSource implements Source {
   readonly budget: Budget;
   readonly coverage: Coverage;
   readonly entriesLastFor = 'restart';
-  readonly newKinds = [
-    readFaults,
-    series,
-    idleConnections,
-    refusedLogins,
-    firstUseRaces,
-    firstUseFaults,
-    ...laterKinds,
-  ];
+  readonly newKinds = newKindsIn.traffic;
   readonly deadline: Deadline;
   readonly #recording: Recording;
   readonly #options: TrafficOptions;
