@@ -7,6 +7,14 @@ import { CANCEL, CREATE, lostTip, repository, SHIP, TIP } from './since/project.
 
 vi.setConfig({ testTimeout: 300_000 });
 
+const readAndTip = `test('read', async () => {
+  const path = '/' + (await order()) + '/tip';
+  const read = async () => (await fetch(url + '/orders' + path)).text();
+  await read();
+  await post(path, { cents: 5 });
+  await read();
+});`;
+
 describe.each(['tests', 'traffic'] as const)('--since with %s', withPostgres, (source) => {
   test('finds a race with a partner that has not changed', async () => {
     const { edit, since } = repository(source);
@@ -26,6 +34,24 @@ describe.each(['tests', 'traffic'] as const)('--since with %s', withPostgres, (s
 
     expect(ended, ended.said).toMatchObject({ status: 0, selected: [CANCEL, SHIP, TIP] });
     expect(ended.said).toContain('purge (db.mjs:7)');
+  });
+
+  test('selects the write whose cases send a changed read', async () => {
+    const { edit, since, commit } = repository(source);
+    edit('app.mjs', 'const create', 'const show = async (id) => String((await orderOf(id)).tip);\nconst create');
+    edit(
+      'app.mjs',
+      'response.end()',
+      "response.end(request.url.endsWith('tip') ? await show(request.url.split('/')[2]) : '')",
+    );
+    edit('orders.spec.mjs', "test('tip'", `${readAndTip}\ntest('tip'`);
+    commit();
+    edit('app.mjs', ').tip', ').tip / 100');
+
+    const ended = await since('races');
+
+    expect(ended, ended.said).toMatchObject({ status: 0, selected: expect.arrayContaining([TIP]) });
+    expect(ended.said).not.toContain('every endpoint');
   });
 
   test('finds a bug in a file that only faults reach', async () => {
@@ -124,4 +150,14 @@ describe('--since beside requests', withPostgres, () => {
     expect(ended, ended.said).toMatchObject({ status: 1, selected: { length: 4 } });
     expect(ended.said).toContain('select every endpoint');
   });
+});
+
+test('--for ends tests that hang between two requests', withPostgres, async () => {
+  const { edit, run } = repository('tests');
+  edit('orders.spec.mjs', "test('cancel'", "test('hangs', () => new Promise(() => {}));\ntest('cancel'");
+
+  const ended = await run('races', '--for', '30s');
+
+  expect(ended, ended.said).toMatchObject({ status: 0, endpoints: { [TIP]: 'passed' } });
+  expect(ended.said).toContain('the later tests');
 });
