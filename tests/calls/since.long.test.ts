@@ -38,7 +38,7 @@ describe.each(['tests', 'traffic'] as const)('--since with %s', withPostgres, (s
 
   test('selects the write whose cases send a changed read', async () => {
     const { edit, since, commit } = repository(source);
-    edit('app.mjs', 'const create', 'const show = async (id) => String((await orderOf(id)).tip);\nconst create');
+    edit('app.mjs', 'const create', 'const show = async (id) => String((await orderOf(id))?.tip);\nconst create');
     edit(
       'app.mjs',
       'response.end()',
@@ -46,7 +46,7 @@ describe.each(['tests', 'traffic'] as const)('--since with %s', withPostgres, (s
     );
     edit('orders.spec.mjs', "test('tip'", `${readAndTip}\ntest('tip'`);
     commit();
-    edit('app.mjs', ').tip', ').tip / 100');
+    edit('app.mjs', '?.tip', '?.tip / 100');
 
     const ended = await since('races');
 
