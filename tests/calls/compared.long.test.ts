@@ -42,7 +42,11 @@ describe('a write that a proxy has seen', withPostgres, () => {
     const { run, cwd } = orders('/count', {}, {}, 'process.exitCode = 1');
     const { details } = await run('--baseline', 'known.yaml', '--update-baseline');
 
-    expect(details).toMatchObject([{ cases: [{ outcome: 'held' }], warnings: [{ name: 'whole-traffic' }] }]);
+    const cases = [
+      { fault: 'with its duplicate', outcome: 'held' },
+      { fault: 'burst', outcome: 'held' },
+    ];
+    expect(details).toMatchObject([{ cases, warnings: [{ name: 'whole-traffic' }] }]);
     expect(readFileSync(join(cwd, 'known.yaml'), 'utf8')).not.toContain('whole-traffic');
   });
 });

@@ -107,7 +107,8 @@ describe('a written operation that also writes to a cache', withPostgres, () => 
     const { url } = await foreignStore('postgres');
     const { details } = await run({ db: 'postgres', cache: 'redis' }, { DB: url, UNUSED: '{db}' });
 
-    expect(details).toMatchObject([{ warnings: [{ name: 'stores-used' }] }]);
+    const foreign = { name: 'outside-named', reason: expect.stringContaining(`:${new URL(url).port},`) };
+    expect(details).toMatchObject([{ warnings: [foreign, { name: 'stores-used' }] }]);
   });
 
   test('is inconclusive where nothing shows its write to a database with a "url"', async () => {
