@@ -21,8 +21,9 @@ async function during(fault: string | object, target: object = attached) {
     );
   const before = [inventory(), limits()];
   const run = place.startRun(withFaults(target, 'store', 60, fault), '--verbose');
-  await vi.waitUntil(() => /: verified/.test(run.output()) || run.child.exitCode !== null, 200_000);
-  expect(run.child.exitCode, run.output()).toBeNull();
+  const exit = () => run.child.exitCode ?? run.child.signalCode;
+  await vi.waitFor(() => exit() ?? expect(run.output()).toContain(': verified'), 200_000);
+  expect(exit(), run.output()).toBeNull();
 
   const records = readdirSync(path('state/qflow-chaos/runs')).filter((name) => name.endsWith('.json'));
   const pids = [
