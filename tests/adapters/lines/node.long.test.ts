@@ -37,7 +37,7 @@ describe('a server in Node.js that swallows its errors', withStores, () => {
   });
 
   test('has the callers of a generic layer in the terminal', async () => {
-    expect(await expectLine(counter('repository'))).toMatch(/in\s+update,\s+from\s+\S+:\d+\s+in\s+add/);
+    expect(await expectLine(counter('repository'))).toMatch(/in\s+update,\s+from\s+\S*server\.js:\d+\s+in\s+handle/);
   });
 
   test('has its line as an installed package', async () => {
