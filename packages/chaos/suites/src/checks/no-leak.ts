@@ -89,10 +89,15 @@ function seriesOf({ events }: History, first: NodeEvent, name: string): readonly
     const isOwn = isNodeEvent(event) && event.event === 'resources' && event.node === first.node;
     const held = isOwn ? numberOf(event, name) : undefined;
     if (held === undefined) continue;
-    if (phase !== 'recovery') byFault.push(held);
-    if (phase === 'recovery' || phase === 'final-reads') byLoad.push(held);
+    (phase === 'recovery' || phase === 'final-reads' ? byLoad : byFault).push(held);
   }
-  return [byFault, byLoad];
+  // The final reads open many connections at once, and the load a few at a time. Those close again, while a leak stays.
+  const keptAfterFaults = Math.min(...byLoad.slice(Math.floor(byLoad.length / 2)));
+  const keptAfterLoad = Math.min(...byLoad.slice(-2));
+  return [
+    [...byFault, keptAfterFaults],
+    [...byLoad.slice(0, -1), keptAfterLoad],
+  ];
 }
 
 /** The last report of each node in a phase. */

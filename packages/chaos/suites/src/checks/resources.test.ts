@@ -23,12 +23,15 @@ describe('no-leak', () => {
   });
 
   test.each([
-    ['pass', 'a pool that fills once', [29, 37, 34, 34], [34, 34, 34, 34]],
-    ['pass', 'a pool that fills slowly', [29, 31, 33, 34], [34, 34, 34, 34]],
-    ['pass', 'a pool that the last fault fills', [29, 29, 29, 38], [38, 38, 38, 38]],
-    ['fail', 'growth with each fault', [29, 34, 39, 44], [44, 44, 44, 44]],
-    ['fail', 'growth under load, which restarts reset', [60, 20, 90, 20], [30, 50, 70, 90]],
-  ])('where pools are allowed, says %s of %s', (verdict, _, [before, ...byFault], byLoad) => {
+    ['pass', 'a pool that fills once', [29, 37, 34, 34], [34, 34, 34, 34], 34],
+    ['pass', 'a pool that fills slowly', [29, 31, 33, 34], [34, 34, 34, 34], 34],
+    ['pass', 'a pool that the last fault fills', [29, 29, 29, 38], [38, 38, 38, 38], 38],
+    ['pass', 'a sound node of etcd, after its final reads', [29, 30, 28, 32, 32], [34, 34, 32, 33, 31], 36],
+    ['pass', 'connections that come and go under load', [29, 29, 29, 29], [30, 31, 30, 32, 31], 37],
+    ['fail', 'growth with each fault', [29, 34, 39, 44], [44, 44, 44, 44], 44],
+    ['fail', 'growth with each fault, among connections that come and go', [29, 34, 39, 44], [47, 44, 46, 44], 49],
+    ['fail', 'growth under load, which restarts reset', [60, 20, 90, 20], [30, 50, 70, 90], 90],
+  ])('where pools are allowed, says %s of %s', (verdict, _, [before, ...byFault], byLoad, atEnd) => {
     const events = [
       phase('baseline'),
       held(before!),
@@ -37,7 +40,7 @@ describe('no-leak', () => {
       phase('recovery'),
       ...byLoad.map(held),
       phase('final-reads'),
-      held(byLoad.at(-1)!),
+      held(atEnd),
     ];
     const history = historyAt(...events.map((event, atMs): At => [atMs, event]));
 
