@@ -46,3 +46,9 @@ jobs:
         with:
           init-shell: none
       - run: .ci/${{ matrix.command }}
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: results-${{ strategy.job-index }}
+          path: results
+          if-no-files-found: ignore
