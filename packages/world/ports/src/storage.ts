@@ -69,6 +69,9 @@ export interface Log {
   close(): void;
 }
 
+/** With `--against`, the disks of one build throw at the engine of another, which has its own copy of these classes. */
+const isNamed = (thrown: unknown, name: string): boolean => thrown instanceof Error && thrown.name === name;
+
 /** A damaged record with sound ones after it: what it held may have been promised to someone. */
 export class StorageCorrupt extends Error {
   override readonly name = 'StorageCorrupt';
@@ -82,6 +85,10 @@ export class StorageCorrupt extends Error {
     this.log = log;
     this.offset = offset;
   }
+
+  static override [Symbol.hasInstance](thrown: unknown): thrown is StorageCorrupt {
+    return isNamed(thrown, 'StorageCorrupt');
+  }
 }
 
 /** The disk refused: full (ENOSPC), failing (EIO), or gone. `code` is the system's own word. */
@@ -92,5 +99,9 @@ export class StorageFailed extends Error {
   constructor(log: string, code: string) {
     super(`Log "${log}" could not be written: ${code}`);
     this.code = code;
+  }
+
+  static override [Symbol.hasInstance](thrown: unknown): thrown is StorageFailed {
+    return isNamed(thrown, 'StorageFailed');
   }
 }
