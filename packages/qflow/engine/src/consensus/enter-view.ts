@@ -22,6 +22,8 @@ export function enterReachedView<State>(core: Core<State>): void {
   core.changed = true;
   if (core.viewBegan === 'notarized') {
     shrinkPatience(core, left);
+    // Its block has reached a quorum, so only its link to this node was slow.
+    core.silentLeaders.delete(from);
   }
 
   dropPassedProposals(core);

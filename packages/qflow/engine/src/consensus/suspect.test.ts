@@ -75,3 +75,21 @@ test('a leader that is heard again gets its next turn', () => {
   expect(viewChangesOf(cluster, view)).toEqual([]);
   expect(core.schedule.standings[leader]).toMatchObject({ failures: 0 });
 });
+
+test('a node that alone does not hear a leader waits for it again, since its block has reached the others', () => {
+  const { cluster, core, leader } = beforeRepeatedLeader(1);
+  const { view } = core;
+  const hasGivenUp = (one: number) => core.rounds.get(one)?.own.nullify != null;
+  cutOff(cluster, [0]);
+  cluster.submit(0);
+  cluster.world.run({ until: () => hasGivenUp(view) });
+
+  for (const peer of cluster.indices().slice(1)) {
+    cluster.world.network.heal(0, peer);
+    if (peer !== leader) cluster.world.network.heal(peer, 0);
+  }
+  cluster.world.run({ until: () => core.view > view });
+
+  expect(core).toMatchObject({ view: view + 1, viewBegan: 'notarized' });
+  expect(hasGivenUp(view + 1)).toBe(false);
+});

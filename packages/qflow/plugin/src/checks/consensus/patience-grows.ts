@@ -67,12 +67,18 @@ function* patiences(history: History, firstMs: number, tolerance: number): Gener
     if (gaveUp !== null) votesNs.set(view, [...(votesNs.get(view) ?? []), gaveUp.atNs]);
   }
   const least = new Map<string, number>();
+  /** A node need not wait again for a leader whose last view came to nothing. */
+  const silent = new Set<string>();
   for (const stay of stays) {
-    const { node, began, view, gaveUp, linkLostNs, cameToBlock } = stay;
+    const { node, leader, began, view, gaveUp, linkLostNs, cameToBlock } = stay;
+    const link = `${node} ${leader}`;
+    const maySuspect = linkLostNs !== null || silent.has(link);
+    if (cameToBlock) silent.delete(link);
+    else if (gaveUp !== null) silent.add(link);
     const leastMs = began === 'started' ? firstMs : (least.get(node) ?? firstMs);
     // Of its own vote and of those that came before it, at most as many as may be faulty are others'.
     const heard = (votesNs.get(view) ?? []).filter((atNs) => gaveUp !== null && atNs <= gaveUp.atNs).length;
-    const isFirst = gaveUp !== null && gaveUp.why !== 'suspicion' && linkLostNs === null && heard <= tolerance + 1;
+    const isFirst = gaveUp !== null && gaveUp.why !== 'suspicion' && !maySuspect && heard <= tolerance + 1;
     // Whoever has just started gives up the view that it died in, without waiting for anybody.
     const isAtOnce =
       began === 'started' && gaveUp !== null && gaveUp.atNs - stay.enteredNs < (firstMs / (1 + DRIFT) - CLOCK_MS) * 1e6;

@@ -110,6 +110,15 @@ describe('patience-grows', () => {
     });
   });
 
+  test.each([
+    ['inconclusive', 'the leader that has just been silent', 1],
+    ['fail', 'another leader', 2],
+  ])('says %s where it gives up %s at once, and the others come to a block', (verdict, _, leader) => {
+    const atOnce = [entered(450, 'n1', 8, 'nullified', leader), nullified(450, 'n1', 8), entered(500, 'n1', 9)];
+
+    expect(check.check(history(...gaveUp, ...atOnce)).verdict).toBe(verdict);
+  });
+
   test('leaves a node the few hundredths that its clock may be too fast by', () => {
     const early = [entered(450, 'n1', 8, 'nullified'), nullified(1_213, 'n1', 8), changed(1_250, 'n1', 'timeout')];
 
