@@ -194,6 +194,13 @@ test('no limit keeps a node from its peers, its logs or the steps of its flows',
   );
 });
 
+test('every inbox has room for what the workload sends', () => {
+  const bulky = experiment({ ...one, workload: { ...one.workload, leastInboxBytes: 2 ** 21 } });
+  const machines = Array.from({ length: 50 }, (_, seed) => drawn(seed, bulky).conditions?.machines ?? []).flat();
+
+  expect(new Set(machines.map(({ inboxBytes }) => inboxBytes))).toEqual(new Set([null, 2 ** 21, 2 ** 22]));
+});
+
 test('the world leaves clocks right that the experiment itself sets wrong', () => {
   const entry = at(500, skewClock({ nodes: 'leader', aheadMs: 60_000 }), { lastsMs: 500 });
   const skewed = experiment({ ...one, timeline: [entry] });

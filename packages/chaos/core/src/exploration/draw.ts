@@ -132,7 +132,7 @@ function hasLinksToHarm({ cluster, timeline }: Experiment, tolerance: number): b
  * links lose no message that a fault is verified by.
  */
 export function drawWorld(
-  { experiment: { timeline, harmMs, isStorm }, target }: Pick<DrawRequest, 'experiment' | 'target'>,
+  { experiment: { timeline, harmMs, isStorm, workload }, target }: Pick<DrawRequest, 'experiment' | 'target'>,
   nodes: number,
   random: Random,
 ): RunConfiguration['conditions'] {
@@ -143,6 +143,10 @@ export function drawWorld(
   const does = (harm: Capability): boolean => timeline.some(({ fault }) => fault.needs.includes(harm));
   return {
     ...drawn,
+    machines: drawn.machines.map((machine) => ({
+      ...machine,
+      inboxBytes: machine.inboxBytes && Math.max(machine.inboxBytes, workload.leastInboxBytes ?? 0),
+    })),
     clocks: does(clockSkewed.name) ? [] : drawn.clocks,
     link: drawn.link !== null && isLossless ? { ...drawn.link, loss: 0 } : drawn.link,
   };

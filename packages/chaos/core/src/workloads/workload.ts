@@ -24,6 +24,8 @@ export interface Workload {
   readonly options?: Readonly<Record<string, Json>>;
   /** Options that a generated scenario changes. */
   vary?(random: Random): Readonly<Record<string, Json>>;
+  /** A node with a smaller inbox could never receive what this workload sends, so no scenario generates one. */
+  readonly leastInboxBytes?: number;
   readonly ratePerSecond: number;
   /** The user's file states this rate, so an overload does not lower it. */
   readonly isRateStated?: boolean;

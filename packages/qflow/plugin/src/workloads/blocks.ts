@@ -43,6 +43,8 @@ export function blocks(options: BlocksOptions = {}): Workload {
   return {
     name: 'blocks',
     options: { ...given, register: registers.options as Json },
+    // A peer sends all pieces of a block at once, and all of them again after a gap.
+    leastInboxBytes: 2 * given.blockBytes,
     ratePerSecond,
     timeoutMs: registers.timeoutMs,
     asksNodesAlone: true,
