@@ -24,7 +24,7 @@ export interface Workload {
   readonly options?: Readonly<Record<string, Json>>;
   /** Options that a generated scenario changes. */
   vary?(random: Random): Readonly<Record<string, Json>>;
-  /** A node with a smaller inbox could never receive what this workload sends, so no scenario generates one. */
+  /** A smaller inbox drops a part of each large transfer, so generated scenarios raise it to this size. Storms do not. */
   readonly leastInboxBytes?: number;
   readonly ratePerSecond: number;
   /** The user's file states this rate, so an overload does not lower it. */
