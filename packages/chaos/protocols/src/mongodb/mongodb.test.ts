@@ -2,7 +2,7 @@ import { BSON } from 'bson';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { seedCount } from '../../../../../tests/support/seeds.ts';
-import { bytesCompliance, play, sides } from '../compliance/bytes.ts';
+import { bytesCompliance, play, sides, zeros } from '../compliance/bytes.ts';
 import { type Document, loadBson } from './bson.ts';
 import { exactly, jsonOf } from './documents.ts';
 import { keptInSight } from './hello.ts';
@@ -64,6 +64,12 @@ test('commands and replies pass unchanged with any value in any field', () => {
     }),
     { seed: 84, numRuns: seedCount(200, 5_000) },
   );
+});
+
+test('a reply that cannot be decoded leaves the transaction of its connection open', () => {
+  const insert = text({ insert: 'a', ...ofSession });
+  const turns = [text({ hello: 1 }), text(ok), insert, zeros(40), text({ commitTransaction: 1, ...ofSession })];
+  expect(play(turns, [1_000]).seen).toEqual(sides(turns));
 });
 
 test('a hello loses its compressors however it is split, and heartbeats are no calls', () => {

@@ -31,7 +31,7 @@ export interface Transaction {
   connection: TappedConnection;
 }
 
-const isAbandoned = ({ isOpen, connection }: Transaction): boolean => isOpen && connection.isStopped;
+const isAbandoned = ({ isOpen, connection }: Transaction): boolean => isOpen && connection.hasEnded;
 
 const byTap = new WeakMap<object, Map<string, Sessions>>();
 let transactions = 0;

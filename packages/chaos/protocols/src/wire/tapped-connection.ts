@@ -93,6 +93,7 @@ export class TappedConnection {
   #isDropped = false;
   readonly #onSent: (() => void)[] = [];
   #isStopped = false;
+  #hasEnded = false;
 
   constructor(recorder: Recorder, link: DirectedLink, id: number, wire: Wire, forget: () => void) {
     this.#recorder = recorder;
@@ -109,6 +110,11 @@ export class TappedConnection {
 
   get isStopped(): boolean {
     return this.#isStopped;
+  }
+
+  /** One side has closed the connection. A connection that is only stopped may still serve its caller. */
+  get hasEnded(): boolean {
+    return this.#hasEnded;
   }
 
   get open(): TracedCall[] {
@@ -267,6 +273,7 @@ export class TappedConnection {
   /** The dependency has closed the connection. Tells whether that has to wait behind a held response. */
   holdsEnd(isOrderly: boolean): boolean {
     if (isOrderly) this.onDependencyEnd?.();
+    this.#hasEnded = true;
     this.stop();
     this.#sendResponses();
     return this.responses.isHeld;
@@ -283,6 +290,7 @@ export class TappedConnection {
 
   /** The caller has gone, or at least sends no more. */
   close(): void {
+    this.#hasEnded = true;
     this.stop();
     this.release('deliver');
     this.#forget();
@@ -290,6 +298,7 @@ export class TappedConnection {
 
   reset(): void {
     this.#wire.reset();
+    this.#hasEnded = true;
     this.stop();
     this.#forget();
   }
