@@ -33,10 +33,14 @@ export function copyOf({ folder, command, stores, variables, modules }: Project)
     const out = join(place, `run-${++runs}`);
     const words = ['test', ...flags, ...(stores ? ['--with', stores] : []), '--out', out, '--', ...command];
     const child = spawn(process.execPath, [bundledCommand, ...words], { cwd, env });
-    onTestFinished(() => void child.kill());
     let said = '';
     for (const stream of [child.stdout, child.stderr]) stream.setEncoding('utf8').on('data', (part) => (said += part));
     const ended = once(child, 'close').then(([status]) => ({ status, said, out, ...resultIn(out) }));
+    // After a signal the tool still writes its result, which must precede the removal of the folder.
+    onTestFinished(async () => {
+      child.kill();
+      await ended;
+    });
     return { child, ended, said: () => said };
   }
   return { cwd, start, run: (...flags: readonly string[]) => start(...flags).ended };
