@@ -113,11 +113,11 @@ describe.each(['node20', 'node22', 'node24'] as const)('on %s', (version) => {
     runnerCompliance(`the ${set} Vitest`, node('vitest run', withVitest, set));
     runnerCompliance(`the ${set} Vitest with threads`, node('vitest run --pool threads', withVitest, set));
   }
-  runnerCompliance('Mocha', node('mocha suite.js', {}, 'newest'));
+  runnerCompliance('Mocha', node('mocha --timeout 0 suite.js', {}, 'newest'));
   runnerCompliance(
     'Mocha after a restart of the counters',
     node(
-      'mocha suite.js',
+      'mocha --timeout 0 suite.js',
       {
         prepare: (root) =>
           edit(

@@ -26,31 +26,32 @@ const chosen = simulatedExperiments.flatMap((experiment) =>
   (seedsOf[experiment.name] ?? [1]).map((seed) => ({ experiment, seed })),
 );
 
-const reached = new Map<string, string[]>(markCatalogue.map(({ name }) => [name, []]));
+type Chosen = (typeof chosen)[number];
+const runs = new Map<Chosen, ReturnType<typeof runOnce>>();
 
-describe('in simulation', () => {
-  test.each(chosen.map((one) => ({ ...one, name: one.experiment.name })))(
-    '$name does not fail in the world that seed $seed draws',
-    async ({ experiment, seed }) => {
-      const { result } = await runOnce({
-        experiment: drawnBy(seed, experiment),
-        environment: simulation(),
-        target: qflow(),
-        seed,
-      });
-      for (const mark of result.marks ?? []) {
-        reached.get(mark)?.push(`${experiment.name} ${seed}`);
-      }
-      if (result.verdict === 'fail' || result.verdict === 'aborted') {
-        const replay = `qflow-chaos run ${experiment.name} --env simulation --seed ${seed} --draw`;
-        expect.fail(`${result.verdict}: ${result.reason}\nreplay: ${replay}`);
-      }
-    },
-    300_000,
-  );
+/** The test of the marks needs every run, also those whose own tests belong to another part of the long tier. */
+async function resultOf(one: Chosen) {
+  const { experiment, seed } = one;
+  const run =
+    runs.get(one) ??
+    runOnce({ experiment: drawnBy(seed, experiment), environment: simulation(), target: qflow(), seed });
+  runs.set(one, run);
+  return (await run).result;
+}
 
-  // Last: it counts what the runs above came through.
-  test('every mark is reached', () => {
+describe('in simulation', { timeout: 600_000 }, () => {
+  test.each(chosen)('$experiment.name does not fail in the world that seed $seed draws', async (one) => {
+    const { verdict, reason } = await resultOf(one);
+    const replay = `qflow-chaos run ${one.experiment.name} --env simulation --seed ${one.seed} --draw`;
+    expect(['fail', 'aborted'], `${reason}\nreplay: ${replay}`).not.toContain(verdict);
+  });
+
+  test('every mark is reached', async () => {
+    const reached = new Map<string, string[]>(markCatalogue.map(({ name }) => [name, []]));
+    for (const one of chosen) {
+      const { marks = [] } = await resultOf(one);
+      for (const mark of marks) reached.get(mark)?.push(`${one.experiment.name} ${one.seed}`);
+    }
     for (const [name, where] of reached) {
       console.info(`${name}: ${where.length} of ${chosen.length} runs, ${where.slice(0, 3).join(', ')}`);
     }
