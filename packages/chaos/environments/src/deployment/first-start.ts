@@ -18,15 +18,21 @@ export function firstStartOf(
   );
   return {
     ...firstStart,
-    async reset() {
+    async reset(copy) {
       // Callers go first, so that none exits over the loss of its connections.
       for (const node of [...nodes.filter((one) => !dependencies.includes(one)), ...dependencies.toReversed()]) {
         if (slots[node.index]!.specification.hasNoProcess) continue;
         if ((await processes.state(node)) !== 'gone') await processes.kill(node);
       }
       await Promise.all(slots.map(({ volume }) => volume.wipe()));
-      await firstStart.initialize();
+      await firstStart.initialize(copy);
       for (const node of dependencies) await processes.start(node);
+    },
+    async copy(copied) {
+      for (const node of copied) await processes.terminate(node);
+      const copy = firstStart.copyOf?.(copied);
+      for (const node of copied) await processes.start(node);
+      return copy;
     },
   };
 }

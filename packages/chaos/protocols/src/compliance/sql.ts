@@ -91,6 +91,12 @@ export function sqlCompliance(open: (port: number) => Promise<SqlClient>, schema
     expect((await calls()).filter(({ error }) => error)).toMatchObject([{ error: 'deadlock', comment: 'file=a.py' }]);
   });
 
+  test('a call tells that its table is missing', async () => {
+    const { sql } = await open(link.port);
+    await sql('select n from never_made').catch(() => undefined);
+    expect((await calls()).filter(({ error }) => error)).toMatchObject([{ error: 'missing-table' }]);
+  });
+
   test('no commit is held where a transaction of the proxy would change the call', async () => {
     const { sql } = await open(link.port);
     await trap('hold-commit', 'delete from seats');

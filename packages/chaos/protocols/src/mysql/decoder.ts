@@ -1,3 +1,4 @@
+import type { TracedCall } from '@qflow/core';
 import { doesWork, SqlSession } from '../sql/session.ts';
 import type { Statement } from '../sql/statement.ts';
 import { clipped, type Grammar, MAX_SQL, MAX_TEXT } from '../wire/framer.ts';
@@ -9,7 +10,7 @@ import { lockNamesOf } from './locks.ts';
 import { type Capabilities, encode, MAX_PAYLOAD, negotiated, type Packet, packet } from './packets.ts';
 import { type Response, responseTo, serverPacket, splitResponse, statusFlags } from './responses.ts';
 
-const DEADLOCK = 1213;
+const causes: Partial<Record<number, TracedCall['error']>> = { 1213: 'deadlock', 1146: 'missing-table' };
 /** The payloads of ERR 1213 and ERR 1317. */
 const deadlock = '\xff\xbd\x04#40001Deadlock found when trying to get lock; try restarting transaction';
 const interrupted = '\xff\x25\x05#70100Query execution was interrupted';
@@ -155,12 +156,12 @@ export function decoder(session: Session): Decoder {
 
   function finish({ command, statements, call, failure }: Pending, response: Response): void {
     status = response.status ?? status;
-    const isDeadlock = response.errorCode === DEADLOCK;
-    if (isDeadlock) status &= ~statusFlags.inTransaction;
+    const error = causes[response.errorCode ?? 0];
+    if (error === 'deadlock') status &= ~statusFlags.inTransaction;
     if (command.prepared && response.prepared) commands.confirm(command.prepared, response.prepared);
     const isInTransaction = (status & statusFlags.inTransaction) !== 0;
     const hasFailed = failure !== undefined || response.errorCode !== undefined;
-    const result = sql.settle(statements, failure ? [] : response.results, { hasFailed, isInTransaction, isDeadlock });
+    const result = sql.settle(statements, failure ? [] : response.results, { hasFailed, isInTransaction, error });
     if (!isInTransaction && pending.length === 0) sql.idle();
     session.settle(call, () => result, result.isDurable ? 'write' : 'read');
   }

@@ -1,9 +1,10 @@
+import type { TracedCall } from '@qflow/core';
 import { doesWork, remember, SqlSession, type StatementResult } from '../sql/session.ts';
 import { parseSql, type Statement, unknownStatement } from '../sql/statement.ts';
 import { clipped, MAX_TEXT } from '../wire/framer.ts';
 import type { OpenCall, Session } from '../wire/session.ts';
 import { housekeeping } from '../wire/tapped-connection.ts';
-import { codes } from './errors.ts';
+import { causes, codes } from './errors.ts';
 import { Failure, type Work } from './failure.ts';
 import { codeIn, message } from './messages.ts';
 import { Pipeline } from './pipeline.ts';
@@ -43,7 +44,7 @@ interface Batch {
   work?: Work;
   failure?: Failure;
   hasFailed?: boolean;
-  isDeadlock?: boolean;
+  error?: TracedCall['error'];
   /** The proxy's own ROLLBACK follows it, and has not been answered yet. */
   awaitsRollback?: boolean;
   /** Of a simple query between the proxy's BEGIN and COMMIT: the part that responds now, and the last CommandComplete. */
@@ -265,7 +266,7 @@ export class Batches {
     if (!'CsE'.includes(type)) return;
     const { call, statements, results, ends } = batch;
     const code = type === 'E' ? codeIn(body) : undefined;
-    batch.isDeadlock ||= code === codes.deadlock && !batch.failure;
+    if (code !== undefined && !batch.failure) batch.error ??= causes[code];
     batch.isSuspended = type === 's';
     batch.pipeline.hasFailed ||= type === 'E';
     const statement = statements[ends.length];
@@ -291,13 +292,13 @@ export class Batches {
   }
 
   #finish(batch: Batch, status: string): void {
-    const { call, statements, results, ends, follows, isDeadlock = false } = batch;
+    const { call, statements, results, ends, follows, error } = batch;
     const hasFailed = batch.hasFailed || batch.pipeline.hasFailed;
     this.#pending.shift();
     const isInTransaction = status !== 'I';
     this.#isInTransaction = isInTransaction;
     const result = {
-      ...this.#sql.settle(statements, results, { hasFailed, isDeadlock, isInTransaction }),
+      ...this.#sql.settle(statements, results, { hasFailed, error, isInTransaction }),
       ...(batch.isOvertaken && batch.work && { isPipelined: true as const }),
     };
     if (!isInTransaction && this.#pending.length === 0) this.#sql.idle();

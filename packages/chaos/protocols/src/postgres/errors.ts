@@ -1,8 +1,14 @@
 // The errors that a trap gives. Each is one that the server can give for that statement.
+import type { TracedCall } from '@qflow/core';
 import type { Statement } from '../sql/statement.ts';
 import { message } from './messages.ts';
 
 export const codes = { conflict: '40001', deadlock: '40P01', terminated: '57P01', alreadyFailed: '25P02' };
+
+export const causes: Partial<Record<string, TracedCall['error']>> = {
+  [codes.deadlock]: 'deadlock',
+  '42P01': 'missing-table',
+};
 
 const error = (code: string, text: string, severity = 'ERROR'): Buffer =>
   message('E', `S${severity}\0V${severity}\0C${code}\0M${text}\0DInjected by qflow-chaos.\0\0`);

@@ -100,7 +100,8 @@ export function followTables(
       if (mirror.rowsOf(name).size === count) return;
       const keys = [...mirror.rowsOf(name).keys()].slice(-most).map((key) => key.replace(KEYLESS, ''));
       const text = `select unnest($1::text[]) as id except select id from ${rowsOf(table)}`;
-      for (const { id } of (await client.query(text, [keys])).rows) mirror.set(name, mirrored(table, id), undefined);
+      const query = { text, values: [keys], ...(isDirect && { name: `deleted ${version} ${tables.indexOf(table)}` }) };
+      for (const { id } of (await client.query(query)).rows) mirror.set(name, mirrored(table, id), undefined);
     }
   }
 

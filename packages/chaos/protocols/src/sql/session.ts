@@ -106,7 +106,7 @@ export class SqlSession {
   settle(
     statements: readonly Statement[],
     results: readonly StatementResult[],
-    { hasFailed, isInTransaction, isDeadlock }: { isDeadlock: boolean; hasFailed: boolean; isInTransaction: boolean },
+    { hasFailed, isInTransaction, error }: { error: Result['error']; hasFailed: boolean; isInTransaction: boolean },
   ): Result {
     let [isDurable, hasRows] = [false, false];
     for (const [index, { rows, hasCommitted }] of results.entries()) {
@@ -129,7 +129,7 @@ export class SqlSession {
       isEmpty: !(hasFailed || hasRows || isDurable),
       isInTransaction,
       isDurable,
-      ...(isDeadlock && { error: 'deadlock' }),
+      ...(error && { error }),
     };
   }
 }

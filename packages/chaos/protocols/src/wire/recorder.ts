@@ -13,6 +13,11 @@ export class Recorder {
   /** The trap until it catches a call, with the ids of the calls that have matched. */
   #armed: (Trap & { readonly counted: Set<number> }) | undefined;
   #trapped: number | null = null;
+  readonly #onTrapped: () => void;
+
+  constructor(onTrapped: () => void) {
+    this.#onTrapped = onTrapped;
+  }
 
   take(): Pick<TapReading, 'ended' | 'trapped' | 'hasGaps'> {
     const taken = { ended: this.#ended.splice(0), trapped: this.#trapped, hasGaps: this.#hasGaps };
@@ -39,17 +44,18 @@ export class Recorder {
   }
 
   /** Counts a call that matches the trap, and tells whether it is the wanted occurrence. */
-  catches({ id }: TracedCall): boolean {
-    if (this.#armed === undefined || this.#armed.counted.add(id).size < this.#armed.occurrence) return false;
+  catches(call: TracedCall): boolean {
+    if (this.#armed === undefined || this.#armed.counted.add(call.id).size < this.#armed.occurrence) return false;
     if (this.#armed.catchesAll) return true;
-    if (this.#armed.action !== 'hold-commit') this.#trapped = id;
+    if (this.#armed.action !== 'hold-commit') this.confirm(call);
     this.#armed = undefined;
     return true;
   }
 
-  /** The statement that `hold-commit` has caught has run. */
+  /** For `hold-commit`, only once the statement has run. */
   confirm({ id }: TracedCall): void {
     this.#trapped = id;
+    this.#onTrapped();
   }
 
   uncount({ id }: TracedCall): void {

@@ -10,10 +10,14 @@ export type LinkTap = (wire: Wire) => TappedConnection;
 export class Tap {
   readonly #connections = new Set<TappedConnection>();
   readonly #parked = new Set<TappedConnection>();
-  readonly #recorder = new Recorder();
+  readonly #recorder: Recorder;
   #opened = 0;
   #disconnected: DisconnectOptions & { readonly callers: readonly string[] } = { callers: [] };
   #refused = 0;
+
+  constructor(onTrapped = (): void => undefined) {
+    this.#recorder = new Recorder(onTrapped);
+  }
 
   on(link: DirectedLink): LinkTap {
     return (wire) => {

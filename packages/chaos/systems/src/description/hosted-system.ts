@@ -107,9 +107,9 @@ export function hostedSystem(
       ...prepared,
       firstStart: firstStart && {
         ...firstStart,
-        initialize() {
+        initialize(copy) {
           options.session = newSession();
-          return firstStart.initialize();
+          return firstStart.initialize(copy);
         },
       },
       client(client) {

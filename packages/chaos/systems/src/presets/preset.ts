@@ -24,6 +24,8 @@ export interface Preset {
   isCopyable?(settings: ServerSettings): boolean;
   /** Defaults that make readings of its data quicker. Other experiments go without, since a log changes how a server fails. */
   settingsForReader?(): ServerSettings;
+  /** For a project's own tests, whose cases never kill a store. */
+  readonly settingsWithoutCrashes?: ServerSettings;
   /** Fills an empty data directory. */
   initialize?(place: NodePlace, run: NonNullable<PrepareRequest['run']>, settings: ServerSettings): Promise<void>;
   command(place: NodePlace, settings: ServerSettings): Command;

@@ -60,7 +60,7 @@ export async function openLinks(
     stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
   });
 
-  const { call, close } = channelTo<LinksMethods>(child, {
+  const { call, close, events } = channelTo<LinksMethods>(child, {
     failure: (reason) => new Error(`The links of the cluster fail: ${reason}`),
   });
 
@@ -81,6 +81,9 @@ export async function openLinks(
     async read() {
       const { ended, open, inTransaction, ...rest } = await call('tapRead');
       return { ended: ended.map(timed), open: open.map(timed), inTransaction: inTransaction.map(timed), ...rest };
+    },
+    onTrapped: (listener) => {
+      events.removeAllListeners('trapped').on('trapped', listener);
     },
     set: (trap) => call('tapSet', trap),
     release: (response) => call('tapRelease', response),

@@ -12,7 +12,7 @@ import { proxyMethods } from './proxy-methods.ts';
 const clients: typeof CLIENTS = 'clients';
 
 const links: Link[] = [];
-const tap = new Tap();
+const tap = new Tap(() => process.send?.({ event: 'trapped' }, () => undefined));
 /** The listeners of other network namespaces that links have taken over, by the number that the framework gave them. */
 const adopted = new Map<number, Server>();
 

@@ -5,7 +5,7 @@ import type { WrittenService } from './schema.ts';
 
 /** The data of each node after `before`, and the end of its output. */
 export interface Migrated {
-  readonly data: readonly Snapshot[];
+  readonly data: ReadonlyMap<number, Snapshot>;
   readonly output: string;
 }
 
@@ -14,7 +14,7 @@ interface Node {
   readonly service: WrittenService;
 }
 
-const MOST_BYTES = 256 * 2 ** 20;
+const MOST_BYTES = 512 * 2 ** 20;
 
 /** `before` may reset a server that the run does not start, and no copy does that. */
 export const areCopyable = (nodes: readonly Node[]): boolean =>
@@ -36,7 +36,7 @@ export function copyOf(nodes: readonly Node[]): Migrated['data'] | null {
       const texts = [...folders, ...ports];
       return data[index]!.some(({ content }) => texts.some((text) => content?.includes(text)));
     });
-    return isBound ? null : data;
+    return isBound ? null : new Map(nodes.map(({ place }, at) => [place.index, data[at]!]));
   } catch {
     return null;
   }

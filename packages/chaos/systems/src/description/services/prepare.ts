@@ -3,6 +3,7 @@ import { dirname, join, resolve } from 'node:path';
 import { CoverageLog, serverVariables, stacksFileBeside } from '@qflow/adapters';
 import {
   type CommandSpecification,
+  type DataCopy,
   type PreparedTarget,
   type PrepareRequest,
   type Service,
@@ -16,7 +17,7 @@ import { filledIn, tellsHost } from '../../http/placeholders.ts';
 import { presets } from '../../presets/catalogue.ts';
 import { probe } from '../../presets/ping.ts';
 import type { Command } from '../../presets/preset.ts';
-import { restoreSnapshot } from '../../presets/snapshot.ts';
+import { restoreSnapshot, type Snapshot } from '../../presets/snapshot.ts';
 import type { NodePlace } from '../../system/place.ts';
 import type { WrittenSystem } from '../schema.ts';
 import { type OpenEgress, openEgress } from './egress.ts';
@@ -98,15 +99,15 @@ export async function prepareServices(
     for (const { service, place } of nodes) if ('start' in service) removeFiles(service.templates ?? {}, place.data);
   };
 
-  const initialize = async (from?: Migrated | null): Promise<void> => {
+  const initialize = async (from?: DataCopy): Promise<void> => {
     for (const { service, place } of nodes) {
-      if (from) restoreSnapshot(from.data[place.index]!, place.data);
+      if (from?.has(place.index)) restoreSnapshot(from.get(place.index) as Snapshot, place.data);
       else if ('preset' in service) await presets[service.preset].initialize?.(place, run, service.settings);
     }
     for (const node of nodes) writeFilesOf(node, overLinks(node));
   };
   const migrated = copy?.migrated;
-  await initialize(migrated);
+  await initialize(migrated?.data);
 
   const { outside: rules, tests } = description;
   // In the environment `namespaces` no route leads out. Tests without `outside` have the guard of their pauses.
@@ -132,8 +133,12 @@ export async function prepareServices(
       return { executable: '', arguments: [], environment: {}, hasNoProcess: true, egress: egress.byNode[place.index] };
     const startsWithinMs = startTimeoutOf(service, description);
     if ('preset' in service) {
-      const { command, stopSignal, settingsForReader } = presets[service.preset];
-      const settings = { ...(tapsCalls && settingsForReader?.()), ...service.settings };
+      const { command, stopSignal, settingsForReader, settingsWithoutCrashes } = presets[service.preset];
+      const settings = {
+        ...(tapsCalls && settingsForReader?.()),
+        ...(description.tests && settingsWithoutCrashes),
+        ...service.settings,
+      };
       return { ...command(place, settings), stopSignal, startsWithinMs };
     }
     const { role, calls = [] } = services?.find(({ name }) => name === place.service) ?? {};
@@ -232,9 +237,13 @@ export async function prepareServices(
     beforeOutput: migrated?.output,
     firstStart: {
       commands: before.length,
-      initialize() {
+      initialize(from) {
         outside?.provider.memory.clear();
-        return initialize();
+        return initialize(from);
+      },
+      copyOf(stopped) {
+        const own = stopped.map(({ index }) => nodes[index]!);
+        return (areCopyable(own) && copyOf(own)) || undefined;
       },
       run: (index, signal) => runBefore(index, overLinks(server), signal, server.place.index),
       runSecond,

@@ -20,6 +20,7 @@ export const postgres: Preset = {
     whyNotReady: (response) => (response.includes('C57P03') ? 'PostgreSQL does not accept connections yet' : null),
   },
   url: (port) => `postgresql://postgres@127.0.0.1:${port}/postgres`,
+  settingsWithoutCrashes: { fsync: 'off', full_page_writes: 'off' },
   isCopyable: () => true,
   initialize: ({ data }, run) => initialize(data, (command) => run({ name: 'initdb', command, withinMs: 120_000 })),
   command: ({ data, port }, settings) => serverCommand({ data, host: '127.0.0.1', port: port() }, settings),
