@@ -81,6 +81,18 @@ export interface TestSettings {
   readonly servicePorts: readonly number[];
   /** The names of the tests to run, or of their files, classes or groups. Empty: all. */
   readonly only: readonly string[];
+  /** Holds `Chosen` as JSON, which then takes the place of `only`. A variable would be too small for it. */
+  readonly chosenFile?: string | undefined;
+  /** No test pauses, and all calls of the tests pass the proxies. */
+  readonly isObserving?: boolean | undefined;
+  /** The stores begin as they were at the message `migrated`. */
+  readonly isMigrated?: boolean | undefined;
+}
+
+/** The tests of a worker, and their files, as `begin` has named them. */
+export interface Chosen {
+  readonly tests: readonly string[];
+  readonly files: readonly string[];
 }
 
 export interface OwnStore {
@@ -88,7 +100,7 @@ export interface OwnStore {
   readonly protocol: StoreProtocol;
   /** Every call of a case has to pass here. The command's variables name this port. */
   readonly proxiedPort: number;
-  /** Past all faults, for a test process that serves its cases from forks. */
+  /** Past all faults, for a worker's test process that serves its cases from forks. */
   readonly directPort: number;
   /** It has all rights and no password. Empty where the store has no login. No store has TLS. */
   readonly user: string;
@@ -101,6 +113,10 @@ export const HEADERS = {
   context: 'x-qflow-context',
   /** On the response to it: the matched `Route`, as percent-encoded JSON. */
   route: 'x-qflow-route',
+  /** On a request to a fork: the last exception in the project's code is sent as `error`, even if that code catches it. */
+  trace: 'x-qflow-trace',
+  /** On a request to a pause with `tellsIdle`: it gets 200 where no thread, task or process of the application has work left. */
+  idle: 'x-qflow-idle',
 } as const;
 
 /** A POST to this path of `resetPort` gets its 200 once files, mocks and, with forks, all memory are as at the start of the pause. */
@@ -129,7 +145,20 @@ export interface TestRequest {
   readonly route?: Route | undefined;
   /** The process has opened SQLite or another embedded database, and none of the run's databases. */
   readonly hasOnlySqlite?: boolean | undefined;
+  /** A pause would serve its cases from forks. */
+  readonly forks: boolean;
 }
+
+/** The response that a test has got. An exception counts as 500. */
+export interface TestResponse {
+  readonly context: number;
+  readonly status: number;
+  /** The body, if it is JSON of at most `MOST_RESPONSE_BYTES`. */
+  readonly json?: string | undefined;
+  readonly route?: Route | undefined;
+}
+
+export const MOST_RESPONSE_BYTES = 64 * 1024;
 
 /** The reason why the run cannot go on. The tool has the words. */
 export type Stop =
@@ -152,9 +181,22 @@ type Nothing = Record<string, never>;
  */
 export interface Messages {
   /** Before the set-up of a test. The name is the same in each run, and has no absolute path. */
-  begin(message: { readonly test: string }): Nothing;
+  begin(message: { readonly test: string; readonly file: string }): Nothing;
   /** After its clean-up. A failed set-up of a group, or a file that does not load, ends under that name without a `begin`. */
-  end(message: { readonly test: string; readonly outcome: 'passed' | 'failed' | 'skipped' }): Nothing;
+  end(message: {
+    readonly test: string;
+    readonly outcome: 'passed' | 'failed' | 'skipped';
+    /** The project's own message about a failure. */
+    readonly error?: string | undefined;
+  }): Nothing;
+  /** Around a set-up within a test that later tests use too: first with its name, and then without. These pairs may nest. */
+  share(message: { readonly fixture?: string | undefined }): Nothing;
+  /** While observing: Django has made its test databases, and has closed its connections. The tool may restart the stores. */
+  migrated(message: Nothing): Nothing;
+  /** Before a connection to an address outside the run, except in a pause. */
+  dial(message: { readonly target: string }): { readonly isAllowed: boolean };
+  /** Before a test replaces or removes a file, and before a case changes any path. The path is absolute. */
+  write(message: { readonly path: string }): Nothing;
 
   /** Before the first connection with these names, or past the proxy. The tool creates a missing database, and in PostgreSQL a missing role. */
   login(message: {
@@ -169,11 +211,18 @@ export interface Messages {
 
   /** Before each request of any method, unless another is under way. With `pauses`, either `pause` or `decline` follows. */
   request(message: TestRequest): { readonly pauses: boolean };
+  /** Once for each `request`, when the test's own request has ended. */
+  response(message: TestResponse): Nothing;
   /**
    * Returns after the cases, with the stores as they were. Meanwhile `port` serves concurrent HTTP requests as the test's client
    * would, and answers an exception with 500. With `forks`, a reset kills the fork that serves, also in the middle of a request.
    */
-  pause(message: { readonly port: number; readonly resetPort: number; readonly forks: boolean }): Nothing;
+  pause(message: {
+    readonly port: number;
+    readonly resetPort: number;
+    readonly forks: boolean;
+    readonly tellsIdle?: boolean | undefined;
+  }): Nothing;
   /** `transaction`: that of the test cannot be committed. `event-loop`: that of the application cannot run in a fork. */
   decline(message: { readonly cause: 'transaction' | 'event-loop' | 'no-fork' }): Nothing;
   /** For a runner whose server is another process: the time of all pauses so far, with the present one. */
@@ -189,7 +238,7 @@ export interface Messages {
   /** In a pause, before the response: a request has used something that the tests replace. Each mail and job counts. No name has data. */
   replaced(message: { readonly kind: 'mock' | 'mail' | 'job' | 'cache' | 'limit'; readonly name: string }): Nothing;
   /** In a pause: the stack of an uncaught error, as the runtime prints it. `isFatal`: it would have ended a real server. */
-  error(message: { readonly stack: string; readonly isFatal: boolean }): Nothing;
+  error(message: { readonly stack: string; readonly summary: string; readonly isFatal: boolean }): Nothing;
 
   /** Django's SQLite has been swapped for this store. */
   swapped(message: { readonly store: string }): Nothing;

@@ -1,12 +1,14 @@
 """Lists the hooks. Each loads after its library, so start-up is cheap and gevent can still patch first."""
 
 from . import hooks, pause  # noqa: F401 - `pause` keeps the functions of the system before a test can mock them
+from .guard import shared_files
 
 _HOOKS = {
     "_pytest.config": "runners.pytest:install",
     "pytest_socket": "runners.pytest_socket:install",
     "faulthandler": "runners.faulthandler:install",
     "unittest": "runners.unittest:install",
+    "django.test.utils": "runners.django:migrate_once",
     "django.test.runner": "runners.django:make_serial",
     "django.test": "runners.django:report_tests clients.django:install transactions.django:follow_test_cases",
     "django.core.handlers.base": "frameworks.django:install",
@@ -63,6 +65,7 @@ _HOOKS = {
 
 
 def install() -> None:
+    shared_files.install()
     for library, names in _HOOKS.items():
         for name in names.split():
             hooks.register(library, name)

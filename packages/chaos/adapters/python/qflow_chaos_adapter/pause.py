@@ -5,25 +5,54 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from itertools import count
 
-from . import hooks, run, stores, timeouts, tool, transactions
+from . import hooks, run, serving, stores, timeouts, tool, transactions
+from .forks import idle
 from .forks.snapshot import Snapshot
-from .serving import Request, Route, Sender
+from .serving import Request, Response, Route, Sender
 
 MOST_BODY_BYTES = 16 * 1024 * 1024
+MOST_RESPONSE_BYTES = 64 * 1024
 
 _contexts = count(1)
 _senders: dict[str, Sender] = {}
 hooks.after_test(_senders.clear)
+# The context of the offered request, until its response is reported.
+_open: list[int] = []
 
 
 @contextmanager
 def under_way() -> Iterator[bool]:
     """Surrounds a request of a client, and tells whether to offer it."""
     run.requests_under_way += 1
+    is_offered = run.requests_under_way == 1 and not run.is_fork
+    if is_offered:
+        serving.of_test.set(serving.Served())
     try:
-        yield run.requests_under_way == 1 and not run.is_fork
+        yield is_offered
     finally:
         run.requests_under_way -= 1
+        if is_offered:
+            # A server answers an exception with 500.
+            report(Response(500, [], b""))
+            serving.of_test.set(None)
+
+
+def report(response: Response) -> None:
+    """Tells the outcome of the offered request, once. The body may be missing."""
+    if _open:
+        is_told = len(response.body) <= MOST_RESPONSE_BYTES and is_json(response.headers)
+        served = serving.of_test.get()
+        tool.tell(
+            "response",
+            context=_open.pop(),
+            status=response.status,
+            json=response.body.decode(errors="replace") if is_told else None,
+            route=served and served.route,
+        )
+
+
+def is_json(headers: list[tuple[str, str]]) -> bool:
+    return any(name.lower() == "content-type" and "json" in value for name, value in headers)
 
 
 def offer(request: Request, send: Sender, route: Route | None) -> None:
@@ -37,6 +66,7 @@ def offer(request: Request, send: Sender, route: Route | None) -> None:
 def is_wanted(request: Request, send: Sender, route: Route | None) -> bool:
     context, body = next(_contexts), request.body
     _senders[str(context)] = send
+    _open.append(context)
     reply = tool.tell(
         "request",
         group=run.group if run.test is None else None,
@@ -47,6 +77,7 @@ def is_wanted(request: Request, send: Sender, route: Route | None) -> bool:
         body=None if body is None or len(body) > MOST_BODY_BYTES else b2a_base64(body, newline=False).decode(),
         route=route,
         hasOnlySqlite=stores.has_only_sqlite(),
+        forks=True,
     )
     return bool(reply["pauses"])
 
@@ -60,7 +91,8 @@ def hold(send: Sender) -> None:
             return
         tool.before_exit.append(snapshot.end)
         try:
-            tool.tell("pause", port=snapshot.port, resetPort=snapshot.reset_port, forks=True)
+            ports = {"port": snapshot.port, "resetPort": snapshot.reset_port}
+            tool.tell("pause", **ports, forks=True, tellsIdle=not idle.has_other_threads())
         finally:
             tool.before_exit.remove(snapshot.end)
             snapshot.end()

@@ -16,6 +16,7 @@ refuses: bool = egress.get("refuses", False)
 # The application may clear its environment later.
 variables = dict(os.environ)
 
+is_observing: bool = settings.get("isObserving", False)
 is_fork = False
 test: str | None = None
 group: str | None = None

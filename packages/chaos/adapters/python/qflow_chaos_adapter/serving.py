@@ -55,18 +55,26 @@ class Served:
 
 
 current: ContextVar[Served | None] = ContextVar("served", default=None)
+# The test's own request. Only its route is of interest.
+of_test: ContextVar[Served | None] = ContextVar("of_test", default=None)
+
+
+def routed() -> Served | None:
+    """The request whose route the tool wants to know."""
+    return current.get() or of_test.get()
 
 
 def report_route(route: Route | None) -> None:
     """The first route counts: a later one belongs to a request of the application to itself."""
-    served = current.get()
+    served = routed()
     if served is not None and served.route is None:
         served.route = route
 
 
 def report_error(error: BaseException) -> None:
-    from traceback import format_exception
+    from traceback import format_exception, format_exception_only
 
     # The tool would take a frame of the adapter for a line of the application.
     parts = [part for part in format_exception(error) if f"/{__package__}/" not in part.partition("\n")[0]]
-    tool.tell("error", stack="".join(parts), isFatal=False)
+    summary = "".join(format_exception_only(error)).strip()
+    tool.tell("error", stack="".join(parts), summary=summary, isFatal=False)

@@ -19,7 +19,7 @@ class Store:
 
     @property
     def port(self) -> int:
-        return self.proxied_port if run.is_fork else self.direct_port
+        return self.proxied_port if run.is_fork or run.is_observing else self.direct_port
 
     def log_in(self, user: str | None, database: str | None) -> None:
         if (user, database) not in self._logins:
@@ -52,7 +52,7 @@ def choose(protocol: str, host: object, port: object) -> Store:
         address = host if str(host).startswith("/") else f"{host or 'localhost'}:{port or USUAL_PORTS[protocol]}"
         tool.stop("missing-store", protocol=protocol, address=str(address))
     opened_protocols.add(protocol)
-    # A test's own connections pass no proxy, so the tool learns only here that the store is in use.
+    # Each process tells the tool that it uses this store.
     store.log_in(None, None)
     return store
 

@@ -9,18 +9,17 @@ from typing import Any, NoReturn
 from . import run
 
 before_exit: list[Callable[[], None]] = []
+# By pid, since a fork must not share one. A new connection for each message would double the time of short tests.
+_spare_links: dict[int, list[socket]] = {}
 
 
 def tell(name: str, /, **fields: object) -> Any:
     """Returns the reply, or ends the process when the run is over. A field that is None is left out."""
     body = dumps({"pid": getpid(), **{key: value for key, value in fields.items() if value is not None}})
     try:
-        head, _, reply = _post(name, body).partition(b"\r\n\r\n")
+        return loads(_post(name, body))
     except OSError:
         _leave()
-    if head.split()[1:2] != [b"200"]:
-        _leave()
-    return loads(reply)
 
 
 def stop(cause: str, **fields: object) -> NoReturn:
@@ -29,23 +28,47 @@ def stop(cause: str, **fields: object) -> NoReturn:
 
 
 def _post(name: str, body: str) -> bytes:
-    # The reply to HTTP/1.0 has no chunks.
+    """Returns the body of the reply. Raises OSError unless that is a success."""
     head = (
-        f"POST /{name} HTTP/1.0\r\nhost: {run.HOST}:{run.settings['port']}\r\n"
+        f"POST /{name} HTTP/1.1\r\nhost: {run.HOST}:{run.settings['port']}\r\n"
         f"x-qflow-token: {run.settings['token']}\r\n"
         f"content-type: application/json\r\ncontent-length: {len(body)}\r\n\r\n"
     )
-    link = socket()
+    spare = _spare_links.setdefault(getpid(), [])
     try:
+        link = spare.pop()
+    except IndexError:
+        link = socket()
         link.settimeout(None)
         link.connect((run.HOST, run.settings["port"]))
+    try:
         link.sendall((head + body).encode())
-        return b"".join(iter(lambda: link.recv(65536), b""))
-    finally:
+        reply = _receive(link)
+    # A test's timeout may interrupt the wait, and the late reply would pass for the next.
+    except BaseException:
         link.close()
+        raise
+    spare.append(link)
+    return reply
+
+
+def _receive(link: socket) -> bytes:
+    data = b""
+    while chunk := link.recv(65536):
+        data += chunk
+        head, end, body = data.partition(b"\r\n\r\n")
+        if not end:
+            continue
+        if head.split()[1:2] != [b"200"]:
+            break
+        if len(body) >= int(head.lower().partition(b"content-length:")[2].split()[0]):
+            return body
+    raise ConnectionResetError
 
 
 def _leave() -> NoReturn:
+    # The files that these steps put back are no writes of a test.
+    run.test = None
     # A runner would catch SystemExit, and go on with the next test.
     try:
         for step in before_exit:

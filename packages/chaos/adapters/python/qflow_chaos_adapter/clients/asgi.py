@@ -5,6 +5,7 @@ from urllib.parse import unquote, unquote_to_bytes
 
 from .. import pause, run, serving, tool, transactions
 from ..forks import asyncio as loop
+from ..forks import exceptions
 from ..forks.http import joined
 from ..serving import Request, Response, Route
 from . import url_of
@@ -22,9 +23,34 @@ def observed(application: Any, body: bytes | None) -> Any:
         with pause.under_way() as is_offered:
             if is_offered:
                 await offer(scope, body, lambda *own: _call(application, *own), None)
-            await application(scope, receive, send)
+                await _call_reported(application, scope, receive, send)
+            else:
+                await application(scope, receive, send)
 
     return observe
+
+
+async def _call_reported(application: Any, scope: Scope, receive: Any, send: Any) -> None:
+    head: dict[str, Any] = {}
+    body = bytearray()
+
+    async def watch(message: Any) -> None:
+        if message["type"] == "http.response.start":
+            head.update(message)
+        elif len(body) <= pause.MOST_RESPONSE_BYTES:
+            body.extend(message.get("body", b""))
+        await send(message)
+
+    try:
+        await application(scope, receive, watch)
+    finally:
+        if head:
+            pause.report(_response_from(head, bytes(body)))
+
+
+def _response_from(head: dict[str, Any], body: bytes) -> Response:
+    headers = [(name.decode("latin1"), value.decode("latin1")) for name, value in head.get("headers", [])]
+    return Response(int(head["status"]), headers, body)
 
 
 async def stop_tasks_of_the_test() -> None:
@@ -73,6 +99,7 @@ def _scope_of(request: Request, base: Scope) -> Scope:
 
 async def _serve(call: Call, scope: Scope, body: bytes) -> Response:
     has_succeeded = False
+    exceptions.follow_thread()
     try:
         response = await call(scope, body)
         has_succeeded = response.status < 400
@@ -108,5 +135,4 @@ async def _call(application: Any, scope: Scope, body: bytes) -> Response:
         if not completed.is_set():
             raise
         serving.report_error(error)
-    headers = [(name.decode("latin1"), value.decode("latin1")) for name, value in head.get("headers", [])]
-    return Response(int(head["status"]), headers, b"".join(chunks))
+    return _response_from(head, b"".join(chunks))

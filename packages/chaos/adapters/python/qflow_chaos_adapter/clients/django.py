@@ -23,10 +23,11 @@ def install(module: Any) -> None:
                 connections.close_all()
 
         with pause.under_way() as is_offered:
-            if is_offered:
-                as_now = _loaded_copy(handler, is_async=False)
-                wsgi.offer(environ, call, route_at(get_path_info(environ), environ.get("SCRIPT_NAME", "")))
-            return original(handler, environ)
+            if not is_offered:
+                return original(handler, environ)
+            as_now = _loaded_copy(handler, is_async=False)
+            wsgi.offer(environ, call, route_at(get_path_info(environ), environ.get("SCRIPT_NAME", "")))
+            return _reported(original(handler, environ))
 
     @hooks.wrap(module.client.AsyncClientHandler, "__call__")
     async def observe_async(original: Any, handler: Any, scope: asgi.Scope) -> Any:
@@ -42,12 +43,18 @@ def install(module: Any) -> None:
 
         await asgi.stop_tasks_of_the_test()
         with pause.under_way() as is_offered:
-            if is_offered:
-                as_now = _loaded_copy(handler, is_async=True)
-                body = scope["_body_file"].read() if "_body_file" in scope else b""
-                scope["_body_file"] = payload(body)
-                await asgi.offer(scope, body, call, route_at(scope["path"], ""))
-            return await original(handler, scope)
+            if not is_offered:
+                return await original(handler, scope)
+            as_now = _loaded_copy(handler, is_async=True)
+            body = scope["_body_file"].read() if "_body_file" in scope else b""
+            scope["_body_file"] = payload(body)
+            await asgi.offer(scope, body, call, route_at(scope["path"], ""))
+            return _reported(await original(handler, scope))
+
+
+def _reported(response: Any) -> Any:
+    pause.report(Response(response.status_code, list(response.items()), getattr(response, "content", b"")))
+    return response
 
 
 def _loaded_copy(handler: Any, is_async: bool) -> Any:

@@ -1,5 +1,6 @@
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from io import BytesIO
+from itertools import chain, islice
 from typing import Any
 from urllib.parse import unquote
 
@@ -18,11 +19,43 @@ _OF_ONE_REQUEST = ("werkzeug.request", "werkzeug.debug.", "flask._preserve_conte
 def observed(application: Any) -> Any:
     def observe(environ: Environ, start_response: Any) -> Any:
         with pause.under_way() as is_offered:
-            if is_offered:
-                offer(environ, lambda own: _call(application, own), route_in(application, environ))
-            return application(environ, start_response)
+            if not is_offered:
+                return application(environ, start_response)
+            offer(environ, lambda own: _call(application, own), route_in(application, environ))
+            return _reported(application, environ, start_response)
 
     return observe
+
+
+class _Chunks:
+    """The body of a response, whose beginning has been read."""
+
+    def __init__(self, chunks: Iterator[bytes], original: Any) -> None:
+        self._chunks = chunks
+        self.close = getattr(original, "close", lambda: None)
+
+    def __iter__(self) -> Iterator[bytes]:
+        return self._chunks
+
+
+def _reported(application: Any, environ: Environ, start_response: Any) -> Any:
+    """Calls the application, and reports its response. A stream stays unread."""
+    heads: list[tuple[int, list[tuple[str, str]]]] = []
+
+    def start(status: str, headers: Any, *args: Any, **kwargs: Any) -> Any:
+        heads.append((int(status[:3]), list(headers)))
+        return start_response(status, headers, *args, **kwargs)
+
+    body = application(environ, start)
+    unread = iter(body)
+    # A generator starts its response only with its first chunk.
+    read = [] if heads else list(islice(unread, 1))
+    if heads:
+        status, headers = heads[-1]
+        if pause.is_json(headers) and any(name.lower() == "content-length" for name, _ in headers):
+            read.extend(unread)
+        pause.report(Response(status, headers, b"".join(read)))
+    return _Chunks(chain(read, unread), body)
 
 
 def offer(environ: Environ, call: Callable[[Environ], Response], route: Route | None) -> None:

@@ -50,6 +50,21 @@ def complete(work: Coroutine[Any, Any, T]) -> T:
     return asyncio.run_coroutine_threadsafe(work, _revived).result()
 
 
+def is_revived() -> bool:
+    return _revived is not None
+
+
+def has_work() -> bool:
+    """Whether the revived loop has a timer, or a task beside that of the paused test."""
+
+    async def look() -> bool:
+        loop: Any = asyncio.get_running_loop()
+        others = asyncio.all_tasks() - {asyncio.current_task(), _paused and _paused[1]}
+        return bool(others) or any(not timer.cancelled() for timer in (*loop._scheduled, *loop._ready))
+
+    return complete(look())
+
+
 def _revive(loop: Any, test: Any) -> Any:
     # Since Python 3.14 the current task belongs to a thread, and the new thread has none.
     with suppress(RuntimeError):

@@ -6,7 +6,7 @@ from json import dumps
 
 from .. import serving
 from ..serving import Request, Response, Sender, Served
-from . import descriptors, http
+from . import descriptors, exceptions, http, idle
 from .threads import start_new_thread
 
 SenderOf = Callable[[str], Sender]
@@ -26,9 +26,15 @@ def _handle(link: socket, sender_of: SenderOf) -> None:
     request = http.receive(link)
     if request is None:
         return
+    if "x-qflow-idle" in request.headers:
+        http.respond(link, Response(200 if idle.is_idle() else 409, [], b""))
+        return
     served = Served()
     serving.current.set(served)
+    if request.headers.pop("x-qflow-trace", None):
+        exceptions.follow()
     status, headers, body = _response_to(request, sender_of(request.headers.pop("x-qflow-context", "")), served)
+    exceptions.report_last()
     if served.route is not None:
         headers.append(("x-qflow-route", quote(dumps(served.route))))
     has_body = request.method != "HEAD" and status not in (204, 304)

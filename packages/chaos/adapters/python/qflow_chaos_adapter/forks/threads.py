@@ -1,10 +1,12 @@
 """The threads of the system, taken before gevent can replace them."""
 
+import os
+import sys
 from _thread import RLock, allocate_lock  # type: ignore[attr-defined,unused-ignore]
 from _thread import start_new_thread as _start
 from collections.abc import Callable
 
-__all__ = ["RLock", "allocate_lock", "at_start", "start_new_thread"]
+__all__ = ["RLock", "allocate_lock", "at_start", "count", "start_new_thread"]
 
 # The hooks of `threading` do not reach these threads.
 at_start: list[Callable[[bool], None]] = []
@@ -17,3 +19,11 @@ def start_new_thread(main: Callable[..., object], args: tuple[object, ...], is_f
         main(*args)
 
     return _start(run if at_start else main, args)
+
+
+def count() -> int:
+    """Where the system lists them, the threads of native libraries count too."""
+    try:
+        return len(os.listdir("/proc/self/task"))
+    except OSError:
+        return len(sys._current_frames())

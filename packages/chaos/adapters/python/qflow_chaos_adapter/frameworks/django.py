@@ -8,10 +8,11 @@ from . import template_of
 def install(base: Any) -> None:
     from django.core.handlers import exception
 
-    @hooks.wrap_in_forks(base.BaseHandler, "resolve_request")
+    @hooks.wrap(base.BaseHandler, "resolve_request")
     def report_route(original: Any, handler: Any, request: Any) -> Any:
         match = original(handler, request)
-        serving.report_route(_route_of(match, request.path_info, request.path.removesuffix(request.path_info)))
+        if serving.routed():
+            serving.report_route(_route_of(match, request.path_info, request.path.removesuffix(request.path_info)))
         return match
 
     @hooks.wrap_in_forks(exception, "handle_uncaught_exception")

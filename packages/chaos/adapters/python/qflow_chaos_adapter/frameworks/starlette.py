@@ -7,9 +7,9 @@ from . import template_of
 
 
 def install(routing: Any) -> None:
-    @hooks.wrap_in_forks(routing.Router, "__call__")
+    @hooks.wrap(routing.Router, "__call__")
     async def report_route(original: Any, router: Any, scope: Any, receive: Any, send: Any) -> None:
-        served, path = serving.current.get(), scope.get("path")
+        served, path = serving.routed(), scope.get("path")
         is_outermost = served is not None and served.own(routing, lambda: router) is router
         try:
             await original(router, scope, receive, send)

@@ -8,7 +8,7 @@ _PARAMETER = re.compile(r"<(?:\w+(?:\(.*?\))?:)?(\w+)>")
 
 
 def install(routing: Any) -> None:
-    @hooks.wrap_in_forks(routing.MapAdapter, "match")
+    @hooks.wrap(routing.MapAdapter, "match")
     def report_route(
         original: Any,
         urls: Any,
@@ -19,7 +19,8 @@ def install(routing: Any) -> None:
         **kwargs: Any,
     ) -> Any:
         rule, values = original(urls, path_info, method, True, *args, **kwargs)
-        serving.report_route(_route_of(urls, rule, values))
+        if serving.routed():
+            serving.report_route(_route_of(urls, rule, values))
         return rule if return_rule else rule.endpoint, values
 
 

@@ -5,7 +5,7 @@ from errno import ECONNREFUSED
 from os import fsdecode
 from typing import Any
 
-from .. import run
+from .. import run, tool
 from ..hooks import Function
 from . import egress_log, hosts, own_ports
 from .refusal import refuse
@@ -49,7 +49,18 @@ def lead(host: object, port: object) -> int | None:
     routed = hosts.routed_port(hosts.name_of(host), port)
     if routed is None:
         check(host, port)
+        _count_call(hosts.name_of(host), port)
     return routed
+
+
+def _count_call(name: str, port: object) -> None:
+    """The tool bounds the connections that the tests repeat in its workers."""
+    if not run.settings or run.is_fork:
+        return
+    if hosts.is_local(name) and (port in _allowed or port in _direct_ports or own_ports.is_own(port, False)):
+        return
+    if not tool.tell("dial", target=f"{name}:{port}")["isAllowed"]:
+        raise ConnectionRefusedError(ECONNREFUSED, f"qflow-chaos refuses to repeat the connection to {name}:{port}")
 
 
 def check_socket(link: Any, address: Any) -> None:

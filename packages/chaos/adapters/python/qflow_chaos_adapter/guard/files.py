@@ -8,27 +8,31 @@ from os.path import join, realpath, split
 from stat import S_ISCHR, S_ISDIR
 from typing import Any
 
-from .. import hooks, run
+from .. import hooks, run, tool
 from .birth import born_at_ms
 from .journal import Journal, status_of
 from .refusal import refuse
 
-_WRITING = os.O_WRONLY | os.O_RDWR | os.O_CREAT | os.O_TRUNC
+WRITING = os.O_WRONLY | os.O_RDWR | os.O_CREAT | os.O_TRUNC
 _F_GETPATH_OF_MACOS = 50
 
 
 def checks(journal: Journal) -> dict[str, hooks.Function]:
+    def record(path: str) -> None:
+        tool.tell("write", path=path)
+        journal.record(path)
+
     def change(path: str) -> None:
-        if _is_bytecode(path):
+        if is_bytecode(path):
             return
         status = status_of(path)
         if status is not None and born_at_ms(path, status) < run.settings["startedAtMs"]:
             refuse("file", path)
-        journal.record(path)
+        record(path)
 
     def create(path: str) -> None:
-        if status_of(path) is None and not _is_bytecode(path):
-            journal.record(path)
+        if status_of(path) is None and not is_bytecode(path):
+            record(path)
 
     def move(path: str) -> None:
         change(path)
@@ -37,11 +41,11 @@ def checks(journal: Journal) -> dict[str, hooks.Function]:
                 move(join(path, name))
 
     def rename(source: Any, target: Any, source_folder: int, target_folder: int) -> None:
-        move(_entry(source, source_folder))
-        change(_entry(target, target_folder))
+        move(entry_of(source, source_folder))
+        change(entry_of(target, target_folder))
 
     def open_file(file: Any, _mode: object, flags: int) -> None:
-        if isinstance(file, int) or not flags & _WRITING or file in run.logs:
+        if isinstance(file, int) or not flags & WRITING or file in run.logs:
             return
         path = _content(file)
         status = status_of(path)
@@ -51,35 +55,35 @@ def checks(journal: Journal) -> dict[str, hooks.Function]:
     @hooks.wrap(os, "open")
     def open_by_whole_path(original: Any, path: Any, flags: int, *args: Any, **kwargs: Any) -> Any:
         # The audit event lacks the folder.
-        if kwargs.get("dir_fd") is not None and flags & _WRITING:
-            path = _entry(path, kwargs["dir_fd"])
+        if kwargs.get("dir_fd") is not None and flags & WRITING:
+            path = entry_of(path, kwargs["dir_fd"])
         return original(path, flags, *args, **kwargs)
 
     return {
         "open": open_file,
         "os.rename": rename,
-        "os.mkdir": lambda path, _mode, folder: create(_entry(path, folder)),
+        "os.mkdir": lambda path, _mode, folder: create(entry_of(path, folder)),
         "sqlite3.connect": lambda path: create(_content(path)),
-        **dict.fromkeys(("os.link", "os.symlink"), lambda _, path, *folders: create(_entry(path, folders[-1]))),
-        **dict.fromkeys(("os.remove", "os.rmdir"), lambda path, folder: change(_entry(path, folder))),
+        **dict.fromkeys(("os.link", "os.symlink"), lambda _, path, *folders: create(entry_of(path, folders[-1]))),
+        **dict.fromkeys(("os.remove", "os.rmdir"), lambda path, folder: change(entry_of(path, folder))),
         **dict.fromkeys(("os.chmod", "os.chown", "os.utime"), lambda path, *rest: change(_content(path, rest[-1]))),
         **dict.fromkeys(("os.truncate", "os.setxattr", "os.removexattr"), lambda path, *_: change(_content(path))),
     }
 
 
-def _is_bytecode(path: str) -> bool:
+def is_bytecode(path: str) -> bool:
     """Without this cache, every fork would compile the modules that a request imports."""
     return "__pycache__" in path.split("/")[-2:]
 
 
-def _entry(path: Any, folder: int) -> str:
+def entry_of(path: Any, folder: int) -> str:
     """The absolute path of a name in its folder, which may be that of a link."""
     parent, name = split(fsdecode(path).rstrip("/") or "/")
     return join(realpath(parent if folder < 0 else join(_path_of(folder), parent)), name)
 
 
 def _content(file: Any, folder: int = -1) -> str:
-    return _path_of(file) if isinstance(file, int) else realpath(_entry(file, folder))
+    return _path_of(file) if isinstance(file, int) else realpath(entry_of(file, folder))
 
 
 def _path_of(descriptor: int) -> str:

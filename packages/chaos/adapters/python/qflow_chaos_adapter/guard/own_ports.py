@@ -6,7 +6,7 @@ from os import getpid, kill, mkdir, readlink, symlink, unlink
 from .. import run
 from .child_ports import is_port_of_child
 
-_FOLDER = f"{run.egress.get('logFile')}.claims"
+_FOLDER = f"{run.logs[1] or run.logs[0]}.claims"
 
 _claimed: set[str] = set()
 

@@ -77,7 +77,7 @@ def _hook_class(kind: Any) -> None:
     @hooks.wrap(kind, "bind", "listen")
     def bind(original: Any, link: Any, *args: Any) -> None:
         original(link, *args)
-        if run.egress and link.family in connections.INTERNET:
+        if (run.egress or run.settings) and link.family in connections.INTERNET:
             own_ports.claim(link.getsockname()[1], connections.is_udp(link))
 
 

@@ -1,19 +1,50 @@
 """Tells the tool which test runs, and keeps the runners serial."""
 
+import json
+from collections.abc import Iterator
+from contextlib import contextmanager
+
 from .. import hooks, run, tool
 
 
-def begin(test: str) -> None:
+def _read_chosen() -> dict[str, set[str]] | None:
+    if "chosenFile" not in run.settings:
+        return None
+    with open(run.settings["chosenFile"], encoding="utf-8") as file:
+        return {key: set(names) for key, names in json.load(file).items()}
+
+
+_chosen = _read_chosen()
+_only = [name.removeprefix("./").rstrip("/") for name in run.settings["only"]]
+runs_all = _chosen is None and not _only
+
+
+def begin(test: str, file: str) -> None:
     run.test = test
-    tool.tell("begin", test=test)
+    tool.tell("begin", test=test, file=file)
 
 
-def end(test: str, outcome: str) -> None:
+def end(test: str, outcome: str, error: str | None = None) -> None:
     run.test = None
     hooks.after_test.fire()
-    tool.tell("end", test=test, outcome=outcome)
+    tool.tell("end", test=test, outcome=outcome, error=error if outcome == "failed" else None)
+
+
+@contextmanager
+def sharing(fixture: str) -> Iterator[None]:
+    """Surrounds a set-up that runs within one test, and that later tests use too."""
+    tool.tell("share", fixture=fixture)
+    try:
+        yield
+    finally:
+        tool.tell("share")
 
 
 def is_chosen(test: str, *separators: str) -> bool:
-    only = [name.removeprefix("./").rstrip("/") for name in run.settings["only"]]
-    return not only or test in only or any(test.startswith(name + mark) for name in only for mark in separators)
+    if _chosen is not None:
+        return test in _chosen["tests"]
+    return not _only or test in _only or any(test.startswith(name + mark) for name in _only for mark in separators)
+
+
+def may_hold_chosen(file: str) -> bool:
+    return _chosen is None or file in _chosen["files"]

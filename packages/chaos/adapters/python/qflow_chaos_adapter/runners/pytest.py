@@ -1,4 +1,5 @@
 from collections.abc import Iterator
+from contextlib import nullcontext
 from typing import Any
 
 from pluggy import HookimplMarker
@@ -23,6 +24,7 @@ def install(module: Any) -> None:
 class _Plugin:
     def __init__(self) -> None:
         self._outcomes: set[str] = set()
+        self._error: str | None = None
 
     @_hook(hookwrapper=True)
     def pytest_load_initial_conftests(self, early_config: Any) -> Iterator[None]:
@@ -38,9 +40,18 @@ class _Plugin:
     def pytest_collectstart(self, collector: Any) -> None:
         run.group = _name_of(collector) or None
 
+    @_hook(tryfirst=True)
+    def pytest_make_collect_report(self, collector: Any) -> Any:
+        """Spares the import of each file without a chosen test."""
+        from _pytest.reports import CollectReport
+
+        name = _name_of(collector)
+        is_other_file = name.endswith(".py") and not name.endswith("__init__.py") and not runners.may_hold_chosen(name)
+        return CollectReport(collector.nodeid, "passed", None, []) if is_other_file else None
+
     def pytest_collectreport(self, report: Any) -> None:
         if report.failed:
-            runners.end(_name_of(report) or ".", "failed")
+            runners.end(_name_of(report) or ".", "failed", _error_in(report))
 
     def pytest_collection_modifyitems(self, config: Any, items: list[Any]) -> None:
         is_chosen = {item: runners.is_chosen(_name_of(item), "::", "[", "/") for item in items}
@@ -51,14 +62,30 @@ class _Plugin:
     @_hook(hookwrapper=True, tryfirst=True)
     def pytest_runtest_protocol(self, item: Any) -> Iterator[None]:
         self._outcomes.clear()
-        runners.begin(_name_of(item))
+        self._error = None
+        runners.begin(_name_of(item), _name_of(item).partition("::")[0])
         yield
         outcome = next((one for one in ("failed", "passed") if one in self._outcomes), "skipped")
-        runners.end(_name_of(item), outcome)
+        runners.end(_name_of(item), outcome, self._error)
+
+    @_hook(hookwrapper=True)
+    def pytest_fixture_setup(self, fixturedef: Any, request: Any) -> Iterator[None]:
+        # The scope of a class is that of the test itself, where it has no class.
+        is_shared = not hasattr(request.node, "runtest")
+        with runners.sharing(f"{_name_of(request.node)}::{fixturedef.argname}") if is_shared else nullcontext():
+            yield
 
     def pytest_runtest_logreport(self, report: Any) -> None:
         if report.when == "call" or report.failed:
             self._outcomes.add(report.outcome)
+        if report.failed:
+            self._error = self._error or _error_in(report)
+
+
+def _error_in(report: Any) -> str:
+    """A failed import has no `reprcrash`. Its text ends with the error."""
+    crash = getattr(report.longrepr, "reprcrash", None)
+    return str(crash.message if crash else report.longreprtext.rpartition("\nE ")[2].strip())
 
 
 def _name_of(node: Any) -> str:

@@ -1,3 +1,4 @@
+import re
 import sys
 from typing import Any
 
@@ -9,7 +10,7 @@ def install(unittest: Any) -> None:
 
     @hooks.wrap(unittest.TestSuite, "run")
     def choose(original: Any, suite: Any, *args: Any, **kwargs: Any) -> Any:
-        if run.test is None and run.settings["only"]:
+        if run.test is None and not runners.runs_all:
             suite._tests = [one for one in suite if not isinstance(one, unittest.TestCase) or _is_chosen(one)]
         return original(suite, *args, **kwargs)
 
@@ -29,7 +30,8 @@ def install(unittest: Any) -> None:
     ) -> None:
         original(suite, result, error, step, group, *args, **kwargs)
         if run.test is None:
-            runners.end(group, "skipped" if isinstance(error, unittest.SkipTest) else "failed")
+            outcome = "skipped" if isinstance(error, unittest.SkipTest) else "failed"
+            runners.end(group, outcome, f"{type(error).__name__}: {error}")
 
 
 def report(original: Any, test: Any, result: Any = None) -> Any:
@@ -37,12 +39,21 @@ def report(original: Any, test: Any, result: Any = None) -> Any:
     if run.test is not None or not hasattr(result, "failures"):
         return original(test, result)
     before = _counts(result)
-    runners.begin(_name_of(test))
+    runners.begin(_name_of(test), type(test).__module__)
     try:
         return original(test, result)
     finally:
         outcome = next((name for name, count in _counts(result).items() if count > before[name]), "passed")
-        runners.end(_name_of(test), outcome)
+        runners.end(_name_of(test), outcome, _error_of(test, result))
+
+
+def _error_of(test: Any, result: Any) -> str | None:
+    """The result keeps only the text of a traceback, whose last frame the error follows."""
+    for failed, text in result.errors[-1:] + result.failures[-1:]:
+        if getattr(failed, "test_case", failed) is test:
+            found = re.search(r"^\S.*", text.rpartition('  File "')[2].partition("\n")[2], re.M)
+            return found[0] if found else None
+    return None
 
 
 def _counts(result: Any) -> dict[str, int]:

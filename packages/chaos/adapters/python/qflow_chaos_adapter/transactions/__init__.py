@@ -14,7 +14,8 @@ _open: dict[int, Transaction] = {}
 
 def begin(connection: Any, of_driver: object, is_async: bool = False) -> None:
     """`connection` follows the DB-API. It differs from the driver's own where an ORM adapts an async driver."""
-    if id(connection) not in _open:
+    # Only a pause needs the rows of a test committed.
+    if id(connection) not in _open and not run.is_observing:
         _open[id(connection)] = Transaction(connection, of_driver, is_async)
 
 

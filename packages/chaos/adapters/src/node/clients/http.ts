@@ -53,6 +53,7 @@ const intercept: Around = (emit, args, server) => {
       emit('request', ...pair);
     },
   };
+  watchExpressRoute(request);
   peekBody(request, (body) => admit({ application, request, response, body }, () => emit(...args)));
   return true;
 };

@@ -5,12 +5,16 @@ import { files, nextTick } from '../hooks/originals.ts';
 import { type Internal, wrap } from '../hooks/wrap.ts';
 import { isGuarding } from '../pause/memory.ts';
 import { state } from '../pause/state.ts';
+import { position } from '../runners/progress.ts';
+import { tell } from '../tool/channel.ts';
 import { settings, shortPath } from '../tool/settings.ts';
 import { isJournalWorking, isOld, noteCreated, oldIn, save, statsOf } from './journal.ts';
 import { isCompiling, refusal, tellRefusal } from './refusal.ts';
 
 interface Change {
   pathsOf(args: Internal[]): string[];
+  /** Whether it may destroy what another worker has stored there. */
+  replaces?(args: Internal[]): boolean;
   /** Also outside of a pause. */
   after?(result: Internal, args: Internal[]): void;
 }
@@ -71,20 +75,35 @@ function opened(result: Internal, [path, flags]: Internal[]): void {
 const CONTENT: Change = { pathsOf: ([file]) => contentOf(file) };
 
 const CHANGES: Readonly<Record<string, Change>> = {
-  'write writev writeFile appendFile truncate ftruncate chmod fchmod chown fchown utimes futimes': CONTENT,
-  'unlink rm rmdir lchown lutimes': { pathsOf: ([path]) => [entry(path)] },
+  'write writev appendFile ftruncate chmod fchmod chown fchown utimes futimes': CONTENT,
+  'writeFile truncate': { ...CONTENT, replaces: ([, , options]) => !/^a/.test(options?.flag ?? '') },
+  'unlink rm': { pathsOf: ([path]) => [entry(path)], replaces: () => true },
+  'rmdir lchown lutimes': { pathsOf: ([path]) => [entry(path)] },
   'link symlink': { pathsOf: ([, path]) => [entry(path)] },
-  'copyFile cp': { pathsOf: ([source, target]) => copiesOf(absolute(source), absolute(target)) },
-  rename: { pathsOf: ([from, to]) => [entry(from), entry(to)] },
+  'copyFile cp': { pathsOf: ([source, target]) => copiesOf(absolute(source), absolute(target)), replaces: () => true },
+  rename: { pathsOf: ([from, to]) => [entry(from), entry(to)], replaces: () => true },
   mkdir: { pathsOf: ([path]) => [entry(path)].filter((one) => !statsOf(one)) },
   mkdtemp: { pathsOf: () => [], after: (path) => state.isPaused && !isCompiling() && noteCreated(entry(path)) },
-  open: { pathsOf: ([path, flags]) => (writes(flags) ? contentOf(path) : []), after: opened },
+  open: {
+    pathsOf: ([path, flags]) => (writes(flags) ? contentOf(path) : []),
+    replaces: ([, flags]) => /^(w(?!x)|r\+)/.test(flags),
+    after: opened,
+  },
 };
 
-function check({ pathsOf }: Change, args: Internal[]): void {
-  if (!isGuarded()) return;
+/** Workers share one file system, so the tool hears of each file that a case changes, or that a test replaces or removes. */
+function tellWrite(path: string): void {
+  if (!state.toldFiles.has(path)) tell('write', { path });
+  state.toldFiles.add(path);
+}
+
+function check({ pathsOf, replaces }: Change, args: Internal[]): void {
+  const isOfTest = position.test !== undefined && replaces?.(args) === true && !isJournalWorking();
+  if (!isGuarded() && !isOfTest) return;
   const paths = pathsOf(args).filter((path) => path !== real(settings.stacksFile));
   if (paths.length === 0 || isCompiling()) return;
+  if (state.isPaused || isOfTest) paths.forEach(tellWrite);
+  if (!isGuarded()) return;
   // After the cases, a change to a newer file is the test's own, and stays.
   const old = paths.map(state.isPaused ? save : oldIn).find(Boolean);
   if (old !== undefined) throw refusal('file', shortPath(old));

@@ -6,6 +6,7 @@ import { setTimeout } from '../hooks/originals.ts';
 import { type Around, type Internal, wrap } from '../hooks/wrap.ts';
 import { isGuarding } from '../pause/memory.ts';
 import { serving, state } from '../pause/state.ts';
+import { tell } from '../tool/channel.ts';
 import { isUnderTests, settings } from '../tool/settings.ts';
 import { isPortOfChild } from './child-ports.ts';
 import { logAddress } from './egress-log.ts';
@@ -51,6 +52,14 @@ export function checkForeign(to: Destination): Error | undefined {
   return Object.assign(error, { code: 'ECONNREFUSED', syscall: 'connect', address, port });
 }
 
+/** The tool bounds the connections that the tests repeat in its workers. */
+function countCall(to: Destination): Error | undefined {
+  if (!isUnderTests || to.path || (isLoopback(to) && isPortOfChild(Number(to.port)))) return undefined;
+  if (tell('dial', { target: addressOf(to) }).isAllowed) return undefined;
+  const error = new Error(`qflow-chaos refuses to repeat the connection to ${addressOf(to)}`);
+  return Object.assign(error, { code: 'ECONNREFUSED' });
+}
+
 /** The options and the listener, from any form of the arguments of `connect`. */
 export const normalized = (args: Internal[]): Internal[] =>
   Array.isArray(args[0]) ? args[0] : (net as Internal)._normalizeArgs(args);
@@ -64,8 +73,8 @@ const guard: Around = (connect, args, socket) => {
     socket._host = nameOf(to.host);
     return socket;
   }
-  const passes = isNamedPort(to) || isOwn(to) || isOfChild(to) || mayReconnect(to);
-  const error = passes ? undefined : checkForeign(to);
+  const passes = isNamedPort(to) || isOwn(to) || isOfChild(to);
+  const error = passes ? undefined : ((mayReconnect(to) ? undefined : checkForeign(to)) ?? countCall(to));
   if (error === undefined) return connect(...args);
   // After a failed lookup the socket is as after any failed connection, and can connect again.
   const lookup = (_host: string, _options: unknown, done: (error: Error) => void) => setTimeout(done, 0, error);

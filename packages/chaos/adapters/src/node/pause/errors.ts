@@ -3,6 +3,7 @@ import { inspect } from 'node:util';
 import { callers } from '../hooks/callers.ts';
 import { setTimeout } from '../hooks/originals.ts';
 import { wrap } from '../hooks/wrap.ts';
+import { summaryOf } from '../runners/progress.ts';
 import { tell } from '../tool/channel.ts';
 import { state } from './state.ts';
 
@@ -34,7 +35,8 @@ const isHandled = (event: string): boolean => visible.listeners(event).some((one
 /** The application's own handler is not called, since it may close the server that the tests still need. */
 export function reportError(error: unknown, event: string): void {
   const isFatal = error instanceof Exit || !(isHandled(event) || isHandled('uncaughtException'));
-  tell('error', { stack: String((error as Error | undefined)?.stack ?? inspect(error)), isFatal });
+  const stack = String((error as Error | undefined)?.stack ?? inspect(error));
+  tell('error', { stack, summary: summaryOf(error), isFatal });
   if (!isFatal) return;
   const responses = [...unanswered];
   setTimeout(() => {

@@ -8,6 +8,7 @@ import { tell } from '../tool/channel.ts';
 import { type Application, addContext } from './applications.ts';
 import { noteInMemory } from './memory.ts';
 import { pause } from './pause.ts';
+import { reportResponse } from './response.ts';
 import { serving } from './state.ts';
 
 export interface Arrival {
@@ -32,6 +33,7 @@ export function admit(arrival: Arrival, proceed: () => void): void {
     checkVitest();
     const context = addContext(arrival.application, arrival.request);
     if (report(arrival, context).pauses) pausing = pause(context).finally(() => (pausing = undefined));
+    reportResponse(arrival.request, arrival.response, context);
   }
   const { response } = arrival;
   const served = { isOver: false };
@@ -59,5 +61,6 @@ function report({ application, request, body, route }: Arrival, context: number)
     body: bytes && bytes.length <= MOST_BODY_BYTES ? bytes.toString('base64') : undefined,
     route: route ?? application.routeOf?.(request),
     hasOnlySqlite: hasOpenedSqlite() && !hasOpenedDatabase(),
+    forks: false,
   });
 }

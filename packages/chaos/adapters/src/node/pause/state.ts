@@ -14,6 +14,8 @@ export const state = {
   overheadMs: 0,
   /** The refusals after cases that the tool has heard of since a test last began or ended. */
   toldRefusals: new Set<string>(),
+  /** The same for the files that the present test and its cases change. */
+  toldFiles: new Set<string>(),
 };
 
 /** Callbacks of a test can inherit the context of a request that is over. */

@@ -22,7 +22,7 @@ export function followCircus(file: string, environment: Internal): void {
     test_start: ({ test }) => isChosen(name(test)) && begin(name(test)),
     test_skip: () => position.test && end(position.test, 'skipped'),
     test_todo: () => position.test && end(position.test, 'skipped'),
-    test_done: ({ test }) => end(name(test), outcomeOf(test)),
+    test_done: ({ test }) => end(name(test), outcomeOf(test), test.errors.flat()[0]),
   };
   const own = environment.handleTestEvent?.bind(environment);
   environment.handleTestEvent = (event: Internal, state: Internal) => {

@@ -14,8 +14,10 @@ export function followJasmine(file: string, environment: Internal, runtime: Inte
   const reporter = {
     suiteStarted: ({ id }: Internal) => (position.group = names.get(id)),
     specStarted: ({ id }: Internal) => names.has(id) && begin(names.get(id)!),
-    specDone: ({ id, status }: Internal) =>
-      names.has(id) && end(names.get(id)!, status === 'passed' || status === 'failed' ? status : 'skipped'),
+    specDone: ({ id, status, failedExpectations }: Internal) => {
+      const outcome = status === 'passed' || status === 'failed' ? status : 'skipped';
+      if (names.has(id)) end(names.get(id)!, outcome, failedExpectations?.[0]?.message);
+    },
   };
 
   wrap(runtime, 'requireModule', (load, args) => {

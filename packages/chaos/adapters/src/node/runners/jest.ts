@@ -31,13 +31,16 @@ function hookFramework(path: RegExp, follow: Follow): void {
       position.group = nameOf(file);
       watchHandlers(library.need(environment?.global, 'environment.global').process);
       follow(file, environment, runtime, library);
-      let hasFailed = true;
+      let error: unknown;
       try {
         const result = await withOwnMemory<Internal>(() => run(...args));
-        hasFailed = Boolean(result.testExecError);
+        error = result.testExecError;
         return result;
+      } catch (thrown) {
+        error = thrown;
+        throw thrown;
       } finally {
-        if (hasFailed) end(nameOf(file), 'failed');
+        if (error) end(nameOf(file), 'failed', error);
         forgetJestMocks();
       }
     });

@@ -15,11 +15,12 @@ function choose(suite: Internal): void {
 
 const follow: Around = (run, args, runner) => {
   let current: Internal;
-  let hasFailed = false;
+  let error: unknown;
   // The event `test end` comes before the hooks of `afterEach`.
   function finish() {
-    if (current) end(name(current), hasFailed ? 'failed' : current.state === 'passed' ? 'passed' : 'skipped');
-    [current, hasFailed] = [undefined, false];
+    if (current) end(name(current), error ? 'failed' : current.state === 'passed' ? 'passed' : 'skipped', error);
+    current = undefined;
+    error = undefined;
   }
   runner.on('test', (test: Internal) => {
     finish();
@@ -30,9 +31,9 @@ const follow: Around = (run, args, runner) => {
     if (hook.parent._afterAll.includes(hook)) finish();
     position.group = name(hook.parent);
   });
-  runner.on('fail', (node: Internal) => {
-    if (current) hasFailed = true;
-    else end(name(node.type === 'hook' ? node.parent : node), 'failed');
+  runner.on('fail', (node: Internal, thrown: unknown) => {
+    if (current) error ??= thrown;
+    else end(name(node.type === 'hook' ? node.parent : node), 'failed', thrown);
   });
   for (const event of ['suite', 'suite end', 'end']) runner.on(event, finish);
   choose(runner.suite);
@@ -57,7 +58,7 @@ const subtractPauses: Around = (run, args, runnable) => {
 const reportLoading: Around = (load, args, mocha) => {
   mocha.suite.on('pre-require', (_: unknown, file: string) => (position.group = nameOf(file)));
   return load(...args).catch((error: unknown) => {
-    if (position.group !== undefined) end(position.group, 'failed');
+    if (position.group !== undefined) end(position.group, 'failed', error);
     throw error;
   });
 };

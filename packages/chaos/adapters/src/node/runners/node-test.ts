@@ -27,9 +27,10 @@ const isSubtest = ({ parent }: Internal): boolean =>
   Boolean(parent.parent) && (parent.constructor.name === 'Test' || isSubtest(parent));
 const hasFailed = (test: Internal): boolean => !test.isTodo && (!test.passed || test.subtests.some(hasFailed));
 
-function fail(test: string): void {
+/** The runner wraps the error of a test in one of its own. */
+function fail(test: string, error?: Error): void {
   hasReportedFailure = true;
-  end(test, 'failed');
+  end(test, 'failed', error?.cause ?? error);
 }
 
 function followTest(test: Internal): void {
@@ -41,7 +42,7 @@ function followTest(test: Internal): void {
   // The next test starts inside of `postRun`.
   wrap(test, 'postRun', (postRun, args) => {
     if (position.test === name(test)) {
-      if (hasFailed(test)) fail(name(test));
+      if (hasFailed(test)) fail(name(test), test.error);
       else end(name(test), test.skipped || test.isTodo ? 'skipped' : 'passed');
     }
     return postRun(...args);
@@ -54,7 +55,7 @@ function followSuite(suite: Internal): void {
     return runHook(...args);
   });
   wrap(suite, 'postRun', (postRun, args) => {
-    if (suite.error) fail(name(suite));
+    if (suite.error) fail(name(suite), suite.error);
     return postRun(...args);
   });
 }

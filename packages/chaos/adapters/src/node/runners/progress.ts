@@ -1,4 +1,5 @@
 import { join, normalize } from 'node:path';
+import type { Chosen } from '../../contract.ts';
 import { files } from '../hooks/originals.ts';
 import { contexts } from '../pause/applications.ts';
 import { state } from '../pause/state.ts';
@@ -9,7 +10,9 @@ export type Outcome = 'passed' | 'failed' | 'skipped';
 
 const SEPARATOR = ' > ';
 
-const { only } = settings.tests;
+const { only, chosenFile } = settings.tests;
+const chosen: Chosen | undefined = chosenFile && JSON.parse(files.readFileSync(chosenFile, 'utf8'));
+const chosenTests = chosen && new Set(chosen.tests);
 
 export const position: { test?: string | undefined; group?: string | undefined } = {};
 
@@ -20,10 +23,13 @@ const isBelow = (name: string, path: string) => join(name.split(SEPARATOR)[0]!, 
 const framed = (name: string) => SEPARATOR + name + SEPARATOR;
 
 export const isChosen = (test: string): boolean =>
-  only.length === 0 || only.some((one) => framed(test).includes(framed(one)) || isBelow(test, one));
+  chosenTests?.has(test) ??
+  (only.length === 0 || only.some((one) => framed(test).includes(framed(one)) || isBelow(test, one)));
+
+export const mayHoldChosen = (file: string): boolean => chosen?.files.includes(nameOf(file)) ?? mayHoldNamed(file);
 
 /** A name without its file may stand in any. */
-export const mayHoldChosen = (file: string): boolean =>
+const mayHoldNamed = (file: string): boolean =>
   only.length === 0 ||
   only
     .map((one) => normalize(one.split(SEPARATOR)[0]!))
@@ -34,12 +40,19 @@ export const mayHoldChosen = (file: string): boolean =>
 export function begin(test: string): void {
   position.test = test;
   state.toldRefusals.clear();
-  tell('begin', { test });
+  tell('begin', { test, file: test.split(SEPARATOR)[0]! });
 }
 
-export function end(test: string, outcome: Outcome): void {
+/** Runners keep an error as it was thrown, or as a plain object with its name and its message. */
+export function summaryOf(error: unknown): string {
+  const { name, message } = Object(error);
+  return message === undefined ? String(error) : `${name ?? 'Error'}: ${message}`;
+}
+
+export function end(test: string, outcome: Outcome, error?: unknown): void {
   position.test = undefined;
   contexts.clear();
   state.toldRefusals.clear();
-  tell('end', { test, outcome });
+  state.toldFiles.clear();
+  tell('end', { test, outcome, error: outcome === 'failed' && error ? summaryOf(error) : undefined });
 }

@@ -48,7 +48,7 @@ const followSuite: Around = async (run, args) => {
   if (suite.filepath) choose(suite);
   position.group = name(suite);
   await run(...args);
-  if (suite.result?.errors?.length) end(name(suite), 'failed');
+  if (suite.result?.errors?.length) end(name(suite), 'failed', suite.result.errors[0]);
   position.group = outer;
 };
 
@@ -57,7 +57,7 @@ const followTest: Around = async (run, args) => {
   if (!isChosen(name(test))) return run(...args);
   begin(name(test));
   await run(...args);
-  end(name(test), OUTCOMES[test.result?.state] ?? 'skipped');
+  end(name(test), OUTCOMES[test.result?.state] ?? 'skipped', test.result?.errors?.[0]);
 };
 
 function followRunner({ need }: Library, runSuite: unknown, runTest: unknown) {
