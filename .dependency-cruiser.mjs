@@ -161,9 +161,16 @@ export const floors = {
     ['burst', 'faults', 'races', 'start'],
     // No kind and no oracle can ask for its source, since entries, origins and sources stand above them.
     ['kinds'],
+    ['model'],
+    // A plan is pure: it stands below all that starts a process or sends a request.
+    ['plan'],
+    ['legacy'],
     ['engine'],
     ['entries'],
     ['origins'],
+    ['sandbox'],
+    ['observe'],
+    ['execute'],
     ['sources'],
   ],
   'chaos/kubernetes': [['environment'], ['description'], ['jobs'], ['commands']],

@@ -12,10 +12,11 @@ export function adapterCompliance(name: string, projectOf: () => Project | Promi
   }, async () => {
     const { cwd, run } = copyOf(await projectOf());
 
-    const { status, said, endpoints, failures, tests } = await run();
+    const { failedInWorkers, status, said, endpoints, failures, tests } = await run();
 
     expect(endpoints, said).toEqual({ [SPEND]: 'failed', [REDEEM]: expect.stringMatching(/passed|failed/) });
     expect({ status, tests }, said).toEqual({ status: 1, tests: { passed: 2, failed: [], runs: 1 } });
+    expect(failedInWorkers, said).toEqual([]);
     // The twin may only fail as the partner of the bug.
     for (const one of failures) expect(one.endpoints, said).toContain(SPEND);
     const alone = failures.filter((one) => one.tests?.length === 1);

@@ -46,6 +46,16 @@ export function copyOf({ folder, command, stores, variables, modules }: Project)
   return { cwd, start, run: (...flags: readonly string[]) => start(...flags).ended };
 }
 
+/** The last lines of each runner, where a test has failed. */
+const FAILED = /^.*(\b[1-9]\d* (failed|failing|errors?\b)|\bfail [1-9]|^FAILED).*$/gm;
+
+const workerLogsIn = (out: string): readonly string[] =>
+  ['races', 'calls', 'races+calls']
+    .flatMap((suite) =>
+      ['', 'worker-2'].map((worker) => join(out, suite, 'tests', worker, 'deployment/logs/worker.log')),
+    )
+    .flatMap((path) => (existsSync(path) ? readFileSync(path, 'utf8') : []));
+
 export function resultIn(out: string) {
   const path = join(out, 'result.json');
   const result = existsSync(path) ? resultSchema.parse(JSON.parse(readFileSync(path, 'utf8'))) : undefined;
@@ -58,7 +68,8 @@ export function resultIn(out: string) {
     failures: findings.filter(({ onlyWarns }) => !onlyWarns),
     warnings: details.flatMap(({ warnings = [] }) => warnings.flatMap(findingsOf)),
     leftOut: details.flatMap(({ leftOut = [] }) => leftOut.map(({ what, why }) => `${what}: ${why}`)).join('\n'),
-    /** `runs` is above 1 where tests have failed after cases, and ran again. */
     tests: details[0]?.tests,
+    /** A test that fails in a worker decides nothing for the tool. It shows here whether a pause has disturbed it. */
+    failedInWorkers: workerLogsIn(out).flatMap((log) => log.match(FAILED) ?? []),
   };
 }

@@ -1,8 +1,7 @@
 import { totalQueue } from '@qflow/checkers';
 import { checks as caseChecks } from '../../packages/chaos/calls/src/cases/rules.ts';
 import { storesUsed } from '../../packages/chaos/calls/src/sight/idle-stores.ts';
-import { testsPass } from '../../packages/chaos/calls/src/sources/tests/checks.ts';
-import { endpointsTested, wholeTraffic } from '../../packages/chaos/calls/src/sources/traffic/checks.ts';
+import { endpointsTested, testsPass, wholeTraffic } from '../../packages/chaos/calls/src/sources/checks.ts';
 import { frameworkChecks } from '../../packages/chaos/core/src/run/verdict/framework-checks.ts';
 import { code, page, table } from './markdown.ts';
 import { setups } from './setups.ts';

@@ -14,7 +14,7 @@ function foundIn(file: string, pattern: RegExp): readonly string[] {
 
 test('troubleshooting names each cause of an untested or skipped endpoint', () => {
   const causes = [
-    ...foundIn('calls/src/engine/untested.ts', /(?<=case ')[\w-]+/g),
+    ...foundIn('calls/src/model/untested.ts', /(?<=case ')[\w-]+/g),
     ...foundIn('core/src/result/known-traffic.ts', /(?<=cause: ')[\w-]+/g),
     ...foundIn('core/src/result/endpoint.ts', /(?<=const precedence = [^\]]*'passed',[^\]]* ')[\w-]+/g),
   ];
@@ -23,7 +23,7 @@ test('troubleshooting names each cause of an untested or skipped endpoint', () =
 });
 
 test('troubleshooting quotes each reason for which an adapter declines a request', () => {
-  const reasons = foundIn('calls/src/sources/tests/wording.ts', /(?<=const declines = [^}]*\[\s*')[^']+/g);
+  const reasons = foundIn('calls/src/sandbox/tests/wording.ts', /(?<=const declines = [^}]*\[\s*')[^']+/g);
 
   expect(reasons.filter((reason) => !page.includes(reason))).toEqual([]);
 });

@@ -8,7 +8,7 @@ const options = { ...needs(existsSync('/usr/lib/postgresql'), 'PostgreSQL'), tim
 test('a queue that a hook flushes sends only the receipt of the test', options, async () => {
   const { said, status, tests, received, leftOut } = await runLateWork('hook', 'node --test', { packages: 'quick' });
 
-  expect({ status, tests }, said).toEqual({ status: 0, tests: { passed: 2, failed: [], runs: 2 } });
+  expect({ status, tests }, said).toEqual({ status: 0, tests: { passed: 2, failed: [], runs: 1 } });
   expect(received).toEqual(['/receipt']);
   expect(leftOut).toMatch(/the connection to 127\.0\.0\.1:\d+ after cases/);
 });

@@ -22,9 +22,10 @@ test.each<[string, string, Choice]>([
   async (_, command, choice) => {
     const project = await shop(`${command} runners/one.spec.js runners/other.spec.js`, choice);
 
-    const { said, endpoints, failures, tests, leftOut } = await copyOf(project).run('races');
+    const { failedInWorkers, said, endpoints, failures, tests, leftOut } = await copyOf(project).run('races');
 
     expect(tests, said).toEqual({ passed: 6, failed: [], runs: 1 });
+    expect(failedInWorkers, said).toEqual([]);
     expect(endpoints, said).toEqual({
       [endpoint('spend')]: 'failed',
       [endpoint('redeem')]: expect.stringMatching(/passed|failed/),

@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
 import { copyOf } from '../project.ts';
@@ -21,17 +21,19 @@ test.each([20, 24] as const)(
     const { received, variables } = await outside();
     const { cwd, run } = copyOf(await shop('node --test traps/guards.spec.js', { node, variables }));
     for (const name of ['old.txt', 'old.log']) writeFileSync(join(cwd, name), '');
+    for (const name of ['drafts/a', 'drafts/b']) mkdirSync(join(cwd, name), { recursive: true });
 
     const { said, tests, endpoints, failures, leftOut } = await run('races');
 
-    // The guard stays on after a pause, so only the last run, which has none, reaches the outside.
-    expect({ tests, failures }, said).toEqual({ tests: { passed: 12, failed: [], runs: 3 }, failures: [] });
+    // The guard stays on after a pause, so only the first run, which has none, reaches the outside.
+    expect({ tests, failures }, said).toEqual({ tests: { passed: 12, failed: [], runs: 1 }, failures: [] });
     expect(endpoints, said).toMatchObject({ [endpoint('log')]: 'passed', [endpoint('young')]: 'passed' });
     expect(received).toEqual(['/fetch', 'bytes', '/kept', 'datagram']);
     const texts = ['old.txt', 'old.log', 'young.txt'].map((name) => readFileSync(join(cwd, name), 'utf8'));
     expect(texts).toEqual(['shell\nappend\nstream\n', 'log\n', 'draft\n']);
-    expect(readdirSync(join(cwd, 'uploads/cards'))).toHaveLength(tests!.runs);
-    for (const name of [...Object.values(variables), 'echo', 'mkdir', 'old.txt', 'nest', 'SQLite'])
+    // One upload is that of the first run, and one that of the worker's test.
+    expect(readdirSync(join(cwd, 'uploads/cards'))).toHaveLength(2);
+    for (const name of [...Object.values(variables), 'echo', 'mkdir', 'old.txt', 'drafts/b', 'SQLite'])
       expect(leftOut, said).toContain(name);
   },
 );
@@ -39,7 +41,7 @@ test.each([20, 24] as const)(
 test('mock servers, nock, msw, concurrent requests and NODE_OPTIONS work as without the tool', async () => {
   const project = await shop('node --test traps/requests.spec.js', { variables: { NODE_OPTIONS: '--title=shop' } });
 
-  const { said, tests, endpoints, leftOut } = await copyOf(project).run('races');
+  const { failedInWorkers, said, tests, endpoints, leftOut } = await copyOf(project).run('races');
 
   const sound = ['bank', 'together', 'msw', 'nock-redeem'].map((name) => [endpoint(name), 'passed']);
   expect(endpoints, said).toEqual({
@@ -48,14 +50,18 @@ test('mock servers, nock, msw, concurrent requests and NODE_OPTIONS work as with
     [endpoint('nock-spend')]: 'failed',
   });
   expect(tests, said).toEqual({ passed: 7, failed: [], runs: 1 });
+  expect(failedInWorkers, said).toEqual([]);
   expect(leftOut).toContain('(nock)');
 });
 
 test('an uncaught error is a finding unless the application handles it, and the tests outlive it and a leak', async () => {
-  const { said, tests, endpoints } = await copyOf(await shop('node --test traps/errors.spec.js')).run();
+  const { failedInWorkers, said, tests, endpoints } = await copyOf(
+    await shop('node --test traps/errors.spec.js'),
+  ).run();
 
   expect(endpoints, said).toMatchObject({ [endpoint('uncaught')]: 'failed', [endpoint('handled')]: 'passed' });
   expect(tests, said).toEqual({ passed: 3, failed: [], runs: 1 });
+  expect(failedInWorkers, said).toEqual([]);
 });
 
 test.each(['required', 'imported', 'fastify', 'nest'])(
@@ -63,9 +69,10 @@ test.each(['required', 'imported', 'fastify', 'nest'])(
   async (LIMIT) => {
     const project = await shop('node --test traps/limits.spec.js', { packages: 'limits', variables: { LIMIT } });
 
-    const { said, status, tests, leftOut } = await copyOf(project).run('races');
+    const { failedInWorkers, said, status, tests, leftOut } = await copyOf(project).run('races');
 
     expect({ status, tests }, said).toEqual({ status: 0, tests: { passed: 1, failed: [], runs: 1 } });
+    expect(failedInWorkers, said).toEqual([]);
     expect(leftOut).toContain('the rate limit');
   },
 );

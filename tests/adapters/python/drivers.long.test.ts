@@ -31,7 +31,7 @@ test.for([
       await project('drivers', environment, command, stores, { DECOY_PORT: named.port, DECOY_HOST: host }),
     );
 
-    const { said, endpoints, tests } = await run('races');
+    const { failedInWorkers, said, endpoints, tests } = await run('races');
 
     const twins = drivers.map((name) => ({
       [`POST /${name}/{id}/spend`]: 'failed',
@@ -39,6 +39,7 @@ test.for([
     }));
     expect(endpoints, said).toEqual(Object.assign({}, ...twins));
     expect(tests, said).toMatchObject({ failed: [], runs: 1 });
+    expect(failedInWorkers, said).toEqual([]);
     expect([named.seen, usual.seen]).toEqual([UNTOUCHED, UNTOUCHED]);
   },
 );

@@ -14,10 +14,11 @@ test('cases touch nothing outside the run, and each refusal is named', async () 
   const { port, seen } = await decoy();
   const { run } = await guards('test_refused.py', { DECOY_PORT: port });
 
-  const { said, endpoints, tests } = await run('races');
+  const { said, endpoints, tests, failedInWorkers } = await run('races');
 
   expect(Object.values(endpoints), said).toEqual(Array(13).fill('refused'));
   expect(tests, said).toEqual({ passed: 13, failed: [], runs: 1 });
+  expect(failedInWorkers, said).toEqual([]);
   for (const target of [
     `127.0.0.1:${port}`,
     'payments.invalid:443',
@@ -45,21 +46,21 @@ test.each([[[]], [['--try']]])(
   },
 );
 
-test('a request that makes the first call to the database is tested in a second run', async () => {
+test('a request that makes the first call to the database is tested', async () => {
   const ended = await (await native()).run('races');
 
   expect(ended, ended.said).toMatchObject({ status: 0, endpoints: { 'POST /visits': 'passed' } });
-  expect(ended.said).toContain('The tests run again');
 });
 
 test('a test keeps its files, output, ports, timeouts and sitecustomize', async () => {
   const timeouts = '-p timeout -o faulthandler_timeout=3 -o faulthandler_exit_on_timeout=true';
   const { run } = await guards(`${timeouts} test_allowed.py test_timeouts.py`, { PYTHONPATH: 'own' });
 
-  const { said, endpoints, tests } = await run('races');
+  const { said, endpoints, tests, failedInWorkers } = await run('races');
 
   expect(Object.values(endpoints), said).toEqual(Array(6).fill('passed'));
   expect(tests, said).toEqual({ passed: 7, failed: [], runs: 1 });
+  expect(failedInWorkers, said).toEqual([]);
 });
 
 function isAlive(pid: number): boolean {

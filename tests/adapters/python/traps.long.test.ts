@@ -16,7 +16,7 @@ async function races(selection: string) {
 
 // The twins run apart, since a sound request truly fails in a race with a buggy one.
 test('no set-up of a test becomes a finding, and each replacement is named', async () => {
-  const { said, endpoints, failures, tests, leftOut } = await races('test_set_ups.py -k not(buggy)');
+  const { failedInWorkers, said, endpoints, failures, tests, leftOut } = await races('test_set_ups.py -k not(buggy)');
 
   const sound = ['mocks', 'http', 'system', 'login', 'mail', 'jobs', 'outer', 'class'];
   expect(endpoints, said).toEqual({
@@ -25,17 +25,19 @@ test('no set-up of a test becomes a finding, and each replacement is named', asy
     'POST /sound/broken': 'test-setup',
   });
   expect({ failures, tests }, said).toEqual({ failures: [], tests: { passed: 12, failed: [], runs: 1 } });
+  expect(failedInWorkers, said).toEqual([]);
   const ofShop = ['price', 'fee', 'by_celery', 'by_huey', 'by_django', 'refund'].map((name) => `shop.outside.${name}`);
   for (const name of [...ofShop, 'requests.adapters', 'httpcore', 'mail', 'django.core.cache', 'SQLite'])
     expect.soft(leftOut).toContain(name);
 });
 
 test('a one-shot mock, a forced login and mail in memory hide no bug', async () => {
-  const { said, endpoints, tests } = await races('test_set_ups.py -k buggy');
+  const { failedInWorkers, said, endpoints, tests } = await races('test_set_ups.py -k buggy');
 
   expect(endpoints, said).toMatchObject({ 'POST /buggy/mocks': 'failed', 'POST /buggy/login': 'failed' });
   expect(said).toMatch(/POST \/buggy\/mail with itself .* in mail/);
   expect(tests, said).toEqual({ passed: 3, failed: [], runs: 1 });
+  expect(failedInWorkers, said).toEqual([]);
 });
 
 test.for([

@@ -20,9 +20,10 @@ const orders = async (TESTS: string, BUGS = '', stores = 'postgres') =>
 const namesOf = (tests: readonly string[] = []) => tests.map((name) => name.split(' ').at(-1)).sort();
 
 test('the sound twins pass, and a test gets the next id', async () => {
-  const { status, said, tests } = await (await orders('create note tip ship cancel late')).run();
+  const { failedInWorkers, status, said, tests } = await (await orders('create note tip ship cancel late')).run();
 
   expect({ status, tests }, said).toEqual({ status: 0, tests: { passed: 6, failed: [], runs: 1 } });
+  expect(failedInWorkers, said).toEqual([]);
 });
 
 test('the second path of an endpoint fails, and each report names its test', async () => {
@@ -66,7 +67,7 @@ test('a baseline file keeps its test in any order, and only new damage or a lost
   const reversed = await (await orders('large tip', 'path')).run(...flags);
   expect([reversed.status, namesOf(reversed.result?.findings?.[0]?.tests)], reversed.said).toEqual([0, ['tip']]);
   const renamed = await (await orders('large', 'path')).run(...flags);
-  expect(renamed, renamed.said).toMatchObject({ status: 0, tests: { runs: 2 }, endpoints: { [PATCH]: 'failed' } });
+  expect(renamed, renamed.said).toMatchObject({ status: 0, endpoints: { [PATCH]: 'failed' } });
   expect(await (await orders('tip ship cancel', 'path pair')).run(...flags)).toMatchObject({ status: 1 });
   expect(await (await orders('ship')).run(...flags)).toMatchObject({ status: 3, endpoints: { [PATCH]: 'gone' } });
 });

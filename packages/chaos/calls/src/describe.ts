@@ -9,30 +9,31 @@ import {
   valuesOfEvents,
 } from '@qflow/core';
 import { applicationOf, items } from '@qflow/systems';
-import type { Preview } from './engine/forecast.ts';
 import { instrumentsOf, observing } from './harness/instruments.ts';
+import type { Preview } from './plan/forecast.ts';
+import type { Selection } from './plan/selection.ts';
 import { WARNING_EVENT } from './recording/record.ts';
 import { describeIdle, IDLE_STORES_EVENT, type IdleStores } from './sight/idle-stores.ts';
 import { describeUnseen, UNSEEN_EVENT, type Unseen } from './sight/unseen.ts';
 import { previewCommands } from './sources/commands/after-operations.ts';
 import { describeOperations } from './sources/operations/describe.ts';
-import { describeTests } from './sources/tests/describe.ts';
-import { describeTraffic } from './sources/traffic/describe.ts';
+import { previewTests } from './sources/tests.ts';
+import { previewTraffic } from './sources/traffic.ts';
 import { unscheduledIn } from './trace/unscheduled.ts';
 
 const SUITES = ['races', 'calls'] as const;
 
-/** The calls of each operation and the masks, as lines for `--try`. None where no proxy sees them. */
+interface Trial extends Pick<CaseRun, 'baseline'> {
+  readonly target: Target;
+  readonly experiments: readonly Experiment[];
+  readonly selection: Omit<Selection, 'suites'>;
+  /** The folder that will keep the logs, as a user finds it. */
+  readonly logs: string;
+}
+
+/** The plan of the tests or the traffic, or the calls of each operation and the masks, as lines for `--try`. None where no proxy sees them. */
 export async function describeCalls(
-  {
-    target,
-    experiments,
-    tests,
-  }: {
-    readonly target: Target;
-    readonly experiments: readonly Experiment[];
-    readonly tests?: readonly string[] | undefined;
-  },
+  { target, experiments, selection, baseline, logs }: Trial,
   cluster: Cluster,
   signal: AbortSignal,
   tell = (_: string): void => undefined,
@@ -47,7 +48,8 @@ export async function describeCalls(
     return { lines: [] };
   const run: CaseRun = {
     ...rehearsal(cluster, target.timeoutMs ?? items(application).timeoutMs, signal),
-    selection: 'none',
+    selection: undefined,
+    baseline,
     healing: {
       scope() {
         throw new Error('a trial injects no fault');
@@ -57,7 +59,10 @@ export async function describeCalls(
     tell,
     onCase: () => undefined,
   };
-  if (application.hosting.tests) return describeTests(run, application, tests);
+  const names = experiments.flatMap(({ name }) => namesBehind(name));
+  const named = SUITES.filter((suite) => names.includes(`${suite}/traffic`) || names.includes(`${suite}/tests`));
+  const chosen = { ...selection, suites: named.length > 0 ? named : SUITES };
+  if (application.hosting.tests) return previewTests(run, application, chosen, logs);
   const lines: string[] = [];
   const instruments = instrumentsOf(run, application);
   let problem: string | undefined;
@@ -70,9 +75,7 @@ export async function describeCalls(
     }
     if (application.requests.traffic === undefined)
       return void lines.push(...(await previewCommands(instruments, SUITES)));
-    const names = experiments.flatMap(({ name }) => namesBehind(name));
-    const chosen = SUITES.filter((suite) => names.includes(`${suite}/traffic`));
-    const recorded = await describeTraffic(instruments, chosen.length > 0 ? chosen : SUITES);
+    const recorded = await previewTraffic(instruments, chosen);
     lines.push(...recorded.lines, ...gapsOfRecording(run));
     problem = recorded.problem;
   });

@@ -19,17 +19,16 @@ import { callsReached, checkOf } from './cases/checks.ts';
 import { type CheckName, NEW_CASES } from './cases/rules.ts';
 import { runnableCommands } from './harness/commands.ts';
 import { instrumentsOf } from './harness/instruments.ts';
+import { isTimed, type Selection } from './plan/selection.ts';
 import { isOfApplication } from './rewind/stores.ts';
 import { storesUsed } from './sight/idle-stores.ts';
 import { writesSeen } from './sight/unseen.ts';
+import { endpointsTested, testsPass, wholeTraffic } from './sources/checks.ts';
 import { testCommands } from './sources/commands/after-operations.ts';
 import { testOperation } from './sources/operations/operations.ts';
 import { testStart } from './sources/start.ts';
-import { testsPass } from './sources/tests/checks.ts';
-import { testInTests } from './sources/tests/tests.ts';
-import { endpointsTested, wholeTraffic } from './sources/traffic/checks.ts';
-import { optionsFor, type TrafficSelection } from './sources/traffic/selection.ts';
-import { testTraffic } from './sources/traffic/traffic.ts';
+import { testInTests } from './sources/tests.ts';
+import { testTraffic } from './sources/traffic.ts';
 import { NO_PROXY } from './trace/unscheduled.ts';
 
 type Definition = Pick<Experiment, 'name' | 'question' | 'expectation' | 'notPromised' | 'onlyByFullName'> & {
@@ -139,10 +138,9 @@ function rewoundSourceOf(application: Application) {
     return {
       key: 'tests',
       unit: 'write endpoint',
-      description: `run ${quoted(tests.run)}; pause a test before a write, and run the cases there`,
+      description: `run ${quoted(tests.run)}, and plan; pause the chosen tests before a write, and run the cases there`,
       checks: [testsPass],
-      test: (run: CaseRun, selection: TrafficSelection) =>
-        testInTests(run, application, optionsFor(selection), selection.tests),
+      test: (run: CaseRun, selection: Selection) => testInTests(run, application, selection),
     };
   if (traffic)
     return {
@@ -150,8 +148,7 @@ function rewoundSourceOf(application: Application) {
       unit: 'write endpoint',
       description: `record ${quoted(traffic.run)}; for each case, rewind the stores and replay a write`,
       checks: [wholeTraffic, storesUsed],
-      test: (run: CaseRun, selection: TrafficSelection) =>
-        testTraffic(instrumentsOf(run, application), optionsFor(selection)),
+      test: (run: CaseRun, selection: Selection) => testTraffic(instrumentsOf(run, application), selection),
     };
   if (runnableCommands(application).length === 0) return undefined;
   return {
@@ -159,14 +156,13 @@ function rewoundSourceOf(application: Application) {
     unit: 'command',
     description: 'send each operation; for each case, rewind the stores and run a command',
     checks: [],
-    test: (run: CaseRun, selection: TrafficSelection) =>
-      testCommands(instrumentsOf(run, application), optionsFor(selection)),
+    test: (run: CaseRun, selection: Selection) => testCommands(instrumentsOf(run, application), selection),
   };
 }
 
 /** Records once, also for both suites. `namesBehind` reads its name. */
-export function trafficExperiment(application: Application, selection: TrafficSelection): Experiment {
-  const { suites, part: { index = 0, count = 1 } = {}, isQuick = false, endsAtMs } = selection;
+export function trafficExperiment(application: Application, selection: Selection): Experiment {
+  const { suites, part: { index = 0, count = 1 } = {} } = selection;
   const hasRaces = suites.includes('races');
   const { key, unit, description, checks, test } = rewoundSourceOf(application)!;
   const definition: Definition = {
@@ -179,7 +175,7 @@ export function trafficExperiment(application: Application, selection: TrafficSe
       needs: hasRaces ? [...needs, 'processes.pause'] : needs,
       victims: application.services.filter(isOfApplication).flatMap(({ nodes }) => nodes).length,
       rewinds: true,
-      isPartial: isQuick || (endsAtMs ?? selection.tests) !== undefined,
+      isPartial: isTimed(selection) || selection.tests !== undefined,
       run: async (run) => test(run, selection),
     },
   };

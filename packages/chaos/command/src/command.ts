@@ -4,6 +4,7 @@ import type { Io, RunFlags } from '@qflow/runner/terminal';
 import { exitCodes, suggestion, version, WrongValue } from '@qflow/runner/terminal';
 import { Argument, Command, CommanderError } from 'commander';
 import { addClusterFlags, type PlaceFlags } from './cluster-flags.ts';
+import type { AgainFlags } from './commands/again.ts';
 import type { CompareFlags } from './commands/compare.ts';
 import type { DoctorFlags } from './commands/doctor.ts';
 import type { HaltFlags } from './commands/halt.ts';
@@ -54,6 +55,10 @@ export async function main(
     run: async (names, flags) => {
       const { run } = await import('./commands/run.ts');
       exitCode = await run(names, flags, io, await load());
+    },
+    again: async (id, flags) => {
+      const { argumentsToRepeat } = await import('./commands/again.ts');
+      exitCode = await main(argumentsToRepeat(id, flags, io), streams, given);
     },
     coverage: async (words) => {
       const { coverage } = await import('./commands/coverage.ts');
@@ -131,6 +136,7 @@ const withTwoDashes = (argument: string): string => argument.replace(/^-(?=[a-z]
 interface Actions {
   run(names: readonly string[], flags: RunFlags): Promise<void>;
   test(names: readonly string[], flags: TestFlags): Promise<void>;
+  again(id: string, flags: AgainFlags): Promise<void>;
   coverage(words: readonly string[]): Promise<void>;
   recover(directories: readonly string[], flags: RecoverFlags): Promise<void>;
   halt(reason: string | undefined, flags: HaltFlags): Promise<void>;
@@ -183,6 +189,14 @@ function programOf(io: Io, actions: Actions): Command {
     .argument('[names...]', 'races or calls; without names, both')
     .action((names: string[], flags: TestFlags) => actions.test(names, flags));
   addTestFlags(test, run);
+
+  const among = ['--in <directory>', 'the directory that holds the runs', 'results'] as const;
+  program
+    .command('again')
+    .description('repeat the case of one finding, with only its test')
+    .argument('<finding>', 'its id, or the beginning of that')
+    .option(...among)
+    .action((id: string, flags: AgainFlags) => actions.again(id, flags));
 
   program
     .command('init')
@@ -298,7 +312,6 @@ function programOf(io: Io, actions: Actions): Command {
     .option('--sidecar-image <image>', 'try this ready image for the containers that inject faults')
     .action((flags: DoctorFlags) => actions.doctor(flags));
 
-  const among = ['--in <directory>', 'the directory that holds the runs', 'results'] as const;
   program
     .command('report')
     .description('open the report of the last run in a browser, and print its path')

@@ -34,7 +34,10 @@ export function addRunFlags(run: Command): void {
   option('--sidecar-image <image>', 'a ready image for the containers that inject faults in Docker and Kubernetes');
   option('--seed <number>', 'decides every random choice; in simulation one seed gives one run (default: random)');
   addShardFlags(run);
-  option('--jobs <number>', 'how many experiments run at once (1), or simulated runs of a range (one a core)');
+  option(
+    '--jobs <number>',
+    'how many workers run your tests, or simulated runs of a range (one a core); otherwise, experiments at once (1)',
+  );
   option('--case <id>', 'run one case of an experiment of races or calls');
   run.option(
     '--endpoint <pattern>',

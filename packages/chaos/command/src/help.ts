@@ -2,7 +2,7 @@ import { endings } from '@qflow/runner/terminal';
 import { type Command, Help } from 'commander';
 
 const groups = {
-  'Test a system:': ['test', 'init', 'run', 'list', 'explore', 'coverage'],
+  'Test a system:': ['test', 'again', 'init', 'run', 'list', 'explore', 'coverage'],
   'Read results:': ['report', 'history', 'compare', 'trend', 'merge'],
   'Repeat a simulated run:': ['replay', 'shrink'],
   'Stop and clean up:': ['halt', 'resume', 'recover'],

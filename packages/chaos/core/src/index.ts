@@ -56,7 +56,7 @@ export {
   type Machine,
   type StartedExtension,
 } from './cluster/extension.ts';
-export type { FirstStart } from './cluster/first-start.ts';
+export type { DataCopy, FirstStart } from './cluster/first-start.ts';
 export type { EntryChange, FolderControl, Folders } from './cluster/folders.ts';
 export { type Harming, harming, type Means, type MeansTable } from './cluster/harming.ts';
 export { clockJumped } from './cluster/harms/clock-jumped.ts';
@@ -232,7 +232,7 @@ export {
 } from './result/finding.ts';
 export { type FindingWithEvidence, findingsIn } from './result/findings.ts';
 export { KnownTraffic } from './result/known-traffic.ts';
-export { replayOf } from './result/replay.ts';
+export { replayOf, wordsOfReplay } from './result/replay.ts';
 export type { Progress, Reporter } from './result/reporter.ts';
 export * from './result/result.ts';
 export type { Deployments, Lease } from './run/attempts.ts';

@@ -4,13 +4,18 @@ import type { Reference, Sampler } from '../harness/sampler.ts';
 import type { Words } from '../harness/words.ts';
 import type { Timer } from '../trace/timers.ts';
 
+/** Where time is short, every path gets its races before any gets its faults. */
+export type Pass = 'races' | 'faults';
+
 /** An entry under test, with all that its source knows to meet it. */
 export interface Subject {
   /** That of its entry, or that of another state. */
   readonly name: string;
   readonly scenario: Scenario;
-  /** Its path has a verdict, and only its pairs are new. */
+  /** Another subject has the own cases of its path. */
   readonly hasOnlyPairs?: boolean;
+  /** Absent: it gets all its cases at once. */
+  readonly pass?: Pass | undefined;
   /** Every distinct read of a recording. */
   readonly allReads?: readonly Read[];
   /** The same entry from other states. */

@@ -4,7 +4,7 @@ import { exchangeOf, NotServed } from '../harness/entry.ts';
 import { callsOf, type Reference, type Sampling } from '../harness/sampler.ts';
 import { meets } from '../trace/timers.ts';
 import { WAITS } from '../trace/waits.ts';
-import { type Alarm, causeOf, compared } from './alarm.ts';
+import { type Alarm, causeOf, compared, storedDifferences } from './alarm.ts';
 import type { Budget } from './budget.ts';
 import type { Attempt, Case } from './case.ts';
 import { Leaks } from './leaks.ts';
@@ -81,10 +81,11 @@ export class Verifier {
       pauseMs = Math.min(2 * pauseMs, WAITS.repair.longestPauseMs)
     ) {
       const waitedMs = recorder.nowMs - beganMs;
+      const { length: calls } = recorder.trace;
       const alarms = await look();
       if (alarms.length === 0) this.#slowestRepairMs = Math.max(this.#slowestRepairMs, waitedMs);
       const limitMs = Math.max(0, ...alarms.map((alarm) => this.#limitMs(alarm, isCutShort(alarm))));
-      const isWhole = waitedMs >= limitMs;
+      const isWhole = waitedMs >= limitMs || (await this.#isPastRepair(alarms, limitMs, calls));
       if (isWhole || (this.isBrief && alarms.every((alarm) => waitedMs >= this.#briefMs(alarm)))) {
         const causes = isWhole ? this.#waitedOut : this.#cutShort!;
         for (const alarm of alarms) if (!isWhole || !isCutShort(alarm)) causes.add(causeOf(alarm));
@@ -125,7 +126,7 @@ export class Verifier {
   }
 
   async #aftermath(attempt: Attempt, mayBreakService: boolean): Promise<readonly Alarm[]> {
-    const { processes } = this.#context;
+    const { processes, sandbox } = this.#context;
     const leaks = await this.#leaks.find();
     // A leak explains a later hang.
     const alarms =
@@ -143,7 +144,9 @@ export class Verifier {
       );
     const needsRestart = (): boolean => alarms.some(({ rule }) => rules[rule].needsRestart);
     const breach = await this.invariant();
-    if (!needsRestart() && (mayBreakService || alarms.length > 0)) alarms.push(...(await this.#plainRequest()));
+    // A plain request would get a fresh fork, which no case has touched.
+    const mayBeBroken = !sandbox?.forks && (mayBreakService || alarms.length > 0);
+    if (!needsRestart() && mayBeBroken) alarms.push(...(await this.#plainRequest()));
     for (const { event, how } of (await processes.newExits()).slice(0, 1))
       alarms.unshift({ rule: 'crash', subject: event.node, exit: event, how });
     if ((breach.length > 0 && this.#invariantBreaches === 1) || alarms.some(({ rule }) => rules[rule].needsNewData))
@@ -201,6 +204,23 @@ export class Verifier {
     this.#invariantBreaches = 0;
     await renew();
     await this.#plainRequest();
+  }
+
+  /**
+   * The least wait only covers a late commit. None can come where the application has ended all work, and has not written since
+   * the look began. A retry is worth repeating all the same.
+   * @param calls the length of the trace before the look
+   */
+  async #isPastRepair(alarms: readonly Alarm[], limitMs: number, calls: number): Promise<boolean> {
+    const { recorder, sandbox } = this.#context;
+    const isOfRows = (alarm: Alarm): boolean =>
+      this.#limitMs(alarm, false) === 0 ||
+      (storedDifferences(alarm).length > 0 &&
+        alarm.when === undefined &&
+        rules[alarm.rule].check !== 'retry-completes');
+    if (!sandbox?.forks || limitMs > WAITS.repair.leastMs || !alarms.every(isOfRows)) return false;
+    await recorder.rest(WAITS.silence.ms);
+    return (await recorder.isOver()) && !recorder.trace.slice(calls).some(({ isDurable }) => isDurable);
   }
 
   #briefMs(alarm: Alarm): number {

@@ -9,7 +9,8 @@ import {
   wasInjected,
 } from '@qflow/core';
 import type { CaseLog } from '../harness/case-log.ts';
-import { explain, type Obstacle } from './untested.ts';
+import { explain, type Obstacle } from '../model/untested.ts';
+import type { Planned } from '../plan/observed.ts';
 
 const WITHOUT_CASE = {
   outcome: 'skipped',
@@ -18,21 +19,15 @@ const WITHOUT_CASE = {
   fix: 'The suite "calls" tests it with faults.',
 } as const;
 
-/** The parts of a result that no case changes. */
-interface Planned extends Pick<EndpointResult, 'isNew' | 'formerName' | 'since'> {
-  readonly endpoint: Pick<EndpointResult, 'name' | 'requests'>;
-  readonly path?: Pick<PathResult, 'id' | 'formerId' | 'effect' | 'request' | 'requests'>;
-}
-
 type Known = Pick<KnownTraffic, 'excuses' | 'isUntestable'>;
 
 interface Row {
+  readonly title: string;
   readonly planned: Planned;
   readonly isSelected: boolean;
   verdict: Pick<EndpointResult, 'outcome' | 'cause' | 'why' | 'fix' | 'since'>;
   cases: number;
-  /** It has taken part in a case. No other one passes. */
-  hasCase: boolean;
+  suites?: readonly string[] | undefined;
   readonly partners: Map<string, NonNullable<PathResult['partners']>[number]>;
 }
 
@@ -40,6 +35,9 @@ interface Row {
 export class Coverage {
   readonly #log: Pick<CaseLog, 'record'>;
   readonly #rows = new Map<string, Row>();
+  /** A path passes only if a case has used it. Another worker may race it before its own cases. */
+  readonly #used = new Set<string>();
+  readonly #failed = new Set<string>();
   readonly #known: Known | undefined;
   readonly #explain: typeof explain;
 
@@ -74,15 +72,27 @@ export class Coverage {
 
   /** @param cause holds unless it is tested */
   plan(title: string, planned: Planned, cause: 'skip' | 'not-selected' | 'no-time' | 'cut-short'): void {
-    this.#rows.set(title, {
-      planned,
-      isSelected: cause !== 'not-selected',
-      verdict: { outcome: 'skipped', cause },
-      cases: 0,
-      hasCase: false,
-      partners: new Map(),
-    });
+    const { cases = 0, partners = new Map() } = this.#rows.get(title) ?? {};
+    const isSelected = cause !== 'not-selected';
+    this.#rows.set(title, { title, planned, isSelected, verdict: { outcome: 'skipped', cause }, cases, partners });
     this.#record(planned);
+  }
+
+  /** The titles of the paths that are due, and have no verdict yet. */
+  get open(): readonly string[] {
+    return [...this.#rows.values()].flatMap(({ title, verdict }) => (verdict.cause === 'cut-short' ? title : []));
+  }
+
+  /** Removes a path that a later replay of its only request has not taken. Its endpoint gets another row. */
+  drop(title: string): void {
+    this.#rows.delete(title);
+  }
+
+  /** @param suites those that have run for this path; undefined stands for all of the run */
+  limit(title: string, suites: readonly string[] | undefined): void {
+    const row = this.#rows.get(title)!;
+    row.suites = suites;
+    this.#record(row.planned);
   }
 
   /** Takes back the verdict of a path whose cases have not all run, unless it has failed. */
@@ -106,15 +116,16 @@ export class Coverage {
     if (!wasInjected(result)) return;
     if (partner)
       row.partners.set(`${partner} ${partnerPath}`, { endpoint: partner, ...(partnerPath && { path: partnerPath }) });
-    // A partner that has not had its own controls stays as it is.
-    const partners = actors.filter((one) => this.outcomeOf(one) === 'passed');
-    const fresh = partners.filter((one) => !this.#rows.get(one)!.hasCase);
-    for (const one of [title, ...partners]) this.#rows.get(one)!.hasCase = true;
-    if (result.outcome === 'failed') for (const one of [title, ...partners]) this.end(one, 'failed');
-    else for (const one of fresh) this.end(one, 'passed');
+    const hasFailed = result.outcome === 'failed';
+    // A partner shows the outcome only once it has had its own controls.
+    const changed = actors.filter((one) => this.outcomeOf(one) === 'passed' && (hasFailed || !this.#used.has(one)));
+    for (const one of [title, ...actors]) this.#used.add(one);
+    for (const one of hasFailed ? [title, ...actors] : []) this.#failed.add(one);
+    for (const one of hasFailed ? [title, ...changed] : changed) this.end(one, 'passed');
   }
 
-  end(title: string, end: 'passed' | 'failed' | Obstacle): void {
+  end(title: string, given: 'passed' | Obstacle): void {
+    const end = given === 'passed' && this.#failed.has(title) ? 'failed' : given;
     const row = this.#rows.get(title)!;
     const { outcome } = row.verdict;
     // A few pairs give a partner no verdict: its other findings would count as fixed. A pair that could not run must still show.
@@ -128,16 +139,12 @@ export class Coverage {
     this.#record(row.planned);
   }
 
-  /** For a source whose counts of requests grow after the plan. */
-  recordAll(): void {
-    for (const { planned } of this.#rows.values()) this.#record(planned);
-  }
-
   #record({ endpoint, path }: Planned): void {
     const rows = [...this.#rows.values()].filter(({ planned }) => planned.endpoint.name === endpoint.name);
     const pathOf = (row: Row): PathResult => ({
       ...row.planned.path!,
       ...this.#shown(row),
+      ...(row.suites && { suites: [...row.suites] }),
       ...(row.partners.size > 0 && { partners: [...row.partners.values()] }),
     });
     this.#log.record(
@@ -146,7 +153,8 @@ export class Coverage {
     );
   }
 
-  #shown({ planned: { endpoint, path, ...marks }, verdict, cases, hasCase }: Row) {
+  #shown({ title, planned: { endpoint, path, ...marks }, verdict, cases }: Row) {
+    const hasCase = this.#used.has(title);
     const shown = { cases, ...marks, ...(verdict.outcome === 'passed' && !hasCase ? WITHOUT_CASE : verdict) };
     const isKnown = verdict.outcome === 'untested' && this.#known?.excuses({ ...endpoint, ...path, ...shown });
     return { ...shown, ...(isKnown && { isKnown: true as const }) };

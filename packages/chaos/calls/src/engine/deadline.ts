@@ -1,15 +1,9 @@
 import { hasVerdict } from '@qflow/core';
+import type { TimeLimit } from '../plan/selection.ts';
 import type { Coverage } from './coverage.ts';
 
 /** For the search for late writes, the end of the deployment, and the reports. */
 const RESERVE = { ms: 10_000, mostShare: 0.2 };
-
-export interface TimeLimit {
-  /** Called when the recording has ended. */
-  budgetMs(): number;
-  /** The user has named the time of the whole run. Otherwise a path that has begun runs to its end. */
-  readonly isStrict?: boolean;
-}
 
 /** The end of the time for the paths of one source. */
 export class Deadline {
@@ -22,7 +16,7 @@ export class Deadline {
   constructor(
     clock: { readonly nowMs: number },
     coverage: Pick<Coverage, 'results'>,
-    { budgetMs, isStrict = false }: TimeLimit,
+    { budgetMs, isStrict = false }: Pick<TimeLimit, 'budgetMs' | 'isStrict'>,
   ) {
     const ms = budgetMs();
     this.#clock = clock;

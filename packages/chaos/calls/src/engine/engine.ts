@@ -12,15 +12,15 @@ import { kindsOfCommands } from '../kinds/commands.ts';
 import { type Candidate, casesOf, type Kind, outlineOf, type Suite } from '../kinds/kind.ts';
 import { pairRaces } from '../kinds/pair-races.ts';
 import { redeliveries } from '../kinds/redeliveries.ts';
+import { explain, type Obstacle, obstacleOf } from '../model/untested.ts';
+import { Planner } from '../plan/planner.ts';
 import { findLateWrites, type Tried } from '../sight/late-writes.ts';
 import { listenForSlowTimers, listStrays, SLOW_TIMER_ADVICE } from '../sight/slow-timers.ts';
 import { UNSEEN_EVENT } from '../sight/unseen.ts';
 import { brief } from '../trace/point.ts';
-import { Planner } from './planner.ts';
 import { profile, untested, verifyReplay } from './profile.ts';
 import { CaseRunner, type Selected } from './run-cases.ts';
 import type { Source } from './source.ts';
-import { explain, type Obstacle, obstacleOf } from './untested.ts';
 
 /** Runs the cases of these suites for each entry of a source. */
 export const runSource = (instruments: Instruments, source: Source, suites: readonly Suite[]): Promise<void> =>
@@ -49,8 +49,8 @@ class Engine {
   constructor(instruments: Instruments, source: Source, suites: readonly Suite[]) {
     this.#instruments = instruments;
     this.#source = source;
-    this.#planner = new Planner(source, instruments.run.selection, instruments.log);
     this.#runner = new CaseRunner(instruments, source);
+    this.#planner = new Planner(source, instruments.run.selection, instruments.log, this.#runner.ledger.quotas);
     this.#suites = suites;
   }
 
@@ -59,15 +59,17 @@ class Engine {
     return this.#planner.kindsOf(kinds, this.#suites);
   }
 
-  #kindsFor({ scenario, hasOnlyPairs }: Subject): readonly Kind[] {
+  #kindsFor({ scenario, hasOnlyPairs, pass }: Subject): readonly Kind[] {
     if (scenario.entries[0]!.isCommand) return this.#planner.kindsOf(kindsOfCommands, this.#suites);
-    return this.#kinds.filter((one) => !hasOnlyPairs || one === pairRaces || one === redeliveries);
+    return this.#kinds
+      .filter((one) => !hasOnlyPairs || one === pairRaces || one === redeliveries)
+      .filter(({ suites }) => pass === undefined || suites.includes('races') === (pass === 'races'));
   }
 
   async run(): Promise<void> {
     await this.#testAll(this.#source.subjects());
     await this.#testAll(this.#source.subjectsAfterRestart?.() ?? []);
-    this.#runner.verifySelection();
+    if (this.#source.ledger === undefined) this.#runner.ledger.verifySelection(this.#instruments.run.selection);
   }
 
   async #testAll(subjects: ReturnType<Source['subjects']>): Promise<void> {
@@ -88,11 +90,18 @@ class Engine {
     // Until they have run, none of their findings counts as fixed.
     for (const { result } of kills) log.record(caseEvents.case, result);
     await verifyReplay(context);
-    const { coverage } = this.#source;
-    if (isInTime || subject.hasOnlyPairs || !coverage?.results.some(hasVerdict))
-      coverage?.end(titleOf(subject), 'passed');
-    else coverage.skip(titleOf(subject), 'no-time');
+    if (!subject.hasOnlyPairs) this.#conclude(subject, isInTime);
     return { context, cases, kills, fromMs, plain: context.plain, toMs: recorder.nowMs };
+  }
+
+  #conclude(subject: Subject, isInTime: boolean): void {
+    const { coverage } = this.#source;
+    const title = titleOf(subject);
+    if (coverage === undefined) return;
+    if (subject.pass !== undefined)
+      coverage.limit(title, subject.pass === 'faults' && isInTime ? undefined : ['races']);
+    if (isInTime || subject.pass === 'faults' || !coverage.results.some(hasVerdict)) coverage.end(title, 'passed');
+    else coverage.skip(title, 'no-time');
   }
 
   /** The phases that follow the first cases of these entries. */
@@ -148,7 +157,7 @@ class Engine {
 
   async #planLast(kind: Kind, context: Context): Promise<readonly Selected[]> {
     const [{ coverage }, name] = [this.#source, titleOf(context.subject)];
-    if (coverage?.outcomeOf(name) === 'untested' || entryIn(context.plain).isCommand) return [];
+    if (coverage?.outcomeOf(name) === 'untested' || !this.#kindsFor(context.subject).includes(kind)) return [];
     try {
       return this.#select(await this.#candidatesOf(kind, context), context.subject);
     } catch (thrown) {
@@ -236,7 +245,7 @@ class Engine {
           return leaveOut(name, NOT_REPLAYED);
         }
         await this.#runner.run(context, cases);
-        coverage?.end(name, 'passed');
+        if (!context.subject.hasOnlyPairs) coverage?.end(name, 'passed');
       }).catch((thrown) => {
         // Without a verdict for each entry, an obstacle would end an experiment that earlier versions have passed.
         if (!isNew || !(thrown instanceof NotServed || thrown instanceof Unanswered)) throw thrown;

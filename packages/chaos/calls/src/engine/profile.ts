@@ -3,12 +3,12 @@ import type { Subject } from '../cases/subject.ts';
 import { Verifier } from '../cases/verifier.ts';
 import type { Instruments } from '../harness/instruments.ts';
 import { callsOf, Sampler } from '../harness/sampler.ts';
+import { Untested } from '../model/untested.ts';
 import { repeatAfterRewind } from '../sight/rewinds.ts';
 import { survey } from '../sight/survey.ts';
 import type { Unseen } from '../sight/unseen.ts';
 import { hasData } from '../trace/point.ts';
 import type { Source } from './source.ts';
-import { Untested } from './untested.ts';
 
 /**
  * Verifies the origin of a subject, and takes its runs without a fault. Gives a context for each of its states.

@@ -9,9 +9,9 @@ import { Masks } from '../effects/masks.ts';
 import { OutsideCalls } from '../harness/outside-calls.ts';
 import type { Sampling } from '../harness/sampler.ts';
 import type { Candidate } from '../kinds/kind.ts';
+import { Planner } from '../plan/planner.ts';
 import { added } from '../testing/shorthand.ts';
 import { Waits } from '../trace/waits.ts';
-import { Planner } from './planner.ts';
 import { CaseRunner } from './run-cases.ts';
 import type { Offer } from './source.ts';
 
@@ -57,7 +57,7 @@ async function historyOf(
   const context = { run, log, outside, sampler: { masks }, waits: new Waits(run as never) } as unknown as Sampling;
   const runner = new CaseRunner(context);
   await runner.run(context, new Planner({ budget: budgets.thorough } as Offer, selection).select(cases));
-  runner.verifySelection();
+  runner.ledger.verifySelection(context.run.selection);
   return { events } as History;
 }
 

@@ -13,12 +13,14 @@ import type { Instruments } from '../harness/instruments.ts';
 import { Unanswered } from '../harness/outside-calls.ts';
 import type { Sampling } from '../harness/sampler.ts';
 import type { Candidate } from '../kinds/kind.ts';
+import { formerIdsOf } from '../legacy/former-ids.ts';
+import { obstacleOf } from '../model/untested.ts';
 import { WAITS } from '../trace/waits.ts';
 import { confirmed, firstAttempt } from './confirm.ts';
 import type { Coverage } from './coverage.ts';
 import type { Deadline } from './deadline.ts';
+import { Ledger } from './ledger.ts';
 import type { Source } from './source.ts';
-import { obstacleOf } from './untested.ts';
 
 const QUICK_CASES = 12;
 /** So many run whatever the time is, since a pass without cases would say nothing. */
@@ -34,13 +36,14 @@ export type Selected = Candidate & {
 
 /** Runs the cases of one experiment, and records each outcome and finding. */
 export class CaseRunner {
+  readonly ledger: Ledger;
   readonly #instruments: Instruments;
   readonly #coverage: Coverage | undefined;
   readonly #source: Pick<Source, 'deadline'>;
   #findings: Findings | undefined;
-  #hasRun = false;
 
-  constructor(instruments: Instruments, source: Pick<Source, 'coverage' | 'deadline'> = {}) {
+  constructor(instruments: Instruments, source: Pick<Source, 'coverage' | 'deadline' | 'ledger'> = {}) {
+    this.ledger = source.ledger ?? new Ledger();
     this.#instruments = instruments;
     this.#coverage = source.coverage;
     this.#source = source;
@@ -48,16 +51,7 @@ export class CaseRunner {
 
   /** Whether the case of `--case` has run. */
   get hasRunOnlyCase(): boolean {
-    return this.#hasRun && typeof this.#instruments.run.selection === 'object';
-  }
-
-  /** @throws Error where `--case` names none */
-  verifySelection(): void {
-    const { selection } = this.#instruments.run;
-    if (typeof selection === 'object' && !this.#hasRun)
-      throw new Error(
-        `there is no case "${selection.only}"; if the calls have changed, run the experiment without --case`,
-      );
+    return this.ledger.hasRunCase && typeof this.#instruments.run.selection === 'object';
   }
 
   readonly measured: Deadline['measure'] = (step, work) => this.#source.deadline?.measure(step, work) ?? work();
@@ -70,7 +64,7 @@ export class CaseRunner {
     const { run, log, outside } = context;
     await outside.warn();
     // Made only now, so that it knows the stacks which the runs without a fault have logged.
-    this.#findings ??= new Findings(context);
+    this.#findings ??= new Findings(context, this.ledger.findings, formerIdsOf);
     const findings = this.#findings;
     for (const { result, isNew } of selected) if (!isNew) log.record(caseEvents.case, result);
     const isQuick = run.selection === 'quick';
@@ -137,7 +131,7 @@ export class CaseRunner {
 
   #end({ isNew, subject, requests = [] }: Selected & Case, result: CaseResult): void {
     const { log } = this.#instruments;
-    this.#hasRun = true;
+    this.ledger.hasRunCase = true;
     // As a case without an answer it would leave its endpoint untested.
     if (isNew && !wasInjected(result)) {
       log.leaveOut(`the case "${result.name}"`, 'its fault met no call', { check: NEW_CASES });

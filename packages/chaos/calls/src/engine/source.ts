@@ -1,16 +1,10 @@
 import type { Application } from '@qflow/systems';
-import type { Budget } from '../cases/budget.ts';
 import type { Subject } from '../cases/subject.ts';
-import type { Ability, Kind } from '../kinds/kind.ts';
+import type { Kind } from '../kinds/kind.ts';
+import type { Offer } from '../plan/planner.ts';
 import type { Coverage } from './coverage.ts';
 import type { Deadline } from './deadline.ts';
-
-/** The part of a source that decides on the plan. */
-export interface Offer {
-  /** True, or the reason why it lacks this one. */
-  readonly abilities: Readonly<Record<Ability, true | string>>;
-  readonly budget: Budget;
-}
+import type { Ledger } from './ledger.ts';
 
 /** Gives the entries of one experiment. */
 export interface Source extends Offer {
@@ -28,6 +22,8 @@ export interface Source extends Offer {
   /** With it each entry has a verdict of its own, and an obstacle ends only that entry. */
   readonly coverage?: Coverage;
   readonly deadline?: Deadline | undefined;
+  /** Present where several engines share the cases of one experiment. */
+  readonly ledger?: Ledger;
 }
 
 /** Of an application that the run has started. @param whyNoDeployments beyond `restarts: false`, where kills only cut connections */

@@ -2,13 +2,22 @@ import { basename } from 'node:path';
 import { type Fact, factOfRead, factsOf, sharedBy, sharedFactsOf, withNewRows } from '../effects/facts.ts';
 import type { Names } from '../effects/fields.ts';
 import { isSameTable } from '../trace/point.ts';
-import type { Reply, Scenario, State } from './entry.ts';
+import type { Entry, Reply, Scenario, State } from './entry.ts';
 import type { Instruments } from './instruments.ts';
 import { type OutsideCalls, Unanswered } from './outside-calls.ts';
 import { readsOf, without } from './reads.ts';
 import type { Words } from './words.ts';
 
 export const LETTERS = ['A', 'B'] as const;
+
+const nameOfResponse = ({ name }: Entry, lane: number): string => `the response to ${name} ${LETTERS[lane]}`;
+
+/** The responses of a request and its duplicate, with each in the lane of the other. */
+export const withLanesSwapped = (responses: readonly Fact[], entry: Entry): readonly Fact[] =>
+  responses.map((fact) => {
+    const lane = [0, 1].find((one) => fact.subject === nameOfResponse(entry, one));
+    return lane === undefined ? fact : { ...fact, subject: nameOfResponse(entry, 1 - lane) };
+  });
 
 const CHANGED_BY_READS = 'several reads make that change too, so it is not compared where they are sent';
 
@@ -111,7 +120,7 @@ export class Execution {
   responses(): readonly Fact[] {
     const facts = this.replies.flatMap((reply, lane) =>
       reply?.outcome === 'accepted' && reply.entry.effect !== 'read'
-        ? factOfRead(`the response to ${reply.entry.name} ${LETTERS[lane]}`, reply, this.#names)
+        ? factOfRead(nameOfResponse(reply.entry, lane), reply, this.#names)
         : [],
     );
     return facts.length < 2

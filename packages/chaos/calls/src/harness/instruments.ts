@@ -7,7 +7,7 @@ import { Waits } from '../trace/waits.ts';
 import { CaseLog } from './case-log.ts';
 import { Commands } from './commands.ts';
 import { Deferral } from './deferral.ts';
-import { INTERNAL_ADVICE, internalErrorIn } from './internal-error.ts';
+import { asAdvice } from './internal-error.ts';
 import { Learnt } from './learnt.ts';
 import { OutsideCalls } from './outside-calls.ts';
 import { Processes } from './processes.ts';
@@ -16,17 +16,28 @@ import { Requester } from './requester.ts';
 /** The means of one experiment to observe and to disturb the application. The knowledge about one entry is in its `Sampler`. */
 export type Instruments = ReturnType<typeof instrumentsOf>;
 
-/** @param resetServer takes the place of a restart, where the server lives in a test */
+/** A server that lives in a test. It can tell and undo more than a process of its own. */
+export interface Sandbox {
+  /** Each rewind gives a fresh copy of all its memory, so nothing outlasts a case. */
+  readonly forks: boolean;
+  /** Takes the place of a restart of processes. */
+  restart(): Promise<void>;
+  /** True only where it will make no call before its next request. */
+  isIdle(): Promise<boolean>;
+}
+
+/** @param log is shared by the workers of a run */
 export function instrumentsOf(
   run: CaseRun,
   application: Application,
   openStore?: OpenStore,
-  resetServer?: () => Promise<void>,
+  sandbox?: Sandbox,
+  log = new CaseLog(run),
 ) {
   const { services, requests } = application;
-  const [log, waits, learnt] = [new CaseLog(run), new Waits(run), Learnt.in(run)];
-  const recorder = new Recorder(run, services, waits);
-  const processes = new Processes(run, services, waits, resetServer);
+  const [waits, learnt] = [new Waits(run), Learnt.in(run)];
+  const recorder = new Recorder(run, services, waits, sandbox && (() => sandbox.isIdle()));
+  const processes = new Processes(run, services, waits, sandbox && (() => sandbox.restart()));
   const deferral = new Deferral(run, recorder, processes);
   const requester = new Requester(run, application, recorder, deferral, learnt);
   const stores = new Stores(application, run.cluster, openStore);
@@ -45,6 +56,7 @@ export function instrumentsOf(
     requester,
     stores,
     outside,
+    sandbox,
     commands: new Commands(run, application),
   });
 }
@@ -64,8 +76,7 @@ export async function observing(
     await work();
     for (const { what, why } of await unscheduledIn(run.cluster, recorder.filter)) log.leaveOut(what, why);
   } catch (thrown) {
-    const internal = internalErrorIn(thrown);
-    throw internal === undefined ? thrown : new Error(`${internal}. ${INTERNAL_ADVICE}`);
+    asAdvice(thrown);
   } finally {
     const { tap } = recorder;
     await Promise.allSettled([

@@ -4,6 +4,12 @@ const ofRuntime = [TypeError, RangeError, ReferenceError, SyntaxError];
 export const INTERNAL_ADVICE =
   'This is a defect of Qflow Chaos, and says nothing about the application. Please report it.';
 
+/** Throws the error on, with the advice to report it where it is a defect of this tool. */
+export function asAdvice(thrown: unknown): never {
+  const internal = internalErrorIn(thrown);
+  throw internal === undefined ? thrown : new Error(`${internal}. ${INTERNAL_ADVICE}`);
+}
+
 /** One line for a defect of this tool, also where it is the cause of another error. */
 export function internalErrorIn(thrown: unknown): string | undefined {
   if (!(thrown instanceof Error)) return undefined;

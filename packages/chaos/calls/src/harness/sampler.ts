@@ -6,7 +6,7 @@ import { isWrittenBy } from '../effects/roles.ts';
 import { isError } from '../effects/status.ts';
 import { commonTo, type Point } from '../trace/point.ts';
 import { type Entry, NotServed, type Reply, type Scenario } from './entry.ts';
-import { Execution } from './execution.ts';
+import { Execution, withLanesSwapped } from './execution.ts';
 import type { Instruments } from './instruments.ts';
 
 /** A run without a fault, in which each request has ended before the next. */
@@ -28,6 +28,8 @@ export interface Reference {
   /** Indices of requests. */
   readonly order: readonly number[];
   readonly samples: Sample[];
+  /** It takes no runs of its own, since this reference has the same ones in the other lanes. */
+  readonly mirrors?: Reference;
 }
 
 /** A pool may still hold connections that an earlier case has broken. */
@@ -40,6 +42,13 @@ export const callsOf = ({ samples }: Reference, request = 0): readonly Point[] =
   commonTo(samples.map(({ traces }) => traces[request]!)).filter(
     ({ isBlocking, occurrence }) => !isBlocking || occurrence === 1,
   );
+
+const mirrored = ({ replies, traces, responses, ...sample }: Sample, entry: Entry): Sample => ({
+  ...sample,
+  replies: [replies[1], replies[0]],
+  traces: [traces[1] ?? [], traces[0] ?? []],
+  responses: withLanesSwapped(responses, entry),
+});
 
 export type Sampling = Instruments & { readonly sampler: Sampler };
 
@@ -89,8 +98,19 @@ export class Sampler {
     return reference;
   }
 
+  /** The reference with the lanes swapped, for a request and its duplicate. It has to be extended after its original. */
+  async mirror(original: Reference): Promise<Reference> {
+    const reference = { ...original, order: original.order.map((lane) => 1 - lane), samples: [], mirrors: original };
+    await this.extend(reference, 0);
+    return reference;
+  }
+
   async extend(reference: Reference, times: number): Promise<void> {
-    const { scenario, order, samples } = reference;
+    const { scenario, order, samples, mirrors } = reference;
+    if (mirrors !== undefined) {
+      samples.splice(0, samples.length, ...mirrors.samples.map((one) => mirrored(one, entryIn(mirrors))));
+      return this.masks.learn(samples.map(({ facts, responses }) => [...facts, ...responses]));
+    }
     const replaced = samples[0]?.lacksReads ? samples.length : 0;
     if (replaced > 0) await this.#beginReads(scenario);
     const isCostly = scenario.origin.isFresh && (samples.length > 0 || order.length === 0);

@@ -1,3 +1,4 @@
+import type { DataCopy } from '@qflow/core';
 import { openSession } from '@qflow/systems';
 import type { Origin } from '../harness/entry.ts';
 import { type Instruments, openStores } from '../harness/instruments.ts';
@@ -10,12 +11,13 @@ export function whyNoDeployments({ application, run }: Instruments): string | un
   return run.cluster.firstStart === undefined ? 'this environment cannot make one' : undefined;
 }
 
-export async function deployAnew(instruments: Instruments): Promise<void> {
+/** @param copy takes the place of empty data */
+export async function deployAnew(instruments: Instruments, copy?: DataCopy): Promise<void> {
   const { run, application, stores, processes, waits } = instruments;
   const firstStart = run.cluster.firstStart!;
   await stores.close();
   await waits.during('start', async () => {
-    await firstStart.reset();
+    await firstStart.reset(copy);
     for (let command = 0; command < firstStart.commands; command++) await firstStart.run(command, run.signal);
     run.heartbeat?.();
     for (const node of application.hosting.tests ? processes.workers : processes.own)

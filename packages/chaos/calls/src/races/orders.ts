@@ -34,7 +34,11 @@ export async function learnOrders(context: Sampling, pair: Pair): Promise<Orders
   const { follows, effect } = pair.entries[1]!;
   const isRead = effect === 'read';
   const serial = [await sampler.reference(pair, [0, 1], 2)];
-  if (!follows) serial.push(await sampler.reference(pair, [1, 0], pair.held.includes(1) ? 2 : 1));
+  // From one state, and at one server, no order of a request and its duplicate differs from the other.
+  const isSymmetric =
+    pair.entries[0] === pair.entries[1] && pair.origin.isRewound && context.requester.servers.length === 1;
+  if (isSymmetric) serial.push(await sampler.mirror(serial[0]!));
+  else if (!follows) serial.push(await sampler.reference(pair, [1, 0], pair.held.includes(1) ? 2 : 1));
   const deferred: JobsLast[] = [];
   const undeferred: Point[] = [];
   for (const reference of serial) {
@@ -75,7 +79,10 @@ export async function learnOrders(context: Sampling, pair: Pair): Promise<Orders
     isComplete: () => partial.length === due.length,
     async complete() {
       for (const reference of serial) if (reference.samples.length === 1) await sampler.extend(reference, 1);
-      for (const order of due.slice(partial.length)) partial.push(await sampler.reference(pair, order, 1));
+      for (const order of due.slice(partial.length))
+        partial.push(
+          await (isSymmetric && order[0] === 1 ? sampler.mirror(partial[0]!) : sampler.reference(pair, order, 1)),
+        );
     },
     expected: () => ({
       requests: pair.entries.map((entry) => entry.effect),

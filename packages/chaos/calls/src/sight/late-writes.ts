@@ -69,7 +69,7 @@ async function lateSuspects(context: Instruments, tried: readonly Tried[]): Prom
   recorder.afterResponse();
   await recorder.until(
     'lateWrite',
-    () => recorder.quietMs > LISTEN_MS && recorder.nowMs > sinceMs + LATEST_MS,
+    () => (recorder.quietMs > LISTEN_MS && recorder.nowMs > sinceMs + LATEST_MS) || recorder.isOver(),
     LATEST_MS,
   );
   const usual = new Set([...requester.usualCalls, ...tried.flatMap(({ plain }) => callsOf(plain))].map(keyOf));

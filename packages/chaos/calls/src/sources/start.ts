@@ -1,11 +1,11 @@
 import { budgets } from '../cases/budget.ts';
-import { Planner } from '../engine/planner.ts';
 import { CaseRunner } from '../engine/run-cases.ts';
 import { abilitiesOfServer } from '../engine/source.ts';
 import { type Instruments, observing } from '../harness/instruments.ts';
 import { Sampler } from '../harness/sampler.ts';
 import { kindsOfStart } from '../kinds/catalogue.ts';
 import { casesOf, outlineOf, type Suite } from '../kinds/kind.ts';
+import { Planner } from '../plan/planner.ts';
 import { FIELDS_OF_ATTEMPT } from '../start/oracle.ts';
 import { entriesOf } from './operations/entries.ts';
 
@@ -21,7 +21,7 @@ export function testStart(instruments: Instruments, suite: Suite): Promise<void>
   async function work(): Promise<void> {
     for (const kind of planner.kindsOf(kindsOfStart, [suite]))
       await runner.run(context, planner.select(await casesOf(kind, context, outlineOf(application, 'the start', []))));
-    runner.verifySelection();
+    runner.ledger.verifySelection(run.selection);
     sampler.listMasks();
   }
   return observing(instruments, work, learnt.isSilent());

@@ -18,7 +18,10 @@ export function filesIn(roots: readonly string[]): readonly string[] {
   const [folders, files] = [[...new Set(roots)], [] as string[]];
   for (const folder of folders) {
     if (folders.length + files.length > MOST_ENTRIES) break;
-    for (const entry of unlessGone(() => readdirSync(folder, { withFileTypes: true })) ?? []) {
+    const entries = unlessGone(() => readdirSync(folder, { withFileTypes: true })) ?? [];
+    // A virtual environment of Python has only packages, as `node_modules` has.
+    if (!roots.includes(folder) && entries.some(({ name }) => name === 'pyvenv.cfg')) continue;
+    for (const entry of entries) {
       if (entry.isFile()) files.push(join(folder, entry.name));
       else if (entry.isDirectory() && entry.name !== 'node_modules') folders.push(join(folder, entry.name));
     }

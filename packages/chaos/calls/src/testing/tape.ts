@@ -1,4 +1,4 @@
-import type { Exchange } from '../sources/traffic/tape.ts';
+import type { Exchange } from '../model/exchange.ts';
 import type { Change } from '../state/stores.ts';
 
 export const rowOf = (table: string, before: object | undefined, after: object | undefined, id = '1'): Change => ({
@@ -31,7 +31,7 @@ export const tapeOf = (...lines: readonly string[]): readonly Exchange[] =>
       changes,
       endpoint,
       formerEndpoint: endpoint,
-      request: { method, url, headers: {}, body: Buffer.from(line) },
+      invocation: { kind: 'request', method, url, headers: {}, body: Buffer.from(line) },
       response: { status: Number(status), location: '', reportsError: false },
       isRead: method === 'GET',
       touches: words.map((word) => word.slice(1).split(':')[0]!),

@@ -8,6 +8,8 @@ import { CallFilter } from './unscheduled.ts';
 import { WAITS, type Wait, type Waits } from './waits.ts';
 
 const POLL_MS = 3;
+/** Where an event tells of the trapped call and of the response, only a lock wait or a silence is left to look for. */
+const SLOW_POLL_MS = 20;
 /** The user is told about a wait that lasts so long. */
 const LONG_WAIT_MS = 3_000;
 const MOST_CALLS = 20_000;
@@ -39,6 +41,7 @@ export class Recorder {
 
   readonly #run: CaseRun;
   readonly #waits: Waits;
+  readonly #isIdle: (() => Promise<boolean>) | undefined;
   #services: readonly Service[];
   readonly #told = new Set<string>();
   readonly #occurrences = new Map<string, number>();
@@ -48,14 +51,19 @@ export class Recorder {
   #hasTrap = false;
   #activeAtMs = 0;
   #respondedAtNs = Number.POSITIVE_INFINITY;
+  /** Ends the pause of the latest wait. */
+  #wake = (): void => undefined;
 
-  constructor(run: CaseRun, services: readonly Service[], waits: Waits) {
+  /** @param isIdle asks a paused test whether all its work has ended */
+  constructor(run: CaseRun, services: readonly Service[], waits: Waits, isIdle?: () => Promise<boolean>) {
     const tap = run.cluster.links?.tap;
     if (tap === undefined) throw new Error('no proxy stands between this application and its dependencies');
     this.tap = tap;
     this.#run = run;
     this.#waits = waits;
+    this.#isIdle = isIdle;
     this.#services = services;
+    tap.onTrapped?.(() => this.#wake());
   }
 
   get nowMs(): number {
@@ -187,6 +195,7 @@ export class Recorder {
         this.#lastRequest.toNs = this.#respondedAtNs;
       }
       this.touch();
+      this.#wake();
     }
   }
 
@@ -200,11 +209,14 @@ export class Recorder {
       for (const beganMs = this.nowMs; ; ) {
         // Taken first, so that a pause of this process cannot end the wait without a last look.
         const waitedMs = this.nowMs - beganMs;
+        const event = new Promise<void>((wake) => (this.#wake = wake));
         await this.#read();
         if (await holds()) return true;
         if (waitedMs >= withinMs) return false;
         if (what !== undefined) this.tellWait(what, waitedMs, withinMs);
-        await cluster.clock.sleep(Math.min(100, Math.max(POLL_MS, waitedMs / 10)), signal);
+        const leastMs = this.#leastPauseMs(wait);
+        const pause = cluster.clock.sleep(Math.min(100, Math.max(leastMs, waitedMs / 10)), signal);
+        await (leastMs === SLOW_POLL_MS ? Promise.race([pause, event]) : pause);
       }
     });
   }
@@ -233,12 +245,33 @@ export class Recorder {
 
   async rest(quietMs: number, wait: Wait = 'silence'): Promise<void> {
     const withinMs = WAITS.silence.mostMs + quietMs;
-    await this.until(wait, () => this.quietMs >= quietMs, withinMs, 'the calls in the background to end');
+    await this.until(
+      wait,
+      () => this.quietMs >= quietMs || this.isOver(),
+      withinMs,
+      'the calls in the background to end',
+    );
+  }
+
+  /** Whether no call can come before the next request. That ends each wait for an absence. */
+  async isOver(): Promise<boolean> {
+    // A call without a response may still be on its way to a proxy.
+    const isSilent = (): boolean => this.quietMs >= WAITS.silence.ms && this.#requests === 0;
+    if (!isSilent() || !(await this.#isIdle?.())) return false;
+    await this.#read();
+    return isSilent();
   }
 
   /** Follows the calls for this whole time, since no event tells of an absence. */
   async listen(wait: Wait, ms: number, what?: string): Promise<void> {
     await this.until(wait, () => false, ms, what);
+  }
+
+  /** Each reading takes time from the other workers of a run. Timers and jobs need the short pause, and a paused test has none. */
+  #leastPauseMs(wait: Wait): number {
+    if (this.#isIdle === undefined) return POLL_MS;
+    if (wait === 'silence') return Math.max(POLL_MS, WAITS.silence.ms - this.quietMs);
+    return (wait === 'call' || wait === 'hold') && this.tap.onTrapped !== undefined ? SLOW_POLL_MS : POLL_MS;
   }
 
   /** Workers that wait with the same calls count as one service, since either may take a job. */

@@ -58,7 +58,7 @@ export interface TracedCall {
   /** The text of its last block comment in SQL, clipped. It may hold payload. */
   readonly comment?: string;
   /** The cause of an error that the dependency itself has given. */
-  readonly error?: 'deadlock';
+  readonly error?: 'deadlock' | 'missing-table';
   /** Of an HTTP write or a mail, whose effect no store shows. It holds payload, so results never do. */
   readonly http?: HttpWrite;
 }
@@ -129,6 +129,8 @@ export interface DisconnectOptions {
 /** Describes, holds and fails single calls on all links from callers to their dependencies. Each method is idempotent. */
 export interface CallTap {
   read(): Promise<TapReading>;
+  /** Replaces the last listener. It hears of each call that a trap catches, so that fewer readings are needed. */
+  onTrapped?(listener: () => void): void;
   /** Replaces the last trap, and then lets a held call go on, so the new trap can catch its response or the next call. */
   set(trap: Trap): Promise<void>;
   /** Removes the trap. A held call goes on, or is lost with its connection. */

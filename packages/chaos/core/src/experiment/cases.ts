@@ -52,5 +52,13 @@ export interface CaseRun extends WorkloadRun {
   tell?(text: string): void;
   /** Work that goes past `apply` calls this, or the phase counts as stuck. */
   heartbeat?(): void;
-  onCase(name: string, position: number, of: number): void;
+  /** @param leftMs the time that the paths from `position` on will probably take */
+  onCase(name: string, position: number, of: number, leftMs?: number): void;
+  /**
+   * Deploys the system once more, for as long as the work takes. The work gets that cluster, and writes into this run's history.
+   * Absent where nothing keeps the files of a deployment.
+   */
+  deployAnother?(name: string, work: (run: CaseRun) => Promise<void>): Promise<void>;
+  /** The name that `deployAnother` has got for this cluster. */
+  readonly deployment?: string;
 }

@@ -24,8 +24,15 @@ export const caseSchema = z.strictObject({
 
 export type CaseResult = z.infer<typeof caseSchema>;
 
-/** The outcome of the project's own tests, in the last of the `runs` of their command. */
-export const testsSchema = z.strictObject({ passed: z.number(), failed: z.array(z.string()), runs: z.number() });
+/** The outcome of the project's own tests, in a run without any pause. */
+export const testsSchema = z.strictObject({
+  passed: z.number(),
+  failed: z.array(z.string()),
+  /** How often their whole command ran. The workers run only some tests, and do not count. */
+  runs: z.number(),
+  /** The tests that write to a store, and send no request that an adapter sees. */
+  withoutRequest: z.array(z.string()).optional(),
+});
 
 export type TestsResult = z.infer<typeof testsSchema>;
 
@@ -63,6 +70,8 @@ export type CaseFinding = Omit<Gated, 'id'> & {
   /** Findings that share it have one cause, and are shown together. It is no lasting id. */
   readonly group?: string;
   readonly whyNew?: string;
+  /** The further deployment that has shown it, and whose folder has its logs. */
+  readonly deployment?: string;
   readonly summary: string;
   readonly cure: string;
   readonly lanes: readonly string[];

@@ -38,6 +38,8 @@ const pathSchema = z.strictObject({
   /** A short digest of the request that stands for the others. */
   request: z.string(),
   ...outcomeFields,
+  /** Present where the time has sufficed only for some suites of the run. */
+  suites: z.array(z.string()).optional(),
   /** The other requests of its cases. */
   partners: z.array(z.strictObject({ endpoint: z.string(), path: z.string().optional() })).optional(),
 });
@@ -87,7 +89,7 @@ export function endpointFrom(
   paths: PathResult[],
 ): EndpointResult {
   const deciding = paths.filter(({ isKnown }) => !isKnown || !paths.some(hasVerdict));
-  const { id, formerId, effect, request, partners, isNew, formerName, ...worst } = deciding.sort(
+  const { id, formerId, effect, request, suites, partners, isNew, formerName, ...worst } = deciding.sort(
     (a, b) => rankOf(a) - rankOf(b),
   )[0]!;
   return { name, ...worst, requests, cases: paths.reduce((sum, { cases }) => sum + cases, 0), paths };

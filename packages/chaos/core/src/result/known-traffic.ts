@@ -42,9 +42,13 @@ export class KnownTraffic {
     return this.predates(REVISIONS.latest) && isUntestable === true;
   }
 
+  testedPaths(name: string) {
+    return this.#known.tested?.flatMap(({ endpoint, paths }) => (this.isSame(endpoint, name) ? paths : [])) ?? [];
+  }
+
   testedPath(name: string, id: string | undefined) {
-    const paths = this.#known.tested?.flatMap(({ endpoint, paths }) => (this.isSame(endpoint, name) ? paths : []));
-    return this.#idsOf(name, id).flatMap((own) => paths?.find((one) => one.id === own) ?? [])[0];
+    const paths = this.testedPaths(name);
+    return this.#idsOf(name, id).flatMap((own) => paths.find((one) => one.id === own) ?? [])[0];
   }
 
   /** Whether it may be without a verdict. */
@@ -60,8 +64,11 @@ export class KnownTraffic {
   }
 
   /** Whether a faster machine has only come further than the run that wrote the file. */
-  isBeyondItsTime({ endpoint, path }: Pairing): boolean {
-    return this.#isPartial && this.#untested(endpoint, path).some(({ cause }) => cause === 'no-time');
+  isBeyondItsTime({ endpoint, path }: Pairing, suite: string): boolean {
+    // Such a run gives every path its races first.
+    const hadOnlyRaces = !this.predates(REVISIONS.plans) && this.testedPath(endpoint, path)?.suites?.join() === 'races';
+    const hadNoTime = this.#untested(endpoint, path).some(({ cause }) => cause === 'no-time');
+    return this.#isPartial && (hadNoTime || (hadOnlyRaces && suite === 'calls'));
   }
 
   /** The part of a case that the file has no record of. */

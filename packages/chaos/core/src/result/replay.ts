@@ -4,6 +4,10 @@ const word = String.raw`(?:'[^']*'|\\.|[^\s'\\])+`;
 /** The command of the tests follows the flags, and may have the same words. */
 const parts = new RegExp(String.raw`^(${word}(?: +${word})*?)( --case [\w-]+(?: --test ${word})*)?( -- .*)?$`, 's');
 
+/** The words of a replay, as a shell reads them. */
+export const wordsOfReplay = (replay: string): string[] =>
+  Array.from(replay.matchAll(new RegExp(word, 'gs')), ([written]) => written.replace(/'([^']*)'|\\(.)/gs, '$1$2'));
+
 export const namesCase = (replay: string): boolean => parts.exec(replay)?.[2] !== undefined;
 
 /** The command of a replay for the first case of this finding, or else for all cases. */

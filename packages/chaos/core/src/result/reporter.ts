@@ -18,6 +18,8 @@ export type Progress =
       readonly of: number;
       /** `position` counts these in place of cases. */
       readonly unit?: 'endpoint';
+      /** The time that the remaining paths will probably take. `position` then counts those that are done. */
+      readonly leftMs?: number;
       /** A line to show at once. The position stays as it was. */
       readonly note?: string;
     }

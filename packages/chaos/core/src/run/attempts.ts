@@ -98,7 +98,11 @@ function deservesRepeat({ outcome: { detail, overload }, after }: Attempt): bool
 async function attempt(experiment: Experiment, options: Options, isRepeat: boolean): Promise<Attempt> {
   const room = await options.place.open(isRepeat ? `${experiment.name}/fresh` : experiment.name);
   const lease = await options.deployments?.lease(experiment, room, isRepeat);
-  const runner = new ChaosTestRunner({ ...options, environment: lease?.environment ?? options.environment });
+  const runner = new ChaosTestRunner({
+    ...options,
+    environment: lease?.environment ?? options.environment,
+    another: { environment: options.environment, open: (name) => options.place.open(`${experiment.name}/${name}`) },
+  });
   const outcome = await runner.run(experiment, lease?.room ?? room).catch(async (thrown) => {
     await lease?.end({ verdict: 'inconclusive', residue: [] });
     await room.close().catch(() => undefined);

@@ -1,10 +1,11 @@
 import { messageOf } from '../cluster/bounded.ts';
 import type { ResidueFinding } from '../cluster/residue.ts';
+import type { CaseRun } from '../experiment/cases.ts';
 import { recordHistory } from '../history/record.ts';
 import { overloadOf } from './overload.ts';
 import { guardPhases } from './phase-bounds.ts';
 import { baseline } from './phases/baseline.ts';
-import { runCases } from './phases/cases.ts';
+import { type DeployAnother, runCases } from './phases/cases.ts';
 import { deploy, type ExperimentRequest } from './phases/deploy.ts';
 import { putAway } from './phases/end-experiment.ts';
 import { watchForExits } from './phases/exits.ts';
@@ -20,6 +21,7 @@ import type { Stage } from './stage.ts';
 import { NeverEnds } from './verdict/endless.ts';
 import { closing, type ExperimentOutcome, neverDeployed } from './verdict/experiment-outcome.ts';
 import { watchForFailure } from './verdict/failed-for-good.ts';
+import { logsOf } from './verdict/log-evidence.ts';
 import { isCausedBySystem } from './verdict/system-cause.ts';
 
 /** Runs one experiment through its phases, and judges what it left in the history. Never throws. */
@@ -38,6 +40,7 @@ export async function runExperiment(request: ExperimentRequest): Promise<Experim
     const endObserving = place.watch?.(stage.cluster);
     cut = await (stage.cluster.fingerprint === undefined ? runGuardedPhases : runPhases)(request, stage);
     residue = await putAway(stage, request.signal, endObserving);
+    residue = [...residue, ...[...stage.others.values()].flatMap((other) => other.residue)];
   };
   try {
     await (environment.guard?.(run) ?? run());
@@ -53,6 +56,33 @@ export async function runExperiment(request: ExperimentRequest): Promise<Experim
     overload: stage === undefined ? null : overloadOf(stage, cut, detail.verdict),
   };
 }
+
+/** A further deployment is an experiment without checks, so that it is guarded, healed and ended like any other. */
+const deployerOf =
+  ({ another, onProgress, ...request }: ExperimentRequest, stage: Stage): DeployAnother =>
+  async (name, work) => {
+    let logs: Stage['logs'];
+    let working: Promise<void> | undefined;
+    const run = (other: CaseRun): Promise<void> => {
+      working = work(other).finally(async () => {
+        logs = await logsOf(other.cluster);
+      });
+      return working;
+    };
+    // The experiment itself watches the host, and its stop ends this deployment too.
+    const experiment = {
+      ...stage.experiment,
+      checks: [],
+      stopConditions: [],
+      cases: { ...stage.experiment.cases!, run },
+    };
+    const { environment, open } = another!;
+    const place = await open(name);
+    const { detail } = await runExperiment({ ...request, experiment, environment, place, signal: stage.cut.signal });
+    stage.others.set(name, { logs, residue: detail.residue });
+    await place.close();
+    await (working ?? Promise.reject(new Error(`${name} could not be deployed: ${detail.reason}`)));
+  };
 
 async function runGuardedPhases(request: ExperimentRequest, stage: Stage): Promise<unknown> {
   const over = new AbortController();
@@ -72,7 +102,8 @@ async function runPhases(request: ExperimentRequest, stage: Stage): Promise<unkn
   try {
     if (request.endsOnFailure === true) void watchForFailure(stage, decisive.signal);
     await steadyState(stage);
-    if (stage.experiment.cases !== undefined) return await runCases(stage, stage.experiment.cases);
+    if (stage.experiment.cases !== undefined)
+      return await runCases(stage, stage.experiment.cases, request.another && deployerOf(request, stage));
     if (stage.experiment.terms !== undefined) stage.readable = await readableNodes(stage, request.target.workloads);
     const endWatching = watch(stage, request.target.extension?.hooks);
     await baseline(stage);

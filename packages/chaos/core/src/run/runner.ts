@@ -21,6 +21,7 @@ import { protectedNodesOf, unknownProtected } from '../safety/protected-nodes.ts
 import { defaultSafetyRules, type SafetyRules } from '../safety/rules.ts';
 import type { ChaosTestConfig } from '../settings/settings.ts';
 import type { InjectorBounds } from './injection/injector.ts';
+import type { ExperimentRequest } from './phases/deploy.ts';
 import type { ExperimentPlace } from './place.ts';
 import { runExperiment } from './run-experiment.ts';
 import { type ExperimentOutcome, identity, unharmed } from './verdict/experiment-outcome.ts';
@@ -44,6 +45,7 @@ export interface RunnerOptions {
   /** Ends each experiment as soon as a check has failed for good: the others may have too little to judge then. */
   readonly endsOnFailure?: boolean;
   readonly signal?: AbortSignal;
+  readonly another?: ExperimentRequest['another'];
   onProgress?(progress: Progress): void;
 }
 

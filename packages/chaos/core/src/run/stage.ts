@@ -1,6 +1,7 @@
 import type { Cluster, ClusterNode, LogLine } from '../cluster/cluster.ts';
 import type { RunHealing } from '../cluster/healing.ts';
 import type { PhaseHooks } from '../cluster/hooks.ts';
+import type { ResidueFinding } from '../cluster/residue.ts';
 import type { Target } from '../cluster/target.ts';
 import type { Experiment } from '../experiment/experiment.ts';
 import type { Schedule } from '../experiment/schedule.ts';
@@ -76,6 +77,8 @@ export interface Stage {
   falseHealth?: FalseHealth | undefined;
   /** The output of an application's nodes, read before they are ended. */
   logs?: ReadonlyMap<string, readonly LogLine[]>;
+  /** The ends of the further deployments of its cases, by their names. */
+  readonly others: Map<string, { readonly logs: Stage['logs']; readonly residue: readonly ResidueFinding[] }>;
   /** The phase in progress: its planned length, or 0, and its start or its last fault event on the run's clock. */
   phase: { readonly name: PhaseName; readonly lastsMs: number; progressedAtMs: number };
   /** When the phase in progress ends at the latest, on the run's clock in milliseconds; null when nobody knows. */

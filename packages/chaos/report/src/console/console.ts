@@ -25,12 +25,14 @@ export interface ConsoleReporter extends Reporter {
 const clearLine = '\r\u001b[2K';
 /** Some CI services end a job that prints nothing for minutes. */
 const MOST_SILENT_MS = 60_000;
+const LOG_COLUMNS = 200;
 
 /** Live progress: one repainted line on a terminal, a line for each change elsewhere; then the summary. */
 export function consoleReporter(options: ConsoleOptions): ConsoleReporter {
   const paint = paintOf(options.colors);
   const running = new Map<string, Status>();
   let notedAtMs = Date.now();
+  let estimatedAtMs = Date.now();
   let painted = false;
 
   function clear(): void {
@@ -53,6 +55,14 @@ export function consoleReporter(options: ConsoleOptions): ConsoleReporter {
     } else if (options.lines !== undefined && Date.now() - notedAtMs >= MOST_SILENT_MS) note(status);
   }
 
+  /** The lines of a log tell the paths that are done, but not the time that is left. */
+  function noteTimeLeft(status: Status): void {
+    if (options.columns() !== undefined || status.doneShare === null || Date.now() - estimatedAtMs < MOST_SILENT_MS)
+      return;
+    estimatedAtMs = Date.now();
+    note(statusLine({ ...status, faults: [] }, LOG_COLUMNS));
+  }
+
   return {
     name: 'console',
     note,
@@ -64,8 +74,11 @@ export function consoleReporter(options: ConsoleOptions): ConsoleReporter {
       const { lines = options.columns() === undefined ? 'all' : 'verdicts' } = options;
       const line = lines === 'all' || isNews(progress) ? logLine(progress) : null;
       if (line !== null) return note(line);
-      const share = Math.floor((options.columns() ?? 200) / running.size);
-      show([...running.values()].map((status) => statusLine(status, share)).join(' | '));
+      noteTimeLeft(running.get(progress.id) ?? idle);
+      const share = Math.floor((options.columns() ?? LOG_COLUMNS) / running.size);
+      show(
+        [...running.values()].map((status) => statusLine(status, share, options.columns() !== undefined)).join(' | '),
+      );
     },
 
     onExperimentEnd(result: ExperimentResult) {

@@ -10,13 +10,15 @@ export interface Status {
   readonly of: number;
   readonly phase: string;
   readonly leftMs: number | null;
+  /** Of the paths of a plan. */
+  readonly doneShare: number | null;
   /** Descriptions of the faults that are not healed yet. */
   readonly faults: readonly string[];
   readonly operationsPerSecond: number | null;
   readonly failing: number;
 }
 
-const blank = { phase: '', leftMs: null, faults: [], operationsPerSecond: null, failing: 0 } as const;
+const blank = { phase: '', leftMs: null, doneShare: null, faults: [], operationsPerSecond: null, failing: 0 } as const;
 export const idle: Status = { id: '', position: 0, of: 0, ...blank };
 
 export function next(status: Status, progress: Progress): Status {
@@ -25,15 +27,34 @@ export function next(status: Status, progress: Progress): Status {
       return { id: progress.id, position: progress.position, of: progress.of, ...blank };
     case 'phase':
       // The last reading of the load was of the phase before.
-      return { ...status, phase: progress.phase, leftMs: progress.leftMs, operationsPerSecond: null, failing: 0 };
+      return {
+        ...status,
+        phase: progress.phase,
+        leftMs: progress.leftMs,
+        doneShare: null,
+        operationsPerSecond: null,
+        failing: 0,
+      };
     case 'fault': {
       const others = status.faults.filter((description) => description !== progress.description);
       return { ...status, faults: progress.stage === 'healed' ? others : [...others, progress.description] };
     }
     case 'case':
       if (progress.note !== undefined) return status;
+      if (progress.leftMs !== undefined) {
+        const { position: done, of, leftMs, name } = progress;
+        return {
+          ...status,
+          phase: `${done} of ${of} paths`,
+          doneShare: of > 0 ? done / of : 0,
+          leftMs,
+          faults: [name],
+        };
+      }
       return {
         ...status,
+        doneShare: null,
+        leftMs: null,
         phase: progress.of === 0 ? '' : `${progress.unit ?? 'case'} ${progress.position} of ${progress.of}`,
         faults: [progress.name],
       };
@@ -57,10 +78,14 @@ export function next(status: Status, progress: Progress): Status {
 export const isNews = (progress: Progress): boolean =>
   'note' in progress || ['cut', 'harm-removed', 'alert', 'repeat'].includes(progress.kind);
 
-/** One line that fits a terminal of `width` columns. */
-export function statusLine(status: Status, width: number): string {
+const BAR_COLUMNS = 16;
+
+const barOf = (share: number): string => '█'.repeat(Math.floor(share * BAR_COLUMNS)).padEnd(BAR_COLUMNS, '░');
+
+/** One line that fits a terminal of `width` columns. @param drawsBar in place of the name, while the paths of a plan run */
+export function statusLine(status: Status, width: number, drawsBar = false): string {
   const parts = [
-    `[${status.position}/${status.of}] ${status.id}`,
+    drawsBar && status.doneShare !== null ? barOf(status.doneShare) : `[${status.position}/${status.of}] ${status.id}`,
     termFor(status.phase),
     status.operationsPerSecond === null ? '' : `${Math.round(status.operationsPerSecond)} op/s`,
     status.failing > 0 ? `${status.failing} failing` : '',

@@ -46,7 +46,7 @@ function testedAfter({ tested = [] }: KnownCoverage, result: ChaosTestResults, k
     endpoints.flatMap(({ name, paths = [] }) =>
       paths
         .filter(hasVerdict)
-        .map((path) => ({ name, path, suites: namesBehind(id).map((one) => one.split('/')[0]!) })),
+        .map((path) => ({ name, path, suites: path.suites ?? namesBehind(id).map((one) => one.split('/')[0]!) })),
     ),
   );
   const names = sortedSet(runs.map(({ name }) => name));

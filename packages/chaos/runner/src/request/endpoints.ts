@@ -1,4 +1,4 @@
-import { type Changes, trafficExperiment } from '@qflow/calls';
+import { type Changes, type Selection, trafficExperiment } from '@qflow/calls';
 import { type Experiment, isInScope, Misuse, type SafetyRules, suiteOf, type Target } from '@qflow/core';
 import { applicationOf } from '@qflow/systems';
 import type { RunFlags } from '../terminal/run-flags.ts';
@@ -7,10 +7,22 @@ import type { ShardNumber } from './shard.ts';
 
 interface Run extends Pick<Exploration, 'jobs' | 'budgetMs'> {
   readonly target: Target;
-  readonly shard: ShardNumber | undefined;
+  readonly shard?: ShardNumber | undefined;
   readonly rules: SafetyRules;
   readonly changes?: Changes | undefined;
 }
+
+/** The paths that the flags choose, for a whole shard. */
+export const selectionOf = (
+  flags: RunFlags,
+  { shard, jobs, changes }: Pick<Run, 'shard' | 'jobs' | 'changes'>,
+): Omit<Selection, 'suites'> => ({
+  patterns: flags.endpoint,
+  tests: flags.test,
+  changes,
+  jobs: jobs ?? undefined,
+  ...(shard && { part: { index: shard.index - 1, count: shard.count } }),
+});
 
 /**
  * Joins `races/traffic` and `calls/traffic`, so that they record once, and divides their endpoints among the shards and jobs.
@@ -33,7 +45,9 @@ export function withSelectedEndpoints(
   }
   const isOnlyTraffic = flags.endpoint !== undefined && !flags.lastFailed;
   const others = isOnlyTraffic ? [] : experiments.filter((one) => !chosen.includes(one));
-  const count = flags.case === undefined ? (shard?.count ?? 1) * (jobs ?? 1) : 1;
+  // The workers of tests share one plan, so they need no parts.
+  const partsOfShard = applicationOf(target)!.application.hosting.tests ? 1 : (jobs ?? 1);
+  const count = flags.case === undefined ? (shard?.count ?? 1) * partsOfShard : 1;
   const groups = flags.case === undefined && areAcceptedApart(chosen, rules) ? chosen.map((one) => [one]) : [chosen];
   const shareMs = budgetMs === null ? undefined : budgetMs / groups.length / (others.length === 0 ? 1 : 2);
   // Shards take experiments in turn, so each gets as many parts as it has jobs.
@@ -41,9 +55,7 @@ export function withSelectedEndpoints(
     Array.from({ length: count }, (_, index) =>
       trafficExperiment(applicationOf(target)!.application, {
         suites: (['races', 'calls'] as const).filter((suite) => group.map(suiteOf).includes(suite)),
-        patterns: flags.endpoint,
-        tests: flags.test,
-        changes,
+        ...selectionOf(flags, { shard, jobs, changes }),
         part: { index, count },
         isQuick: flags.quick === true,
         endsAtMs: shareMs && performance.now() + (place + 1) * shareMs,

@@ -1,5 +1,6 @@
 import { randomInt } from 'node:crypto';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
+import type { Changes } from '@qflow/calls';
 import {
   type AlertChannel,
   type ChaosTestConfig,
@@ -93,6 +94,8 @@ export interface RunRequest extends Exploration {
   readonly testCommand?: string | undefined;
   /** The part of all this to run here. Absent: the whole. */
   readonly shard?: Shard | undefined;
+  /** Those of `--since`. */
+  readonly changes?: Changes | undefined;
   readonly formats: readonly ReportFormat[];
   readonly strict: boolean;
   /** Each experiment ends as soon as a check has failed for good. */
@@ -231,6 +234,7 @@ export async function resolveRequest(
   return {
     ...exploration,
     shard,
+    changes,
     catalogues,
     experiments: exploration.budgetMs === null ? configuredOnes : usualFirst,
     ...(flags.quick === true && !hasQuickSet ? { quickCandidates: usualFirst } : {}),

@@ -20,7 +20,7 @@ export async function watchChanges(
 ): Promise<Changes | undefined> {
   const { hosting, requests } = applicationOf(target)?.application ?? {};
   if (flags.since === undefined) return undefined;
-  const other = (['case', 'try', 'seeds'] as const).find((flag) => flags[flag] !== undefined);
+  const other = (['case', 'seeds'] as const).find((flag) => flags[flag] !== undefined);
   if (other !== undefined)
     throw new Misuse('--since', `--since selects the endpoints of one run; leave it out with --${other}`);
   const others = experiments.filter(({ cases }) => !cases?.rewinds);

@@ -15,7 +15,9 @@ export const dropData = (runDirectory: string): Reporter => ({
   onExperimentEnd({ id, verdict }) {
     if (verdict !== 'pass') return;
     const deployment = join(runDirectory, id, 'deployment');
-    const nodes = [deployment, join(runDirectory, id, 'fresh', 'deployment')].flatMap(nodesIn);
+    // A repeat and each worker have a folder with a deployment of their own.
+    const others = namesIn(join(runDirectory, id), 'folders').map((name) => join(runDirectory, id, name, 'deployment'));
+    const nodes = [deployment, ...others].flatMap(nodesIn);
     for (const data of [...nodes, ...qflowNodesIn(deployment).map((node) => join(node, 'data'))]) {
       rmSync(data, { recursive: true, force: true });
     }

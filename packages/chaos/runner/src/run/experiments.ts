@@ -10,6 +10,7 @@ import {
   type RawFigures,
 } from '@qflow/core';
 import { duration, type ReportFile, recordOf } from '@qflow/report';
+import { applicationOf } from '@qflow/systems';
 import { updateBaseline } from '../baseline/update.ts';
 import { thisProgram } from '../request/build.ts';
 import { checkJobs } from '../request/jobs.ts';
@@ -79,7 +80,8 @@ async function runSuite(run: Admitted, { options, earlier, note, trial, pool, sp
   const suite = new ChaosTestSuite({
     ...options,
     catalogue: inOneRun(options.catalogue, casesMs),
-    lanes: jobs ?? 1,
+    // The jobs of tests are the workers of one experiment.
+    lanes: applicationOf(request.target)?.application.hosting.tests ? 1 : (jobs ?? 1),
     deployments: pool,
     spentMs: spentMs(),
     ...(budgetMs !== null && { admits }),

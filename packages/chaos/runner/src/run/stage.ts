@@ -33,6 +33,7 @@ import { maskedOutputs, maskLogs } from './masked-outputs.ts';
 import { withRevisedRoles } from './revised-roles.ts';
 import { runPlace } from './run-place.ts';
 import { guardedTrial, NotAsDescribed, type Trial, type TrialOptions } from './trial.ts';
+import { TRIAL_LOGS } from './trial-logs.ts';
 import { trialProgress } from './trial-progress.ts';
 
 /** A system that is reserved and tried, on a machine without leftovers. */
@@ -58,7 +59,7 @@ export interface Work {
   /** The same work for a run whose roles the trial has changed. */
   replan?(run: Admitted): Work;
   /** Follows the requests of the trial. */
-  readonly trial?: Pick<TrialOptions, 'watched' | 'inspect'> & { onEnd(): void };
+  readonly trial?: Pick<TrialOptions, 'watched' | 'inspect' | 'keepsLogs'> & { onEnd(): void };
   /** The work prints its own progress. */
   readonly isQuiet?: true;
   /** Resolves with the exit code. */
@@ -170,9 +171,10 @@ async function tried(run: Admitted, work: Work, signal: AbortSignal, setting: Se
     runId,
     signal,
     ranked: (work.rank && request.quickCandidates) ?? [],
-    logsFolder: () => directory.experiment('trial/logs'),
+    logsFolder: () => directory.experiment(TRIAL_LOGS),
     watched: work.trial?.watched,
     inspect: work.trial?.inspect,
+    keepsLogs: work.trial?.keepsLogs,
   };
   const found = await guardedTrial(request, first, options).finally(end).finally(work.trial?.onEnd);
   if (found === undefined) return undefined;

@@ -4,6 +4,8 @@ import { historyFrom } from '@qflow/checkers';
 import { type Cluster, type ClusterNode, logsOf, withLogs } from '@qflow/core';
 import { namesIn } from '../results/read.ts';
 
+/** In the directory of a run. */
+export const TRIAL_LOGS = 'trial/logs';
 const TAIL_BYTES = 256 * 1_024;
 const MOST_LINES = 10;
 
@@ -21,7 +23,7 @@ export interface KeptLogs {
 }
 
 /**
- * Copies the masked logs of a failed trial to the run's results. Undefined where there are none, or they cannot be written.
+ * Copies the masked logs of a trial to the run's results. Undefined where there are none, or they cannot be written.
  * @param said the message of the failure, whose lines are not quoted again
  */
 export function keptLogs(

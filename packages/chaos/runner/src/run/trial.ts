@@ -79,6 +79,8 @@ export interface TrialOptions {
   onStep(step: string): void;
   /** Makes the folder for the logs of a trial that failed. */
   logsFolder(): string;
+  /** The logs are kept also where the trial succeeds. */
+  readonly keepsLogs?: boolean | undefined;
   /** Wraps each client. Such a trial is read by a person, so it sends no bursts to measure the rate. */
   readonly watched?: ((client: Client) => Client) | undefined;
   /** Gets the cluster, with a tap on its calls, once the description has proved right. */
@@ -134,6 +136,10 @@ async function trial(
         startMs,
       });
       await options.inspect?.({ ...cluster, commands }, signal);
+      if (options.keepsLogs) {
+        await maskLogs(directory, mask);
+        keptLogs(join(directory, 'logs'), options.logsFolder, [], '');
+      }
       isKept = kept !== undefined;
       if (kept) pool?.keep(kept);
       return { ...found, startsMs };

@@ -1,15 +1,21 @@
+import { join } from 'node:path';
 import { describeCalls } from '@qflow/calls';
 import { type Client, type Cluster, Misuse, messageOf, type Outcome, type PlannedOperation } from '@qflow/core';
 import { applicationOf } from '@qflow/systems';
+import { selectionOf } from '../request/endpoints.ts';
 import { fitting } from '../request/fitting.ts';
+import { shownPath } from '../results/run-directory.ts';
 import { ifAdmitted } from './admission.ts';
 import type { Mode } from './mode.ts';
 import { onStage } from './stage.ts';
+import { TRIAL_LOGS } from './trial-logs.ts';
 
 /** Starts the system, sends each step and operation once, and prints the requests with their responses. It injects no fault. */
 export const tryOnly: Mode = async (invocation) => {
-  const { request, flags, io } = invocation;
-  const [other] = (['dryRun', 'quick', 'seeds', 'shard'] as const).filter((flag) => flags[flag] !== undefined);
+  const { request, flags, io, directory } = invocation;
+  const { hosting, requests } = applicationOf(request.target)?.application ?? {};
+  const ofPlans = (hosting?.tests ?? requests?.traffic) ? [] : (['shard', 'since'] as const);
+  const other = (['dryRun', 'quick', 'seeds', ...ofPlans] as const).find((flag) => flags[flag] !== undefined);
   if (other !== undefined)
     throw new Misuse('--try', `--try runs no experiment; leave out --${other.replace('R', '-r')}`);
   if (request.own === null)
@@ -33,13 +39,13 @@ export const tryOnly: Mode = async (invocation) => {
     },
     close: () => client.close(),
   });
+  const logs = shownPath(join(directory.path, TRIAL_LOGS), io.workingDirectory);
+  const trial = { ...request, selection: selectionOf(flags, request), baseline: request.rules.baseline, logs };
   let calls: readonly string[] = [];
   let problem: string | undefined;
   const inspect = async (cluster: Cluster, signal: AbortSignal): Promise<void> => {
     try {
-      ({ lines: calls, problem } = await describeCalls({ ...request, tests: flags.test }, cluster, signal, (line) =>
-        io.out(`\n${line}\n`),
-      ));
+      ({ lines: calls, problem } = await describeCalls(trial, cluster, signal, (line) => io.out(`\n${line}\n`)));
     } catch (thrown) {
       signal.throwIfAborted();
       problem = messageOf(thrown);
@@ -56,13 +62,15 @@ export const tryOnly: Mode = async (invocation) => {
       subject: 'a trial without faults',
       experiments: [],
       trial: {
-        watched: applicationOf(request.target)?.application.hosting.tests ? (client) => client : watched,
+        watched: hosting?.tests ? (client) => client : watched,
         inspect,
         onEnd: print,
+        keepsLogs: hosting?.tests !== undefined,
       },
       async perform({ note }) {
         if (run.first === undefined)
           problem = `no experiment would run: ${(await fitting(request)).obstacles[0]?.reason}`;
+        if (hosting?.tests) note(`Logs: ${logs}`);
         if (problem === undefined) note('The description works. No fault was injected.');
         else io.error(`qflow-chaos: ${request.mask.text(problem)}\n`);
         return problem === undefined ? 0 : 3;

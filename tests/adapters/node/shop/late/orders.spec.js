@@ -14,6 +14,7 @@ const post = supertest({
     receipts.add();
     return status;
   },
+  redeem: actions.redeem,
   flush: () => receipts.flush().then(() => 200),
 });
 
@@ -39,6 +40,7 @@ describe('orders', () => {
 
   it('a later test works', async () => {
     await setUp();
+    if (WAY === 'set-up') assert.equal(await post(`/cards/${await store.create()}/redeem`), 200);
     if (WAY === 'request') assert.equal(await post('/cards/1/flush'), 200);
   });
 });

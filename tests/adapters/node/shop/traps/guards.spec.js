@@ -34,16 +34,16 @@ endpoint('kept', async () => {
 });
 endpoint('udp', () => promisify(udp.send).call(udp, 'visit', Number(process.env.OUTSIDE_UDP_PORT), host));
 endpoint('shell', () => promisify(exec)('echo shell >> old.txt'));
-endpoint('program', () => execFileSync('mkdir', ['made']));
+endpoint('program', () => execFileSync('mkdir', ['-p', 'made']));
 endpoint('append', () => fs.promises.appendFile('old.txt', 'append\n'));
 endpoint('stream', () => once(fs.createWriteStream('old.txt', { flags: 'a' }).end('stream\n'), 'close'));
-endpoint('remove', () => fs.rmSync('nest', { recursive: true }));
+endpoint('remove', () => fs.rmSync(`drafts/${fs.readdirSync('drafts')[0]}`, { recursive: true }));
 endpoint('sqlite', () => sqlite.prepare('insert into visits values (1)').run(), {
   around: (send) => send().then(() => assert.equal(sqlite.prepare('select * from visits').all().length, 1)),
 });
 endpoint('log', () => fs.writeSync(log, 'log\n'));
 
-fs.mkdirSync('young');
+fs.mkdirSync('young', { recursive: true });
 fs.writeFileSync('young/draft.txt', 'draft\n');
 fs.writeFileSync('young.txt', '');
 endpoint('young', () => {

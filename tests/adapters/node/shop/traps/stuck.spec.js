@@ -1,3 +1,10 @@
-const { writeFileSync } = require('node:fs');
+const { existsSync, writeFileSync } = require('node:fs');
 
-require('./endpoint.js')('stuck', () => new Promise(() => writeFileSync('pids', `${process.pid} ${process.ppid}`)));
+// The first run of the tests has no pause, and has to end.
+const isObserved = !existsSync('observed');
+writeFileSync('observed', '');
+
+require('./endpoint.js')(
+  'stuck',
+  () => isObserved || new Promise(() => writeFileSync('pids', `${process.pid} ${process.ppid}`)),
+);

@@ -48,6 +48,7 @@ def test_sqlite(post, name):
         return sqlite3.connect(f"{name}.sqlite", check_same_thread=False, isolation_level=None)
 
     with closing(connect()) as own:
+        own.execute("DROP TABLE IF EXISTS words")
         own.execute("CREATE TABLE words (word)")
         own.execute("INSERT INTO words VALUES (1)")
         post(f"/sqlite-{name}", lambda: (own if name == "open" else connect()).execute("INSERT INTO words VALUES (1)"))

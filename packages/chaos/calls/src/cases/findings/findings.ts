@@ -11,7 +11,7 @@ import { differencesIn, excuseOf, sentenceOf } from '../wording.ts';
 import { damageOf, groupOf } from './damage.ts';
 import { decisiveCalls } from './decisive-calls.ts';
 import { diagnose } from './diagnosis.ts';
-import { formerIdsOf, idOf } from './identity.ts';
+import { idOf } from './identity.ts';
 import { Locator } from './locator.ts';
 import { sentenceOfCommand } from './of-commands.ts';
 import { checkNameOf, fails, isRace, pairingOf, type Sighting } from './sighting.ts';
@@ -32,14 +32,23 @@ export const sightingOf = (one: Omit<Sighting, 'alarm' | 'steps'>, { steps }: At
   alarm,
 });
 
+export type FindingsById = Map<string, { readonly sighting: Sighting; readonly finding: RecordedFinding }>;
+
+type FormerIds = (sighting: Sighting) => readonly string[];
+
 /** The findings of one experiment. Each change goes into the history at once, so that an abort loses none. */
 export class Findings {
   readonly #context: Context;
   readonly #locator: Locator;
-  readonly #all = new Map<string, { readonly sighting: Sighting; readonly finding: RecordedFinding }>();
-  readonly #unlocated = new Set<string>();
+  readonly #all: FindingsById;
+  readonly #formerIdsOf: FormerIds;
+  /** The sightings that this worker can still locate, by their ids. */
+  readonly #unlocated = new Map<string, Sighting>();
 
-  constructor(context: Context) {
+  /** @param all other workers add to these too @param formerIdsOf gives the ids that earlier releases had for a sighting */
+  constructor(context: Context, all: FindingsById, formerIdsOf: FormerIds) {
+    this.#all = all;
+    this.#formerIdsOf = formerIdsOf;
     this.#context = context;
     this.#locator = new Locator(context);
   }
@@ -56,7 +65,10 @@ export class Findings {
   /** Whether an unexpired entry covers it. An update of the file has to confirm all that it writes. */
   isInBaseline(sighting: Sighting): boolean {
     const { baseline, statusOf } = this.#context.run;
-    return baseline?.isUpdated === false && statusOf?.({ ...forGate(sighting), id: idOf(sighting) }) === 'accepted';
+    return (
+      baseline?.isUpdated === false &&
+      statusOf?.({ ...forGate(sighting, this.#formerIdsOf), id: idOf(sighting) }) === 'accepted'
+    );
   }
 
   /** Tells whether this case alone would fail the run. @param attempt has just ended, and began at `time` */
@@ -75,7 +87,7 @@ export class Findings {
     // The summary of recorded traffic may be an hour away.
     if (isShown && endpoint !== undefined && status !== 'accepted')
       run.tell?.(`${status === 'new' ? 'Found' : 'Warning'}: ${own.title} (--case ${caseId})`);
-    if (isShown) this.#unlocated.add(own.id);
+    if (isShown) this.#unlocated.set(own.id, sighting);
     const writers = (sighting.requests ?? []).flatMap(({ name, isNoEndpoint }) => (isNoEndpoint ? [] : name));
     this.#record(isShown ? sighting : first.sighting, {
       ...(isShown ? joined(own, first?.finding) : joined(first.finding, own)),
@@ -89,7 +101,8 @@ export class Findings {
   /** Adds the places in the code. Its errors change data, so it comes after the last case. */
   async locate(): Promise<void> {
     const { cluster, signal } = this.#context.run;
-    const fresh = [...this.#unlocated].map((id) => this.#all.get(id)!);
+    const isShown = (id: string, sighting: Sighting): boolean => this.#all.get(id)!.sighting === sighting;
+    const fresh = [...this.#unlocated].flatMap(([id, sighting]) => (isShown(id, sighting) ? this.#all.get(id)! : []));
     this.#unlocated.clear();
     if (fresh.length === 0 || cluster.logs === undefined) return;
     for (const { sighting, finding } of fresh) {
@@ -104,7 +117,10 @@ export class Findings {
         // Each test starts from empty tables, so a row that is made on first use races in every endpoint.
         const lines = places.map(({ file, line, call }) => `${file} ${line} ${call}`);
         const group = finding.tests && places[0]?.line && { group: digestOf([rule, ...lines].join()) };
-        this.#record(sighting, { ...finding, ...diagnose(sighting, thrown?.error), ...group, summary, places });
+        // Another worker may have added cases meanwhile.
+        const { finding: latest } = this.#all.get(finding.id)!;
+        if (isShown(finding.id, sighting))
+          this.#record(sighting, { ...latest, ...diagnose(sighting, thrown?.error), ...group, summary, places });
       } catch {
         // The finding stands without a place.
         signal.throwIfAborted();
@@ -121,6 +137,7 @@ export class Findings {
 
   #described(sighting: Sighting, { event, lanes, steps, time }: Attempt & { readonly time: number }): RecordedFinding {
     const { alarm } = sighting;
+    const { deployment } = this.#context.run;
     const shown = alarm.rule === 'unrepeated' ? alarm.failure : alarm;
     const excuse =
       sighting.isNew && !onlyWarns(alarm.rule)
@@ -135,10 +152,11 @@ export class Findings {
       type: 'finding',
       id: idOf(sighting),
       ...diagnose(sighting),
-      ...forGate(sighting),
+      ...forGate(sighting, this.#formerIdsOf),
       cause: causeOf(alarm),
       cases: [],
       ...(tests.length > 0 && { tests }),
+      ...(deployment && { deployment }),
       summary: `${event}: ${sentenceOfCommand(sighting) ?? sentenceOf(alarm)}`,
       ...(excuse !== undefined && { excuse }),
       lanes,
@@ -158,7 +176,7 @@ export class Findings {
   }
 }
 
-function forGate(sighting: Sighting): Partial<CaseFinding> {
+function forGate(sighting: Sighting, formerIdsOf: FormerIds): Partial<CaseFinding> {
   const { alarm, requests, subject } = sighting;
   const [found, pairing, since] = [damageOf(sighting), pairingOf(sighting), sinceOf(sighting)];
   const damage = since === undefined ? found : found.map((one) => ({ ...one, since }));

@@ -11,16 +11,7 @@ import { isDoubled, isLostUpdate, lastWriter, traitOf, wrongRowsIn } from './wro
 
 export const idOf = (sighting: Sighting): string => idWith(sighting, laterTraitsOf(sighting));
 
-/** The ids that 0.4.0 gave to the same case. */
-export function formerIdsOf(sighting: Sighting): readonly string[] {
-  const requests = sighting.requests?.map((one) => ({ ...one, name: one.formerName ?? one.name }));
-  const [{ alarm }, { rule, subject }] = [sighting, sighting.alarm];
-  const read = sighting.requests?.find(({ name }) => rule === 'foreign-read' && name === subject);
-  const alarms = alarm.formerly ?? [{ ...alarm, subject: read?.formerName ?? subject }];
-  return alarms.map((one) => idWith({ ...sighting, ...(requests && { requests }), alarm: one }));
-}
-
-const idWith = (sighting: Sighting, more: readonly string[] = []): string =>
+export const idWith = (sighting: Sighting, more: readonly string[] = []): string =>
   findingId(checkNameOf(sighting), [sighting.alarm.rule, ...traitsOf(sighting), ...more]);
 
 /** They tell apart causes that had one id in 0.4.0. */

@@ -2,12 +2,14 @@ import { KnownTraffic } from '@qflow/core';
 import { Coverage } from '../../engine/coverage.ts';
 import { Deadline } from '../../engine/deadline.ts';
 import { runSource } from '../../engine/engine.ts';
-import { Planner } from '../../engine/planner.ts';
 import { titleOfCommand } from '../../harness/commands.ts';
 import { type Instruments, observing, openStores } from '../../harness/instruments.ts';
 import type { Suite } from '../../kinds/kind.ts';
+import { Filter } from '../../plan/filter.ts';
+import { Planner } from '../../plan/planner.ts';
+import { isTimed, type Selection, timeLimitOf } from '../../plan/selection.ts';
 import { Timeline } from '../../rewind/timeline.ts';
-import { offerOfTraffic, type TrafficOptions } from '../traffic/traffic.ts';
+import { offerOfTraffic } from '../traffic.ts';
 import { describeCommands } from './describe.ts';
 import { momentsOfOperations } from './moments.ts';
 import type { Moment } from './search.ts';
@@ -25,19 +27,20 @@ async function withMoments<Result>(instruments: Instruments, use: (moments: read
 }
 
 /** Tests each command in the states that written operations leave. */
-export function testCommands(instruments: Instruments, options: TrafficOptions): Promise<void> {
+export function testCommands(instruments: Instruments, selection: Selection): Promise<void> {
   const { run, log, application, commands, recorder } = instruments;
   const coverage = new Coverage(
     log,
-    run.baseline && new KnownTraffic(run.baseline, commands.names.map(titleOfCommand), options.isPartial === true),
+    run.baseline && new KnownTraffic(run.baseline, commands.names.map(titleOfCommand), isTimed(selection)),
   );
   function test(moments: readonly Moment[]): Promise<void> {
-    const deadline = new Deadline(recorder, coverage, options);
-    const subjects = () => new CommandSubjects(instruments, coverage, moments, options.isSelected).all(deadline);
+    const deadline = new Deadline(recorder, coverage, timeLimitOf(selection));
+    const filter = new Filter(selection, run.selection);
+    const subjects = () => new CommandSubjects(instruments, coverage, moments, filter).all(deadline);
     return runSource(
       instruments,
       { ...offerOfTraffic(application), entriesLastFor: 'restart', coverage, subjects, deadline },
-      options.suites,
+      selection.suites,
     );
   }
   return observing(instruments, () => withMoments(instruments, test));

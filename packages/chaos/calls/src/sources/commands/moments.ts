@@ -1,10 +1,10 @@
 import type { Entry, Origin } from '../../harness/entry.ts';
 import type { Instruments } from '../../harness/instruments.ts';
+import type { Recording } from '../../observe/recording.ts';
 import { checkpointOrigin } from '../../origins/checkpoint.ts';
 import type { Checkpoint, Timeline } from '../../rewind/timeline.ts';
+import { Replayer } from '../../sandbox/replayer.ts';
 import { entriesOf } from '../operations/entries.ts';
-import type { Recording } from '../traffic/recording.ts';
-import { Replayer } from '../traffic/replayer.ts';
 import type { Moment } from './search.ts';
 
 /** The state before each recorded write, and the last one. It must come before the first rewind. */

@@ -1,16 +1,16 @@
 import { traitsOf } from '@qflow/protocols';
 import { whyUnguarded } from '@qflow/systems';
 import { groupsOf } from '../../effects/facts.ts';
-import { Untested } from '../../engine/untested.ts';
 import { type CommandReply, commandEntry } from '../../entries/command.ts';
 import type { Entry, Origin } from '../../harness/entry.ts';
 import type { Instruments } from '../../harness/instruments.ts';
 import { Unanswered } from '../../harness/outside-calls.ts';
+import { Untested } from '../../model/untested.ts';
+import { changedCells } from '../../plan/effects.ts';
 import type { Change } from '../../state/stores.ts';
 import { hasData, isAmong, type Point } from '../../trace/point.ts';
 import { meets } from '../../trace/timers.ts';
 import { WAITS } from '../../trace/waits.ts';
-import { changedCells } from '../traffic/effects.ts';
 
 /** Each state costs a run. The search goes on to `withoutWork` while none has given the command work. */
 const MOST_STATES = { usual: 16, withoutWork: 48 };

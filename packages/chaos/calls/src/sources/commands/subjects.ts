@@ -1,12 +1,12 @@
-import { isCaseOf } from '../../cases/case-id.ts';
 import type { Pair, Subject } from '../../cases/subject.ts';
 import type { Coverage } from '../../engine/coverage.ts';
 import type { Deadline } from '../../engine/deadline.ts';
-import { obstacleOf } from '../../engine/untested.ts';
 import { pathIdOf } from '../../entries/command.ts';
 import { titleOfCommand } from '../../harness/commands.ts';
 import { alone } from '../../harness/entry.ts';
 import type { Instruments } from '../../harness/instruments.ts';
+import { obstacleOf } from '../../model/untested.ts';
+import type { Filter } from '../../plan/filter.ts';
 import { matchesEndpoint } from '../../recording/routes.ts';
 import { effectOf, findWork, type Moment, type Probe } from './search.ts';
 
@@ -35,23 +35,13 @@ export class CommandSubjects {
   readonly #moments: readonly Moment[];
   readonly #chosen: string[] = [];
 
-  constructor(
-    instruments: Instruments,
-    coverage: Coverage,
-    moments: readonly Moment[],
-    isSelected: (title: string, command: string) => boolean,
-  ) {
+  constructor(instruments: Instruments, coverage: Coverage, moments: readonly Moment[], filter: Filter) {
     this.#instruments = instruments;
     this.#coverage = coverage;
     this.#moments = moments;
-    const { selection } = instruments.run;
     for (const command of instruments.commands.names) {
       const title = titleOfCommand(command);
-      const isWanted =
-        typeof selection === 'object'
-          ? isCaseOf(title, selection.only)
-          : selection !== 'none' && isSelected(title, command);
-      const cause = isSkipped(instruments, command) ? 'skip' : isWanted ? 'cut-short' : 'not-selected';
+      const cause = filter.causeFor(title, [title, command], isSkipped(instruments, command));
       this.#plan(command, cause);
       if (cause === 'cut-short') this.#chosen.push(command);
     }

@@ -1,12 +1,12 @@
 import type { Subject } from '../../cases/subject.ts';
 import type { Fact } from '../../effects/facts.ts';
-import { describeForecast, type Forecast, forecastOf, type Preview, sumOf } from '../../engine/forecast.ts';
-import { Planner } from '../../engine/planner.ts';
 import { alone, type Scenario } from '../../harness/entry.ts';
 import { type Instruments, openStores } from '../../harness/instruments.ts';
 import { internalErrorIn } from '../../harness/internal-error.ts';
 import { callsOf, entryIn, type Reference, Sampler, type Sampling } from '../../harness/sampler.ts';
 import { type Outline, outlineOf, type Suite } from '../../kinds/kind.ts';
+import { describeForecast, type Forecast, forecastOf, type Preview, sumOf } from '../../plan/forecast.ts';
+import { Planner } from '../../plan/planner.ts';
 import type { PairOutline } from '../../races/holds.ts';
 import { latestMsOf } from '../../sight/late-writes.ts';
 import { survey } from '../../sight/survey.ts';

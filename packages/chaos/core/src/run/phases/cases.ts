@@ -1,4 +1,4 @@
-import type { Cases } from '../../experiment/cases.ts';
+import type { CaseRun, Cases } from '../../experiment/cases.ts';
 import { endpointsIn } from '../../result/endpoint.ts';
 import { conditionsOf } from '../../safety/conditions.ts';
 import { monitor } from '../../safety/monitor.ts';
@@ -8,8 +8,23 @@ import { acceptedIn } from '../verdict/accepted.ts';
 import { workloadRunOf } from './application.ts';
 import { heal, whenAborted } from './harm.ts';
 
+export type DeployAnother = NonNullable<CaseRun['deployAnother']>;
+
+/** The run of an experiment, with the cluster of another deployment. */
+const on = (other: CaseRun, deployment: string, run: CaseRun): CaseRun => ({
+  ...run,
+  deployment,
+  cluster: other.cluster,
+  signal: other.signal,
+  apply: other.apply,
+  healing: other.healing,
+  exits: other.exits,
+  ...(other.supervisor && { supervisor: other.supervisor }),
+  heartbeat: () => other.heartbeat?.(),
+});
+
 /** The fault phase of an experiment with cases. There is no load, so conditions on availability and latency never trip. */
-export async function runCases(stage: Stage, cases: Cases): Promise<void> {
+export async function runCases(stage: Stage, cases: Cases, deployAnother?: DeployAnother): Promise<void> {
   const { cluster, experiment, settings, rules, probes, host, cut, history, supervisor } = stage;
   stage.enter('harm', null);
   const watching = new AbortController();
@@ -32,7 +47,7 @@ export async function runCases(stage: Stage, cases: Cases): Promise<void> {
     stage.phase.progressedAtMs = cluster.clock.nowNs() / 1e6;
   };
   const cutShort = whenAborted(cut.signal);
-  const running = cases.run({
+  const own: CaseRun = {
     ...run,
     apply: (...request) => Promise.race([run.apply(...request).finally(progress), cutShort]),
     selection: stage.schedule.isControlRun ? 'none' : cases.selection,
@@ -47,7 +62,7 @@ export async function runCases(stage: Stage, cases: Cases): Promise<void> {
     },
     tell: (note) => stage.onProgress({ kind: 'case', id: experiment.name, name: '', position: 0, of: 0, note }),
     heartbeat: progress,
-    onCase(name, position, of) {
+    onCase(name, position, of, leftMs) {
       progress();
       stage.onProgress({
         kind: 'case',
@@ -56,8 +71,13 @@ export async function runCases(stage: Stage, cases: Cases): Promise<void> {
         position,
         of,
         ...(cases.rewinds && { unit: 'endpoint' }),
+        ...(leftMs !== undefined && { leftMs }),
       });
     },
+  };
+  const running = cases.run({
+    ...own,
+    ...(deployAnother && { deployAnother: (name, work) => deployAnother(name, (other) => work(on(other, name, own))) }),
   });
   stage.injecting = running.catch(() => undefined);
   try {

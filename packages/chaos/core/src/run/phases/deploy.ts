@@ -36,6 +36,8 @@ export interface ExperimentRequest {
   readonly seed: number;
   readonly runId: string;
   readonly place: ExperimentPlace;
+  /** The means for further deployments of an experiment with cases. `open` makes a room below `place`. */
+  readonly another?: { readonly environment: Environment; open(name: string): Promise<ExperimentPlace> } | undefined;
   readonly bounds?: Partial<InjectorBounds>;
   /** What the user demands of every run. Default: nothing beyond the settings. */
   readonly rules?: SafetyRules;
@@ -166,6 +168,7 @@ export async function deploy(request: ExperimentRequest, history: RecordedHistor
     hasLeaders: true,
     baselineShare: null,
     readable: [],
+    others: new Map(),
     failovers: [],
     recovery: null,
     liveness: null,

@@ -15,7 +15,7 @@ import { patternsOf } from '../../metrics/patterns/catalogue.ts';
 import { seriesOf, seriesParts } from '../../metrics/series.ts';
 import { underFaults } from '../../metrics/under-faults.ts';
 import type { TestsResult } from '../../result/case.ts';
-import { caseEvents, casesIn, valuesOfEvents, wasInjected } from '../../result/case.ts';
+import { caseEvents, casesIn, findingsOf, valuesOfEvents, wasInjected } from '../../result/case.ts';
 import { byCause, joined } from '../../result/causes.ts';
 import { endpointsIn } from '../../result/endpoint.ts';
 import type {
@@ -92,11 +92,12 @@ export function closing(
     cut,
   });
   const { warnings, accepted, withoutFindings, ...judgement } = diagnosed(found, history, request.target.extension);
-  const { logs } = stage;
+  const { logs, others } = stage;
+  const logsOf = (cause: CheckResult) => others.get(findingsOf(cause)[0]?.deployment ?? '')?.logs ?? logs!;
   const told = (results: readonly CheckResult[]): CheckResult[] =>
     explained(
       results.flatMap((check) =>
-        logs === undefined ? check : joined(byCause(check).map((cause) => withLogs(cause, history, logs))),
+        logs === undefined ? check : joined(byCause(check).map((cause) => withLogs(cause, history, logsOf(cause)))),
       ),
       [...experiment.checks, ...frameworkChecks(stage.liveness, hitsDependency(stage))],
     );
@@ -124,7 +125,7 @@ export function closing(
     underFaults: underFaults(history, stage.history.startNs(), faults),
     ...(experiment.cases && {
       cases: casesIn(history),
-      waitsMs: valuesOfEvents<Record<string, number>>(history, caseEvents.waits)[0] ?? {},
+      waitsMs: waitsIn(history),
     }),
     ...(experiment.cases?.rewinds && { endpoints: endpointsIn(history) }),
     ...testsIn(history),
@@ -225,6 +226,14 @@ const isPartial = ({ experiment: { cases } }: Stage, history: History): boolean 
   (typeof cases.selection === 'object' ||
     valuesOfEvents(history, caseEvents.partial).length > 0 ||
     (cases.isPartial ?? !casesIn(history).every(wasInjected)));
+
+/** The sum of all workers, the longest first. */
+function waitsIn(history: History): Record<string, number> {
+  const sums = new Map<string, number>();
+  for (const [wait, ms] of valuesOfEvents<Record<string, number>>(history, caseEvents.waits).flatMap(Object.entries))
+    sums.set(wait, (sums.get(wait) ?? 0) + ms);
+  return Object.fromEntries([...sums].sort(([, one], [, other]) => other - one));
+}
 
 function testsIn(history: History) {
   const tests = valuesOfEvents<TestsResult>(history, caseEvents.tests).at(-1);

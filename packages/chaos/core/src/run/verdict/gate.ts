@@ -34,7 +34,8 @@ export function decide(found: Gated, entries: readonly Entry[], traffic?: KnownT
   if (traffic.isOld && found.seenIn !== undefined) return {};
 
   const cases = found.seenIn?.filter(({ damage }) => lackingIn(damage).length > 0) ?? [];
-  const parts = cases.map((one) => traffic.untestedIn(one, lacking[0]!.trigger === 'race' ? 'races' : 'calls'));
+  const suite = lacking[0]?.trigger === 'race' ? 'races' : 'calls';
+  const parts = cases.map((one) => traffic.untestedIn(one, suite));
   const names = [...new Set(lacking.map(describeDamage))];
   const more = names.length > MOST_NAMED ? `, and ${names.length - MOST_NAMED} more` : '';
   const isUntested = parts.length > 0 && !parts.includes(undefined);
@@ -42,7 +43,7 @@ export function decide(found: Gated, entries: readonly Entry[], traffic?: KnownT
     whyNew: `The baseline file lacks: ${names.slice(0, MOST_NAMED).join('; ')}${more}.${isUntested ? ` This ${parts[0]} was not tested before, so the bug may be old.` : ''}`,
     ...(isUntested &&
       !found.onlyWarns &&
-      cases.every((one) => traffic.isBeyondItsTime(one)) && { excuse: excuses.late }),
+      cases.every((one) => traffic.isBeyondItsTime(one, suite)) && { excuse: excuses.late }),
   };
 }
 

@@ -1,0 +1,18 @@
+import type { CaseSelection } from '@qflow/core';
+import type { FindingsById } from '../cases/findings/findings.ts';
+
+/** The knowledge that all engines of one experiment share. */
+export class Ledger {
+  readonly findings: FindingsById = new Map();
+  /** The cases so far of each quota for the whole run. */
+  readonly quotas = new Map<string, number>();
+  hasRunCase = false;
+
+  /** @throws Error where `--case` names none */
+  verifySelection(selection: CaseSelection | undefined): void {
+    if (typeof selection === 'object' && !this.hasRunCase)
+      throw new Error(
+        `there is no case "${selection.only}"; if the calls have changed, run the experiment without --case`,
+      );
+  }
+}

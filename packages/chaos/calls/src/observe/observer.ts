@@ -1,0 +1,231 @@
+import { readFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, sep } from 'node:path';
+import type { DataCopy } from '@qflow/core';
+import { socketsOf, socketTable } from '@qflow/host';
+import { reportsError } from '@qflow/systems';
+import { digestOf } from '../cases/case-id.ts';
+import { redeliveryOf, routeOf } from '../entries/webhooks.ts';
+import type { Instruments } from '../harness/instruments.ts';
+import type { Since } from '../harness/since.ts';
+import { isQuery } from '../model/endpoint-names.ts';
+import { fieldsOf, steadyInputOf } from '../model/invocation.ts';
+import type { Observation, Outcome } from '../model/observation.ts';
+import { jsonIn } from '../recording/message.ts';
+import type { Message } from '../sandbox/tests/control.ts';
+import { MOST_READS } from '../sandbox/tests/pauses.ts';
+import { canBeSent } from '../sandbox/tests/probe.ts';
+import type { OwnStores } from '../sandbox/tests/stores.ts';
+import { type Announced, endpointOf, type Follower } from '../sandbox/tests/test-run.ts';
+import { CallLog } from './call-log.ts';
+import type { Statement } from './statements.ts';
+
+/** The memory of the test process is read after so many tests. */
+const MEMORY_EVERY = 50;
+
+export interface ObservedTest {
+  readonly file: string;
+  outcome?: Message<'end'>['outcome'];
+  hasRequest: boolean;
+  writesFiles: boolean;
+  /** Its calls outside of requests and shared set-ups. */
+  readonly calls: Statement[];
+}
+
+type Seen = Omit<Observation, 'statements' | 'carrier'> & { readonly calls: Statement[]; readonly pid: number };
+
+export const outcomeOf = ({ status, json }: Message<'response'>): Outcome => ({
+  status,
+  reportsError: json === undefined ? undefined : reportsError(jsonIn(json) ?? {}),
+});
+
+/** Follows a run of the tests without any pause, and keeps a small record of each request. */
+export class Observer implements Follower {
+  readonly calls: CallLog;
+  /** In the order of the run. */
+  readonly tests = new Map<string, ObservedTest>();
+  /** The project's own message for each test, group or file that has failed. */
+  readonly failures = new Map<string, string | undefined>();
+  /** The stores to which an adapter has led a connection. */
+  readonly called = new Set<string>();
+  /** The connections to addresses outside the run. */
+  readonly dials: { count: number; first?: string } = { count: 0 };
+  /** The stores after Django's migrations. */
+  copy: DataCopy | undefined;
+  peakBytes = 0;
+  readonly #instruments: Instruments;
+  readonly #stores: OwnStores;
+  readonly #since: Since | undefined;
+  readonly #endsAtMs: number;
+  readonly #seen: Seen[] = [];
+  /** The processes that run tests, or that call a store. Any other is a proxy or a mock that the tests have started. */
+  readonly #ofApplication = new Set<number>();
+  #test: ObservedTest | undefined;
+  #openFixtures = 0;
+  #open: { readonly announced: Announced; readonly calls: Statement[] } | undefined;
+  #reads: { readonly test: string; readonly endpoint: string }[] = [];
+  /** The endpoint of the last write of the present test, whose work may go on. */
+  #lastWrite: string | undefined;
+  #hasWrite = false;
+  #ended = 0;
+
+  /** @param observesMs the run ends after this time, once it has shown a write */
+  constructor(instruments: Instruments, stores: OwnStores, since: Since | undefined, observesMs: number) {
+    this.calls = new CallLog(instruments.recorder.tap, instruments.run.cluster.clock);
+    this.#instruments = instruments;
+    this.#stores = stores;
+    this.#since = since;
+    this.#endsAtMs = performance.now() + observesMs;
+  }
+
+  readonly on: NonNullable<Follower['on']> = {
+    begin: ({ test, file }, pid) => {
+      this.#closeRequest();
+      this.#noteFunctions(this.tests.size === 0);
+      this.#ofApplication.add(pid);
+      this.#test = this.tests.get(test) ?? { file, hasRequest: false, writesFiles: false, calls: [] };
+      this.tests.set(test, this.#test);
+      this.#collectOutsideRequests();
+    },
+    end: ({ test, outcome, error }, pid) => {
+      this.#closeRequest();
+      this.#noteFunctions(false);
+      if (this.#test !== undefined) this.#test.outcome = outcome;
+      if (outcome === 'failed') this.failures.set(test, error);
+      this.#test = undefined;
+      this.#lastWrite = undefined;
+      this.#collectOutsideRequests();
+      if (this.#ended++ % MEMORY_EVERY === 0) this.peakBytes = Math.max(this.peakBytes, residentBytesOf(pid));
+      this.#instruments.run.onCase(`observing: ${this.#ended} tests, ${this.failures.size} failed`, 0, 0);
+    },
+    share: ({ fixture }) => {
+      this.#openFixtures += fixture === undefined ? -1 : 1;
+      this.#collectOutsideRequests();
+    },
+    login: ({ store }, pid) => {
+      this.called.add(store);
+      this.#ofApplication.add(pid);
+    },
+    migrated: async () => {
+      const { run, stores } = this.#instruments;
+      const names = this.#stores.addresses.flatMap(({ name, protocol }) =>
+        /^(postgres|mysql)$/.test(protocol) ? name : [],
+      );
+      await stores.close();
+      this.copy ??= await run.cluster.firstStart?.copy?.(
+        run.cluster.nodes.filter(({ service }) => names.includes(service!)),
+      );
+    },
+  };
+
+  dial({ target }: Message<'dial'>) {
+    this.dials.count += 1;
+    this.dials.first ??= target;
+    return { isAllowed: true };
+  }
+
+  write({ path }: Message<'write'>): void {
+    // A folder there mostly has a random name, so another worker gets another one.
+    const isTemporary = dirname(path).startsWith(tmpdir() + sep);
+    if (this.#test !== undefined && !isTemporary && this.#openFixtures === 0) this.#test.writesFiles = true;
+  }
+
+  isLate(): boolean {
+    return this.#hasWrite && performance.now() > this.#endsAtMs;
+  }
+
+  wants(announced: Announced): boolean {
+    this.#instruments.outside.beforeRequest(announced.key);
+    // The request of another process is part of the open one, unless that process only passes requests on.
+    const isNested = this.#open !== undefined && this.#open.announced.pid !== announced.pid;
+    if (isNested && this.#ofApplication.has(this.#open!.announced.pid)) return false;
+    this.#closeRequest();
+    this.#noteFunctions(this.#test?.hasRequest !== true);
+    this.#open = { announced, calls: [] };
+    this.calls.collectIn(this.#open.calls);
+    return false;
+  }
+
+  async onResponse(announced: Announced, response: Message<'response'>): Promise<void> {
+    if (announced === this.#open?.announced) this.#closeRequest(response);
+    if (this.#ofApplication.has(announced.pid)) return;
+    // A native client, such as Prisma's engine, connects past the adapter.
+    const ports = this.#stores.addresses.map(({ proxiedPort }) => proxiedPort);
+    const toStores = (await socketTable('tcp')).filter(({ remote }) => ports.includes(remote.port));
+    const own = socketsOf(announced.pid) ?? [];
+    if (toStores.some(({ file }) => own.includes(file))) this.#ofApplication.add(announced.pid);
+  }
+
+  /** All requests to the application, also those of failed tests. */
+  conclude(): readonly Observation[] {
+    this.#closeRequest();
+    this.#noteFunctions(false);
+    const own = this.#seen.filter(({ pid }) => this.#ofApplication.has(pid));
+    const passed = [...this.tests].flatMap(([name, { outcome }]) => (outcome === 'passed' ? name : []));
+    const carrierOf = (test: string): string | undefined =>
+      this.tests.has(test) ? test : (passed.find((name) => name.startsWith(test)) ?? passed[0]);
+    return (own.length > 0 ? own : this.#seen).map(({ calls, pid, ...seen }) => ({
+      ...seen,
+      carrier: carrierOf(seen.test),
+      statements: this.calls.table.setOf(calls),
+    }));
+  }
+
+  #collectOutsideRequests(): void {
+    this.calls.collectIn(this.#open?.calls ?? (this.#openFixtures === 0 ? this.#test?.calls : undefined));
+  }
+
+  /** @param response absent where the test has gone on without one */
+  #closeRequest(response?: Message<'response'>): void {
+    if (this.#open === undefined) return;
+    const { announced, calls } = this.#open;
+    const { test, key, invocation, isWhole, isShared, forks, pid } = announced;
+    this.#open = undefined;
+    this.#collectOutsideRequests();
+    const route = announced.route ?? response?.route;
+    const endpoint = endpointOf({ invocation, route });
+    const isRead = isQuery(invocation);
+    const isRefused = (response?.status ?? 0) >= 400;
+    const reads = this.#reads.filter((read) => read.test === test);
+    const names = [routeOf(invocation.method, invocation.url), endpoint];
+    this.#seen.push({
+      key,
+      order: this.#seen.length,
+      test,
+      isShared,
+      endpoint,
+      hasRoute: route !== undefined,
+      isRead,
+      isEvent: redeliveryOf(this.#instruments.application, names, Object.keys(invocation.headers)) !== undefined,
+      mayWriteLate: !forks,
+      outcome: response && outcomeOf(response),
+      fields: digestOf(Object.keys(fieldsOf(invocation)).sort().join()),
+      input: digestOf(steadyInputOf(invocation)),
+      reads: reads.map((read) => read.endpoint),
+      isRepeatable: canBeSent(announced),
+      obstacle: isWhole ? undefined : { cause: 'too-large' },
+      calls,
+      pid,
+    });
+    if (isRead) this.#reads = [...reads, { test, endpoint }].slice(-MOST_READS);
+    else this.#lastWrite = endpoint;
+    this.#hasWrite ||= !isRead && !isRefused;
+    if (this.#test !== undefined && !isShared) this.#test.hasRequest = true;
+    this.#since?.note({ kind: isRefused ? 'refusal' : 'request', endpoint });
+  }
+
+  /** For the functions that have run outside of a request. @param isSetUp they have prepared the tests, or this one's first request */
+  #noteFunctions(isSetUp: boolean): void {
+    const endpoint = this.#lastWrite;
+    this.#since?.note(isSetUp ? { kind: 'start' } : endpoint ? { kind: 'nearby', endpoint } : { kind: 'other' });
+  }
+}
+
+/** 0 without /proc. */
+function residentBytesOf(pid: number): number {
+  try {
+    return 1_024 * Number(/^VmHWM:\s*(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1] ?? 0);
+  } catch {
+    return 0;
+  }
+}

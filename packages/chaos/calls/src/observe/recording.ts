@@ -1,0 +1,114 @@
+import { KnownTraffic } from '@qflow/core';
+import { listUnknownWebhooks, routeOf } from '../entries/webhooks.ts';
+import { type Instruments, openStores } from '../harness/instruments.ts';
+import type { Since } from '../harness/since.ts';
+import { FormerTraffic } from '../legacy/former-traffic.ts';
+import { TrafficSamples } from '../legacy/traffic-samples.ts';
+import { Effects } from '../plan/effects.ts';
+import { type Endpoint, obstacleIn, Traffic } from '../plan/endpoints.ts';
+import { type Observed, plannedPath, type Untestable } from '../plan/observed.ts';
+import { type Path, Paths } from '../plan/paths.ts';
+import { isTimed, type Selection, timeLimitOf } from '../plan/selection.ts';
+import { TrafficRecorder } from '../recording/record.ts';
+import { Timeline } from '../rewind/timeline.ts';
+import type { Replayable } from '../sandbox/replayable.ts';
+import { IDLE_STORES_EVENT, idleStoresOf, refuseReplays } from '../sight/idle-stores.ts';
+import { trafficOf } from '../state/dependencies.ts';
+import { isAmong } from '../trace/point.ts';
+import { recordTape } from './tape.ts';
+
+export interface Recording extends Omit<Replayable, 'paths' | 'known'>, Observed {
+  /** Its command has succeeded. */
+  readonly isWhole: boolean;
+}
+
+/** Records the traffic, and keeps its checkpoints while `use` runs. */
+export async function withRecording<Result>(
+  instruments: Instruments,
+  use: (recording: Recording) => Promise<Result>,
+  selection: Selection,
+  since?: Since,
+): Promise<Result> {
+  const { application, run, log, recorder, stores } = instruments;
+  const timeline = await Timeline.open(application, run.cluster);
+  const source = new TrafficRecorder(run, application, { ms: timeLimitOf(selection).observesMs });
+  const tellLeftOut = (): void => {
+    for (const { what, why } of timeline.leftOut) log.leaveOut(what, why);
+  };
+  try {
+    await openStores(instruments);
+    const tape = await instruments.outside.record(() => recordTape(instruments, timeline, source, since));
+    const tablesOfJobs = recorder.durableCalls.flatMap(({ isOfJob, writes }) => (isOfJob ? writes : []));
+    const effects = new Effects(tape, {
+      hasDatabase: stores.hasDatabase,
+      isOfBackground: (table, { isRead, isAtRest }) =>
+        recorder.background.writes(table) || ((isRead || !isAtRest) && isAmong(table, tablesOfJobs)),
+    });
+    const traffic = new Traffic(tape, (one) => effects.exceedsRead(one));
+    await timeline.reviewServices(application, run.cluster);
+    tellLeftOut();
+    if (traffic.endpoints.length + instruments.commands.names.length === 0)
+      throw new Error('the traffic has only reads; "traffic" needs tests that also write');
+    const idle = idleStoresOf(application.services, await trafficOf(run.cluster));
+    refuseReplays(idle);
+    if (idle.names.length > 0) log.record(IDLE_STORES_EVENT, idle);
+    if (effects.habits.length > 0)
+      log.leaveOut(
+        `the writes that most reads make (${effects.habits.join('; ')})`,
+        'they make no GET a write endpoint',
+      );
+
+    listUnknownWebhooks(
+      instruments,
+      tape.flatMap(({ endpoint, invocation }) => [endpoint, routeOf(invocation.method, invocation.url)]),
+    );
+    const names = [...new Set(tape.map(({ endpoint }) => endpoint))];
+    const knownWith = (all: readonly Path[]) => {
+      const named = all.map(({ endpoint: { name }, id, formerId }) => ({ name, id, formerId }));
+      return run.baseline && new KnownTraffic(run.baseline, names, isTimed(selection), named);
+    };
+    const former = new FormerTraffic(tape, stores.foreignKeys);
+    const only = typeof run.selection === 'object' ? run.selection.only : undefined;
+    const { skip } = application.requests.traffic!;
+    const choice = { skip, known: knownWith([]), only };
+    const samples = new TrafficSamples(former, choice);
+    const paths = new Paths(traffic, effects, samples, choice);
+    const endpointOf = ({ name, exchanges }: Endpoint) => ({ name, requests: exchanges.length });
+    function untestable(endpoint: Endpoint): Untestable {
+      const first = endpoint.exchanges.find((one) => !paths.isSkipped(one)) ?? endpoint.exchanges[0]!;
+      return {
+        title: endpoint.name,
+        planned: { endpoint: endpointOf(endpoint), ...former.marksOf(first, false) },
+        names: samples.namesOf(first),
+        isSkipped: paths.isSkipped(first),
+        obstacle: obstacleIn(endpoint),
+      };
+    }
+    const result = await use({
+      instruments,
+      traffic,
+      timeline,
+      isHabit: (read) => !traffic.endpointOf(read),
+      tablesOfJobs,
+      former,
+      paths,
+      known: knownWith(paths.all),
+      sequences: [traffic],
+      untestable: traffic.endpoints.filter(({ writes }) => writes.length === 0).map(untestable),
+      queries: traffic.queries,
+      foreignKeys: stores.foreignKeys,
+      namesOf: (exchange) => samples.namesOf(exchange),
+      plannedOf: (path) => ({
+        endpoint: endpointOf(path.endpoint),
+        ...former.marksOf(path.sample, true),
+        ...(path.since && { since: path.since }),
+        path: plannedPath(path, path.writes.length),
+      }),
+      isWhole: source.isWhole,
+    });
+    tellLeftOut();
+    return result;
+  } finally {
+    await Promise.all([source.close(), timeline.close()]);
+  }
+}

@@ -1,0 +1,95 @@
+import type { ProgramExit, TestsResult } from '@qflow/core';
+import type { Since } from '../harness/since.ts';
+import type { Observation } from '../model/observation.ts';
+import { type Given, TESTS_LOG } from '../sandbox/tests/command.ts';
+import { TestRun } from '../sandbox/tests/test-run.ts';
+import { MIGRATE_FIRST, WITHOUT_ADAPTER, WITHOUT_DATABASE, WITHOUT_REQUEST } from '../sandbox/tests/wording.ts';
+import type { Worker } from '../sandbox/tests/worker.ts';
+import { idleStoresOf, refuseReplays } from '../sight/idle-stores.ts';
+import { trafficOf } from '../state/dependencies.ts';
+import { Observer } from './observer.ts';
+
+const MOST_NAMED = 3;
+
+/** All that one run of the tests without a pause has shown. */
+export interface ObservedTests extends Pick<Observer, 'tests' | 'dials' | 'copy' | 'peakBytes'> {
+  /** Those of the tests that have not failed. */
+  readonly observations: readonly Observation[];
+  /** The endpoints of all tests. */
+  readonly names: readonly string[];
+  readonly result: Omit<TestsResult, 'runs'>;
+  /** The reason why endpoints may be missing. */
+  readonly whyFailed: string | undefined;
+  /** The time was over before the last test. */
+  readonly isCutShort: boolean;
+}
+
+export const someOf = (names: readonly string[]): string =>
+  `${names.slice(0, MOST_NAMED).join(', ')}${names.length > MOST_NAMED ? ` and ${names.length - MOST_NAMED} more` : ''}`;
+
+interface Options {
+  readonly since: Since | undefined;
+  readonly observesMs: number;
+  /** The folder of the logs, as a user finds it. */
+  readonly logs: string;
+}
+
+/** Runs the command once, without any pause. @throws Error where it shows no request, or calls no database of the run */
+export async function observeTests(
+  worker: Worker,
+  given: Given,
+  { since, observesMs, logs }: Options,
+): Promise<ObservedTests> {
+  const { application, run, outside, log } = worker.instruments;
+  const stores = await worker.freshStores();
+  const observer = new Observer(worker.instruments, stores, since, observesMs);
+  const command = new TestRun(worker.server, stores, observer);
+  const observe = () => observer.calls.during(command.pauses({ ...given, isObserving: true }).next());
+  // The workers get the answers that the providers give now.
+  await (application.requests.outside?.some(({ records }) => records) ? outside.record(observe) : observe());
+
+  const all = observer.conclude();
+  const { tests, failures } = observer;
+  const { exit } = command;
+  // A runner may repeat a test until it passes.
+  const failed = [...failures.keys()].filter((test) => exit?.code !== 0 || tests.get(test)?.outcome !== 'passed');
+  const passed = [...tests].filter(([name, { outcome }]) => outcome === 'passed' && !failed.includes(name));
+  const failure = describeFailure(observer, failed, exit);
+  const advice = `${observer.calls.hasMissedTable ? `${MIGRATE_FIRST}. ` : ''}The output is in ${logs}/${TESTS_LOG}`;
+  if (all.length === 0) {
+    if (tests.size + failed.length === 0 && given.only.length > 0)
+      throw new Error(`no test of --test ran, and the command of the tests ${exit?.summary}`);
+    if (failure !== undefined) throw new Error(`before any request, ${failure}. ${advice}`);
+    throw new Error(
+      passed.length === 0
+        ? `no known runner ran a test; ${WITHOUT_ADAPTER}`
+        : `no test sent a request to an application in its process; ${WITHOUT_REQUEST}`,
+    );
+  }
+  refuseReplays(idleStoresOf(application.services, await trafficOf(run.cluster), observer.called), WITHOUT_DATABASE);
+  if (observer.calls.hasGaps) log.leaveOut('some calls of the tests', 'they came faster than the tool could read them');
+
+  const withoutRequest = passed.flatMap(([name, { hasRequest, calls }]) =>
+    !hasRequest && calls.some(({ verb }) => verb !== undefined) ? name : [],
+  );
+  const isSound = ({ carrier }: Observation): boolean => carrier === undefined || !failed.includes(carrier);
+  return {
+    tests,
+    dials: observer.dials,
+    copy: observer.copy,
+    peakBytes: observer.peakBytes,
+    observations: all.filter(isSound),
+    names: [...new Set(all.map(({ endpoint }) => endpoint))],
+    result: { passed: passed.length, failed, ...(withoutRequest.length > 0 && { withoutRequest }) },
+    whyFailed: failure && `${failure}, so endpoints may be missing. ${advice}`,
+    isCutShort: exit === undefined,
+  };
+}
+
+/** Quotes the first error of the project itself. */
+function describeFailure({ failures }: Observer, failed: readonly string[], exit: ProgramExit | undefined) {
+  if (failed.length === 0)
+    return exit === undefined || exit.code === 0 ? undefined : `the command of the tests ${exit.summary}`;
+  const error = failed.map((test) => failures.get(test)).find(Boolean);
+  return `${someOf(failed)} failed${error === undefined ? '' : ` with "${error}"`}`;
+}

@@ -1,0 +1,173 @@
+import { REVISIONS } from '@qflow/core';
+import { isNamedRecord } from '../effects/names.ts';
+import { isDeletion } from '../model/endpoint-names.ts';
+import type { Exchange, Write } from '../model/exchange.ts';
+import { isRepeat } from '../model/invocation.ts';
+import { jsonIn } from '../recording/message.ts';
+import type { Change, ForeignKey } from '../state/stores.ts';
+import { isSameTable } from '../trace/point.ts';
+import type { Traffic } from './endpoints.ts';
+
+/** Two writes may be so many writes apart. Further off, the second mostly needs a later state. */
+export const FARTHEST = 40;
+/** So many pairs of the same two paths are kept, in case the nearest cannot run from one checkpoint. */
+const CANDIDATES = 3;
+/** The cause of a refusal is looked for among so many writes before it. */
+export const CAUSES = 5;
+
+/** Two recorded requests that are worth a race. Both are sent from the checkpoint before the first. */
+export interface Meeting {
+  readonly first: Write;
+  readonly second: Exchange;
+  readonly why: 'same row' | 'parent and child' | 'refusal';
+  /** The first of `REVISIONS` in which they met. */
+  readonly since?: number;
+}
+
+const idOf = ({ service, table, key }: Change): string => `${service} ${table} ${key}`;
+
+/** `isLater`: up to 0.5.0 the name of its table kept requests from meeting there. */
+type Row = Change & { readonly isLater: boolean };
+
+function dataOf(write: Write, traffic: Traffic): readonly Row[] {
+  const tables = traffic.tablesOf(write);
+  return write.changes
+    .filter(({ table }) => tables.includes(table))
+    .map((change) => ({ isLater: tables.length > 1 && isNamedRecord({ subject: change.table }), ...change }));
+}
+
+/** @param links the pairs of rows by which two requests meet */
+const dated = (links: readonly (readonly Row[])[]): Pick<Meeting, 'since'> =>
+  links.every((rows) => rows.some(({ isLater }) => isLater)) ? { since: REVISIONS.tables } : {};
+
+/** A baseline file knows the older ones, so they keep their places where only some are tested. */
+export const bySince = (...both: readonly { readonly since?: number | undefined }[]): number =>
+  (both[0]!.since ?? 0) - (both[1]!.since ?? 0);
+
+/** The later writes that change a row of this one, the nearest first. `isNew`: this one has added that row. */
+export function sequelsIn(traffic: Traffic, first: Write) {
+  const own = new Map(dataOf(first, traffic).map((row) => [idOf(row), row]));
+  return traffic.tape
+    .slice(first.place + 1)
+    .filter(traffic.isWrite)
+    .slice(0, FARTHEST)
+    .flatMap((second) => {
+      const links = dataOf(second, traffic)
+        .filter((row) => row.before && own.has(idOf(row)))
+        .map((row) => [own.get(idOf(row))!, row] as const);
+      return links.length === 0 || isRepeat(first.invocation, second.invocation)
+        ? []
+        : { first, second, isNew: links.some(([{ before }]) => !before), ...dated(links) };
+    });
+}
+
+/** Lists of alternatives: the first of each list that replays is raced. @param kindOf one pair stands for all of the same two kinds */
+export function meetingsIn(
+  traffic: Traffic,
+  foreignKeys: readonly ForeignKey[],
+  kindOf = ({ endpoint }: Exchange) => endpoint,
+): readonly (readonly Meeting[])[] {
+  const writes = traffic.tape.filter(traffic.isWrite);
+  const rowsOf = new Map(writes.map((write) => [write, dataOf(write, traffic)]));
+  const groups = new Map<string, Meeting[]>();
+  function add(key: string, meeting: Meeting): void {
+    if (!groups.has(key)) groups.set(key, []);
+    groups.get(key)!.push(meeting);
+  }
+
+  for (const [at, first] of writes.entries()) {
+    // A request on a row that is made in between cannot run before that.
+    const made = new Set<string>();
+    let previous = first;
+    for (const second of writes.slice(at + 1, at + 1 + FARTHEST)) {
+      for (const row of rowsOf.get(previous)!) if (row.before === undefined) made.add(idOf(row));
+      previous = second;
+      const isOld = (row: Change): boolean => row.before !== undefined && !made.has(idOf(row));
+      const orphansOf = (remover: Write, maker: Write) => {
+        const parents = rowsOf.get(remover)!.filter((parent) => isOld(parent) && hasTouched(maker, parent));
+        const children = rowsOf.get(maker)!.filter(({ before }) => before === undefined);
+        return children.flatMap((child) =>
+          parents
+            .filter((parent) => takesAway(remover, parent, child) && isChildOf(child, parent, foreignKeys))
+            .map((parent) => [parent, child]),
+        );
+      };
+      const own = new Map(rowsOf.get(first)!.flatMap((row) => (isOld(row) ? [[idOf(row), row]] : [])));
+      const shared = rowsOf.get(second)!.flatMap((row) => (own.has(idOf(row)) ? [[own.get(idOf(row))!, row]] : []));
+      const reasons = [
+        ['parent and child', [...orphansOf(first, second), ...orphansOf(second, first)]],
+        ['same row', shared],
+      ] as const;
+      const [meeting] = reasons
+        .flatMap(([why, links]): Meeting[] => (links.length === 0 ? [] : [{ first, second, why, ...dated(links) }]))
+        .sort(bySince);
+      if (meeting && !isRepeat(first.invocation, second.invocation))
+        add([first, second].map(kindOf).sort().join('\n'), meeting);
+    }
+  }
+  const distanceOf = ({ first, second, why }: Meeting): number =>
+    second.place - first.place + (why === 'same row' ? traffic.tape.length : 0);
+  const nearest = [...groups.values()].map((group) =>
+    group.sort((one, other) => bySince(one, other) || distanceOf(one) - distanceOf(other)).slice(0, CANDIDATES),
+  );
+  return [...nearest, ...refusalsIn(traffic, writes, kindOf)];
+}
+
+/** A refusal states a rule. Its cause is the latest write before which the refused request succeeds. */
+function refusalsIn(
+  traffic: Traffic,
+  writes: readonly Write[],
+  kindOf: (exchange: Exchange) => string,
+): readonly (readonly Meeting[])[] {
+  const groups = new Map<string, readonly Meeting[]>();
+  for (const second of traffic.tape) {
+    const { response, place, endpoint } = second;
+    if (traffic.endpointOf(second) === undefined || typeof response === 'string' || response.status >= 500) continue;
+    if (response.status < 400 && (!response.reportsError || second.changes.length > 0)) continue;
+    const causes = writes
+      .filter((first) => first.place < place && first.changes.some((row) => hasTouched(second, row)))
+      .slice(-CAUSES)
+      .reverse();
+    const key = `${endpoint} ${response.status} ${causes[0] && kindOf(causes[0])}`;
+    if (causes.length > 0 && !groups.has(key))
+      groups.set(
+        key,
+        causes.map((first) => ({ first, second, why: 'refusal' })),
+      );
+  }
+  return [...groups.values()];
+}
+
+const hasTouched = ({ touches }: Exchange, { table }: Change): boolean =>
+  touches.some((one) => isSameTable(one, table));
+
+/** It deletes the parent, marks it as deleted, or changes it together with its children. */
+const takesAway = (remover: Exchange, parent: Change, child: Change): boolean =>
+  parent.after === undefined ||
+  isDeletion(remover.endpoint) ||
+  (remover.writes.some((table) => isSameTable(table, child.table)) &&
+    !remover.changes.some(({ table, before }) => table === child.table && before === undefined));
+
+/** By a declared foreign key, or else by the values of the parent's key. A small number also needs a column that is named after the parent. */
+function isChildOf(child: Change, parent: Change, foreignKeys: readonly ForeignKey[]): boolean {
+  const [cells, ofParent] = [jsonIn(child.after!) ?? {}, jsonIn(parent.before!) ?? {}];
+  const declared = foreignKeys.filter(({ table, target }) => table === child.table && target === parent.table);
+  if (declared.length > 0) return declared.some(({ column, targetColumn }) => cells[column] === ofParent[targetColumn]);
+  const parts = parent.key.split(/[(),'"]+/);
+  const key = [...new Set(Object.values(ofParent).map(String))].filter(
+    (value) => value !== '' && parts.includes(value),
+  );
+  const refers = (column: string): boolean =>
+    column
+      .toLowerCase()
+      .split('_')
+      .some((word) => word.length > 2 && parent.table.toLowerCase().includes(word.replace(/id$/, '')));
+  return (
+    key.length > 0 &&
+    key.every((value) =>
+      Object.entries(cells).some(
+        ([column, cell]) => String(cell) === value && (!/^\d+$/.test(value) || refers(column)),
+      ),
+    )
+  );
+}

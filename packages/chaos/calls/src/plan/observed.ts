@@ -1,0 +1,53 @@
+import type { EndpointResult, KnownTraffic, PathResult } from '@qflow/core';
+import type { Exchange } from '../model/exchange.ts';
+import type { Obstacle } from '../model/untested.ts';
+import type { ForeignKey } from '../state/stores.ts';
+import type { Traffic } from './endpoints.ts';
+import type { Path, Paths } from './paths.ts';
+
+/** The parts of a result that no case changes. */
+export interface Planned extends Pick<EndpointResult, 'isNew' | 'formerName' | 'since'> {
+  readonly endpoint: Pick<EndpointResult, 'name' | 'requests'>;
+  readonly path?: Pick<PathResult, 'id' | 'formerId' | 'effect' | 'request' | 'requests'>;
+}
+
+/** An endpoint, or a part of one, for which no request can stand. */
+export interface Untestable {
+  readonly title: string;
+  readonly planned: Planned;
+  /** Those by which a pattern may know its endpoint. */
+  readonly names: readonly string[];
+  readonly isSkipped: boolean;
+  /** Absent where it may still get a path. */
+  readonly obstacle: Obstacle | undefined;
+}
+
+/** All that a source has shown. */
+export interface Observed {
+  readonly traffic: Traffic;
+  readonly paths: Paths;
+  /** In each of these, every request has met the state that the earlier ones have left: the whole recording, or one test. */
+  readonly sequences: readonly Traffic[];
+  readonly untestable: readonly Untestable[];
+  /** The endpoints that only query, although their method is POST. */
+  readonly queries: readonly string[];
+  readonly foreignKeys: readonly ForeignKey[];
+  readonly known: KnownTraffic | undefined;
+  /** The baseline file has the pairs that an earlier release found in the order of the tests. */
+  readonly followsOrder?: boolean;
+  /** Its counts of requests, and its relation to earlier releases. */
+  plannedOf(path: Path): Planned;
+  namesOf(exchange: Exchange): readonly string[];
+}
+
+/** The fields of a path that go into the result. */
+export const plannedPath = (
+  { id, formerId, effect, request }: Path,
+  requests: number,
+): NonNullable<Planned['path']> => ({
+  id,
+  ...(formerId && { formerId }),
+  effect,
+  request,
+  requests,
+});

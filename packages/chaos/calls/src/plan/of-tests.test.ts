@@ -1,0 +1,155 @@
+import { REVISIONS } from '@qflow/core';
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import type { Observation, Probe } from '../model/observation.ts';
+import { tapeOf } from '../testing/tape.ts';
+import { Effects } from './effects.ts';
+import { Filter } from './filter.ts';
+import { jobsOf } from './jobs.ts';
+import { TestRequests } from './of-tests.ts';
+import { planOf } from './plan.ts';
+import type { Selection } from './selection.ts';
+
+/** The name of a test, and its requests in the shorthand of `tapeOf`. */
+type Test = readonly [name: string, ...lines: string[]];
+
+function requestsOf([test, ...lines]: Test) {
+  return tapeOf(...lines).map((exchange) => {
+    const { endpoint, isRead, touches, changes, place, response } = exchange;
+    const tables = (isOld: boolean) => changes.flatMap(({ table, before }) => (!!before === isOld ? table : []));
+    const [adds, changed] = [tables(false), tables(true)];
+    const summary = [...adds, ...changed].join();
+    const key = `${place} ${test}`;
+    const observation: Omit<Observation, 'order'> = {
+      ...{ key, test, carrier: test, endpoint, isRead, hasRoute: true, isRepeatable: true },
+      ...{ isShared: false, isEvent: false, mayWriteLate: false, fields: '', input: lines[place]!, reads: [] },
+      outcome: Object(response),
+      statements: { digest: summary, digestOfWrites: summary, summary, touches, adds, changes: changed, removes: [] },
+    };
+    const effects = new Effects([exchange], {});
+    const paths = changes.length > 0 && { effect: effects.of(exchange), formerEffect: effects.formerlyOf(exchange) };
+    return { observation, probe: { ...exchange, key, test, route: undefined, ...paths } as Probe };
+  });
+}
+
+/** Makes the replays that the observations ask for, and plans. */
+function plannedFor(tests: readonly Test[], selection: Partial<Selection> = {}, affected?: readonly string[]) {
+  const all = tests.flatMap(requestsOf);
+  const filter = new Filter({ suites: ['races'], ...selection }, undefined, affected && new Set(affected));
+  const requests = new TestRequests(
+    all.map(({ observation }, order) => ({ ...observation, order })),
+    { filter, skip: [], hasRaces: true, baseline: undefined, isPartial: false, names: [], takesFirst: false },
+  );
+  const replays = { probes: new Map<string, Probe>(), obstacles: new Map() };
+  for (const { key } of requests.toProbe(replays, []))
+    replays.probes.set(key, all.find(({ probe }) => probe.key === key)!.probe);
+  const observed = requests.observedWith(replays, []);
+  return { observed, plan: planOf(observed, filter), replays };
+}
+
+function workOf(...given: Parameters<typeof plannedFor>): readonly string[] {
+  return jobsOf(plannedFor(...given).plan).flatMap(({ sample, hasOwnCases, pairings, borrowings }) => [
+    ...(hasOwnCases ? [`${sample.endpoint} in ${sample.test}`] : []),
+    ...pairings.map(
+      ({ alternatives: [one] }) => `${one!.first.endpoint} with ${one!.second.endpoint} in ${sample.test}`,
+    ),
+    ...borrowings.map(({ donor }) => `${sample.endpoint} borrows ${donor.endpoint}`),
+  ]);
+}
+
+const suite: readonly Test[] = [
+  ['spends', 'POST /spend 200 ~cards:1/cents/9/5'],
+  ['spends twice', 'POST /spend?1 200 ~cards:1/cents/9/5', 'POST /spend?2 200 ~cards:1/cents/5/1'],
+  ['renames a card', 'PUT /name 200 ~cards:2/name/a/b'],
+  ['refuses', 'POST /spend 402 ?cards'],
+  ['adds', 'POST /notes 201 +notes:1', 'GET /notes 200 ?notes'],
+];
+
+test('each path gets one test, and each pair runs once', () => {
+  expect(workOf(suite).toSorted()).toEqual([
+    'POST /notes in adds',
+    'POST /spend in spends',
+    'POST /spend with POST /spend in spends twice',
+    'PUT /name borrows POST /spend',
+    'PUT /name in renames a card',
+  ]);
+});
+
+test('the order of the tests changes no plan', () => {
+  const orders = fc.shuffledSubarray([...suite], { minLength: suite.length });
+
+  fc.assert(fc.property(orders, (tests) => void expect(workOf(tests)).toEqual(workOf(suite))));
+});
+
+test('the shards together run each job of the whole plan once', () => {
+  fc.assert(
+    fc.property(fc.integer({ min: 2, max: 5 }), (count) => {
+      const parts = Array.from({ length: count }, (_, index) => workOf(suite, { part: { index, count } }));
+
+      expect(parts.flat().toSorted()).toEqual(workOf(suite).toSorted());
+    }),
+  );
+});
+
+test('a changed endpoint keeps its partners, and no other test is replayed', () => {
+  const { replays } = plannedFor(suite, {}, ['PUT /name']);
+
+  expect(workOf(suite, {}, ['PUT /name'])).toEqual(['PUT /name in renames a card', 'PUT /name borrows POST /spend']);
+  expect([...replays.probes.values()].map(({ test: name }) => name).toSorted()).toEqual(['renames a card', 'spends']);
+});
+
+test('a thousand equal requests get one replay', () => {
+  const tests = Array.from(
+    { length: 1_000 },
+    (_, place): Test => [`spends ${place}`, 'POST /spend 200 ~cards:1/cents/9/5'],
+  );
+  const { plan, replays } = plannedFor(tests);
+
+  expect([replays.probes.size, plan.rows.map(({ planned }) => planned.path?.requests)]).toEqual([1, [1_000]]);
+});
+
+test('equal statements with other input may take another path', () => {
+  const { plan } = plannedFor([suite[0]!, ['refunds', 'POST /spend 200 ~cards:1/cents/5/9']]);
+
+  expect(plan.paths.map(({ effect }) => effect).toSorted()).toEqual(['lowers cards.cents', 'raises cards.cents']);
+});
+
+test('the route with more ids borrows the other, whatever their tests are called', () => {
+  const work = workOf([
+    ['a', 'PUT /shops/{shop}/cards/{card} 200 ~cards:1/name/a/b'],
+    ['removes a shop', 'DELETE /shops/{shop} 200 -shops:1 -cards:2'],
+  ]);
+
+  expect(work).toContain('PUT /shops/{shop}/cards/{card} borrows DELETE /shops/{shop}');
+});
+
+test.each([
+  ['classes', undefined],
+  ['class_sessions', REVISIONS.tables],
+])('two tests that change %s borrow from each other', (table, since) => {
+  const { plan } = plannedFor([
+    ['a', `PUT /a 200 ~${table}:1/name/a/b +notes:1`],
+    ['b', `PUT /b 200 ~${table}:2/name/a/b +notes:2`],
+  ]);
+
+  expect(plan.loans.map((loan) => loan.since)).toEqual([since]);
+});
+
+test('only the path with the first request of a path of 0.5.0 counts as tested by that release', () => {
+  const { plan } = plannedFor([
+    ['a', 'POST /a 200 +notes:1 ~sessions:1/hits/1/2'],
+    ['b', 'POST /a 200 +notes:2'],
+  ]);
+  const [wide, plain] = plan.paths;
+
+  expect([wide!.formerId, wide!.since, plain!.since]).toEqual([plain!.id, undefined, REVISIONS.tables]);
+});
+
+test('the third GET endpoint with one effect counts as a read, and the plan names that effect', () => {
+  const { observed, plan } = plannedFor(['a', 'b', 'c'].map((name): Test => [name, `GET /${name} 200 +log:1`]));
+
+  expect([plan.paths.map(({ endpoint }) => endpoint.name), observed.habits]).toEqual([
+    ['GET /a', 'GET /b'],
+    ['adds log'],
+  ]);
+});

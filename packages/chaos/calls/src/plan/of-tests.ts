@@ -1,0 +1,247 @@
+import { type KnownCoverage, KnownTraffic, REVISIONS } from '@qflow/core';
+import { digestOf } from '../cases/case-id.ts';
+import { groupsOf } from '../effects/facts.ts';
+import { type Exchange, isSuccess, type Write } from '../model/exchange.ts';
+import { hasSucceeded, type Observation, type Probe, type Replays } from '../model/observation.ts';
+import type { Obstacle } from '../model/untested.ts';
+import { matchesEndpoint } from '../recording/routes.ts';
+import type { ForeignKey } from '../state/stores.ts';
+import { isAmong } from '../trace/point.ts';
+import { obstacleIn, Traffic } from './endpoints.ts';
+import type { Filter } from './filter.ts';
+import { type Observed, type Planned, plannedPath, type Untestable } from './observed.ts';
+import { nameOfPath, type Path, Paths, pathWith, type Samples } from './paths.ts';
+import { byName, byOrder, type Group, groupsIn, knownIn, mayBeLent, probesIn, probesOfPairs } from './probes.ts';
+
+/** An effect that so many GET endpoints have is a habit of every request, such as a row that is made on first use. */
+const HABIT = 2;
+/** Up to 0.5.0 only so many requests of one test to one endpoint were tried. */
+const FORMER_MOST_IN_TEST = 6;
+
+export interface TestChoice {
+  readonly filter: Filter;
+  readonly skip: readonly string[];
+  readonly hasRaces: boolean;
+  readonly baseline: KnownCoverage | undefined;
+  /** The run does not see, or does not test, every endpoint. */
+  readonly isPartial: boolean;
+  /** All endpoints that the tests have reached, also in those that failed. */
+  readonly names: readonly string[];
+  /** Each test runs only once more, so a path cannot wait for a later one. */
+  readonly takesFirst: boolean;
+}
+
+export interface ObservedInTests extends Observed {
+  /** The effects of the reads that are no endpoints, since other reads have the same. */
+  readonly habits: readonly string[];
+  /** Whether several GET endpoints have this effect. */
+  isCommonToReads(effect: string): boolean;
+}
+
+/** The requests of a project's tests, and the replays that are worth making of them. */
+export class TestRequests {
+  readonly known: KnownTraffic | undefined;
+  readonly #observations: readonly Observation[];
+  readonly #byKey: ReadonlyMap<string, Observation>;
+  readonly #choice: TestChoice;
+  readonly #isOfOldFile: boolean;
+  readonly #ranking: typeof byName;
+  readonly #groups: readonly Group[];
+  readonly #probes: ReadonlySet<Observation>;
+
+  constructor(observations: readonly Observation[], choice: TestChoice) {
+    const { baseline, names, isPartial, filter, hasRaces } = choice;
+    this.known = baseline && new KnownTraffic(baseline, names, isPartial);
+    this.#observations = observations;
+    this.#byKey = new Map(observations.map((one) => [one.key, one]));
+    this.#choice = choice;
+    // A file of an earlier release holds the findings of the first test that took each path, and of its pairs with earlier ones.
+    this.#isOfOldFile = this.known?.predates(REVISIONS.plans) === true && !baseline!.isUpdated;
+    this.#ranking = this.#isOfOldFile || choice.takesFirst ? byOrder : byName;
+
+    const sendable = observations.filter(({ endpoint }) => !this.isSkipped(endpoint));
+    const wants = (endpoint: string): boolean => filter.wants([endpoint]);
+    this.#groups = groupsIn(sendable, this.#ranking);
+    const wanted = this.#groups.filter(([first]) => wants(first!.endpoint));
+    const partners = this.#groups.filter(
+      ([first]) => hasRaces && !wants(first!.endpoint) && wanted.some(([other]) => mayBeLent(first!, other!)),
+    );
+    this.#probes = new Set([
+      ...wanted.flatMap((group) => [...probesIn(group, false), ...knownIn(group, this.known)]),
+      ...partners.flatMap((group) => [group[0]!, ...knownIn(group, this.known)]),
+      ...(hasRaces ? probesOfPairs(sendable, this.#ranking, wants) : []),
+    ]);
+  }
+
+  isSkipped(endpoint: string): boolean {
+    return matchesEndpoint(this.#choice.skip, endpoint);
+  }
+
+  at(key: string): Observation | undefined {
+    return this.#byKey.get(key);
+  }
+
+  /** The requests that still lack a replay. @param untested the paths whose cases have given no verdict */
+  toProbe({ probes, obstacles }: Replays, untested: readonly Path[]): readonly Observation[] {
+    const inTrouble = new Set(untested.flatMap(({ writes }) => writes.map(({ key }) => key)));
+    const needsMore = (group: Group): boolean =>
+      group.some(({ key }) => inTrouble.has(key)) ||
+      (group.some(({ key }) => obstacles.has(key)) && !group.some(({ key }) => probes.has(key)));
+    const more = this.#groups.filter(needsMore).flatMap((group) => probesIn(group, true));
+    return [...new Set([...this.#probes, ...more])].filter(({ key }) => !probes.has(key) && !obstacles.has(key));
+  }
+
+  /** Whether the baseline file has another test for this path, whose replay is still to come. */
+  awaitsKnownTest({ endpoint: { name }, id, request }: Path, { probes, obstacles }: Replays): boolean {
+    const wanted = this.known?.testedPath(name, id)?.request ?? request;
+    const isDue = ({ endpoint, key }: Observation): boolean =>
+      endpoint === name && !probes.has(key) && !obstacles.has(key);
+    return wanted !== request && [...this.#probes].some((one) => isDue(one) && digestOf(one.test) === wanted);
+  }
+
+  /** Whether no other request of its kind has a replay. */
+  isIndispensable(observation: Observation, { probes }: Replays): boolean {
+    return this.#groups.some((group) => group.includes(observation) && !group.some(({ key }) => probes.has(key)));
+  }
+
+  /** The requests and their effects, as far as they have been replayed. */
+  observedWith(replays: Replays, foreignKeys: readonly ForeignKey[]): ObservedInTests {
+    const { filter, skip, baseline, names, isPartial } = this.#choice;
+    const tape = [...replays.probes.values()]
+      .map((probe) => ({ ...probe, place: this.at(probe.key)!.order }))
+      .sort((one, other) => this.#ranking(this.at(one.key)!, this.at(other.key)!));
+    const habitual = this.#habitualIn(tape);
+    const writes = (one: Exchange): boolean => (one as Probe).effect !== undefined && !habitual.has(one);
+    const samples = this.#samples();
+    const traffic = new Traffic(
+      tape.filter(({ gap }) => gap === undefined),
+      writes,
+      samples.isNeeded,
+    );
+    const effects = {
+      of: (one: Exchange) => (one as Probe).effect!,
+      formerlyOf: (one: Exchange) => (one as Probe).formerEffect,
+    };
+    const paths = new Paths(traffic, effects, samples, { skip, known: this.known, only: filter.only });
+    const requests = new Map(
+      groupsOf(this.#observations, ({ endpoint }) => endpoint).map((all) => [all[0]!.endpoint, all]),
+    );
+    const named = paths.all.map(({ endpoint: { name }, id, formerId }) => ({ name, id, formerId }));
+    const inTests = groupsOf(tape, ({ test }) => test).map((all) => all.sort((one, other) => one.place - other.place));
+    return {
+      traffic,
+      paths,
+      sequences: inTests.map((all) => new Traffic(all, writes)),
+      untestable: [...requests.values()].flatMap((all) => this.#untestableIn(all, replays, traffic, paths)),
+      queries: traffic.queries,
+      foreignKeys,
+      followsOrder: this.#isOfOldFile,
+      known: baseline && new KnownTraffic(baseline, names, isPartial, named),
+      habits: [...new Set([...habitual].map((one) => (one as Probe).effect!))],
+      isCommonToReads: (effect) =>
+        paths.all.filter(({ sample }) => sample.isRead && (sample as Exchange as Probe).effect === effect).length >=
+        HABIT,
+      namesOf: samples.namesOf,
+      plannedOf: (path) => this.#plannedOf(path, requests.get(path.endpoint.name)!, replays),
+    };
+  }
+
+  /** The first endpoints with such an effect are tested, and the others count as reads. */
+  #habitualIn(tape: readonly Probe[]): ReadonlySet<Exchange> {
+    const isKnown = ({ endpoint, effect }: Probe): number =>
+      Number(!!this.known?.testedPath(endpoint, pathWith(effect!).id));
+    const reads = tape
+      .filter(({ isRead, effect }) => isRead && effect !== undefined)
+      .sort((one, other) => isKnown(other) - isKnown(one));
+    const ofEffects = groupsOf(reads, ({ effect }) => effect!);
+    return new Set(ofEffects.flatMap((same) => groupsOf(same, ({ endpoint }) => endpoint).slice(HABIT)).flat());
+  }
+
+  #samples(): Samples {
+    const { only } = this.#choice.filter;
+    const idOf = (write: Write): string => pathWith((write as Probe).effect!).id;
+    return {
+      namesOf: ({ endpoint }) => [endpoint],
+      isNeeded: (write) => only !== undefined || this.known?.testedPath(write.endpoint, idOf(write)) !== undefined,
+      choose: (writes, id) => {
+        const { endpoint } = writes[0]!;
+        // Two requests of one path may differ in what a race shows. So the test of the baseline file wins.
+        const wanted = this.known?.testedPath(endpoint, id)?.request;
+        const sample = writes.find(({ test }) => digestOf(test!) === wanted) ?? writes[0]!;
+        return { sample, request: digestOf(sample.test!), title: nameOfPath(endpoint, id) };
+      },
+    };
+  }
+
+  #plannedOf(path: Path, ofEndpoint: readonly Observation[], { probes }: Replays): Planned {
+    const keys = path.writes.map(({ key }) => key);
+    // A request without a replay counts for the path of the first one with the same statements.
+    const count = groupsOf(ofEndpoint.filter(hasSucceeded), ({ statements }) => statements.digestOfWrites).flatMap(
+      (same) => {
+        const first = same.toSorted(this.#ranking).find(({ key }) => probes.has(key));
+        return same.filter(({ key }) => keys.includes(probes.has(key) ? key : first?.key));
+      },
+    ).length;
+    const since = this.#isNewToFile(path, ofEndpoint) ? REVISIONS.plans : path.since;
+    return {
+      endpoint: { name: path.endpoint.name, requests: ofEndpoint.length },
+      path: plannedPath(path, count),
+      ...(since && { since }),
+    };
+  }
+
+  /** Whether the release that wrote the baseline file may have missed this path on the same code. */
+  #isNewToFile({ endpoint, id, formerId, sample }: Path, ofEndpoint: readonly Observation[]): boolean {
+    const { known } = this;
+    if (!known?.predates(REVISIONS.plans) || [id, formerId].some((one) => known.testedPath(endpoint.name, one)))
+      return false;
+    const { order, test, statements } = this.at(sample.key!)!;
+    const earlier = ofEndpoint.filter((one) => one.test === test && one.order < order);
+    // Without its predecessors, a test may make a row that is made only on first use.
+    const writesMore = sample.changes.some(({ table }) => !isAmong(table, [...statements.adds, ...statements.changes]));
+    return sample.isRead || earlier.length >= FORMER_MOST_IN_TEST || writesMore;
+  }
+
+  /** @param all the requests to one endpoint */
+  #untestableIn(all: readonly Observation[], replays: Replays, traffic: Traffic, paths: Paths): readonly Untestable[] {
+    const { endpoint: name } = all[0]!;
+    const isSkipped = this.isSkipped(name);
+    const about = { names: [name], isSkipped };
+    const obstacleOf = ({ key, obstacle }: Observation): Obstacle | undefined =>
+      obstacle ?? replays.obstacles.get(key) ?? replays.probes.get(key)?.obstacle;
+    // A test of a wrong address or method, or a refusal before the router, shows no endpoint.
+    const counted = all.filter(
+      (one) => !one.isRead && one.outcome?.status !== 405 && (one.hasRoute || hasSucceeded(one) || isSkipped),
+    );
+    const endpoint = { name, requests: all.length };
+
+    if (paths.all.some((path) => path.endpoint.name === name)) {
+      const isWithout = (group: Group): boolean =>
+        !group.some(({ key }) => replays.probes.get(key)?.effect !== undefined);
+      return this.#groups
+        .filter((group) => counted.includes(group[0]!) && group[0]!.statements.summary !== '' && isWithout(group))
+        .flatMap((group): Untestable | [] => {
+          const first = group.find(obstacleOf);
+          if (first === undefined) return [];
+          const path = { ...pathWith(first.statements.summary), request: digestOf(first.test), requests: group.length };
+          const title = nameOfPath(name, path.id);
+          if (paths.all.some((one) => one.title === title)) return [];
+          const obstacle = { ...obstacleOf(first)!, since: REVISIONS.plans };
+          return { ...about, title, planned: { endpoint, path }, obstacle };
+        });
+    }
+
+    const named = counted.map(obstacleOf).find(Boolean);
+    if (counted.length === 0 || (traffic.queries.includes(name) && named === undefined)) return [];
+    const probes = counted.flatMap(({ key }) => replays.probes.get(key) ?? []);
+    const statuses = [...new Set(counted.flatMap(({ outcome }) => outcome?.status ?? []))];
+    const obstacle =
+      named ??
+      (probes.some((one) => one.gap || one.response === 'stream' || isSuccess(one))
+        ? obstacleIn({ name, exchanges: probes, writes: [] })
+        : counted.some(hasSucceeded)
+          ? undefined
+          : { cause: 'never-succeeded', statuses });
+    return [{ ...about, title: name, planned: { endpoint }, obstacle }];
+  }
+}

@@ -1,0 +1,54 @@
+import { createHash } from 'node:crypto';
+import type { Changes } from '../changes/changes.ts';
+import type { Suite } from '../kinds/kind.ts';
+import { matchesEndpoint } from '../recording/routes.ts';
+
+const QUICK_MS = { observation: 60_000, cases: 30_000 };
+/** A slow start may have used up the time of `--for`. */
+const LEAST_OBSERVATION_MS = 5_000;
+
+/** The part of the paths that one experiment tests, as the command line chooses it. */
+export interface Selection {
+  readonly suites: readonly Suite[];
+  readonly patterns?: readonly string[] | undefined;
+  /** The names of the project's own tests to run. */
+  readonly tests?: readonly string[] | undefined;
+  /** Only the endpoints that they affect are tested. */
+  readonly changes?: Changes | undefined;
+  /** One of the shards, or of the jobs of traffic, from 0. */
+  readonly part?: { readonly index: number; readonly count: number };
+  /** How many workers run tests at once. Absent: as many as the machine bears. */
+  readonly jobs?: number | undefined;
+  readonly isQuick?: boolean;
+  /** By `performance.now()`. */
+  readonly endsAtMs?: number | undefined;
+}
+
+export const isWanted = ({ patterns }: Selection, endpoint: string): boolean =>
+  patterns === undefined || matchesEndpoint(patterns, endpoint);
+
+/** By the name alone, since each part observes by itself, and may meet another order. */
+export const isOfPart = ({ part }: Selection, endpoint: string): boolean =>
+  part === undefined || createHash('sha256').update(endpoint).digest().readUInt32BE() % part.count === part.index;
+
+/** Whether it tests only as much as its time allows. */
+export const isTimed = ({ isQuick, endsAtMs }: Selection): boolean => isQuick === true || endsAtMs !== undefined;
+
+export interface TimeLimit {
+  /** After this time the observation ends. */
+  readonly observesMs: number;
+  /** Called when the observation has ended. */
+  budgetMs(): number;
+  /** The user has named the time of the whole run. Otherwise a path that has begun runs to its end. */
+  readonly isStrict?: boolean;
+}
+
+export function timeLimitOf({ isQuick, endsAtMs }: Selection): TimeLimit {
+  if (isQuick && endsAtMs === undefined) return { observesMs: QUICK_MS.observation, budgetMs: () => QUICK_MS.cases };
+  const leftMs = (): number => (endsAtMs ?? Number.POSITIVE_INFINITY) - performance.now();
+  return {
+    observesMs: Math.max(LEAST_OBSERVATION_MS, leftMs() / 2),
+    budgetMs: leftMs,
+    isStrict: endsAtMs !== undefined,
+  };
+}

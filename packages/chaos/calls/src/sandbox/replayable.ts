@@ -1,0 +1,28 @@
+import type { KnownTraffic } from '@qflow/core';
+import type { Instruments } from '../harness/instruments.ts';
+import type { FormerTraffic } from '../legacy/former-traffic.ts';
+import type { Exchange } from '../model/exchange.ts';
+import type { Traffic } from '../plan/endpoints.ts';
+import type { Path, Paths } from '../plan/paths.ts';
+import type { Timeline } from '../rewind/timeline.ts';
+
+/** Requests with their checkpoints: a whole recording, or the replays in one paused test. */
+export interface Replayable {
+  readonly instruments: Instruments;
+  readonly traffic: Traffic;
+  readonly timeline: Timeline;
+  readonly paths: Record<
+    'of' | 'nearestTo',
+    (one: Exchange) => Pick<Path, 'id' | 'title' | 'sample' | 'since'> | undefined
+  > &
+    Pick<Paths, 'isSkipped'>;
+  /** Whether other reads make the changes of this read too. */
+  isHabit(read: Exchange): boolean;
+  /** Written in the background while the traffic ran. */
+  readonly tablesOfJobs?: readonly string[];
+  /** Absent for a source that 0.4.0 lacked. */
+  readonly former?: FormerTraffic;
+  readonly known?: KnownTraffic | undefined;
+  /** Puts the memory of the application back, before each rewind. */
+  readonly reset?: () => Promise<void>;
+}

@@ -1,0 +1,230 @@
+import type { Pair, Sequel, Subject, TwoItems } from '../cases/subject.ts';
+import { groupsOf } from '../effects/facts.ts';
+import { alone, NotServed, type Read } from '../harness/entry.ts';
+import { callsOf } from '../harness/sampler.ts';
+import type { Outline } from '../kinds/kind.ts';
+import { FormerPairs } from '../legacy/former-pairs.ts';
+import type { Exchange, Write } from '../model/exchange.ts';
+import { isSuccess } from '../model/exchange.ts';
+import { bySince, type Meeting, sequelsIn } from '../plan/meetings.ts';
+import { nameOfPath } from '../plan/paths.ts';
+import { hasData, queriesOf } from '../trace/point.ts';
+import { controlReplays } from './controls.ts';
+import type { Replayable } from './replayable.ts';
+import { Replayer } from './replayer.ts';
+
+/** For each path. */
+const MOST = { sequels: 3, searchedWrites: 20, heldReads: 2 };
+
+/** For a path that fails its controls. */
+interface Remedies {
+  /** Given after one restart: whether each rewind now has another. */
+  readonly restarts?: boolean;
+  /** A read that still shows the write after a rewind drops out. */
+  readonly dropsReads?: boolean;
+}
+
+/** Makes a subject of each path. Many share a read or a set-up, and the first to ask for one gets its cases. */
+export class Subjects {
+  readonly #recording: Replayable;
+  readonly #replayer: Replayer;
+  readonly #allReads: readonly Read[];
+  readonly #isRetry: boolean;
+  readonly #dropsReads: boolean;
+  readonly #owners = new Map<string, Write>();
+
+  constructor(recording: Replayable, { restarts, dropsReads = false }: Remedies = {}) {
+    this.#recording = recording;
+    this.#replayer = new Replayer(
+      recording,
+      restarts ?? recording.instruments.application.requests.traffic?.restartOnRewind ?? false,
+    );
+    this.#allReads = this.#replayer.allReads();
+    this.#isRetry = restarts !== undefined;
+    this.#dropsReads = dropsReads;
+  }
+
+  /** @param meetings lists of alternatives */
+  of(sample: Write, meetings: readonly (readonly Meeting[])[]): Subject {
+    const name = sample.endpoint;
+    const { exchanges = [sample] } = this.#recording.traffic.endpointOf(sample) ?? {};
+    const [replayer, { former }] = [this.#replayer, this.#recording];
+    const scenario = {
+      ...alone(replayer.entryOf(sample)),
+      isOfNewPath: this.#isRetry || former?.isSample(sample) === false,
+    };
+    const others = () => this.pairsOf(sample, meetings);
+    return {
+      name,
+      scenario,
+      allReads: this.#allReads,
+      verify: () => controlReplays(this.#recording, scenario, sample, this.#dropsReads ? replayer.drop : undefined),
+      async *pairs() {
+        const { origin, entries } = scenario;
+        yield { names: [name, 'its duplicate'], origin, entries: [...entries, ...entries], held: [0] };
+        yield* others();
+      },
+      sequels: () => this.#sequelsOf(sample),
+      readsBeside: () => readsBeside(this.#recording, sample).map((read) => replayer.readOf(read, sample)),
+      twoItems: () => this.#readsOfTwoItems(sample).map(([own, other]) => this.#twoItemsOf(sample, own, other)),
+      read: () => this.#faultedRead(sample).map((read) => replayer.readOf(read, sample))[0],
+      firstUse: (plain) => {
+        // A rewind brings back a first use that the stores decide on. One that the server remembers needs a restart.
+        const [first, ...later] = exchanges.filter(isSuccess);
+        const known = new Set([...later, ...callsOf(plain)].flatMap(({ touches }) => touches));
+        const isOwn = (table: string): boolean => !known.has(table) && this.#owns(sample, `first use ${table}`);
+        return { calls: first!.calls.filter(({ touches, isOfJob }) => !isOfJob && touches.some(isOwn)), tables: [] };
+      },
+    };
+  }
+
+  /** The reads that get cases with this write, from their recorded calls. */
+  readsInOutlineOf(sample: Write): Pick<Outline, 'twoItems' | 'read'> {
+    return {
+      twoItems: this.#readsOfTwoItems(sample).map(([{ endpoint, calls }]) => ({ name: endpoint, calls })),
+      read: this.#faultedRead(sample).flatMap(({ calls }) => calls.filter(hasData)),
+    };
+  }
+
+  #owns(write: Write, shared: string): boolean {
+    const [owner, { former, known }] = [this.#owners.get(shared), this.#recording];
+    // Under a file of 0.4.0 the cases of a further path only warn, so it keeps none from a path that was tested then.
+    if (owner === undefined || (known?.isOld && former?.isSample(write) && !former.isSample(owner)))
+      this.#owners.set(shared, write);
+    return this.#owners.get(shared) === write;
+  }
+
+  /** One for each path that follows that of this write. A paused test has no later request yet, so there it is the second. */
+  #sequelsOf(write: Write): readonly Sequel[] {
+    const [{ traffic, paths }, replayer] = [this.#recording, this.#replayer];
+    const isPaused = write.test !== undefined;
+    const titleOf = (one: Exchange): string => paths.of(one)?.title ?? one.endpoint;
+    const all = traffic.tape
+      .filter(traffic.isWrite)
+      .filter((one) => isPaused || titleOf(one) === titleOf(write))
+      .slice(0, MOST.searchedWrites)
+      .flatMap((first) => sequelsIn(traffic, first))
+      .filter(({ first, second }) => (!isPaused || second === write) && ![first, second].some(paths.isSkipped))
+      .sort((one, other) => one.second.place - one.first.place - (other.second.place - other.first.place))
+      .sort(bySince);
+    return groupsOf(all, ({ first, second }) => `${titleOf(first)} ${titleOf(second)}`)
+      .slice(0, MOST.sequels)
+      .map(([nearest]) => {
+        const { first, second, isNew, since } = nearest!;
+        const entries = [
+          replayer.entryOf(first),
+          isNew ? replayer.followerOf(second, first) : replayer.entryOf(second),
+        ];
+        const names = [first.endpoint, `the next ${titleOf(second)}`] as const;
+        return {
+          names,
+          entries,
+          origin: entries[0]!.origin,
+          afterFirst: entries[1]!.origin,
+          held: [0],
+          isOfNewPath: false,
+          since,
+        };
+      });
+  }
+
+  #faultedRead(write: Write): readonly Exchange[] {
+    const best = this.#recording.traffic.readsOf(write).filter(this.#replayer.isKept).slice(-1);
+    return best.filter(({ endpoint }) => this.#owns(write, `faults ${endpoint}`));
+  }
+
+  /** The reads of a write, each with a recorded read of its endpoint for another item or user. */
+  #readsOfTwoItems(write: Write): readonly (readonly [Exchange, Exchange])[] {
+    const { traffic } = this.#recording;
+    const addressOf = ({ invocation: { url, headers } }: Exchange) =>
+      `${url} ${headers.authorization} ${headers.cookie}`;
+    return traffic.readsOf(write).flatMap((own) => {
+      if (!this.#replayer.isKept(own)) return [];
+      const other = traffic.tape.find(
+        (one) => one.endpoint === own.endpoint && isSuccess(one) && addressOf(one) !== addressOf(own),
+      );
+      return other && this.#owns(write, `races ${own.endpoint}`) ? [[own, other] as const] : [];
+    });
+  }
+
+  #twoItemsOf(write: Write, own: Exchange, other: Exchange): TwoItems {
+    const [{ instruments }, replayer] = [this.#recording, this.#replayer];
+    const entries = [own, other].map((read) => replayer.readOf(read, write));
+    return {
+      name: own.endpoint,
+      formerName: own.formerEndpoint ?? own.endpoint,
+      subject: own.endpoint,
+      async fresh() {
+        const state = await entries[Number(other.place > own.place)]!.origin.restore(entries);
+        const [read, readOther] = entries.map((one) => () => instruments.requester.send(() => one.invoke(state, 0)));
+        return { words: state.words, held: read!, read: read!, readOther: readOther! };
+      },
+    };
+  }
+
+  /** The names of a pair's cases have its paths in them, unless 0.4.0 raced it. */
+  async *pairsOf(sample: Write, meetings: readonly (readonly Meeting[])[]): AsyncIterable<Pair> {
+    const { former, paths, instruments } = this.#recording;
+    const labelled = (one: Exchange): string =>
+      paths.of(one) ? nameOfPath(one.endpoint, paths.of(one)!.id) : one.endpoint;
+    const formerPairs = former && new FormerPairs(former, (all) => this.#firstThatReplays(all));
+    for (const candidates of meetings) {
+      const meeting = await this.#firstThatReplays(candidates);
+      if (meeting === undefined) continue;
+      const { isFormer = true, hasSameNames = false } = (await formerPairs?.recall(meeting)) ?? {};
+      yield this.#pairOf(meeting, hasSameNames ? ({ endpoint }) => endpoint : labelled, isFormer);
+    }
+    if (typeof instruments.run.selection !== 'object') return;
+    for await (const meeting of formerPairs?.othersOf(sample) ?? [])
+      yield this.#pairOf(meeting, (one) => former!.nameOf(one), true);
+  }
+
+  /** @throws Untested unless replays of this partner repeat what it has done */
+  control(partner: Write): Promise<void> {
+    return controlReplays(this.#recording, alone(this.#replayer.entryOf(partner)), partner, () => undefined);
+  }
+
+  #pairOf({ first, second, since }: Meeting, nameOf: (exchange: Exchange) => string, isFormer: boolean): Pair {
+    const [one, other] = [nameOf(first), nameOf(second)];
+    const entries = [this.#replayer.entryOf(first), this.#replayer.entryOf(second, first)];
+    return {
+      names: [one, one === other ? `another ${other}` : other],
+      first: one,
+      origin: entries[0]!.origin,
+      entries,
+      held: [0, 1],
+      isOfNewPath: this.#isRetry || !isFormer,
+      since,
+    };
+  }
+
+  /** The second request has to succeed, and to change something, without the first. */
+  async #firstThatReplays(candidates: readonly Meeting[]): Promise<Meeting | undefined> {
+    const [{ instruments, paths }, replayer] = [this.#recording, this.#replayer];
+    for (const meeting of candidates) {
+      const { first, second } = meeting;
+      if ([first, second].some(paths.isSkipped)) continue;
+      try {
+        const { calls } = await instruments.requester.profileOf(replayer.entryOf(second, first));
+        if (!calls.some(({ isDurable }) => isDurable)) continue;
+        await instruments.requester.profileOf(replayer.entryOf(first));
+        return meeting;
+      } catch (thrown) {
+        if (!(thrown instanceof NotServed)) throw thrown;
+      }
+    }
+    return undefined;
+  }
+}
+
+/** The nearest reads that query its tables more than once. */
+export function readsBeside({ traffic, paths }: Replayable, write: Write): readonly Exchange[] {
+  const tables = traffic.tablesOf(write);
+  const reads = traffic.tape
+    .filter((one) => traffic.isRead(one) && !traffic.endpointOf(one) && !paths.isSkipped(one))
+    .filter(({ calls }) => queriesOf(calls, tables).length > 1)
+    .sort((one, other) => Math.abs(one.place - write.place) - Math.abs(other.place - write.place));
+  return groupsOf(reads, ({ endpoint }) => endpoint)
+    .slice(0, MOST.heldReads)
+    .map(([nearest]) => nearest!);
+}

@@ -1,0 +1,84 @@
+import { rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import {
+  adapterVariables,
+  type Chosen,
+  CoverageLog,
+  claimsFolderOf,
+  storeVariables,
+  type TestSettings,
+  variablesInFiles,
+  variablesOfClients,
+} from '@qflow/adapters';
+import type { Cluster, ProgramExit } from '@qflow/core';
+import type { Application } from '@qflow/systems';
+import { stacksFileOf } from '../../code/stacks-file.ts';
+import { UNBOUNDED_MS } from '../../recording/source.ts';
+import type { OwnStores } from './stores.ts';
+
+export const TESTS_LOG = 'tests.log';
+/** Cases may make tests fail, so the output of a worker stays apart. */
+export const WORKER_LOG = 'worker.log';
+
+/** The part of the settings that the caller of a command decides on. */
+export type Given = Pick<TestSettings, 'only' | 'startedAtMs' | 'isObserving' | 'isMigrated'> & {
+  readonly chosen?: Chosen | undefined;
+};
+
+/** Among the logs of the nodes, so it is masked and kept as they are. */
+export const logFileOf = (cluster: Cluster, name: string): string =>
+  join(cluster.locate!(cluster.nodes[0]!).dataDirectory!, '../../logs', name);
+
+/** Runs the commands of `tests` with their adapters, until one fails. */
+export async function runTests(
+  { hosting, services }: Application,
+  cluster: Cluster,
+  stores: OwnStores,
+  { chosen, ...given }: Given & Pick<TestSettings, 'port' | 'token'>,
+  signal: AbortSignal,
+): Promise<ProgramExit> {
+  if (cluster.commands === undefined)
+    throw new Error('this run has no directory for results, so it starts no commands');
+  const { directory, env = {}, tests } = hosting;
+  const [shell, fill] = [process.env as Record<string, string>, (text: string) => tests!.filled(text, cluster)];
+  const own = { ...shell, ...variablesOfClients(stores.addresses) };
+  for (const [name, { store, database, url }] of storeVariables(
+    { ...variablesInFiles(directory), ...shell },
+    stores.addresses,
+  )) {
+    await stores.login({ store: store.name, database });
+    own[name] = url;
+  }
+  for (const [name, text] of Object.entries(env)) own[name] = fill(text);
+  const others = services[0]!.calls!.filter((name) => !stores.addresses.some((store) => store.name === name));
+  const stacksFile = stacksFileOf(cluster)!;
+  const watched = given.isObserving ? hosting.coverage?.watched : undefined;
+  const chosenFile = chosen && `${stacksFile}.chosen`;
+  if (chosenFile) await writeFile(chosenFile, JSON.stringify(chosen), { mode: 0o600 });
+  const servicePorts = others.map((name) => Number(fill(`{${name}.port}`)));
+  const settings = {
+    directory,
+    stacksFile,
+    coverage: watched && { ...watched, service: services[0]!.name, logFile: new CoverageLog(stacksFile).path },
+    egress: tests!.egressOf(cluster),
+    tests: { ...given, chosenFile, stores: stores.addresses, servicePorts },
+  };
+  const environment = {
+    ...own,
+    ...adapterVariables(settings, own),
+    ...hosting.outsideOf?.(cluster)?.trust.variables(own, directory),
+  };
+  const options = { withStdout: true, signal, logFile: logFileOf(cluster, given.isObserving ? TESTS_LOG : WORKER_LOG) };
+  let exit: ProgramExit | undefined;
+  for (const [executable = '', ...words] of tests!.run) {
+    exit = await cluster.commands.query(
+      { executable, arguments: words, environment, directory },
+      UNBOUNDED_MS,
+      options,
+    );
+    if (exit.code !== 0) break;
+  }
+  await rm(claimsFolderOf(settings), { recursive: true, force: true });
+  if (chosenFile) await rm(chosenFile, { force: true });
+  return exit!;
+}

@@ -1,0 +1,214 @@
+import { HEADERS } from '@qflow/adapters';
+import type { Subject } from '../../cases/subject.ts';
+import { NotServed } from '../../harness/entry.ts';
+import { isQuery } from '../../model/endpoint-names.ts';
+import { type Exchange, isSuccess, type Write } from '../../model/exchange.ts';
+import type { Probe } from '../../model/observation.ts';
+import { Untested } from '../../model/untested.ts';
+import { checkpointOrigin } from '../../origins/checkpoint.ts';
+import { Traffic } from '../../plan/endpoints.ts';
+import type { Borrowing, Job } from '../../plan/jobs.ts';
+import { type Meeting, meetingsIn } from '../../plan/meetings.ts';
+import type { Observed } from '../../plan/observed.ts';
+import { nameOfPath, pathWith } from '../../plan/paths.ts';
+import type { Checkpoint } from '../../rewind/timeline.ts';
+import { WAITS } from '../../trace/waits.ts';
+import type { Replayable } from '../replayable.ts';
+import { Subjects } from '../subject.ts';
+import { borrowed } from './borrow.ts';
+import { canBeSent, probeOf } from './probe.ts';
+import type { PausedServer } from './server.ts';
+import type { Checkpoints } from './stores.ts';
+import { type Announced, endpointOf, type Sendable } from './test-run.ts';
+
+export const MOST_READS = 2;
+
+/** The plan's knowledge about the requests of all tests. */
+export interface Surroundings {
+  readonly observed: Observed;
+  isSkipped(endpoint: string): boolean;
+  /** Whether other reads make the changes of this read too. */
+  isHabit(read: Probe): boolean;
+  /** Hears whether a borrowed request has met the subject. */
+  onBorrowed(borrowing: Borrowing, hasMet: boolean): void;
+}
+
+/** The pauses of one command. It keeps the replays of the present test, each with the checkpoint before it. */
+export class Pauses {
+  readonly #server: PausedServer;
+  readonly #checkpoints: Checkpoints;
+  #test: string | undefined;
+  #tape: Probe[] = [];
+  /** Requests that only this pause has sent. */
+  #more: Probe[] = [];
+  #reads: Announced[] = [];
+  #before: Checkpoint = 0;
+  #hasListened = false;
+
+  constructor(server: PausedServer, checkpoints: Checkpoints) {
+    this.#server = server;
+    this.#checkpoints = checkpoints;
+  }
+
+  /** Takes each request, also without a pause. The cases of a write send the last reads before it too. */
+  note(announced: Announced, isSkipped: Surroundings['isSkipped']): void {
+    if (announced.test !== this.#test) {
+      this.#test = announced.test;
+      this.#tape = [];
+      this.#reads = [];
+    }
+    if (isQuery(announced.invocation) && canBeSent(announced) && !isSkipped(endpointOf(announced)))
+      this.#reads = [...this.#reads, announced].slice(-MOST_READS);
+  }
+
+  /**
+   * Does the work of one pause. The test then finds the stores as it has left them.
+   * @param onOpenTransaction takes the place of the work, which could not see the rows of the test
+   */
+  async *during<Item>(work: () => AsyncIterable<Item>, onOpenTransaction: () => void): AsyncIterable<Item> {
+    const server = this.#server;
+    const { instruments } = server;
+    const { timeline, take, saveCounts } = this.#checkpoints;
+    if (!(await this.#isAtRest())) return onOpenTransaction();
+    this.#before = await take(this.#tape.length === 0);
+    this.#more = [];
+    const restoreCounts = await saveCounts();
+    yield* work();
+    // A write that follows its response would reach the test.
+    if (!server.forks && this.#tape.at(-1)?.effect !== undefined)
+      await instruments.recorder.rest(WAITS.silence.withJobsMs);
+    // The exit of the command tells of a process that has ended.
+    await server.reset().catch(() => undefined);
+    await checkpointOrigin(instruments, timeline, this.#before, { restarts: false, hasFiles: false }).restore([]);
+    await restoreCounts();
+  }
+
+  /** Replays the request of the present pause. @param tracesErrors `said` is an exception, also where the application catches it */
+  async probe(announced: Sendable, tracesErrors = false): ReturnType<typeof probeOf> {
+    const { invocation } = announced;
+    const headers =
+      tracesErrors && this.#server.forks ? { ...invocation.headers, [HEADERS.trace]: '1' } : invocation.headers;
+    const sent = { ...announced, invocation: { ...invocation, headers } };
+    const { probe, said } = await probeOf(
+      this.#server,
+      this.#checkpoints.timeline,
+      sent,
+      this.#before,
+      this.#tape.length,
+    );
+    await this.#server.instruments.processes.newExits();
+    return { probe: { ...probe, invocation }, said };
+  }
+
+  /** Lets later pauses of this test race that replay. */
+  keep(probe: Probe): void {
+    this.#tape.push(probe);
+  }
+
+  has({ key }: Exchange): boolean {
+    return this.#tape.some((one) => one.key === key);
+  }
+
+  /** The subject of a job, from the replays in this test. It must have kept that of the job's sample. */
+  async subjectOf(job: Job, surroundings: Surroundings): Promise<Subject> {
+    const { instruments } = this.#server;
+    const live = ({ key }: Exchange) => this.#tape.find((one) => one.key === key) as Probe & Write;
+    const sample = live(job.sample);
+    const planned = job.pairings.map(({ alternatives }) =>
+      alternatives
+        .filter(({ first }) => live(first)?.effect !== undefined)
+        .map((one): Meeting => ({ ...one, first: live(one.first), second: live(one.second) })),
+    );
+    const meetings = [...planned, ...(await this.#borrow(sample, job.borrowings, surroundings))];
+    for (const read of this.#reads) if (read.key !== sample.key) this.#more.push(await this.#probeMore(read));
+    instruments.requester.forgetProfiles();
+    instruments.recorder.forgetDurableCalls();
+    await instruments.processes.newExits();
+
+    const subjects = new Subjects(this.#replayableFor(job, sample, surroundings), { dropsReads: true });
+    const sound = this.#server.forks ? meetings : await withSoundPartners(subjects, sample, meetings);
+    // These two need a read that has followed the write.
+    const { read, twoItems, ...subject } = subjects.of(sample, sound);
+    return job.hasOwnCases ? subject : { ...subject, hasOnlyPairs: true, pairs: () => subjects.pairsOf(sample, sound) };
+  }
+
+  #replayableFor(job: Job, sample: Probe & Write, { observed, isSkipped, isHabit }: Surroundings): Replayable {
+    const { instruments, resetForCase } = this.#server;
+    function of(one: Exchange) {
+      const { endpoint, effect } = one as Probe;
+      if (effect === undefined) return undefined;
+      const { id } = pathWith(effect);
+      // In the state of this test, a borrowed request may take a path that no test takes.
+      const path =
+        one === sample ? job.path : observed.paths.all.find((own) => own.endpoint.name === endpoint && own.id === id);
+      const since = path && observed.plannedOf(path).since;
+      return { id, title: path?.title ?? nameOfPath(endpoint, id), sample: one as Write, ...(since && { since }) };
+    }
+    return {
+      instruments,
+      reset: resetForCase,
+      timeline: this.#checkpoints.timeline,
+      traffic: this.#trafficOf([...this.#tape, ...this.#more], observed),
+      paths: {
+        of,
+        nearestTo: (one) => of(one) ?? observed.paths.nearestTo(one),
+        isSkipped: ({ endpoint }) => isSkipped(endpoint),
+      },
+      isHabit: (read) => isHabit(read as Probe),
+    };
+  }
+
+  /** Gives the races with those requests of other tests that prove to meet this one here. */
+  async #borrow(own: Probe, borrowings: readonly Borrowing[], { observed, onBorrowed }: Surroundings) {
+    const { foreignKeys } = this.#server.instruments.stores;
+    const meetings: (readonly Meeting[])[] = [];
+    let met = 0;
+    for (const borrowing of borrowings) {
+      const { donor, since, room } = borrowing;
+      if (met >= room) break;
+      // As a read of the cases, a GET that writes would hide the columns that it changes.
+      const probe = { ...(await this.#probeMore(borrowed(donor as Probe, own))), isRead: false };
+      if (probe.effect !== undefined) this.#more.push(probe);
+      const found = probe.effect === undefined ? [] : meetingsIn(this.#trafficOf([own, probe], observed), foreignKeys);
+      meetings.push(...found.map((all) => all.map((one) => ({ ...one, ...(since && { since }) }))));
+      met += Number(found.length > 0);
+      onBorrowed(borrowing, found.length > 0);
+    }
+    return meetings;
+  }
+
+  #trafficOf(tape: readonly Probe[], { paths }: Observed): Traffic {
+    const isWriteEndpoint = ({ endpoint }: Exchange) => paths.all.some((path) => path.endpoint.name === endpoint);
+    return new Traffic(tape, (one) => (one as Probe).effect !== undefined && (!one.isRead || isWriteEndpoint(one)));
+  }
+
+  async #probeMore(request: Sendable): Promise<Probe> {
+    const place = this.#tape.length + this.#more.length;
+    const { probe } = await probeOf(this.#server, this.#checkpoints.timeline, request, this.#before, place);
+    return probe;
+  }
+
+  /** Without forks, the test's own calls pass the proxies too. Its open transaction would hide all that a request writes. */
+  async #isAtRest(): Promise<boolean> {
+    const { recorder } = this.#server.instruments;
+    if (this.#server.forks) return true;
+    if (!this.#hasListened) await recorder.listenWhileIdle();
+    this.#hasListened = true;
+    await recorder.rest(WAITS.silence.ms);
+    recorder.background.forgetStrays();
+    return recorder.until('leak', () => recorder.reading.inTransaction.length === 0, WAITS.repair.leastMs);
+  }
+}
+
+/** No rewind reaches the memory of Node.js. So a partner has to show that it replays, as its own job may not have run yet. */
+async function withSoundPartners(subjects: Subjects, sample: Write, all: readonly (readonly Meeting[])[]) {
+  const unsound = new Set<Exchange>();
+  for (const partner of new Set(all.flat().flatMap(({ first, second }) => [first, second]))) {
+    if (partner === sample || !isSuccess(partner) || partner.changes.length === 0) continue;
+    await subjects.control(partner).catch((thrown) => {
+      if (!(thrown instanceof Untested || thrown instanceof NotServed)) throw thrown;
+      unsound.add(partner);
+    });
+  }
+  return all.map((meetings) => meetings.filter(({ first, second }) => !unsound.has(first) && !unsound.has(second)));
+}

@@ -1,0 +1,94 @@
+import { validateHeaderName, validateHeaderValue } from 'node:http';
+import { HEADERS, type Route } from '@qflow/adapters';
+import { excerptOf } from '@qflow/host/secrets';
+import { sendRecorded } from '../../entries/recorded.ts';
+import { isQuery } from '../../model/endpoint-names.ts';
+import { clipped, isSuccess, summaryOf, verdictOf } from '../../model/exchange.ts';
+import type { Probe } from '../../model/observation.ts';
+import { checkpointOrigin } from '../../origins/checkpoint.ts';
+import { Effects } from '../../plan/effects.ts';
+import { type HttpResponse, jsonIn } from '../../recording/message.ts';
+import type { Checkpoint, Timeline } from '../../rewind/timeline.ts';
+import { WAITS } from '../../trace/waits.ts';
+import { routeSchema } from './control.ts';
+import type { PausedServer } from './server.ts';
+import { type Announced, endpointOf, type Sendable } from './test-run.ts';
+import { refusedObstacle } from './wording.ts';
+
+/** A test client takes requests that no real one could send. */
+export function canBeSent({ isWhole, invocation: { method, url, headers } }: Announced): boolean {
+  try {
+    for (const [name, value] of Object.entries(headers)) {
+      validateHeaderName(name);
+      validateHeaderValue(name, String(value));
+    }
+    return isWhole && /^(?!HEAD|OPTIONS|TRACE|CONNECT)[A-Z]+$/.test(method) && /^[!-\u00ff]+$/.test(url);
+  } catch {
+    return false;
+  }
+}
+
+const routeIn = ({ headers }: HttpResponse): Route | undefined =>
+  routeSchema.safeParse(jsonIn(decodeURIComponent(String(headers[HEADERS.route])))).data;
+
+/**
+ * Sends a request once from a checkpoint. `said` is the error of the application, or else its response.
+ * @param place among the replays of its test
+ */
+export async function probeOf(
+  server: PausedServer,
+  timeline: Timeline,
+  { test, key, invocation, route: known }: Sendable,
+  before: Checkpoint,
+  place: number,
+): Promise<{ readonly probe: Probe; readonly said: string }> {
+  const { instruments } = server;
+  const { recorder, stores, requester } = instruments;
+  await checkpointOrigin(instruments, timeline, before, {
+    restarts: false,
+    hasFiles: false,
+    reset: () => server.reset(),
+  }).restore([]);
+  const missed = instruments.outside.begin();
+  await recorder.begin();
+  await stores.mark();
+  const sentMs = recorder.nowMs;
+  server.lastError = undefined;
+  const { response, meaning } = await requester.send(() => sendRecorded(instruments, invocation));
+  const tookMs = recorder.nowMs - sentMs;
+  await recorder.rest(WAITS.silence.ms);
+  const [changes, [gap], refusal] = [await stores.take(), stores.gapsOf(recorder.trace), server.takeRefusal()];
+  const unanswered = missed();
+  const route = known ?? (response && routeIn(response));
+  const said = server.lastError ?? (response ? excerptOf(response) : 'no response');
+  const probe: Probe = {
+    test,
+    key,
+    invocation,
+    ...summaryOf(recorder.trace.filter(({ isOfJob }) => !isOfJob)),
+    ...(unanswered && { obstacle: { cause: 'outside', ...unanswered } }),
+    ...(refusal && { obstacle: refusedObstacle(refusal) }),
+    route,
+    place,
+    endpoint: endpointOf({ invocation, route }),
+    gap,
+    response: gap ? 'uncompared' : response ? verdictOf(response) : meaning === 'timeout' ? 'stream' : 'broken',
+    isRead: isQuery(invocation),
+    tookMs,
+    isAtRest: false,
+    before,
+    changes: clipped(changes),
+    hasChangedFiles: false,
+    hasJobs: recorder.trace.some(({ isOfJob, isDurable }) => isOfJob && isDurable),
+    calls: [...recorder.trace],
+  };
+  const effects = new Effects([probe], {
+    hasDatabase: stores.hasDatabase,
+    isOfBackground: (table) => recorder.background.writes(table),
+  });
+  const writes = isSuccess(probe) && changes.length > 0 && (!probe.isRead || effects.exceedsRead(probe));
+  return {
+    probe: writes ? { ...probe, effect: effects.of(probe), formerEffect: effects.formerlyOf(probe) } : probe,
+    said,
+  };
+}

@@ -1,0 +1,260 @@
+import { HEADERS, type Route } from '@qflow/adapters';
+import type { ProgramExit } from '@qflow/core';
+import { EndpointNames, isQuery } from '../../model/endpoint-names.ts';
+import { type Invocation, overHttp } from '../../model/invocation.ts';
+import { endToEnd } from '../../recording/upstream.ts';
+import { type Given, runTests } from './command.ts';
+import { type Handlers, type Message, openControl } from './control.ts';
+import type { PausedServer } from './server.ts';
+import type { Checkpoints, OwnStores } from './stores.ts';
+import { describeStop, IN_PARALLEL, ON_SQLITE } from './wording.ts';
+
+const TICK_MS = 200;
+const UNDO_MS = 1_000;
+/** A build or a migration may come before the first test. */
+const IDLE_MS = { atStart: 900_000, later: 180_000 };
+/** The application may retry a refused call without end. The remaining tests then run in a new process. */
+const IDLE_AFTER_REFUSAL_MS = 20_000;
+
+/** A request of a test, with the headers that its adapter needs. */
+export interface Sendable {
+  /** The name of its test, or of the group whose set-up sends it. */
+  readonly test: string;
+  /** The same in each run of the command, whichever other tests run. */
+  readonly key: string;
+  readonly invocation: Invocation;
+  readonly route: Route | undefined;
+}
+
+/** A request that a test is about to send. */
+export interface Announced extends Sendable {
+  readonly isWhole: boolean;
+  /** A set-up sends it that several tests share. */
+  readonly isShared: boolean;
+  readonly forks: boolean;
+  readonly pid: number;
+}
+
+/** By the route of its framework, and otherwise as in traffic. */
+export const endpointOf = ({ invocation, route }: Pick<Sendable, 'invocation' | 'route'>): string =>
+  new EndpointNames().of(invocation, [], route && `${invocation.method} ${route.template}`).name();
+
+type Told = 'begin' | 'end' | 'share' | 'login' | 'migrated';
+
+/** Hears of the events of one run, and decides on its pauses. */
+export interface Follower extends Pick<Handlers, 'dial' | 'write'> {
+  /** These get their messages after the run has dealt with them. */
+  readonly on?: { readonly [Name in Told]?: (message: Message<Name>, pid: number) => unknown };
+  /** Whether the test is to pause before it. */
+  wants(announced: Announced): boolean;
+  onResponse(announced: Announced, response: Message<'response'>): unknown;
+  onDeclined?(announced: Announced, message: Message<'decline'>): void;
+  onRefused?(refusal: Message<'refused'>): void;
+  /** The name that the test which begins now had in the observed run. A name may have a random part. */
+  nameOf?(test: string): string;
+  /** Ends the command, which then has no `exit`. */
+  isLate(): boolean;
+}
+
+/** One run of the command of the tests. */
+export class TestRun {
+  exit: ProgramExit | undefined;
+  /** The last refusal after cases. */
+  lateRefusal: Message<'refused'> | undefined;
+  readonly #server: PausedServer;
+  readonly #stores: OwnStores;
+  readonly #checkpoints: Checkpoints | undefined;
+  readonly #follower: Follower;
+  /** Its reason is an error, `idle` or `late`. */
+  readonly #stopping = new AbortController();
+  readonly #counts = new Map<string, number>();
+  /** By pid. */
+  readonly #wanted = new Map<number, Announced>();
+  /** The requests that await their response, by their pid and their context. */
+  readonly #open = new Map<string, Announced>();
+  /** The names of the shared set-ups that run at present, the innermost last. */
+  readonly #fixtures: string[] = [];
+  #hasEndedTest = false;
+  #running: { readonly test: string; readonly pid: number } | undefined;
+  #pause: { readonly announced: Announced; readonly sinceMs: number; resume(): void } | undefined;
+  #lastPaused: string | undefined;
+  #pausedMs = 0;
+  #heardAtMs = performance.now();
+  /** The last message has told of a refused call after cases. */
+  #mayBeRetrying = false;
+  #token = '';
+  #wake = (): void => undefined;
+
+  /** @param checkpoints absent where no test pauses */
+  constructor(server: PausedServer, stores: OwnStores, follower: Follower, checkpoints?: Checkpoints) {
+    this.#server = server;
+    this.#stores = stores;
+    this.#follower = follower;
+    this.#checkpoints = checkpoints;
+  }
+
+  /** A test stays paused until the next is asked for. An early return ends the command. @throws Error where an adapter stops the run */
+  async *pauses(given: Given): AsyncGenerator<Announced> {
+    const [{ run, application }, stopping] = [this.#server.instruments, this.#stopping];
+    run.signal.throwIfAborted();
+    const { port, token, close } = await openControl(this.#handlers(), {
+      onMessage: () => {
+        this.#heardAtMs = performance.now();
+        this.#mayBeRetrying = false;
+      },
+      onError: (thrown) => stopping.abort(thrown),
+    });
+    this.#token = token;
+    const [ending, killing] = [AbortSignal.any([run.signal, stopping.signal]), new AbortController()];
+    const { signal } = killing;
+    // An adapter that loses the tool puts the files of its case back, and exits.
+    ending.addEventListener('abort', () => {
+      close();
+      setTimeout(() => killing.abort(), this.#pause ? UNDO_MS : 0);
+    });
+    const exited = runTests(application, run.cluster, this.#stores, { ...given, port, token }, signal);
+    exited.catch(() => undefined);
+    const watching = setInterval(() => this.#watch(), TICK_MS);
+    try {
+      while (this.exit === undefined) {
+        if (this.#pause === undefined)
+          this.exit = await Promise.race([
+            exited,
+            new Promise<undefined>((wake) => (this.#wake = () => wake(undefined))),
+          ]);
+        if (this.#pause === undefined || this.exit !== undefined) continue;
+        yield this.#pause.announced;
+        this.#resume();
+      }
+    } finally {
+      clearInterval(watching);
+      stopping.abort('ended');
+      await exited.catch(() => undefined);
+    }
+    run.signal.throwIfAborted();
+    this.throwIfStopped();
+    if (stopping.signal.reason === 'late') this.exit = undefined;
+    else if (stopping.signal.reason === 'idle')
+      this.exit = {
+        code: null,
+        summary: `was silent for ${this.#idleMs / 1_000} s ("tests.idleTimeout"), and ${this.exit.summary}`,
+      };
+  }
+
+  throwIfStopped(): void {
+    if (this.#stopping.signal.reason instanceof Error) throw this.#stopping.signal.reason;
+  }
+
+  get #idleMs(): number {
+    const { idleTimeout } = this.#server.instruments.application.hosting.tests!;
+    if (idleTimeout !== undefined) return idleTimeout;
+    if (this.#mayBeRetrying) return IDLE_AFTER_REFUSAL_MS;
+    return IDLE_MS[this.#hasEndedTest ? 'later' : 'atStart'];
+  }
+
+  #watch(): void {
+    if (this.#pause !== undefined) return;
+    this.#server.instruments.run.heartbeat?.();
+    if (performance.now() - this.#heardAtMs > this.#idleMs) this.#stopping.abort('idle');
+    if (this.#follower.isLate()) this.#stopping.abort('late');
+  }
+
+  #resume(): void {
+    const { announced, sinceMs, resume } = this.#pause!;
+    this.#heardAtMs = performance.now();
+    this.#pausedMs += this.#heardAtMs - sinceMs;
+    [this.#pause, this.#lastPaused] = [undefined, announced.test];
+    resume();
+  }
+
+  #handlers(): Handlers {
+    const server = this.#server;
+    const stores = this.#stores;
+    const follower = this.#follower;
+    const { run, log } = server.instruments;
+    return {
+      begin: (message, pid) => {
+        if (this.#pause !== undefined && pid !== this.#running?.pid) throw new Error(IN_PARALLEL);
+        this.#running = { test: follower.nameOf?.(message.test) ?? message.test, pid };
+        follower.on?.begin?.(message, pid);
+      },
+      end: (message, pid) => {
+        this.#running = undefined;
+        this.#hasEndedTest = true;
+        follower.on?.end?.(message, pid);
+      },
+      share: (message, pid) => {
+        if (message.fixture === undefined) this.#fixtures.pop();
+        else this.#fixtures.push(message.fixture);
+        follower.on?.share?.(message, pid);
+      },
+      login: (message, pid) => stores.login(message).then(() => void follower.on?.login?.(message, pid)),
+      migrated: async (message, pid) => void (await follower.on?.migrated?.(message, pid)),
+      dial: (message, pid) => follower.dial(message, pid),
+      write: (message, pid) => follower.write(message, pid),
+      mark: ({ store }) =>
+        this.#checkpoints!.mark(store, this.#running !== undefined && this.#running.test !== this.#lastPaused),
+      restore: (message) => this.#checkpoints!.restore(message),
+      request: (message, pid) => ({ pauses: this.#pause === undefined && this.#onRequest(message, pid) }),
+      response: async (message, pid) => {
+        const announced = this.#open.get(`${pid} ${message.context}`);
+        this.#open.delete(`${pid} ${message.context}`);
+        if (announced !== undefined) await follower.onResponse(announced, message);
+      },
+      pause: async (message, pid) => {
+        if (this.#pause !== undefined) throw new Error(IN_PARALLEL);
+        server.enter(message, this.#token);
+        await new Promise<void>((resume) => {
+          this.#pause = { announced: this.#wanted.get(pid)!, sinceMs: performance.now(), resume };
+          this.#wake();
+        });
+      },
+      decline: (message, pid) => follower.onDeclined?.(this.#wanted.get(pid)!, message),
+      clock: () => ({ pausedMs: this.#pausedMs + (this.#pause ? performance.now() - this.#pause.sinceMs : 0) }),
+      refused: (refusal) => {
+        if (refusal.isAfterCases) this.lateRefusal = refusal;
+        this.#mayBeRetrying = refusal.isAfterCases === true && refusal.kind === 'connection';
+        server.onRefused(refusal);
+        follower.onRefused?.(refusal);
+      },
+      replaced: server.onReplaced,
+      error: server.onError,
+      swapped: ({ store }) => {
+        const why = `it ignores FOR UPDATE, so this run gives the tests ${stores.addresses.find(({ name }) => name === store)?.protocol}`;
+        log.leaveOut('SQLite', why);
+        if (this.#checkpoints === undefined) run.tell?.(`The tests use SQLite; ${why}.`);
+      },
+      stop: (stop) => Promise.reject(new Error(describeStop(stop))),
+    };
+  }
+
+  #onRequest({ group = '', context, method, url, route, forks, ...message }: Message<'request'>, pid: number): boolean {
+    if (message.hasOnlySqlite) throw new Error(ON_SQLITE);
+    const body = Buffer.from(message.body ?? '', 'base64');
+    const headers = {
+      ...endToEnd(message.headers),
+      'content-length': String(body.length),
+      [HEADERS.token]: this.#token,
+      [HEADERS.context]: String(context),
+    };
+    const invocation = overHttp({ method, url, headers, body });
+    const test = this.#running?.test ?? group;
+    // A test that polls sends another number of reads in each run, so these have a count of their own.
+    const place = `${isQuery(invocation) ? 'read' : 'write'} ${this.#fixtures.at(-1) ?? test}`;
+    const count = (this.#counts.get(place) ?? 0) + 1;
+    this.#counts.set(place, count);
+    const announced: Announced = {
+      test,
+      key: `${count} ${place}`,
+      invocation,
+      route,
+      isWhole: message.body !== undefined,
+      isShared: this.#running === undefined || this.#fixtures.length > 0,
+      forks,
+      pid,
+    };
+    this.#wanted.set(pid, announced);
+    this.#open.set(`${pid} ${context}`, announced);
+    return this.#follower.wants(announced);
+  }
+}

@@ -1,0 +1,135 @@
+import { djangoDriverOf, type Stop } from '@qflow/adapters';
+import { type LeftOut, REVISIONS } from '@qflow/core';
+import { explain, type Obstacle } from '../../model/untested.ts';
+import type { Message } from './control.ts';
+
+const TRAFFIC = 'record tests against a server as "traffic" (docs/testing/traffic.md)';
+const SKIP = 'add it to "tests.skip"';
+
+export const ON_SQLITE =
+  'the tests use SQLite, which ignores FOR UPDATE and so cannot show races; let their settings take DATABASE_URL, or any URL such as postgresql://localhost/test';
+export const IN_PARALLEL =
+  'two test processes run at once, and a rewind would undo the writes of one; run them in turn';
+export const WITHOUT_STORE = `no request of the tests called a store of the run; let their settings take DATABASE_URL or REDIS_URL in place of a mock or an embedded database`;
+export const WITHOUT_DATABASE =
+  'Let the settings of the tests take DATABASE_URL in place of a mock or an embedded database, and let no .env or settings file override it. If they need no such store, name the others with --with.';
+export const WITHOUT_ADAPTER = `"test" works inside pytest and unittest from Python 3.10 on, and inside Jest, Vitest, Mocha and node:test, with the variables PYTHONPATH and NODE_OPTIONS that it sets; otherwise ${TRAFFIC}`;
+export const WITHOUT_REQUEST = `name tests that use a test client, or ${TRAFFIC}`;
+
+export function describeStop(stop: Stop): string {
+  switch (stop.cause) {
+    case 'missing-store':
+      return `the tests connect to ${stop.protocol} at ${stop.address}, and the run has none of its own; add ${stop.protocol} to --with, or to "services"`;
+    case 'foreign-store':
+      return `the tests connect to ${stop.protocol} at ${stop.address} with a client that cannot be led to the run's own; give it the address in DATABASE_URL, REDIS_URL or MONGODB_URL`;
+    case 'needs-tls':
+      return `the client of ${stop.protocol} insists on TLS, which the run's store lacks; turn that off for the tests`;
+    case 'needs-login':
+      return `the client of ${stop.protocol} insists on a login, which the run's store lacks; leave out its user and password for the tests`;
+    case 'missing-driver':
+      return `the tests use SQLite, which cannot show races; to run them on ${stop.protocol}: pip install '${djangoDriverOf(stop.protocol)}'`;
+    case 'misfit':
+      return `the adapter does not fit ${stop.library} ${stop.version} (${stop.detail}); please report it, and meanwhile use another version, or ${TRAFFIC}`;
+  }
+}
+
+const refusals = {
+  connection: [
+    'the connection to',
+    'Mock that call in its test, or name its host under "outside" (docs/testing/outside.md).',
+  ],
+  process: ['the child process', `Mock it in its test, or ${SKIP}.`],
+  file: ['the change to the older file', `Let its test use a temporary folder, or ${SKIP}.`],
+  sqlite: ['the write to SQLite in', `Keep that data in a store of the run, or ${SKIP}.`],
+} as const;
+
+export const nameOfRefusal = ({ kind, target }: Message<'refused'>): string => `${refusals[kind][0]} ${target}`;
+
+export const refusedObstacle = (refusal: Message<'refused'>): Obstacle => ({
+  cause: 'refused',
+  why: `cases may not repeat ${nameOfRefusal(refusal)}`,
+  fix: refusals[refusal.kind][1],
+});
+
+export const refusedPart = (refusal: Message<'refused'>): LeftOut =>
+  refusal.isAfterCases
+    ? {
+        what: `${nameOfRefusal(refusal)} after cases`,
+        why: 'it may carry work that cases have left in memory, so it was refused',
+      }
+    : { what: nameOfRefusal(refusal), why: 'cases would repeat it, so it was refused' };
+
+const declines = {
+  transaction: ['the open transaction of its test cannot be committed', 'Add a test that commits its data.'],
+  'event-loop': ['its event loop cannot run in a fork', "Run the tests on asyncio's own loop."],
+  'no-fork': ['this system cannot fork the test process', 'Run the tests on Linux.'],
+} as const;
+
+export function declinedObstacle({ cause }: Message<'decline'>): Obstacle {
+  const [why, fix] = declines[cause];
+  return { cause: 'test-setup', why, fix };
+}
+
+const NOT_AGAIN: Obstacle = {
+  cause: 'test-setup',
+  why: 'its test did not send it in the same way when it ran again',
+  since: REVISIONS.plans,
+  fix: `Let that test do the same in each run, or ${SKIP}.`,
+};
+
+/** For a request that no worker has reached. @param refusal the guard's last one after cases, in that worker */
+export const missedObstacle = (refusal?: Message<'refused'>): Obstacle =>
+  refusal === undefined
+    ? NOT_AGAIN
+    : {
+        cause: 'refused',
+        why: `its test failed where the guard refused ${refusedPart(refusal).what}`,
+        since: REVISIONS.plans,
+        fix: refusals[refusal.kind][1],
+      };
+
+export const repeatedCallObstacle = (target: string): Obstacle => ({
+  cause: 'refused',
+  why: `its test would have to call ${target} yet again, and the tool repeats the tests' own calls only once`,
+  since: REVISIONS.plans,
+  fix: refusals.connection[1],
+});
+
+export const MIGRATE_FIRST = `The run's stores begin empty, and a table was missing; migrate first, as in -- sh -c 'npm run migrate && npm test'`;
+
+export const replacedPart = ({ kind, name }: Message<'replaced'>): LeftOut =>
+  ({
+    mock: { what: name, why: 'the tests replace it by a mock, so it is not tested' },
+    mail: { what: 'the delivery of mail', why: 'the tests keep mail in memory, so it is counted and not tested' },
+    job: { what: `the job ${name}`, why: 'no worker runs beside the tests, so it is counted and not tested' },
+    limit: { what: name, why: 'cases would use it up, so it does not count them' },
+    cache: { what: `the cache ${name}`, why: 'the tests keep it in memory, so it is not tested' },
+  })[kind];
+
+/** The causes are those of traffic, and some fixes are not. */
+export function explainInTests(obstacle: Obstacle): ReturnType<typeof explain> {
+  const { why, fix } = explain(obstacle);
+  switch (obstacle.cause) {
+    case 'never-succeeded':
+      return { why: `its tests only got ${obstacle.statuses.join(', ') || 'broken connections'}`, fix };
+    case 'no-change':
+      return { why, fix: `Add a test in which it changes something. If it stores nothing, ${SKIP}.` };
+    case 'too-large':
+      return { why: 'its body is a stream, or too large to be repeated', fix };
+    case 'stream':
+    case 'no-call':
+    case 'unseen':
+      return { why, fix: `Remove that cause, or ${SKIP}.` };
+    case 'status-differs':
+    case 'stopped-replaying':
+    case 'rows-differ':
+    case 'written-back':
+    case 'numbers-differ':
+      return {
+        why,
+        fix: `Turn rate limits and caches in memory off for the tests, let the client of the store reconnect, or ${SKIP}.`,
+      };
+    default:
+      return { why, fix };
+  }
+}

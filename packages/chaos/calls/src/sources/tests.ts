@@ -1,0 +1,186 @@
+import { type CaseRun, caseEvents, type TestsResult } from '@qflow/core';
+import type { Application } from '@qflow/systems';
+import { listUnknownWebhooks } from '../entries/webhooks.ts';
+import { Pool, workersOfMachine } from '../execute/pool.ts';
+import { Rounds } from '../execute/rounds.ts';
+import { TestWork } from '../execute/test-work.ts';
+import { NO_TIME } from '../harness/case-log.ts';
+import type { Instruments } from '../harness/instruments.ts';
+import { asAdvice } from '../harness/internal-error.ts';
+import { Since } from '../harness/since.ts';
+import { hasSucceeded } from '../model/observation.ts';
+import { type ObservedTests, observeTests, someOf } from '../observe/tests.ts';
+import { affectedAmong, Filter } from '../plan/filter.ts';
+import type { Preview } from '../plan/forecast.ts';
+import { TestRequests } from '../plan/of-tests.ts';
+import { NO_CASE, previewOf } from '../plan/preview.ts';
+import { isTimed, type Selection, timeLimitOf } from '../plan/selection.ts';
+import { explainInTests, missedObstacle, WITHOUT_STORE } from '../sandbox/tests/wording.ts';
+import type { Worker } from '../sandbox/tests/worker.ts';
+import { FAILED_TESTS_EVENT } from './checks.ts';
+
+interface Stages {
+  readonly observed: ObservedTests;
+  readonly work: TestWork;
+  readonly rounds: Rounds;
+  /** The plan grows with each replay, and a path gets its cases with the first request that takes it. */
+  readonly plansOnTheWay: boolean;
+}
+
+/** Tests each path that the project's own tests take. */
+export function testInTests(run: CaseRun, application: Application, selection: Selection): Promise<void> {
+  return Pool.use(run, application, async (pool, first) => {
+    const { log } = first.instruments;
+    const startedAtMs = Date.now();
+    const isOneCase = typeof run.selection === 'object';
+    let only = selection.tests ?? [];
+    for (let runs = 1; ; runs++) {
+      // One case may need more than its own test: first its file, and then all.
+      const mayWiden = isOneCase && only.length > 0;
+      const narrowed = { ...selection, tests: only };
+      const stages = await observe(pool, first, narrowed, startedAtMs, 'the results, in deployment/logs').catch(
+        (thrown) => (mayWiden && !run.signal.aborted ? undefined : Promise.reject(thrown)),
+      );
+      if (stages !== undefined) {
+        const { result, whyFailed } = stages.observed;
+        log.record(caseEvents.tests, { ...result, runs } satisfies TestsResult);
+        if (whyFailed !== undefined) run.tell?.(`Warning: ${whyFailed}. The cases use the tests that passed.`);
+        await execute(pool, stages);
+        if (!mayWiden || stages.work.schedule.ledger.hasRunCase) return conclude(first.instruments, stages, narrowed);
+      }
+      const files = [...new Set([...(stages?.observed.tests.values() ?? [])].map(({ file }) => file))];
+      only = runs === 1 ? files : [];
+      run.tell?.('The tests run again, since the case needs more than its own test.');
+    }
+  }).catch(asAdvice);
+}
+
+/** Observes the tests and makes the plan, as lines for `--try`. No case runs. @param logs the folder that will keep them */
+export function previewTests(
+  run: CaseRun,
+  application: Application,
+  selection: Selection,
+  logs: string,
+): Promise<Preview> {
+  return Pool.use(run, application, async (pool, first) => {
+    const { observed, work, rounds } = await observe(pool, first, selection, Date.now(), logs);
+    await rounds.run(work, false);
+    const { failed, withoutRequest } = observed.result;
+    const { lines } = previewOf(work.planned.observed, work.planned.plan, {
+      source: 'tests',
+      workers: pool.size,
+      forecastOf: (job) => work.forecastOf(job),
+      whyUntested: (obstacle) => explainInTests(obstacle).why,
+      remarks: [
+        ...failed.map((test) => `Failed: ${test}`),
+        ...(withoutRequest ? [leftOutFor(withoutRequest)].map(({ what, why }) => `Left out: ${what}: ${why}`) : []),
+      ],
+    });
+    const hasPath = work.planned.observed.paths.all.length > 0 || selection.changes !== undefined;
+    return { lines, problem: observed.whyFailed ?? (hasPath ? undefined : NO_CASE) };
+  }).catch(asAdvice);
+}
+
+/** Runs the tests without a pause, tells the outcome, and chooses the requests to replay. */
+async function observe(
+  pool: Pool,
+  first: Worker,
+  selection: Selection,
+  startedAtMs: number,
+  logs: string,
+): Promise<Stages> {
+  const { instruments } = first;
+  const { run, application } = instruments;
+  const given = { only: selection.tests ?? [], startedAtMs };
+  const since = selection.changes && new Since(instruments, selection.changes);
+  const options = { since, logs, observesMs: timeLimitOf(selection).observesMs };
+  const observed = await pool.whileBusy(first, () => observeTests(first, given, options));
+  const { result, dials, names, observations } = observed;
+  run.tell?.(`Tests: ${result.passed} passed, ${result.failed.length} failed`);
+
+  const rounds = new Rounds(pool, observed, given, (line) => run.tell?.(line));
+  const { whyNotTwo } = application.hosting.deployments!;
+  pool.size = whyNotTwo('processes') === null ? (selection.jobs ?? workersOfMachine(observed.peakBytes)) : 1;
+  if (dials.count > 0)
+    rounds.useOneWorker(`the tests call ${dials.first}, and each worker would repeat that; name it under "outside"`);
+  if (application.requests.outside?.some(({ records }) => records)) rounds.useOneWorker('"outside" has one recording');
+
+  const filter = new Filter(selection, run.selection, since && affectedIn(observed, since));
+  const isPartial = isTimed(selection) || given.only.length > 0 || filter.only !== undefined;
+  const requests = new TestRequests(observations, {
+    filter,
+    names,
+    isPartial,
+    skip: application.hosting.tests!.skip,
+    hasRaces: selection.suites.includes('races'),
+    baseline: run.baseline,
+    takesFirst: dials.count > 0,
+  });
+  const work = new TestWork(instruments, requests, filter, selection, dials.count > 0);
+  return { observed, work, rounds, plansOnTheWay: dials.count > 0 || isTimed(selection) };
+}
+
+function affectedIn({ observations, whyFailed, isCutShort }: ObservedTests, since: Since): ReadonlySet<string> {
+  const mayWrite = observations.filter(({ isRead, statements }) => !isRead || statements.summary !== '');
+  const writes = mayWrite.filter((one) => hasSucceeded(one) && one.statements.summary !== '');
+  since.conclude([...new Set(writes.map(({ endpoint }) => endpoint))]);
+  const affected = affectedAmong(
+    mayWrite.map(({ endpoint, reads }) => ({ endpoint, uses: reads })),
+    since.selects,
+  );
+  since.report([...affected], whyFailed === undefined && !isCutShort);
+  return affected;
+}
+
+async function execute(pool: Pool, { work, rounds, plansOnTheWay }: Stages): Promise<void> {
+  const stops = work.visits().flatMap((visit) => visit.stops);
+  pool.prepare(new Set(stops.map(({ endpoint }) => endpoint)).size);
+  // Only all replays together tell which request is the best of its path, and which partners it has.
+  if (!plansOnTheWay && stops.length > 1) await rounds.run(work, false);
+  work.hasCases = true;
+  for (const _ of work.schedule.passes()) await rounds.run(work, true);
+}
+
+const leftOutFor = (tests: readonly string[]) => ({
+  what: `the writes of ${tests.length === 1 ? '1 test' : `${tests.length} tests`} without a visible request (${someOf(tests)})`,
+  why: 'only the requests of a test client get cases',
+});
+
+/** Records all that the cases have not reached. @throws Error where no request has called a store */
+function conclude(instruments: Instruments, { observed, work }: Stages, selection: Selection): void {
+  const { log, run } = instruments;
+  const { schedule, planned } = work;
+  const { coverage } = schedule;
+  const { result, whyFailed, isCutShort, observations, names } = observed;
+  const { rows } = planned.plan;
+  const hasCalls = observations.some(({ statements }) => statements.touches.length > 0 || statements.summary !== '');
+  const changesNothing = rows.some(
+    ({ obstacle }) => obstacle?.cause === 'no-change' || obstacle?.cause === 'never-succeeded',
+  );
+  if (!hasCalls && whyFailed === undefined && changesNothing && planned.observed.paths.all.length === 0)
+    throw new Error(WITHOUT_STORE);
+
+  schedule.list(rows);
+  schedule.conclude(planned.plan);
+  for (const title of coverage.open) {
+    const { path } = rows.find((row) => row.title === title) ?? {};
+    if (typeof run.selection !== 'object') coverage.end(title, work.whyLost(path?.writes ?? []) ?? missedObstacle());
+  }
+  for (const name of planned.observed.queries) log.leaveOut(name, 'it only queries, so it counts as a read');
+  for (const effect of planned.observed.habits)
+    log.leaveOut(`the writes that several reads make (${effect})`, 'only the first endpoints with them are tested');
+  if (result.withoutRequest !== undefined) {
+    const { what, why } = leftOutFor(result.withoutRequest);
+    log.leaveOut(what, why);
+  }
+  if (isCutShort) log.leaveOut('the later tests', NO_TIME);
+  if (whyFailed !== undefined) {
+    log.record(FAILED_TESTS_EVENT, { why: whyFailed });
+    log.record(caseEvents.partial, { what: 'the requests of failed tests' });
+  }
+  if (!isTimed(selection) && !selection.tests?.length && typeof run.selection !== 'object')
+    listUnknownWebhooks(instruments, names);
+  for (const gone of (selection.patterns === undefined && planned.observed.known?.gone(whyFailed === undefined)) || [])
+    if (!work.isSkipped(gone.name)) log.record(caseEvents.endpoint, gone);
+  schedule.ledger.verifySelection(run.selection);
+}
