@@ -91,6 +91,11 @@ ihatemoney:
     label: harmless
     reason: >-
       BillHandler.delete in api/common.py stores the same change twice, which only doubles an entry of the history.
+  serial-order-a4225027:
+    endpoint: DELETE /api/projects/{project_id}/bills/{bill_id}
+    label: harmless
+    reason: >-
+      BillHandler.delete in api/common.py copies older values into the history, and the bill is gone as it should be.
   serial-order-8150aab8:
     endpoint: PUT /api/projects/{project_id}/bills/{bill_id}
     label: harmless

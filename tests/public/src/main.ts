@@ -1,10 +1,10 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { loadavg } from 'node:os';
 import { join } from 'node:path';
 import { type Figures, type Judgement, judge } from './judge.ts';
 import { type Labels, parseTable } from './labels.ts';
 import { summaryOf } from './summary.ts';
-import { folder, resultsFolder, runTool } from './tool.ts';
+import { applications, folder, resultsFolder, runTool } from './tool.ts';
 
 function run(name: string, labels: Labels, out: string): Judgement {
   try {
@@ -15,7 +15,7 @@ function run(name: string, labels: Labels, out: string): Judgement {
 }
 
 function main(chosen: readonly string[]): void {
-  const all = readdirSync(folder).filter((name) => existsSync(join(folder, name, 'chaos.yaml')));
+  const all = applications();
   const unknown = chosen.find((name) => !all.includes(name));
   if (unknown !== undefined) throw new Error(`There is no application "${unknown}"; there are: ${all.join(' ')}`);
   const table = parseTable(readFileSync(join(folder, 'labels.yaml'), 'utf8'), all);

@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { closeSync, existsSync, mkdirSync, openSync, readFileSync } from 'node:fs';
+import { closeSync, existsSync, mkdirSync, openSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { install } from './install.ts';
 
@@ -14,6 +14,9 @@ export interface Variant {
   /** Another built checkout of the tool. */
   readonly checkout?: string;
 }
+
+export const applications = (): readonly string[] =>
+  readdirSync(folder).filter((name) => existsSync(join(folder, name, 'chaos.yaml')));
 
 export const resultsFolder = (part: string): string =>
   join(folder, '../../results', part, new Date().toISOString().replaceAll(':', '-'));

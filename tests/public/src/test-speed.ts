@@ -1,0 +1,27 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { judge } from './judge.ts';
+import { parseTable } from './labels.ts';
+import { applications, folder, resultsFolder, runTool, type Variant } from './tool.ts';
+
+const [checkout, rounds = '1'] = process.argv.slice(2);
+const labels = parseTable(readFileSync(join(folder, 'labels.yaml'), 'utf8'), applications()).ihatemoney!;
+const results = resultsFolder('test-speed');
+
+/** @throws Error where a bug is lost, or a failure has no label */
+function measure(name: string, build: Variant) {
+  const { figures, problems } = judge(runTool('ihatemoney', join(results, name), ['--seed=1'], build).result, labels);
+  if (figures === undefined || problems.length > 0) throw new Error(`${name}: ${problems.join('; ')}`);
+  const { durationMs, cases, failures } = figures;
+  return { durationMs, cells: [Math.round(durationMs / 1_000), cases, failures.length].join(' | ') };
+}
+
+console.log('| round | release: s | cases | failures | this build: s | cases | failures | share |');
+console.log('| --- | ---: | ---: | ---: | ---: | ---: | ---: | ---: |');
+for (let round = 1; round <= Number(rounds); round++) {
+  const release = measure(`${round}-release`, { checkout: checkout! });
+  const own = measure(`${round}-this`, {});
+  console.log(
+    `| ${round} | ${release.cells} | ${own.cells} | ${Math.round((100 * own.durationMs) / release.durationMs)} % |`,
+  );
+}
