@@ -36,7 +36,7 @@ export function addRunFlags(run: Command): void {
   addShardFlags(run);
   option(
     '--jobs <number>',
-    'how many workers run your tests, or simulated runs of a range (one a core); otherwise, experiments at once (1)',
+    'how many workers run your tests, or simulated runs of a range (all cores); otherwise, experiments at once (1)',
   );
   option('--case <id>', 'run one case of an experiment of races or calls');
   run.option(

@@ -8,9 +8,11 @@ import { Worker } from '../sandbox/tests/worker.ts';
 const STORES_BYTES = 400 * 2 ** 20;
 const HEARTBEAT_MS = 1_000;
 
-/** As many as the machine has cores and memory for. @param testBytes the memory of one test process */
-export const workersOfMachine = (testBytes: number): number =>
-  Math.max(1, Math.min(availableParallelism(), Math.floor(process.availableMemory() / (STORES_BYTES + 2 * testBytes))));
+/** A worker waits for a part of its time, so one more than the cores keeps them busy. @param testBytes the memory of one test process */
+export function workersOfMachine(testBytes: number): number {
+  const fitting = Math.floor(process.availableMemory() / (STORES_BYTES + 2 * testBytes));
+  return Math.max(1, Math.min(availableParallelism() + 1, fitting));
+}
 
 /** The workers of one experiment. The first has the experiment's own deployment, and each other gets one when it is first needed. */
 export class Pool {

@@ -1,3 +1,4 @@
+import { availableParallelism } from 'node:os';
 import { budgets } from '../cases/budget.ts';
 import type { Subject } from '../cases/subject.ts';
 import { runSource } from '../engine/engine.ts';
@@ -73,7 +74,8 @@ export class Rounds {
       const way = this.#attempts.firstWayOf(due.map(({ carrier }) => carrier));
       const visits = due.filter(({ carrier }) => this.#attempts.wayOf(carrier) === way).slice(0, this.#mostVisits);
       const stops = visits.flatMap((visit) => visit.stops).length;
-      const useful = hasCases ? visits.length : Math.ceil(stops / PROBES_OF_WORKER);
+      // Replays never wait, so they gain nothing from more workers than cores.
+      const useful = hasCases ? visits.length : Math.min(availableParallelism(), Math.ceil(stops / PROBES_OF_WORKER));
       const workers = await this.#pool.take(way.isParallel ? useful : 1);
       const shares = deal(visits, workers.length, this.#observed.tests, hasCases);
       work.schedule.progress.workers = shares.length;

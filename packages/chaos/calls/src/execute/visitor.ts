@@ -38,6 +38,9 @@ export interface Round {
 const matches = (one: Outcome, { status, reportsError = one.reportsError }: Outcome): boolean =>
   one.status === status && (one.reportsError ?? reportsError) === reportsError;
 
+/** The place of the stop at which the cases of a visit run. */
+const endOf = ({ stops }: Visit): number => stops.at(-1)!.order;
+
 const describe = ({ status, reportsError }: Outcome): string => `${status}${reportsError ? ' with errors' : ''}`;
 
 /** The reason why a replay cannot stand for the test's own request. A response that never ends is judged later. */
@@ -135,12 +138,15 @@ export class Visitor implements Follower {
     this.#pauses!.note(announced, isSkipped);
     if (stop === undefined || this.isLate()) return false;
     if (stop.hasRoute && announced.route !== undefined && endpointOf(announced) !== stop.endpoint) return false;
-    const visits = this.#visits.get(stop.key)!;
-    for (const visit of visits.filter((one) => !taken.has(one))) {
+    const visits = this.#visits.get(stop.key)!.filter((visit) => this.own.has(visit) || !taken.has(visit));
+    for (const visit of visits.toSorted((one, other) => endOf(one) - endOf(other))) {
+      // While this worker runs the cases of an earlier visit, another one may take this visit.
+      const isBusy = [...this.own].some((one) => endOf(one) >= stop.order);
+      if (isBusy && endOf(visit) > stop.order) continue;
       taken.add(visit);
       this.own.add(visit);
     }
-    return visits.some((visit) => this.own.has(visit));
+    return visits.length > 0;
   }
 
   onResponse({ key }: Announced, response: Message<'response'>): void {

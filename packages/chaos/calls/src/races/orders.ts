@@ -33,12 +33,15 @@ export async function learnOrders(context: Sampling, pair: Pair): Promise<Orders
   const { sampler } = context;
   const { follows, effect } = pair.entries[1]!;
   const isRead = effect === 'read';
-  const serial = [await sampler.reference(pair, [0, 1], 2)];
+  // Each run of a fork has the same memory and the same rows. So one at a time suffices to show what varies.
+  const isRepeatable = context.sandbox?.forks === true;
+  const runs = isRepeatable ? 1 : 2;
+  const serial = [await sampler.reference(pair, [0, 1], runs)];
   // From one state, and at one server, no order of a request and its duplicate differs from the other.
   const isSymmetric =
     pair.entries[0] === pair.entries[1] && pair.origin.isRewound && context.requester.servers.length === 1;
   if (isSymmetric) serial.push(await sampler.mirror(serial[0]!));
-  else if (!follows) serial.push(await sampler.reference(pair, [1, 0], pair.held.includes(1) ? 2 : 1));
+  else if (!follows) serial.push(await sampler.reference(pair, [1, 0], pair.held.includes(1) ? runs : 1));
   const deferred: JobsLast[] = [];
   const undeferred: Point[] = [];
   for (const reference of serial) {
@@ -98,7 +101,8 @@ export async function learnOrders(context: Sampling, pair: Pair): Promise<Orders
     }),
     recheck: () => sampler.extend(serial[0]!, 1),
     async relearn() {
-      for (const reference of [...serial, ...partial]) await sampler.extend(reference, 2);
+      for (const reference of [...serial, ...partial])
+        await sampler.extend(reference, isRepeatable && !reference.samples[0]!.lacksReads ? 1 : 2);
       for (const reference of deferred) await reference.extend();
     },
   };

@@ -57,8 +57,8 @@ export function consoleReporter(options: ConsoleOptions): ConsoleReporter {
 
   /** The lines of a log tell the paths that are done, but not the time that is left. */
   function noteTimeLeft(status: Status): void {
-    if (options.columns() !== undefined || status.doneShare === null || Date.now() - estimatedAtMs < MOST_SILENT_MS)
-      return;
+    const hasPathsLeft = status.doneShare !== null && status.doneShare < 1;
+    if (options.columns() !== undefined || !hasPathsLeft || Date.now() - estimatedAtMs < MOST_SILENT_MS) return;
     estimatedAtMs = Date.now();
     note(statusLine({ ...status, faults: [] }, LOG_COLUMNS));
   }

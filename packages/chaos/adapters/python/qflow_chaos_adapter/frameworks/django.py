@@ -1,3 +1,4 @@
+from contextlib import suppress
 from typing import Any
 
 from .. import hooks, serving
@@ -14,6 +15,16 @@ def install(base: Any) -> None:
         if serving.routed():
             serving.report_route(_route_of(match, request.path_info, request.path.removesuffix(request.path_info)))
         return match
+
+    @hooks.in_snapshot
+    def compile_routes() -> None:
+        """Each fork would do this anew at its first `reverse`, which takes longer than most requests."""
+        from django.urls import get_resolver
+
+        # An import of the routes may call a store, which only a fork may do.
+        with suppress(Exception):
+            if "url_patterns" in vars(resolver := get_resolver()):
+                resolver._populate()
 
     @hooks.wrap_in_forks(exception, "handle_uncaught_exception")
     def report_error(original: Any, request: Any, resolver: Any, exc_info: Any) -> Any:

@@ -44,5 +44,6 @@ def _place_of(frame: FrameType) -> dict[str, object]:
             import inspect
 
             view = type(frame.f_locals["self"])
-            return {"function": view.__name__, "file": inspect.getfile(view), "line": inspect.getsourcelines(view)[1]}
+            # `getsourcelines` would also look for the end of the class, which takes as long as a request.
+            return {"function": view.__name__, "file": inspect.getfile(view), "line": inspect.findsource(view)[1] + 1}
     return {"function": code.co_name, "file": code.co_filename, "line": frame.f_lineno}
