@@ -37,7 +37,8 @@ export const isDeletion = (endpoint: string): boolean => /^DELETE |\b(delete|rem
 
 /** Whether two names differ only where the first has a parameter. */
 export function covers(general: string, name: string): boolean {
-  const [wanted, parts] = [general.split(/[/ ]/), name.split(/[/ ]/)];
+  const wanted = general.split(/[/ ]/);
+  const parts = name.split(/[/ ]/);
   return wanted.length === parts.length && wanted.every((part, place) => part === '*' || part === parts[place]);
 }
 

@@ -71,7 +71,8 @@ export async function recordTape(
 
   const isBusy = () => recorder.until('silence', () => recorder.quietMs < WAITS.silence.withRecordedJobsMs, 0);
   await source.record(async (request, forward) => {
-    const [isRead, route] = [isQuery(request), withoutIds(request.url)];
+    const isRead = isQuery(request);
+    const route = withoutIds(request.url);
     // Its last reading still joins the trace that it ends.
     const { trace: earlier } = recorder;
     await recorder.begin();

@@ -150,7 +150,8 @@ const takesAway = (remover: Exchange, parent: Change, child: Change): boolean =>
 
 /** By a declared foreign key, or else by the values of the parent's key. A small number also needs a column that is named after the parent. */
 function isChildOf(child: Change, parent: Change, foreignKeys: readonly ForeignKey[]): boolean {
-  const [cells, ofParent] = [jsonIn(child.after!) ?? {}, jsonIn(parent.before!) ?? {}];
+  const cells = jsonIn(child.after!) ?? {};
+  const ofParent = jsonIn(parent.before!) ?? {};
   const declared = foreignKeys.filter(({ table, target }) => table === child.table && target === parent.table);
   if (declared.length > 0) return declared.some(({ column, targetColumn }) => cells[column] === ofParent[targetColumn]);
   const parts = parent.key.split(/[(),'"]+/);

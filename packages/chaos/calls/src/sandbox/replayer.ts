@@ -136,7 +136,8 @@ export class Replayer {
   }
 
   #make(exchange: Exchange, from: Exchange, request: HttpRequest = exchange.invocation): Entry {
-    const [{ instruments, traffic, paths, former }, { endpoint: name }] = [this.#recording, exchange];
+    const { instruments, traffic, paths, former } = this.#recording;
+    const { endpoint: name } = exchange;
     const { exchanges = [] } = traffic.endpointOf(exchange) ?? {};
     const { sample, title = name, since } = paths.nearestTo(exchange) ?? {};
     const usual = traffic.isWrite(exchange) ? exchange.response : (sample?.response ?? SUCCESS);

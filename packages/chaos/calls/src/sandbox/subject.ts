@@ -48,7 +48,8 @@ export class Subjects {
   of(sample: Write, meetings: readonly (readonly Meeting[])[]): Subject {
     const name = sample.endpoint;
     const { exchanges = [sample] } = this.#recording.traffic.endpointOf(sample) ?? {};
-    const [replayer, { former }] = [this.#replayer, this.#recording];
+    const replayer = this.#replayer;
+    const { former } = this.#recording;
     const scenario = {
       ...alone(replayer.entryOf(sample)),
       isOfNewPath: this.#isRetry || former?.isSample(sample) === false,
@@ -87,7 +88,8 @@ export class Subjects {
   }
 
   #owns(write: Write, shared: string): boolean {
-    const [owner, { former, known }] = [this.#owners.get(shared), this.#recording];
+    const owner = this.#owners.get(shared);
+    const { former, known } = this.#recording;
     // Under a file of 0.4.0 the cases of a further path only warn, so it keeps none from a path that was tested then.
     if (owner === undefined || (known?.isOld && former?.isSample(write) && !former.isSample(owner)))
       this.#owners.set(shared, write);
@@ -96,7 +98,8 @@ export class Subjects {
 
   /** One for each path that follows that of this write. A paused test has no later request yet, so there it is the second. */
   #sequelsOf(write: Write): readonly Sequel[] {
-    const [{ traffic, paths }, replayer] = [this.#recording, this.#replayer];
+    const { traffic, paths } = this.#recording;
+    const replayer = this.#replayer;
     const isPaused = write.test !== undefined;
     const titleOf = (one: Exchange): string => paths.of(one)?.title ?? one.endpoint;
     const all = traffic.tape
@@ -148,7 +151,8 @@ export class Subjects {
   }
 
   #twoItemsOf(write: Write, own: Exchange, other: Exchange): TwoItems {
-    const [{ instruments }, replayer] = [this.#recording, this.#replayer];
+    const { instruments } = this.#recording;
+    const replayer = this.#replayer;
     const entries = [own, other].map((read) => replayer.readOf(read, write));
     return {
       name: own.endpoint,
@@ -185,7 +189,8 @@ export class Subjects {
   }
 
   #pairOf({ first, second, since }: Meeting, nameOf: (exchange: Exchange) => string, isFormer: boolean): Pair {
-    const [one, other] = [nameOf(first), nameOf(second)];
+    const one = nameOf(first);
+    const other = nameOf(second);
     const entries = [this.#replayer.entryOf(first), this.#replayer.entryOf(second, first)];
     return {
       names: [one, one === other ? `another ${other}` : other],
@@ -200,7 +205,8 @@ export class Subjects {
 
   /** The second request has to succeed, and to change something, without the first. */
   async #firstThatReplays(candidates: readonly Meeting[]): Promise<Meeting | undefined> {
-    const [{ instruments, paths }, replayer] = [this.#recording, this.#replayer];
+    const { instruments, paths } = this.#recording;
+    const replayer = this.#replayer;
     for (const meeting of candidates) {
       const { first, second } = meeting;
       if ([first, second].some(paths.isSkipped)) continue;

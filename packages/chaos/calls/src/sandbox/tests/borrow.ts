@@ -30,7 +30,8 @@ const placesIn = (template = '') =>
 
 function urlWith({ invocation: request, route }: Probe, own: Probe, values: Readonly<Record<string, unknown>>): string {
   if (route === undefined) return request.url;
-  const [wanted, offered] = [placesIn(route.template), placesIn(own.route?.template)];
+  const wanted = placesIn(route.template);
+  const offered = placesIn(own.route?.template);
   const path = route.template.replace(parameter, () => {
     const { name, after } = wanted.shift()!;
     return encodeURIComponent(

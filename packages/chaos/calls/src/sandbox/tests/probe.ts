@@ -57,7 +57,9 @@ export async function probeOf(
   const { response, meaning } = await requester.send(() => sendRecorded(instruments, invocation));
   const tookMs = recorder.nowMs - sentMs;
   await recorder.rest(WAITS.silence.ms);
-  const [changes, [gap], refusal] = [await stores.take(), stores.gapsOf(recorder.trace), server.takeRefusal()];
+  const changes = await stores.take();
+  const [gap] = stores.gapsOf(recorder.trace);
+  const refusal = server.takeRefusal();
   const unanswered = missed();
   const route = known ?? (response && routeIn(response));
   const said = server.lastError ?? (response ? excerptOf(response) : 'no response');

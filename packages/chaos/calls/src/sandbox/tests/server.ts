@@ -50,13 +50,15 @@ export class PausedServer implements Sandbox {
   }
 
   enter(pause: Message<'pause'>, token: string): void {
-    [this.#pause, this.#refusals] = [{ ...pause, token }, []];
+    this.#pause = { ...pause, token };
+    this.#refusals = [];
     this.#usual.clear();
   }
 
   /** Puts back the files, the mocks and, with forks, all memory. */
   async reset(): Promise<void> {
-    const [{ resetPort, token }, { signal }] = [this.#pause!, this.instruments.run];
+    const { resetPort, token } = this.#pause!;
+    const { signal } = this.instruments.run;
     const request = { method: 'POST', url: RESET_PATH, headers: { [HEADERS.token]: token }, body: Buffer.alloc(0) };
     const response = await send({ url: `http://127.0.0.1:${resetPort}` }, request, RESET_WITHIN_MS, signal);
     signal.throwIfAborted();
@@ -99,14 +101,16 @@ export class PausedServer implements Sandbox {
   };
 
   readonly onReplaced = (part: Message<'replaced'>): void => {
-    const [{ log, stores }, { what, why }] = [this.instruments, replacedPart(part)];
+    const { log, stores } = this.instruments;
+    const { what, why } = replacedPart(part);
     log.leaveOut(what, why);
     if (part.kind === 'mail') stores.onReplaced('mail');
     if (part.kind === 'job') stores.onReplaced(`job ${part.name}`);
   };
 
   readonly onError = ({ stack, summary, isFatal }: Message<'error'>): void => {
-    const [{ cluster, history }, node] = [this.instruments.run, this.#node];
+    const { cluster, history } = this.instruments.run;
+    const node = this.#node;
     if (this.#isCutting) return;
     this.lastError = summary;
     appendFileSync(logFileOf(cluster, `${node}.err`), `${stack.slice(-LONGEST_STACK)}\n`, { mode: 0o600 });

@@ -95,7 +95,8 @@ export class TestRun {
 
   /** A test stays paused until the next is asked for. An early return ends the command. @throws Error where an adapter stops the run */
   async *pauses(given: Given): AsyncGenerator<Announced> {
-    const [{ run, application }, stopping] = [this.#server.instruments, this.#stopping];
+    const { run, application } = this.#server.instruments;
+    const stopping = this.#stopping;
     run.signal.throwIfAborted();
     const { port, token, close } = await openControl(this.#handlers(), {
       onMessage: () => {
@@ -105,7 +106,8 @@ export class TestRun {
       onError: (thrown) => stopping.abort(thrown),
     });
     this.#token = token;
-    const [ending, killing] = [AbortSignal.any([run.signal, stopping.signal]), new AbortController()];
+    const ending = AbortSignal.any([run.signal, stopping.signal]);
+    const killing = new AbortController();
     const { signal } = killing;
     // An adapter that loses the tool puts the files of its case back, and exits.
     ending.addEventListener('abort', () => {
@@ -163,7 +165,8 @@ export class TestRun {
     const { announced, sinceMs, resume } = this.#pause!;
     this.#heardAtMs = performance.now();
     this.#pausedMs += this.#heardAtMs - sinceMs;
-    [this.#pause, this.#lastPaused] = [undefined, announced.test];
+    this.#pause = undefined;
+    this.#lastPaused = announced.test;
     resume();
   }
 
