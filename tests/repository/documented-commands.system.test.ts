@@ -145,7 +145,8 @@ test.each(commands.filter((command) => !isRunElsewhere(command)))('%s', async (c
   const { exitCode, said } = await ran(words);
 
   expect(said).not.toBe('');
-  // A run that passes has nothing to shrink, and not every machine has namespaces.
+  // A run that passes has nothing to shrink or repeat, and not every machine has namespaces.
   if (words[0] === 'shrink') expect(said).toContain('there is nothing to shrink');
+  else if (words[0] === 'again') expect(said).toContain('no result in results has the finding');
   else expect(words[0] === 'doctor' && exitCode === 3 ? 0 : exitCode, said).toBe(0);
 });

@@ -94,7 +94,9 @@ export function runnerCompliance(name: string, setupOf: SetupOf, count = 1): voi
 
       const { status, said } = await application.start(tests).ended;
 
-      expect(told, said).toEqual(Array(count).fill(['/begin start', '/request', '/pause', '/end plain']).flat());
+      expect(told, said).toEqual(
+        Array(count).fill(['/begin start', '/request', '/pause', '/response plain', '/end']).flat(),
+      );
       expect(status, said).toBe(0);
       expect(application.loaded).toContain(application.changed);
     },

@@ -1,4 +1,4 @@
-import type { ProgramExit, TestsResult } from '@qflow/core';
+import { caseEvents, type ProgramExit, type TestsResult } from '@qflow/core';
 import type { Since } from '../harness/since.ts';
 import type { Observation } from '../model/observation.ts';
 import { type Given, TESTS_LOG } from '../sandbox/tests/command.ts';
@@ -17,7 +17,7 @@ export interface ObservedTests extends Pick<Observer, 'tests' | 'dials' | 'copy'
   readonly observations: readonly Observation[];
   /** The endpoints of all tests. */
   readonly names: readonly string[];
-  readonly result: Omit<TestsResult, 'runs'>;
+  readonly result: TestsResult;
   /** The reason why endpoints may be missing. */
   readonly whyFailed: string | undefined;
   /** The time was over before the last test. */
@@ -32,13 +32,15 @@ interface Options {
   readonly observesMs: number;
   /** The folder of the logs, as a user finds it. */
   readonly logs: string;
+  /** How often the command has run, with this time. */
+  readonly runs: number;
 }
 
 /** Runs the command once, without any pause. @throws Error where it shows no request, or calls no database of the run */
 export async function observeTests(
   worker: Worker,
   given: Given,
-  { since, observesMs, logs }: Options,
+  { since, observesMs, logs, runs }: Options,
 ): Promise<ObservedTests> {
   const { application, run, outside, log } = worker.instruments;
   const stores = await worker.freshStores();
@@ -54,6 +56,12 @@ export async function observeTests(
   // A runner may repeat a test until it passes.
   const failed = [...failures.keys()].filter((test) => exit?.code !== 0 || tests.get(test)?.outcome !== 'passed');
   const passed = [...tests].filter(([name, { outcome }]) => outcome === 'passed' && !failed.includes(name));
+  const withoutRequest = passed.flatMap(([name, { hasRequest, calls }]) =>
+    !hasRequest && calls.some(({ verb }) => verb !== undefined) ? name : [],
+  );
+  const result = { passed: passed.length, failed, runs, ...(withoutRequest.length > 0 && { withoutRequest }) };
+  log.record(caseEvents.tests, result);
+
   const failure = describeFailure(observer, failed, exit);
   const advice = `${observer.calls.hasMissedTable ? `${MIGRATE_FIRST}. ` : ''}The output is in ${logs}/${TESTS_LOG}`;
   if (all.length === 0) {
@@ -69,9 +77,6 @@ export async function observeTests(
   refuseReplays(idleStoresOf(application.services, await trafficOf(run.cluster), observer.called), WITHOUT_DATABASE);
   if (observer.calls.hasGaps) log.leaveOut('some calls of the tests', 'they came faster than the tool could read them');
 
-  const withoutRequest = passed.flatMap(([name, { hasRequest, calls }]) =>
-    !hasRequest && calls.some(({ verb }) => verb !== undefined) ? name : [],
-  );
   const isSound = ({ carrier }: Observation): boolean => carrier === undefined || !failed.includes(carrier);
   return {
     tests,
@@ -80,7 +85,7 @@ export async function observeTests(
     peakBytes: observer.peakBytes,
     observations: all.filter(isSound),
     names: [...new Set(all.map(({ endpoint }) => endpoint))],
-    result: { passed: passed.length, failed, ...(withoutRequest.length > 0 && { withoutRequest }) },
+    result,
     whyFailed: failure && `${failure}, so endpoints may be missing. ${advice}`,
     isCutShort: exit === undefined,
   };
@@ -90,6 +95,7 @@ export async function observeTests(
 function describeFailure({ failures }: Observer, failed: readonly string[], exit: ProgramExit | undefined) {
   if (failed.length === 0)
     return exit === undefined || exit.code === 0 ? undefined : `the command of the tests ${exit.summary}`;
-  const error = failed.map((test) => failures.get(test)).find(Boolean);
-  return `${someOf(failed)} failed${error === undefined ? '' : ` with "${error}"`}`;
+  const quoted = failed.find((test) => failures.get(test));
+  if (quoted === undefined) return `${someOf(failed)} failed`;
+  return `${someOf(failed)} failed${failed.length > 1 ? `, ${quoted}` : ''} with "${failures.get(quoted)}"`;
 }

@@ -1,4 +1,4 @@
-import { type CaseRun, caseEvents, type TestsResult } from '@qflow/core';
+import { type CaseRun, caseEvents } from '@qflow/core';
 import type { Application } from '@qflow/systems';
 import { listUnknownWebhooks } from '../entries/webhooks.ts';
 import { Pool, workersOfMachine } from '../execute/pool.ts';
@@ -19,6 +19,8 @@ import { explainInTests, missedObstacle, WITHOUT_STORE } from '../sandbox/tests/
 import type { Worker } from '../sandbox/tests/worker.ts';
 import { FAILED_TESTS_EVENT } from './checks.ts';
 
+const LOGS = 'the results, in deployment/logs';
+
 interface Stages {
   readonly observed: ObservedTests;
   readonly work: TestWork;
@@ -30,7 +32,6 @@ interface Stages {
 /** Tests each path that the project's own tests take. */
 export function testInTests(run: CaseRun, application: Application, selection: Selection): Promise<void> {
   return Pool.use(run, application, async (pool, first) => {
-    const { log } = first.instruments;
     const startedAtMs = Date.now();
     const isOneCase = typeof run.selection === 'object';
     let only = selection.tests ?? [];
@@ -38,12 +39,11 @@ export function testInTests(run: CaseRun, application: Application, selection: S
       // One case may need more than its own test: first its file, and then all.
       const mayWiden = isOneCase && only.length > 0;
       const narrowed = { ...selection, tests: only };
-      const stages = await observe(pool, first, narrowed, startedAtMs, 'the results, in deployment/logs').catch(
-        (thrown) => (mayWiden && !run.signal.aborted ? undefined : Promise.reject(thrown)),
+      const stages = await observe(pool, first, narrowed, { startedAtMs, runs, logs: LOGS }).catch((thrown) =>
+        mayWiden && !run.signal.aborted ? undefined : Promise.reject(thrown),
       );
       if (stages !== undefined) {
-        const { result, whyFailed } = stages.observed;
-        log.record(caseEvents.tests, { ...result, runs } satisfies TestsResult);
+        const { whyFailed } = stages.observed;
         if (whyFailed !== undefined) run.tell?.(`Warning: ${whyFailed}. The cases use the tests that passed.`);
         await execute(pool, stages);
         if (!mayWiden || stages.work.schedule.ledger.hasRunCase) return conclude(first.instruments, stages, narrowed);
@@ -63,7 +63,11 @@ export function previewTests(
   logs: string,
 ): Promise<Preview> {
   return Pool.use(run, application, async (pool, first) => {
-    const { observed, work, rounds } = await observe(pool, first, selection, Date.now(), logs);
+    const { observed, work, rounds } = await observe(pool, first, selection, {
+      startedAtMs: Date.now(),
+      runs: 1,
+      logs,
+    });
     await rounds.run(work, false);
     const { failed, withoutRequest } = observed.result;
     const { lines } = previewOf(work.planned.observed, work.planned.plan, {
@@ -86,14 +90,13 @@ async function observe(
   pool: Pool,
   first: Worker,
   selection: Selection,
-  startedAtMs: number,
-  logs: string,
+  { startedAtMs, runs, logs }: { readonly startedAtMs: number; readonly runs: number; readonly logs: string },
 ): Promise<Stages> {
   const { instruments } = first;
   const { run, application } = instruments;
   const given = { only: selection.tests ?? [], startedAtMs };
   const since = selection.changes && new Since(instruments, selection.changes);
-  const options = { since, logs, observesMs: timeLimitOf(selection).observesMs };
+  const options = { since, logs, runs, observesMs: timeLimitOf(selection).observesMs };
   const observed = await pool.whileBusy(first, () => observeTests(first, given, options));
   const { result, dials, names, observations } = observed;
   run.tell?.(`Tests: ${result.passed} passed, ${result.failed.length} failed`);
