@@ -68,10 +68,8 @@ test('a replay with other errors than its test leaves the path untested, and a r
 test('a borrowed GET that writes hides no lost update of its column', async () => {
   const { said, failures, leftOut } = await (await stages('test_links.py')).run('races');
 
-  expect(
-    failures.map(({ endpoints }) => endpoints),
-    said,
-  ).toContainEqual([SELL]);
+  const lostUpdate = { title: `${SELL} loses a concurrent update of events.free` };
+  expect(failures, said).toContainEqual(expect.objectContaining(lostUpdate));
   expect(leftOut).not.toContain('the column events.free');
 });
 

@@ -39,6 +39,8 @@ export interface Exchange {
   readonly gap?: Gap | undefined;
   /** By its method. It may write all the same. */
   readonly isRead: boolean;
+  /** Another test has sent it, and it only serves as a partner. */
+  readonly isBorrowed?: boolean;
   readonly tookMs: number;
   /** The recording has waited for its jobs, so `changes` has theirs too. */
   readonly isAtRest: boolean;

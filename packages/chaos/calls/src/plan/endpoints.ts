@@ -90,9 +90,10 @@ export class Traffic {
     exchange.changes.length > 0 &&
     !this.queries.includes(exchange.endpoint);
 
-  /** A GET that also writes still shows the state. */
+  /** A GET that also writes still shows the state. A borrowed one would only hide the columns that it changes. */
   readonly isRead = (exchange: Exchange): boolean =>
     (exchange.isRead || this.queries.includes(exchange.endpoint)) &&
+    !exchange.isBorrowed &&
     isSuccess(exchange) &&
     exchange.response.status < 300;
 

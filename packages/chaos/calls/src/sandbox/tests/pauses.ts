@@ -166,8 +166,7 @@ export class Pauses {
     for (const borrowing of borrowings) {
       const { donor, since, room } = borrowing;
       if (met >= room) break;
-      // As a read of the cases, a GET that writes would hide the columns that it changes.
-      const probe = { ...(await this.#probeMore(borrowed(donor as Probe, own))), isRead: false };
+      const probe = { ...(await this.#probeMore(borrowed(donor as Probe, own))), isBorrowed: true };
       if (probe.effect !== undefined) this.#more.push(probe);
       const found = probe.effect === undefined ? [] : meetingsIn(this.#trafficOf([own, probe], observed), foreignKeys);
       meetings.push(...found.map((all) => all.map((one) => ({ ...one, ...(since && { since }) }))));
