@@ -10,6 +10,8 @@ const sum = (numbers: Iterable<number>): number => [...numbers].reduce((total, o
 export class Progress {
   /** How many jobs run at once. */
   workers = 1;
+  /** With little time the plan grows during the cases. So many paths are still expected. */
+  unplanned = 0;
   readonly #run: Pick<CaseRun, 'onCase' | 'tell'>;
   /** The titles of the paths with own cases. */
   readonly #all = new Set<string>();
@@ -55,9 +57,13 @@ export class Progress {
     this.#ms.taken += performance.now() - fromMs;
     if (job.hasOwnCases) {
       this.#done.add(job.path.title);
-      this.#run.tell?.(`[${this.#pass ? `${this.#pass} ` : ''}${this.#done.size}/${this.#all.size}] ${line}`);
+      this.#run.tell?.(`[${this.#pass ? `${this.#pass} ` : ''}${this.#done.size}/${this.#total}] ${line}`);
     }
     this.#show();
+  }
+
+  get #total(): number {
+    return this.#all.size + this.unplanned;
   }
 
   #show(): void {
@@ -67,7 +73,9 @@ export class Progress {
     const ofRunning = running.map(({ expectedMs, fromMs }) =>
       Math.max(0, pace * expectedMs - (performance.now() - fromMs)),
     );
-    const leftMs = Math.max(...ofRunning, (sum(ofRunning) + pace * sum(this.#dueMs.values())) / this.workers);
-    this.#run.onCase(running.map(({ title }) => title).join(', '), this.#done.size, this.#all.size, leftMs);
+    const ofUnplanned = (this.unplanned * taken) / Math.max(1, this.#done.size);
+    const ofAll = sum(ofRunning) + pace * sum(this.#dueMs.values()) + ofUnplanned;
+    const leftMs = Math.max(...ofRunning, ofAll / this.workers);
+    this.#run.onCase(running.map(({ title }) => title).join(', '), this.#done.size, this.#total, leftMs);
   }
 }

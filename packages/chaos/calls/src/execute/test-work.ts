@@ -158,6 +158,7 @@ export class TestWork implements Work {
     this.schedule.list(plan.rows.filter(({ path }) => path !== undefined));
     const isReachable = ({ key }: Exchange): boolean => !this.#lost.has(key!) && !this.#disturbing.has(key!);
     const pairings = plan.pairings.filter(({ alternatives }) => alternatives.some(({ first }) => isReachable(first)));
+    this.schedule.progress.unplanned = this.#requests.countUnplanned(this.#replays);
     const jobs = this.schedule.due({ ...plan, pairings });
     return jobs.filter(({ path }) => !this.#requests.awaitsKnownTest(path, this.#replays));
   }

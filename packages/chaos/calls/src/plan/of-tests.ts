@@ -91,6 +91,16 @@ export class TestRequests {
     return [...new Set([...this.#probes, ...more])].filter(({ key }) => !probes.has(key) && !obstacles.has(key));
   }
 
+  /** The number of paths that the replays still to come will probably add. */
+  countUnplanned({ probes, obstacles }: Replays): number {
+    const isOpen = ({ key }: Observation): boolean => !probes.has(key) && !obstacles.has(key);
+    return this.#groups.filter((group) => {
+      const { endpoint, statements } = group[0]!;
+      const isDue = this.#choice.filter.causeFor(endpoint, [endpoint], false) === 'cut-short';
+      return isDue && statements.summary !== '' && group.every(isOpen);
+    }).length;
+  }
+
   /** Whether the baseline file has another test for this path, whose replay is still to come. */
   awaitsKnownTest({ endpoint: { name }, id, request }: Path, { probes, obstacles }: Replays): boolean {
     const wanted = this.known?.testedPath(name, id)?.request ?? request;

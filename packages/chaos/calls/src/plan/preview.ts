@@ -10,7 +10,8 @@ interface Options {
   readonly source: string;
   forecastOf(job: Job): Forecast;
   whyUntested(obstacle: Obstacle): string;
-  readonly workers?: number;
+  /** So many jobs get a core at once. */
+  readonly cores?: number;
   /** Further work, each with its line. */
   readonly others?: readonly (Forecast & { readonly line: string })[];
   /** Lines that come before the expected time. */
@@ -22,7 +23,7 @@ const NO_RACE = 'no race, since it makes one atomic call; "calls" tests it with 
 
 /** A plan as the lines of `--try`, with the number of its cases. */
 export function previewOf(observed: Observed, plan: Plan, options: Options) {
-  const { source, workers = 1, others = [], remarks = [] } = options;
+  const { source, cores = 1, others = [], remarks = [] } = options;
   const jobs = jobsOf(plan).map((job) => ({ ...job, forecast: options.forecastOf(job) }));
 
   function textOf({ cause, path, obstacle }: Row): string {
@@ -48,8 +49,8 @@ export function previewOf(observed: Observed, plan: Plan, options: Options) {
   );
   const width = Math.max(...shown.map(({ planned }) => planned.endpoint.name.length));
   const { cases, ms } = sumOf([...jobs.map(({ forecast }) => forecast), ...others]);
-  const parallel = Math.max(1, Math.min(workers, jobs.length));
-  const expected = `${describeForecast({ cases, ms: ms / parallel })}${parallel > 1 ? ` on ${parallel} workers` : ''}`;
+  const parallel = Math.max(1, Math.min(cores, jobs.length));
+  const expected = `${describeForecast({ cases, ms: ms / parallel })}${parallel > 1 ? ` on ${parallel} cores` : ''}`;
   const lines = [
     `Write endpoints of the ${source}: ${endpoints.length}${shown.length > endpoints.length ? `, with ${shown.length} paths` : ''}`,
     ...endpoints.flatMap((rows) =>

@@ -1,3 +1,4 @@
+import { availableParallelism } from 'node:os';
 import { type CaseRun, caseEvents } from '@qflow/core';
 import type { Application } from '@qflow/systems';
 import { listUnknownWebhooks } from '../entries/webhooks.ts';
@@ -72,7 +73,7 @@ export function previewTests(
     const { failed, withoutRequest } = observed.result;
     const { lines } = previewOf(work.planned.observed, work.planned.plan, {
       source: 'tests',
-      workers: pool.size,
+      cores: Math.min(pool.size, availableParallelism()),
       forecastOf: (job) => work.forecastOf(job),
       whyUntested: (obstacle) => explainInTests(obstacle).why,
       remarks: [
