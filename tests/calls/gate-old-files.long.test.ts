@@ -90,7 +90,7 @@ describe('the files of 0.5.0', withPostgres, () => {
     expect(before.gradesAt('POST /likes')).toEqual(['accepted']);
 
     expect((await update(twin)).said).toContain('0 added, 0 kept, 1 removed');
-    expect(known()).toMatchObject({ revision: 3, findings: [] });
+    expect(known()).toMatchObject({ revision: 4, findings: [] });
     const after = await gate(bug);
     for (const endpoint of hidden) expect.soft(after.gradesAt(endpoint), endpoint).toContain('new');
   });
