@@ -3,6 +3,7 @@ import { allPairsIn, type Graded } from '../effects/grader.ts';
 import { isError } from '../effects/status.ts';
 import type { Read, Scenario } from '../harness/entry.ts';
 import type { Execution } from '../harness/execution.ts';
+import { readsOf } from '../harness/reads.ts';
 import { isAmong } from '../trace/point.ts';
 import { type Alarm, brokenReadIn, compared, storedDifferences } from './alarm.ts';
 import { type Attempt, NOTHING } from './case.ts';
@@ -34,7 +35,7 @@ export async function withBrokenReads(
 ): Promise<Attempt | null> {
   const alarms = attempt?.alarms ?? [];
   const alarm = alarms.find((one) => one.when === undefined && storedDifferences(one).length > 0);
-  if (attempt === null || alarm === undefined || !context.subject.allReads?.length || brokenReadIn(alarm))
+  if (attempt === null || alarm === undefined || !hasUnsentReads(context, repeat) || brokenReadIn(alarm))
     return attempt;
   // Such a failure would come again, and explains any read.
   if (alarms.some(({ rule }) => rules[rule].needsRestart || rule === 'crash' || rule === 'invariant')) return attempt;
@@ -62,6 +63,11 @@ export async function withBrokenReads(
       ...alarms.filter((one) => one !== alarm && !warnings.includes(one)),
     ],
   };
+}
+
+function hasUnsentReads({ subject: { allReads = [] }, sampler }: Context, { scenario }: Repeat): boolean {
+  const sent = sampler.sendsReads ? readsOf(scenario).sent.flatMap(({ address }) => address ?? []) : [];
+  return allReads.some(({ address }) => address === undefined || !sent.includes(address));
 }
 
 /** As the oracles would have judged with that read among theirs. */

@@ -64,7 +64,7 @@ export class CaseRunner {
     const { run, log, outside } = context;
     await outside.warn();
     // Made only now, so that it knows the stacks which the runs without a fault have logged.
-    this.#findings ??= new Findings(context, this.ledger.findings, formerIdsOf);
+    this.#findings ??= new Findings(context, this.ledger, formerIdsOf);
     const findings = this.#findings;
     for (const { result, isNew } of selected) if (!isNew) log.record(caseEvents.case, result);
     const isQuick = run.selection === 'quick';

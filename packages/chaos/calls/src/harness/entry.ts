@@ -73,6 +73,8 @@ export interface Reply extends Status {
 
 export interface Read {
   readonly name: string;
+  /** Equal for the same recorded request. */
+  readonly address?: string;
   /** It shows one number, so its queries excuse no row. */
   readonly isCount?: true;
   /** The tables that it has queried in the recording. */

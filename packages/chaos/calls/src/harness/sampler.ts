@@ -66,6 +66,10 @@ export class Sampler {
     this.#sparesReads = sparesReads;
   }
 
+  get sendsReads(): boolean {
+    return !this.#sparesReads;
+  }
+
   /** Learns the calls and the effect of one entry. @throws NotServed */
   async learn(scenario: Scenario): Promise<Reference> {
     this.#isOfQuery = scenario.entries[0]!.isQuery === true;

@@ -123,6 +123,15 @@ test('the route with more ids borrows the other, whatever their tests are called
   expect(work).toContain('PUT /shops/{shop}/cards/{card} borrows DELETE /shops/{shop}');
 });
 
+test('a path that only adds rows borrows the removal of their parent, although that route has more ids', () => {
+  const work = workOf([
+    ['a', 'POST /bills 200 +bills:1 ?members'],
+    ['removes a member', 'DELETE /members/{member} 200 -members:1'],
+  ]);
+
+  expect(work).toContain('POST /bills borrows DELETE /members/{member}');
+});
+
 test.each([
   ['classes', undefined],
   ['class_sessions', REVISIONS.tables],

@@ -115,18 +115,22 @@ function dated(observed: Observed, meeting: Meeting): Meeting {
 /** The ids that a test of this path can give to a borrowed request. */
 const idsIn = ({ endpoint }: Path): number => endpoint.name.split('{').length - 1;
 
+const onlyAdds = ({ sample }: Path): number => Number(oldTablesOf(sample).length === 0);
+
 /**
- * Each pair belongs to one path, so no pair runs twice. The route with more ids borrows the other, since a test of a project has no id
- * for a member of it. Earlier releases let the later test borrow, and their baseline files hold those findings.
+ * Each pair belongs to one path, so no pair runs twice. A path that only adds rows borrows the other, since only its own test has all
+ * their parents. Otherwise the route with more ids borrows, since a test of a project has no id for a member of it.
+ * Earlier releases let the later test borrow, and their baseline files hold those findings.
  * @param haveMet within one test
  */
 function loansIn(observed: Observed, filter: Filter, haveMet: (one: Write, other: Write) => boolean): readonly Loan[] {
   const { paths, traffic, followsOrder } = observed;
-  const byIds = (one: Path, other: Path): number => (followsOrder ? 0 : idsIn(one) - idsIn(other));
+  const byNeeds = (one: Path, other: Path): number =>
+    followsOrder ? 0 : onlyAdds(one) - onlyAdds(other) || idsIn(one) - idsIn(other);
   const ranks = new Map(traffic.tape.map((one, rank) => [one, rank]));
   const all = paths.all
     .filter((path) => !isWeak(path) && !paths.isSkipped(path.sample))
-    .sort((one, other) => byIds(one, other) || ranks.get(one.sample)! - ranks.get(other.sample)!);
+    .sort((one, other) => byNeeds(one, other) || ranks.get(one.sample)! - ranks.get(other.sample)!);
   return all.flatMap((owner, place) => {
     // The case of `--case` may come from a run in which the other path ranked earlier.
     const others = filter.only ? all.filter((one) => one !== owner) : all.slice(0, place);

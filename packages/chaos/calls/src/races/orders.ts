@@ -23,6 +23,9 @@ export interface Orders extends Omit<Pair, 'first'>, PairOutline {
   recheck(): Promise<void>;
 }
 
+/** The runs of each order that a finding is compared with, where each runs in a fork. */
+const FORK_RUNS = { serial: 3, partial: 2 };
+
 const nameOf = (order: readonly number[]): string =>
   order.length === 0
     ? 'neither request'
@@ -69,6 +72,11 @@ export async function learnOrders(context: Sampling, pair: Pair): Promise<Orders
       responses: sampler.linesOf(responses),
       lines: sampler.linesOf(facts),
     }));
+  function runsToRelearn({ order, samples }: Reference): number {
+    if (!isRepeatable || samples[0]!.lacksReads) return 2;
+    // A further finding of the pair has the same references as the first.
+    return Number(samples.length < (order.length === 2 ? FORK_RUNS.serial : FORK_RUNS.partial));
+  }
 
   return {
     ...pair,
@@ -101,8 +109,7 @@ export async function learnOrders(context: Sampling, pair: Pair): Promise<Orders
     }),
     recheck: () => sampler.extend(serial[0]!, 1),
     async relearn() {
-      for (const reference of [...serial, ...partial])
-        await sampler.extend(reference, isRepeatable && !reference.samples[0]!.lacksReads ? 1 : 2);
+      for (const reference of [...serial, ...partial]) await sampler.extend(reference, runsToRelearn(reference));
       for (const reference of deferred) await reference.extend();
     },
   };

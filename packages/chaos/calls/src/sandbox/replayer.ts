@@ -112,7 +112,8 @@ export class Replayer {
   }
 
   #readFrom({ endpoint, invocation }: Exchange): Read {
-    return { name: endpoint, invoke: () => sendRecorded(this.#recording.instruments, invocation) };
+    const invoke = () => sendRecorded(this.#recording.instruments, invocation);
+    return { name: endpoint, address: addressOfRead(invocation), invoke };
   }
 
   /** For a read whose response cases compare. */

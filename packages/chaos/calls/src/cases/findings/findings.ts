@@ -12,7 +12,7 @@ import { damageOf, groupOf } from './damage.ts';
 import { decisiveCalls } from './decisive-calls.ts';
 import { diagnose } from './diagnosis.ts';
 import { idOf } from './identity.ts';
-import { Locator } from './locator.ts';
+import { type FramesByCall, Locator } from './locator.ts';
 import { sentenceOfCommand } from './of-commands.ts';
 import { checkNameOf, fails, isRace, pairingOf, type Sighting } from './sighting.ts';
 import { sinceOf } from './since.ts';
@@ -34,6 +34,12 @@ export const sightingOf = (one: Omit<Sighting, 'alarm' | 'steps'>, { steps }: At
 
 export type FindingsById = Map<string, { readonly sighting: Sighting; readonly finding: RecordedFinding }>;
 
+/** Other workers add to these too. */
+interface Shared {
+  readonly findings: FindingsById;
+  readonly frames: FramesByCall;
+}
+
 type FormerIds = (sighting: Sighting) => readonly string[];
 
 /** The findings of one experiment. Each change goes into the history at once, so that an abort loses none. */
@@ -45,12 +51,12 @@ export class Findings {
   /** The sightings that this worker can still locate, by their ids. */
   readonly #unlocated = new Map<string, Sighting>();
 
-  /** @param all other workers add to these too @param formerIdsOf gives the ids that earlier releases had for a sighting */
-  constructor(context: Context, all: FindingsById, formerIdsOf: FormerIds) {
-    this.#all = all;
+  /** @param formerIdsOf gives the ids that earlier releases had for a sighting */
+  constructor(context: Context, { findings, frames }: Shared, formerIdsOf: FormerIds) {
+    this.#all = findings;
     this.#formerIdsOf = formerIdsOf;
     this.#context = context;
-    this.#locator = new Locator(context);
+    this.#locator = new Locator(context, frames);
   }
 
   /** Whether a finding has all its damage already. */

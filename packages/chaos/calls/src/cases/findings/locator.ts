@@ -19,18 +19,26 @@ const COMPARED_CALLS = 3;
 
 type Context = Pick<Instruments, 'run' | 'application' | 'waits'>;
 
+export type FramesByCall = Map<string, readonly Frame[]>;
+
 /** Finds the code behind a call: it fails the call once, and reads the stack that an adapter writes, or else the application's log. */
 export class Locator {
   readonly #context: Context;
   readonly #startNs: number;
-  readonly #probes = new Map<string, readonly Frame[]>();
+  readonly #found: FramesByCall;
+  /** The calls that have had their probe here. */
+  readonly #tried = new Set<string>();
   /** The log of the latest probe has arrived by then. */
   #loggedAtNs = 0;
   #sources: Promise<Sources> | undefined;
 
-  /** No fault has been injected yet, so the stacks that are logged by now belong to none. */
-  constructor(context: Context) {
+  /**
+   * No fault has been injected yet, so the stacks that are logged by now belong to none.
+   * @param found other workers add to these too
+   */
+  constructor(context: Context, found: FramesByCall) {
     this.#context = context;
+    this.#found = found;
     this.#startNs = context.run.cluster.clock.nowNs();
   }
 
@@ -88,8 +96,9 @@ export class Locator {
   async #probe(request: CaseRequest, call: Point): Promise<readonly Frame[]> {
     const { cluster } = this.#context.run;
     const key = `${request.name} ${keyOf(call)} ${call.occurrence}`;
-    if (this.#probes.has(key)) return this.#probes.get(key)!;
-    this.#probes.set(key, []);
+    if (this.#found.has(key) || this.#tried.has(key)) return this.#found.get(key) ?? [];
+    this.#tried.add(key);
+    const keep = (frames: readonly Frame[] = []) => frames.length > 0 && this.#found.set(key, frames);
     await request.failAt?.(call, async (send) => {
       const sources = await this.#files();
       const gained = await watchFiles(sources.logs);
@@ -100,16 +109,16 @@ export class Locator {
       this.#loggedAtNs = cluster.clock.nowNs() + WAITS.log.ms * 1e6;
       const hasStack = async (): Promise<boolean> => {
         const failed = injectedAmong(await stacks.read(), call.protocol);
-        if (failed !== undefined) this.#probes.set(key, await sources.ofCall(failed));
-        return this.#probes.get(key)!.length > 0;
+        if (failed !== undefined) keep(await sources.ofCall(failed));
+        return this.#found.has(key);
       };
       if ((await hasStack()) || (await this.untilLogged().then(hasStack))) return;
-      if (mayHaveEarlierLines) return void this.#probes.delete(key);
+      if (mayHaveEarlierLines) return void this.#tried.delete(key);
       const [logged] = await this.#own(await this.#logged(fromNs, Infinity));
       // Other deployments may write into the same files, so a second stack there leaves both in doubt.
       const filed = logged === undefined ? await this.#own(stacksIn(await gained())) : [];
       const stack = logged ?? (new Set(filed.map(textOf)).size === 1 ? filed[0] : undefined);
-      this.#probes.set(key, stack?.frames ?? []);
+      keep(stack?.frames);
     });
     return this.#probe(request, call);
   }
