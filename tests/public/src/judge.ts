@@ -31,7 +31,8 @@ export interface Figures {
   readonly verdicts: number;
   readonly cases: number;
   readonly failures: readonly { readonly label: (typeof labelColumns)[number]; readonly namesLine: boolean }[];
-  readonly warnings: number;
+  /** Their ids. */
+  readonly warnings: readonly string[];
   readonly durationMs: number;
 }
 
@@ -72,7 +73,7 @@ export function judge(result: unknown, labels: Labels): Judgement {
       label: labels[id]?.label ?? 'unlabelled',
       namesLine: places.some(({ line }) => line !== undefined),
     })),
-    warnings: findings.filter(({ status }) => status === 'warning').length,
+    warnings: findings.flatMap(({ id, status }) => (status === 'warning' ? id : [])),
     durationMs: run.durationMs,
   };
   return { figures, problems, notes };

@@ -1,7 +1,8 @@
 import { type Figures, labelColumns } from './judge.ts';
 
 function rowOf(application: string, runs: readonly Figures[]): Readonly<Record<string, string | number>> {
-  const sum = (key: Exclude<keyof Figures, 'failures'>) => runs.reduce((total, run) => total + run[key], 0);
+  const sum = (key: Exclude<keyof Figures, 'failures' | 'warnings'>) =>
+    runs.reduce((total, run) => total + run[key], 0);
   const failures = runs.flatMap((run) => run.failures);
   const seconds = sum('durationMs') / 1000;
   return {
@@ -9,7 +10,7 @@ function rowOf(application: string, runs: readonly Figures[]): Readonly<Record<s
     'endpoints with a verdict': `${sum('verdicts')} of ${sum('endpoints')}`,
     cases: sum('cases'),
     ...Object.fromEntries(labelColumns.map((name) => [name, failures.filter(({ label }) => label === name).length])),
-    warnings: sum('warnings'),
+    warnings: runs.flatMap((run) => run.warnings).length,
     'lines named': `${failures.filter(({ namesLine }) => namesLine).length} of ${failures.length}`,
     seconds: Math.round(seconds),
     's/endpoint': sum('verdicts') === 0 ? '-' : (seconds / sum('verdicts')).toFixed(1),

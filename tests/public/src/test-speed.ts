@@ -12,8 +12,8 @@ const results = resultsFolder('test-speed');
 function measure(name: string, build: Variant) {
   const { figures, problems } = judge(runTool('ihatemoney', join(results, name), ['--seed=1'], build).result, labels);
   if (figures === undefined || problems.length > 0) throw new Error(`${name}: ${problems.join('; ')}`);
-  const { durationMs, cases, failures } = figures;
-  return { durationMs, cells: [Math.round(durationMs / 1_000), cases, failures.length].join(' | ') };
+  const { durationMs, cases, failures, warnings } = figures;
+  return { durationMs, warnings, cells: [Math.round(durationMs / 1_000), cases, failures.length].join(' | ') };
 }
 
 console.log('| round | release: s | cases | failures | this build: s | cases | failures | share |');
@@ -24,4 +24,7 @@ for (let round = 1; round <= Number(rounds); round++) {
   console.log(
     `| ${round} | ${release.cells} | ${own.cells} | ${Math.round((100 * own.durationMs) / release.durationMs)} % |`,
   );
+  // A server error in a race only warns, and maintainers fix those too.
+  const lost = release.warnings.filter((id) => !own.warnings.includes(id));
+  if (lost.length > 0) throw new Error(`this build has lost the warnings ${lost.join(', ')}`);
 }
