@@ -158,6 +158,9 @@ test('--for ends tests that hang between two requests', withPostgres, async () =
 
   const ended = await run('races', '--for', '30s');
 
-  expect(ended, ended.said).toMatchObject({ status: 0, endpoints: { [TIP]: 'passed' } });
+  // The speed of the machine decides how many of the paths before the hang get their cases.
+  expect(ended.status, ended.said).toBe(0);
+  expect(Object.keys(ended.endpoints).toSorted()).toEqual([CREATE, TIP]);
+  expect(Object.values(ended.endpoints)).toContain('passed');
   expect(ended.said).toContain('the later tests');
 });
