@@ -1,5 +1,5 @@
 import { totalQueue } from '@qflow/checkers';
-import { checks as caseChecks } from '../../packages/chaos/calls/src/cases/rules.ts';
+import { checks as caseChecks } from '../../packages/chaos/calls/src/cases/check-table.ts';
 import { storesUsed } from '../../packages/chaos/calls/src/sight/idle-stores.ts';
 import { endpointsTested, testsPass, wholeTraffic } from '../../packages/chaos/calls/src/sources/checks.ts';
 import { frameworkChecks } from '../../packages/chaos/core/src/run/verdict/framework-checks.ts';

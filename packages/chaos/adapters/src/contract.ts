@@ -113,6 +113,8 @@ export const HEADERS = {
   context: 'x-qflow-context',
   /** On the response to it: the matched `Route`, as percent-encoded JSON. */
   route: 'x-qflow-route',
+  /** On that response too: the application has raised an error after it had sent the response. */
+  lateError: 'x-qflow-late-error',
   /** On a request to a fork: the last exception in the project's code is sent as `error`, even if that code catches it. */
   trace: 'x-qflow-trace',
   /** On a request to a pause with `tellsIdle`: it gets 200 where no thread, task or process of the application has work left. */

@@ -15,8 +15,8 @@ import {
   items,
   outsideNamed,
 } from '@qflow/systems';
+import { type CheckName, NEW_CASES } from './cases/check-table.ts';
 import { callsReached, checkOf } from './cases/checks.ts';
-import { type CheckName, NEW_CASES } from './cases/rules.ts';
 import { runnableCommands } from './harness/commands.ts';
 import { instrumentsOf } from './harness/instruments.ts';
 import { isTimed, type Selection } from './plan/selection.ts';

@@ -1,6 +1,7 @@
 import { type Command, Option } from 'commander';
 
-export const failOnHelp = 'what makes the run fail: fail, regression, inconclusive (the default), or warning as well';
+export const failOnHelp =
+  'what makes the run fail: fail, regression, inconclusive (the default), or also error or warning';
 export const baselineHelp = 'a YAML file of known findings; only other findings fail the run';
 export const updateBaselineHelp = 'write the findings into the baseline file, and remove its entries that are fixed';
 

@@ -228,7 +228,11 @@ export {
   consequences,
   type Finding,
   type Frame,
+  failsRun,
   findingId,
+  type Level,
+  levelOf,
+  levels,
 } from './result/finding.ts';
 export { type FindingWithEvidence, findingsIn } from './result/findings.ts';
 export { KnownTraffic } from './result/known-traffic.ts';

@@ -1,4 +1,5 @@
 import type { ChaosTestResults, ChaosVerdict } from '@qflow/core';
+import { isOfEndpoints, overviewOf } from './cases/overview.ts';
 import { detailsOf } from './details.ts';
 
 const alone: Readonly<Record<ChaosVerdict, string>> = {
@@ -11,6 +12,10 @@ const alone: Readonly<Record<ChaosVerdict, string>> = {
 
 /** How it ended, in a few words: how many of how many, by the worst of them. */
 export function headline(result: ChaosTestResults): string {
+  if (isOfEndpoints(result)) {
+    const { word, counts } = overviewOf(result);
+    return `${word}: ${counts}`;
+  }
   const { totalTests, passed, failed, aborted, inconclusive, notRunnable } = result.summary;
   if (totalTests === 1) {
     const [verdict] = detailsOf(result).map((detail) => detail.verdict);

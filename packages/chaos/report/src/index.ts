@@ -1,3 +1,4 @@
+export { isOfEndpoints } from './cases/overview.ts';
 export type { ConsoleOptions, ConsoleReporter } from './console/console.ts';
 export { consoleReporter } from './console/console.ts';
 export { idle, logLine, next, type Status } from './console/status.ts';

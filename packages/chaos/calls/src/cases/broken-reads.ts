@@ -8,7 +8,8 @@ import { isAmong } from '../trace/point.ts';
 import { type Alarm, brokenReadIn, compared, storedDifferences } from './alarm.ts';
 import { type Attempt, NOTHING } from './case.ts';
 import { type Context, once } from './context.ts';
-import { onlyWarns, rules } from './rules.ts';
+import { onlyWarns } from './policy.ts';
+import { rules } from './rules/catalogue.ts';
 
 /** The reads that query a changed table come first. */
 const MOST_READS = 200;

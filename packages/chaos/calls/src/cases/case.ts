@@ -9,6 +9,11 @@ export interface Attempt {
   readonly alarms: readonly Alarm[];
   readonly lanes: readonly string[];
   readonly steps: readonly Step[];
+  /** Of the two requests of a race. A request that was not sent has none. */
+  readonly statuses?: {
+    readonly found: readonly (number | undefined)[];
+    readonly sound: readonly { name: string; isSerial: boolean; statuses: readonly (number | undefined)[] }[];
+  };
   /** Its fault met nothing, and the result says why. */
   readonly isSkipped?: boolean;
   /** Where it has run earlier, together with others. */

@@ -8,7 +8,7 @@ import {
   findingsOf,
   valuesOfEvents,
 } from '@qflow/core';
-import { type CheckName, checks } from './rules.ts';
+import { type CheckName, checks } from './check-table.ts';
 
 /** A finding as the history has it. `time` and `until` bound the log lines that belong to it. */
 export interface RecordedFinding extends CaseFinding {

@@ -1,5 +1,6 @@
 import type { CaseStep } from '@qflow/core';
 import { traitsOf } from '@qflow/protocols';
+import { withPlaceholders } from '../effects/names.ts';
 import type { Reply } from '../harness/entry.ts';
 import type { Words } from '../harness/words.ts';
 import { brief, type Point } from '../trace/point.ts';
@@ -7,7 +8,12 @@ import { brief, type Point } from '../trace/point.ts';
 type Lane = CaseStep['lane'];
 
 /** A step with its call. `isTelling`: a long run of calls shows it. */
-export type Step = CaseStep & { readonly call?: Point; readonly isTelling?: boolean };
+export type Step = CaseStep & {
+  readonly call?: Point;
+  readonly isTelling?: boolean;
+  /** Of a response. */
+  readonly reply?: Pick<Reply, 'code' | 'hasFailedAfterwards'>;
+};
 
 /** A longer run of calls shows only those that matter. */
 const SHORT_RUN = 6;
@@ -19,10 +25,11 @@ export const requestStep = (lane: Lane, { request }: Reply, words: Words): CaseS
   text: words.labelled(request),
 });
 
-export const responseStep = (lane: Lane, { response }: Reply, words: Words): CaseStep => ({
+export const responseStep = (lane: Lane, reply: Reply, words: Words): Step => ({
   lane,
   kind: 'response',
-  text: words.labelled(response),
+  text: words.labelled(reply.response),
+  reply,
 });
 
 export const callSteps = (
@@ -34,7 +41,7 @@ export const callSteps = (
     lane: laneOf(call),
     kind: 'call',
     to: call.dependency,
-    text: `${brief(call)}${remarkOn(call)}${call.isOfJob ? ` (by ${call.caller})` : ''}`,
+    text: `${traitsOf(call.protocol).hasTransactions ? brief(call) : withPlaceholders(brief(call))}${remarkOn(call)}${call.isOfJob ? ` (by ${call.caller})` : ''}`,
     call,
     isTelling: calls.length <= SHORT_RUN || call.isDurable || call.outcome !== 'ok' || tells(call),
   }));
@@ -47,7 +54,7 @@ export function condensed(steps: readonly Step[], decisive: readonly Step[]): re
   const isHidden = (step: Step | undefined): boolean => step?.call !== undefined && !shown.has(step);
   let hidden = 0;
   return steps.flatMap((whole, place): CaseStep[] => {
-    const { call, isTelling, ...step } = whole;
+    const { call, isTelling, reply, ...step } = whole;
     const next = steps[place + 1];
     const count = isHidden(whole) ? hidden + 1 : 0;
     hidden = isHidden(next) && next!.lane === step.lane ? count : 0;

@@ -1,4 +1,5 @@
 import type { TracedCall } from '@qflow/core';
+import type { Noise } from '../effects/noise.ts';
 import type { Entry, Origin, Read, Reply, Scenario } from '../harness/entry.ts';
 import type { Reference, Sampler } from '../harness/sampler.ts';
 import type { Words } from '../harness/words.ts';
@@ -18,6 +19,8 @@ export interface Subject {
   readonly pass?: Pass | undefined;
   /** Every distinct read of a recording. */
   readonly allReads?: readonly Read[];
+  /** Absent where the source has too few requests to recognize any. */
+  readonly noise?: Noise;
   /** The same entry from other states. */
   readonly others?: readonly Subject[];
   /** Shows that the origin restores all that the entry depends on. @throws where its cases would compare nothing */

@@ -6,13 +6,13 @@ import type { Instruments } from '../harness/instruments.ts';
 import { WAITS } from '../trace/waits.ts';
 import { type Alarm, causeOf } from './alarm.ts';
 import type { Case } from './case.ts';
-import { onlyWarns, rules } from './rules.ts';
+import { isFailure } from './policy.ts';
+import { rules } from './rules/catalogue.ts';
 
 type Look = () => Promise<readonly Alarm[]>;
 
-const fails = ({ rule }: Alarm): boolean => !onlyWarns(rule);
 const isDifference = (alarm: Alarm): boolean =>
-  fails(alarm) && alarm.mismatch !== undefined && rules[alarm.rule].check !== 'serves-again';
+  isFailure(alarm) && alarm.mismatch !== undefined && rules[alarm.rule].check !== 'serves-again';
 const rowsIn = ({ effect, mismatch }: Alarm): readonly LinePair[] =>
   mismatch === undefined ? [] : pairsIn(effect?.left ?? mismatch).filter(isStored);
 const rowOf = (pair: LinePair): string => `${nameOfFact(factOf(pair))} ${factOf(pair).owner} ${factOf(pair).row}`;
@@ -32,7 +32,7 @@ function isRepaired(before: readonly Alarm[], after: readonly Alarm[]): boolean 
   return after.every((alarm) => {
     const rows = rowsIn(alarm);
     // The same leftover may get a milder rule once a command has written beside it.
-    if (!fails(alarm)) return alarm.rule !== 'half-done-across-systems' || rows.every(isOtherWork);
+    if (!isFailure(alarm)) return alarm.rule !== 'half-done-across-systems' || rows.every(isOtherWork);
     return alarm.rule !== 'both-accepted' && damaged.length > 0 && rows.length > 0 && rows.every(isOtherWork);
   });
 }

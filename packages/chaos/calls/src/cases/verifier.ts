@@ -8,7 +8,7 @@ import { type Alarm, causeOf, compared, storedDifferences } from './alarm.ts';
 import type { Budget } from './budget.ts';
 import type { Attempt, Case } from './case.ts';
 import { Leaks } from './leaks.ts';
-import { rules } from './rules.ts';
+import { rules } from './rules/catalogue.ts';
 import { Sweeps } from './sweeps.ts';
 
 type Given = Sampling & { readonly budget: Budget };

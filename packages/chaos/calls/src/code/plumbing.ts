@@ -6,6 +6,7 @@ const relays = [
   /\.(?:apply|call)\(\s*this\b/,
   /[(,]\s*(?:\.\.\.arg(?:ument)?s|\*args, \*\*kw(?:arg)?s?)\)/,
   /(?<![.\w])next\(\)/,
+  /\bsuper(?:\([^)]*\))?\.\w+(?:<.*>)?\(/,
   /\b(?:get_response|call_next)\(request\)/,
 ];
 
@@ -17,3 +18,21 @@ export const isLauncher = (file: string): boolean => /(?:^|\/)(?:manage\.py|bin\
 
 /** Whether a line of source only passes on a call that it has got. */
 export const isRelay = (text: string): boolean => relays.some((relay) => relay.test(text));
+
+/** The whole condition asks for the environment of tests. Any further term might also hold in production. */
+const branchForTests =
+  /^[ \t]*(?:\} else |el)?if \(?(?:[\w.]*(?:NODE_ENV|\bENV|ENVIRONMENT|\benv) ={2,3} ['"]test(?:ing)?['"]|[\w.]*\b(?:TESTING|testing|isTest|is_test|IS_TEST)(?:\(\))?)(?:\)|:)/m;
+
+export const mentionsTests = (source: string): boolean => branchForTests.test(source);
+
+/** Judges by the indentation. @param line counts from 1 */
+export function isInBranchForTests(lines: readonly string[], line: number): boolean {
+  let indent = Number.POSITIVE_INFINITY;
+  for (const text of lines.slice(0, line).reverse()) {
+    const own = text.search(/\S/);
+    if (own < 0 || own >= indent) continue;
+    if (branchForTests.test(text)) return true;
+    indent = own;
+  }
+  return false;
+}

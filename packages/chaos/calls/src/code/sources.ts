@@ -6,9 +6,10 @@ import type { Frame } from '@qflow/core';
 import { pathInRepository } from '@qflow/host';
 import { packageOf } from './manifests.ts';
 import { Packages } from './packages.ts';
-import { isLauncher, isRelay, isTestFile } from './plumbing.ts';
+import { isInBranchForTests, isLauncher, isRelay, isTestFile, mentionsTests } from './plumbing.ts';
 
 const MOST_ENTRIES = 50_000;
+const LONGEST_EXCERPT = 300;
 const packageFolders = /(?:^|\/)(?:node_modules|site-packages|dist-packages|gems|vendor|vendor_ruby|pkg\/mod)\//;
 const runtimes =
   /^node:|^<|\/lib(64)?\/(python\d|ruby\/)|^\/usr\/(local\/)?(s?bin|share\/(php|nodejs))\/|\/(go[\d.-]*|libexec|x64)\/src\/[a-z]+\//;
@@ -21,6 +22,7 @@ export class Sources {
   readonly #name: string | undefined;
   /** The files of own frames, by their paths in the repository. */
   readonly #paths = new Map<string, string>();
+  #hasSwitch: Promise<boolean> | undefined;
   #phpFunctions: Promise<ReadonlyMap<string, readonly Frame[]>> | undefined;
 
   /** @param name of the application. An installed package of this name is no library. */
@@ -75,6 +77,30 @@ export class Sources {
     return others.length > 0 ? others : frames;
   }
 
+  /** The source of an own frame, on one line. Empty where it cannot be read. */
+  async excerptAt(frame: Frame): Promise<string> {
+    const text = frame.line === undefined ? '' : (await this.#textAt(frame)).trim();
+    // A cut might split a secret, whose rest no mask would find. So long a line is minified anyway.
+    return text.length > LONGEST_EXCERPT ? '' : text;
+  }
+
+  /** Whether any file of the application asks if it runs in a test. Few do, and the others need no stack for that question. */
+  hasSwitchForTests(): Promise<boolean> {
+    const sources = this.#files.filter((file) => /\.(py|[cm]?[jt]s)$/.test(file) && !this.#isOfTests(file));
+    async function search(): Promise<boolean> {
+      for (const file of sources) if (mentionsTests(await readFile(file, 'utf8').catch(() => ''))) return true;
+      return false;
+    }
+    this.#hasSwitch ??= search();
+    return this.#hasSwitch;
+  }
+
+  /** The first of these own frames that stands in a branch for tests. */
+  async switchForTestsAmong(frames: readonly Frame[]): Promise<Frame | undefined> {
+    for (const frame of frames) if (isInBranchForTests(await this.#linesOf(frame), frame.line ?? 0)) return frame;
+    return undefined;
+  }
+
   /** As `own`, for the whole stack that an adapter gives. That also shows which installed package is the application. */
   async ofCall({ frames: all, isInTests }: FailedCall): Promise<readonly Frame[]> {
     const frames = all.filter(({ file }) => !isLauncher(file) && !(isInTests && this.#isOfTests(file)));
@@ -93,10 +119,13 @@ export class Sources {
     return isTestFile(relative(packageOf(file)?.folder ?? this.#directory, file));
   }
 
-  async #textAt({ file = '', line = 1 }: Frame): Promise<string> {
-    const lines = (await readFile(this.#paths.get(file) ?? '', 'utf8').catch(() => '')).split('\n');
-    const [text = '', next = ''] = lines.slice(line - 1);
-    return text.trimEnd().endsWith('(') ? text + next : text;
+  async #linesOf({ file = '' }: Frame): Promise<readonly string[]> {
+    return (await readFile(this.#paths.get(file) ?? '', 'utf8').catch(() => '')).split('\n');
+  }
+
+  async #textAt(frame: Frame): Promise<string> {
+    const [text = '', next = ''] = (await this.#linesOf(frame)).slice((frame.line ?? 1) - 1);
+    return text.trimEnd().endsWith('(') ? text.trimEnd() + next.trim() : text;
   }
 
   #shown(file: string): string {

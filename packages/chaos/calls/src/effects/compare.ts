@@ -4,6 +4,7 @@ import { traitsOf } from '@qflow/protocols';
 import { type Fact, STATUS, STEP } from './facts.ts';
 import { spelt } from './generated.ts';
 import type { Line } from './masks.ts';
+import { spellingOf, withPlaceholders } from './names.ts';
 import { isSent } from './roles.ts';
 
 export interface Mismatch {
@@ -70,6 +71,9 @@ export function subjectsOf(mismatch: Mismatch): string {
   return [...new Set(lines.map(({ fact }) => fact.subject))].sort().join(', ');
 }
 
+export const namesOf = (lines: readonly Line[]): string => subjectsOf({ missing: lines, extra: [] });
+export const missingIn = ({ missing, extra }: Mismatch): string => namesOf(missing.length > 0 ? missing : extra);
+
 /** For results: only the fields that differ, and no value of a field with the name of a secret. */
 export function differencesOf(mismatch: Mismatch): readonly CaseDifference[] {
   const all = linesIn(mismatch);
@@ -90,8 +94,9 @@ export function differencesOf(mismatch: Mismatch): readonly CaseDifference[] {
       const nouns = isSent((expected ?? found)!.fact) ? ['call', 'no such call'] : words[kind];
       const textOf = (line: Line | undefined): string =>
         line === undefined ? nouns[1]! : [nouns[0], fieldsText(line, paths)].filter(Boolean).join(': ');
+      const table = `${withPlaceholders(subject)} ${owner}`.trim();
       return {
-        subject: store === undefined ? subject : `${store.service}: ${subject} ${owner}`.trim(),
+        ...(store === undefined ? { subject } : { subject: `${store.service}: ${table}`, table }),
         expected: textOf(expected),
         found: textOf(found),
       };
@@ -135,7 +140,8 @@ function fieldsText({ fact, fields }: Line, paths: readonly string[]): string {
     .toSorted((one, other) => rank(one) - rank(other))
     .slice(0, MOST_FIELDS)
     .map((path) => {
-      const [name, value] = [path || 'body', fields.get(path)];
+      const name = spellingOf(fact, path) || 'body';
+      const value = fields.get(path);
       if (value === undefined)
         return `${name} ${{ changed: 'unchanged', shared: 'differs' }[fact.kind as string] ?? 'absent'}`;
       if (isSecret(fact, path, value) || isOfSecretPair(fact, path)) return `${name} = ***`;

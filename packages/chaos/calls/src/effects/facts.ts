@@ -2,7 +2,7 @@ import type { CallProtocol } from '@qflow/core';
 import { traitsOf } from '@qflow/protocols';
 import { KEYLESS, type RowTraits } from '@qflow/protocols/readers';
 import type { Change, ForeignKey } from '../state/stores.ts';
-import { type Fields, fieldsOf, isEarlier, labelsIn, type Names, withLabels } from './fields.ts';
+import { type Fields, fieldsOf, isEarlier, labelsIn, type Names, spellingsIn, withLabels } from './fields.ts';
 import { firstTimeIn, idToken, stepOfTime, uuidsIn, withoutTimes } from './generated.ts';
 import type { Status } from './status.ts';
 
@@ -25,6 +25,7 @@ export interface Fact extends RowTraits {
   /** Of a changed row: those that differ. A number or a time also has its step, under its path with `STEP`. */
   readonly fields: Fields;
   readonly before?: Fields;
+  readonly spellings?: ReturnType<typeof spellingsIn>;
   /** Of a read: the tables and keys that it has queried. */
   readonly touches?: readonly string[];
   readonly status?: Status;
@@ -90,6 +91,7 @@ export function factsOf(
       subject: table,
       row,
       ...traits,
+      spellings: traitsOf(protocol).hasTransactions ? spellingsIn(after ?? before!) : undefined,
       ...(after !== undefined && { times: newTimesOf(before, after, names) }),
     };
     if (before === undefined) {

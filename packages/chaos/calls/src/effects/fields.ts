@@ -32,6 +32,18 @@ export function isEarlier(text: string, nameOf: NameOf): boolean {
   return names.includes('earlier') && names.every((name) => name === 'earlier' || name === 'other');
 }
 
+/** The key of a field may be data. */
+const withoutNumber = (name: string): string => name.replace(/^\d+$|\d{3,}/g, '#');
+
+/** The columns of a row whose paths have lost digits, such as `time_200m`, by those paths. */
+export function spellingsIn(row: string): ReadonlyMap<string, string> | undefined {
+  const columns = /\d{3}\w*":/.test(row) ? Object.keys(parsed(row) as object) : [];
+  const numbered = columns.filter((name) => /^\D/.test(name) && withoutNumber(name) !== name);
+  const alike = (name: string): string =>
+    numbered.filter((one) => withoutNumber(one) === withoutNumber(name)).join('/');
+  return numbered.length === 0 ? undefined : new Map(numbered.map((name) => [withoutNumber(name), alike(name)]));
+}
+
 /** Flattens a document, also the JSON inside its strings. Times, UUIDs and the tool's words get their names. */
 export function fieldsOf(document: unknown, names: Names): Fields {
   const { nameOf } = names;
@@ -48,7 +60,7 @@ export function fieldsOf(document: unknown, names: Names): Fields {
       for (const [name, inner] of Object.entries(value).filter(
         ([one]) => one !== VERSION_KEY && !isEarlier(one, nameOf),
       )) {
-        const step = spelt(normalised(name, names), 'erased').replace(/^\d+$|\d{3,}/g, '#');
+        const step = withoutNumber(spelt(normalised(name, names), 'erased'));
         visit(inner, path === '' ? step : `${path}.${step}`, depth + 1);
       }
     }

@@ -17,7 +17,7 @@ import type { Line } from './masks.ts';
 import { isListed, isNamedCounter, isNamedMessage, isNamedNote, isNamedRecord } from './names.ts';
 import { isSent } from './roles.ts';
 
-/** The reason why a difference is a warning, and no failure. `wording.ts` explains each. */
+/** The reason why a difference is a warning, and no failure. `cases/findings/ignoring.ts` explains each. */
 export type Excuse =
   | 'refusal'
   | 'retry'

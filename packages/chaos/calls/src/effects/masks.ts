@@ -10,6 +10,10 @@ export interface Line {
   readonly name: string;
   readonly fields: ReadonlyMap<string, string>;
   readonly text: string;
+  /** Its row is an entry of a change log. */
+  readonly isLogged?: boolean;
+  /** The paths of its fields that are stamps. */
+  readonly stamps?: readonly string[];
 }
 
 type Values = readonly string[];

@@ -56,14 +56,18 @@ export const isNamedAmount = (path: string): boolean => amount.test(wordsOf(path
 export const columnName = (path: string): string =>
   path.split(/[.[]/)[0]!.replace(/^\d+$|^.*(\d{3}|\d\D+\d|[@‹<#]).*$/s, '*');
 
+/** The name that the schema gives to a field, whose path may have lost its digits. */
+export const spellingOf = ({ spellings }: Fact, path: string): string => spellings?.get(path) ?? path;
+
+/** The shape of a key or of a call, with its variable parts written as in the name of an endpoint. */
+export const withPlaceholders = (shape: string): string => shape.replaceAll('#', '{id}');
+
 /** In such a column a sound application notes that it has tried before. */
 export const isNamedNote = (path: string): boolean => note.test(wordsOf(path.replace(/(errors?)\[\].*/, '$1')));
 
 /** Whether a list of `ignore` or `compare` has the fact, or this field of it. A response does not tell the table of a field. */
 export function isListed(list: readonly string[], fact: Fact, path = ''): boolean {
-  const whole = `.${tableOf(fact)}.${path.replaceAll('[]', '')}.`;
-  return list.some(
-    (one) =>
-      one === fact.store?.service || whole.includes(`.${fact.store === undefined ? one.split('.').at(-1) : one}.`),
-  );
+  const wholes = [path, spellingOf(fact, path)].map((own) => `.${tableOf(fact)}.${own.replaceAll('[]', '')}.`);
+  const isPart = (name = ''): boolean => wholes.some((whole) => whole.includes(`.${name}.`));
+  return list.some((one) => one === fact.store?.service || isPart(fact.store ? one : one.split('.').at(-1)));
 }

@@ -4,7 +4,7 @@ import { damageOf } from '../cases/findings/damage.ts';
 import { sightingOf } from '../cases/findings/findings.ts';
 import { idOf } from '../cases/findings/identity.ts';
 import type { Sighting } from '../cases/findings/sighting.ts';
-import { onlyWarns } from '../cases/rules.ts';
+import { isFailure } from '../cases/policy.ts';
 import type { Verifier } from '../cases/verifier.ts';
 import type { Instruments } from '../harness/instruments.ts';
 import type { Sampler } from '../harness/sampler.ts';
@@ -45,7 +45,7 @@ export async function firstAttempt(
 /** A failure stands only if the runs without a fault are still as they were. */
 export async function confirmed(context: Given, one: Opened, first: Timed): Promise<Timed | null> {
   const counted = await repeated(context, one, first);
-  if (!counted?.alarms.some(({ rule, mismatch }) => mismatch !== undefined && !onlyWarns(rule))) return counted;
+  if (!counted?.alarms.some((alarm) => alarm.mismatch !== undefined && isFailure(alarm))) return counted;
   const { version } = context.sampler.masks;
   await one.recheck?.();
   if (context.sampler.masks.version === version) return counted;
@@ -57,11 +57,10 @@ export async function confirmed(context: Given, one: Opened, first: Timed): Prom
 async function repeated(context: Given, one: Opened, first: Timed): Promise<Timed | null> {
   const [{ masks }, { clock }] = [context.sampler, context.run.cluster];
   const { version } = masks;
-  if (first.alarms.some(({ rule, mismatch }) => mismatch !== undefined || !onlyWarns(rule))) await one.relearn?.();
+  if (first.alarms.some((alarm) => alarm.mismatch !== undefined || isFailure(alarm))) await one.relearn?.();
   const sinceMs = (clock.nowNs() - first.time) / 1e6 - first.durationMs;
   if (sinceMs < WAITS.log.ms) await context.waits.sleep('log', WAITS.log.ms - sinceMs);
   const isExplained = ({ mismatch }: Alarm): boolean => mismatch !== undefined && masks.version > version;
-  const isFailure = ({ rule }: Alarm): boolean => !onlyWarns(rule);
   const idsIn = (attempt: Timed) =>
     attempt.alarms
       .map((alarm) => sightingOf(one, attempt, alarm))

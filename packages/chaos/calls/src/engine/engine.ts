@@ -1,6 +1,6 @@
 import { caseEvents, hasVerdict, mayStayUntested } from '@qflow/core';
+import { NEW_CASES } from '../cases/check-table.ts';
 import type { Context } from '../cases/context.ts';
-import { NEW_CASES } from '../cases/rules.ts';
 import { type Subject, titleOf } from '../cases/subject.ts';
 import { NO_TIME } from '../harness/case-log.ts';
 import { NotServed } from '../harness/entry.ts';

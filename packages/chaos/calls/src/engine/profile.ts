@@ -16,7 +16,7 @@ import type { Source } from './source.ts';
  */
 export async function* profile(instruments: Instruments, { budget, coverage }: Source, first: Subject) {
   await first.verify?.();
-  const sampler = new Sampler(instruments, budget.sparesReads && !instruments.stores.hasCache);
+  const sampler = new Sampler(instruments, budget.sparesReads && !instruments.stores.hasCache, first.noise);
   const given = { ...instruments, sampler, budget };
   let verifier: Verifier | undefined;
   for (const subject of [first, ...(first.others ?? [])]) {

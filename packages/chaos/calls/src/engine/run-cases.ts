@@ -1,11 +1,12 @@
 import { type CaseResult, caseEvents, wasInjected } from '@qflow/core';
 import type { Attempt, Case } from '../cases/case.ts';
+import { NEW_CASES } from '../cases/check-table.ts';
 import { UNANSWERED_EVENT } from '../cases/checks.ts';
 import type { Context } from '../cases/context.ts';
 import { Findings, sightingOf } from '../cases/findings/findings.ts';
-import { fails, pairingOf } from '../cases/findings/sighting.ts';
+import { pairingOf } from '../cases/findings/sighting.ts';
 import { sinceOf } from '../cases/findings/since.ts';
-import { NEW_CASES } from '../cases/rules.ts';
+import { fails } from '../cases/policy.ts';
 import { type Subject, titleOf } from '../cases/subject.ts';
 import { groupsOf } from '../effects/facts.ts';
 import { NO_TIME } from '../harness/case-log.ts';
@@ -85,9 +86,10 @@ export class CaseRunner {
         break;
       }
       if (!this.#coverage) run.onCase(one.result.name, place + 1, most);
-      const isRed = await this.measured('case', () =>
-        this.#runOne(context, { ...one, attempt: () => outside.during(one.attempt) }, findings),
-      ).catch((thrown) => (thrown instanceof Unanswered ? this.#leaveOpen(one, thrown) : Promise.reject(thrown)));
+      const attempt = async () => findings.screen(one, await outside.during(one.attempt));
+      const isRed = await this.measured('case', () => this.#runOne(context, { ...one, attempt }, findings)).catch(
+        (thrown) => (thrown instanceof Unanswered ? this.#leaveOpen(one, thrown) : Promise.reject(thrown)),
+      );
       if (isQuick && isRed) break;
     }
     await this.measured('lines', () => findings.locate());

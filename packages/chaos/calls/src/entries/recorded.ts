@@ -1,3 +1,4 @@
+import { HEADERS } from '@qflow/adapters';
 import type { Json } from '@qflow/checkers';
 import { excerptOf } from '@qflow/host/secrets';
 import type { Entry, Reply, State } from '../harness/entry.ts';
@@ -48,6 +49,7 @@ export function recordedEntry(
         outcome,
         request: excerpt,
         response: response ? excerptOf(response) : 'no response',
+        hasFailedAfterwards: response?.headers[HEADERS.lateError] !== undefined,
         ...end,
       };
     },

@@ -57,7 +57,7 @@ export class Progress {
     this.#ms.taken += performance.now() - fromMs;
     if (job.hasOwnCases) {
       this.#done.add(job.path.title);
-      this.#run.tell?.(`[${this.#pass ? `${this.#pass} ` : ''}${this.#done.size}/${this.#total}] ${line}`);
+      this.#run.tell?.(`[${this.#pass ? `${this.#pass} ` : ''}${this.#done.size}/${this.#total}] ${line}`, 'detail');
     }
     this.#show();
   }

@@ -78,7 +78,7 @@ export class Schedule {
       if (isNew) coverage.plan(title, planned, cause);
       if (!isNew || cause !== 'cut-short' || obstacle === undefined) continue;
       coverage.end(title, obstacle);
-      this.#instruments.run.tell?.(coverage.lineOf(title));
+      this.#instruments.run.tell?.(coverage.lineOf(title), 'detail');
     }
   }
 

@@ -3,7 +3,7 @@ import { traitsOf } from '@qflow/protocols';
 import { type Alarm, compared, minorAlarm, minorIn } from '../cases/alarm.ts';
 import type { Attempt } from '../cases/case.ts';
 import type { Context } from '../cases/context.ts';
-import { onlyWarns } from '../cases/rules.ts';
+import { onlyWarns } from '../cases/policy.ts';
 import { linesIn, storedIn } from '../effects/compare.ts';
 import type { Fact } from '../effects/facts.ts';
 import { isLease, isQueued, isSent, isWrittenBy } from '../effects/roles.ts';

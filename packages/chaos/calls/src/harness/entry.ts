@@ -65,6 +65,8 @@ export interface Reply extends Status {
   /** Masked excerpts. */
   readonly request: string;
   readonly response: string;
+  /** The application has raised an error after it had sent this response. Only the adapter of a test can tell. */
+  readonly hasFailedAfterwards?: boolean;
   /** Reads until the write shows as promised. Resolves with whether the first look was too early. */
   untilShown?(): Promise<boolean>;
   /** The read by which its caller follows its job. `isPromised` is false for an end that the file rules out. */

@@ -2,6 +2,7 @@ import { type Fact, STEP } from '../effects/facts.ts';
 import { Grader, type Grounds } from '../effects/grader.ts';
 import { type Line, Masks } from '../effects/masks.ts';
 import { columnName } from '../effects/names.ts';
+import { type Noise, withNoiseMarked } from '../effects/noise.ts';
 import { isWrittenBy } from '../effects/roles.ts';
 import { isError } from '../effects/status.ts';
 import { commonTo, type Point } from '../trace/point.ts';
@@ -56,13 +57,15 @@ export type Sampling = Instruments & { readonly sampler: Sampler };
 export class Sampler {
   readonly masks: Masks;
   readonly #instruments: Instruments;
+  readonly #noise: Noise | undefined;
   #sparesReads: boolean;
   #isOfQuery = false;
 
   /** @param sparesReads no read is sent until a case has a difference to grade */
-  constructor(instruments: Instruments, sparesReads = false) {
+  constructor(instruments: Instruments, sparesReads = false, noise?: Noise) {
     this.masks = new Masks(instruments.application.requests.ignore);
     this.#instruments = instruments;
+    this.#noise = noise;
     this.#sparesReads = sparesReads;
   }
 
@@ -147,7 +150,10 @@ export class Sampler {
 
   /** The facts under the present masks. */
   linesOf(facts: readonly Fact[]): readonly Line[] {
-    return this.masks.linesOf(facts);
+    const lines = this.masks.linesOf(facts);
+    const noise = this.#noise;
+    const { compare = [] } = this.#instruments.application.requests;
+    return noise === undefined ? lines : lines.map((line) => withNoiseMarked(line, noise, compare));
   }
 
   readonly effectOf = ({ samples }: Reference): readonly Line[] => this.linesOf(samples[0]!.facts);

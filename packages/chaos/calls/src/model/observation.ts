@@ -1,9 +1,11 @@
 import type { Route } from '@qflow/adapters';
+import type { Statement } from '../trace/statement.ts';
 import type { Exchange } from './exchange.ts';
 import type { Obstacle } from './untested.ts';
 
 /** The calls of an invocation, without their arguments. Invocations with the same calls share one such object. */
 export interface Statements {
+  readonly all: readonly Statement[];
   /** Stands for the shapes of all its calls. */
   readonly digest: string;
   /** The same for those that write. */

@@ -1,5 +1,6 @@
 import type { CallTap, RunClock } from '@qflow/core';
-import { type Statement, StatementTable } from './statements.ts';
+import type { Statement } from '../trace/statement.ts';
+import { StatementTable } from './statements.ts';
 
 const READ_EVERY_MS = 100;
 

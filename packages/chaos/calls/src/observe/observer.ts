@@ -17,8 +17,8 @@ import { MOST_READS } from '../sandbox/tests/pauses.ts';
 import { canBeSent } from '../sandbox/tests/probe.ts';
 import type { OwnStores } from '../sandbox/tests/stores.ts';
 import { type Announced, endpointOf, type Follower } from '../sandbox/tests/test-run.ts';
+import type { Statement } from '../trace/statement.ts';
 import { CallLog } from './call-log.ts';
-import type { Statement } from './statements.ts';
 
 /** The memory of the test process is read after so many tests. */
 const MEMORY_EVERY = 50;

@@ -6,6 +6,7 @@ import { FormerTraffic } from '../legacy/former-traffic.ts';
 import { TrafficSamples } from '../legacy/traffic-samples.ts';
 import { Effects } from '../plan/effects.ts';
 import { type Endpoint, obstacleIn, Traffic } from '../plan/endpoints.ts';
+import { Usage } from '../plan/noise.ts';
 import { type Observed, plannedPath, type Untestable } from '../plan/observed.ts';
 import { type Path, Paths } from '../plan/paths.ts';
 import { isTimed, type Selection, timeLimitOf } from '../plan/selection.ts';
@@ -15,7 +16,9 @@ import type { Replayable } from '../sandbox/replayable.ts';
 import { IDLE_STORES_EVENT, idleStoresOf, refuseReplays } from '../sight/idle-stores.ts';
 import { trafficOf } from '../state/dependencies.ts';
 import { isAmong } from '../trace/point.ts';
+import { isStatement, statementOf } from '../trace/statement.ts';
 import { recordTape } from './tape.ts';
+import { counted, describeObserved } from './wording.ts';
 
 export interface Recording extends Omit<Replayable, 'paths' | 'known'>, Observed {
   /** Its command has succeeded. */
@@ -37,6 +40,7 @@ export async function withRecording<Result>(
   };
   try {
     await openStores(instruments);
+    const beganMs = recorder.nowMs;
     const tape = await instruments.outside.record(() => recordTape(instruments, timeline, source, since));
     const tablesOfJobs = recorder.durableCalls.flatMap(({ isOfJob, writes }) => (isOfJob ? writes : []));
     const effects = new Effects(tape, {
@@ -45,6 +49,7 @@ export async function withRecording<Result>(
         recorder.background.writes(table) || ((isRead || !isAtRest) && isAmong(table, tablesOfJobs)),
     });
     const traffic = new Traffic(tape, (one) => effects.exceedsRead(one));
+    run.tell?.(describeObserved(counted(tape.length, 'request'), recorder.nowMs - beganMs, traffic.endpoints.length));
     await timeline.reviewServices(application, run.cluster);
     tellLeftOut();
     if (traffic.endpoints.length + instruments.commands.names.length === 0)
@@ -84,6 +89,14 @@ export async function withRecording<Result>(
         obstacle: obstacleIn(endpoint),
       };
     }
+    // The calls of jobs count too, since a worker changes the rows of an outbox.
+    const usage = new Usage(
+      tape.map(({ endpoint, isRead, calls }) => ({
+        endpoint,
+        isRead,
+        statements: calls.filter(isStatement).map(statementOf),
+      })),
+    );
     const result = await use({
       instruments,
       traffic,
@@ -97,6 +110,8 @@ export async function withRecording<Result>(
       untestable: traffic.endpoints.filter(({ writes }) => writes.length === 0).map(untestable),
       queries: traffic.queries,
       foreignKeys: stores.foreignKeys,
+      usage,
+      noise: usage.noiseIn(tape),
       namesOf: (exchange) => samples.namesOf(exchange),
       plannedOf: (path) => ({
         endpoint: endpointOf(path.endpoint),

@@ -1,48 +1,20 @@
 import type { TracedCall } from '@qflow/core';
-import { traitsOf } from '@qflow/protocols';
 import { digestOf } from '../cases/case-id.ts';
 import type { Statements } from '../model/observation.ts';
-
-/** One call without its arguments. Equal ones are one object, since a suite makes millions. */
-export interface Statement {
-  readonly shape: string;
-  readonly touches: readonly string[];
-  /** Absent for a read, and for a write that has found no row. */
-  readonly verb?: 'adds' | 'changes' | 'removes';
-  readonly writes: readonly string[];
-}
-
-/** Tests make databases and schemas with random names. */
-const unqualified = (table: string): string => table.replace(/^.*\./, '');
+import { isStatement, type Statement, statementOf, verbOf } from '../trace/statement.ts';
 
 const sortedSet = (texts: readonly string[]): readonly string[] => [...new Set(texts)].sort();
 
-function verbOf({ kind, shape, protocol, outcome, isEmpty, isDurable, mayWrite }: TracedCall): Statement['verb'] {
-  if (traitsOf(protocol).effect === 'sends') return isDurable ? 'adds' : undefined;
-  if (outcome !== 'ok' || !(mayWrite || (kind === 'write' && !isEmpty))) return undefined;
-  if (/^(create|alter|drop|truncate)\b/.test(shape)) return undefined;
-  if (/^insert\b/.test(shape) && !/ on (conflict|duplicate)\b/.test(shape)) return 'adds';
-  return /^del/i.test(shape) ? 'removes' : 'changes';
-}
-
-/** Keeps each distinct statement, and each distinct set of them, once. */
+/** Keeps each distinct statement, and each distinct set of them, once, since a suite makes millions. */
 export class StatementTable {
   readonly #statements = new Map<string, Statement>();
   readonly #sets = new Map<string, Statements>();
 
   /** Undefined for a call that neither reads nor changes data. */
   of(call: TracedCall): Statement | undefined {
-    const { kind, shape, touches, writes, protocol, to } = call;
-    if (kind !== 'read' && kind !== 'write') return undefined;
-    const verb = verbOf(call);
-    const key = `${verb} ${shape}`;
-    if (!this.#statements.has(key)) {
-      const tables = (names: readonly string[]) =>
-        traitsOf(protocol).hasTransactions ? names.map(unqualified) : names;
-      // A stored function names no table.
-      const written = writes.length > 0 ? tables(writes) : [to];
-      this.#statements.set(key, { shape, touches: tables(touches), writes: written, ...(verb && { verb }) });
-    }
+    if (!isStatement(call)) return undefined;
+    const key = `${verbOf(call)} ${call.shape}`;
+    if (!this.#statements.has(key)) this.#statements.set(key, statementOf(call));
     return this.#statements.get(key);
   }
 
@@ -57,6 +29,7 @@ export class StatementTable {
       .flatMap((verb) => (tablesOf(verb).length === 0 ? [] : `${verb} ${tablesOf(verb).join(', ')}`))
       .join('; ');
     this.#sets.set(key, {
+      all: [...new Set(all)],
       digest: key,
       digestOfWrites: digest(all.filter(({ verb }) => verb !== undefined)),
       summary,

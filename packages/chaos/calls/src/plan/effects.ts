@@ -129,7 +129,7 @@ export function writtenBy(exchanges: readonly Exchange[], hasDatabase: boolean):
 
 const isUpdate = ({ before, after }: Change): boolean => before !== undefined && after !== undefined;
 
-const isTime = (text: string): boolean =>
+export const isTime = (text: string): boolean =>
   /^(<time>|20\d{12})$/.test(spelt(withTokens(text.slice(0, 40), { times: new Times() }), 'erased'));
 
 /** The cells of a row that differ, as texts. `step` is NaN unless a cell holds a quantity. */

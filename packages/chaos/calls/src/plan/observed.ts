@@ -3,6 +3,7 @@ import type { Exchange } from '../model/exchange.ts';
 import type { Obstacle } from '../model/untested.ts';
 import type { ForeignKey } from '../state/stores.ts';
 import type { Traffic } from './endpoints.ts';
+import type { Usage } from './noise.ts';
 import type { Path, Paths } from './paths.ts';
 
 /** The parts of a result that no case changes. */
@@ -32,6 +33,7 @@ export interface Observed {
   /** The endpoints that only query, although their method is POST. */
   readonly queries: readonly string[];
   readonly foreignKeys: readonly ForeignKey[];
+  readonly usage: Usage;
   readonly known: KnownTraffic | undefined;
   /** The baseline file has the pairs that an earlier release found in the order of the tests. */
   readonly followsOrder?: boolean;

@@ -9,6 +9,7 @@ import type { ForeignKey } from '../state/stores.ts';
 import { isAmong } from '../trace/point.ts';
 import { obstacleIn, Traffic } from './endpoints.ts';
 import type { Filter } from './filter.ts';
+import { Usage } from './noise.ts';
 import { type Observed, type Planned, plannedPath, type Untestable } from './observed.ts';
 import { nameOfPath, type Path, Paths, pathWith, type Samples } from './paths.ts';
 import { byName, byOrder, type Group, groupsIn, knownIn, mayBeLent, probesIn, probesOfPairs } from './probes.ts';
@@ -48,6 +49,7 @@ export class TestRequests {
   readonly #ranking: typeof byName;
   readonly #groups: readonly Group[];
   readonly #probes: ReadonlySet<Observation>;
+  readonly #usage: Usage;
 
   constructor(observations: readonly Observation[], choice: TestChoice) {
     const { baseline, names, isPartial, filter, hasRaces } = choice;
@@ -55,6 +57,11 @@ export class TestRequests {
     this.#observations = observations;
     this.#byKey = new Map(observations.map((one) => [one.key, one]));
     this.#choice = choice;
+    this.#usage = new Usage(
+      groupsOf(observations.filter(hasSucceeded), ({ endpoint, statements }) => `${endpoint} ${statements.digest}`).map(
+        ([first]) => ({ ...first!, statements: first!.statements.all }),
+      ),
+    );
     // A file of an earlier release holds the findings of the first test that took each path, and of its pairs with earlier ones.
     this.#isOfOldFile = this.known?.predates(REVISIONS.plans) === true && !baseline!.isUpdated;
     this.#ranking = this.#isOfOldFile || choice.takesFirst ? byOrder : byName;
@@ -120,8 +127,11 @@ export class TestRequests {
     const tape = [...replays.probes.values()]
       .map((probe) => ({ ...probe, place: this.at(probe.key)!.order }))
       .sort((one, other) => this.#ranking(this.at(one.key)!, this.at(other.key)!));
-    const habitual = this.#habitualIn(tape);
-    const writes = (one: Exchange): boolean => (one as Probe).effect !== undefined && !habitual.has(one);
+    const writingReads = tape.filter(({ isRead, effect }) => isRead && effect !== undefined);
+    const stamping = new Set<Exchange>(writingReads.filter((one) => this.#usage.onlyStamps(one)));
+    const habitual = this.#habitualIn(writingReads.filter((one) => !stamping.has(one)));
+    const writes = (one: Exchange): boolean =>
+      (one as Probe).effect !== undefined && !stamping.has(one) && !habitual.has(one);
     const samples = this.#samples();
     const traffic = new Traffic(
       tape.filter(({ gap }) => gap === undefined),
@@ -145,24 +155,22 @@ export class TestRequests {
       untestable: [...requests.values()].flatMap((all) => this.#untestableIn(all, replays, traffic, paths)),
       queries: traffic.queries,
       foreignKeys,
+      usage: this.#usage,
       followsOrder: this.#isOfOldFile,
       known: baseline && new KnownTraffic(baseline, names, isPartial, named),
       habits: [...new Set([...habitual].map((one) => (one as Probe).effect!))],
       isCommonToReads: (effect) =>
-        paths.all.filter(({ sample }) => sample.isRead && (sample as Exchange as Probe).effect === effect).length >=
-        HABIT,
+        new Set(writingReads.flatMap((one) => (one.effect === effect ? one.endpoint : []))).size >= HABIT,
       namesOf: samples.namesOf,
       plannedOf: (path) => this.#plannedOf(path, requests.get(path.endpoint.name)!, replays),
     };
   }
 
   /** The first endpoints with such an effect are tested, and the others count as reads. */
-  #habitualIn(tape: readonly Probe[]): ReadonlySet<Exchange> {
+  #habitualIn(writingReads: readonly Probe[]): ReadonlySet<Exchange> {
     const isKnown = ({ endpoint, effect }: Probe): number =>
       Number(!!this.known?.testedPath(endpoint, pathWith(effect!).id));
-    const reads = tape
-      .filter(({ isRead, effect }) => isRead && effect !== undefined)
-      .sort((one, other) => isKnown(other) - isKnown(one));
+    const reads = writingReads.toSorted((one, other) => isKnown(other) - isKnown(one));
     const ofEffects = groupsOf(reads, ({ effect }) => effect!);
     return new Set(ofEffects.flatMap((same) => groupsOf(same, ({ endpoint }) => endpoint).slice(HABIT)).flat());
   }

@@ -1,18 +1,22 @@
+import { REVISIONS } from '@qflow/core';
 import { type Alarm, compared, minorIn, type SecondSuccess, withEffect } from '../cases/alarm.ts';
 import {
   areEqual,
   compare,
   isRead,
+  isStored,
+  type LinePair,
   linesIn,
   type Mismatch,
   pairsIn,
   pathsThatDiffer,
   storedIn,
 } from '../effects/compare.ts';
-import { type Fact, STATUS, STEP } from '../effects/facts.ts';
+import { type Fact, groupsOf, STATUS, STEP } from '../effects/facts.ts';
 import { type Graded, type Grader, type Grounds, isQueried } from '../effects/grader.ts';
 import type { Line } from '../effects/masks.ts';
 import { isNamedAmount, isNamedNote } from '../effects/names.ts';
+import { noiseAmong, noiseIn } from '../effects/noise.ts';
 import { isSent, isWrittenBy } from '../effects/roles.ts';
 import { sameTimesIn } from '../effects/same-times.ts';
 import { findsNothing, isError } from '../effects/status.ts';
@@ -62,6 +66,7 @@ export function judgeState(race: Ending, expected: Expected, midJob?: MidJob): r
     .reduce((nearest, next) => (distanceOf(next.mismatch) < distanceOf(nearest.mismatch) ? next : nearest));
   const effect = { after: 'race', differences: mismatch } as const;
   const evidence = { ...compared(mismatch, ending.name), subject, effect };
+  const isNoise = noiseAmong(pairsIn(mismatch)) !== undefined;
   const isMix = (): boolean =>
     midJob !== undefined &&
     storedIn(linesIn(mismatch)).length > 0 &&
@@ -87,6 +92,11 @@ export function judgeState(race: Ending, expected: Expected, midJob?: MidJob): r
     const statuses = { expected: ending.replies[loser]!.code, status: race.replies[loser]!.code };
     const data =
       linesIn(mismatch).length === 0 ? judgeSecondSuccess(race, expected, grader) : { isDataRight: false, lost: [] };
+    // Any other duplicate may stand for a second person, as with a ticket. So may a deletion whose 404 the description counts on.
+    const isSecondDeletion = ({ isDataRight }: SecondSuccess): boolean =>
+      isDataRight && expected.requests.every((one) => one === 'delete') && !findsNothing(ending.replies[loser]);
+    const ofOtherData =
+      isNoise && judgeSecondSuccess(withoutNoise(race), { endings: endings.map(withoutNoise) }, grader);
     const alarm = {
       rule: 'both-accepted',
       loser: LETTERS[loser],
@@ -94,11 +104,9 @@ export function judgeState(race: Ending, expected: Expected, midJob?: MidJob): r
       ...data,
       ...statuses,
       ...evidence,
+      ...(ofOtherData && { besideNoise: { ...ofOtherData, isSecondDeletion: isSecondDeletion(ofOtherData) } }),
     } as const;
-    // Any other duplicate may stand for a second person, as with a ticket. So may a deletion whose 404 the description counts on.
-    const isHarmless =
-      data.isDataRight && expected.requests.every((one) => one === 'delete') && !findsNothing(ending.replies[loser]);
-    return [isHarmless ? { ...alarm, rule: 'deleted-twice', formerly: [alarm] } : alarm];
+    return [isSecondDeletion(data) ? { ...alarm, rule: 'deleted-twice', formerly: [alarm] } : alarm];
   }
 
   const differing = linesIn(mismatch);
@@ -127,7 +135,42 @@ export function judgeState(race: Ending, expected: Expected, midJob?: MidJob): r
       (line) => grader.isCopy(line) && (line.fact.expires !== undefined || isQueried(line.fact, race.lines)),
     ) &&
     !storedIn(race.lines).every(grader.isCopy);
-  return [isStale ? { rule: 'stale-read', after: 'race', ...evidence } : { rule: 'no-serial-order', ...evidence }];
+  if (isStale) return [{ rule: 'stale-read', after: 'race', ...evidence }];
+  const alarm: Alarm = { rule: 'no-serial-order', isMerge: isMerge(mismatch, endings), ...evidence };
+  // Noise fails no race, so the responses decide. Up to 0.5.0 they went unjudged here.
+  const ofBodies = isNoise
+    ? judgeBodies(withoutNoise(race), { ...expected, endings: endings.map(withoutNoise) }, grader)
+    : [];
+  return [...ofBodies.map((one) => ({ ...one, since: REVISIONS.plans, formerly: [alarm] })), alarm];
+}
+
+const withoutNoise = <End extends Ending>(ending: End): End => ({
+  ...ending,
+  lines: ending.lines.filter((line) => noiseIn([undefined, line]) === undefined),
+});
+
+/**
+ * A mapper writes only the columns that differ from its read. So where two requests edit one row, a change of one may stay that the
+ * other would have set back. No write is lost then.
+ */
+function isMerge(mismatch: Mismatch, endings: readonly Order[]): boolean {
+  const alone = groupsOf(
+    endings.filter(({ order }) => order.length === 1),
+    ({ name }) => name,
+  ).map(([first]) => first!.lines);
+  const rows = pairsIn(mismatch).filter((pair) => isStored(pair) && noiseIn(pair) === undefined);
+  const keepsOneChange = ([expected, found]: LinePair): boolean => {
+    if (found?.fact.kind !== 'changed' || !found.fact.row) return false;
+    const edits = alone.map((lines) =>
+      lines.find(({ name, fact }) => name === found.name && fact.row === found.fact.row),
+    );
+    const isOfOne = (path: string): boolean => {
+      const values = edits.flatMap((edit) => edit!.fields.get(path) ?? []);
+      return values.length === 1 && values[0] === found.fields.get(path) && !expected?.fields.has(path);
+    };
+    return edits.length === 2 && !edits.includes(undefined) && pathsThatDiffer(expected, found).every(isOfOne);
+  };
+  return rows.length > 0 && rows.every(keepsOneChange);
 }
 
 /**

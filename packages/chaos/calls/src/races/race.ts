@@ -1,9 +1,10 @@
+import { REVISIONS } from '@qflow/core';
 import { type Alarm, minorAlarm } from '../cases/alarm.ts';
 import { withBrokenReads } from '../cases/broken-reads.ts';
 import { type Attempt, type Case, NOTHING } from '../cases/case.ts';
 import { type Context, once } from '../cases/context.ts';
+import { isFailure, onlyWarns } from '../cases/policy.ts';
 import { caseRequest } from '../cases/request.ts';
-import { onlyWarns } from '../cases/rules.ts';
 import type { Step } from '../cases/steps.ts';
 import type { Verifier } from '../cases/verifier.ts';
 import type { Line } from '../effects/masks.ts';
@@ -79,11 +80,25 @@ async function race(context: Context, orders: Orders, hold: Hold): Promise<Attem
   const placeOf = (lane: number) => (requester.servers.length > 1 ? ` at ${requester.servers[lane]!.name}` : '');
   return {
     event: `${point.isOfJob ? 'the job of ' : ''}${names[held]} was held ${action === 'hold' ? 'after' : 'before the commit of'} "${brief(point)}" while ${isBeforeJob ? 'the job of ' : ''}${names[1 - held]} ran`,
-    alarms: ofState.every(({ rule }) => onlyWarns(rule)) ? [...ofResponses, ...ofState] : ofState,
+    alarms: ofState.some(isFailure) ? ofState : [...besideNoise(ofResponses, ofState), ...ofState],
+    statuses: {
+      found: execution.replies.map((reply) => reply?.code),
+      sound: expected.endings.map(({ name, order, replies }) => ({
+        name,
+        isSerial: order.length === 2,
+        statuses: replies.map((reply) => reply?.code),
+      })),
+    },
     lanes: orders.names.map((name, lane) => `${LETTERS[lane]}: ${name}${placeOf(lane)}`),
     steps,
   };
 }
+
+/** Up to 0.5.0, noise failed a race, and so hid its responses. */
+const besideNoise = (ofResponses: readonly Alarm[], ofState: readonly Alarm[]): readonly Alarm[] =>
+  ofState.every(({ rule }) => onlyWarns(rule))
+    ? ofResponses
+    : ofResponses.map((alarm) => ({ ...alarm, since: REVISIONS.plans }));
 
 /** The loser of a race may leave rows that its retry uses, such as an empty cart. */
 async function judgeEnd(

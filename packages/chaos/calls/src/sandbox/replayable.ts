@@ -1,4 +1,5 @@
 import type { KnownTraffic } from '@qflow/core';
+import type { Noise } from '../effects/noise.ts';
 import type { Instruments } from '../harness/instruments.ts';
 import type { FormerTraffic } from '../legacy/former-traffic.ts';
 import type { Exchange } from '../model/exchange.ts';
@@ -11,6 +12,7 @@ export interface Replayable {
   readonly instruments: Instruments;
   readonly traffic: Traffic;
   readonly timeline: Timeline;
+  readonly noise: Noise;
   readonly paths: Record<
     'of' | 'nearestTo',
     (one: Exchange) => Pick<Path, 'id' | 'title' | 'sample' | 'since'> | undefined

@@ -59,6 +59,7 @@ export class Subjects {
       name,
       scenario,
       allReads: this.#allReads,
+      noise: this.#recording.noise,
       verify: () => controlReplays(this.#recording, scenario, sample, this.#dropsReads ? replayer.drop : undefined),
       async *pairs() {
         const { origin, entries } = scenario;

@@ -10,6 +10,9 @@ const REQUESTS = 2;
 /** So many entries are sent once more, to find the one behind a late write. */
 const MOST_PROBES = 4;
 
+/** The poll of a scheduler is a conditional write that finds no row. */
+const changesData = ({ isDurable, isEmpty, kind }: Point): boolean => isDurable && !(isEmpty && kind === 'write');
+
 /** An entry whose cases have run in this time. */
 export interface Tried {
   readonly plain: Reference;
@@ -83,7 +86,9 @@ async function lateSuspects(context: Instruments, tried: readonly Tried[]): Prom
     (call) => call.isDurable && call.occurrence === 1 && usual.has(keyOf(call)) && !ofJobs.has(keyOf(call)),
   );
   const others = recorder.durableCalls.filter((call) => call.isOfJob && !usual.has(keyOf(call)));
-  return [...others, ...alike].filter((call) => !isIgnored(call) && !recorder.background.isNoise(call));
+  return [...others, ...alike].filter(
+    (call) => changesData(call) && !isIgnored(call) && !recorder.background.isNoise(call),
+  );
 }
 
 /** Sends two requests into silence, and looks whether each is followed by one of these writes. */
@@ -107,10 +112,12 @@ async function lateWriteOf(context: Instruments, plain: Reference, suspects: rea
   const tookMs = recorder.nowMs - sentMs;
   const after = await listen();
   for (const suspect of suspects) {
-    const [first, second, ...more] = after.filter((call) => call.isDurable && keyOf(call) === keyOf(suspect));
+    const [first, second, ...more] = after.filter((call) => changesData(call) && keyOf(call) === keyOf(suspect));
     // A timer writes once for both requests, or a period apart.
     const lastMs = ((more.at(-1) ?? second)?.startNs ?? Number.NaN) / 1e6;
     if (first === undefined || !(lastMs - first.startNs / 1e6 < tookMs + LISTEN_MS)) continue;
+    // A scheduler makes several such calls in one tick, and goes on without any request.
+    if ((await listen()).some((call) => changesData(call) && keyOf(call) === keyOf(suspect))) continue;
     return {
       operation: entryIn(plain).name,
       cause: 'late',

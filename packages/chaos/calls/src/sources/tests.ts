@@ -11,6 +11,7 @@ import { asAdvice } from '../harness/internal-error.ts';
 import { Since } from '../harness/since.ts';
 import { hasSucceeded } from '../model/observation.ts';
 import { type ObservedTests, observeTests, someOf } from '../observe/tests.ts';
+import { counted, describeObserved } from '../observe/wording.ts';
 import { affectedAmong, Filter } from '../plan/filter.ts';
 import type { Preview } from '../plan/forecast.ts';
 import { TestRequests } from '../plan/of-tests.ts';
@@ -98,9 +99,13 @@ async function observe(
   const given = { only: selection.tests ?? [], startedAtMs };
   const since = selection.changes && new Since(instruments, selection.changes);
   const options = { since, logs, runs, observesMs: timeLimitOf(selection).observesMs };
+  const beganMs = instruments.recorder.nowMs;
   const observed = await pool.whileBusy(first, () => observeTests(first, given, options));
   const { result, dials, names, observations } = observed;
-  run.tell?.(`Tests: ${result.passed} passed, ${result.failed.length} failed`);
+  const tests = counted(result.passed + result.failed.length, 'test');
+  const writing = observations.filter(({ isRead, statements }) => !isRead && statements.summary !== '');
+  const endpoints = new Set(writing.map(({ endpoint }) => endpoint));
+  run.tell?.(describeObserved(tests, instruments.recorder.nowMs - beganMs, endpoints.size));
 
   const rounds = new Rounds(pool, observed, given, (line) => run.tell?.(line));
   const { whyNotTwo } = application.hosting.deployments!;
@@ -146,7 +151,7 @@ async function execute(pool: Pool, { work, rounds, plansOnTheWay }: Stages): Pro
 }
 
 const leftOutFor = (tests: readonly string[]) => ({
-  what: `the writes of ${tests.length === 1 ? '1 test' : `${tests.length} tests`} without a visible request (${someOf(tests)})`,
+  what: `the writes of ${counted(tests.length, 'test')} without a visible request (${someOf(tests)})`,
   why: 'only the requests of a test client get cases',
 });
 

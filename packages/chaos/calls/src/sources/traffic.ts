@@ -183,7 +183,7 @@ class TrafficSource implements Source {
       this.#schedule.reopen(path.title, 'cut-short');
       // A restart comes first, since it keeps the read, which may be the only one to show a stale cache.
       yield restarted ?? this.#subjectOf(new Subjects(this.#recording, { dropsReads: true }), path);
-      run.tell?.(`[${restarted ? 'after a restart' : 'without a read'}] ${coverage.lineOf(path.title)}`);
+      run.tell?.(`[${restarted ? 'after a restart' : 'without a read'}] ${coverage.lineOf(path.title)}`, 'detail');
     }
     for (const timer of this.#selection.suites.includes('calls') ? recorder.timers : []) {
       const { title = '' } = this.#pathOf(timer) ?? {};

@@ -240,7 +240,7 @@ export class Recorder {
   tellWait(what: string, waitedMs: number, withinMs: number): void {
     if (waitedMs < LONG_WAIT_MS || this.#told.has(what)) return;
     this.#told.add(what);
-    this.#run.tell?.(`Waiting up to ${Math.ceil(withinMs / 1_000)} s for ${what}`);
+    this.#run.tell?.(`Waiting up to ${Math.ceil(withinMs / 1_000)} s for ${what}`, 'detail');
   }
 
   async rest(quietMs: number, wait: Wait = 'silence'): Promise<void> {

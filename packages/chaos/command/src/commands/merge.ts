@@ -15,6 +15,7 @@ import {
 import {
   exitCodeUnder,
   failOnFrom,
+  failsFromUnder,
   keepRecords,
   newRunId,
   readHistory,
@@ -72,7 +73,8 @@ export async function merge(sources: readonly string[], flags: MergeFlags, io: I
     return finish([`${part.kind}.json`], exitCode);
   }
   const result = mergeExperiments(shards as FoundShard<ExperimentsPart>[], runId, directory.path, baseline);
-  await consoleReporter({ write: io.out, columns: io.columns, colors: io.colors }).onRunEnd?.(result);
+  const failsFrom = failsFromUnder(failOn);
+  await consoleReporter({ write: io.out, columns: io.columns, colors: io.colors, failsFrom }).onRunEnd?.(result);
   const before = earlier.runs.filter(
     (run) => !shards.some((shard) => shard.directory && shard.directory === run.directory),
   );

@@ -58,7 +58,7 @@ export interface TracedCall {
   /** The text of its last block comment in SQL, clipped. It may hold payload. */
   readonly comment?: string;
   /** The cause of an error that the dependency itself has given. */
-  readonly error?: 'deadlock' | 'missing-table';
+  readonly error?: 'deadlock' | 'duplicate' | 'missing-table';
   /** Of an HTTP write or a mail, whose effect no store shows. It holds payload, so results never do. */
   readonly http?: HttpWrite;
 }

@@ -48,8 +48,8 @@ export interface CaseRun extends WorkloadRun {
   /** The same by its damage. */
   statusOf?(finding: Gated): 'new' | 'warning' | 'accepted';
   readonly baseline?: KnownCoverage | undefined;
-  /** Shows a line to the user at once. */
-  tell?(text: string): void;
+  /** Shows a line to the user at once. A brief console leaves out a `detail`, since its summary tells the same. */
+  tell?(text: string, weight?: 'detail'): void;
   /** Work that goes past `apply` calls this, or the phase counts as stuck. */
   heartbeat?(): void;
   /** @param leftMs the time that the paths from `position` on will probably take */

@@ -49,7 +49,15 @@ export type CaseStep = {
   readonly matters?: true;
 };
 
-export type CaseDifference = { readonly subject: string; readonly expected: string; readonly found: string };
+export type CaseDifference = {
+  readonly subject: string;
+  /** Of stored data: the subject without its service. */
+  readonly table?: string;
+  readonly expected: string;
+  readonly found: string;
+};
+
+export type CaseOutcome = { readonly name: string; readonly statuses: readonly number[] };
 
 /** The evidence of a failed check: one cause, shown by the first case that has it. */
 export type CaseFinding = Omit<Gated, 'id'> & {
@@ -70,6 +78,7 @@ export type CaseFinding = Omit<Gated, 'id'> & {
   /** Findings that share it have one cause, and are shown together. It is no lasting id. */
   readonly group?: string;
   readonly whyNew?: string;
+  readonly isExcused?: true;
   /** The further deployment that has shown it, and whose folder has its logs. */
   readonly deployment?: string;
   readonly summary: string;
@@ -79,6 +88,8 @@ export type CaseFinding = Omit<Gated, 'id'> & {
   /** The fault-free run that `expected` is from, such as `A, then B`. */
   readonly comparedWith: string;
   readonly differences: readonly CaseDifference[];
+  /** Of a race: that fault-free run, and the race itself. */
+  readonly outcomes?: readonly [CaseOutcome, CaseOutcome];
 };
 
 /** The names of events in the history. A case stands twice: as `skipped` when it is planned, and then with its outcome. */

@@ -2,11 +2,27 @@ import * as z from 'zod';
 
 /**
  * The gravest first. `data`: lost, doubled or foreign. `crash`: also a hang or an outage. `other`: its check has no category.
- * `leftover`: a stray row, or a count that lags.
+ * `leftover`: a transaction, a lock or a key that outlives its request.
  */
 export const consequences = ['data', 'crash', 'other', 'leftover', 'minor'] as const;
 
 export type Consequence = (typeof consequences)[number];
+
+/** The gravest first. */
+export const levels = ['wrong-data', 'error', 'note'] as const;
+
+export type Level = (typeof levels)[number];
+
+const levelsByConsequence: Readonly<Record<Consequence, Level>> = {
+  data: 'wrong-data',
+  crash: 'error',
+  other: 'error',
+  leftover: 'error',
+  minor: 'note',
+};
+
+/** A level depends on nothing else, such as the source of a finding or its status. */
+export const levelOf = (consequence: Consequence): Level => levelsByConsequence[consequence];
 
 /** A log may name a function without its file, or a line without its function. */
 const frameSchema = z.strictObject({
@@ -19,6 +35,10 @@ const frameSchema = z.strictObject({
 const codePlaceSchema = frameSchema.extend({
   /** The whole statement that is sent there, without literals. Absent: an error was thrown there. */
   call: z.string().optional(),
+  /** The text of its line. */
+  source: z.string().optional(),
+  /** Its part in the finding, as a sentence. */
+  remark: z.string().optional(),
   /** The nearest first. */
   callers: z.array(frameSchema).optional(),
 });
@@ -31,6 +51,8 @@ export const findingSchema = z.strictObject({
   status: z.enum(['new', 'warning', 'accepted']),
   check: z.string(),
   consequence: z.enum(consequences),
+  /** Follows from the consequence. Absent in results up to 0.5.0. */
+  level: z.enum(levels).optional(),
   /** Holds no value of a row or a request but the state of a job, whereas `summary` may. */
   title: z.string(),
   summary: z.string(),
@@ -43,6 +65,8 @@ export const findingSchema = z.strictObject({
   excuse: z.string().optional(),
   /** The damage that the baseline file lacks, and whether its path was tested before. It holds no value. */
   whyNew: z.string().optional(),
+  /** Of a warning: the run that wrote the baseline file could not see it, so no `--fail-on` fails for it. */
+  isExcused: z.literal(true).optional(),
   /** The user's reason to accept it. */
   why: z.string().optional(),
   again: z.string(),
@@ -51,6 +75,14 @@ export const findingSchema = z.strictObject({
 export type Frame = z.infer<typeof frameSchema>;
 export type CodePlace = z.infer<typeof codePlaceSchema>;
 export type Finding = z.infer<typeof findingSchema>;
+
+/** Whether a finding fails the run. @param from the lowest level whose warnings fail too, as `--fail-on` sets it */
+export const failsRun = ({ status, consequence, isExcused }: Finding, from: Level | undefined): boolean =>
+  status === 'new' ||
+  (status === 'warning' &&
+    !isExcused &&
+    from !== undefined &&
+    levels.indexOf(levelOf(consequence)) <= levels.indexOf(from));
 
 /** The name of the check, and FNV-1a of the traits that tell its causes apart. Users store these ids, so neither may change. */
 export function findingId(check: string, traits: readonly string[]): string {

@@ -1,6 +1,6 @@
 import { findingsOf } from './case.ts';
 import { byCause, idOfCause } from './causes.ts';
-import { type Consequence, consequences, type Finding } from './finding.ts';
+import { type Consequence, consequences, type Finding, type Level, levelOf } from './finding.ts';
 import { namesCase, replayOf } from './replay.ts';
 import type { CheckResult, ExperimentResult } from './result.ts';
 
@@ -12,6 +12,7 @@ export interface Occurrence {
 }
 
 export interface FindingWithEvidence extends Finding {
+  readonly level: Level;
   /** The first one is shown. */
   readonly occurrences: readonly [Occurrence, ...Occurrence[]];
 }
@@ -65,13 +66,15 @@ function findingFrom(id: string, occurrences: FindingWithEvidence['occurrences']
   const [ofCase] = findingsOf(check);
   const [usual, title] = ofChecks.get(check.name) ?? ofCategories[check.category ?? 'other'];
   const cure = ofCase?.cure ?? check.advice;
+  const consequence = ofCase?.consequence ?? (status === 'warning' || check.severity === 'minor' ? 'minor' : usual);
   // One case alone cannot repeat a failure that needs a used deployment.
   const needsOthers = status === 'new' && !namesCase(detail.replay);
   return {
     id,
     status,
     check: check.name,
-    consequence: ofCase?.consequence ?? (status === 'warning' || check.severity === 'minor' ? 'minor' : usual),
+    consequence,
+    level: levelOf(consequence),
     title: ofCase?.title ?? `${title} in ${detail.id}`,
     summary: check.reason ?? 'no reason was given',
     experiments: [...new Set(occurrences.map((one) => one.detail.id))],
@@ -80,6 +83,7 @@ function findingFrom(id: string, occurrences: FindingWithEvidence['occurrences']
     ...(cure !== undefined && { cure }),
     ...(ofCase?.excuse !== undefined && { excuse: ofCase.excuse }),
     ...(ofCase?.whyNew !== undefined && { whyNew: ofCase.whyNew }),
+    ...(ofCase?.isExcused && { isExcused: true }),
     ...(check.why !== undefined && { why: check.why }),
     again: ofCase === undefined || needsOthers ? detail.replay : replayOf(detail.replay, ofCase),
     occurrences,

@@ -22,6 +22,8 @@ export type Progress =
       readonly leftMs?: number;
       /** A line to show at once. The position stays as it was. */
       readonly note?: string;
+      /** The summary will tell the same as `note`. */
+      readonly isDetail?: true;
     }
   /** The experiment did not pass on a used deployment, and runs again on a fresh one. */
   | { readonly kind: 'repeat'; readonly id: string; readonly verdict: string; readonly reason: string }

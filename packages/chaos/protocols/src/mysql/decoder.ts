@@ -10,7 +10,11 @@ import { lockNamesOf } from './locks.ts';
 import { type Capabilities, encode, MAX_PAYLOAD, negotiated, type Packet, packet } from './packets.ts';
 import { type Response, responseTo, serverPacket, splitResponse, statusFlags } from './responses.ts';
 
-const causes: Partial<Record<number, TracedCall['error']>> = { 1213: 'deadlock', 1146: 'missing-table' };
+const causes: Partial<Record<number, TracedCall['error']>> = {
+  1213: 'deadlock',
+  1062: 'duplicate',
+  1146: 'missing-table',
+};
 /** The payloads of ERR 1213 and ERR 1317. */
 const deadlock = '\xff\xbd\x04#40001Deadlock found when trying to get lock; try restarting transaction';
 const interrupted = '\xff\x25\x05#70100Query execution was interrupted';

@@ -1,18 +1,21 @@
 import type { ExperimentResult, Progress, Reporter } from '@qflow/core';
 import { outcomeOf } from '../details.ts';
 import { remarksOf } from '../remarks.ts';
+import type { EntryOptions } from './entry.ts';
 import { paintOf } from './paint.ts';
 import { idle, isNews, logLine, next, type Status, statusLine } from './status.ts';
 import { summary } from './summary.ts';
 import { fit, oneLine } from './width.ts';
 
-export interface ConsoleOptions {
+export interface ConsoleOptions extends Pick<EntryOptions, 'failsFrom' | 'repeatOf'> {
   write(text: string): void;
   /** Columns of the terminal, asked before each line, or undefined where there is none: then every change is a line. */
   columns(): number | undefined;
   readonly colors: boolean;
   /** `all`: every change is a line, also on a terminal. `verdicts`: a log gets the verdicts, and the status after a silent minute. */
   readonly lines?: 'all' | 'verdicts';
+  /** The run has only tests or traffic. It names no experiment, and prints no line that its summary would repeat. */
+  readonly isBrief?: boolean;
 }
 
 export interface ConsoleReporter extends Reporter {
@@ -29,7 +32,8 @@ const LOG_COLUMNS = 200;
 
 /** Live progress: one repainted line on a terminal, a line for each change elsewhere; then the summary. */
 export function consoleReporter(options: ConsoleOptions): ConsoleReporter {
-  const paint = paintOf(options.colors);
+  const { isBrief = false, colors, failsFrom, repeatOf } = options;
+  const paint = paintOf(colors);
   const running = new Map<string, Status>();
   let notedAtMs = Date.now();
   let estimatedAtMs = Date.now();
@@ -60,7 +64,7 @@ export function consoleReporter(options: ConsoleOptions): ConsoleReporter {
     const hasPathsLeft = status.doneShare !== null && status.doneShare < 1;
     if (options.columns() !== undefined || !hasPathsLeft || Date.now() - estimatedAtMs < MOST_SILENT_MS) return;
     estimatedAtMs = Date.now();
-    note(statusLine({ ...status, faults: [] }, LOG_COLUMNS));
+    note(statusLine({ ...status, faults: [] }, LOG_COLUMNS, { isBrief }));
   }
 
   return {
@@ -72,17 +76,18 @@ export function consoleReporter(options: ConsoleOptions): ConsoleReporter {
       // An alert may be sent after its experiment has ended.
       if (progress.kind !== 'alert') running.set(progress.id, next(running.get(progress.id) ?? idle, progress));
       const { lines = options.columns() === undefined ? 'all' : 'verdicts' } = options;
+      if (isBrief && 'isDetail' in progress) return;
       const line = lines === 'all' || isNews(progress) ? logLine(progress) : null;
       if (line !== null) return note(line);
       noteTimeLeft(running.get(progress.id) ?? idle);
       const share = Math.floor((options.columns() ?? LOG_COLUMNS) / running.size);
-      show(
-        [...running.values()].map((status) => statusLine(status, share, options.columns() !== undefined)).join(' | '),
-      );
+      const drawsBar = options.columns() !== undefined;
+      show([...running.values()].map((status) => statusLine(status, share, { drawsBar, isBrief })).join(' | '));
     },
 
     onExperimentEnd(result: ExperimentResult) {
       running.delete(result.id);
+      if (isBrief) return;
       const columns = options.columns();
       const tell = (word: Parameters<typeof paint>[0], line: string): void =>
         note(`${paint(word)(word)} ${columns === undefined ? oneLine(line) : fit(line, columns - 2 - word.length)}`);
@@ -93,9 +98,8 @@ export function consoleReporter(options: ConsoleOptions): ConsoleReporter {
 
     onRunEnd(result) {
       clear();
-      options.write(
-        `\n${summary(result, { width: options.columns(), colors: options.colors, isVerbose: options.lines === 'all' })}`,
-      );
+      const isVerbose = options.lines === 'all';
+      options.write(summary(result, { width: options.columns(), colors, isVerbose, failsFrom, repeatOf }));
     },
   };
 }

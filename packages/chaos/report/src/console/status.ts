@@ -82,11 +82,12 @@ const BAR_COLUMNS = 16;
 
 const barOf = (share: number): string => '█'.repeat(Math.floor(share * BAR_COLUMNS)).padEnd(BAR_COLUMNS, '░');
 
-/** One line that fits a terminal of `width` columns. @param drawsBar in place of the name, while the paths of a plan run */
-export function statusLine(status: Status, width: number, drawsBar = false): string {
+/** One line that fits a terminal of `width` columns. `drawsBar` does so in place of the name, while the paths of a plan run. */
+export function statusLine(status: Status, width: number, { drawsBar = false, isBrief = false } = {}): string {
+  const name = isBrief ? 'Testing' : `[${status.position}/${status.of}] ${status.id}`;
   const parts = [
-    drawsBar && status.doneShare !== null ? barOf(status.doneShare) : `[${status.position}/${status.of}] ${status.id}`,
-    termFor(status.phase),
+    drawsBar && status.doneShare !== null ? barOf(status.doneShare) : name,
+    isBrief && status.doneShare === null ? '' : termFor(status.phase),
     status.operationsPerSecond === null ? '' : `${Math.round(status.operationsPerSecond)} op/s`,
     status.failing > 0 ? `${status.failing} failing` : '',
     status.leftMs === null ? '' : `${duration(Math.ceil(status.leftMs / 1000) * 1000)} left`,

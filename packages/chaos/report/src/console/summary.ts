@@ -4,6 +4,7 @@ import { keyMetrics, readingText } from '../analysis/key-metrics.ts';
 import { objectivesOf } from '../analysis/objectives.ts';
 import { caseCounts } from '../cases/coverage.ts';
 import { caseTablesOf, endpointCounts, endpointGaps, pathLists } from '../cases/endpoints.ts';
+import { isOfEndpoints } from '../cases/overview.ts';
 import { coverageLines } from '../cases/text.ts';
 import {
   behaviorsSeen,
@@ -18,24 +19,23 @@ import {
 } from '../details.ts';
 import { distributionsOf } from '../distributions.ts';
 import { staleAcceptances } from '../findings/acceptances.ts';
-import { findingsOfRun } from '../findings/wording.ts';
+import { findingCounts, findingsOfRun } from '../findings/wording.ts';
 import { sourceOfRun } from '../history/record.ts';
 import { patternsForConsole } from '../patterns/tables.ts';
 import { duration, measured } from '../quantities.ts';
 import { responsesOf } from '../responses.ts';
 import { listed, readable } from '../story/wording.ts';
 import { targetTitle } from '../target-title.ts';
+import { endpointSummary } from './endpoint-summary.ts';
+import type { EntryOptions } from './entry.ts';
 import { findingLines } from './findings.ts';
 import { paintOf } from './paint.ts';
 import { reuseLines, storyLines } from './story.ts';
 import { fit, oneLine, pad, padLeft, paragraph, widthOf, wrap } from './width.ts';
 
-export interface SummaryOptions {
+export interface SummaryOptions extends Omit<EntryOptions, 'width'> {
   /** Columns to keep within; undefined where lines may be as long as they are. */
   readonly width: number | undefined;
-  readonly colors: boolean;
-  /** Adds the tables of cases, and tells every finding in full. */
-  readonly isVerbose?: boolean;
 }
 
 const indent = '  ';
@@ -46,11 +46,12 @@ const MOST_ENDPOINTS = 6;
 /** Of those that are left out. More lines would hide the parts that the user can change. */
 const MOST_KINDS = 2;
 
-/** What came of a run, for a person at a terminal. */
+/** The outcome of a run, for a person at a terminal. `isVerbose` adds the tables of cases, and tells every finding in full. */
 export function summary(result: ChaosTestResults, options: SummaryOptions): string {
   const { bold } = picocolors.createColors(options.colors);
   const width = options.width ?? Number.POSITIVE_INFINITY;
-  const lines: string[] = [...table(result, options, width), ...patternsForConsole(result, width, bold)];
+  if (isOfEndpoints(result) && !options.isVerbose) return endpointSummary(result, { ...options, width });
+  const lines: string[] = ['', ...table(result, options, width), ...patternsForConsole(result, width, bold)];
 
   // Other systems have no statuses, and their suites too many faults for a screen.
   const responses = detailsOf(result)
@@ -104,7 +105,9 @@ export function summary(result: ChaosTestResults, options: SummaryOptions): stri
     if (detail.verdict === 'pass' || (hasFindings && detail.residue.length === 0)) continue;
     lines.push('', ...notPassed(detail, options, width));
   }
-  lines.push(...findingLines(findingsOfRun(result), { ...options, width }));
+  const findings = findingsOfRun(result);
+  if (findings.length > 0) lines.push('', ...wrap(`Findings: ${findingCounts(findings)}`, width).map(bold));
+  lines.push(...findingLines(findings, { ...options, width }));
 
   if (result.endpoints !== undefined) {
     lines.push('', ...wrap(endpointCounts(result.endpoints), width).map(bold));

@@ -1,5 +1,8 @@
 import { withoutControls } from '../markup.ts';
 
+/** Beside a label. A narrower terminal breaks such lines itself. */
+const LEAST_COLUMNS = 16;
+
 /** Drawn over the character before. */
 const combining = /\p{M}|\u200d|\ufe0f/u;
 const wide =
@@ -57,3 +60,9 @@ function pieces(word: string, width: number): readonly string[] {
 /** An indented text, whose further lines are indented twice. */
 export const paragraph = (text: string, width: number): string[] =>
   wrap(text, width - 4).map((line, at) => `${at === 0 ? '  ' : '    '}${line}`);
+
+/** A text after a label, whose further lines begin below its first. */
+export const hanging = (label: string, text: string, width: number): string[] =>
+  wrap(text, Math.max(LEAST_COLUMNS, width - widthOf(label))).map(
+    (line, at) => `${at === 0 || label.endsWith('│ ') ? label : ' '.repeat(widthOf(label))}${line}`,
+  );

@@ -6,14 +6,18 @@ const installed = /^.*\b(?:node_modules|site-packages|dist-packages)\//;
 const layers =
   /(?:\b|_)(?:db|database|storage|adapter|repo|repositor(?:y|ie)|dao|crud|orm|model|base|util|helper|patche?)s?(?:\b|_)/i;
 
-/** The distinct places of a finding. Many requests share a line of a generic layer, so its callers follow it. */
-export function placesWithCallers({ places }: Pick<Finding, 'places'>): readonly string[] {
-  const isShared = (place: CodePlace): boolean =>
-    places.some((other) => frameText(other) === frameText(place) && callersOf(other)[0] !== callersOf(place)[0]);
-  const textOf = (place: CodePlace): string =>
-    [frameText(place), ...(isInLayer(place) || isShared(place) ? callersOf(place) : [])].join(', from ');
-  return [...new Set(places.map(textOf))];
+/** Many requests share a line of a generic layer, so its callers follow it. @param all the places of its finding */
+export function placeWithCallers(place: CodePlace, all: readonly CodePlace[]): string {
+  const isShared = all.some(
+    (other) => frameText(other) === frameText(place) && callersOf(other)[0] !== callersOf(place)[0],
+  );
+  return [frameText(place), ...(isInLayer(place) || isShared ? callersOf(place) : [])].join(', from ');
 }
+
+/** The distinct places of a finding. */
+export const placesWithCallers = ({ places }: Pick<Finding, 'places'>): readonly string[] => [
+  ...new Set(places.map((place) => placeWithCallers(place, places))),
+];
 
 const isInLayer = ({ file = '' }: Frame): boolean =>
   installed.test(file) ||

@@ -1,27 +1,39 @@
-import { type Finding, type FindingWithEvidence, findingsOf } from '@qflow/core';
-import { groupedBy } from '../grouped-by.ts';
+import { type FindingWithEvidence, findingsOf, levels } from '@qflow/core';
 
 /** The findings of one cause. The first is shown for all. */
 export type Group = readonly [FindingWithEvidence, ...FindingWithEvidence[]];
 
-/** Keeps the order of the findings. It serves the display only: the gate judges each finding. */
+const STATUSES = ['new', 'warning', 'accepted'];
+
+const rankOf = ({ status, level }: FindingWithEvidence): number =>
+  (Number(status === 'accepted') * levels.length + levels.indexOf(level)) * STATUSES.length + STATUSES.indexOf(status);
+
+/** Two findings have one cause if they share any of these. */
+function causesOf({ occurrences, status, level, check, places: [place] }: FindingWithEvidence): readonly string[] {
+  const [ofCase] = findingsOf(occurrences[0].check);
+  const line = level !== 'note' && place?.line !== undefined && `${check} ${place.file}:${place.line}`;
+  // A note that fails the run must not hide among those that do not.
+  const kind = level === 'note' || status === 'accepted' ? status : '';
+  return [ofCase?.group, line].flatMap((cause) => (cause ? `${level} ${kind} ${cause}` : []));
+}
+
+/** By level, and the accepted ones last. It serves the display only: the gate judges each finding. */
 export function groupsOf(findings: readonly FindingWithEvidence[]): readonly Group[] {
-  return groupedBy(findings, (one) => {
-    const group = findingsOf(one.occurrences[0].check)[0]?.group;
-    return group === undefined ? one : `${one.status} ${group}`;
-  })
-    .flatMap(([, group]) => byLine(group))
-    .sort(([one], [other]) => findings.indexOf(one) - findings.indexOf(other));
+  const sorted = findings.toSorted((one, other) => rankOf(one) - rankOf(other));
+  const causes = new Map(sorted.map((one) => [one, causesOf(one)]));
+  const left = new Set(sorted);
+  const groups: Group[] = [];
+  for (const first of left) {
+    const members = new Set([first]);
+    for (const member of members) {
+      left.delete(member);
+      for (const other of left)
+        if (causes.get(other)!.some((cause) => causes.get(member)!.includes(cause))) members.add(other);
+    }
+    groups.push([first, ...sorted.filter((one) => one !== first && members.has(one))]);
+  }
+  return groups;
 }
-
-/** Failures on two lines need two fixes. A failure without a line contradicts none. */
-function byLine(group: Group): readonly Group[] {
-  const lines = new Set(group.flatMap((one) => lineOf(one) ?? []));
-  return group[0].status === 'new' && lines.size > 1 ? groupedBy(group, lineOf).map(([, own]) => own) : [group];
-}
-
-const lineOf = ({ places: [first] }: Finding): string | undefined =>
-  first?.line === undefined ? undefined : `${first.file}:${first.line}`;
 
 /** Written operations count as endpoints. A finding with neither gives its experiments. */
 export function endpointsOfGroup(group: Group): readonly string[] {

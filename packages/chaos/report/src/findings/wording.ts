@@ -1,11 +1,13 @@
 import {
+  type CaseFinding,
   type ChaosTestResults,
-  type Consequence,
   type Finding,
   type FindingWithEvidence,
   type Frame,
   findingsIn,
   findingsOf,
+  type Level,
+  levels,
 } from '@qflow/core';
 import { detailsOf } from '../details.ts';
 import { counted } from '../quantities.ts';
@@ -15,13 +17,21 @@ import { groupsOf } from './groups.ts';
 export const findingsOfRun = (result: ChaosTestResults): readonly FindingWithEvidence[] =>
   findingsIn(detailsOf(result));
 
-export const consequenceWords: Readonly<Record<Consequence, string>> = {
-  data: 'Wrong data',
-  crash: 'Crash or outage',
-  other: 'Failed check',
-  leftover: 'Leftover',
-  minor: 'Minor',
-};
+export const ofCaseIn = ({ occurrences }: FindingWithEvidence): CaseFinding | undefined =>
+  findingsOf(occurrences[0].check)[0];
+
+export const levelWords: Readonly<Record<Level, string>> = { 'wrong-data': 'Wrong data', error: 'Error', note: 'Note' };
+
+/** Counts causes: `1 wrong data, 2 errors, 3 notes, 4 known`. */
+export function levelCounts(findings: readonly FindingWithEvidence[]): string {
+  const causes = groupsOf(findings).map(([first]) => (first.status === 'accepted' ? 'known' : first.level));
+  const counts = [...levels, 'known'].flatMap((kind) => {
+    const { length } = causes.filter((one) => one === kind);
+    if (length === 0) return [];
+    return kind === 'error' || kind === 'note' ? counted(length, kind) : `${length} ${kind.replace('-', ' ')}`;
+  });
+  return counts.join(', ') || 'no findings';
+}
 
 export const statusWords = { new: 'fail', warning: 'warning', accepted: 'accepted' } as const;
 

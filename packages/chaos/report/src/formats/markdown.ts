@@ -26,7 +26,7 @@ import { distributionsOf } from '../distributions.ts';
 import { staleAcceptances } from '../findings/acceptances.ts';
 import { placesWithCallers } from '../findings/callers.ts';
 import { endpointsOfGroup, type Group, groupsOf } from '../findings/groups.ts';
-import { consequenceWords, extentOf, findingCounts, findingsOfRun } from '../findings/wording.ts';
+import { extentOf, findingCounts, findingsOfRun, levelWords } from '../findings/wording.ts';
 import { headline } from '../headline.ts';
 import { sourceOfRun } from '../history/record.ts';
 import { withoutControls } from '../markup.ts';
@@ -147,11 +147,11 @@ function groupItem(group: Group): string {
 }
 
 function findingItem(finding: FindingWithEvidence, reach: readonly string[] = []): string {
-  const { id, status, consequence, title, summary, whyNew, why, cure, excuse, again } = finding;
+  const { id, status, level, title, summary, whyNew, why, cure, excuse, again } = finding;
   const [{ check }] = finding.occurrences;
   const [ofCase] = findingsOf(check);
   const head = [
-    `**${consequenceWords[consequence]}: ${text(title)}** (${status}, ${code(id)}, in ${text(extentOf(finding))})`,
+    `**${levelWords[level]}: ${text(title)}** (${status}, ${code(id)}, in ${text(extentOf(finding))})`,
     ...reach,
     ...(whyNew === undefined ? [] : [`New: ${text(whyNew)}`]),
     text(`${check.name}: ${readable(summary)}${why === undefined ? '' : ` (why: ${why})`}`),

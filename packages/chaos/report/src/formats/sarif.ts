@@ -1,7 +1,7 @@
 import { type ChaosTestResults, type FindingWithEvidence, findingsOf } from '@qflow/core';
 import { fit } from '../console/width.ts';
 import { detailsOf } from '../details.ts';
-import { consequenceWords, findingsOfRun, frameText } from '../findings/wording.ts';
+import { findingsOfRun, frameText, levelWords } from '../findings/wording.ts';
 import type { ReportFormat } from './format.ts';
 
 /** SARIF 2.1.0, which puts findings on their lines in a pull request. It holds no value of a row or a request. */
@@ -54,7 +54,7 @@ function descriptionOf(text: string) {
 }
 
 function resultOf(finding: FindingWithEvidence, config = PROJECT_FILE) {
-  const { id, status, check, consequence, title, whyNew, excuse, again, experiments, places } = finding;
+  const { id, status, check, consequence, level, title, whyNew, excuse, again, experiments, places } = finding;
   const located = places.flatMap((place) =>
     place.file === undefined || place.file.startsWith('/')
       ? []
@@ -68,7 +68,7 @@ function resultOf(finding: FindingWithEvidence, config = PROJECT_FILE) {
     ruleId: check,
     level: status === 'new' ? 'error' : 'warning',
     message: messageOf([
-      `${consequenceWords[consequence]}: ${title}.`,
+      `${levelWords[level]}: ${title}.`,
       whyNew && `New: ${whyNew}`,
       cure,
       excuse,
@@ -79,7 +79,7 @@ function resultOf(finding: FindingWithEvidence, config = PROJECT_FILE) {
     relatedLocations: related.map((location, place) => ({ id: place + 1, ...location })),
     // GitHub reads only the first. Without it, upload-sarif hashes the line, and all findings of a check there become one alert.
     partialFingerprints: { primaryLocationLineHash: id, 'finding/v1': id },
-    properties: { consequence, experiments },
+    properties: { consequence, level, experiments },
   };
 }
 

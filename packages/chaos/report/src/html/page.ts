@@ -1,7 +1,8 @@
 import { createHash } from 'node:crypto';
-import type { ChaosTestResults } from '@qflow/core';
+import type { ChaosTestResults, ExperimentResult } from '@qflow/core';
 import { keyMetrics } from '../analysis/key-metrics.ts';
 import { resilienceScore } from '../analysis/score.ts';
+import { isOfEndpoints } from '../cases/overview.ts';
 import { behaviorsSeen, detailsOf, headlinesIn, worstFirst } from '../details.ts';
 import { headline } from '../headline.ts';
 import { type RunRecord, recordOf } from '../history/record.ts';
@@ -10,7 +11,10 @@ import { Markup, markup } from '../markup.ts';
 import { patternsForHtml } from '../patterns/tables.ts';
 import { counted } from '../quantities.ts';
 import { tightestOf } from '../story/bounds.ts';
+import { capital } from '../story/wording.ts';
+import { anchorOf } from './anchor.ts';
 import { auditRecord } from './audit.ts';
+import { coverage } from './cases.ts';
 import { dashboard } from './dashboard/dashboard.ts';
 import { experiment } from './experiment.ts';
 import { filter, filterStyle } from './filter.ts';
@@ -22,9 +26,8 @@ const policyOf = (style: string): string =>
   `default-src 'none'; style-src 'sha256-${createHash('sha256').update(style).digest('base64')}'; base-uri 'none'; form-action 'none'`;
 
 export function page(result: ChaosTestResults, earlier: readonly RunRecord[]): string {
-  const trends = trendOf([...earlier, recordOf(result)]);
   const details = worstFirst(detailsOf(result));
-  const headlines = headlinesIn(details);
+  const isBrief = isOfEndpoints(result);
   const hasTimeline = details.some(({ cases, phases }) => cases === undefined && phases.length > 0);
   const styles = `${style}${filterStyle(detailsOf(result))}\n`;
   return markup`<!doctype html>
@@ -37,22 +40,11 @@ export function page(result: ChaosTestResults, earlier: readonly RunRecord[]): s
 <style>${new Markup(styles)}</style>
 </head>
 <body>
-<nav class="masthead"><b>Qflow Chaos</b><a href="#experiments">Experiments</a><a href="#audit">Audit record</a>${hasTimeline ? markup`<a href="#definitions">Definitions</a>` : ''}</nav>
+<nav class="masthead"><b>Qflow Chaos</b><a href="#experiments">${isBrief ? 'Cases' : 'Experiments'}</a><a href="#audit">Audit record</a>${hasTimeline ? markup`<a href="#definitions">Definitions</a>` : ''}</nav>
 <header>${dashboard(result, earlier)}</header>
 <main>
-<section id="experiments" class="card ${hasTimeline ? `figures-${headlines.length}` : 'untimed'}"><h2>Experiments</h2>
-${filter(details)}
-<div class="row titles"><span>Verdict</span><span>Experiment</span>${hasTimeline ? markup`<span class="legend"><span>fault</span> <span>ok</span> <span>failed</span></span>` : ''}${headlines.map(({ title }) => markup`<span class="number">${title}</span>`)}<span>Result</span></div>
-${details.map((detail) =>
-  experiment(
-    detail,
-    trends.find(({ id }) => id === detail.id),
-    (detail.verdict === 'fail' && detail.cases === undefined) || details.length === 1,
-    { headlines, hasTimeline },
-  ),
-)}
-</section>
-${patternsForHtml(result)}${resilience(result)}
+${isBrief ? casesCard(details) : experimentsCard(result, earlier, hasTimeline)}
+${patternsForHtml(result)}${isBrief ? '' : resilience(result)}
 ${auditRecord(result, earlier)}
 </main>
 ${
@@ -66,6 +58,32 @@ ${
 </html>
 `.text;
 }
+
+function experimentsCard(result: ChaosTestResults, earlier: readonly RunRecord[], hasTimeline: boolean): Markup {
+  const trends = trendOf([...earlier, recordOf(result)]);
+  const details = worstFirst(detailsOf(result));
+  const headlines = headlinesIn(details);
+  return markup`<section id="experiments" class="card ${hasTimeline ? `figures-${headlines.length}` : 'untimed'}"><h2>Experiments</h2>
+${filter(details)}
+<div class="row titles"><span>Verdict</span><span>Experiment</span>${hasTimeline ? markup`<span class="legend"><span>fault</span> <span>ok</span> <span>failed</span></span>` : ''}${headlines.map(({ title }) => markup`<span class="number">${title}</span>`)}<span>Result</span></div>
+${details.map((detail) =>
+  experiment(
+    detail,
+    trends.find(({ id }) => id === detail.id),
+    (detail.verdict === 'fail' && detail.cases === undefined) || details.length === 1,
+    { headlines, hasTimeline },
+  ),
+)}
+</section>`;
+}
+
+/** In place of the experiments of tests and traffic, whose findings stand above. */
+const casesCard = (details: readonly ExperimentResult[]): Markup =>
+  markup`<section id="experiments" class="card"><h2>Cases</h2>${details.map((detail) => {
+    const { verdict, reason } = detail.withoutFindings ?? detail;
+    return markup`<article id="${anchorOf(detail)}">${verdict === 'pass' ? '' : markup`<p>${capital(reason)}</p>`}${coverage(detail)}
+<p class="quiet">Again: <code>${detail.replay}</code></p></article>`;
+  })}</section>`;
 
 function resilience(result: ChaosTestResults): Markup {
   const { value, definition } = resilienceScore(result);

@@ -1,9 +1,9 @@
-import { type ChaosTestResults, categoriesOf, Misuse } from '@qflow/core';
-import { recordOf, regressionsIn, trendOf } from '@qflow/report';
+import { type ChaosTestResults, failsRun, type Level, Misuse } from '@qflow/core';
+import { findingsOfRun, isOfEndpoints, recordOf, regressionsIn, trendOf } from '@qflow/report';
 import { suggestion } from '../terminal/nearest.ts';
 import type { RunHistory } from './read.ts';
 
-const choices = ['fail', 'inconclusive', 'regression', 'warning'] as const;
+const choices = ['fail', 'inconclusive', 'regression', 'error', 'warning'] as const;
 /** What makes a run end with an exit code that is not 0. */
 export type FailOn = (typeof choices)[number];
 
@@ -15,6 +15,11 @@ export function failOnFrom(text: string = 'inconclusive'): FailOn {
   throw new Misuse('--fail-on', `--fail-on is "${text}"${near}`);
 }
 
+const lowestLevels: Partial<Record<FailOn, Level>> = { error: 'error', warning: 'note' };
+
+/** The lowest level whose warnings fail the run. */
+export const failsFromUnder = (failOn: FailOn): Level | undefined => lowestLevels[failOn];
+
 /** Aborts, residue and signals are never excused: only what failed or stayed open is. */
 export function exitCodeUnder(
   failOn: FailOn,
@@ -24,12 +29,14 @@ export function exitCodeUnder(
 ): number {
   const { exitCode } = result;
   if (failOn === 'inconclusive' || ![0, 1, 3].includes(exitCode)) return exitCode;
-  if (failOn === 'warning') {
-    const warned = categoriesOf(result).flatMap(({ details }) =>
-      details.filter(({ warnings = [] }) => warnings.length > 0),
+  if (failOn === 'error' || failOn === 'warning') {
+    const warnings = findingsOfRun(result).filter(
+      (one) => one.status === 'warning' && failsRun(one, failsFromUnder(failOn)),
     );
-    if (warned.length === 0) return exitCode;
-    note(`Warnings fail the run under --fail-on warning: ${warned.map(({ id }) => id).join(', ')}`);
+    if (warnings.length === 0) return exitCode;
+    const warned = [...new Set(warnings.flatMap(({ experiments }) => experiments))];
+    // The summary of endpoints has said so.
+    if (!isOfEndpoints(result)) note(`Warnings fail the run under --fail-on ${failOn}: ${warned.join(', ')}`);
     return 1;
   }
   if (failOn === 'fail') return exitCode === 1 ? 1 : 0;

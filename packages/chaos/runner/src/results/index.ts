@@ -1,5 +1,5 @@
 export { activeWriter, finalFiles, searchFile, unfinishedFile } from './earlier-run.ts';
-export { exitCodeUnder, failOnFrom } from './fail-on.ts';
+export { exitCodeUnder, failOnFrom, failsFromUnder } from './fail-on.ts';
 export { makeIgnoredDirectory } from './ignored-directory.ts';
 export { keepRecords, recordFile } from './keep.ts';
 export { deleteRun, keepOf, prune } from './prune.ts';

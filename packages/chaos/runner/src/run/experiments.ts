@@ -26,14 +26,13 @@ import { type RunDirectory, shownPath } from '../results/run-directory.ts';
 import { unwritten } from '../results/unwritten.ts';
 import { writeShard } from '../shards/write.ts';
 import { exportTelemetry } from '../telemetry/export.ts';
-import type { Io } from '../terminal/io.ts';
 import { type Admitted, asOwnSystemAllows, ifAdmitted } from './admission.ts';
 import { budgetOf, forecastMs, QUICK_CASES_MS } from './forecast.ts';
 import type { Mode } from './mode.ts';
 import { notRunLine } from './not-run.ts';
 import { plan } from './plan.ts';
 import { sparedServicesLine } from './spared-services.ts';
-import { onStage, type Stage, type Work } from './stage.ts';
+import { isOfEndpointsAlone, onStage, type Stage, type Work } from './stage.ts';
 import { untestedPowerLine } from './untested-power.ts';
 
 const overloadWords = {
@@ -100,7 +99,8 @@ async function runSuite(run: Admitted, { options, earlier, note, trial, pool, sp
     if (detail.cases !== undefined) continue;
     note(`${detail.id} ${environment.name === 'simulation' ? 'replay' : 'again'}: ${detail.replay}`);
   }
-  const exitCode = writtenDown(result, earlier, request, directory, io);
+  const isBrief = isOfEndpointsAlone(run, { experiments: options.catalogue });
+  const exitCode = writtenDown(result, earlier, run, isBrief);
   writeShard(request, { kind: 'experiments', result, figures }, directory, io);
   await exportTelemetry(result, io.environment, note);
   if (keep !== null) prune(readHistory(root), keep);
@@ -111,7 +111,7 @@ async function runSuite(run: Admitted, { options, earlier, note, trial, pool, sp
     request.experiments.length + obstacles.length,
   );
   const untested = untestedPowerLine(request, detailsOf(result));
-  const spared = sparedServicesLine(result);
+  const spared = isBrief ? null : sparedServicesLine(result);
   if (untested !== null) note(untested);
   if (spared !== null) note(spared);
   if (notRun !== null) note(notRun);
@@ -144,9 +144,8 @@ export async function ownPart(asked: RunRequest): Promise<RunRequest> {
 function writtenDown(
   result: ChaosTestResults,
   earlier: RunHistory,
-  request: RunRequest,
-  directory: RunDirectory,
-  io: Io,
+  { request, directory, io }: Admitted,
+  isBrief: boolean,
 ): number {
   try {
     if (request.environment.name === 'simulation') writeRunFiles(detailsOf(result), request, directory);
@@ -154,7 +153,9 @@ function writtenDown(
     const files = request.formats.flatMap((format) => format.render(result, before));
     directory.write(recordFile(recordOf(result)));
     for (const file of files) directory.write(file);
-    io.out(`Results: ${whereOf(directory.path, files, io.workingDirectory)}\n`);
+    const pages = isBrief ? files.filter(({ name }) => name.endsWith('.html')) : [];
+    const where = whereOf(directory.path, pages.length > 0 ? pages : files, io.workingDirectory);
+    io.out(`${pages.length > 0 ? 'Report' : 'Results'}: ${where}\n`);
     if (request.baseline?.isUpdated) io.out(`${updateBaseline(request.baseline.file, result, io.workingDirectory)}\n`);
     return result.exitCode;
   } catch (thrown) {

@@ -20,11 +20,13 @@ import { platformOf } from '../platforms/built-in.ts';
 import { nameOf } from '../request/shard.ts';
 import { compressingPlace } from '../results/compress.ts';
 import { dropData } from '../results/drop-data.ts';
+import { failsFromUnder } from '../results/fail-on.ts';
 import { keepRecords } from '../results/keep.ts';
 import { type RunHistory, readHistory, runsCompared } from '../results/read.ts';
 import { shownPath } from '../results/run-directory.ts';
 import { Pool } from '../reuse/pool.ts';
 import { listen } from '../terminal/interruption.ts';
+import { shellWord } from '../terminal/shell-word.ts';
 import { version } from '../terminal/version.ts';
 import type { Admitted } from './admission.ts';
 import { auditOf } from './audit.ts';
@@ -81,7 +83,16 @@ export async function onStage(run: Admitted, work: Work): Promise<number> {
   const spentMs = (): number => performance.now() - startMs;
   // The log of a run in production is a record of each fault.
   const lines = flags.verbose || (request.production !== undefined && io.columns() === undefined) ? 'all' : 'verdicts';
-  const console = consoleReporter({ write: io.out, columns: io.columns, colors: io.colors, lines });
+  const isBrief = isOfEndpointsAlone(run, work);
+  const console = consoleReporter({
+    write: io.out,
+    columns: io.columns,
+    colors: io.colors,
+    lines,
+    isBrief,
+    failsFrom: failsFromUnder(run.failOn),
+    repeatOf: (id) => `qflow-chaos again ${id}${flags.out ? ` --in ${shellWord(flags.out)}` : ''}`,
+  });
   const pool = work.isQuiet ? undefined : new Pool(request, directory, (folder) => maskLogs(folder, request.mask));
   const { note } = console;
   const interruption = listen(io, note);
@@ -95,7 +106,7 @@ export async function onStage(run: Admitted, work: Work): Promise<number> {
     earlier = readHistory(run.root, runsCompared);
     directory.create();
     keepRecords(earlier, directory);
-    for (const line of [headingOf(run, work), ...run.remarks]) note(line);
+    for (const line of [...(isBrief ? [] : [headingOf(run, work)]), ...run.remarks]) note(line);
     const {
       run: final,
       work: planned,
@@ -124,6 +135,10 @@ export async function onStage(run: Admitted, work: Work): Promise<number> {
     interruption.stopListening();
   }
 }
+
+/** The users of tests and traffic think in endpoints, so the console names no experiments and no nodes. */
+export const isOfEndpointsAlone = ({ flags }: Admitted, { experiments }: Pick<Work, 'experiments'>): boolean =>
+  !flags.verbose && experiments.length > 0 && experiments.every(({ cases }) => cases?.rewinds);
 
 const reserve = async (
   { request: { target }, runId, directory }: Admitted,
@@ -179,9 +194,8 @@ async function tried(run: Admitted, work: Work, signal: AbortSignal, setting: Se
   const found = await guardedTrial(request, first, options).finally(end).finally(work.trial?.onEnd);
   if (found === undefined) return undefined;
   const { nodes, readyAfterMs, remark } = found;
-  note(
-    `Tried first: ${nodes} ${nodes === 1 ? 'node serves' : 'nodes serve'} after ${(readyAfterMs / 1_000).toFixed(1)} s`,
-  );
+  const serving = `${nodes} ${nodes === 1 ? 'node serves' : 'nodes serve'}`;
+  if (!isOfEndpointsAlone(run, work)) note(`Tried first: ${serving} after ${(readyAfterMs / 1_000).toFixed(1)} s`);
   if (remark !== null) note(`Warning: ${remark}`);
   return found;
 }

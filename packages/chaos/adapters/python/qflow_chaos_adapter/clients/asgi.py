@@ -135,4 +135,5 @@ async def _call(application: Any, scope: Scope, body: bytes) -> Response:
         if not completed.is_set():
             raise
         serving.report_error(error)
+        head["headers"] = [*head.get("headers", []), (b"x-qflow-late-error", b"1")]
     return _response_from(head, b"".join(chunks))

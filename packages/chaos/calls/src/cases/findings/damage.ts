@@ -1,38 +1,18 @@
-import { type Damage, joinedDamage, withoutNumber } from '@qflow/core';
+import { type Damage, joinedDamage } from '@qflow/core';
 import { factOf, isStored, type LinePair, linesIn, pairsIn, pathsThatDiffer } from '../../effects/compare.ts';
 import { hasTime } from '../../effects/generated.ts';
 import { allPairsIn } from '../../effects/grader.ts';
 import { columnName } from '../../effects/names.ts';
 import { isSent } from '../../effects/roles.ts';
-import { isAmong } from '../../trace/point.ts';
-import { brokenReadIn, type RuleName, shownByReads } from '../alarm.ts';
-import { digestOf } from '../case-id.ts';
-import { onlyWarns } from '../rules.ts';
-import { conditionOf, lastChangeIn, statesIn } from './identity.ts';
-import { deadlockIn, faultedLane, isRace, requestIn, type Sighting } from './sighting.ts';
+import { brokenReadIn, shownByReads } from '../alarm.ts';
+import { onlyWarns } from '../policy.ts';
+import { ruleOf } from '../rules/catalogue.ts';
+import { atEach, type Piece, pieceOf, wordsOf } from './pieces.ts';
+import { isRace, type Sighting } from './sighting.ts';
+import { statesIn } from './traits.ts';
 import { isDoubled, isOrphaned, lastWriter } from './wrong-rows.ts';
 
 // Baseline files hold these words. They must not depend on the reads that were chosen, or on the rule that these have led to.
-
-type Piece = Omit<Damage, 'trigger'>;
-
-/** These rules only tell how the stored data differs. */
-const ofData: readonly RuleName[] = [
-  'no-serial-order',
-  'stale-read',
-  'incomplete',
-  'half-done',
-  'half-done-across-systems',
-  'doubled',
-  'redelivery',
-  'possible-redelivery',
-  'event-order',
-  'repeated-run',
-  'repeated-message',
-  'lost-message',
-  'late-job',
-  'minor-difference',
-];
 
 /** All damage that one case shows. */
 export function damageOf(sighting: Sighting): readonly Damage[] {
@@ -43,16 +23,17 @@ export function damageOf(sighting: Sighting): readonly Damage[] {
   const trigger = triggerOf(sighting);
   const stored = storedPieces(sighting);
   const breaksRead = alarm.effect !== undefined && stored.length > 0 && brokenReadIn(alarm) !== undefined;
+  const rule = ruleOf(alarm);
   const isToldByData = breaksRead
-    ? alarm.rule === 'no-recovery' || ofData.includes(alarm.rule)
-    : ofData.includes(alarm.rule) && stored.some(({ incidental }) => !incidental);
+    ? alarm.rule === 'no-recovery' || rule.isOfData
+    : rule.isOfData && stored.some(({ incidental }) => !incidental);
   const pieces = [
     ...stored,
     ...('lost' in alarm ? alarm.lost : []).flatMap(({ store, subject }) =>
       atEach(sighting, { kind: 'lost write', service: store!.service, table: subject }),
     ),
     ...(breaksRead ? atEach(sighting, { kind: 'broken read' }) : []),
-    ...(isToldByData ? [] : piecesOfRule(sighting)),
+    ...(isToldByData ? [] : (rule.damage?.(sighting) ?? atEach(sighting, pieceOf(sighting)))),
     ...statesIn(sighting).flatMap(([field, state]) => atEach(sighting, { kind: 'job state', columns: [field], state })),
   ];
   // With other reads this leftover is a warning, and its retry a finding of its own.
@@ -79,19 +60,11 @@ const isLastingWarning = ({ isNew, alarm }: Sighting): boolean =>
   isNew ||
   (alarm.rule === 'minor-difference' ? ['retry', 'gap', 'each-process'].includes(alarm.excuse) : onlyWarns(alarm.rule));
 
-const wordsOf = (rule: RuleName): string => rule.replaceAll('-', ' ');
-
-function atEach({ requests = [] }: Sighting, piece: Piece): readonly Piece[] {
-  const writers = requests.filter(({ isNoEndpoint }) => !isNoEndpoint);
-  const names = (writers.length > 0 ? writers : requests).map(({ name }) => name);
-  return names.length === 0 ? [piece] : names.map((endpoint) => ({ endpoint, ...piece }));
-}
-
 /** A failed request is compared both with the whole request and with none, excused differences included. */
 function storedPieces(sighting: Sighting): readonly Piece[] {
   const { alarm } = sighting;
   const { rule, effect, mismatch = effect?.differences } = alarm;
-  if (mismatch === undefined || (effect === undefined && !ofData.includes(rule) && rule !== 'overlapping-jobs'))
+  if (mismatch === undefined || (effect === undefined && !ruleOf(alarm).isOfData && rule !== 'overlapping-jobs'))
     return [];
   const left = effect?.left === undefined ? [] : allPairsIn(effect.left).filter(isStored);
   if (effect?.left !== undefined && left.length === 0) return [];
@@ -155,88 +128,4 @@ function kindOf(pair: LinePair, sighting: Sighting): string {
   const rows = [{ kind: 'extra', table: fact.subject, columns: [] }] as const;
   if (!isRace(sighting)) return 'extra row';
   return isDoubled(sighting, rows) ? 'duplicate row' : isOrphaned(sighting, rows) ? 'orphaned row' : 'extra row';
-}
-
-/** The name of the rule, with the traits that tell two of its causes apart. */
-function piecesOfRule(sighting: Sighting): readonly Piece[] {
-  const { alarm } = sighting;
-  const point = isRace(sighting) ? undefined : sighting.point;
-  const piece = (service?: string, table?: string, kind = wordsOf(alarm.rule)): Piece => ({
-    kind,
-    ...(service && { service }),
-    ...(table && { table }),
-  });
-  const atCall = piece(point?.dependency, point?.writes[0] ?? point?.touches[0]);
-  switch (alarm.rule) {
-    case 'both-accepted':
-    case 'deleted-twice': {
-      const [table, column] = conditionOf(sighting, Number(alarm.loser === 'B'));
-      return atEach(sighting, { ...piece(undefined, table, 'extra success'), ...(column && { columns: [column] }) });
-    }
-    case 'both-won':
-      return atEach(sighting, { kind: 'extra success' });
-    case 'lost-job':
-      return atEach(sighting, { kind: `job lost by its ${point?.isOfJob ? 'worker' : 'request'}` });
-    case 'error-in-race':
-      return atEach(sighting, { kind: deadlockIn(sighting).length > 0 ? 'deadlock' : 'server error' });
-    case 'misleading-response':
-    case 'broken-start':
-    case 'single-use-command':
-      return [atCall];
-    case 'racing-starts':
-      return [
-        piece(
-          withoutNumber(alarm.subject),
-          undefined,
-          alarm.error === undefined ? 'wrong state of start' : 'failed start',
-        ),
-      ];
-    case 'stalled-work':
-    case 'gave-up':
-      return [piece(alarm.subject)];
-    case 'endless-key':
-    case 'stuck-timer':
-    case 'paused-timer':
-      return [piece(undefined, alarm.subject)];
-    case 'mixed-read':
-    case 'torn-read':
-    case 'foreign-read':
-      return [{ endpoint: alarm.subject, ...piece() }];
-    case 'wrong-read':
-      return atEach(sighting, atCall);
-    case 'invariant':
-      return atEach(sighting, piece(undefined, point && lastChangeIn(sighting)[0]));
-    case 'crash':
-      return atEach(sighting, piece(point?.dependency, undefined, `crash of ${withoutNumber(alarm.subject)}`));
-    case 'pool-deadlock':
-    case 'open-transaction':
-      return atEach(sighting, piece(alarm.subject));
-    case 'hang':
-    case 'no-recovery':
-      return atEach(sighting, piece(point?.dependency));
-    case 'stale-read':
-      return [
-        { ...piece(), endpoint: requestIn(sighting, faultedLane(sighting))?.name ?? '' },
-        ...atEach(sighting, piece()),
-      ];
-    default:
-      return atEach(sighting, piece());
-  }
-}
-
-/** Findings are shown as one cause where one statement does the same damage, and small differences where they are in the same tables. */
-export function groupOf(sighting: Sighting, all: readonly Damage[]): string | undefined {
-  const { alarm, steps, point } = sighting;
-  const deciding = all.filter(({ incidental }) => !incidental);
-  const left = deciding.filter(({ kind }) => kind === 'partial write');
-  const damage = left.length > 0 ? left : deciding;
-  const tables = [...new Set(damage.flatMap(({ table }) => table ?? []))].sort();
-  if (alarm.rule === 'minor-difference' && tables.length > 0) return digestOf(tables.join());
-  const writes = steps.flatMap(({ call }) =>
-    call?.kind === 'write' && tables.some((one) => isAmong(one, call.writes)) ? call.shape : [],
-  );
-  const failed = steps.find(({ call }) => call?.outcome === 'error')?.call ?? point;
-  const statements = writes.length > 0 ? writes : failed?.touches.length ? [failed.shape] : [];
-  const traits = [...statements, ...damage.map(({ endpoint, ...one }) => JSON.stringify(one))];
-  return statements.length === 0 ? undefined : digestOf([alarm.rule, ...new Set(traits.sort())].join());
 }

@@ -1,73 +1,78 @@
-import type { Consequence } from '@qflow/core';
-import { linesIn, mismatchOf, subjectsOf } from '../../effects/compare.ts';
-import { isSent } from '../../effects/roles.ts';
-import { brief } from '../../trace/point.ts';
-import { type Alarm, brokenReadIn, isStuckJob, shownByReads, storedDifferences } from '../alarm.ts';
-import { onlyWarns, rules } from '../rules.ts';
-import { cureOfFault, cureOfRace } from './cures.ts';
-import { statesIn } from './identity.ts';
-import { diagnoseCommand } from './of-commands.ts';
-import { deadlockIn, isRace, type Sighting } from './sighting.ts';
-import { phrasesOf, titles } from './titles.ts';
-import { isDoubled, isLaggingCount, isLostUpdate, isOrphaned, lastWriter, wrongRowsIn } from './wrong-rows.ts';
+import { mismatchOf, pairsIn, subjectsOf } from '../../effects/compare.ts';
+import { listsLog, noiseIn } from '../../effects/noise.ts';
+import { type Alarm, brokenReadIn, storedDifferences } from '../alarm.ts';
+import { noiseOf, onlyWarns, whyLowered } from '../policy.ts';
+import { ruleOf } from '../rules/catalogue.ts';
+import type { Diagnosis } from '../rules/rule.ts';
+import { sentenceOf } from '../wording.ts';
+import { adviceToIgnore, listOf } from './ignoring.ts';
+import { phrasesOf } from './phrases.ts';
+import { isRace, type Sighting } from './sighting.ts';
 
-interface Diagnosis {
-  readonly title: string;
-  readonly consequence: Consequence;
-  readonly cure: string;
+/** The words of a finding leave out the noise beside its data. Its id and its damage keep that noise, since users' files hold them. */
+export function withoutNoise(sighting: Sighting): Sighting {
+  const { alarm } = sighting;
+  const all = alarm.mismatch === undefined ? [] : pairsIn(alarm.mismatch);
+  const data = all.filter((pair) => noiseIn(pair) === undefined && !listsLog(pair, all));
+  const isAboutNoise = data.length === 0 && alarm.rule !== 'both-accepted';
+  if (data.length === all.length || isAboutNoise) return sighting;
+  return { ...sighting, alarm: { ...alarm, mismatch: mismatchOf(data) } as Alarm };
 }
 
 /**
  * The meaning of a finding: that of its rule, unless its calls and its damage tell more.
  * @param uncaught the class of an error that the application has logged with its stack
  */
-export function diagnose(sighting: Sighting, uncaught?: string): Diagnosis {
-  const { rule } = sighting.alarm;
-  const [consequence, titleOf] = titles[rule];
+export function diagnose(whole: Sighting, uncaught?: string): Diagnosis {
+  if (noiseOf(whole.alarm) !== undefined) return ofNoise(whole);
+  const sighting = withoutNoise(whole);
+  const rule = ruleOf(sighting.alarm);
+  const phrases = phrasesOf(sighting);
+  const { sentence, ...ofCommand } = wordsOfCommand(sighting) ?? {};
   const usual = {
-    consequence,
-    title: titleOf(phrasesOf(sighting)),
-    cure: rules[rule].cure,
-    ...cureOfFault(sighting),
-    ...particular(sighting, uncaught),
-    ...diagnoseCommand(sighting),
+    consequence: rule.consequence,
+    title: rule.title(phrases),
+    cure: rule.cure,
+    ...rule.diagnose?.(sighting, phrases, uncaught),
+    ...ofCommand,
   };
   return { ...usual, ...ofBrokenRead(sighting, usual) };
 }
 
-function particular(sighting: Sighting, uncaught: string | undefined): Partial<Diagnosis> {
+export const summaryOf = (sighting: Sighting): string =>
+  wordsOfCommand(sighting)?.sentence ?? sentenceOf(withoutNoise(sighting).alarm);
+
+/** For a warning, its reason. For a failure that may be none, the line that would excuse it. */
+export function excuseOf(sighting: Sighting): string | undefined {
   const { alarm } = sighting;
-  const { who, race, both, what } = phrasesOf(sighting);
-  if (alarm.rule === 'error-in-race') return ofServerError(sighting, uncaught);
-  if (onlyWarns(alarm.rule)) return {};
-  if (alarm.rule === 'lost-job') return ofLostJob(sighting);
-  if (['no-serial-order', 'incomplete', 'half-done'].includes(alarm.rule) && isLaggingCount(sighting))
-    return {
-      title: `the count ${what} lags behind its rows after ${alarm.rule === 'no-serial-order' ? race : `${alarm.rule === 'half-done' ? 'a failed' : 'an ignored error in'} ${who}`}`,
-      consequence: 'leftover',
-      cure: 'The next request counts anew. For an exact count, change it by one in the transaction that changes the rows.',
-    };
-  if (alarm.rule === 'no-serial-order') return { ...ofRaceDamage(sighting), ...cureOfRace(sighting) };
-  if (alarm.rule === 'both-won' && alarm.isDataRight)
-    return { title: `${titles[alarm.rule][1](phrasesOf(sighting))}, and the data is right`, consequence: 'other' };
-  if (alarm.rule === 'both-accepted' && alarm.isDataRight)
-    return {
-      title: `${both} succeed, and the data is right`,
-      consequence: 'other',
-      cure: 'If a success grants something, such as an admission, put the condition into the write, and respond by the number of rows affected.',
-    };
-  if (alarm.rule === 'both-accepted') return { ...ofSecondSuccess(sighting, alarm), ...cureOfRace(sighting) };
-  if (alarm.rule === 'stale-read' && shownByReads(alarm).length > 0)
-    return {
-      title: `${race} leaves a wrong state of ${subjectsOf(mismatchOf(shownByReads(alarm)))}, which a read shows`,
-      cure: rules[isRace(sighting) ? 'no-serial-order' : 'half-done'].cure,
-    };
-  const isStray =
-    alarm.rule === 'half-done' &&
-    alarm.left.length > 0 &&
-    alarm.left.every(({ fact }) => fact.kind === 'added' && !isSent(fact));
-  // A row whose counterpart is the change of another row, such as an order without its debit, is more than a leftover.
-  return isStray && wrongRowsIn(sighting).every(({ kind }) => kind === 'missing') ? { consequence: 'leftover' } : {};
+  if (noiseOf(alarm) !== undefined && alarm.mismatch !== undefined)
+    return `Only a warning, since the other data is right. To fail on it, add under "target": compare: ${listOf(noiseAmongRows(alarm))}`;
+  if (onlyWarns(alarm.rule)) return ruleOf(alarm).excuse?.(alarm);
+  return whyLowered(sighting) ?? adviceToIgnore(withoutNoise(sighting));
+}
+
+const wordsOfCommand = (sighting: Sighting) =>
+  sighting.subject?.scenario.entries[0]?.isCommand && !isRace(sighting)
+    ? ruleOf(sighting.alarm).ofCommand?.(phrasesOf(sighting))
+    : undefined;
+
+function noiseAmongRows(alarm: Alarm) {
+  const shown = alarm.rule === 'unrepeated' ? alarm.failure : alarm;
+  const left = 'left' in shown ? pairsIn({ missing: [], extra: shown.left }) : [];
+  return mismatchOf([...pairsIn(shown.mismatch!), ...left].filter((pair) => noiseIn(pair) !== undefined));
+}
+
+function ofNoise(sighting: Sighting): Diagnosis {
+  const { race, both } = phrasesOf(sighting);
+  const occasion = isRace(sighting) ? race : `a fault in ${race}`;
+  return {
+    title:
+      sighting.alarm.rule === 'both-accepted'
+        ? `${both} succeed, and the data is right`
+        : `${occasion} leaves other entries in the change log ${subjectsOf(noiseAmongRows(sighting.alarm))}`,
+    consequence: 'minor',
+    cure: 'If this log has to be exact, write it in the transaction of the change, and lock the row that changes.',
+  };
 }
 
 function ofBrokenRead(sighting: Sighting, { title, consequence }: Diagnosis): Partial<Diagnosis> {
@@ -82,57 +87,4 @@ function ofBrokenRead(sighting: Sighting, { title, consequence }: Diagnosis): Pa
     title: `${phrasesOf(sighting).race} ${how}leaves data in ${subjectsOf(mismatchOf(rows))} that breaks ${read.name}`,
     consequence: 'crash',
   };
-}
-
-function ofLostJob(sighting: Sighting): Partial<Diagnosis> {
-  const { who, what } = phrasesOf(sighting);
-  const states = statesIn(sighting).map(([field, state]) => `; ${field} stays "${state}"`);
-  if (isStuckJob(sighting.alarm) && sighting.point?.isOfJob)
-    return {
-      title: `${who} reports success, and its job gets stuck${states.join('')}`,
-      cure: 'Keep the job in a queue that delivers it again, or let a sweep end it as failed. If that comes later, state promises.within, or name the sweep under "commands".',
-    };
-  const how = sighting.point?.isOfJob ? 'its job never writes' : 'loses the job that writes';
-  return { title: `${who} reports success, and ${how} ${what}${states.join('')}` };
-}
-
-function ofSecondSuccess(sighting: Sighting, { lost, mismatch }: Alarm<'both-accepted'>): Partial<Diagnosis> {
-  const [phrases, rows] = [phrasesOf(sighting), wrongRowsIn(sighting)];
-  const title = titles['both-accepted'][1](phrases);
-  if (lost.length > 0) return { title: `${title}, and lose a write of ${lost[0]!.subject}` };
-  // Only a time may have changed, or a store that is not read. So the data is not known to be wrong.
-  if (rows.length === 0) return linesIn(mismatch).length === 0 ? { consequence: 'other' } : {};
-  const end = rows.every(({ kind }) => kind === 'extra')
-    ? `write ${phrases.what} once too often`
-    : `leave a wrong state of ${phrases.what}`;
-  return { title: `${title}, and ${end}` };
-}
-
-function ofServerError(sighting: Sighting, uncaught: string | undefined): Partial<Diagnosis> {
-  const { race } = phrasesOf(sighting);
-  const statements = deadlockIn(sighting).map(({ call }) => `"${brief(call!)}"`);
-  if (statements.length > 0)
-    return {
-      title: `${race} ends in a deadlock of ${statements.join(' and ')}`,
-      consequence: 'crash',
-      cure: 'Take the locks in the same order in both requests, or retry the transaction after a deadlock.',
-    };
-  const isRefusedByStore = sighting.steps.some(({ call }) => call?.outcome === 'error');
-  if (isRefusedByStore || uncaught === undefined) return {};
-  return {
-    title: `${race} crashes a request with an uncaught ${uncaught}`,
-    consequence: 'crash',
-    cure: 'The data may change between two calls. Check the result of the later call too, and respond with 404 or 409.',
-  };
-}
-
-function ofRaceDamage(sighting: Sighting): Partial<Diagnosis> {
-  const { race, what } = phrasesOf(sighting);
-  const damage = wrongRowsIn(sighting);
-  if (isLostUpdate(damage)) return { title: `${lastWriter(sighting)} loses a concurrent update of ${what}` };
-  if (isOrphaned(sighting)) return { title: `${race} leaves an orphan in ${what}`, consequence: 'leftover' };
-  if (isDoubled(sighting)) return { title: `${lastWriter(sighting)} inserts a duplicate into ${what} in a race` };
-  const kinds = [...new Set(damage.map(({ kind }) => kind))].join();
-  if (kinds === 'extra') return { title: `${race} writes ${what} once too often` };
-  return kinds === 'missing' ? { title: `${race} loses a row of ${what}` } : {};
 }

@@ -1,25 +1,24 @@
-import { type CaseFinding, caseEvents, joinedDamage, joinedPairings, lackingDamage } from '@qflow/core';
+import { type CaseFinding, caseEvents, consequences, joinedDamage, joinedPairings, lackingDamage } from '@qflow/core';
 import type { Instruments } from '../../harness/instruments.ts';
 import { WAITS } from '../../trace/waits.ts';
 import { type Alarm, causeOf } from '../alarm.ts';
 import type { Attempt } from '../case.ts';
-import { digestOf } from '../case-id.ts';
 import type { RecordedFinding } from '../checks.ts';
-import { onlyWarns } from '../rules.ts';
+import { checkNameOf, fails, isFinding, onlyWarns } from '../policy.ts';
 import { condensed } from '../steps.ts';
-import { differencesIn, excuseOf, sentenceOf } from '../wording.ts';
-import { damageOf, groupOf } from './damage.ts';
+import { differencesIn } from '../wording.ts';
+import { groupOf } from './cause.ts';
+import { damageOf } from './damage.ts';
 import { decisiveCalls } from './decisive-calls.ts';
-import { diagnose } from './diagnosis.ts';
+import { diagnose, excuseOf, summaryOf, withoutNoise } from './diagnosis.ts';
 import { idOf } from './identity.ts';
 import { type FramesByCall, Locator } from './locator.ts';
-import { sentenceOfCommand } from './of-commands.ts';
-import { checkNameOf, fails, isRace, pairingOf, type Sighting } from './sighting.ts';
+import { isRace, pairingOf, type Sighting } from './sighting.ts';
 import { sinceOf } from './since.ts';
 
 type Context = Pick<Instruments, 'run' | 'application' | 'log' | 'waits'>;
 
-const NEW_CASE = 'Only a warning, since earlier versions ran no such case here. --fail-on warning fails the run on it.';
+const ONLY_IN_TESTS = 'only tests run it inside the request, as with a job that production gives to a queue';
 
 const STATUSES = ['new', 'warning', 'accepted'];
 
@@ -59,6 +58,19 @@ export class Findings {
     this.#locator = new Locator(context, frames);
   }
 
+  /** The attempt without the alarms that are no findings. */
+  async screen(one: Omit<Sighting, 'alarm' | 'steps'>, attempt: Attempt | null): Promise<Attempt | null> {
+    if (attempt === null) return null;
+    const alarms: Alarm[] = [];
+    for (const alarm of attempt.alarms.filter(isFinding)) {
+      const sighting = sightingOf(one, attempt, alarm);
+      const place = fails(sighting) ? await this.#locator.switchForTestsIn(withoutNoise(sighting)) : undefined;
+      if (place === undefined) alarms.push(alarm);
+      else this.#context.log.leaveOut(`the work that ${place.file}:${place.line} starts`, ONLY_IN_TESTS);
+    }
+    return { ...attempt, alarms };
+  }
+
   /** Whether a finding has all its damage already. */
   has(sighting: Sighting): boolean {
     const known = this.#all.get(this.#idOf(sighting))?.finding;
@@ -89,10 +101,11 @@ export class Findings {
     const statusOf = (one: RecordedFinding) => run.statusOf?.(one) ?? (one.onlyWarns ? 'warning' : 'new');
     const status = statusOf(own);
     // The steps and `again` have to show the damage that is new.
-    const isShown = first === undefined || STATUSES.indexOf(status) < STATUSES.indexOf(statusOf(first.finding));
-    // The summary of recorded traffic may be an hour away.
+    const rankOf = (one: RecordedFinding): number =>
+      STATUSES.indexOf(statusOf(one)) * consequences.length + consequences.indexOf(one.consequence);
+    const isShown = first === undefined || rankOf(own) < rankOf(first.finding);
     if (isShown && endpoint !== undefined && status !== 'accepted')
-      run.tell?.(`${status === 'new' ? 'Found' : 'Warning'}: ${own.title} (--case ${caseId})`);
+      run.tell?.(`${status === 'new' ? 'Found' : 'Warning'}: ${own.title} (--case ${caseId})`, 'detail');
     if (isShown) this.#unlocated.set(own.id, sighting);
     const writers = (sighting.requests ?? []).flatMap(({ name, isNoEndpoint }) => (isNoEndpoint ? [] : name));
     this.#record(isShown ? sighting : first.sighting, {
@@ -113,20 +126,21 @@ export class Findings {
     if (fresh.length === 0 || cluster.logs === undefined) return;
     for (const { sighting, finding } of fresh) {
       const { rule } = sighting.alarm;
-      const hasOwnError = isRace(sighting) && (rule === 'error-in-race' || rule === 'crash');
+      const hasOwnError = rule === 'crash' || (isRace(sighting) && rule === 'error-in-race');
       try {
         const thrown = hasOwnError ? await this.#locator.errorBetween(finding.time, finding.until) : undefined;
         // The error of a failed call is thrown in the driver's wrapper, and the call has a better place.
-        const isOfCall = sighting.steps.some(({ call }) => call?.outcome === 'error');
-        const places = [...(isOfCall ? [] : (thrown?.places ?? [])), ...(await this.#locator.placesOf(sighting))];
+        const isOfCall = sighting.steps.some(({ call }) => call?.outcome === 'error' || call?.outcome === 'broken');
+        const places = [
+          ...(isOfCall ? [] : (thrown?.places ?? [])),
+          ...(await this.#locator.placesOf(withoutNoise(sighting))),
+        ];
         const summary = `${finding.summary}${thrown?.error && rule !== 'crash' && !isOfCall ? `, and the log has an uncaught ${thrown.error}` : ''}`;
-        // Each test starts from empty tables, so a row that is made on first use races in every endpoint.
-        const lines = places.map(({ file, line, call }) => `${file} ${line} ${call}`);
-        const group = finding.tests && places[0]?.line && { group: digestOf([rule, ...lines].join()) };
         // Another worker may have added cases meanwhile.
         const { finding: latest } = this.#all.get(finding.id)!;
-        if (isShown(finding.id, sighting))
-          this.#record(sighting, { ...latest, ...diagnose(sighting, thrown?.error), ...group, summary, places });
+        const { group: _, ...located } = { ...latest, ...diagnose(sighting, thrown?.error), summary, places };
+        const group = groupOf(sighting, located);
+        if (isShown(finding.id, sighting)) this.#record(sighting, { ...located, ...(group && { group }) });
       } catch {
         // The finding stands without a place.
         signal.throwIfAborted();
@@ -141,34 +155,36 @@ export class Findings {
     return this.#all.has(known) ? known : idOf(sighting);
   }
 
-  #described(sighting: Sighting, { event, lanes, steps, time }: Attempt & { readonly time: number }): RecordedFinding {
+  #described(sighting: Sighting, attempt: Attempt & { readonly time: number }): RecordedFinding {
+    const { event, lanes, steps, time, statuses } = attempt;
     const { alarm } = sighting;
     const { deployment } = this.#context.run;
     const shown = alarm.rule === 'unrepeated' ? alarm.failure : alarm;
-    const excuse =
-      sighting.isNew && !onlyWarns(alarm.rule)
-        ? NEW_CASE
-        : excuseOf(
-            alarm,
-            sighting.subject?.allReads?.flatMap(({ touches = [] }) => touches),
-          );
+    const excuse = excuseOf(sighting);
+    const told = withoutNoise(sighting);
+    const meaning = { ...diagnose(sighting), ...forGate(sighting, this.#formerIdsOf) };
+    const group = groupOf(sighting, meaning);
     const senders = [...(sighting.subject?.scenario.entries ?? []), ...(sighting.requests ?? [])];
     const tests = distinct(senders.flatMap(({ test }) => test || []));
     return {
       type: 'finding',
       id: idOf(sighting),
-      ...diagnose(sighting),
-      ...forGate(sighting, this.#formerIdsOf),
+      ...meaning,
+      ...(group && { group }),
       cause: causeOf(alarm),
       cases: [],
       ...(tests.length > 0 && { tests }),
       ...(deployment && { deployment }),
-      summary: `${event}: ${sentenceOfCommand(sighting) ?? sentenceOf(alarm)}`,
+      summary: `${event}: ${summaryOf(sighting)}`,
       ...(excuse !== undefined && { excuse }),
       lanes,
-      steps: condensed(steps, decisiveCalls(sighting)),
+      steps: condensed(
+        steps,
+        decisiveCalls(told).map(({ step }) => step),
+      ),
       comparedWith: shown.comparedWith ?? '',
-      differences: differencesIn(alarm),
+      differences: differencesIn(told.alarm),
+      ...(statuses && { outcomes: outcomesOf(statuses, shown.comparedWith) }),
       check: checkNameOf(sighting),
       time,
       until: this.#context.run.cluster.clock.nowNs() + WAITS.log.ms * 1e6,
@@ -187,15 +203,23 @@ function forGate(sighting: Sighting, formerIdsOf: FormerIds): Partial<CaseFindin
   const [found, pairing, since] = [damageOf(sighting), pairingOf(sighting), sinceOf(sighting)];
   const damage = since === undefined ? found : found.map((one) => ({ ...one, since }));
   const isOfNewPath = requests?.[0]?.isOfNewPath ?? subject?.scenario.isOfNewPath ?? false;
-  const group = groupOf(sighting, found);
   return {
     damage,
     onlyWarns: !fails(sighting),
     formerIds: isOfNewPath ? [] : formerIdsOf(sighting),
     isOfNewPath: isOfNewPath || alarm.formerly?.every(({ rule }) => onlyWarns(rule)) === true,
     ...(pairing && { seenIn: [{ ...pairing, damage }] }),
-    ...(group && { group }),
   };
+}
+
+/** The sound run that a race is compared with, and then the race. */
+function outcomesOf({ found, sound }: NonNullable<Attempt['statuses']>, comparedWith: string | undefined) {
+  const { name, isSerial, statuses } = sound.find((one) => one.name === comparedWith) ?? sound[0]!;
+  const known = (all: typeof found) => all.filter((one) => one !== undefined);
+  return [
+    { name: isSerial ? 'one after the other' : name, statuses: known(statuses) },
+    { name: 'at the same time', statuses: known(found) },
+  ] as const;
 }
 
 /** One finding with the cases and the damage of both. */

@@ -6,7 +6,7 @@ import { type Stack, stacksIn } from '../../code/stacks.ts';
 import { injectedAmong, stacksFileOf, watchStacks } from '../../code/stacks-file.ts';
 import { frameOfComment } from '../../code/tags.ts';
 import type { Instruments } from '../../harness/instruments.ts';
-import { hasData, keyOf, type Point } from '../../trace/point.ts';
+import { hasData, isSame, keyOf, type Point } from '../../trace/point.ts';
 import { WAITS } from '../../trace/waits.ts';
 import type { CaseRequest } from '../case.ts';
 import type { Step } from '../steps.ts';
@@ -48,19 +48,36 @@ export class Locator {
     toNs: number,
   ): Promise<{ readonly error: string | undefined; readonly places: readonly CodePlace[] }> {
     const [stack] = await this.#own(await this.#logged(fromNs, toNs));
-    return { error: stack?.error, places: placeOf(stack?.frames ?? []) };
+    const remark = `The uncaught ${stack?.error ?? 'error'} comes from here.`;
+    return { error: stack?.error, places: await this.#placeOf(stack?.frames ?? [], remark) };
   }
 
   async placesOf(sighting: Sighting): Promise<readonly CodePlace[]> {
     const places: CodePlace[] = [];
-    for (const step of decisiveCalls(sighting)) {
+    for (const { step, remark } of decisiveCalls(sighting)) {
       const { shape, comment } = step.call!;
       const tagged = frameOfComment(comment);
       const logged = tagged?.line === undefined ? await this.#framesOf(sighting, step) : [];
       const ofTags = tagged === undefined ? [] : await (await this.#files()).own([tagged]);
-      places.push(...placeOf(logged.length > 0 ? logged : ofTags).map((place) => ({ ...place, call: shape })));
+      for (const place of await this.#placeOf(logged.length > 0 ? logged : ofTags, remark))
+        places.push({ ...place, call: shape });
     }
-    return [...new Map(places.map((place) => [JSON.stringify(place), place])).values()];
+    return [
+      ...new Map(places.toReversed().map((place) => [JSON.stringify({ ...place, remark: '' }), place])).values(),
+    ].reverse();
+  }
+
+  /** The line that leads to the failed call of a test's request, or to the damage of its race, in a branch that only tests take. */
+  async switchForTestsIn(sighting: Sighting): Promise<Frame | undefined> {
+    if (!sighting.requests?.[0]?.test) return undefined;
+    const calls = decisiveCalls(sighting).map(({ step }) => step);
+    const step = calls.find(({ call }) =>
+      isRace(sighting) ? call!.kind === 'write' : sighting.point && isSame(call!, sighting.point),
+    );
+    const found = step && this.#callOf(sighting, step);
+    if (found === undefined || !(await (await this.#files()).hasSwitchForTests())) return undefined;
+    const frames = await this.#probe(found.request, found.call);
+    return (await this.#files()).switchForTestsAmong(frames);
   }
 
   /** Keeps the log of the latest probe apart from later work. */
@@ -69,7 +86,8 @@ export class Locator {
     if (leftMs > 0) await this.#context.waits.sleep('log', Math.ceil(leftMs) + 1);
   }
 
-  async #framesOf(sighting: Sighting, step: Step): Promise<readonly Frame[]> {
+  /** The call of a step among those that its request makes without a fault. */
+  #callOf(sighting: Sighting, step: Step) {
     const request = requestIn(sighting, step.lane);
     const key = keyOf(step.call!);
     // The trace of a race counts the calls of both requests.
@@ -79,12 +97,18 @@ export class Locator {
     const occurrence = isRace(sighting) ? inLane.indexOf(step) + 1 : step.call!.occurrence;
     const calls = request?.calls.filter((one) => hasData(one) && !one.isPoll) ?? [];
     const call = calls.find((one) => keyOf(one) === key && one.occurrence === occurrence);
-    if (request === undefined || call === undefined) return [];
+    return request && call && { request, call, calls };
+  }
+
+  async #framesOf(sighting: Sighting, step: Step): Promise<readonly Frame[]> {
+    const found = this.#callOf(sighting, step);
+    if (found === undefined) return [];
+    const { request, call, calls } = found;
     const frames = await this.#probe(request, call);
     if (frames.length === 0) return [];
     const spelled = await (await this.#files()).fromStatement(frames, call.touches);
     if (spelled !== undefined) return spelled;
-    const isOther = (one: Point): boolean => one.dependency === call.dependency && keyOf(one) !== key;
+    const isOther = (one: Point): boolean => one.dependency === call.dependency && keyOf(one) !== keyOf(call);
     const others = calls
       .filter(isOther)
       .sort((one, other) => Number(other.kind === call.kind) - Number(one.kind === call.kind));
@@ -143,6 +167,12 @@ export class Locator {
     return (await Promise.all(own)).filter(({ frames }) => frames.length > 0);
   }
 
+  async #placeOf([frame, ...callers]: readonly Frame[], remark: string): Promise<readonly CodePlace[]> {
+    if (frame === undefined) return [];
+    const source = await (await this.#files()).excerptAt(frame);
+    return [{ ...frame, ...(source && { source }), remark, callers: callers.slice(0, MOST_CALLERS) }];
+  }
+
   #files(): Promise<Sources> {
     const { hosting, requests } = this.#context.application;
     this.#sources ??= Sources.in(hosting.directory, requests.name);
@@ -151,6 +181,3 @@ export class Locator {
 }
 
 const textOf = (stack: Stack): string => JSON.stringify(stack);
-
-const placeOf = ([frame, ...callers]: readonly Frame[]): readonly CodePlace[] =>
-  frame === undefined ? [] : [{ ...frame, callers: callers.slice(0, MOST_CALLERS) }];

@@ -1,8 +1,7 @@
 import type { Pairing } from '@qflow/core';
-import type { Point } from '../../trace/point.ts';
+import { hasData, type Point } from '../../trace/point.ts';
 import type { Alarm, RuleName } from '../alarm.ts';
 import type { Case } from '../case.ts';
-import { type CheckName, NEW_CASES, onlyWarns, rules } from '../rules.ts';
 import type { Step } from '../steps.ts';
 import type { Subject } from '../subject.ts';
 
@@ -17,10 +16,6 @@ export interface Sighting<Rule extends RuleName = RuleName>
   readonly alarm: Alarm<Rule>;
   readonly steps: readonly Step[];
 }
-
-export const checkNameOf = ({ isNew, alarm }: Sighting): CheckName => (isNew ? NEW_CASES : rules[alarm.rule].check);
-
-export const fails = ({ isNew, alarm }: Sighting): boolean => !isNew && !onlyWarns(alarm.rule);
 
 export const isRace = ({ requests = [] }: Pick<Sighting, 'requests'>): boolean => requests.length > 1;
 
@@ -46,6 +41,15 @@ export function pairingOf({ subject, requests = [] }: Pick<Sighting, 'subject' |
 
 /** The lane of the request that was held, or that got the fault. */
 export const faultedLane = ({ steps }: Sighting): number => steps.find(({ kind }) => kind === 'fault')?.lane ?? 0;
+
+/** A race holds its call, and does not fail it. */
+export const faultedCallOf = (sighting: Sighting): Point | undefined => (isRace(sighting) ? undefined : sighting.point);
+
+/** The first call that a store has refused since the hold of a race. */
+export const failedCallIn = ({ steps }: Sighting): Step | undefined =>
+  steps
+    .slice(steps.findIndex(({ kind }) => kind === 'fault') + 1)
+    .find(({ call }) => call?.outcome === 'error' && hasData(call));
 
 /** The statement that the database has given up, and the one of the other request that waited meanwhile. */
 export function deadlockIn({ steps }: Sighting): readonly Step[] {

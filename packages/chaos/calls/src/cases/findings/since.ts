@@ -3,15 +3,16 @@ import { isUndo, keyAmong, topLevelFieldsOf, traitsOf } from '@qflow/protocols';
 import { keyOf, type Point } from '../../trace/point.ts';
 import { isRace, type Sighting } from './sighting.ts';
 
-type Case = Pick<Sighting, 'subject' | 'requests' | 'point'> & Partial<Pick<Sighting, 'steps'>>;
+type Case = Pick<Sighting, 'subject' | 'requests' | 'point'> & Partial<Pick<Sighting, 'steps' | 'alarm'>>;
 
 /** 0.5.0 took any such field for an idempotency key, at any depth. */
 const FORMER_KEY = /idempoten|client_?(request_?)?token/i;
 
 /** The first of `REVISIONS` that could see all that a case sees. */
 export function sinceOf(one: Case): number | undefined {
-  const { subject, requests = [] } = one;
-  return sinceOfAll([subject?.scenario.entries[0], ...requests, hasLaterCalls(one) ? { since: REVISIONS.tables } : {}]);
+  const { subject, requests = [], alarm } = one;
+  const ofCalls = hasLaterCalls(one) ? { since: REVISIONS.tables } : {};
+  return sinceOfAll([subject?.scenario.entries[0], ...requests, alarm, ofCalls]);
 }
 
 /** Whether 0.5.0 took one of its calls for another, or gave it another response. */

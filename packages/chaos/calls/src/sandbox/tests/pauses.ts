@@ -147,6 +147,7 @@ export class Pauses {
     return {
       instruments,
       reset: resetForCase,
+      noise: observed.usage.noiseIn([...observed.traffic.tape, ...this.#tape, ...this.#more]),
       timeline: this.#checkpoints.timeline,
       traffic: this.#trafficOf([...this.#tape, ...this.#more], observed),
       paths: {

@@ -61,7 +61,7 @@ export class CommandSubjects {
         coverage.end(title, obstacleOf(thrown));
       });
       if (subject) yield subject;
-      run.tell?.(coverage.lineOf(title));
+      run.tell?.(coverage.lineOf(title), 'detail');
     }
   }
 

@@ -60,7 +60,10 @@ export async function runCases(stage: Stage, cases: Cases, deployAnother?: Deplo
       const { entry, excuse } = acceptedIn(stage, endpointsIn(history.soFar())).decide(finding);
       return entry ? 'accepted' : excuse || finding.onlyWarns ? 'warning' : 'new';
     },
-    tell: (note) => stage.onProgress({ kind: 'case', id: experiment.name, name: '', position: 0, of: 0, note }),
+    tell(note, weight) {
+      const place = { name: '', position: 0, of: 0 };
+      stage.onProgress({ kind: 'case', id: experiment.name, ...place, note, ...(weight && { isDetail: true }) });
+    },
     heartbeat: progress,
     onCase(name, position, of, leftMs) {
       progress();

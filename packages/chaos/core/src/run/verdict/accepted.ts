@@ -11,13 +11,16 @@ import { type Decision, decide, type Entry, leavesRunOpen } from './gate.ts';
 
 type Rules = Pick<SafetyRules, 'accept' | 'baseline'>;
 
+/** `isLowered`: the finding only warns, whatever its check does. */
+type Decided<Check> = Decision & { readonly cause: Check; readonly isLowered?: boolean };
+
 /** The failures that the user accepts in one experiment. */
 export interface Accepted {
   decide(finding: Gated): Decision;
   hasWholeCheck(name: string): boolean;
   /** Whether a run with this warning is inconclusive. */
   leavesRunOpen(warning: string): boolean;
-  /** Takes the accepted causes out of the checks, and those that the baseline file lowers to warnings. */
+  /** Takes the accepted causes out of the checks, and those that only warn. */
   split<Check extends CheckResult>(
     checks: readonly Check[],
   ): {
@@ -44,15 +47,16 @@ export function acceptedIn(
   const isPartial = experiment.cases?.isPartial === true;
   const traffic = rules.baseline && new KnownTraffic(rules.baseline, names, isPartial, endpoints.flatMap(unitsOf));
 
-  function decided<Check extends CheckResult>(cause: Check): Decision & { readonly cause: Check } {
+  function decided<Check extends CheckResult>(cause: Check): Decided<Check> {
     if (cause.verdict !== 'fail') return { cause };
     const [ofCase] = findingsOf(cause);
     const { entry, ...notes } = decide({ ...ofCase, id: idOfCause(experiment.name, cause) }, entries, traffic);
-    const { whyNew: _, ...found } = ofCase ?? {};
+    const { whyNew, isExcused, ...found } = ofCase ?? {};
     const evidence = cause.evidence.map((line: unknown) =>
       line === ofCase && traffic ? { ...found, ...notes } : line,
     );
-    return { ...notes, ...(entry && { entry }), cause: { ...cause, evidence } };
+    const isLowered = entry === undefined && (notes.excuse !== undefined || ofCase?.onlyWarns === true);
+    return { ...notes, ...(entry && { entry }), isLowered, cause: { ...cause, evidence } };
   }
 
   return {
@@ -61,11 +65,11 @@ export function acceptedIn(
     leavesRunOpen: (warning) => leavesRunOpen(warning, rules.baseline?.isUpdated ? undefined : traffic),
     split(checks) {
       const all = checks.map((check) => byCause(check).map(decided));
-      const where = (fits: (one: Decision) => unknown) =>
+      const where = (fits: (one: Decided<unknown>) => unknown) =>
         all.flatMap((own) => joined(own.filter(fits).map(({ cause }) => cause)));
       return {
-        others: where(({ entry, excuse }) => !entry && !excuse),
-        lowered: where(({ excuse }) => excuse),
+        others: where(({ entry, isLowered }) => !entry && !isLowered),
+        lowered: where(({ isLowered }) => isLowered),
         accepted: all
           .flat()
           .flatMap(({ cause, entry }) =>

@@ -13,6 +13,8 @@ export interface Decision {
   readonly entry?: Entry;
   /** The reason why a failure only warns. */
   readonly excuse?: string;
+  /** The run that wrote the baseline file could not see the finding. */
+  readonly isExcused?: true;
   readonly whyNew?: string;
 }
 
@@ -30,7 +32,8 @@ export function decide(found: Gated, entries: readonly Entry[], traffic?: KnownT
   const entry = (lacking.length === 0 ? byDamage(found, entries, traffic) : undefined) ?? byName(found, live);
   if (entry !== undefined) return { entry };
   if (traffic === undefined || newDamageOf(found, entries, traffic.isSame).length === 0) return {};
-  if (!found.onlyWarns && lacking.every((one) => wasOutOfSight(one, found, traffic))) return { excuse: excuses.old };
+  const excused = (excuse: string): Decision => ({ isExcused: true, ...(!found.onlyWarns && { excuse }) });
+  if (lacking.every((one) => wasOutOfSight(one, found, traffic))) return excused(excuses.old);
   if (traffic.isOld && found.seenIn !== undefined) return {};
 
   const cases = found.seenIn?.filter(({ damage }) => lackingIn(damage).length > 0) ?? [];
@@ -41,9 +44,7 @@ export function decide(found: Gated, entries: readonly Entry[], traffic?: KnownT
   const isUntested = parts.length > 0 && !parts.includes(undefined);
   return {
     whyNew: `The baseline file lacks: ${names.slice(0, MOST_NAMED).join('; ')}${more}.${isUntested ? ` This ${parts[0]} was not tested before, so the bug may be old.` : ''}`,
-    ...(isUntested &&
-      !found.onlyWarns &&
-      cases.every((one) => traffic.isBeyondItsTime(one, suite)) && { excuse: excuses.late }),
+    ...(isUntested && cases.every((one) => traffic.isBeyondItsTime(one, suite)) && excused(excuses.late)),
   };
 }
 

@@ -1,6 +1,7 @@
 import type { ChaosTestResults, ChaosVerdict } from '@qflow/core';
 import { wasInjected } from '@qflow/core';
 import { topologyOf } from '../../analysis/topology.ts';
+import { isOfEndpoints, overviewOf } from '../../cases/overview.ts';
 import { detailsOf, verifiedFaults, worstFirst } from '../../details.ts';
 import { headline } from '../../headline.ts';
 import { type RunRecord, recordOf, sourceOfRun } from '../../history/record.ts';
@@ -25,12 +26,14 @@ export function dashboard(result: ChaosTestResults, earlier: readonly RunRecord[
   const details = detailsOf(result);
   const hrefOf = (detail: { readonly id: string }): string => `${reportUrl}#${anchorOf(detail)}`;
   const cells = details.map((detail) => ({ ...detail, href: hrefOf(detail) }));
+  const isBrief = isOfEndpoints(result);
+  const pictures = markup`<div class="pictures">${grid('Tested', cells)}${serviceMap(topologyOf(result), hrefOf)}</div>`;
   return markup`<div class="dashboard">
 <div class="overview"><div><h1>${signOf(worstFirst(details)[0]?.verdict ?? 'not-runnable')} ${headline(result)}</h1>
 <p class="quiet">${factsOf(result).join(' · ')}</p></div>
-${counts(details)}</div>
+${isBrief ? '' : counts(details)}</div>
 ${findings(result, hrefOf)}${endpointsCard(result)}
-<div class="pictures">${grid('Tested', cells)}${serviceMap(topologyOf(result), hrefOf)}</div>
+${isBrief ? '' : pictures}
 ${notTested(result)}
 ${details.length > 0 && details.every(({ cases }) => cases !== undefined) ? '' : tiles(recordOf(result), earlier)}
 </div>`;
@@ -51,7 +54,11 @@ function factsOf(result: ChaosTestResults): readonly string[] {
   const cases = detailsOf(result).flatMap((detail) => detail.cases?.filter(wasInjected) ?? []).length;
   return [
     targetTitle(target, sourceOfRun(result)),
-    audit?.production === true ? `${environment}, production` : environment,
+    isOfEndpoints(result)
+      ? overviewOf(result).reach
+      : audit?.production === true
+        ? `${environment}, production`
+        : environment,
     ...(faults === 0 && cases > 0 ? [] : [counted(faults, 'verified fault')]),
     ...(cases === 0 ? [] : [counted(cases, 'case')]),
     duration(durationMs),

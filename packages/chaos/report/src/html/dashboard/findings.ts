@@ -2,12 +2,13 @@ import { type ChaosTestResults, type CodePlace, findingsOf } from '@qflow/core';
 import { staleAcceptances } from '../../findings/acceptances.ts';
 import { endpointsOfGroup, type Group, groupsOf } from '../../findings/groups.ts';
 import {
-  consequenceWords,
   extentOf,
-  findingCounts,
   findingsOfRun,
   frameText,
+  levelCounts,
+  levelWords,
   placeTexts,
+  statusWords,
 } from '../../findings/wording.ts';
 import { type Markup, markup } from '../../markup.ts';
 import { storyOfCheck } from '../../story/story.ts';
@@ -28,13 +29,13 @@ export function findings(result: ChaosTestResults, hrefOf: HrefOf): Markup {
   const groups = groupsOf(all);
   const worst =
     (['new', 'warning'] as const).find((wanted) => all.some(({ status }) => status === wanted)) ?? 'accepted';
-  return markup`<section class="card findings ${tones[worst]}"><h2>Findings <small>${findingCounts(all)}</small></h2>
-${groups.map((one) => row(one, hrefOf, groups.length === 1))}${stale.map((line) => markup`<p>${capital(line)}.</p>\n`)}</section>`;
+  return markup`<section class="card findings ${tones[worst]}"><h2>Findings <small>${levelCounts(all)}</small></h2>
+${groups.map((one) => row(one, hrefOf, one === groups[0] && (groups.length === 1 || one[0].level === 'wrong-data')))}${stale.map((line) => markup`<p>${capital(line)}.</p>\n`)}</section>`;
 }
 
-function row(group: Group, hrefOf: HrefOf, isAlone: boolean): Markup {
+function row(group: Group, hrefOf: HrefOf, isOpen: boolean): Markup {
   const [finding] = group;
-  const { id, status, consequence, title, summary, places, cure, excuse, whyNew, why, again } = finding;
+  const { id, status, level, title, summary, places, cure, excuse, whyNew, why, again } = finding;
   const [{ detail, check }] = finding.occurrences;
   const [ofCase] = findingsOf(check);
   const { done, seen } = storyOfCheck(detail, check);
@@ -42,19 +43,16 @@ function row(group: Group, hrefOf: HrefOf, isAlone: boolean): Markup {
   const labelled = Object.entries({
     New: whyNew,
     Test: finding.tests?.join('; '),
-    Cure: cure,
-    Note: excuse,
+    Fix: cure,
+    Hint: excuse,
     Accepted: why,
   });
   const gist = ofCase === undefined ? `${seen} ${done}` : (placeTexts(finding)[0] ?? extentOf(finding));
-  const reach =
-    group.length === 1
-      ? ''
-      : markup`<small>${group.length} findings, in ${firstOf(endpointsOfGroup(group), MOST_ENDPOINTS)}</small>`;
-  return markup`<details${isAlone && ofCase ? markup` open` : ''}><summary><span><span class="verdict ${tones[status]}">${status}</span> ${consequenceWords[consequence]}</span>
-<span><b>${title}</b> <small>${gist}</small>${reach}</span></summary>
+  const reach = group.length === 1 ? '' : markup`<small>in ${firstOf(endpointsOfGroup(group), MOST_ENDPOINTS)}</small>`;
+  return markup`<details${isOpen && ofCase ? markup` open` : ''}><summary><span><span class="verdict ${tones[status]}">${levelWords[level]}</span> <span class="quiet">${statusWords[status]}</span></span>
+<span><b>${capital(title)}</b> <small>${gist}</small>${reach}</span></summary>
 ${ofCase === undefined ? '' : markup`<p>${check.name}: ${summary}</p>`}<div class="finding">
-<div>${ofCase === undefined ? '' : differences(ofCase)}${labelled.map(([label, text]) => (text === undefined ? '' : markup`<p><b>${label}</b> ${text}</p>`))}${places.map(place)}
+<div>${places.map(place)}${ofCase === undefined ? '' : differences(ofCase)}${labelled.map(([label, text]) => (text === undefined ? '' : markup`<p><b>${label}</b> ${text}</p>`))}
 ${requests.length + logs.length === 0 ? '' : markup`<pre>${[...requests, ...logs].join('\n')}</pre>`}
 <p class="quiet">Finding <code>${id}</code>, in <a href="${hrefOf(detail)}">${extentOf(finding)}</a>. Again: <code>${again}</code></p></div>${ofCase === undefined ? '' : sequence(ofCase)}</div>${members(group, hrefOf)}</details>
 `;
@@ -68,5 +66,5 @@ function members(group: Group, hrefOf: HrefOf): Markup {
 ${group.slice(1).map((one) => row([one], hrefOf, false))}</details>`;
 }
 
-const place = ({ call, callers = [], ...frame }: CodePlace): Markup =>
-  markup`<details><summary><b>At</b> <code>${frameText(frame)}</code></summary><pre>${[call ?? 'throws the error', ...callers.map((one) => `from ${frameText(one)}`)].join('\n')}</pre></details>`;
+const place = ({ call, callers = [], source, remark, ...frame }: CodePlace): Markup =>
+  markup`<details class="place"><summary><code>${frameText(frame)}</code> <span class="quiet">${remark ?? ''}</span>${source === undefined ? '' : markup`<pre>${source}</pre>`}</summary><pre>${[call ?? 'throws the error', ...callers.map((one) => `from ${frameText(one)}`)].join('\n')}</pre></details>`;

@@ -1,6 +1,7 @@
 import { type ChaosTestResults, wasInjected } from '@qflow/core';
 import { untestedIn } from '../../analysis/untested.ts';
-import { detailsOf, suiteOf } from '../../details.ts';
+import { isOfEndpoints } from '../../cases/overview.ts';
+import { detailsOf, partsLeftOut, suiteOf } from '../../details.ts';
 import { type Markup, markup } from '../../markup.ts';
 import { counted } from '../../quantities.ts';
 import { firstOf } from '../../story/wording.ts';
@@ -16,7 +17,11 @@ export function notTested(result: ChaosTestResults): Markup {
       ? { subjects: [`the rest of ${id}`], reason: `only ${counted(cases.filter(wasInjected).length, 'case')} ran` }
       : [],
   );
-  const gaps = [...partial, ...never, ...notNow];
+  // Tests and traffic have no experiments to miss, and the kinds of case that they never have are no news.
+  const parts = partsLeftOut(result).flatMap(({ what, why, lacks }) =>
+    lacks ? [] : { subjects: [what], reason: why },
+  );
+  const gaps = isOfEndpoints(result) ? parts : [...partial, ...never, ...notNow];
   if (gaps.length === 0) return markup``;
   const suites = detailsOf(result).map(suiteOf);
   const isNear = (id: string): number => Number(suites.includes(suiteOf({ id })));

@@ -8,9 +8,10 @@ h1 .sign { display: inline-block; width: 28px; margin-right: 4px; border-radius:
 .counts b { display: block; color: var(--tone); font-size: 24px; line-height: 1.15; }
 
 .findings { border-left: 4px solid var(--tone); padding-bottom: 8px; } .findings > details { border-top: 1px solid var(--rule); }
-.findings > details > summary { display: grid; grid-template-columns: 200px minmax(0, 1fr); gap: 2px 12px; padding: 6px 0; }
+.findings > details > summary { display: grid; grid-template-columns: 190px minmax(0, 1fr); gap: 2px 12px; padding: 6px 0; }
 .findings > details > summary:hover { background: var(--well); } .findings summary small { display: block; }
 .findings > details > summary > :first-child::before { content: "▸ "; color: var(--quiet); } .findings > [open] > summary > :first-child::before { content: "▾ "; }
+.place { margin-bottom: 8px; } .place summary pre { margin: 2px 0 0; white-space: pre-wrap; } .place code { overflow-wrap: anywhere; }
 .findings.members { margin: 8px 0; padding: 0 0 0 12px; border-left: 2px solid var(--rule); } .coverage .path td:first-child { padding-left: 20px; }
 .cells span { display: -webkit-box; -webkit-box-orient: vertical; -webkit-line-clamp: 2; overflow: hidden; }
 

@@ -1,12 +1,12 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { cancellable, flagged, loop, receiver, reminders, twoLooks } from '../testing/actors.ts';
-import { pooled, queued } from '../testing/crowded.ts';
-import { charge, debit, retried, type Suite, scratchFolder, simulate } from '../testing/simulate.ts';
-import type { Handler, Program } from '../testing/simulated-application.ts';
-import type { RuleName } from './alarm.ts';
-import { rules as all } from './rules.ts';
+import { cancellable, flagged, loop, receiver, reminders, twoLooks } from '../../testing/actors.ts';
+import { pooled, queued } from '../../testing/crowded.ts';
+import { charge, debit, retried, type Suite, scratchFolder, simulate } from '../../testing/simulate.ts';
+import type { Handler, Program } from '../../testing/simulated-application.ts';
+import type { RuleName } from '../alarm.ts';
+import { rules as all } from './catalogue.ts';
 
 /** A program with a bug, or its sound twin. */
 type Twins = readonly [Suite, (bug: boolean) => Program, alsoBroken?: readonly RuleName[]];

@@ -1,0 +1,96 @@
+import {
+  factOf,
+  isRead,
+  isStored,
+  type LinePair,
+  linesIn,
+  type Mismatch,
+  pairsIn,
+  pathsThatDiffer,
+} from '../../effects/compare.ts';
+import { isIdColumn, STATUS, STEP } from '../../effects/facts.ts';
+import { hasTime } from '../../effects/generated.ts';
+import type { Excuse } from '../../effects/grader.ts';
+import type { Line } from '../../effects/masks.ts';
+import { isNamedAmount, isNamedNote, spellingOf, tableOf } from '../../effects/names.ts';
+import { isSent, isWrittenBy } from '../../effects/roles.ts';
+import { isAmong } from '../../trace/point.ts';
+import { brokenReadIn } from '../alarm.ts';
+import type { Sighting } from './sighting.ts';
+
+// The lines of the configuration that move a difference between failure and warning.
+
+const excuses: Readonly<Record<Excuse, string>> = {
+  refusal: 'a refused request makes this change too',
+  retry: 'a retry gives exactly the sound state',
+  'unseen-by-reads': 'the reads query this data, and show no difference',
+  'each-process': 'each new process makes this call again',
+  gap: 'the failed request left nothing, and its retry only got other numbers',
+  expires: 'the key expires, and no read shows a difference',
+  'other-store': 'no transaction spans both stores, and no read shows a difference',
+  'error-path': 'only an error path writes this, and no read shows a difference',
+  replaced: 'the tests replace its receiver, so its consequence is not known',
+  name: 'the name suggests a log, a message or a count of attempts',
+};
+
+export const quoted = (name: string): string => (/^\w[\w./ -]*$/.test(name) ? name : `'${name.replaceAll("'", "''")}'`);
+
+/** The narrowest names that cover a difference, as a list in YAML. */
+export function listOf(mismatch: Mismatch): string {
+  const names = pairsIn(mismatch).flatMap((pair) => {
+    const { fact } = (pair[0] ?? pair[1])!;
+    const columns = pathsThatDiffer(...pair)
+      .filter((path) => path !== STATUS)
+      .map((path) => spellingOf(fact, path).replaceAll('[]', ''));
+    if (fact.store === undefined) return columns;
+    const isRow = (fact.kind === 'added' || fact.kind === 'removed') && pair.includes(undefined);
+    return isRow ? tableOf(fact) : columns.map((column) => `${tableOf(fact)}.${column.split('.')[0]}`);
+  });
+  const widest = [...new Set(names)].filter((name) => !names.some((other) => name.startsWith(`${other}.`)));
+  return `[${widest.map(quoted).join(', ')}]`;
+}
+
+export const adviceToCompare = (excuse: Excuse, mismatch: Mismatch): string =>
+  `Only a warning, since ${excuses[excuse]}. To fail on it, add under "target": compare: ${listOf(mismatch)}`;
+
+/** For a failure that no read shows, and that the calls cannot tell from a log, a lease or a refund. */
+export function adviceToIgnore(sighting: Sighting): string | undefined {
+  const { alarm, subject } = sighting;
+  const { mismatch } = alarm;
+  if (mismatch === undefined || alarm.rule === 'both-accepted' || brokenReadIn(alarm)) return undefined;
+  const unsent = subject?.allReads?.flatMap(({ touches = [] }) => touches) ?? [];
+  const mayShow = (line: Line): boolean => isRead(line) || isAmong(line.fact.subject, unsent);
+  const ways = alarm.rule === 'half-done' ? [mismatch, { missing: [], extra: alarm.left }] : [mismatch];
+  const unread = ways.filter((one) => linesIn(one).length > 0 && !linesIn(one).some(mayShow));
+  const advice = (condition: string, fits: (pair: LinePair) => boolean): string | undefined => {
+    const fitting = unread.find((one) => pairsIn(one).every(fits));
+    return fitting && `If ${condition}, add under "target": ignore: ${listOf(fitting)}`;
+  };
+  return (
+    advice('this call changes nothing that matters, as a search does', (pair) => isSent(factOf(pair))) ??
+    advice('this is only a log', (pair) => mayBeLog(pair, sighting)) ??
+    advice('this is a lease that expires', mayBeLease)
+  );
+}
+
+/** A new row without an amount, in a table that the requests never query, and beside their other data. */
+function mayBeLog(pair: LinePair, { requests = [] }: Sighting): boolean {
+  const fact = factOf(pair);
+  const calls = requests.flatMap((one) => one.calls);
+  return (
+    ['added', 'shared'].includes(fact.kind) &&
+    ![...fact.fields.keys()].some(isNamedAmount) &&
+    !calls.some(({ kind, touches }) => kind === 'read' && isAmong(fact.subject, touches)) &&
+    calls.some((call) => call.kind === 'write' && !isWrittenBy(fact, call))
+  );
+}
+
+/** A row that keeps a time which the whole request does not leave, and whose numbers are right. */
+function mayBeLease(pair: LinePair): boolean {
+  const [, found] = pair;
+  const paths = pathsThatDiffer(...pair);
+  const isTime = (path: string): boolean => hasTime(found?.fact.fields.get(path)?.join() ?? '');
+  const isNumber = (path: string): boolean =>
+    !isTime(path) && !isNamedNote(path) && !isIdColumn(path) && pair.some((line) => line?.fact.fields.has(path + STEP));
+  return isStored(pair) && paths.some(isTime) && !paths.some(isNumber);
+}

@@ -1,0 +1,77 @@
+import { linesIn } from '../../effects/compare.ts';
+import type { Compared, SecondSuccess } from '../alarm.ts';
+import { fixOfRace } from '../findings/fixes.ts';
+import type { Phrases } from '../findings/phrases.ts';
+import { atEach } from '../findings/pieces.ts';
+import { operationsOf, type Sighting } from '../findings/sighting.ts';
+import { conditionOf } from '../findings/traits.ts';
+import { wrongRowsIn } from '../findings/wrong-rows.ts';
+import type { Diagnosis, Rule } from './rule.ts';
+
+export type BothAccepted = Compared &
+  SecondSuccess & {
+    loser: 'A' | 'B';
+    isOtherAccepted: boolean;
+    expected: number;
+    status: number;
+    /** Where only noise differs: the judgement of the other data. Ids and damage do not depend on it. */
+    besideNoise?: SecondSuccess & { isSecondDeletion: boolean };
+  };
+
+type OfRefusal = Sighting<'both-accepted' | 'deleted-twice'>;
+
+declare module '../alarm.ts' {
+  interface Evidence {
+    'both-accepted': BothAccepted;
+  }
+}
+
+export const bothAccepted: Rule<'both-accepted'> = {
+  check: 'serial-order',
+  consequence: 'data',
+  title,
+  sentence: ({ loser, isOtherAccepted, expected, status }) =>
+    `${isOtherAccepted ? 'both were' : `${loser} was`} acknowledged, although one after the other ${loser} ${expected === status ? 'is refused' : `gets ${expected}`}`,
+  cure: 'Check and write in one step: lock the row with SELECT … FOR UPDATE, or put the condition into the write.',
+  diagnose,
+  traits: traitsOfRefusal,
+  laterTraits: ({ alarm }) => (alarm.isDataRight ? ['right data'] : []),
+  damage: damageOfRefusal,
+  mayBeNoise: ({ besideNoise, mismatch }) => (besideNoise?.isSecondDeletion ? [mismatch] : []),
+};
+
+function title({ both }: Phrases): string {
+  return `${both} succeed, although only one may`;
+}
+
+function diagnose(sighting: Sighting<'both-accepted'>, phrases: Phrases): Partial<Diagnosis> {
+  const { alarm } = sighting;
+  const { isDataRight, lost } = alarm.besideNoise ?? alarm;
+  if (isDataRight)
+    return {
+      title: `${phrases.both} succeed, and the data is right`,
+      consequence: 'other',
+      cure: 'If a success grants something, such as an admission, put the condition into the write, and respond by the number of rows affected.',
+    };
+  const fix = fixOfRace(sighting);
+  if (lost.length > 0) return { title: `${title(phrases)}, and lose a write of ${lost[0]!.subject}`, ...fix };
+  const rows = alarm.besideNoise === undefined ? wrongRowsIn(sighting) : [];
+  // Only a time may have changed, or a store that is not read. So the data is not known to be wrong.
+  if (rows.length === 0)
+    return alarm.besideNoise || linesIn(alarm.mismatch).length === 0 ? { consequence: 'other', ...fix } : fix;
+  const end = rows.every(({ kind }) => kind === 'extra')
+    ? `write ${phrases.what} once too often`
+    : `leave a wrong state of ${phrases.what}`;
+  return { title: `${title(phrases)}, and ${end}`, ...fix };
+}
+
+/** The damage is all that the second request writes, so it tells nothing. */
+export function traitsOfRefusal(sighting: OfRefusal): readonly string[] {
+  const { expected, loser } = sighting.alarm;
+  return [...operationsOf(sighting), String(expected), ...conditionOf(sighting, Number(loser === 'B'))];
+}
+
+export function damageOfRefusal(sighting: OfRefusal) {
+  const [table, column] = conditionOf(sighting, Number(sighting.alarm.loser === 'B'));
+  return atEach(sighting, { kind: 'extra success', ...(table && { table }), ...(column && { columns: [column] }) });
+}

@@ -1,0 +1,29 @@
+import type { NodeEvent } from '@qflow/checkers';
+import { withoutNumber } from '@qflow/core';
+import { atEach, pieceOf } from '../findings/pieces.ts';
+import { faultedCallOf, operationsOf } from '../findings/sighting.ts';
+import type { Rule } from './rule.ts';
+
+declare module '../alarm.ts' {
+  interface Evidence {
+    crash: { exit: NodeEvent; how: string };
+  }
+}
+
+export const crash: Rule<'crash'> = {
+  check: 'lives',
+  consequence: 'crash',
+  title: ({ failure }) => `a process exits when ${failure}`,
+  sentence: ({ exit, how }) => `${exit.node} exited by itself: ${how}`,
+  cure: 'Handle the error that the log shows. If the process exits on purpose and a supervisor restarts it, add "lives" to "accept".',
+  traits: (sighting) => [
+    ...operationsOf(sighting),
+    withoutNumber(sighting.alarm.subject),
+    faultedCallOf(sighting)?.dependency ?? '',
+  ],
+  damage: (sighting) =>
+    atEach(sighting, {
+      ...pieceOf(sighting, { service: faultedCallOf(sighting)?.dependency }),
+      kind: `crash of ${withoutNumber(sighting.alarm.subject)}`,
+    }),
+};

@@ -1,0 +1,18 @@
+import { type BothAccepted, damageOfRefusal, traitsOfRefusal } from './both-accepted.ts';
+import type { Rule } from './rule.ts';
+
+declare module '../alarm.ts' {
+  interface Evidence {
+    'deleted-twice': BothAccepted;
+  }
+}
+
+export const deletedTwice: Rule<'deleted-twice'> = {
+  check: 'clean-responses',
+  consequence: 'minor',
+  title: ({ both }) => `${both} succeed, and the data is right`,
+  sentence: (alarm, sentenceOf) => sentenceOf({ ...alarm, rule: 'both-accepted' }),
+  cure: 'If a client relies on being the one that has deleted it, respond by the number of rows affected.',
+  traits: traitsOfRefusal,
+  damage: damageOfRefusal,
+};

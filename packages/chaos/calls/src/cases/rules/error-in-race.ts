@@ -1,0 +1,84 @@
+import { brief, isAmong, type Point } from '../../trace/point.ts';
+import { type Statement, verbOf } from '../../trace/statement.ts';
+import { type Sender, senders } from '../alarm.ts';
+import type { Phrases } from '../findings/phrases.ts';
+import { atEach } from '../findings/pieces.ts';
+import { deadlockIn, failedCallIn, operationsOf, requestIn, type Sighting } from '../findings/sighting.ts';
+import type { Diagnosis, Rule } from './rule.ts';
+
+type OfError = Sighting<'error-in-race'>;
+
+const laneOf = ({ alarm }: OfError): number => Number(alarm.sender === 'B');
+
+declare module '../alarm.ts' {
+  interface Evidence {
+    'error-in-race': { sender: Sender; status: number; isOnPurpose: boolean };
+  }
+}
+
+export const errorInRace: Rule<'error-in-race'> = {
+  check: 'clean-responses',
+  consequence: 'crash',
+  title: ({ race }) => `${race} ends in a server error`,
+  sentence: ({ sender, status }) => `${senders[sender]} got ${status || 'a broken connection'}`,
+  cure: 'Retry the transaction after a conflict, or respond with 409.',
+  diagnose,
+  // Every request that a deletion overtakes fails on a line of its own, and one handler of errors serves them all.
+  cause: (sighting) => (meetsDeletion(sighting) ? 'a deletion' : undefined),
+  traits: (sighting) => [
+    ...operationsOf(sighting),
+    deadlockIn(sighting).length > 0 ? 'deadlock' : (requestIn(sighting, laneOf(sighting))?.name ?? ''),
+  ],
+  damage: (sighting) => atEach(sighting, { kind: deadlockIn(sighting).length > 0 ? 'deadlock' : 'server error' }),
+};
+
+function diagnose(sighting: OfError, { race }: Phrases, uncaught: string | undefined): Partial<Diagnosis> {
+  const statements = deadlockIn(sighting).map(({ call }) => `"${brief(call!)}"`);
+  if (statements.length > 0)
+    return {
+      title: `${race} ends in a deadlock of ${statements.join(' and ')}`,
+      cure: 'Take the locks in the same order in both requests, or retry the transaction after a deadlock.',
+    };
+  const failed = failedCallIn(sighting)?.call;
+  const title = `${titleOf(sighting)}${failed === undefined && uncaught ? `, with an uncaught ${uncaught}` : ''}`;
+  if (sighting.alarm.isOnPurpose) return { title, consequence: 'minor' };
+  if (failed?.error === 'duplicate')
+    return {
+      title,
+      cure: 'The unique constraint has refused the second row. Insert with an upsert, or catch that error and respond as to any duplicate.',
+    };
+  if (meetsDeletion(sighting))
+    return {
+      title,
+      cure: 'A row may be deleted while a request uses it. Catch that error and respond with 404 or 409, or lock the row when you read it.',
+    };
+  if (failed !== undefined) return { title };
+  return {
+    title,
+    cure: 'The data may change between two calls. Check the result of the later call too, and respond with 404 or 409.',
+  };
+}
+
+function titleOf(sighting: OfError): string {
+  const own = requestIn(sighting, laneOf(sighting))?.name;
+  const other = requestIn(sighting, 1 - laneOf(sighting))?.name;
+  const response = sighting.alarm.status || 'a broken connection';
+  return own === other
+    ? `one of two concurrent requests of ${own} gets ${response}`
+    : `${own} gets ${response} in a race with ${other}`;
+}
+
+/** Whether one request only deletes from a table that the other uses, and no other conflict explains the error. */
+function meetsDeletion(sighting: OfError): boolean {
+  if (failedCallIn(sighting)?.call?.error !== undefined) return false;
+  const [one = [], other = []] = sighting.requests?.map(({ calls }) => calls.flatMap(({ touches }) => touches)) ?? [];
+  return [other, one].some((used, lane) =>
+    deletedBy(requestIn(sighting, lane)?.calls).some((table) => isAmong(table, used)),
+  );
+}
+
+/** A request that deletes rows and adds others in their place removes nothing for good. */
+function deletedBy(calls: readonly Point[] = []): readonly string[] {
+  const written = (wanted: Statement['verb']) => calls.flatMap((call) => (verbOf(call) === wanted ? call.writes : []));
+  return written('removes').filter((table) => !written('adds').includes(table));
+}

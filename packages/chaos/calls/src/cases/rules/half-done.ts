@@ -1,0 +1,59 @@
+import { missingIn, namesOf } from '../../effects/compare.ts';
+import type { Line } from '../../effects/masks.ts';
+import type { Alarm, Compared } from '../alarm.ts';
+import { fixOfCalls, fixOfLastingKey, ONE_TRANSACTION, servicesWrittenIn } from '../findings/fixes.ts';
+import { operationsOf, pairingOf, type Sighting } from '../findings/sighting.ts';
+import { isLaggingCount } from '../findings/wrong-rows.ts';
+import { laggingCount } from './no-serial-order.ts';
+import type { Diagnosis, Rule } from './rule.ts';
+
+/** @property left the changes that a failed request has left @property retry the end of a retry that has not healed it */
+export type HalfDone = Compared & {
+  left: readonly Line[];
+  isLeftToJob: boolean;
+  retry?: 'stuck-retry' | 'blocked-retry';
+};
+
+declare module '../alarm.ts' {
+  interface Evidence {
+    'half-done': HalfDone;
+  }
+}
+
+export const halfDone: Rule<'half-done'> = {
+  check: 'all-or-nothing',
+  consequence: 'data',
+  title: ({ who, what }) => `${who} fails halfway, and leaves its change of ${what} unfinished`,
+  sentence: describeHalf,
+  cure: ONE_TRANSACTION,
+  diagnose: (sighting, { who, what }) =>
+    isLaggingCount(sighting)
+      ? laggingCount(what, `a failed ${who}`)
+      : (fixOfLastingKey(sighting) ?? fixOfCalls(sighting) ?? fixOfSeveralServices(sighting)),
+  // Each gap between the commits of a path is a finding, and one transaction closes them all.
+  cause(sighting) {
+    const { endpoint = operationsOf(sighting).join(), path } = pairingOf(sighting) ?? {};
+    return `${endpoint} ${path}`;
+  },
+  mayBeNoise: waysOfHalf,
+  isOfData: true,
+  mayHeal: true,
+};
+
+export function describeHalf({ left, mismatch, isLeftToJob }: HalfDone): string {
+  const done = namesOf(left);
+  const missing = missingIn(mismatch);
+  const rest = missing === done ? 'it is incomplete' : `that of ${missing} is missing`;
+  return `the request failed, the change of ${done} stays, and ${isLeftToJob ? 'its job never runs' : rest}`;
+}
+
+/** Either half may be noise: the one that is missing, or the one that stays and keeps no retry from its work. */
+export function waysOfHalf({ mismatch, left, retry, effect }: Alarm<'half-done' | 'half-done-across-systems'>) {
+  return retry === 'blocked-retry' ? [mismatch] : [mismatch, effect?.left ?? { missing: [], extra: left }];
+}
+
+function fixOfSeveralServices(sighting: Sighting): Partial<Diagnosis> {
+  return new Set(servicesWrittenIn(sighting)).size > 1
+    ? { cure: 'Make the writes to one store in one transaction, and keep the calls to other services outside it.' }
+    : {};
+}

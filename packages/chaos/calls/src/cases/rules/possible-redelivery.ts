@@ -1,0 +1,23 @@
+import { subjectsOf } from '../../effects/compare.ts';
+import type { Compared } from '../alarm.ts';
+import { INBOX } from '../findings/fixes.ts';
+import { quoted } from '../findings/ignoring.ts';
+import type { Rule } from './rule.ts';
+
+declare module '../alarm.ts' {
+  interface Evidence {
+    /** The file does not say that the sender of `endpoint` repeats it. */
+    'possible-redelivery': Compared & { endpoint: string };
+  }
+}
+
+export const possibleRedelivery: Rule<'possible-redelivery'> = {
+  check: 'across-systems',
+  consequence: 'data',
+  title: ({ who, what }) => `a second delivery to ${who} would change ${what} again`,
+  sentence: ({ mismatch }) => `the second delivery changes ${subjectsOf(mismatch)}`,
+  cure: INBOX,
+  excuse: ({ endpoint }) =>
+    `Only a warning, since this request merely looks like a webhook. If its sender repeats it, add under "target": redelivered: [${quoted(endpoint)}]`,
+  isOfData: true,
+};

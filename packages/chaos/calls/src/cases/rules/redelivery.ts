@@ -1,0 +1,19 @@
+import { subjectsOf } from '../../effects/compare.ts';
+import type { Compared } from '../alarm.ts';
+import { INBOX } from '../findings/fixes.ts';
+import type { Rule } from './rule.ts';
+
+declare module '../alarm.ts' {
+  interface Evidence {
+    redelivery: Compared;
+  }
+}
+
+export const redelivery: Rule<'redelivery'> = {
+  check: 'at-most-once',
+  consequence: 'data',
+  title: ({ who, what }) => `a second delivery to ${who} changes ${what} again`,
+  sentence: ({ mismatch }) => `the second delivery changes ${subjectsOf(mismatch)}`,
+  cure: INBOX,
+  isOfData: true,
+};

@@ -1,0 +1,22 @@
+import { namesOf } from '../../effects/compare.ts';
+import type { Line } from '../../effects/masks.ts';
+import type { Compared } from '../alarm.ts';
+import { adviceToCompare } from '../findings/ignoring.ts';
+import type { Rule } from './rule.ts';
+
+declare module '../alarm.ts' {
+  interface Evidence {
+    'repeated-message': Compared & { repeats: readonly Line[] };
+  }
+}
+
+export const repeatedMessage: Rule<'repeated-message'> = {
+  check: 'across-systems',
+  consequence: 'minor',
+  title: ({ who, what }) => `${who} calls ${what} twice`,
+  sentence: ({ repeats }) => `${namesOf(repeats)} is called twice`,
+  cure: 'Send an idempotency key if the receiver must not see it twice. The promise "once" makes this a failure.',
+  excuse: ({ mismatch }) => adviceToCompare('name', mismatch),
+  ofCommand: ({ subject }) => ({ sentence: `with the next run, ${subject} is called twice` }),
+  isOfData: true,
+};

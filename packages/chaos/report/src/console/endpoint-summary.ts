@@ -1,0 +1,91 @@
+import {
+  type ChaosTestResults,
+  ENDPOINTS_TESTED,
+  type ExperimentResult,
+  type FindingWithEvidence,
+  failsRun,
+} from '@qflow/core';
+import picocolors from 'picocolors';
+import { endpointGaps } from '../cases/endpoints.ts';
+import { overviewOf } from '../cases/overview.ts';
+import { detailsOf, partsLeftOut } from '../details.ts';
+import { staleAcceptances } from '../findings/acceptances.ts';
+import { findingsOfRun, ofCaseIn } from '../findings/wording.ts';
+import { counted, duration } from '../quantities.ts';
+import { capital, readable } from '../story/wording.ts';
+import type { EntryOptions } from './entry.ts';
+import { findingLines } from './findings.ts';
+import { paintOf } from './paint.ts';
+import { hanging, paragraph, wrap } from './width.ts';
+
+/** For each cause of a gap. */
+const MOST_ENDPOINTS = 3;
+
+/** The summary of tests and of traffic. Their users think in endpoints, and have no experiments. */
+export function endpointSummary(result: ChaosTestResults, options: EntryOptions): string {
+  const { width, colors, failsFrom } = options;
+  const all = findingsOfRun(result);
+  const ofChecks = all.filter((one) => ofCaseIn(one) === undefined && one.status === 'warning');
+  const findings = [
+    ...findingLines(
+      all.filter((one) => !ofChecks.includes(one)),
+      options,
+    ),
+    ...ofChecks.flatMap(({ summary, cure }) => [
+      '',
+      ...hanging('Warning: ', `${capital(readable(summary))}. ${cure ?? ''}`, width),
+    ]),
+  ];
+  const { verdict, word, counts, reach } = overviewOf(result, failsFrom);
+  const paint = (text: string): string => picocolors.createColors(colors).bold(paintOf(colors)(verdict)(text));
+  const sentences = [...detailsOf(result).flatMap(whyOpen), ...howToFail(all, options), ...staleAcceptances(result)];
+  return [
+    ...findings,
+    ...(findings.length > 0 ? [''] : []),
+    ...wrap(`${word}: ${counts} · ${reach} in ${duration(result.run.durationMs)}`, width).map(paint),
+    ...[...new Set(sentences)].flatMap((sentence) => wrap(`${capital(sentence).replace(/\.$/, '')}.`, width)),
+    ...untestedLines(result, width),
+    ...leftOutLines(result, width),
+    '',
+  ].join('\n');
+}
+
+/** The part of a verdict that neither a finding nor an untested endpoint explains. */
+function whyOpen({ verdict, reason, checks, residue, tests, withoutFindings }: ExperimentResult): readonly string[] {
+  const left = residue.map(({ what, remedy }) => `left behind: ${what} (${remedy})`);
+  const open = checks.filter((check) => check.verdict === 'inconclusive');
+  const own = withoutFindings ?? { verdict, reason };
+  if (own.verdict === 'pass' || own.verdict === 'fail') return left;
+  if (!open.some((check) => own.reason === `${check.name}: ${check.reason}`)) return [readable(own.reason), ...left];
+  return open
+    .map(({ name, reason: why = name }) =>
+      // The run has quoted their error at its start.
+      name === 'tests-pass' && tests?.failed.length
+        ? `${counted(tests.failed.length, 'test')} failed without any fault, so endpoints may be missing`
+        : name === ENDPOINTS_TESTED && verdict === 'fail'
+          ? ''
+          : readable(why),
+    )
+    .filter(Boolean);
+}
+
+function howToFail(findings: readonly FindingWithEvidence[], { failsFrom }: EntryOptions): readonly string[] {
+  const mayFail = findings.some((one) => failsRun(one, 'error') && !failsRun(one, failsFrom));
+  return mayFail ? ['a warning fails no run, unless you add --fail-on error'] : [];
+}
+
+const untestedLines = ({ endpoints = [] }: ChaosTestResults, width: number): readonly string[] =>
+  endpointGaps(endpoints, MOST_ENDPOINTS).flatMap(({ title, lines }) => [
+    ...wrap(`Not tested: ${title}`, width),
+    ...lines.flatMap((line) => paragraph(line, width)),
+  ]);
+
+/** The kinds of case that a source never has are no news to its users. */
+function leftOutLines(result: ChaosTestResults, width: number): readonly string[] {
+  const parts = partsLeftOut(result).filter(({ lacks }) => lacks === undefined);
+  const unseen = detailsOf(result).flatMap(({ tests }) => tests?.withoutRequest ?? []);
+  const first = parts.find(({ what }) => unseen.some((test) => what.includes(test))) ?? parts[0];
+  if (first === undefined) return [];
+  const more = parts.length > 1 ? `; ${parts.length - 1} more in the report` : `: ${first.why}`;
+  return hanging('Left out: ', `${first.what}${more}`, width);
+}
