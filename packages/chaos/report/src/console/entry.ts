@@ -164,8 +164,8 @@ function adviceLines(group: Group, { width, isVerbose, repeatOf }: EntryOptions)
   );
   const isShort = repeatOf !== undefined && !isVerbose;
   return [
-    ...labelled('Also in', group.length > 1 ? firstOf(otherEndpoints, most) : undefined, width),
-    ...labelled('Also at', firstOf([...new Set(otherPlaces)], most), width),
+    ...labelled('Also', group.length > 1 ? firstOf(otherEndpoints, most) : undefined, width),
+    ...labelled('Lines', firstOf([...new Set(otherPlaces)], most), width),
     ...reasonsOf(isVerbose ? [group[0]] : group).flatMap((reason) => labelled('New', reason, width)),
     ...labelled('Fix', cure, width),
     ...labelled('Hint', excuse, width),

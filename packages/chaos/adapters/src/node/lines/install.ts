@@ -45,7 +45,7 @@ function noteWrite(file: StacksFile, socket: InnerSocket): void {
   file.watch();
   file.refresh();
   // The handle runs the callbacks of the response, which may go on with this call, as after a login or a PREPARE.
-  file.origins?.note(socket, socket._handle);
+  file.origins?.note([socket, socket._handle]);
 }
 
 /** Drivers queue and pipeline calls, so the promise that an error rejects tells its call better than the last write does. */

@@ -1,6 +1,7 @@
 import { createHook, executionAsyncResource } from 'node:async_hooks';
 import { inspect } from 'node:util';
 import { runInNewContext } from 'node:vm';
+import { Generators, siteOfYield, withoutHelpers } from './generators.ts';
 import { quietly } from './hooks.ts';
 
 /** A stack, and the origin of the promise, timer or socket whose callback has begun it. */
@@ -8,6 +9,8 @@ export interface Origin {
   /** V8 builds the sites at the first access, which most origins never get. */
   readonly trace: { readonly stack: readonly NodeJS.CallSite[] };
   readonly parent: Origin | undefined;
+  /** It has yielded the lazy query that this promise runs. */
+  readonly generator?: Generator | undefined;
 }
 
 /** Bounds the memory if the tool dies during a probe. */
@@ -21,12 +24,13 @@ let trace: (() => Origin['trace']) | undefined;
 export class Origins {
   readonly #ofResources = new WeakMap<object, Origin>();
   readonly #pending = new Map<number, object>();
+  readonly #generators = new Generators();
   #settled: object[] | undefined;
   #count = 0;
   readonly #hook = createHook({
     init: (id, type, _, resource) => {
       if (++this.#count > MOST_ORIGINS) this.close();
-      quietly(() => this.note(resource));
+      quietly(() => this.note([resource], type === 'PROMISE' ? this.#generators.behind(resource) : undefined));
       if (type === 'PROMISE' && this.#settled === undefined) this.#pending.set(id, resource);
     },
     promiseResolve: (id) => {
@@ -37,9 +41,9 @@ export class Origins {
   }).enable();
 
   /** Makes the present stack the origin of these. */
-  note(...resources: readonly object[]): void {
+  note(resources: readonly object[], generator?: Generator): void {
     trace ??= runInNewContext(TRACER);
-    const origin = { trace: trace!(), parent: this.of(executionAsyncResource()) };
+    const origin = { trace: trace!(), parent: this.of(executionAsyncResource()), generator };
     for (const resource of resources) this.#ofResources.set(resource, origin);
   }
 
@@ -59,6 +63,7 @@ export class Origins {
 
   close(): void {
     this.#hook.disable();
+    this.#generators.close();
   }
 }
 
@@ -69,8 +74,17 @@ const isRejected = (promise: object): boolean =>
 /** One stack of callers. An async function is in the chain once for each `await` so far, and only the latest counts. */
 export function sitesOf(origin: Origin | undefined): readonly NodeJS.CallSite[] {
   const chain: (readonly NodeJS.CallSite[])[] = [];
-  for (let link = origin; link !== undefined; link = link.parent) chain.push(link.trace.stack);
-  const all = chain.flat();
+  // Only the nearest such generator still waits where it has yielded.
+  let waiting: NodeJS.CallSite | undefined;
+  for (let link = origin; link !== undefined; link = link.parent) {
+    const { trace, generator } = link;
+    if (generator !== undefined && waiting === undefined) {
+      waiting = quietly(() => siteOfYield(generator, trace.stack[0]!));
+      if (waiting !== undefined) chain.push([waiting]);
+    }
+    chain.push(trace.stack);
+  }
+  const all = withoutHelpers(chain.flat());
   const byFunction = new Map<string, NodeJS.CallSite>();
   // V8's async frames add the callers that have waited since before the probe.
   for (const site of [...all.filter((one) => !one.isAsync()), ...all.filter((one) => one.isAsync())]) {
