@@ -16,6 +16,7 @@ export type LinePair = readonly [expected: Line | undefined, found: Line | undef
 
 const MOST_DIFFERENCES = 8;
 const MOST_FIELDS = 5;
+const MOST_BRIEF_FIELDS = 2;
 const LONGEST_VALUE = 60;
 
 export const isRead = ({ fact }: Line): boolean => fact.kind === 'read';
@@ -95,12 +96,22 @@ export function differencesOf(mismatch: Mismatch): readonly CaseDifference[] {
       const textOf = (line: Line | undefined): string =>
         line === undefined ? nouns[1]! : [nouns[0], fieldsText(line, paths)].filter(Boolean).join(': ');
       const table = `${withPlaceholders(subject)} ${owner}`.trim();
-      return {
-        ...(store === undefined ? { subject } : { subject: `${store.service}: ${table}`, table }),
-        expected: textOf(expected),
-        found: textOf(found),
-      };
+      const sides = { expected: textOf(expected), found: textOf(found) };
+      if (store === undefined) return { subject, ...sides };
+      return { subject: `${store.service}: ${table}`, ...sides, brief: briefOf([expected, found], table) };
     });
+}
+
+function briefOf(pair: LinePair, table: string): NonNullable<CaseDifference['brief']> {
+  const [expected, found] = pair;
+  const fact = factOf(pair);
+  const paths = pathsThatDiffer(...pair);
+  const sideOf = (line: Line | undefined): string =>
+    line === undefined ? `${table} is unchanged` : `${table}: ${fieldsText(line, paths, MOST_BRIEF_FIELDS)}`;
+  if (fact.kind === 'removed') return { found: `a row of ${table} is ${found ? 'deleted too' : 'not deleted'}` };
+  if (fact.kind !== 'added' || (expected && found)) return { expected: sideOf(expected), found: sideOf(found) };
+  const noun = isSent(fact) ? 'call' : 'row';
+  return { found: found ? `one more ${noun} of ${sideOf(found)}` : `a ${noun} of ${table} is missing` };
 }
 
 const words = {
@@ -132,13 +143,13 @@ function isOfSecretPair({ fields, before }: Line['fact'], path: string): boolean
   });
 }
 
-function fieldsText({ fact, fields }: Line, paths: readonly string[]): string {
+function fieldsText({ fact, fields }: Line, paths: readonly string[], most = MOST_FIELDS): string {
   // Labels and plain values tell more than masked ones.
   const rank = (path: string): number =>
     fields.get(path)?.includes('‹') ? 0 : /^(#|\*|<[^>]+>|null)$/.test(fields.get(path) ?? '') ? 2 : 1;
   const texts = paths
     .toSorted((one, other) => rank(one) - rank(other))
-    .slice(0, MOST_FIELDS)
+    .slice(0, most)
     .map((path) => {
       const name = spellingOf(fact, path) || 'body';
       const value = fields.get(path);
@@ -150,5 +161,5 @@ function fieldsText({ fact, fields }: Line, paths: readonly string[]): string {
       // A part of a secret would pass the mask of the run.
       return `${name} = ${shown.length > LONGEST_VALUE ? `${shown.slice(0, LONGEST_VALUE).replace(/[^\s,]*$/, '')}…` : shown}`;
     });
-  return [...texts, ...(paths.length > MOST_FIELDS ? ['…'] : [])].join('; ');
+  return [...texts, ...(paths.length > most ? ['…'] : [])].join('; ');
 }

@@ -19,7 +19,7 @@ test('the total counts the paths that are still to be planned, and no job that h
   progress.start(job);
   progress.end(job, 'passed: POST /a');
 
-  expect(run.tell.mock.calls).toEqual([['[1/5] passed: POST /a']]);
+  expect(run.tell.mock.calls).toEqual([['[1/5] passed: POST /a', 'detail']]);
 });
 
 test('a job that was broken off does not count as done', () => {

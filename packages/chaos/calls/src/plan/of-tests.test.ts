@@ -24,7 +24,16 @@ function requestsOf([test, ...lines]: Test) {
       ...{ key, test, carrier: test, endpoint, isRead, hasRoute: true, isRepeatable: true },
       ...{ isShared: false, isEvent: false, mayWriteLate: false, fields: '', input: lines[place]!, reads: [] },
       outcome: Object(response),
-      statements: { digest: summary, digestOfWrites: summary, summary, touches, adds, changes: changed, removes: [] },
+      statements: {
+        all: [],
+        digest: summary,
+        digestOfWrites: summary,
+        summary,
+        touches,
+        adds,
+        changes: changed,
+        removes: [],
+      },
     };
     const effects = new Effects([exchange], {});
     const paths = changes.length > 0 && { effect: effects.of(exchange), formerEffect: effects.formerlyOf(exchange) };

@@ -51,10 +51,10 @@ export type CaseStep = {
 
 export type CaseDifference = {
   readonly subject: string;
-  /** Of stored data: the subject without its service. */
-  readonly table?: string;
   readonly expected: string;
   readonly found: string;
+  /** Of stored data: both sides with their table, in a few words. A whole row that differs is told only as found. */
+  readonly brief?: { readonly expected?: string; readonly found: string };
 };
 
 export type CaseOutcome = { readonly name: string; readonly statuses: readonly number[] };

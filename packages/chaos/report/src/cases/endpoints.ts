@@ -78,12 +78,13 @@ const gapTitle = (one: EndpointResult): string =>
 /** The endpoints and paths without a verdict that the user has not left out, by cause. @param most names for each cause */
 export function endpointGaps(endpoints: readonly EndpointResult[], most: number) {
   return groupedBy(endpoints.flatMap(gapsOf), gapTitle).map(([title, all]) => {
-    const { fix } = all[0]!;
+    const { fix, outcome, cause, isKnown } = all[0]!;
     const lines = groupedBy(all.slice(0, most), ({ why = '' }) => why).map(
       ([why, alike]) => `${alike.map(({ name }) => name).join(', ')}${why && `: ${why}`}`,
     );
     return {
       title: `${all.length} ${title}`,
+      reason: outcome === 'untested' && !isKnown ? cause : endpointWord(all[0]!),
       lines: [...lines, ...restOf(all, most), ...(fix === undefined ? [] : [`fix: ${fix}`])],
     };
   });

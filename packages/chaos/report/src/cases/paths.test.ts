@@ -30,8 +30,8 @@ const cart: EndpointResult = {
 };
 const run = runWith({ endpoints: [cart] });
 
-test('the console counts and lists paths, and names the gaps under an endpoint that has a verdict', () => {
-  expect(summary(run, { width: 100, colors: false })).toContain(`
+test('--verbose counts and lists paths, and names the gaps under an endpoint that has a verdict', () => {
+  expect(summary(run, { width: 100, colors: false, isVerbose: true })).toContain(`
 1 write endpoint: 1 failed; 5 paths in all
   POST /cart has 5 paths
     e failed: adds e

@@ -75,8 +75,8 @@ function howToFail(findings: readonly FindingWithEvidence[], { failsFrom }: Entr
 }
 
 const untestedLines = ({ endpoints = [] }: ChaosTestResults, width: number): readonly string[] =>
-  endpointGaps(endpoints, MOST_ENDPOINTS).flatMap(({ title, lines }) => [
-    ...wrap(`Not tested: ${title}`, width),
+  endpointGaps(endpoints, MOST_ENDPOINTS).flatMap(({ reason, lines }) => [
+    ...wrap(`Not tested (${reason}):`, width),
     ...lines.flatMap((line) => paragraph(line, width)),
   ]);
 

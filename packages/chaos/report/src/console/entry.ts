@@ -110,13 +110,21 @@ function comparison({ steps, differences, comparedWith, outcomes }: CaseFinding,
   const requests = steps.filter(({ kind }) => kind === 'request');
   const [one, other] = [0, 1].map((wanted) => requests.find(({ lane }) => lane === wanted)?.text);
   const sent = other === undefined ? { request: one } : one === other ? { 'A and B': one } : { A: one, B: other };
-  const rows = differences.filter(({ table }) => table !== undefined);
-  const shown = (rows.length > 0 || outcomes ? rows : differences).slice(0, MOST_DIFFERENCES);
+  const rows = differences.flatMap(({ brief }) => brief ?? []);
+  const reads = differences.map(({ subject, expected, found }) => ({
+    expected: `${subject}: ${expected}`,
+    found: `${subject}: ${found}`,
+  }));
+  // The statuses of a race are among its differences too.
+  const shown = (rows.length > 0 ? rows : reads.filter((_, at) => !/^\d+$/.test(differences[at]!.found))).slice(
+    0,
+    MOST_DIFFERENCES,
+  );
   const ends = (['expected', 'found'] as const).map((side, at) => ({
     label: outcomes?.[at]?.name ?? (side === 'found' ? 'found' : comparedWith),
     texts: [
       ...(outcomes ? [outcomes[at]!.statuses.map((status) => status || 'no response').join(', ')] : []),
-      ...shown.map((one) => `${one.table ?? one.subject}: ${one[side]}`),
+      ...shown.flatMap((one) => one[side] ?? []),
     ],
   }));
   const labels = [...Object.keys(sent), ...ends.flatMap(({ label, texts }) => (texts.length > 0 ? label : []))];

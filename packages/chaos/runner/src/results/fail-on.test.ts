@@ -75,10 +75,24 @@ test('a warning fails the run only where that is asked for', () => {
   expect([0, 1, 3].map((exitCode) => under('warning', { ...passed, exitCode }))).toEqual([0, 1, 3]);
 });
 
+test('--fail-on error fails on the warnings of two levels, unless the baseline file excuses them', () => {
+  function warnedOf(keys: object, exitCode = 0): ChaosTestResults {
+    const ofCase = { type: 'finding', id: 'a-00000001', cause: 'a', cases: [], lanes: [], ...keys };
+    return withDetails({ verdict: 'pass', warnings: [{ ...finding, evidence: [ofCase] }] }, exitCode);
+  }
+  const consequences = ['data', 'crash', 'minor'].map((consequence) => warnedOf({ consequence }));
+
+  expect(consequences.map((one) => under('inconclusive', one))).toEqual([0, 0, 0]);
+  expect(consequences.map((one) => under('error', one))).toEqual([1, 1, 0]);
+  expect(consequences.map((one) => under('warning', one))).toEqual([1, 1, 1]);
+  expect(under('error', warnedOf({ consequence: 'minor' }, 3))).toBe(3);
+  expect(under('error', warnedOf({ consequence: 'data', isExcused: true }))).toBe(0);
+});
+
 test('an accepted failure is neither a warning nor a regression', () => {
   const accepted = withDetails({ verdict: 'pass', accepted: [{ ...finding, why: 'known' }] }, 0);
 
-  expect([under('warning', accepted, passed), under('regression', accepted, passed)]).toEqual([0, 0]);
+  expect(['warning', 'error', 'regression'].map((one) => under(one, accepted, passed))).toEqual([0, 0, 0]);
 });
 
 test('a pass that the system turns into no verdict is a regression, until there is a verdict again', () => {

@@ -139,7 +139,7 @@ test('a dropped request is no failed recovery', () => {
   const checks = [{ name: 'drains', category: 'recovery' as const, verdict: 'fail' as const, evidence: [] }];
   const result = runOf([{ verdict: 'fail', checks, ...outage(400) }]);
 
-  expect(findings(result, () => '').text).toContain('requests are dropped');
+  expect(findings(result, () => '').text).toContain('Requests are dropped');
   expect(objectivesOf(result)[0]).toMatchObject({ text: '400 ms', status: 'met' });
 });
 
