@@ -12,7 +12,8 @@ const examples = {
 };
 
 const [, shown = ''] = /-- pytest\n(.*?)```/s.exec(readFileSync(join(published, 'README.md'), 'utf8'))!;
-const linesOfReadme = shown.split('\n').filter((line) => line.trim() !== '…');
+/** The README shows a terminal of 80 columns, which breaks long lines and cuts the source. */
+const linesOfReadme = shown.split('\n').map((line) => line.replace(/…$/, '').trim());
 
 test.for(Object.entries(examples))(
   'the example for %s needs no flag, fails at its line, and passes when it is fixed',
@@ -24,8 +25,9 @@ test.for(Object.entries(examples))(
     const fixed = await copyOf({ ...project, variables: { FIXED: '1' } }).run();
 
     expect(buggy, buggy.said).toMatchObject({ status: 1, endpoints: { 'POST /cards/{id}/spend': 'failed' } });
-    expect(buggy.said).toMatch(/at: cards\.(py|js):\d+/);
+    expect(buggy.said).toMatch(/cards\.(py|js):\d+.*\n.*select cents/);
     if (name === 'pytest') expect(linesOfReadme.filter((line) => !buggy.said.includes(line))).toEqual([]);
     expect(fixed, fixed.said).toMatchObject({ status: 0, tests: { passed: 1 } });
+    expect(fixed.said).not.toMatch(/experiment|node/);
   },
 );

@@ -29,7 +29,7 @@ test('recorded traffic overdraws a card, its twin passes, and no file has its to
     endpoints: { 'POST /cards': 'passed', 'POST /cards/*/spend': 'failed' },
   });
   expect(causesOf(bug.details)).toEqual(['both-accepted: cards']);
-  expect(bug.said).toMatch(/^Found: .*^\[2\/2\].*"token":"\*\*\*"/ms);
+  expect(bug.said).toMatch(/^Wrong data .*^Failed: 1 wrong data · 2 of 2 endpoints tested/ms);
   expect(bug.said).not.toContain(TOKEN);
   expect(spawnSync('grep', ['-rl', TOKEN, cwd], { encoding: 'utf8' })).toMatchObject({ status: 1, stdout: '' });
   expect(twin, twin.said).toMatchObject({

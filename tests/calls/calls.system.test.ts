@@ -17,11 +17,10 @@ describe('on PostgreSQL', withPostgres, () => {
     const first = await run('races/spend');
 
     expect(causesOf(first.details), first.said).toEqual(['both-accepted: cards']);
-    expect(first.said).toMatch(/\*\* held \*\*\n +B ▶ POST \/cards\/\d+\/spend/);
-    expect(first.said).toContain('cents 100 → -20 (A, then B: cents 100 → 40)');
-    expect(first.said).toContain('cards.js:11 in spend');
+    expect(first.said).toMatch(/cards\.js:\d+ in spend\n.*select cents.*\n.*A reads here.*\n +11 │ .*update cards/);
+    expect(first.said).toMatch(/one after the other .*cents 100 → 40\n +at the same time .*cents 100 → -20/);
 
-    const [, id = ''] = /again: .* --case (\w+)/.exec(first.said) ?? [];
+    const { id } = first.details[0]!.cases!.find(({ outcome }) => outcome === 'failed')!;
     const again = await run('races/spend', '--case', id, '--verbose');
     expect(again.said).toMatch(/Cases of races\/spend.*\*\* released \*\* +│/s);
     expect(again).toMatchObject({ status: 1, details: [{ cases: [{ id, outcome: 'failed' }] }] });
@@ -65,7 +64,7 @@ describe('on PostgreSQL', withPostgres, () => {
 
     expect(causesOf(details), said).toEqual(['half-done: orders']);
     expect(said).toContain('server got an error from db for "insert into orders (product, name) values (?)"');
-    expect(said).toMatch(/at: \S*orders\.mjs:\d+ in order/);
+    expect(said).toMatch(/orders\.mjs:\d+ in order\n.*\n.*This write is committed, and stays/);
     expect(JSON.stringify(details[0]!.checks)).toContain('Error: deadlock detected');
     expect(details[0]!.cases!.map(({ outcome }) => outcome)).toContain('skipped');
   });

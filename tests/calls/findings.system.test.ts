@@ -33,7 +33,7 @@ describe('on PostgreSQL', withPostgres, () => {
       said,
     ).toEqual([
       ['new', 'data', 'book'],
-      ['accepted', 'leftover', 'recount'],
+      ['accepted', 'data', 'recount'],
     ]);
   });
 
@@ -51,6 +51,6 @@ describe('on PostgreSQL', withPostgres, () => {
     expect(said).toMatch(
       /deadlock of "update (\w+) set cents = cents \+ .*" and "update (?!\1)\w+ set cents = cents \+/,
     );
-    expect(said).toContain('at: transfers.js:7');
+    expect(said).toContain('transfers.js:7');
   });
 });

@@ -58,7 +58,7 @@ describe('the coverage of recorded traffic', withPostgres, () => {
     ).toBe(0);
     expect(await command('merge', ...outs, '--out', 'all')).toMatchObject({
       status: 1,
-      said: expect.stringContaining('1 failed; 1 untested; 1 passed'),
+      said: expect.stringContaining('Failed: 1 wrong data · 2 of 3 endpoints tested'),
     });
     expect(await command('merge', ...outs, '--out', 'known', ...baseline, '--update-baseline')).toMatchObject({
       status: 0,
@@ -68,12 +68,12 @@ describe('the coverage of recorded traffic', withPostgres, () => {
   test('a failure repeats by its case and by --last-failed, and --for names the rest', async () => {
     const { command, variables } = cards('0');
     const run = (...flags: string[]) => command('run', '--config', 'chaos.json', ...flags);
-    const [, again = ''] = /again: qflow-chaos (.*)/.exec((await run()).said) ?? [];
-    expect((await command(...again.split(' '))).said).toContain('1 case, 1 failed');
+    const [, again = ''] = /Repeat: qflow-chaos (.*)/.exec((await run()).said) ?? [];
+    expect((await command(...again.split(' '))).said).toContain('Failed: 1 wrong data');
 
     variables.FIXED = '1';
-    expect((await run('--for', '1s')).said).toMatch(/1 left out for lack of time\n +POST \/cards/);
-    expect((await run('--last-failed')).said).toMatch(/\[1\/1\] ran \d+ cases?: POST \/cards\/\*\/spend/);
+    expect((await run('--for', '1s')).said).toMatch(/left out for lack of time\):\n +POST \/cards/);
+    expect((await run('--last-failed')).said).toContain('Passed: no findings · 1 of 1 selected endpoint tested');
     expect((await run('--last-failed')).said).toContain('nothing was run');
   });
 

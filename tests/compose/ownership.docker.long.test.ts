@@ -77,5 +77,5 @@ test.each([
   }
   const { output } = await runWith(place, name, ['sh', '-c', script]);
 
-  expect(output).toContain('1 write endpoint: 1 failed');
+  expect(output).toMatch(/Failed: .* · 1 of 1 endpoint tested/);
 });

@@ -144,7 +144,7 @@ describe('the provider', options, () => {
     const { status, said, calls } = await runShop({ keys: { outside: undefined }, words: ['races'] });
 
     expect(status, said).toBe(0);
-    expect(said).toMatch(/Warning: server connects to pay.test, .*"pay.test: stub"[\s\S]*\[1\/1\] ran/);
+    expect(said).toMatch(/Warning: server connects to pay.test, .*"pay.test: stub"[\s\S]*Passed: /);
     expect(calls.length).toBeGreaterThan(1);
   });
 

@@ -295,3 +295,44 @@ vendure:
     reason: >-
       transitionToState in services/order.service.js sets ArrangingPayment twice, which only doubles an entry of the
       history.
+
+# Paths start at django_otp/.
+django-otp:
+  serial-order-9b5b53ff:
+    endpoint: POST /login/
+    label: worth fixing
+    fixedIn: django-otp==1.1.0
+    reason: >-
+      clean_otp in forms.py verifies a token without a lock on its device, so a one-time token logs in twice.
+  serial-order-4b7ee925:
+    endpoint: POST /login/
+    label: worth fixing
+    fixedIn: django-otp==1.1.0
+    reason: >-
+      clean_otp in forms.py verifies a token without a lock on its device, so a one-time token verifies two sessions.
+  all-or-nothing-bf998bc4:
+    endpoint: POST /login/
+    label: harmless
+    reason: >-
+      verify_token in plugins/otp_static/models.py spends the token before the login is stored, and the user has others.
+
+# Paths start at wagtail/.
+wagtail:
+  clean-responses-ae145da7:
+    endpoint: POST /admin/pages/{page_id}/edit/
+    label: worth fixing
+    fixedIn: wagtail==5.2
+    reason: >-
+      dispatch in admin/views/pages/edit.py looks for a subscription and saves a new one later, so one of two saves of a
+      page gets 500.
+  serial-order-b1e005cc:
+    endpoint: POST /admin/pages/{page_id}/edit/
+    label: harmless
+    reason: >-
+      save_revision in models/__init__.py copies the older draft title into a revision, whose edited fields are right.
+  all-or-nothing-c1e1b3c8:
+    endpoint: POST /admin/pages/{page_id}/edit/
+    label: harmless
+    reason: >-
+      save_revision in models/__init__.py stores the revision before it updates the page, so a failed save leaves a
+      revision that is not the latest.

@@ -58,6 +58,13 @@ describe('a server in Node.js that swallows its errors', withStores, () => {
     await expectLine(counter(sourcemap));
   });
 
+  test('has the line of a lazy query whose `await` a compiler has turned into `yield`', async () => {
+    const files = { entryPoints: ['clients/knex.js'], outfile: 'clients/compiled.js' };
+    buildSync({ absWorkingDir: folder(), ...files, target: 'es2016', sourcemap: true });
+
+    expect(await expectLine(counter('compiled'))).toMatch(/knex\.js:6\b/);
+  });
+
   test('still starts under the permission model', async () => {
     const known = (...flags: string[]) => flags.find((flag) => process.allowedNodeEnvironmentFlags.has(flag)) ?? '';
     const flags = `${known('--permission', '--experimental-permission')} ${known('--allow-net')} --allow-fs-read=${folder()}`;

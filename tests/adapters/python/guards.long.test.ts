@@ -14,7 +14,7 @@ test('cases touch nothing outside the run, and each refusal is named', async () 
   const { port, seen } = await decoy();
   const { run } = await guards('test_refused.py', { DECOY_PORT: port });
 
-  const { said, endpoints, tests, failedInWorkers } = await run('races');
+  const { said, endpoints, tests, failedInWorkers, leftOut } = await run('races');
 
   expect(Object.values(endpoints), said).toEqual(Array(13).fill('refused'));
   expect(tests, said).toEqual({ passed: 13, failed: [], runs: 1 });
@@ -26,7 +26,7 @@ test('cases touch nothing outside the run, and each refusal is named', async () 
     'file old/notes.txt',
     'open.sqlite',
   ])
-    expect.soft(said).toContain(target);
+    expect.soft(leftOut).toContain(target);
   expect(seen.connections).toBe(0);
 });
 

@@ -36,7 +36,7 @@ test('fifty equal tests run once, a worker repeats one of them, and `again` runs
   const env = { ...process.env, PYTEST_DISABLE_PLUGIN_AUTOLOAD: '1', XDG_STATE_HOME: dirname(out) };
   const again = spawnSync(process.execPath, words, { cwd, env, encoding: 'utf8' });
   expect([again.status, runs()], again.stdout + again.stderr).toEqual([1, 53]);
-  expect(again.stdout).toContain('1 case, 1 failed');
+  expect(again.stdout).toContain('Failed: 1 wrong data');
 });
 
 test('--try prints the plan, and keeps the log of the tests', async () => {
@@ -113,7 +113,7 @@ test('a provider gets at most twice the calls of a plain run', async () => {
 });
 
 test('--for gives every path its races before any gets its faults', async () => {
-  const { said, endpoints } = await (await stages('test_shared.py')).run('--for', '5m');
+  const { said, endpoints } = await (await stages('test_shared.py')).run('--for', '5m', '--verbose');
 
   expect(endpoints, said).toEqual(verdicts);
   expect(said.match(/^\[\w+ \d\/\d\]/gm)).toEqual(['[races 1/2]', '[races 2/2]', '[faults 1/2]', '[faults 2/2]']);
@@ -131,7 +131,7 @@ const processesIn = (folder: string): readonly string[] =>
 
 test.each(['SIGINT', 'SIGKILL'] as const)('after %s no worker and no store is left', async (signal) => {
   const { cwd, start } = await stages('test_shared.py');
-  const { child, said } = start('--jobs', '2');
+  const { child, said } = start('--jobs', '2', '--verbose');
   await vi.waitFor(() => expect(said()).toContain('Found:'), { timeout: 300_000, interval: 20 });
   expect(processesIn(join(dirname(cwd), 'run-1/races+calls/tests/worker-2'))).not.toEqual([]);
 

@@ -35,7 +35,7 @@ test('a one-shot mock, a forced login and mail in memory hide no bug', async () 
   const { failedInWorkers, said, endpoints, tests } = await races('test_set_ups.py -k buggy');
 
   expect(endpoints, said).toMatchObject({ 'POST /buggy/mocks': 'failed', 'POST /buggy/login': 'failed' });
-  expect(said).toMatch(/POST \/buggy\/mail with itself .* in mail/);
+  expect(said).toMatch(/two requests of POST \/buggy\/mail .* in mail/);
   expect(tests, said).toEqual({ passed: 3, failed: [], runs: 1 });
   expect(failedInWorkers, said).toEqual([]);
 });

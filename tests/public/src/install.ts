@@ -21,11 +21,15 @@ const installers: Readonly<Record<string, readonly Command[]>> = {
   'sources.txt': [[...pip, 'download', '--no-deps', '--requirement', 'sources.txt']],
 };
 
+/** @param pin such as `wagtail==5.2`, which takes the place of that package's line */
+const withPin = (pins: string, pin: string | undefined): string =>
+  pin === undefined ? pins : pins.replace(new RegExp(`^${pin.split('==')[0]}==.*`, 'm'), pin);
+
 /** Returns a folder with the installed application and a fresh copy of `source`. Checkouts with equal pins share it. */
-export function install(source: string): string {
+export function install(source: string, pin?: string): string {
   const steps = Object.entries(installers)
     .filter(([file]) => existsSync(join(source, file)))
-    .map(([file, commands]) => ({ pins: readFileSync(join(source, file), 'utf8'), commands }));
+    .map(([file, commands]) => ({ pins: withPin(readFileSync(join(source, file), 'utf8'), pin), commands }));
   const key = createHash('sha256').update(JSON.stringify(steps)).digest('hex').slice(0, 12);
   const cache = process.env.XDG_CACHE_HOME || join(homedir(), '.cache');
   const cwd = join(cache, 'qflow-chaos-public', `${basename(source)}-${key}`);
@@ -34,6 +38,7 @@ export function install(source: string): string {
 
   if (!existsSync(installed)) rmSync(cwd, { recursive: true, force: true });
   cpSync(source, cwd, { recursive: true });
+  if (pin !== undefined) writeFileSync(join(cwd, 'requirements.txt'), steps[0]!.pins);
   if (existsSync(installed)) return cwd;
 
   const run = ([program, ...words]: Command) =>

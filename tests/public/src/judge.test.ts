@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { judge } from './judge.ts';
+import { judge, judgeFix } from './judge.ts';
 import type { Labels } from './labels.ts';
 import { summaryOf } from './summary.ts';
 
@@ -41,6 +41,17 @@ test.each([
   ['it is interrupted', { exitCode: 130 }, 'the run did not end cleanly'],
 ])('a run fails when %s', (_, change, problem) => {
   expect(judge({ ...result, ...change }, labels).problems).toEqual([problem]);
+});
+
+test('a bug that maintainers have fixed may be an error that only warns, and has to be gone with the fix', () => {
+  const twin: Labels = { bug: { ...labels.bug!, fixedIn: 'shop==2' } };
+  const warned = (level: string) => ({ ...result, findings: [{ ...bug, status: 'warning', level }] });
+  const fixed = { ...result, findings: [], endpoints: [{ name: 'POST /pay', outcome: 'passed', cases: 3 }] };
+
+  expect(['error', 'note'].map((level) => judge(warned(level), twin).problems)).toEqual([[], [lost]]);
+  expect(
+    [fixed, { ...fixed, findings: [bug] }, { ...fixed, endpoints: [] }].map((one) => judgeFix(one, twin, 'shop==2')),
+  ).toEqual([[], ['bug is still reported in shop==2, which fixes it'], ['POST /pay has no verdict in shop==2']]);
 });
 
 test.each([undefined, {}])('a run with the result %o fails, also without a bug to lose', (none) => {

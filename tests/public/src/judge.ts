@@ -6,13 +6,14 @@ const resultSchema = z.object({
   run: z.object({ durationMs: z.number() }),
   summary: z.object({ aborted: z.number() }),
   exitCode: z.number(),
-  endpoints: z.array(z.object({ outcome: z.string(), cases: z.number() })).default([]),
+  endpoints: z.array(z.object({ name: z.string().optional(), outcome: z.string(), cases: z.number() })).default([]),
   findings: z
     .array(
       z.object({
         id: z.string(),
         status: z.string(),
         check: z.string(),
+        level: z.string().optional(),
         title: z.string(),
         places: z.array(z.object({ line: z.number().optional() })),
       }),
@@ -43,13 +44,15 @@ export interface Judgement {
   readonly notes: readonly string[];
 }
 
+const hasVerdict = ({ outcome }: { readonly outcome: string }): boolean => outcome === 'passed' || outcome === 'failed';
+
 export function judge(result: unknown, labels: Labels): Judgement {
   const { data } = resultSchema.safeParse(result);
   if (data === undefined) return { problems: ['the run ended without a readable result'], notes: [] };
 
   const { run, summary, exitCode, endpoints, findings } = data;
   const failures = findings.filter(({ status }) => status === 'new');
-  const verdicts = endpoints.filter(({ outcome }) => outcome === 'passed' || outcome === 'failed').length;
+  const verdicts = endpoints.filter(hasVerdict).length;
   const problems: string[] = [];
   const notes: string[] = [];
 
@@ -59,8 +62,10 @@ export function judge(result: unknown, labels: Labels): Judgement {
   for (const { id, title } of failures) {
     if (labels[id] === undefined) problems.push(`${id} has no label: ${title}`);
   }
-  for (const [id, { label, endpoint }] of Object.entries(labels)) {
+  for (const [id, { label, endpoint, fixedIn }] of Object.entries(labels)) {
     if (failures.some((failure) => failure.id === id)) continue;
+    // A 500 in a race only warns, and maintainers fix it all the same.
+    if (fixedIn && findings.some((one) => one.id === id && one.level === 'error')) continue;
     if (label === 'worth fixing') problems.push(`${id} of ${endpoint} is worth fixing, and was lost`);
     else notes.push(`${id} of ${endpoint} is ${label}, and did not fail`);
   }
@@ -77,4 +82,17 @@ export function judge(result: unknown, labels: Labels): Judgement {
     durationMs: run.durationMs,
   };
   return { figures, problems, notes };
+}
+
+/** The problems of a run on the release with this pin. Each bug that it fixes has to be gone from a tested endpoint. */
+export function judgeFix(result: unknown, labels: Labels, pin: string): readonly string[] {
+  const { data } = resultSchema.safeParse(result);
+  if (data === undefined) return [`the run of ${pin} ended without a readable result`];
+  return Object.entries(labels).flatMap(([id, { endpoint, fixedIn }]) => {
+    if (fixedIn !== pin) return [];
+    if (data.findings.some((one) => one.id === id)) return `${id} is still reported in ${pin}, which fixes it`;
+    return data.endpoints.some((one) => one.name === endpoint && hasVerdict(one))
+      ? []
+      : `${endpoint} has no verdict in ${pin}`;
+  });
 }

@@ -24,6 +24,15 @@ test('the committed table is valid', () => {
   const yaml = readFileSync(new URL('../labels.yaml', import.meta.url), 'utf8');
 
   expect(() =>
-    parseTable(yaml, ['better-auth', 'ihatemoney', 'kinto', 'parse-server', 'placement', 'vendure']),
+    parseTable(yaml, [
+      'better-auth',
+      'django-otp',
+      'ihatemoney',
+      'kinto',
+      'parse-server',
+      'placement',
+      'vendure',
+      'wagtail',
+    ]),
   ).not.toThrow();
 });

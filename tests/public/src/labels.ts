@@ -6,7 +6,16 @@ export const labelNames = ['worth fixing', 'harmless', 'false'] as const;
 const text = z.string().trim().min(1);
 const labelsSchema = z.record(
   z.string().regex(/^[a-z-]+-[0-9a-f]{8}$/),
-  z.strictObject({ endpoint: text, label: z.enum(labelNames), reason: text }),
+  z.strictObject({
+    endpoint: text,
+    label: z.enum(labelNames),
+    reason: text,
+    /** The pin of the release in which its maintainers have fixed it, such as `wagtail==5.2`. */
+    fixedIn: z
+      .string()
+      .regex(/^[\w-]+==[\d.]+$/)
+      .optional(),
+  }),
 );
 
 /** The rows of one application, by the ids of their findings. */

@@ -1,14 +1,19 @@
 import { readFileSync } from 'node:fs';
 import { loadavg } from 'node:os';
 import { join } from 'node:path';
-import { type Figures, type Judgement, judge } from './judge.ts';
+import { type Figures, type Judgement, judge, judgeFix } from './judge.ts';
 import { type Labels, parseTable } from './labels.ts';
 import { summaryOf } from './summary.ts';
 import { applications, folder, resultsFolder, runTool } from './tool.ts';
 
 function run(name: string, labels: Labels, out: string): Judgement {
   try {
-    return judge(runTool(name, out, ['--seed=1']).result, labels);
+    const judgement = judge(runTool(name, out, ['--seed=1']).result, labels);
+    const pins = new Set(Object.values(labels).flatMap(({ fixedIn }) => fixedIn ?? []));
+    const ofFixes = [...pins].flatMap((pin) =>
+      judgeFix(runTool(name, `${out}-fixed`, ['--seed=1'], { pin }).result, labels, pin),
+    );
+    return { ...judgement, problems: [...judgement.problems, ...ofFixes] };
   } catch (error) {
     return { problems: [(error as Error).message], notes: [] };
   }

@@ -11,6 +11,8 @@ export interface Variant {
   readonly ORDER?: 'reversed' | 'mixed';
   /** The file of a hook with a race. */
   readonly PLANT?: string;
+  /** Another release of the application. */
+  readonly pin?: string;
   /** Another built checkout of the tool. */
   readonly checkout?: string;
 }
@@ -32,7 +34,7 @@ export function runTool(name: string, out: string, flags: readonly string[], var
       process.execPath,
       [command, 'run', 'chaos.yaml', ...flags, '--verbose', '--out', out],
       {
-        cwd: install(join(folder, name)),
+        cwd: install(join(folder, name), variant.pin),
         env: { ...process.env, ORDER: variant.ORDER, PLANT: variant.PLANT },
         stdio: ['ignore', log, log],
         timeout: RUN_WITHIN_MS,

@@ -4,12 +4,13 @@ import { isAbsolute, join, relative } from 'node:path';
 import type { FailedCall } from '@qflow/adapters';
 import type { Frame } from '@qflow/core';
 import { pathInRepository } from '@qflow/host';
+import { statementAt } from './excerpt.ts';
 import { packageOf } from './manifests.ts';
 import { Packages } from './packages.ts';
 import { isInBranchForTests, isLauncher, isRelay, isTestFile, mentionsTests } from './plumbing.ts';
 
 const MOST_ENTRIES = 50_000;
-const LONGEST_EXCERPT = 300;
+const LONGEST_EXCERPT = 600;
 const packageFolders = /(?:^|\/)(?:node_modules|site-packages|dist-packages|gems|vendor|vendor_ruby|pkg\/mod)\//;
 const runtimes =
   /^node:|^<|\/lib(64)?\/(python\d|ruby\/)|^\/usr\/(local\/)?(s?bin|share\/(php|nodejs))\/|\/(go[\d.-]*|libexec|x64)\/src\/[a-z]+\//;
@@ -79,7 +80,7 @@ export class Sources {
 
   /** The source of an own frame, on one line. Empty where it cannot be read. */
   async excerptAt(frame: Frame): Promise<string> {
-    const text = frame.line === undefined ? '' : (await this.#textAt(frame)).trim();
+    const text = frame.line === undefined ? '' : statementAt(await this.#linesOf(frame), frame.line);
     // A cut might split a secret, whose rest no mask would find. So long a line is minified anyway.
     return text.length > LONGEST_EXCERPT ? '' : text;
   }

@@ -1,11 +1,11 @@
 import type { CaseSelection } from '@qflow/core';
 import type { FindingsById } from '../cases/findings/findings.ts';
-import type { FramesByCall } from '../cases/findings/locator.ts';
+import type { Located } from '../cases/findings/locator.ts';
 
 /** The knowledge that all engines of one experiment share. */
 export class Ledger {
   readonly findings: FindingsById = new Map();
-  readonly frames: FramesByCall = new Map();
+  readonly located: Located = { framesByCall: new Map() };
   /** The cases so far of each quota for the whole run. */
   readonly quotas = new Map<string, number>();
   hasRunCase = false;

@@ -43,7 +43,7 @@ async function raced(context: Context, execution: Execution, orders: Orders, hol
   if (wait === 'process' && !hold.point.isOfJob && requester.servers.length === 1)
     log.leaveOut(
       'races between two servers',
-      'a request waited inside the server, for a lock or a thread; "nodes: 2" tests beyond that',
+      `a request waited inside the server, for a lock or a thread${context.sandbox ? '' : '; "nodes: 2" tests beyond that'}`,
     );
   const [expected, { replies }] = [orders.expected(), execution];
   const calls = steps.flatMap(({ call }: Step) => call ?? []);

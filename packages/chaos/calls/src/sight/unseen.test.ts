@@ -73,6 +73,24 @@ test('the write of a slow timer is not the late write of a request', async () =>
   expect(await causeOf({ spend, keys: { restarts: false } })).toBeUndefined();
 });
 
+test('nor is that of a scheduler, which makes one for each of its jobs in every tick', async () => {
+  let isTicking = false;
+  const tick = (request: Request) =>
+    request.later(5_000, (db) =>
+      db
+        .insert('ticks')
+        .then(() => db.insert('ticks'))
+        .finally(() => tick(request)),
+    );
+  function spend(request: Request) {
+    if (!isTicking) tick(request);
+    isTicking = true;
+    return charge(request);
+  }
+
+  expect(await causeOf({ spend, keys: { restarts: false } })).toBeUndefined();
+});
+
 test("a late write with the shape of the request's own is inconclusive", async () => {
   const spend = ({ db, later, value }: Request) =>
     db.insert('lines', { value }).then(() => void later(2_000, (job) => job.insert('lines', { value })));

@@ -68,7 +68,7 @@ test('a finding is told once, with its source, within the width', () => {
       Test:   test_spend
       Repeat: again id-spend
 
-    Note        POST /a doubles a row, and 1 more like it
+    Note        POST /a doubles a row (1 more like it)
 
     Failed: 1 wrong data, 1 note · 1 of 1 endpoint tested in TIME
     "

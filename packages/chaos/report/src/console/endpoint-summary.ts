@@ -4,6 +4,7 @@ import {
   type ExperimentResult,
   type FindingWithEvidence,
   failsRun,
+  type LeftOut,
 } from '@qflow/core';
 import picocolors from 'picocolors';
 import { endpointGaps } from '../cases/endpoints.ts';
@@ -20,6 +21,7 @@ import { hanging, paragraph, wrap } from './width.ts';
 
 /** For each cause of a gap. */
 const MOST_ENDPOINTS = 3;
+const MOST_LEFT_OUT = 2;
 
 /** The summary of tests and of traffic. Their users think in endpoints, and have no experiments. */
 export function endpointSummary(result: ChaosTestResults, options: EntryOptions): string {
@@ -84,8 +86,11 @@ const untestedLines = ({ endpoints = [] }: ChaosTestResults, width: number): rea
 function leftOutLines(result: ChaosTestResults, width: number): readonly string[] {
   const parts = partsLeftOut(result).filter(({ lacks }) => lacks === undefined);
   const unseen = detailsOf(result).flatMap(({ tests }) => tests?.withoutRequest ?? []);
-  const first = parts.find(({ what }) => unseen.some((test) => what.includes(test))) ?? parts[0];
+  const isOfTests = ({ what }: LeftOut): number => Number(unseen.some((test) => what.includes(test)));
+  const [first, ...others] = parts.sort((one, other) => isOfTests(other) - isOfTests(one));
   if (first === undefined) return [];
-  const more = parts.length > 1 ? `; ${parts.length - 1} more in the report` : `: ${first.why}`;
-  return hanging('Left out: ', `${first.what}${more}`, width);
+  if (others.length === 0) return hanging('Left out: ', `${first.what}: ${first.why}`, width);
+  const named = [first, ...others].slice(0, MOST_LEFT_OUT).map(({ what }) => what);
+  const rest = parts.length > named.length ? `; ${parts.length - named.length} more` : '';
+  return hanging('Left out: ', `${named.join('; ')}${rest} (the report says why)`, width);
 }

@@ -30,22 +30,25 @@ const LEVEL_COLUMNS = 12;
 const LABEL_COLUMNS = 10;
 const INDENT = '    ';
 
-/** The level and the title of a cause. @param more follows the title */
-export function headLines([finding]: Group, { width, colors, failsFrom }: EntryOptions, more = ''): readonly string[] {
+/** The level and the title of a cause. */
+function headLines([finding]: Group, { width, colors, failsFrom }: EntryOptions, more?: string): readonly string[] {
   const { level, title, status } = finding;
   const fails = failsRun(finding, failsFrom);
   const usual = level === 'note' ? !fails : fails;
-  const mark = status === 'accepted' ? ' (accepted)' : usual ? '' : fails ? ' (fails the run)' : ' (warning)';
+  const mark = status === 'accepted' ? 'accepted' : usual ? undefined : fails ? 'fails the run' : 'warning';
+  const remarks = [more, mark].filter(Boolean).join('; ');
   const paint = paintOf(colors)(fails ? 'fail' : status === 'accepted' ? 'accepted' : 'warning');
   const word = pad(levelWords[level], LEVEL_COLUMNS);
-  return hanging(word, `${capital(title)}${more}${mark}`, width).map((line) => line.replace(word, paint(word)));
+  return hanging(word, `${capital(title)}${remarks && ` (${remarks})`}`, width).map((line) =>
+    line.replace(word, paint(word)),
+  );
 }
 
 /** A cause in a few lines. */
 export function shortEntry(group: Group, options: EntryOptions): readonly string[] {
   const [finding] = group;
   const { id, level, why } = finding;
-  const more = group.length > 1 ? `, and ${group.length - 1} more like it` : '';
+  const more = group.length > 1 ? `${group.length - 1} more like it` : undefined;
   const isMere = level === 'note' && finding.status === 'warning' && !failsRun(finding, options.failsFrom);
   const details = isMere ? [] : [placeTexts(finding)[0], id, why && `why: ${why}`].filter(Boolean);
   return [

@@ -13,8 +13,8 @@ function causesOf({ occurrences, status, level, check, places: [place] }: Findin
   const [ofCase] = findingsOf(occurrences[0].check);
   const line = level !== 'note' && place?.line !== undefined && `${check} ${place.file}:${place.line}`;
   // A note that fails the run must not hide among those that do not.
-  const kind = level === 'note' || status === 'accepted' ? status : '';
-  return [ofCase?.group, line].flatMap((cause) => (cause ? `${level} ${kind} ${cause}` : []));
+  const kind = level === 'note' || status === 'accepted' ? `${level} ${status}` : '';
+  return [ofCase?.group, line].flatMap((cause) => (cause ? `${kind} ${cause}` : []));
 }
 
 /** By level, and the accepted ones last. It serves the display only: the gate judges each finding. */

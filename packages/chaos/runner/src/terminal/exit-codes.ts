@@ -19,7 +19,7 @@ export const endings: readonly Ending[] = [
   {
     code: '1',
     means: 'an experiment failed',
-    next: 'read the evidence in the report, then run the line after "again:"',
+    next: 'read the evidence in the report, then run the line after "Repeat:" or "again:"',
   },
   {
     code: '2',

@@ -12,7 +12,7 @@ import { damageOf } from './damage.ts';
 import { decisiveCalls } from './decisive-calls.ts';
 import { diagnose, excuseOf, summaryOf, withoutNoise } from './diagnosis.ts';
 import { idOf } from './identity.ts';
-import { type FramesByCall, Locator } from './locator.ts';
+import { type Located, Locator } from './locator.ts';
 import { isRace, pairingOf, type Sighting } from './sighting.ts';
 import { sinceOf } from './since.ts';
 
@@ -36,7 +36,7 @@ export type FindingsById = Map<string, { readonly sighting: Sighting; readonly f
 /** Other workers add to these too. */
 interface Shared {
   readonly findings: FindingsById;
-  readonly frames: FramesByCall;
+  readonly located: Located;
 }
 
 type FormerIds = (sighting: Sighting) => readonly string[];
@@ -51,11 +51,11 @@ export class Findings {
   readonly #unlocated = new Map<string, Sighting>();
 
   /** @param formerIdsOf gives the ids that earlier releases had for a sighting */
-  constructor(context: Context, { findings, frames }: Shared, formerIdsOf: FormerIds) {
+  constructor(context: Context, { findings, located }: Shared, formerIdsOf: FormerIds) {
     this.#all = findings;
     this.#formerIdsOf = formerIdsOf;
     this.#context = context;
-    this.#locator = new Locator(context, frames);
+    this.#locator = new Locator(context, located);
   }
 
   /** The attempt without the alarms that are no findings. */
@@ -138,9 +138,9 @@ export class Findings {
         const summary = `${finding.summary}${thrown?.error && rule !== 'crash' && !isOfCall ? `, and the log has an uncaught ${thrown.error}` : ''}`;
         // Another worker may have added cases meanwhile.
         const { finding: latest } = this.#all.get(finding.id)!;
-        const { group: _, ...located } = { ...latest, ...diagnose(sighting, thrown?.error), summary, places };
-        const group = groupOf(sighting, located);
-        if (isShown(finding.id, sighting)) this.#record(sighting, { ...located, ...(group && { group }) });
+        const { group: _, ...placed } = { ...latest, ...diagnose(sighting, thrown?.error), summary, places };
+        const group = groupOf(sighting, placed);
+        if (isShown(finding.id, sighting)) this.#record(sighting, { ...placed, ...(group && { group }) });
       } catch {
         // The finding stands without a place.
         signal.throwIfAborted();

@@ -1,10 +1,10 @@
 import { traitsOf } from '@qflow/protocols';
 import { linesIn, pairsIn, storedIn } from '../../effects/compare.ts';
 import { isIdColumn } from '../../effects/facts.ts';
+import { allPairsIn } from '../../effects/grader.ts';
 import { isNamedAmount } from '../../effects/names.ts';
 import { isSent } from '../../effects/roles.ts';
 import { isAmong } from '../../trace/point.ts';
-import { verbOf } from '../../trace/statement.ts';
 import { isTurn } from '../../trace/unscheduled.ts';
 import { decisiveCalls } from './decisive-calls.ts';
 import { failedCallIn, type Sighting } from './sighting.ts';
@@ -54,15 +54,13 @@ export function fixOfLateCommit({ point, requests = [], steps }: Sighting): Fix 
 
 /** No error path releases a lock after a kill or a lost connection. */
 export function fixOfLastingKey({ alarm, requests = [] }: Sighting): Fix | undefined {
-  const isReleased = (key: string): boolean =>
-    requests[0]?.calls.some((call) => verbOf(call) === 'removes' && isAmong(key, call.writes)) === true;
-  const hasLock = alarm.mismatch?.extra.some(
-    ({ fact }) =>
-      fact.kind === 'added' &&
-      !fact.expires &&
-      traitsOf(fact.store!.protocol).usuallyCaches &&
-      isReleased(fact.subject),
-  );
+  const { mismatch = { missing: [], extra: [] } } = alarm;
+  const isTakenAndReleased = (key: string): boolean =>
+    (requests[0]?.calls ?? []).filter(({ kind, writes }) => kind === 'write' && writes.includes(key)).length > 1;
+  const hasLock = allPairsIn({ minor: [], ...mismatch }).some(([, found]) => {
+    const { store, expires, subject = '' } = found?.fact ?? {};
+    return store && traitsOf(store.protocol).usuallyCaches && !expires && isTakenAndReleased(subject);
+  });
   return hasLock
     ? {
         cure: 'Give this lock an expiry, as with SET … NX EX. A process that dies or loses its connection cannot release it.',

@@ -19,26 +19,28 @@ const COMPARED_CALLS = 3;
 
 type Context = Pick<Instruments, 'run' | 'application' | 'waits'>;
 
-export type FramesByCall = Map<string, readonly Frame[]>;
+/** The part of their knowledge that all workers share. */
+export interface Located {
+  readonly framesByCall: Map<string, readonly Frame[]>;
+  sources?: Promise<Sources>;
+}
 
 /** Finds the code behind a call: it fails the call once, and reads the stack that an adapter writes, or else the application's log. */
 export class Locator {
   readonly #context: Context;
   readonly #startNs: number;
-  readonly #found: FramesByCall;
+  readonly #located: Located;
+  readonly #found: Located['framesByCall'];
   /** The calls that have had their probe here. */
   readonly #tried = new Set<string>();
   /** The log of the latest probe has arrived by then. */
   #loggedAtNs = 0;
-  #sources: Promise<Sources> | undefined;
 
-  /**
-   * No fault has been injected yet, so the stacks that are logged by now belong to none.
-   * @param found other workers add to these too
-   */
-  constructor(context: Context, found: FramesByCall) {
+  /** No fault has been injected yet, so the stacks that are logged by now belong to none. */
+  constructor(context: Context, located: Located) {
     this.#context = context;
-    this.#found = found;
+    this.#located = located;
+    this.#found = located.framesByCall;
     this.#startNs = context.run.cluster.clock.nowNs();
   }
 
@@ -175,8 +177,8 @@ export class Locator {
 
   #files(): Promise<Sources> {
     const { hosting, requests } = this.#context.application;
-    this.#sources ??= Sources.in(hosting.directory, requests.name);
-    return this.#sources;
+    this.#located.sources ??= Sources.in(hosting.directory, requests.name);
+    return this.#located.sources;
   }
 }
 

@@ -1,7 +1,10 @@
-import { missingIn, namesOf } from '../../effects/compare.ts';
+import { missingIn, namesOf, storedIn } from '../../effects/compare.ts';
 import type { Line } from '../../effects/masks.ts';
+import { withPlaceholders } from '../../effects/names.ts';
+import { noiseIn } from '../../effects/noise.ts';
 import type { Alarm, Compared } from '../alarm.ts';
 import { fixOfCalls, fixOfLastingKey, ONE_TRANSACTION, servicesWrittenIn } from '../findings/fixes.ts';
+import type { Phrases } from '../findings/phrases.ts';
 import { operationsOf, pairingOf, type Sighting } from '../findings/sighting.ts';
 import { isLaggingCount } from '../findings/wrong-rows.ts';
 import { laggingCount } from './no-serial-order.ts';
@@ -26,10 +29,7 @@ export const halfDone: Rule<'half-done'> = {
   title: ({ who, what }) => `${who} fails halfway, and leaves its change of ${what} unfinished`,
   sentence: describeHalf,
   cure: ONE_TRANSACTION,
-  diagnose: (sighting, { who, what }) =>
-    isLaggingCount(sighting)
-      ? laggingCount(what, `a failed ${who}`)
-      : (fixOfLastingKey(sighting) ?? fixOfCalls(sighting) ?? fixOfSeveralServices(sighting)),
+  diagnose,
   // Each gap between the commits of a path is a finding, and one transaction closes them all.
   cause(sighting) {
     const { endpoint = operationsOf(sighting).join(), path } = pairingOf(sighting) ?? {};
@@ -50,6 +50,20 @@ export function describeHalf({ left, mismatch, isLeftToJob }: HalfDone): string 
 /** Either half may be noise: the one that is missing, or the one that stays and keeps no retry from its work. */
 export function waysOfHalf({ mismatch, left, retry, effect }: Alarm<'half-done' | 'half-done-across-systems'>) {
   return retry === 'blocked-retry' ? [mismatch] : [mismatch, effect?.left ?? { missing: [], extra: left }];
+}
+
+function diagnose(sighting: Sighting<'half-done'>, { who, what }: Phrases): Partial<Diagnosis> {
+  if (isLaggingCount(sighting)) return laggingCount(what, `a failed ${who}`);
+  const { left, mismatch } = sighting.alarm;
+  const lacking = storedIn(mismatch.missing).map(({ fact }) => fact.subject);
+  const kept = storedIn(left).filter((line) => !lacking.includes(line.fact.subject) && !noiseIn([undefined, line]));
+  return {
+    ...(kept.length > 0 &&
+      lacking.length > 0 && {
+        title: `${who} fails halfway, and keeps its change of ${withPlaceholders(namesOf(kept))} without that of ${what}`,
+      }),
+    ...(fixOfLastingKey(sighting) ?? fixOfCalls(sighting) ?? fixOfSeveralServices(sighting)),
+  };
 }
 
 function fixOfSeveralServices(sighting: Sighting): Partial<Diagnosis> {

@@ -225,7 +225,7 @@ export class TestRun {
       swapped: ({ store }) => {
         const why = `it ignores FOR UPDATE, so this run gives the tests ${stores.addresses.find(({ name }) => name === store)?.protocol}`;
         log.leaveOut('SQLite', why);
-        if (this.#checkpoints === undefined) run.tell?.(`The tests use SQLite; ${why}.`);
+        if (this.#checkpoints === undefined) run.tell?.(`The tests use SQLite; ${why}.`, 'detail');
       },
       stop: (stop) => Promise.reject(new Error(describeStop(stop))),
     };

@@ -1,0 +1,54 @@
+import { expect, test, vi } from 'vitest';
+import { copyOf } from '../project.ts';
+import { project } from './environments.ts';
+
+vi.setConfig({ testTimeout: 600_000 });
+
+const library = async (tests: string, BUG = '') =>
+  copyOf(await project('levels', 'newest', `pytest -k ${tests}`, 'postgres', { BUG }));
+
+test('stamps and a change log fail no run, and a GET that only stamps is a read', async () => {
+  const { status, said, endpoints } = await (await library('(list)or(rename)')).run();
+
+  expect(endpoints, said).toEqual({ 'PUT /books/1': 'passed', 'PUT /shelves/1': 'passed', 'PUT /readers/1': 'passed' });
+  expect(status, said).toBe(0);
+  expect(said).toMatch(/^Note .* change log journal.*^Passed: 1 note ·/ms);
+});
+
+test('the same table with an amount is a ledger, and its three endpoints are one cause', async () => {
+  const { status, said, failures } = await (await library('rename', 'ledger')).run('races');
+
+  expect([status, failures.length], said).toEqual([1, 3]);
+  expect(said).toContain('Failed: 1 wrong data ·');
+});
+
+test('a 500 in a race is an error at its check, which fails only with --fail-on error and without a baseline file', async () => {
+  const { run } = await library('lend');
+  const baseline = ['--baseline', 'known.yaml'];
+
+  const warned = await run('races', ...baseline, '--update-baseline');
+  const failed = await run('races', '--fail-on', 'error');
+  const known = await run('races', '--fail-on', 'error', ...baseline);
+
+  expect([warned.status, failed.status, known.status], failed.said + known.said).toEqual([0, 1, 0]);
+  expect(failed.result?.findings).toMatchObject([
+    { level: 'error', status: 'warning', places: { 0: { source: expect.stringContaining('# the check') } } },
+  ]);
+  expect(failed.said).toContain('Insert with an upsert');
+  expect(known.said).toContain('Passed: 1 known ·');
+});
+
+test('a commit after the response is one cause for all endpoints, with its own fix', async () => {
+  const { said } = await (await library('rename', 'late')).run('calls');
+
+  expect(said).toMatch(/# the late commit.*Also: .*Fix: +Commit before the response.*Failed: 1 wrong data ·/s);
+});
+
+test.each([
+  ['', 0],
+  ['torn', 1],
+])('a job that only tests run inside the request is no finding (%s)', async (bug, code) => {
+  const { status, said, leftOut } = await (await library('take_back', bug)).run('calls');
+
+  expect([status, leftOut.includes('only tests run it inside the request')], said).toEqual([code, code === 0]);
+});
