@@ -6,6 +6,8 @@ const relays = [
   /\.(?:apply|call)\(\s*this\b/,
   /[(,]\s*(?:\.\.\.arg(?:ument)?s|\*args, \*\*kw(?:arg)?s?)\)/,
   /(?<![.\w])next\(\)/,
+  // A decorator of a class gives its wrappers the line of that class.
+  /^\s*class \w+/,
   /\bsuper(?:\([^)]*\))?\.\w+(?:<.*>)?\(/,
   /\b(?:get_response|call_next)\(request\)/,
 ];

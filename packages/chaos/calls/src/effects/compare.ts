@@ -105,9 +105,13 @@ export function differencesOf(mismatch: Mismatch): readonly CaseDifference[] {
 function briefOf(pair: LinePair, table: string): NonNullable<CaseDifference['brief']> {
   const [expected, found] = pair;
   const fact = factOf(pair);
-  const paths = pathsThatDiffer(...pair);
+  // Both sides have to show the same fields.
+  const paths = mostTellingFirst(pathsThatDiffer(...pair), (expected ?? found)!);
+  const more = paths.length > MOST_BRIEF_FIELDS ? '; …' : '';
   const sideOf = (line: Line | undefined): string =>
-    line === undefined ? `${table} is unchanged` : `${table}: ${fieldsText(line, paths, MOST_BRIEF_FIELDS)}`;
+    line === undefined
+      ? `${table} is unchanged`
+      : `${table}: ${fieldsText(line, paths.slice(0, MOST_BRIEF_FIELDS))}${more}`;
   if (fact.kind === 'removed') return { found: `a row of ${table} is ${found ? 'deleted too' : 'not deleted'}` };
   if (fact.kind !== 'added' || (expected && found)) return { expected: sideOf(expected), found: sideOf(found) };
   const noun = isSent(fact) ? 'call' : 'row';
@@ -143,13 +147,17 @@ function isOfSecretPair({ fields, before }: Line['fact'], path: string): boolean
   });
 }
 
-function fieldsText({ fact, fields }: Line, paths: readonly string[], most = MOST_FIELDS): string {
-  // Labels and plain values tell more than masked ones.
+/** Labels and plain values tell more than masked ones. */
+function mostTellingFirst(paths: readonly string[], { fields }: Line): readonly string[] {
   const rank = (path: string): number =>
     fields.get(path)?.includes('‹') ? 0 : /^(#|\*|<[^>]+>|null)$/.test(fields.get(path) ?? '') ? 2 : 1;
-  const texts = paths
-    .toSorted((one, other) => rank(one) - rank(other))
-    .slice(0, most)
+  return paths.toSorted((one, other) => rank(one) - rank(other));
+}
+
+function fieldsText(line: Line, paths: readonly string[]): string {
+  const { fact, fields } = line;
+  const texts = mostTellingFirst(paths, line)
+    .slice(0, MOST_FIELDS)
     .map((path) => {
       const name = spellingOf(fact, path) || 'body';
       const value = fields.get(path);
@@ -161,5 +169,5 @@ function fieldsText({ fact, fields }: Line, paths: readonly string[], most = MOS
       // A part of a secret would pass the mask of the run.
       return `${name} = ${shown.length > LONGEST_VALUE ? `${shown.slice(0, LONGEST_VALUE).replace(/[^\s,]*$/, '')}…` : shown}`;
     });
-  return [...texts, ...(paths.length > most ? ['…'] : [])].join('; ');
+  return [...texts, ...(paths.length > MOST_FIELDS ? ['…'] : [])].join('; ');
 }

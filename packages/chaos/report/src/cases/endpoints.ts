@@ -1,5 +1,7 @@
 import {
+  type ChaosTestResults,
   type CheckResult,
+  categoriesOf,
   type EndpointResult,
   type ExperimentResult,
   findingsOf,
@@ -20,9 +22,22 @@ const skipWords: Readonly<Record<string, string>> = {
 };
 
 export function endpointWord({ outcome, cause = '', isKnown, isNew, since }: EndpointResult | PathResult): string {
+  if (isKnown && outcome === 'failed') return 'with known findings';
   // The file of an earlier release excuses a new path without naming it.
   if (isKnown) return isNew || since ? 'untested, excused by the baseline file' : 'untested, as in the baseline file';
   return (outcome === 'skipped' && skipWords[cause]) || outcome;
+}
+
+/** The endpoints of a run. One counts as known where all its failures are accepted, or only warn. */
+export function endpointsOfRun(result: ChaosTestResults): readonly EndpointResult[] {
+  const failing = endpointsOfFindings(
+    categoriesOf(result).flatMap(({ details }) => details.flatMap(({ checks }) => checks)),
+  );
+  const known = <One extends EndpointResult | PathResult>(one: One): One =>
+    one.outcome === 'failed' ? { ...one, isKnown: true } : one;
+  return (result.endpoints ?? []).map((one) =>
+    failing.includes(one.name) ? one : { ...known(one), ...(one.paths && { paths: one.paths.map(known) }) },
+  );
 }
 
 /** The cause of the endpoint stands at one of its paths, and need not stand twice. */

@@ -3,7 +3,7 @@ import picocolors from 'picocolors';
 import { keyMetrics, readingText } from '../analysis/key-metrics.ts';
 import { objectivesOf } from '../analysis/objectives.ts';
 import { caseCounts } from '../cases/coverage.ts';
-import { caseTablesOf, endpointCounts, endpointGaps, pathLists } from '../cases/endpoints.ts';
+import { caseTablesOf, endpointCounts, endpointGaps, endpointsOfRun, pathLists } from '../cases/endpoints.ts';
 import { isOfEndpoints } from '../cases/overview.ts';
 import { coverageLines } from '../cases/text.ts';
 import {
@@ -110,9 +110,10 @@ export function summary(result: ChaosTestResults, options: SummaryOptions): stri
   lines.push(...findingLines(findings, { ...options, width }));
 
   if (result.endpoints !== undefined) {
-    lines.push('', ...wrap(endpointCounts(result.endpoints), width).map(bold));
+    const endpoints = endpointsOfRun(result);
+    lines.push('', ...wrap(endpointCounts(endpoints), width).map(bold));
     const most = options.isVerbose ? Infinity : MOST_ENDPOINTS;
-    for (const list of [...pathLists(result.endpoints, most), ...endpointGaps(result.endpoints, most)])
+    for (const list of [...pathLists(endpoints, most), ...endpointGaps(endpoints, most)])
       lines.push(
         ...paragraph(list.title, width),
         ...list.lines.flatMap((line) => paragraph(line, width - indent.length)).map((line) => indent + line),

@@ -10,7 +10,7 @@ import {
 import { recommendationsOf } from '../analysis/recommendations.ts';
 import { resilienceScore } from '../analysis/score.ts';
 import { caseCounts } from '../cases/coverage.ts';
-import { endpointCounts, endpointWord, isToldByPath } from '../cases/endpoints.ts';
+import { endpointCounts, endpointsOfRun, endpointWord, isToldByPath } from '../cases/endpoints.ts';
 import { pictureOf } from '../cases/text.ts';
 import {
   behaviorsSeen,
@@ -53,7 +53,8 @@ const longestLine = 500;
 const signs = { pass: '✅', fail: '❌', aborted: '🛑', inconclusive: '❔', 'not-runnable': '➖' } as const;
 
 function page(result: ChaosTestResults): string {
-  const { run, endpoints = [] } = result;
+  const { run } = result;
+  const endpoints = endpointsOfRun(result);
   const details = worstFirst(detailsOf(result));
   const broken = details.filter(
     ({ verdict, cases }) => (verdict === 'fail' && cases === undefined) || verdict === 'aborted',

@@ -2,6 +2,7 @@ import type { ChaosTestResults, ExperimentResult } from '@qflow/core';
 import { type Assessment, type Objective, objectivesOf } from '../analysis/objectives.ts';
 import { type Gap, untestedIn } from '../analysis/untested.ts';
 import { caseCounts } from '../cases/coverage.ts';
+import { isOfEndpoints } from '../cases/overview.ts';
 import { detailsOf } from '../details.ts';
 import { acceptancesOf } from '../findings/acceptances.ts';
 import { endpointsOfGroup, groupsOf } from '../findings/groups.ts';
@@ -14,22 +15,27 @@ import { harmIn } from '../story/harm.ts';
 import { verdictOf } from './marks.ts';
 
 /** The record of a run for an auditor. It is complete on paper, without the rest of the page. */
-export function auditRecord(result: ChaosTestResults, earlier: readonly RunRecord[]): Markup {
+export const auditRecord = (result: ChaosTestResults, earlier: readonly RunRecord[]): Markup =>
+  markup`<section id="audit" class="card"><h2>Audit record <a href="#audit">Click here, then print, for this record alone</a></h2>
+${identity(result)}
+${isOfEndpoints(result) ? accepted(result) : ofExperiments(result, earlier)}
+<p class="signature"><span>Reviewed by</span><span>Date</span><span>Signature</span></p>
+</section>`;
+
+function ofExperiments(result: ChaosTestResults, earlier: readonly RunRecord[]): Markup {
   const objectives = objectivesOf(result).filter(
     ({ limitMs, byExperiment }) => limitMs !== undefined || byExperiment.size > 0,
   );
   const { never, notNow } = untestedIn(result, earlier);
   const started = detailsOf(result).filter(({ phases }) => phases.length > 0);
   const scope = result.run.audit === undefined ? 'Experiments of this run' : 'Experiments known for this target';
-  return markup`<section id="audit" class="card"><h2>Audit record <a href="#audit">Click here, then print, for this record alone</a></h2>
-${identity(result)}
-${
-  objectives.length === 0
-    ? ''
-    : markup`<h3>Objectives</h3>
+  return markup`${
+    objectives.length === 0
+      ? ''
+      : markup`<h3>Objectives</h3>
 ${table(['Measure', 'Objective', 'Worst measured', 'Experiments', 'Result'], objectives.map(objectiveRow))}
 <p><small>Recovery time is the longest outage that clients saw, including the time under the fault. Data loss is the longest time from the first to the last acknowledged write that one fault lost.</small></p>`
-}
+  }
 <h3>Experiments run</h3>
 ${table(
   ['Experiment', 'Started (UTC)', 'Verified faults', ...objectives.map(({ title }) => title), 'Verdict'],
@@ -39,9 +45,7 @@ ${accepted(result)}${warnings(result)}<h3>Never tested</h3>
 <p><small>${scope} that have no pass or failure in this run${earlier.length === 0 ? '' : `, or in the ${counted(earlier.length, 'earlier run')} read from its results folder`}. Failures that no experiment covers are not listed.</small></p>
 ${gaps(never)}
 <h3>Further gaps of this run</h3>
-${gaps(notNow)}
-<p class="signature"><span>Reviewed by</span><span>Date</span><span>Signature</span></p>
-</section>`;
+${gaps(notNow)}`;
 }
 
 function identity(result: ChaosTestResults): Markup {

@@ -81,8 +81,7 @@ ${details.map((detail) =>
 const casesCard = (details: readonly ExperimentResult[]): Markup =>
   markup`<section id="experiments" class="card"><h2>Cases</h2>${details.map((detail) => {
     const { verdict, reason } = detail.withoutFindings ?? detail;
-    return markup`<article id="${anchorOf(detail)}">${verdict === 'pass' ? '' : markup`<p>${capital(reason)}</p>`}${coverage(detail)}
-<p class="quiet">Again: <code>${detail.replay}</code></p></article>`;
+    return markup`<article id="${anchorOf(detail)}">${verdict === 'pass' ? '' : markup`<p>${capital(reason)}</p>`}${coverage(detail)}</article>`;
   })}</section>`;
 
 function resilience(result: ChaosTestResults): Markup {

@@ -63,8 +63,10 @@ function ofRace(sighting: Sighting): readonly Candidate[] {
   const damage = wrongRowsIn(sighting);
   const failed = failedCallIn(sighting);
   const lastWrite = steps.findLast(({ call }) => call?.isDurable && writesAny(call, damage));
-  const loser = (failed ?? lastWrite)?.lane ?? faultedLane(sighting);
-  const check = checkIn(sighting, loser);
+  const suspect = (failed ?? lastWrite)?.lane ?? faultedLane(sighting);
+  // After the release both requests run, so the trace may have their last writes in either order.
+  const check = checkIn(sighting, suspect) ?? (failed ? undefined : checkIn(sighting, 1 - suspect));
+  const loser = check?.lane ?? suspect;
   const tables = (check ?? faulted)?.call?.touches;
   const isOfLoser = ({ lane }: Step): boolean => lane === loser;
   const own = (step: Step): string => LETTERS[step.lane]!;
@@ -101,7 +103,10 @@ function checkIn(sighting: Sighting, loser: number): Step | undefined {
   const commits = steps.filter(({ lane, call }) => lane !== loser && call?.isDurable);
   const isOvertaken = (step: Step, table: string): boolean =>
     commits.some((commit) => steps.indexOf(commit) > steps.indexOf(step) && isAmong(table, commit.call!.writes));
-  const reads = steps.filter(({ lane, call }) => lane === loser && call?.kind === 'read');
+  const own = steps.filter(({ lane, call }) => lane === loser && call?.kind === 'read');
+  // A request that has locked a row goes by that read, which is never stale.
+  const locked = own.flatMap(({ call }) => (/ for (no key )?update\b/.test(call!.shape) ? call!.touches : []));
+  const reads = own.filter(({ call }) => !isAmong(call!.touches[0] ?? '', locked));
   const likeliestFirst = [
     failedCallIn(sighting)?.call?.writes ?? [],
     alarm.rule === 'both-accepted' ? conditionOf(sighting, loser).slice(0, 1) : [],

@@ -96,7 +96,7 @@ export function fixOfRace(sighting: Sighting): Fix {
   const isOfNewRows = damage.length > 0 && damage.every(({ kind }) => kind === 'extra' || kind === 'wrong');
   if (failedCallIn(sighting)?.call?.error === 'duplicate')
     return {
-      cure: 'A unique constraint has refused one request after its first writes. Make all its writes in one transaction.',
+      cure: 'A unique constraint has refused one request after its first writes. Catch that error, and go on with the row that exists.',
     };
   if (isOfNewRows && mayBeUnique(sighting))
     return {

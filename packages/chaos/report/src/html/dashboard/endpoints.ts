@@ -1,5 +1,5 @@
 import type { ChaosTestResults, EndpointResult, PathResult } from '@qflow/core';
-import { endpointCounts, endpointWord, isToldByPath } from '../../cases/endpoints.ts';
+import { endpointCounts, endpointsOfRun, endpointWord, isToldByPath } from '../../cases/endpoints.ts';
 import { type Markup, markup } from '../../markup.ts';
 
 const tones = { passed: 'pass', failed: 'fail', untested: 'inconclusive', skipped: 'untested' } as const;
@@ -10,7 +10,7 @@ const cause = ({ why = '', fix = '' }: Pick<EndpointResult, 'why' | 'fix'>): Mar
   markup`<td>${why}<div class="quiet">${fix}</div></td>`;
 
 const outcome = (one: EndpointResult | PathResult): Markup =>
-  markup`<td><span class="verdict ${tones[one.outcome]}">${endpointWord(one)}</span></td><td>${one.requests}</td><td>${one.cases}</td>`;
+  markup`<td><span class="verdict ${one.isKnown ? 'untested' : tones[one.outcome]}">${endpointWord(one)}</span></td><td>${one.requests}</td><td>${one.cases}</td>`;
 
 const pathRow = (path: PathResult, hasCauses: boolean): Markup =>
   markup`<tr class="path"><td><code>path ${path.id}</code> <span class="quiet">${path.effect}</span></td>${outcome(path)}${hasCauses ? cause(path) : ''}</tr>\n`;
@@ -31,8 +31,9 @@ ${rows.map((one) => row(one, hasCauses))}</table></div>`;
 }
 
 /** Each write endpoint of the traffic with its outcome, and its paths below it. */
-export function endpointsCard({ endpoints }: ChaosTestResults): Markup {
-  if (endpoints === undefined) return markup``;
+export function endpointsCard(result: ChaosTestResults): Markup {
+  if (result.endpoints === undefined) return markup``;
+  const endpoints = endpointsOfRun(result);
   const others = endpoints.slice(MOST_SHOWN);
   return markup`<section class="card"><h2>${endpointCounts(endpoints)}</h2>
 ${table(endpoints.slice(0, MOST_SHOWN))}${others.length === 0 ? '' : markup`<details><summary>${others.length} more</summary>${table(others)}</details>`}</section>`;
