@@ -60,6 +60,12 @@ test.each<[string, Record<string, readonly string[]>, object, boolean]>([
   ['it has an amount', resources, { ...entry, delta: '-12.50' }, false],
   ['a read adds it up', { ...resources, 'GET /sum': ['select entries sum(id)'] }, entry, false],
   ['a request changes it', { ...resources, 'PUT /d': ['update entries', 'update d'] }, entry, false],
+  [
+    'a request completes its own entry',
+    { ...resources, 'PUT /d': ['update d', 'insert entries', 'update entries'] },
+    entry,
+    true,
+  ],
   ['it is all that a request writes', { ...resources, 'POST /d': ['insert entries'] }, entry, false],
   ['it waits for a worker', resources, { ...entry, status: 'new' }, false],
   ['it tells only what and when', { 'PUT /a': resources['PUT /a'] }, { id: 1, action: 'rename', at: NOW }, true],

@@ -112,19 +112,17 @@ export class Usage {
   }
 
   #isLog(table: string, rows: readonly Row[]): boolean {
-    const statements = this.#statementsOn(table);
-    const isAppendOnly = statements.every(({ verb, writes }) => verb === 'adds' || !verb || !isAmong(table, writes));
-    if (
-      !isAppendOnly ||
-      rows.some(hasAmount) ||
-      rows.some((row) => Object.keys(row).some((one) => FOR_LATER.test(one)))
-    )
-      return false;
+    if (rows.some((row) => hasAmount(row) || Object.keys(row).some((one) => FOR_LATER.test(one)))) return false;
     const writers = this.#uses.filter((use) => isAmong(table, writtenBy(use)));
+    const verbsOf = ({ statements }: Use) =>
+      statements.flatMap(({ verb, writes }) => (verb && isAmong(table, writes) ? verb : []));
+    // A request may complete the entry that it has just added.
+    const appends = (use: Use): boolean => verbsOf(use)[0] === 'adds' && !verbsOf(use).includes('removes');
     // A request that writes nothing else keeps its data there.
-    if (writers.some((use) => writtenBy(use).length === 1)) return false;
-    const isRead = statements.some(({ verb }) => verb === undefined);
-    return resourcesAmong(writers) >= MANY || (!isRead && rows.every(tellsOnlyWhatAndWhen));
+    if (!writers.every((use) => appends(use) && writtenBy(use).length > 1)) return false;
+    const onlyAppend = writers.filter((use) => !verbsOf(use).includes('changes'));
+    if (resourcesAmong(onlyAppend) >= MANY) return true;
+    return this.#statementsOn(table).every(({ verb }) => verb === 'adds') && rows.every(tellsOnlyWhatAndWhen);
   }
 
   #isAddedUp(table: string): boolean {
