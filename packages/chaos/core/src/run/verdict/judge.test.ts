@@ -185,6 +185,16 @@ describe('a system that serves nobody any more', () => {
   test.each<[string, History, Partial<Findings>]>([
     ['more was harmed than is tolerated', after(['n1', 'n2'], 12_000), {}],
     ['its links were harmed', after([], 12_000), {}],
+    [
+      'one of two faults of its links was healed',
+      after([], 20_000, [
+        { time: 1_000, ...deed('proved', { nodes: [], tolerated: 1 }) },
+        { time: 1_100, ...deed('healed', { nodes: [], tolerated: 1 }) },
+        { time: 1_200, ...operation, type: 'ok' },
+        { time: 1_300, ...operation, type: 'invoke' },
+      ]),
+      {},
+    ],
     ['it had little time', after(['n1'], 5_000), {}],
     ['something was served', after(['n1'], 12_000, [{ time: 9_000, ...operation, type: 'ok' }]), {}],
     ['nobody knows what harm was done', after(['n1'], 12_000), { faults: [fault, unproved] }],

@@ -43,16 +43,19 @@ export function standstillOf(history: History, faults: readonly FaultRecord[]): 
 
 /** Who was harmed in a time, or null where that was more than is tolerated at once, or is not counted in nodes. */
 function harmedWithin(deeds: readonly DeedEvent[], from: number, to: number): readonly string[] | null {
-  const running = new Map<string, readonly string[]>();
+  // Two faults of one kind may run at once, and each has a healing of its own.
+  const running: { readonly name: string; readonly nodes: readonly string[] }[] = [];
+  const harmedNow = () => running.map(({ nodes }) => nodes);
   let tolerated = Number.POSITIVE_INFINITY;
-  const states = [{ index: Number.NEGATIVE_INFINITY, harmed: [...running.values()], tolerated }];
+  const states = [{ index: Number.NEGATIVE_INFINITY, harmed: harmedNow(), tolerated }];
   for (const deed of deeds.filter(({ phase }) => phase !== 'invoked')) {
     const nodes = nodesOf(deed);
     const name = JSON.stringify([deed.f, nodes]);
-    if (deed.phase === 'proved') running.set(name, nodes);
-    else running.delete(name);
+    const place = running.findIndex((one) => one.name === name);
+    if (deed.phase === 'proved') running.push({ name, nodes });
+    else if (place >= 0) running.splice(place, 1);
     tolerated = toleratedIn(deed) ?? tolerated;
-    states.push({ index: deed.index, harmed: [...running.values()], tolerated });
+    states.push({ index: deed.index, harmed: harmedNow(), tolerated });
   }
   const within = states.filter(({ index }, place) => index < to && (states[place + 1]?.index ?? to) > from);
   const isSurvivable = within.every((state) => {

@@ -72,7 +72,7 @@ function* patiences(history: History, firstMs: number, tolerance: number): Gener
   for (const stay of stays) {
     const { node, leader, began, view, gaveUp, linkLostNs, cameToBlock } = stay;
     const link = `${node} ${leader}`;
-    const maySuspect = linkLostNs !== null || silent.has(link);
+    const maySuspect = linkLostNs !== null || stay.isUnlinked || silent.has(link);
     if (cameToBlock) silent.delete(link);
     else if (gaveUp !== null) silent.add(link);
     const leastMs = began === 'started' ? firstMs : (least.get(node) ?? firstMs);

@@ -151,6 +151,16 @@ describe('patience-grows', () => {
     expect(check.check(history(...born, ...then, entered(700, 'n1', 9, 'nullified'))).verdict).toBe('inconclusive');
   });
 
+  test.each([
+    ['inconclusive', 'before it has found its leaders again', []],
+    ['fail', 'although it has found its leaders again', [found(30, 'n1')]],
+  ])('says %s where a node that was started again gives up views at once, %s', (verdict, _, links) => {
+    const restart = [entered(0, 'n1', 6), entered(20, 'n1', 6, 'started')];
+    const views = [entered(50, 'n1', 7), nullified(50, 'n1', 7), entered(60, 'n1', 8), nullified(60, 'n1', 8)];
+
+    expect(check.check(history(...restart, ...links, ...views)).verdict).toBe(verdict);
+  });
+
   test('takes patience back after a view that came to its block, and with a new life', () => {
     const quick = [
       entered(450, 'n1', 8, 'nullified'),

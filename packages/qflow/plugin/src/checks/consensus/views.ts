@@ -15,6 +15,8 @@ export interface Stay {
   readonly cameToBlock: boolean;
   /** When the link to the leader was lost; null where it never was before the node left, or gave the view up. */
   readonly linkLostNs: number | null;
+  /** Whether it has been started again, and had no link to the leader yet when it came. */
+  readonly isUnlinked: boolean;
   /** Its own vote to give the view up. */
   readonly gaveUp: {
     readonly atNs: number;
@@ -48,6 +50,7 @@ export function staysOf({ events }: History): readonly Stay[] {
 function staysOfNode(node: string, said: readonly NodeEvent[]): readonly Stay[] {
   const stays: Stay[] = [];
   const lost = new Set<string>();
+  let linkedSinceRestart: Set<string> | undefined;
   let stay: Stay | undefined;
   for (const event of said) {
     const { time } = event;
@@ -57,6 +60,7 @@ function staysOfNode(node: string, said: readonly NodeEvent[]): readonly Stay[] 
         if (stay !== undefined) stays.push({ ...stay, leftNs: time, cameToBlock: began === 'notarized' });
         // Its links are made anew in each life.
         if (began === 'started') lost.clear();
+        if (began === 'started' && stay !== undefined) linkedSinceRestart = new Set([node]);
         const leader = nameOf(field(event, 'leader'));
         stay = {
           node,
@@ -67,6 +71,7 @@ function staysOfNode(node: string, said: readonly NodeEvent[]): readonly Stay[] 
           leftNs: null,
           cameToBlock: false,
           linkLostNs: lost.has(leader) ? time : null,
+          isUnlinked: linkedSinceRestart?.has(leader) === false,
           gaveUp: null,
         };
         break;
@@ -86,6 +91,7 @@ function staysOfNode(node: string, said: readonly NodeEvent[]): readonly Stay[] 
         break;
       case 'peer-connected':
         lost.delete(nameOf(field(event, 'peer')));
+        linkedSinceRestart?.add(nameOf(field(event, 'peer')));
         if (stay?.gaveUp === null && !lost.has(stay.leader)) stay = { ...stay, linkLostNs: null };
         break;
     }

@@ -15,6 +15,8 @@ export function stepsBounded({ within }: StepsBoundedOptions): Checker {
     name: 'steps-bounded',
     meaning: 'Nodes refuse further flows once more steps wait than the bound allows.',
     category: 'performance',
+    // A node that has been paused gets at once all the steps that the others have accepted meanwhile.
+    sizing: true,
     isFinalOnceFailed: true,
     reads: ['steps-waiting'],
 

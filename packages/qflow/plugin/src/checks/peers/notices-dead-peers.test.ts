@@ -57,6 +57,19 @@ test.each([
   expect(check.check(history)).toMatchObject({ verdict: 'inconclusive' });
 });
 
+test('leaves out a node that was dead when the link fell silent', () => {
+  const history = historyAt(
+    ...up,
+    stalled,
+    [1_500, said('n1', 'started')],
+    ...awake('n1'),
+    lost(3_700, 'n2', 0),
+    freed,
+  );
+
+  expect(check.check(history)).toMatchObject({ verdict: 'pass', measured: [{ node: 'n2' }] });
+});
+
 test('leaves out a node to which something else was done meanwhile', () => {
   const killed: At = [2_000, deed('processes.kill', 'invoked', { node: 'n1' })];
   const history = historyAt(...up, stalled, killed, ...awake('n1'), lost(3_700, 'n2', 0), freed);

@@ -39,6 +39,8 @@ export function noticesDeadPeers({ withinMs }: NoticesDeadPeersOptions): Checker
         const own = said.filter((event) => event.node === node && event.honest);
         if (!isLinked(own, peer, stall.time)) continue;
         const during = own.filter(({ time }) => time > stall.time && time < untilNs);
+        // The link has ended with the last life of the node.
+        if (during.some(({ event }) => event === 'started')) continue;
         const lost = during.find((event) => event.event === 'peer-disconnected' && nameOf(event) === peer);
         const ranMs = runningMs(during, stall.time, lost?.time ?? untilNs);
         if (ranMs > withinMs) {
