@@ -10,13 +10,13 @@ import {
 } from '../../effects/compare.ts';
 import { isIdColumn, STATUS, STEP } from '../../effects/facts.ts';
 import { hasTime } from '../../effects/generated.ts';
-import type { Excuse } from '../../effects/grader.ts';
+import { allPairsIn, type Excuse } from '../../effects/grader.ts';
 import type { Line } from '../../effects/masks.ts';
 import { isNamedAmount, isNamedNote, spellingOf, tableOf } from '../../effects/names.ts';
 import { isSent, isWrittenBy } from '../../effects/roles.ts';
 import { isAmong } from '../../trace/point.ts';
 import { brokenReadIn } from '../alarm.ts';
-import type { Sighting } from './sighting.ts';
+import { isRace, type Sighting } from './sighting.ts';
 
 // The lines of the configuration that move a difference between failure and warning.
 
@@ -62,14 +62,18 @@ export function adviceToIgnore(sighting: Sighting): string | undefined {
   const mayShow = (line: Line): boolean => isRead(line) || isAmong(line.fact.subject, unsent);
   const ways = alarm.rule === 'half-done' ? [mismatch, { missing: [], extra: alarm.left }] : [mismatch];
   const unread = ways.filter((one) => linesIn(one).length > 0 && !linesIn(one).some(mayShow));
-  const advice = (condition: string, fits: (pair: LinePair) => boolean): string | undefined => {
-    const fitting = unread.find((one) => pairsIn(one).every(fits));
+  const advice = (condition: string, fits: (pairs: readonly LinePair[]) => boolean): string | undefined => {
+    const fitting = unread.find((one) => fits(pairsIn(one)));
     return fitting && `If ${condition}, add under "target": ignore: ${listOf(fitting)}`;
   };
+  const { effect } = (alarm.rule === 'stuck-retry' && alarm.leftover) || alarm;
+  const mayBeLeased =
+    !isRace(sighting) && (effect ? allPairsIn(effect.differences) : pairsIn(mismatch)).some(keepsTime);
   return (
-    advice('this call changes nothing that matters, as a search does', (pair) => isSent(factOf(pair))) ??
-    advice('this is only a log', (pair) => mayBeLog(pair, sighting)) ??
-    advice('this is a lease that expires', mayBeLease)
+    advice('this call changes nothing that matters, as a search does', (pairs) => pairs.map(factOf).every(isSent)) ??
+    // The work that waits for a lease is missing too.
+    advice('this is a lease that expires', (pairs) => mayBeLeased && !pairs.some(hasWrongNumber)) ??
+    advice('this is only a log', (pairs) => pairs.every((pair) => mayBeLog(pair, sighting)))
   );
 }
 
@@ -85,12 +89,14 @@ function mayBeLog(pair: LinePair, { requests = [] }: Sighting): boolean {
   );
 }
 
-/** A row that keeps a time which the whole request does not leave, and whose numbers are right. */
-function mayBeLease(pair: LinePair): boolean {
-  const [, found] = pair;
-  const paths = pathsThatDiffer(...pair);
-  const isTime = (path: string): boolean => hasTime(found?.fact.fields.get(path)?.join() ?? '');
+const holdsTime = ([, found]: LinePair, path: string): boolean => hasTime(found?.fact.fields.get(path)?.join() ?? '');
+
+/** An old row keeps a time which the whole request does not leave. */
+const keepsTime = (pair: LinePair): boolean =>
+  isStored(pair) && pair[1]?.fact.kind !== 'added' && pathsThatDiffer(...pair).some((path) => holdsTime(pair, path));
+
+function hasWrongNumber(pair: LinePair): boolean {
   const isNumber = (path: string): boolean =>
-    !isTime(path) && !isNamedNote(path) && !isIdColumn(path) && pair.some((line) => line?.fact.fields.has(path + STEP));
-  return isStored(pair) && paths.some(isTime) && !paths.some(isNumber);
+    pair.some((line) => line?.fact.fields.has(path + STEP)) && !isNamedNote(path) && !isIdColumn(path);
+  return pathsThatDiffer(...pair).some((path) => isNamedAmount(path) || (isNumber(path) && !holdsTime(pair, path)));
 }
