@@ -6,7 +6,7 @@ import { ruleOf } from '../rules/catalogue.ts';
 import type { Sighting } from './sighting.ts';
 
 /**
- * Findings that share this digest are shown as one. The report also joins those with the same line.
+ * Findings that share this digest are shown as one. The report also joins those of one check on the same line.
  * A note stands for all of its kind.
  */
 export function groupOf(
@@ -19,7 +19,9 @@ export function groupOf(
 ): string | undefined {
   const { alarm } = sighting;
   if (levelOf(consequence) === 'note') return digestOf(noiseOf(alarm) ?? alarm.rule);
-  const cause = ruleOf(alarm).cause?.(sighting) ?? (places[0]?.line ? undefined : statementsOf(sighting, damage ?? []));
+  const [place] = places;
+  const line = place?.line === undefined ? undefined : `${place.file}:${place.line}`;
+  const cause = ruleOf(alarm).cause?.(sighting) ?? line ?? statementsOf(sighting, damage ?? []);
   return cause && digestOf(`${alarm.rule} ${cause}`);
 }
 
