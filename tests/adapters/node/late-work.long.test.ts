@@ -43,6 +43,12 @@ test.each([
   },
 );
 
+test('a timer that sends metrics during cases leaves no path untested, and its datagrams are dropped', async () => {
+  const { said, status, received } = await runLateWork('metrics', 'node --test');
+
+  expect([status, received], said).toEqual([0, []]);
+});
+
 test('a later test may repeat the set-up that came before the first request', async () => {
   const { said, status, tests, received, written } = await runLateWork('set-up', 'node --test');
 

@@ -45,6 +45,11 @@ async function sendEveryWay() {
 
 if (WAY === 'every-way') process.once('beforeExit', sendEveryWay);
 if (WAY === 'exit') process.on('exit', () => fs.appendFileSync('old.txt', 'receipt\n'.repeat(waiting.length)));
+if (WAY === 'metrics') {
+  const udp = createSocket('udp4').unref();
+  // Only cases leave so many receipts.
+  setInterval(() => waiting.length > 3 && udp.send('many', Number(OUTSIDE_UDP_PORT), '127.0.0.1'), 5).unref();
+}
 if (WAY === 'timer')
   setInterval(() => isClosed && waiting.splice(0).map(() => call('/receipt').catch(() => {})), 5).unref();
 
