@@ -44,9 +44,10 @@ test.each([
 );
 
 test('a timer that sends metrics during cases leaves no path untested, and its datagrams are dropped', async () => {
-  const { said, status, received } = await runLateWork('metrics', 'node --test');
+  const { said, status, received, leftOut } = await runLateWork('metrics', 'node --test');
 
   expect([status, received], said).toEqual([0, []]);
+  expect(leftOut).toContain('the datagram to 127.0.0.1');
 });
 
 test('a later test may repeat the set-up that came before the first request', async () => {

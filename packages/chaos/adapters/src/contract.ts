@@ -232,7 +232,7 @@ export interface Messages {
 
   /** Before the error is thrown. `target` is a host with its port, the name of a program, or a path. */
   refused(message: {
-    readonly kind: 'connection' | 'process' | 'file' | 'sqlite';
+    readonly kind: 'connection' | 'datagram' | 'process' | 'file' | 'sqlite';
     readonly target: string;
     /** Outside of a pause, in a process whose memory may hold the work of cases. */
     readonly isAfterCases?: boolean | undefined;

@@ -76,10 +76,22 @@ def check_path(path: Any) -> None:
 
 
 def check(host: object, port: object, is_datagram: bool = False) -> None:
-    name = hosts.name_of(host)
+    if _is_foreign(host, port, is_datagram):
+        _check_foreign(hosts.name_of(host), port)
+
+
+def drops(link: Any, address: Any) -> bool:
+    """Any datagram may get lost, so a case that drops a metric keeps its verdict."""
+    is_dropped = run.is_fork and is_udp(link) and has_host(link, address) and _is_foreign(*address[:2], True)
+    if is_dropped:
+        tool.tell("refused", kind="datagram", target=name_of(address))
+    return is_dropped
+
+
+def _is_foreign(host: object, port: object, is_datagram: bool) -> bool:
     is_named = port in _allowed or (port in _direct_ports and not run.is_fork)
-    if not (hosts.is_local(name) and (is_named or (run.egress and own_ports.is_own(port, is_datagram)))):
-        _check_foreign(name, port)
+    is_local = hosts.is_local(hosts.name_of(host))
+    return not (is_local and (is_named or (run.egress and own_ports.is_own(port, is_datagram))))
 
 
 def name_of(address: Any) -> str:

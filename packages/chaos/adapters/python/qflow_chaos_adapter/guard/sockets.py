@@ -50,6 +50,13 @@ def _connect_udp(connect: Any, link: Any, address: Any) -> Any:
     return result
 
 
+def _send(original: Any, link: Any, args: Any, address: Any) -> Any:
+    if connections.drops(link, address):
+        return sum(map(len, args[0])) if original.__name__ == "sendmsg" else len(args[0])
+    connections.check_socket(link, address)
+    return original(link, *args)
+
+
 def _hook_class(kind: Any) -> None:
     @hooks.wrap(kind, "connect", "connect_ex")
     def connect(original: Any, link: Any, address: Any) -> Any:
@@ -63,15 +70,13 @@ def _hook_class(kind: Any) -> None:
 
     @hooks.wrap(kind, "sendto")
     def send_to(original: Any, link: Any, *args: Any) -> Any:
-        connections.check_socket(link, args[-1] if args[1:] else None)
-        return original(link, *args)
+        return _send(original, link, args, args[-1] if args[1:] else None)
 
     @hooks.wrap(kind, "send", "sendall", "sendmsg")
     def send(original: Any, link: Any, *args: Any) -> Any:
         # Only `sendmsg` has a fourth argument.
-        if address := (args[3:] and args[3]) or (_udp_peers and _udp_peers.get(link)):
-            connections.check_socket(link, address)
-        return original(link, *args)
+        address = (args[3:] and args[3]) or (_udp_peers and _udp_peers.get(link))
+        return _send(original, link, args, address) if address else original(link, *args)
 
     # uvloop listens in native code, and `listen` binds a socket that has no port yet.
     @hooks.wrap(kind, "bind", "listen")

@@ -1,11 +1,12 @@
 import { Socket } from 'node:dgram';
+import { tellRefusal } from '../guard/refusal.ts';
 import { nextTick } from '../hooks/originals.ts';
 import { type Internal, wrap } from '../hooks/wrap.ts';
 import { isGuarding } from '../pause/memory.ts';
-import { serving, state } from '../pause/state.ts';
+import { state } from '../pause/state.ts';
 import { settings } from '../tool/settings.ts';
 import { checkForeign, isNamedPort } from './connections.ts';
-import { claimPort, type Destination, isOwn } from './own-ports.ts';
+import { addressOf, claimPort, type Destination, isOwn } from './own-ports.ts';
 
 function destinationOf(socket: Socket, args: Internal[]): Destination {
   try {
@@ -25,9 +26,9 @@ export function guardUdp(): void {
   wrap(Socket.prototype, 'send', (send, args, socket) => {
     const to = (isGuarding() || settings.egress) && destinationOf(socket, args);
     if (!to || isNamedPort(to) || isOwn(to, 'udp')) return send(...args);
-    // A timer that reports metrics meets a case by chance. Its datagram may get lost, so the case keeps its verdict.
-    const isBesideCase = state.isPaused && serving.getStore()?.isOfCase !== true;
-    const error = isBesideCase ? null : checkForeign(to);
+    // Any datagram may get lost, so a case that drops a metric keeps its verdict.
+    if (state.isPaused) tellRefusal('datagram', addressOf(to));
+    const error = state.isPaused ? null : checkForeign(to);
     if (error === undefined) return send(...args);
     const done = args[args.length - 1];
     if (typeof done === 'function') nextTick(done, error);

@@ -60,7 +60,7 @@ const schemas: { readonly [Name in keyof Messages]: z.ZodType<Message<Name>> } =
   decline: z.object({ cause: z.enum(['transaction', 'event-loop', 'no-fork']) }),
   clock: z.object({}),
   refused: z.object({
-    kind: z.enum(['connection', 'process', 'file', 'sqlite']),
+    kind: z.enum(['connection', 'datagram', 'process', 'file', 'sqlite']),
     target: name,
     isAfterCases: optional(z.boolean()),
   }),

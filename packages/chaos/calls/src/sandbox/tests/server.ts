@@ -96,7 +96,7 @@ export class PausedServer implements Sandbox {
 
   readonly onRefused = (refusal: Message<'refused'>): void => {
     const { what, why } = refusedPart(refusal);
-    if (!refusal.isAfterCases) this.#refusals.push(refusal);
+    if (!refusal.isAfterCases && refusal.kind !== 'datagram') this.#refusals.push(refusal);
     this.instruments.log.leaveOut(what, why);
   };
 

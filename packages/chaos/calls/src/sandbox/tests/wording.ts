@@ -38,6 +38,7 @@ const refusals = {
     'the connection to',
     'Mock that call in its test, or name its host under "outside" (docs/testing/outside.md).',
   ],
+  datagram: ['the datagram to', 'Mock that call in its test.'],
   process: ['the child process', `Mock it in its test, or ${SKIP}.`],
   file: ['the change to the older file', `Let its test use a temporary folder, or ${SKIP}.`],
   sqlite: ['the write to SQLite in', `Keep that data in a store of the run, or ${SKIP}.`],
@@ -57,7 +58,10 @@ export const refusedPart = (refusal: Message<'refused'>): LeftOut =>
         what: `${nameOfRefusal(refusal)} after cases`,
         why: 'it may carry work that cases have left in memory, so it was refused',
       }
-    : { what: nameOfRefusal(refusal), why: 'cases would repeat it, so it was refused' };
+    : {
+        what: nameOfRefusal(refusal),
+        why: `cases would repeat it, so it was ${refusal.kind === 'datagram' ? 'dropped' : 'refused'}`,
+      };
 
 const declines = {
   transaction: ['the open transaction of its test cannot be committed', 'Add a test that commits its data.'],
