@@ -26,6 +26,7 @@ test('a hundred endpoints of two shards take a line of counts, and a few for eac
   expect(endpointGaps(all, 2)).toEqual([
     {
       title: '30 untested (stream)',
+      reason: 'stream',
       lines: ['POST /70, POST /71: it streams', 'and 28 more in the report', 'fix: Skip it.'],
     },
   ]);

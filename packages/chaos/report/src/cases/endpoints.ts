@@ -1,7 +1,6 @@
 import {
   type ChaosTestResults,
   type CheckResult,
-  categoriesOf,
   type EndpointResult,
   type ExperimentResult,
   findingsOf,
@@ -9,6 +8,7 @@ import {
   type PathResult,
   wasInjected,
 } from '@qflow/core';
+import { detailsOf } from '../details.ts';
 import { groupedBy } from '../grouped-by.ts';
 import { counted } from '../quantities.ts';
 
@@ -30,13 +30,16 @@ export function endpointWord({ outcome, cause = '', isKnown, isNew, since }: End
 
 /** The endpoints of a run. One counts as known where all its failures are accepted, or only warn. */
 export function endpointsOfRun(result: ChaosTestResults): readonly EndpointResult[] {
-  const failing = endpointsOfFindings(
-    categoriesOf(result).flatMap(({ details }) => details.flatMap(({ checks }) => checks)),
+  const details = detailsOf(result);
+  const failing = endpointsOfFindings(details.flatMap(({ checks }) => checks));
+  const passing = endpointsOfFindings(
+    details.flatMap(({ accepted = [], warnings = [] }) => [...accepted, ...warnings]),
   );
+  const isKnown = (name: string): boolean => passing.includes(name) && !failing.includes(name);
   const known = <One extends EndpointResult | PathResult>(one: One): One =>
     one.outcome === 'failed' ? { ...one, isKnown: true } : one;
   return (result.endpoints ?? []).map((one) =>
-    failing.includes(one.name) ? one : { ...known(one), ...(one.paths && { paths: one.paths.map(known) }) },
+    isKnown(one.name) ? { ...known(one), ...(one.paths && { paths: one.paths.map(known) }) } : one,
   );
 }
 

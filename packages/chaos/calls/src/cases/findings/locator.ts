@@ -12,6 +12,7 @@ import type { CaseRequest } from '../case.ts';
 import type { Step } from '../steps.ts';
 import { decisiveCalls } from './decisive-calls.ts';
 import { isRace, requestIn, type Sighting } from './sighting.ts';
+import { writesAny, wrongRowsIn } from './wrong-rows.ts';
 
 const MOST_CALLERS = 4;
 /** So many distinct statements show which frames they all pass through. */
@@ -69,7 +70,7 @@ export class Locator {
     ].reverse();
   }
 
-  /** The line that leads to the failed call of a test's request, or to the damage of its race, in a branch that only tests take. */
+  /** The line that leads to the failed call of a test's request, or to all its damage, in a branch that only tests take. */
   async switchForTestsIn(sighting: Sighting): Promise<Frame | undefined> {
     if (!sighting.requests?.[0]?.test) return undefined;
     const calls = decisiveCalls(sighting).map(({ step }) => step);
@@ -78,8 +79,19 @@ export class Locator {
     );
     const found = step && this.#callOf(sighting, step);
     if (found === undefined || !(await (await this.#files()).hasSwitchForTests())) return undefined;
-    const frames = await this.#probe(found.request, found.call);
-    return (await this.#files()).switchForTestsAmong(frames);
+    const switchOf = async (call: Point) =>
+      (await this.#files()).switchForTestsAmong(await this.#probe(found.request, call));
+    let place = await switchOf(found.call);
+    if (place !== undefined || isRace(sighting)) return place;
+
+    // A kill before such a branch loses its writes too.
+    const later = found.calls.slice(found.calls.indexOf(found.call));
+    const damage = wrongRowsIn(sighting);
+    for (const lost of later.filter((call) => call.kind === 'write' && writesAny(call, damage))) {
+      place = await switchOf(lost);
+      if (place === undefined) break;
+    }
+    return place;
   }
 
   /** Keeps the log of the latest probe apart from later work. */
