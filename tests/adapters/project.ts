@@ -1,4 +1,4 @@
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -43,7 +43,12 @@ export function copyOf({ folder, command, stores, variables, modules }: Project)
     });
     return { child, ended, said: () => said };
   }
-  return { cwd, start, run: (...flags: readonly string[]) => start(...flags).ended };
+  function again(finding: string) {
+    const words = [bundledCommand, 'again', finding, '--in', place];
+    const { status, stdout, stderr } = spawnSync(process.execPath, words, { cwd, env, encoding: 'utf8' });
+    return { status, said: stdout + stderr };
+  }
+  return { cwd, start, again, run: (...flags: readonly string[]) => start(...flags).ended };
 }
 
 /** The last lines of each runner, where a test has failed. */

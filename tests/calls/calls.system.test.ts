@@ -64,7 +64,9 @@ describe('on PostgreSQL', withPostgres, () => {
 
     expect(causesOf(details), said).toEqual(['half-done: orders']);
     expect(said).toContain('server got an error from db for "insert into orders (product, name) values (?)"');
-    expect(said).toMatch(/orders\.mjs:\d+ in order\n.*\n.*This write is committed, and stays/);
+    expect(said).toMatch(
+      /orders\.mjs:\d+ in order\n.*insert into orders.*\n.*\n.*update products.*\n.*committed, and stays/,
+    );
     expect(JSON.stringify(details[0]!.checks)).toContain('Error: deadlock detected');
     expect(details[0]!.cases!.map(({ outcome }) => outcome)).toContain('skipped');
   });

@@ -1,3 +1,5 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
 import { copyOf } from '../project.ts';
 import { project } from './environments.ts';
@@ -36,6 +38,23 @@ test('a 500 in a race is an error at its check, which fails only with --fail-on 
   ]);
   expect(failed.said).toContain('Insert with an upsert');
   expect(known.said).toContain('Passed: 1 known ·');
+});
+
+test('`again` fails for an error that only warns, and passes after a fix that changes the calls', async () => {
+  const { cwd, run, again } = await library('lend');
+  const { id } = (await run('races')).warnings[0]!;
+
+  const before = again(id);
+  const source = join(cwd, 'library.py');
+  const fixed = readFileSync(source, 'utf8')
+    .replace('db.execute("select 1 from loans where book_id = 1").fetchone()', 'not inserted(db)')
+    .replace('    db.execute("insert into loans values (1)")\n', '');
+  const upsert = 'return db.execute("insert into loans values (1) on conflict do nothing").rowcount';
+  writeFileSync(source, `${fixed}\n\ndef inserted(db):\n    ${upsert}\n`);
+  const after = again(id);
+
+  expect([before.status, after.status], before.said + after.said).toEqual([1, 0]);
+  expect(after.said).toContain('All cases of its test run instead');
 });
 
 test('a commit after the response is one cause for all endpoints, with its own fix', async () => {

@@ -1,10 +1,8 @@
-import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { dirname, join } from 'node:path';
 import { expect, test, vi } from 'vitest';
-import { bundledCommand } from '../../workspaces.ts';
 import { copyOf } from '../project.ts';
 import { decoy } from './decoy.ts';
 import { project } from './environments.ts';
@@ -26,17 +24,15 @@ async function freePort(): Promise<string> {
 }
 
 test('fifty equal tests run once, a worker repeats one of them, and `again` runs only that one', async () => {
-  const { cwd, run } = await stages('-k many');
+  const { cwd, run, again } = await stages('-k many');
   const runs = () => readFileSync(join(cwd, 'runs.log'), 'utf8').split('\n').length - 1;
 
-  const { said, endpoints, failures, out } = await run('races');
+  const { said, endpoints, failures } = await run('races');
   expect([endpoints, runs()], said).toEqual([{ [SELL]: 'failed' }, 51]);
 
-  const words = [bundledCommand, 'again', failures[0]!.id, '--in', dirname(out)];
-  const env = { ...process.env, PYTEST_DISABLE_PLUGIN_AUTOLOAD: '1', XDG_STATE_HOME: dirname(out) };
-  const again = spawnSync(process.execPath, words, { cwd, env, encoding: 'utf8' });
-  expect([again.status, runs()], again.stdout + again.stderr).toEqual([1, 53]);
-  expect(again.stdout).toContain('Failed: 1 wrong data');
+  const repeated = again(failures[0]!.id);
+  expect([repeated.status, runs()], repeated.said).toEqual([1, 53]);
+  expect(repeated.said).toContain('Failed: 1 wrong data');
 });
 
 test('--try prints the plan, and keeps the log of the tests', async () => {

@@ -57,8 +57,8 @@ export async function main(
       exitCode = await run(names, flags, io, await load());
     },
     again: async (id, flags) => {
-      const { argumentsToRepeat } = await import('./commands/again.ts');
-      exitCode = await main(argumentsToRepeat(id, flags, io), streams, given);
+      const { again } = await import('./commands/again.ts');
+      exitCode = await again(id, flags, io, (words) => main(words, streams, given));
     },
     coverage: async (words) => {
       const { coverage } = await import('./commands/coverage.ts');

@@ -57,5 +57,7 @@ export const placeTexts = ({ places }: Finding): readonly string[] => [...new Se
 /** `3 cases of races/pay, races/refund`. */
 export function extentOf({ occurrences, experiments }: FindingWithEvidence): string {
   const cases = occurrences.flatMap(({ check }) => findingsOf(check)).flatMap((one) => one.cases);
-  return `${cases.length === 0 ? '' : `${counted(cases.length, 'case')} of `}${experiments.join(', ')}`;
+  if (cases.length === 0) return experiments.join(', ');
+  const isOfEndpoints = occurrences.every(({ detail }) => detail.endpoints !== undefined);
+  return counted(cases.length, 'case') + (isOfEndpoints ? '' : ` of ${experiments.join(', ')}`);
 }
