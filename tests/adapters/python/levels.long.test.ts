@@ -57,6 +57,12 @@ test('`again` fails for an error that only warns, and passes after a fix that ch
   expect(after.said).toContain('All cases of its test run instead');
 });
 
+test('a lost update is shown at the read of its value, and not at a later test for existence', async () => {
+  const { failures, said } = await (await library('honour')).run('races');
+
+  expect(failures[0]?.places?.[0]?.source, said).toContain('# the read');
+});
+
 test('a commit after the response is one cause for all endpoints, with its own fix', async () => {
   const { said } = await (await library('rename', 'late')).run('calls');
 

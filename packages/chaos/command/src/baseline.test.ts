@@ -188,7 +188,8 @@ test('damage that an earlier release could not see only warns under its file, un
     await ran({ a: 'v' }),
     await ran({ a: 'V' }),
     await ran({ a: 'v' }, { ...update, updateBaseline: false, failOn: 'warning' }),
-  ]).toEqual([0, 1, 1]);
+    await ran({ a: 'v' }, { ...update, updateBaseline: false, failOn: 'error' }),
+  ]).toEqual([0, 1, 1, 0]);
   expect(said()).toContain('from a version that could not see this');
   expect([await ran({ a: 'a' }, update), await ran({ b: 'v' })]).toEqual([0, 0]);
   expect([await ran({ a: 'a', b: 'a' }, update), await ran({ b: 'v' })]).toEqual([0, 1]);

@@ -80,9 +80,9 @@ export type Finding = z.infer<typeof findingSchema>;
 export const failsRun = ({ status, consequence, isExcused }: Finding, from: Level | undefined): boolean =>
   status === 'new' ||
   (status === 'warning' &&
-    !isExcused &&
     from !== undefined &&
-    levels.indexOf(levelOf(consequence)) <= levels.indexOf(from));
+    // `--fail-on warning` has always meant every warning.
+    (from === 'note' || (!isExcused && levels.indexOf(levelOf(consequence)) <= levels.indexOf(from))));
 
 /** The name of the check, and FNV-1a of the traits that tell its causes apart. Users store these ids, so neither may change. */
 export function findingId(check: string, traits: readonly string[]): string {

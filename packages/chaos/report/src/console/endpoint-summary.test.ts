@@ -84,7 +84,10 @@ test('an error that only warns names the flag that fails on it', () => {
 
 test('a run that passes by its baseline file calls no endpoint failed', () => {
   const accepted = [{ ...failedWith('a'), why: 'known', finding: 'id-a' }];
-  const keys: Partial<ExperimentResult> = { accepted, endpoints: [{ ...endpoint, outcome: 'failed' }] };
+  const keys: Partial<ExperimentResult> = {
+    accepted,
+    endpoints: [{ ...endpoint, name: 'POST /a', outcome: 'failed' }],
+  };
 
   expect(said(keys)).toBe('Passed: 1 known · 1 of 1 endpoint tested in TIME\n');
   expect(html.render(runWith({ ...passed, ...keys }))[0]!.content).toContain('1 write endpoint: 1 with known findings');

@@ -113,7 +113,10 @@ function comparison({ steps, differences, comparedWith, outcomes }: CaseFinding,
   const requests = steps.filter(({ kind }) => kind === 'request');
   const [one, other] = [0, 1].map((wanted) => requests.find(({ lane }) => lane === wanted)?.text);
   const sent = other === undefined ? { request: one } : one === other ? { 'A and B': one } : { A: one, B: other };
-  const rows = differences.flatMap(({ brief }) => brief ?? []);
+  // A changed value tells more than a missing row.
+  const rows = differences
+    .flatMap(({ brief }) => brief ?? [])
+    .toSorted((one, other) => Object.keys(other).length - Object.keys(one).length);
   const reads = differences.map(({ subject, expected, found }) => ({
     expected: `${subject}: ${expected}`,
     found: `${subject}: ${found}`,
@@ -127,7 +130,7 @@ function comparison({ steps, differences, comparedWith, outcomes }: CaseFinding,
     label: outcomes?.[at]?.name ?? (side === 'found' ? 'found' : comparedWith),
     texts: [
       ...(outcomes ? [outcomes[at]!.statuses.map((status) => status || 'no response').join(', ')] : []),
-      ...shown.flatMap((one) => one[side] ?? []),
+      ...new Set(shown.flatMap((one) => one[side] ?? [])),
     ],
   }));
   const labels = [...Object.keys(sent), ...ends.flatMap(({ label, texts }) => (texts.length > 0 ? label : []))];

@@ -78,3 +78,10 @@ def take_back():
         remind()
     elif TESTING:
         remind()
+
+
+@app.post("/readers/1/titles")
+def honour(db: Database):
+    [name] = db.execute("select name from readers where id = 1").fetchone()  # the read
+    if db.execute("select 1 from readers where id = 1").fetchone():
+        db.execute("update readers set name = %s where id = 1", [f"Dr {name}"])

@@ -31,3 +31,7 @@ def test_lend(client):
 
 def test_take_back(client):
     assert client.post("/returns").status_code == 200
+
+
+def test_honour(client):
+    assert client.post("/readers/1/titles").status_code == 200

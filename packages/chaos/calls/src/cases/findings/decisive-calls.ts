@@ -113,12 +113,18 @@ function checkIn(sighting: Sighting, loser: number): Step | undefined {
     wrongRowsIn(sighting).map(({ table }) => table),
     commits.flatMap(({ call }) => dataWrittenBy(call!, sighting)),
   ];
+  // A save overwrites a row with the values that it has fetched, and a test for existence fetches none.
+  const overwritten =
+    alarm.rule === 'both-accepted' ? [] : wrongRowsIn(sighting).filter(({ kind }) => kind === 'changed');
+  const isSourceOfSave = ({ call }: Step): boolean =>
+    overwritten.some(({ table }) => isAmong(table, call!.touches)) && !call!.shape.startsWith('select ? ');
   for (const tables of likeliestFirst) {
     const stale = reads.filter((step) =>
       tables.some((one) => isAmong(one, step.call!.touches) && isOvertaken(step, one)),
     );
     // A join touches many tables, and is mostly about its first.
-    const found = stale.findLast(({ call }) => isAmong(call!.touches[0]!, tables)) ?? stale.at(-1);
+    const direct = stale.filter(({ call }) => isAmong(call!.touches[0]!, tables));
+    const found = direct.findLast(isSourceOfSave) ?? direct.at(-1) ?? stale.at(-1);
     if (found !== undefined) return found;
   }
   return undefined;
