@@ -21,8 +21,8 @@ function lostUpdate(id: string, ...columns: string[]) {
     columns: [name],
     ...(name === 'views' && { since: REVISIONS.latest }),
   }));
-  const empty = { cases: [], lanes: [], steps: [], differences: [] };
-  return fail('lost', [{ type: 'finding', id: `c0-0000000${id}`, formerIds: ['c0-00000000'], damage, ...empty }]);
+  const rest = { consequence: 'data', cases: [], lanes: [], steps: [], differences: [] };
+  return fail('lost', [{ type: 'finding', id: `c0-0000000${id}`, formerIds: ['c0-00000000'], damage, ...rest }]);
 }
 
 const verdicts = {

@@ -1,4 +1,4 @@
-"""A lending library. BUG names its one bug. Each request stamps its key, and each change writes a line of the journal."""
+"""A lending library. BUG names its one bug. Each request stamps its key, and each change adds to the journal."""
 
 import os
 from collections.abc import Iterator
@@ -76,7 +76,8 @@ def take_back():
         db.execute("insert into returns values (1)")
     if BUG == "torn":
         remind()
-    elif TESTING:
+        return
+    if TESTING:
         remind()
 
 
