@@ -65,7 +65,7 @@ export const findingSchema = z.strictObject({
   excuse: z.string().optional(),
   /** The damage that the baseline file lacks, and whether its path was tested before. It holds no value. */
   whyNew: z.string().optional(),
-  /** Of a warning: the run that wrote the baseline file could not see it, so no `--fail-on` fails for it. */
+  /** Of a warning: the run that wrote the baseline file could not see it, so `--fail-on error` spares it. */
   isExcused: z.literal(true).optional(),
   /** The user's reason to accept it. */
   why: z.string().optional(),
