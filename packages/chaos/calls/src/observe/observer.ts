@@ -19,6 +19,7 @@ import type { OwnStores } from '../sandbox/tests/stores.ts';
 import { type Announced, endpointOf, type Follower } from '../sandbox/tests/test-run.ts';
 import type { Statement } from '../trace/statement.ts';
 import { CallLog } from './call-log.ts';
+import { counted } from './wording.ts';
 
 /** The memory of the test process is read after so many tests. */
 const MEMORY_EVERY = 50;
@@ -96,7 +97,7 @@ export class Observer implements Follower {
       this.#lastWrite = undefined;
       this.#collectOutsideRequests();
       if (this.#ended++ % MEMORY_EVERY === 0) this.peakBytes = Math.max(this.peakBytes, residentBytesOf(pid));
-      this.#instruments.run.onCase(`observing: ${this.#ended} tests, ${this.failures.size} failed`, 0, 0);
+      this.#instruments.run.onCase(`observing: ${counted(this.#ended, 'test')}, ${this.failures.size} failed`, 0, 0);
     },
     share: ({ fixture }) => {
       this.#openFixtures += fixture === undefined ? -1 : 1;
