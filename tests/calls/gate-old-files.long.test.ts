@@ -45,11 +45,10 @@ describe('the files of 0.4.0, with renamed endpoints', withPostgres, () => {
   });
 
   test.each([vote, star])('an id after --case repeats its case of $endpoint', async ({ id, table }) => {
-    expect(await application('races', 'renamed').run(bug, '--case', id)).toMatchObject({
-      status: 1,
-      said: expect.stringContaining('1 case, 1 failed'),
-      failures: [losing(table)],
-    });
+    const { status, failures, cases } = await application('races', 'renamed').run(bug, '--case', id);
+
+    expect({ status, failures }).toMatchObject({ status: 1, failures: [losing(table)] });
+    expect(cases.filter((one) => !one.startsWith('skipped'))).toEqual([expect.stringMatching(/^failed /)]);
   });
 
   test('a name under skip covers the same requests', async () => {

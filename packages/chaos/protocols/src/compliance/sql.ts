@@ -94,6 +94,8 @@ export function sqlCompliance(open: (port: number) => Promise<SqlClient>, schema
   test('a call tells that its table is missing', async () => {
     const { sql } = await open(link.port);
     await sql('select n from never_made').catch(() => undefined);
+    // A driver reports an error before the last byte of its response.
+    await sql('select 1');
     expect((await calls()).filter(({ error }) => error)).toMatchObject([{ error: 'missing-table' }]);
   });
 
