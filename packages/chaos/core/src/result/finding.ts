@@ -39,6 +39,8 @@ const codePlaceSchema = frameSchema.extend({
   source: z.string().optional(),
   /** Its part in the finding, as a sentence. */
   remark: z.string().optional(),
+  /** The read that has lost a race. */
+  isCheck: z.literal(true).optional(),
   /** The nearest first. */
   callers: z.array(frameSchema).optional(),
 });

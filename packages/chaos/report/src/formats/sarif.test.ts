@@ -57,6 +57,15 @@ test.each([[checks], [[]]])('the log fits the schema of SARIF 2.1.0, and GitHub 
   expect(resultsOf(all)).toHaveLength(all.length);
 });
 
+test('the alert of a race stands on its write, and not on its check', () => {
+  const race = [
+    { file: 'cards.js', line: 12, isCheck: true as const },
+    { file: 'cards.js', line: 14 },
+  ];
+
+  expect(resultsOf([failedWith('a', { places: race })])[0]!.locations[0]!.physicalLocation.region.startLine).toBe(14);
+});
+
 test('findings on one line or on none stay apart, and moved code keeps its alert', () => {
   expect(new Set(hashesOf(checks)).size).toBe(checks.length);
   expect(hashesOf([failedWith('b', { places: [{ ...places[0], line: 9 }] })])).toEqual([hashesOf(checks)[1]]);

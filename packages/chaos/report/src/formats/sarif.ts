@@ -55,7 +55,9 @@ function descriptionOf(text: string) {
 
 function resultOf(finding: FindingWithEvidence, config = PROJECT_FILE) {
   const { id, status, check, consequence, level, title, whyNew, excuse, again, experiments, places } = finding;
-  const located = places.flatMap((place) =>
+  // The alert of a race stays on its write, where earlier releases have put it.
+  const checksLast = places.toSorted((one, other) => Number(one.isCheck ?? 0) - Number(other.isCheck ?? 0));
+  const located = checksLast.flatMap((place) =>
     place.file === undefined || place.file.startsWith('/')
       ? []
       : { ...locationOf(place.file, place.line), message: messageOf([place.call ?? frameText(place)]) },

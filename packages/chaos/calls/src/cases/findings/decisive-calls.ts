@@ -11,17 +11,18 @@ export interface Decisive {
   readonly step: Step;
   /** Its part in the finding, as a sentence. */
   readonly remark: string;
+  readonly isCheck: boolean;
 }
 
-type Candidate = readonly [step: Step | undefined, remark: (step: Step) => string];
+type Candidate = readonly [step: Step | undefined, remark: (step: Step) => string, isCheck?: true];
 
 /** The first is the place to change: the check that has lost a race, or the write outside the transaction. */
 export function decisiveCalls(sighting: Sighting): readonly Decisive[] {
   const candidates = isRace(sighting) ? ofRace(sighting) : ofFault(sighting);
-  return candidates.flatMap(([step, remark], place) =>
+  return candidates.flatMap(([step, remark, isCheck = false], place) =>
     step === undefined || candidates.findIndex(([other]) => other === step) < place
       ? []
-      : { step, remark: remark(step) },
+      : { step, remark: remark(step), isCheck },
   );
 }
 
@@ -76,7 +77,7 @@ function ofRace(sighting: Sighting): readonly Candidate[] {
     ...deadlockIn(sighting).map(
       (one): Candidate => [one, (step) => `${own(step)} waits here for a lock of ${other(step)}.`],
     ),
-    [check, (step) => `${own(step)} reads here, before ${other(step)} has written.`],
+    [check, (step) => `${own(step)} reads here, before ${other(step)} has written.`, true],
     [failed, (step) => `${own(step)} fails here.`],
     [failed ? undefined : writeAmong(after.filter(isOfLoser), sighting, tables), writes],
     [check ? undefined : faulted, (step) => `${own(step)} pauses after this call, while ${other(step)} runs.`],

@@ -57,16 +57,18 @@ export class Locator {
 
   async placesOf(sighting: Sighting): Promise<readonly CodePlace[]> {
     const places: CodePlace[] = [];
-    for (const { step, remark } of decisiveCalls(sighting)) {
+    for (const { step, remark, isCheck } of decisiveCalls(sighting)) {
       const { shape, comment } = step.call!;
       const tagged = frameOfComment(comment);
       const logged = tagged?.line === undefined ? await this.#framesOf(sighting, step) : [];
       const ofTags = tagged === undefined ? [] : await (await this.#files()).own([tagged]);
       for (const place of await this.#placeOf(logged.length > 0 ? logged : ofTags, remark))
-        places.push({ ...place, call: shape });
+        places.push({ ...place, call: shape, ...(isCheck && { isCheck }) });
     }
     return [
-      ...new Map(places.toReversed().map((place) => [JSON.stringify({ ...place, remark: '' }), place])).values(),
+      ...new Map(
+        places.toReversed().map((place) => [JSON.stringify({ ...place, remark: '', isCheck: false }), place]),
+      ).values(),
     ].reverse();
   }
 
