@@ -63,6 +63,12 @@ test('a lost update is shown at the read of its value, and not at a later test f
   expect(failures[0]?.places?.[0]?.source, said).toContain('# the read');
 });
 
+test('a save that inserts a deleted row again is named so, with its own fix', async () => {
+  const { said } = await (await library('scrap')).run('races');
+
+  expect(said).toMatch(/brings a deleted row of shelves back.*Let it only update/s);
+});
+
 test('a commit after the response is one cause for all endpoints, with its own fix', async () => {
   const { said } = await (await library('rename', 'late')).run('calls');
 

@@ -9,6 +9,8 @@ export interface Noise {
   readonly stamps: readonly { readonly table: string; readonly column?: string }[];
   /** The tables of change logs. */
   readonly logs: readonly string[];
+  /** The tables in which an endpoint changes older rows. None of them can be a log. */
+  readonly edited: readonly string[];
 }
 
 export type NoiseKind = 'stamp' | 'log';

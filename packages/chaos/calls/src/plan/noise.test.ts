@@ -34,6 +34,12 @@ test('a time that most endpoints set is a stamp, also from NULL, and the counter
   expect(usage.onlyStamps({ changes: [rowOf('tokens', { used_at: null }, { used_at: NOW })] })).toBe(true);
 });
 
+test('a table counts as edited where an endpoint changes a row that it has not added', () => {
+  const usage = usageOf({ 'POST /a': ['insert tasks', 'insert notes', 'update notes'], 'PUT /b': ['update tasks'] });
+
+  expect(noiseOf(usage).edited).toEqual(['tasks']);
+});
+
 test('one GET that writes hides nothing', () => {
   const usage = usageOf({ 'GET /a': [STAMP], 'PUT /b': [STAMP], 'POST /c': ['insert c'] });
 

@@ -30,6 +30,10 @@ type Row = Readonly<Record<string, unknown>>;
 
 const rowIn = (text: string | undefined): Row => Object(text?.startsWith('{') ? jsonIn(text) : undefined);
 const writtenBy = ({ statements }: Use) => [...new Set(statements.flatMap(({ verb, writes }) => (verb ? writes : [])))];
+const editedBy = (use: Use): readonly string[] =>
+  writtenBy(use).filter(
+    (table) => use.statements.find(({ verb, writes }) => verb && writes.includes(table))!.verb === 'changes',
+  );
 const assignedIn = ({ shape }: Statement): readonly string[] =>
   [...shape.replace(/ where .*/, '').matchAll(/(\w+) = /g)].map(([, column]) => column!.toLowerCase());
 
@@ -75,6 +79,7 @@ export class Usage {
     return {
       stamps: groupsOf(stamps, (one) => JSON.stringify(one)).map(([first]) => first!),
       logs: logs.map(([first]) => first!.entry.table),
+      edited: [...new Set(this.#uses.flatMap(editedBy))],
     };
   }
 

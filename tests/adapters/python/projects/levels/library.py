@@ -86,3 +86,16 @@ def honour(db: Database):
     [name] = db.execute("select name from readers where id = 1").fetchone()  # the read
     if db.execute("select 1 from readers where id = 1").fetchone():
         db.execute("update readers set name = %s where id = 1", [f"Dr {name}"])
+
+
+@app.put("/shelves/1/label")
+def label_shelf(db: Database):
+    if not db.execute("select name from shelves where id = 1").fetchone():
+        raise HTTPException(404)
+    if db.execute("update shelves set name = 'Poems' where id = 1").rowcount == 0:
+        db.execute("insert into shelves values (1, 'Poems')")
+
+
+@app.delete("/shelves/1")
+def scrap_shelf(db: Database):
+    db.execute("delete from shelves where id = 1")

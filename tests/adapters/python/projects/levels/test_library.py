@@ -35,3 +35,8 @@ def test_take_back(client):
 
 def test_honour(client):
     assert client.post("/readers/1/titles").status_code == 200
+
+
+def test_scrap(client):
+    assert client.put("/shelves/1/label").status_code == 200
+    assert client.delete("/shelves/1").status_code == 200

@@ -77,13 +77,14 @@ export function adviceToIgnore(sighting: Sighting): string | undefined {
   );
 }
 
-/** A new row without an amount, in a table that the requests never query, and beside their other data. */
-function mayBeLog(pair: LinePair, { requests = [] }: Sighting): boolean {
+/** A new row without an amount, in a table that the requests never query or edit, and beside their other data. */
+function mayBeLog(pair: LinePair, { requests = [], subject }: Sighting): boolean {
   const fact = factOf(pair);
   const calls = requests.flatMap((one) => one.calls);
   return (
     ['added', 'shared'].includes(fact.kind) &&
     ![...fact.fields.keys()].some(isNamedAmount) &&
+    !isAmong(fact.subject, subject?.noise?.edited ?? []) &&
     !calls.some(({ kind, touches }) => kind === 'read' && isAmong(fact.subject, touches)) &&
     calls.some((call) => call.kind === 'write' && !isWrittenBy(fact, call))
   );

@@ -80,6 +80,18 @@ export function isOrphaned(sighting: Sighting, damage = wrongRowsIn(sighting)): 
   return other === undefined && calls.some(({ shape }) => /\bdelete /.test(shape));
 }
 
+/** The table of a row that one request of a race has deleted, and that the save of the other has inserted again. */
+export function revivedIn({ alarm: { mismatch }, steps }: Sighting): string | undefined {
+  const undeleted = (mismatch === undefined ? [] : pairsIn(mismatch)).flatMap(([expected, found]) =>
+    expected?.fact.kind === 'removed' && found === undefined ? expected.fact.subject : [],
+  );
+  return undeleted.find((table) => {
+    const writes = steps.flatMap(({ call }) => (call?.kind === 'write' && writesAny(call, [{ table }]) ? call : []));
+    const miss = writes.findIndex(({ isEmpty }) => isEmpty);
+    return miss >= 0 && writes.slice(miss).some(({ shape }) => /\binsert /.test(shape));
+  });
+}
+
 /** The one wrong column is counted anew from its rows before each write, so the next request puts it right. */
 export function isLaggingCount(sighting: Sighting): boolean {
   const [only, ...others] = wrongRowsIn(sighting);

@@ -9,6 +9,7 @@ import {
   isLostUpdate,
   isOrphaned,
   lastWriter,
+  revivedIn,
   wrongRowsIn,
 } from '../findings/wrong-rows.ts';
 import type { Diagnosis, Rule } from './rule.ts';
@@ -29,6 +30,12 @@ export const noSerialOrder: Rule<'no-serial-order'> = {
   diagnose(sighting, phrases) {
     const { race, what } = phrases;
     if (isLaggingCount(sighting)) return laggingCount(what, race);
+    const revived = revivedIn(sighting);
+    if (revived !== undefined)
+      return {
+        title: `${race} brings a deleted row of ${revived} back`,
+        cure: 'The save finds no row, and inserts it again. Let it only update, or lock the row when you read it (SELECT … FOR UPDATE).',
+      };
     if (sighting.alarm.isMerge)
       return {
         title: `${race} merges both changes of ${what}, and loses none`,
