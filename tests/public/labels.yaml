@@ -1,5 +1,6 @@
 # Model-labelled failures, by application and finding id. README.md explains the labels.
 
+# `.ci/long test-speed` also judges 0.5.0 by these rows, so they keep the failures that are notes by now.
 ihatemoney:
   serial-order-3b0655c0:
     endpoint: POST /api/projects/{project_id}/members
