@@ -131,8 +131,9 @@ describe(
 
       test('is reached as a second instance', async () => {
         app.call('job', [dialler, '8010']).catch(() => undefined);
+        // The two addresses of loopback open one after the other.
         await expect.poll(() => app.call('isOpen', 8010), { interval: 1 }).toBe(true);
-        expect(await app.call('get', 'http://[::1]:8010/self')).toContain(app.directory);
+        await expect.poll(() => app.call('get', 'http://[::1]:8010/self')).toContain(app.directory);
       });
 
       test('is refused everywhere else, and each attempt counts at once', async () => {
