@@ -70,8 +70,11 @@ async function machine() {
     chaos(uid, state, `run nodes/pause --target target.mjs --seed 1 --out /var/tmp/${state}-out`);
   async function inFault(uid: number, state: string) {
     const ended = run(uid, state);
+    // A kill stops its processes for a moment too, as at the end of the trial.
+    const search = ['grep', '-rq', '--include=history.jsonl', 'processes.pause', `/var/tmp/${state}-out`];
+    const pausedByFault = async () => ((await exec(ROOT, ...search)).code === 0 ? pausedNodes(uid) : 0);
     await Promise.race([
-      expect.poll(() => pausedNodes(uid), { timeout: 90_000, interval: 200 }).toBe(1),
+      expect.poll(pausedByFault, { timeout: 90_000, interval: 200 }).toBe(1),
       ended.then(({ said }) => Promise.reject(new Error(said))),
     ]);
     return { ended };
