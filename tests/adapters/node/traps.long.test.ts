@@ -30,8 +30,8 @@ test.each([20, 24] as const)(
     expect(endpoints, said).toMatchObject({ [endpoint('log')]: 'passed', [endpoint('young')]: 'passed' });
     expect(received).toEqual(['/fetch', 'bytes', '/kept', 'datagram']);
     const texts = ['old.txt', 'old.log', 'young.txt'].map((name) => readFileSync(join(cwd, name), 'utf8'));
-    expect(texts).toEqual(['shell\nappend\nstream\n', 'log\n', 'draft\n']);
-    // One upload is that of the first run, and one that of the worker's test.
+    // One draft and one upload are those of the first run, and the others those of the worker's test.
+    expect(texts, said).toEqual(['shell\nappend\nstream\n', 'log\n', 'draft\ndraft\n']);
     expect(readdirSync(join(cwd, 'uploads/cards'))).toHaveLength(2);
     for (const name of [...Object.values(variables), 'echo', 'mkdir', 'old.txt', 'drafts/b', 'SQLite'])
       expect(leftOut, said).toContain(name);

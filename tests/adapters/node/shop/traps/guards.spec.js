@@ -45,7 +45,7 @@ endpoint('log', () => fs.writeSync(log, 'log\n'));
 
 fs.mkdirSync('young', { recursive: true });
 fs.writeFileSync('young/draft.txt', 'draft\n');
-fs.writeFileSync('young.txt', '');
+fs.appendFileSync('young.txt', '');
 endpoint('young', () => {
   fs.mkdirSync('uploads/cards', { recursive: true });
   fs.mkdtempSync('uploads/cards/');
