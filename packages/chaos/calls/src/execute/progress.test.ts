@@ -33,3 +33,13 @@ test('a job that was broken off does not count as done', () => {
   expect(run.tell).not.toHaveBeenCalled();
   expect(run.onCase).toHaveBeenLastCalledWith('POST /a', 0, 1, expect.any(Number));
 });
+
+test('two jobs of one path may run at once', () => {
+  const jobs = [jobOf('POST /a'), jobOf('POST /a', false)];
+  const { progress, run } = progressOf(jobs);
+
+  for (const job of jobs) progress.start(job);
+  for (const job of jobs) progress.end(job, 'passed: POST /a');
+
+  expect(run.onCase).toHaveBeenLastCalledWith('', 1, 1, 0);
+});

@@ -18,10 +18,8 @@ export class Progress {
   readonly #done = new Set<string>();
   /** The expected time of each job that has not ended. */
   #dueMs = new Map<string, number>();
-  readonly #running = new Map<
-    string,
-    { readonly title: string; readonly expectedMs: number; readonly fromMs: number }
-  >();
+  /** Two workers may run jobs of one path before one request, so these go by the job itself. */
+  readonly #running = new Map<Job, { readonly title: string; readonly expectedMs: number; readonly fromMs: number }>();
   /** Of the jobs that have ended. */
   readonly #ms = { expected: 0, taken: 0 };
   #pass: Pass | undefined;
@@ -44,14 +42,14 @@ export class Progress {
   start(job: Job): void {
     const expectedMs = this.#dueMs.get(keyOf(job)) ?? 0;
     this.#dueMs.delete(keyOf(job));
-    this.#running.set(keyOf(job), { title: job.path.title, expectedMs, fromMs: performance.now() });
+    this.#running.set(job, { title: job.path.title, expectedMs, fromMs: performance.now() });
     this.#show();
   }
 
   /** @param line about its path; undefined where the job was broken off */
   end(job: Job, line: string | undefined): void {
-    const { expectedMs, fromMs } = this.#running.get(keyOf(job))!;
-    this.#running.delete(keyOf(job));
+    const { expectedMs, fromMs } = this.#running.get(job)!;
+    this.#running.delete(job);
     if (line === undefined) return;
     this.#ms.expected += expectedMs;
     this.#ms.taken += performance.now() - fromMs;

@@ -1,8 +1,8 @@
 import { isAmong, type Point } from '../../trace/point.ts';
 import type { Step } from '../steps.ts';
-import { deadlockIn, failedCallIn, faultedLane, isRace, type Sighting } from './sighting.ts';
+import { deadlockIn, faultedLane, isRace, type Sighting } from './sighting.ts';
 import { conditionOf } from './traits.ts';
-import { writesAny, wrongRowsIn } from './wrong-rows.ts';
+import { harmfulFailureIn, writesAny, wrongRowsIn } from './wrong-rows.ts';
 
 const LETTERS = 'AB';
 
@@ -62,7 +62,7 @@ function ofRace(sighting: Sighting): readonly Candidate[] {
   const { steps } = sighting;
   const { faulted, after } = aroundFault(sighting);
   const damage = wrongRowsIn(sighting);
-  const failed = failedCallIn(sighting);
+  const failed = harmfulFailureIn(sighting);
   const lastWrite = steps.findLast(({ call }) => call?.isDurable && writesAny(call, damage));
   const suspect = (failed ?? lastWrite)?.lane ?? faultedLane(sighting);
   // After the release both requests run, so the trace may have their last writes in either order.
@@ -109,7 +109,7 @@ function checkIn(sighting: Sighting, loser: number): Step | undefined {
   const locked = own.flatMap(({ call }) => (/ for (no key )?update\b/.test(call!.shape) ? call!.touches : []));
   const reads = own.filter(({ call }) => !isAmong(call!.touches[0] ?? '', locked));
   const likeliestFirst = [
-    failedCallIn(sighting)?.call?.writes ?? [],
+    harmfulFailureIn(sighting)?.call?.writes ?? [],
     alarm.rule === 'both-accepted' ? conditionOf(sighting, loser).slice(0, 1) : [],
     wrongRowsIn(sighting).map(({ table }) => table),
     commits.flatMap(({ call }) => dataWrittenBy(call!, sighting)),

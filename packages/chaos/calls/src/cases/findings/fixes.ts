@@ -7,8 +7,8 @@ import { isSent } from '../../effects/roles.ts';
 import { isAmong } from '../../trace/point.ts';
 import { isTurn } from '../../trace/unscheduled.ts';
 import { decisiveCalls } from './decisive-calls.ts';
-import { failedCallIn, type Sighting } from './sighting.ts';
-import { isDoubled, isOrphaned, writesAny, wrongRowsIn } from './wrong-rows.ts';
+import type { Sighting } from './sighting.ts';
+import { harmfulFailureIn, isDoubled, isOrphaned, writesAny, wrongRowsIn } from './wrong-rows.ts';
 
 // The fixes that several rules share. A function gives none where its fix does not fit.
 
@@ -94,7 +94,7 @@ export function fixOfRace(sighting: Sighting): Fix {
       cure: 'A job and a request may both change this row. Put the expected state into the condition of each write, and act on the number of rows affected.',
     };
   const isOfNewRows = damage.length > 0 && damage.every(({ kind }) => kind === 'extra' || kind === 'wrong');
-  if (failedCallIn(sighting)?.call?.error === 'duplicate')
+  if (harmfulFailureIn(sighting)?.call?.error === 'duplicate')
     return {
       cure: 'A unique constraint has refused one request after its first writes. Catch that error, and go on with the row that exists.',
     };

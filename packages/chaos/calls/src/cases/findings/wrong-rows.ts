@@ -3,7 +3,8 @@ import { STEP } from '../../effects/facts.ts';
 import { labelsIn } from '../../effects/fields.ts';
 import type { Line } from '../../effects/masks.ts';
 import { isAmong, type Point } from '../../trace/point.ts';
-import { faultedLane, requestIn, type Sighting } from './sighting.ts';
+import type { Step } from '../steps.ts';
+import { failedCallIn, faultedLane, requestIn, type Sighting } from './sighting.ts';
 
 /** One way in which stored data differs from the sound outcome, without any value. Ids and titles are made of these. */
 export interface WrongRows {
@@ -53,6 +54,16 @@ export const writesAny = ({ writes }: Point, damage: readonly Pick<WrongRows, 't
 
 export const isLostUpdate = (damage: readonly WrongRows[]): boolean =>
   damage.length > 0 && damage.every(({ kind }) => kind === 'changed');
+
+/** The refused call of a race, unless its request has gone on from that error to a lost update. */
+export function harmfulFailureIn(sighting: Sighting): Step | undefined {
+  const { steps } = sighting;
+  const failed = failedCallIn(sighting);
+  const damage = wrongRowsIn(sighting);
+  if (failed === undefined || !isLostUpdate(damage)) return failed;
+  const later = steps.slice(steps.indexOf(failed) + 1).filter(({ lane }) => lane === failed.lane);
+  return later.some(({ call }) => call?.isDurable && writesAny(call, damage)) ? undefined : failed;
+}
 
 /** The request that has written the damaged data last. In a lost update it is the one that went by an old read. */
 export function lastWriter(
