@@ -125,7 +125,10 @@ export class Usage {
     const appends = (use: Use): boolean => verbsOf(use)[0] === 'adds' && !verbsOf(use).includes('removes');
     // A request that writes nothing else keeps its data there.
     if (!writers.every((use) => appends(use) && writtenBy(use).length > 1)) return false;
-    const onlyAppend = writers.filter((use) => !verbsOf(use).includes('changes'));
+    // A request that first looks for its row makes it lazily, and a second such row is damage.
+    const looksFirst = ({ statements }: Use): boolean =>
+      statements.find(({ touches }) => isAmong(table, touches))?.verb === undefined;
+    const onlyAppend = writers.filter((use) => !verbsOf(use).includes('changes') && !looksFirst(use));
     if (resourcesAmong(onlyAppend) >= MANY) return true;
     return this.#statementsOn(table).every(({ verb }) => verb === 'adds') && rows.every(tellsOnlyWhatAndWhen);
   }
