@@ -3,12 +3,10 @@ from collections.abc import Awaitable, Callable
 from typing import Any
 from urllib.parse import unquote, unquote_to_bytes
 
-from .. import pause, run, serving, tool, transactions
-from ..forks import asyncio as loop
-from ..forks import exceptions
+from .. import pause, serving
 from ..forks.http import joined
 from ..serving import Request, Response, Route
-from . import url_of
+from . import in_loop, url_of
 
 Scope = dict[str, Any]
 Call = Callable[[Scope, bytes], Awaitable[Response]]
@@ -16,7 +14,7 @@ Call = Callable[[Scope, bytes], Awaitable[Response]]
 
 def observed(application: Any, body: bytes | None) -> Any:
     async def observe(scope: Scope, receive: Any, send: Any) -> None:
-        await stop_tasks_of_the_test()
+        await in_loop.stop_tasks_of_the_test()
         if scope["type"] != "http":
             await application(scope, receive, send)
             return
@@ -53,12 +51,6 @@ def _response_from(head: dict[str, Any], body: bytes) -> Response:
     return Response(int(head["status"]), headers, body)
 
 
-async def stop_tasks_of_the_test() -> None:
-    """A test may have gathered several requests, whose tasks wake up in each fork."""
-    if run.is_fork and serving.current.get() is None:
-        await asyncio.Event().wait()
-
-
 async def offer(scope: Scope, body: bytes | None, call: Call, route: Route | None) -> None:
     base = _copy_of(scope)
     headers = joined((name.decode("latin1"), value.decode("latin1")) for name, value in scope["headers"])
@@ -67,18 +59,10 @@ async def offer(scope: Scope, body: bytes | None, call: Call, route: Route | Non
     url = url_of(path, query.encode() if isinstance(query, str) else query)
 
     def send(request: Request) -> Response:
-        return loop.complete(_serve(call, _scope_of(request, base), request.body or b""))
+        return in_loop.serve(lambda: call(_scope_of(request, base), request.body or b""))
 
-    if not pause.is_wanted(Request(scope["method"], url, headers, body), send, route):
-        return
-    if not loop.can_revive():
-        tool.tell("decline", cause="event-loop")
-    # Another request may have begun during the commit, on the same transaction.
-    elif not await transactions.in_greenlet(transactions.commit_all) or run.requests_under_way > 1:
-        tool.tell("decline", cause="transaction")
-    else:
-        with loop.paused():
-            pause.hold(send)
+    if pause.is_wanted(Request(scope["method"], url, headers, body), send, route):
+        await in_loop.hold(send)
 
 
 def _copy_of(scope: Scope) -> Scope:
@@ -95,18 +79,6 @@ def _scope_of(request: Request, base: Scope) -> Scope:
         "query_string": query.encode(),
         "headers": [(name.encode("latin1"), value.encode("latin1")) for name, value in request.headers.items()],
     }
-
-
-async def _serve(call: Call, scope: Scope, body: bytes) -> Response:
-    has_succeeded = False
-    exceptions.follow_thread()
-    try:
-        response = await call(scope, body)
-        has_succeeded = response.status < 400
-        return response
-    finally:
-        if served := serving.current.get():
-            await transactions.in_greenlet(lambda: served.finish_in_loop(has_succeeded))
 
 
 async def _call(application: Any, scope: Scope, body: bytes) -> Response:

@@ -4,7 +4,7 @@ from typing import Any
 from .. import hooks, pause
 from ..frameworks.django import route_at
 from ..serving import Response
-from . import asgi, wsgi
+from . import asgi, in_loop, wsgi
 
 
 def install(module: Any) -> None:
@@ -41,7 +41,7 @@ def install(module: Any) -> None:
                 finally:
                     await sync_to_async(connections.close_all)()
 
-        await asgi.stop_tasks_of_the_test()
+        await in_loop.stop_tasks_of_the_test()
         with pause.under_way() as is_offered:
             if not is_offered:
                 return await original(handler, scope)
