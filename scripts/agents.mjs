@@ -35,8 +35,9 @@ const built = join(shared ?? join(adapters, 'dist'), 'adapters');
 rmSync(built, { recursive: true, force: true });
 await build({
   absWorkingDir: root,
-  entryPoints: [join(adapters, 'src/node/main.ts')],
-  outfile: join(built, 'node.cjs'),
+  entryPoints: { node: join(adapters, 'src/node/main.ts'), rewrite: join(adapters, 'src/node/entries/rewrite.ts') },
+  outdir: built,
+  outExtension: { '.js': '.cjs' },
   bundle: true,
   platform: 'node',
   // The application may run on an older Node.js than the tool.

@@ -81,6 +81,10 @@ export interface TestSettings {
   readonly servicePorts: readonly number[];
   /** The names of the tests to run, or of their files, classes or groups. Empty: all. */
   readonly only: readonly string[];
+  /** The last parts of the names under `entries`. Such a function is offered from any code of the tests, and others only from a test's body. */
+  readonly namedFunctions: readonly string[];
+  /** `TEST_CODE`, as text. */
+  readonly testCode: string;
   /** Holds `Chosen` as JSON, which then takes the place of `only`. A variable would be too small for it. */
   readonly chosenFile?: string | undefined;
   /** No test pauses, and all calls of the tests pass the proxies. */
@@ -124,10 +128,44 @@ export const HEADERS = {
 /** A POST to this path of `resetPort` gets its 200 once files, mocks and, with forks, all memory are as at the start of the pause. */
 export const RESET_PATH = '/.qflow-chaos/reset';
 
+/** A request to this path, followed by the `address` of a `Call`, makes that call in any pause. Its body has the arguments by their names. */
+export const CALL_PATH = '/.qflow-chaos/call/';
+
+/** Matches the path of a test, or of a file that only serves tests, from the root of the project. Python reads this pattern too. */
+export const TEST_CODE = new RegExp(
+  [
+    '(?:^|/)(?:tests?|specs?|e2e|__tests__|__mocks__|__fixtures__|testing|test[-_]?(?:utils?|helpers?))(?:/|\\.\\w+$)',
+    '(?:^|/)(?:conftest|runtests?|tests?_\\w+|\\w+_tests?|factories|fixtures)\\.py$',
+    '(?:^|[/._-])(?:test|spec|e2e|factories|fixtures)\\.[cm]?[jt]sx?$',
+  ].join('|'),
+);
+
 export interface Route {
   /** With all prefixes, and with `{name}` for each parameter in any framework: `/api/cards/{id}/spend`. */
   readonly template: string;
   readonly params: Readonly<Record<string, string>>;
+  /** The template of 0.5.0, where that differs. Empty: that release knew no route. */
+  readonly formerTemplate?: string | undefined;
+}
+
+export const CALL_KINDS = ['handler', 'procedure', 'graphql', 'task', 'command', 'function'] as const;
+
+/**
+ * An entry that a test calls without HTTP. It travels as a request, whose body shows its arguments. Its context holds the real ones.
+ * The last three kinds have no response: they get 200, or else the class of their exception as text. That has 409 where the code
+ * of a `function` raises it on purpose, and otherwise 500.
+ */
+export interface Call {
+  readonly kind: (typeof CALL_KINDS)[number];
+  readonly name: string;
+  /** Its queue may deliver it again. */
+  readonly isRedelivered?: boolean | undefined;
+  /** The body of a test calls this function itself, so it may be guessed to be an entry. */
+  readonly isOfBody?: boolean | undefined;
+  /** Where another test can make this call too: see `CALL_PATH`. */
+  readonly address?: string | undefined;
+  /** Where the responses of this process have `functions`: the id of this function among those. */
+  readonly code?: string | undefined;
 }
 
 /** A request that a test is about to send. */
@@ -149,12 +187,18 @@ export interface TestRequest {
   readonly hasOnlySqlite?: boolean | undefined;
   /** A pause would serve its cases from forks. */
   readonly forks: boolean;
+  readonly call?: Call | undefined;
+  /** 0.5.0 did not see the requests of this client. */
+  readonly isNew?: boolean | undefined;
 }
 
 /** The response that a test has got. An exception counts as 500. */
 export interface TestResponse {
   readonly context: number;
+  /** 0: the call has proved to be no entry, as where a handler returns no response. */
   readonly status: number;
+  /** The project's functions that have made calls to a store in it, unless an earlier response has told them. */
+  readonly functions?: readonly string[] | undefined;
   /** The body, if it is JSON of at most `MOST_RESPONSE_BYTES`. */
   readonly json?: string | undefined;
   readonly route?: Route | undefined;
@@ -211,7 +255,7 @@ export interface Messages {
   /** After that transaction's rollback, and once for each mark. */
   restore(message: { readonly mark: number }): Nothing;
 
-  /** Before each request of any method, unless another is under way. With `pauses`, either `pause` or `decline` follows. */
+  /** Before each request of any method, unless another is under way. A call with a request inside is no entry. With `pauses`, either `pause` or `decline` follows. */
   request(message: TestRequest): { readonly pauses: boolean };
   /** Once for each `request`, when the test's own request has ended. */
   response(message: TestResponse): Nothing;

@@ -118,6 +118,11 @@ export function addTestFlags(test: Command, run: Command): void {
     '--with <stores>',
     "postgres, mysql, redis or mongodb, with commas between (default: by the project's files)",
   );
+  test.option(
+    '--entry <function>',
+    'also test this function where your tests call it, as in shop.orders.place; may be repeated',
+    (name, earlier: readonly string[] = []) => [...earlier, name],
+  );
   for (const option of run.options.filter(({ long }) => long !== '--target'))
     test.addOption(Object.assign(Object.create(option), { hidden: !shown.test(option.long!) }));
 }

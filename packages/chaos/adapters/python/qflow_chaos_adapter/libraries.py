@@ -1,6 +1,7 @@
 """Lists the hooks. Each loads after its library, so start-up is cheap and gevent can still patch first."""
 
 from . import hooks, pause  # noqa: F401 - `pause` keeps the functions of the system before a test can mock them
+from .entries import call_sites
 from .guard import shared_files
 
 _HOOKS = {
@@ -38,7 +39,7 @@ _HOOKS = {
     "redis.asyncio.connection": "drivers.redis:install_async",
     "sqlite3.dbapi2": "drivers.sqlite3:install",
     "django.db.utils": "drivers.django:swap_sqlite",
-    "django.db.backends.base.base": "transactions.django:install",
+    "django.db.backends.base.base": "transactions.django:install entries.functions_run:install",
     "sqlalchemy": "transactions.sqlalchemy:install",
     "sqlalchemy.orm": "transactions.sqlalchemy_sessions:install",
     "anyio._backends._asyncio": "forks.anyio:install",
@@ -56,16 +57,23 @@ _HOOKS = {
     "django.tasks.backends.immediate": "replacements.django:report_immediate_tasks",
     "django.tasks.backends.dummy": "replacements.django:report_dummy_tasks",
     "cachelib.simple": "replacements.cachelib:install",
-    "celery.app.task": "replacements.celery:report_tasks",
+    "celery.app.task": "replacements.celery:report_tasks entries.queues:follow_celery",
     "celery.app.base": "replacements.celery:report_tasks_by_name",
     "celery.canvas": "replacements.celery:report_workflows",
-    "huey.api": "replacements.huey:install",
+    "huey.api": "replacements.huey:install entries.queues:follow_huey",
     "rq.queue": "replacements.rq:install",
+    "_pytest.assertion.rewrite": "entries.call_sites:follow_pytest",
+    "django.db.models.base": "rows:note_stored_fields",
+    "django.core.management": "entries.commands:install",
+    "django.tasks.base": "entries.queues:follow_django_tasks",
+    "rq.job": "entries.queues:follow_rq",
+    "dramatiq.actor": "entries.queues:follow_dramatiq",
 }
 
 
 def install() -> None:
     shared_files.install()
+    call_sites.install()
     for library, names in _HOOKS.items():
         for name in names.split():
             hooks.register(library, name)

@@ -6,6 +6,7 @@ from contextlib import contextmanager
 from itertools import count
 
 from . import hooks, run, serving, stores, timeouts, tool, transactions
+from .entries import functions_run
 from .forks import idle
 from .forks.snapshot import Snapshot
 from .serving import Request, Response, Route, Sender
@@ -48,6 +49,7 @@ def report(response: Response) -> None:
             status=response.status,
             json=response.body.decode(errors="replace") if is_told else None,
             route=served and served.route,
+            functions=functions_run.take(),
         )
 
 
@@ -57,16 +59,26 @@ def is_json(headers: list[tuple[str, str]]) -> bool:
 
 def offer(request: Request, send: Sender, route: Route | None) -> None:
     if is_wanted(request, send, route):
-        if transactions.commit_all():
-            hold(send)
-        else:
-            tool.tell("decline", cause="transaction")
+        commit_and_hold(send)
+
+
+def commit_and_hold(send: Sender) -> None:
+    if transactions.commit_all():
+        hold(send)
+    else:
+        tool.tell("decline", cause="transaction")
 
 
 def is_wanted(request: Request, send: Sender, route: Route | None) -> bool:
+    context, pauses = announce(request, send, route)
+    _open.append(context)
+    return pauses
+
+
+def announce(request: Request, send: Sender, route: Route | None, call: object = None) -> tuple[int, bool]:
+    """Returns the context of the request, and whether its test has to pause."""
     context, body = next(_contexts), request.body
     _senders[str(context)] = send
-    _open.append(context)
     reply = tool.tell(
         "request",
         group=run.group if run.test is None else None,
@@ -78,8 +90,9 @@ def is_wanted(request: Request, send: Sender, route: Route | None) -> bool:
         route=route,
         hasOnlySqlite=stores.has_only_sqlite(),
         forks=True,
+        call=call,
     )
-    return bool(reply["pauses"])
+    return context, bool(reply["pauses"])
 
 
 def hold(send: Sender) -> None:

@@ -21,6 +21,10 @@ is_fork = False
 test: str | None = None
 group: str | None = None
 requests_under_way = 0
+# The kind of the offered call that runs at present.
+call_under_way: str | None = None
+# The process in which the present test has begun. A child of that process inherits all these values.
+test_pid = 0
 
 
 def relative(text: str) -> str:

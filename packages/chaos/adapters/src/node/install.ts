@@ -3,11 +3,12 @@ import { hookFastify } from './clients/fastify.ts';
 import { hookHapi } from './clients/hapi.ts';
 import { hookHttp } from './clients/http.ts';
 import { hookKoa } from './clients/koa.ts';
+import { hookEntries } from './entries/install.ts';
 import { guardFiles } from './guard/files.ts';
 import { guardProcesses } from './guard/processes.ts';
 import { guardSqlite } from './guard/sqlite.ts';
 import { watchCommonJs } from './hooks/commonjs.ts';
-import { patchModules } from './hooks/esm.ts';
+import { patchModules, patchSources } from './hooks/esm.ts';
 import { hookExpressLimit } from './limits/express.ts';
 import { hookFastifyLimit } from './limits/fastify.ts';
 import { hookNestLimit } from './limits/nest.ts';
@@ -25,7 +26,6 @@ import { extendTimeouts } from './runners/timeouts.ts';
 import { hookVitest, isVitest } from './runners/vitest.ts';
 import { hookMongodb } from './stores/mongodb.ts';
 import { hookPgPool } from './stores/pg-pool.ts';
-import { installedFile } from './tool/settings.ts';
 import { LOADER_VARIABLE } from './variables.ts';
 
 /** @public main.ts requires it */
@@ -48,6 +48,7 @@ export function install(): void {
   hookFastify();
   hookHapi();
   hookKoa();
+  hookEntries();
 
   hookExpressLimit();
   hookFastifyLimit();
@@ -63,6 +64,7 @@ export function install(): void {
   hookMocha();
   hookNodeTest();
 
+  patchSources();
   syncBuiltinESMExports();
-  if (isVitest || ((isMocha || isTestFile) && ['sinon', 'express-rate-limit'].some(installedFile))) patchModules();
+  if (isVitest || isMocha || isTestFile) patchModules();
 }

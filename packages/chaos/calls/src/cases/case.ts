@@ -21,7 +21,9 @@ export interface Attempt {
 }
 
 /** A request of a case, as its findings need it. */
-export interface CaseRequest extends Pick<Entry, 'formerName' | 'path' | 'stateFields'>, Pick<Scenario, 'isOfNewPath'> {
+export interface CaseRequest
+  extends Pick<Entry, 'formerName' | 'path' | 'stateFields' | 'lacksResponse' | 'guessedAs'>,
+    Pick<Scenario, 'isOfNewPath'> {
   /** The first of `REVISIONS` that could see all that its case sees. */
   readonly since?: number | undefined;
   readonly test?: string;

@@ -25,14 +25,23 @@ export const isFinding = (alarm: Alarm): boolean => noiseOf(alarm) !== 'stamp' |
 
 export const isFailure = (alarm: Alarm): boolean => !onlyWarns(alarm.rule) && noiseOf(alarm) === undefined;
 
+const guessesIn = ({ requests = [] }: Sighting): readonly string[] => [
+  ...new Set(requests.flatMap(({ guessedAs }) => guessedAs ?? [])),
+];
+
 /** Before `accept` and the baseline file. */
-export const fails = ({ isNew, alarm }: Sighting): boolean => !isNew && isFailure(alarm);
+export const fails = (sighting: Sighting): boolean =>
+  !sighting.isNew && guessesIn(sighting).length === 0 && isFailure(sighting.alarm);
 
 /** Noise stays with the check of its rule, since users' files hold its id. */
 export const checkNameOf = ({ isNew, alarm }: Sighting): CheckName => (isNew ? NEW_CASES : rules[alarm.rule].check);
 
 /** The reason why a finding only warns, although its rule fails. */
-export function whyLowered({ isNew, alarm }: Sighting): string | undefined {
+export function whyLowered(sighting: Sighting): string | undefined {
+  const { isNew, alarm } = sighting;
+  const flags = guessesIn(sighting).map((name) => `--entry ${name}`);
+  if (flags.length > 0)
+    return `Only a warning, since the tool has guessed this entry, and its caller may hold a lock. If it holds none, add: ${flags.join(' ')}`;
   if (onlyWarns(alarm.rule) || noiseOf(alarm) !== undefined || !isNew) return undefined;
   return 'Only a warning, since earlier versions ran no such case here. --fail-on error fails the run on it.';
 }

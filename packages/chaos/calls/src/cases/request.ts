@@ -13,11 +13,22 @@ const sinceOf = (scenario: Scenario): number | undefined =>
 
 /** One entry of a scenario, with its calls. */
 export function caseRequest(context: Context, scenario: Scenario, calls: readonly Point[], lane = 0): CaseRequest {
-  const { name, formerName = name, path, test, stateFields = [], effect, follows } = scenario.entries[lane]!;
+  const {
+    name,
+    formerName = name,
+    path,
+    test,
+    stateFields = [],
+    effect,
+    follows,
+    lacksResponse,
+    guessedAs,
+  } = scenario.entries[lane]!;
   return {
     name,
     formerName,
     stateFields,
+    ...(lacksResponse && { lacksResponse, guessedAs }),
     ...(test && { test }),
     ...(path && { path }),
     isOfNewPath: scenario.isOfNewPath,

@@ -19,6 +19,14 @@ const WITHOUT_CASE = {
   fix: 'The suite "calls" tests it with faults.',
 } as const;
 
+const asGuess = ({ why }: Row['verdict']) =>
+  ({
+    outcome: 'skipped',
+    cause: 'no-case',
+    why: `it is only guessed to be an entry, and ${why}`,
+    fix: 'If it is one, name it with --entry.',
+  }) as const;
+
 type Known = Pick<KnownTraffic, 'excuses' | 'isUntestable'>;
 
 interface Row {
@@ -153,7 +161,8 @@ export class Coverage {
     );
   }
 
-  #shown({ title, planned: { endpoint, path, ...marks }, verdict, cases }: Row) {
+  #shown({ title, planned: { endpoint, path, isGuessed, ...marks }, verdict, cases }: Row) {
+    if (isGuessed && verdict.outcome === 'untested') return { cases, ...marks, ...asGuess(verdict) };
     const hasCase = this.#used.has(title);
     const shown = { cases, ...marks, ...(verdict.outcome === 'passed' && !hasCase ? WITHOUT_CASE : verdict) };
     const isKnown = verdict.outcome === 'untested' && this.#known?.excuses({ ...endpoint, ...path, ...shown });

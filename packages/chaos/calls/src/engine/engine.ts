@@ -62,6 +62,7 @@ class Engine {
   #kindsFor({ scenario, hasOnlyPairs, pass }: Subject): readonly Kind[] {
     if (scenario.entries[0]!.isCommand) return this.#planner.kindsOf(kindsOfCommands, this.#suites);
     return this.#kinds
+      .filter((one) => scenario.entries[0]!.guessedAs === undefined || one === pairRaces)
       .filter((one) => !hasOnlyPairs || one === pairRaces || one === redeliveries)
       .filter(({ suites }) => pass === undefined || suites.includes('races') === (pass === 'races'));
   }

@@ -3,6 +3,7 @@ import type { Json } from '@qflow/checkers';
 import { excerptOf } from '@qflow/host/secrets';
 import type { Entry, Reply, State } from '../harness/entry.ts';
 import type { Instruments } from '../harness/instruments.ts';
+import { excerptOfInvocation, type Invocation } from '../model/invocation.ts';
 import { partsOf } from '../races/varied-text.ts';
 import { type HttpRequest, type HttpResponse, jsonIn } from '../recording/message.ts';
 import { replay } from '../recording/replay.ts';
@@ -21,15 +22,23 @@ export async function sendRecorded({ run, application, requester }: Instruments,
   return { body: (jsonIn(response.body) ?? null) as Json, response, ...httpStatus(response.status) };
 }
 
+function endOfCall(response: HttpResponse | undefined): string {
+  if (response === undefined) return 'does not return';
+  return response.status < 400 ? 'returns' : `raises ${/^[\w$.]{1,80}$/.exec(String(response.body)) ?? 'an exception'}`;
+}
+
 /** Sends the same bytes each time. No description names its refusals, so any other response leaves its outcome unknown. */
 export function recordedEntry(
   instruments: Instruments,
   given: Omit<Entry, 'invoke'>,
-  request: HttpRequest,
+  request: HttpRequest & Partial<Invocation>,
   accepts: (response: HttpResponse) => boolean,
   onAccepted?: (response: HttpResponse, state: State) => Pick<Reply, 'progress'>,
 ): Entry {
-  const [{ method, url, headers, body }, excerpt] = [request, excerptOf(request)];
+  const { method, url, headers, body, kind = 'request' } = request;
+  const excerpt = excerptOfInvocation(request);
+  // The arguments of a call come from its test, and not from these bytes.
+  const canVary = kind === 'request' && body.length <= MOST_VARIED_BYTES;
   function entryWith(text: string): Entry {
     const [path, content] = partsOf(text);
     const length = 'content-length' in headers && { 'content-length': String(content.length) };
@@ -38,7 +47,7 @@ export function recordedEntry(
   }
   const entry: Entry = {
     ...given,
-    input: body.length > MOST_VARIED_BYTES ? undefined : { text: `${url}\n${body.toString('latin1')}`, entryWith },
+    input: canVary ? { text: `${url}\n${body.toString('latin1')}`, entryWith } : undefined,
     async invoke(state, lane) {
       const { response, ...end } = await sendRecorded(instruments, request, lane);
       const outcome = response && accepts(response) ? 'accepted' : 'unknown';
@@ -48,7 +57,7 @@ export function recordedEntry(
         entry,
         outcome,
         request: excerpt,
-        response: response ? excerptOf(response) : 'no response',
+        response: given.lacksResponse ? endOfCall(response) : response ? excerptOf(response) : 'no response',
         hasFailedAfterwards: response?.headers[HEADERS.lateError] !== undefined,
         ...end,
       };

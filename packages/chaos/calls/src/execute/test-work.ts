@@ -73,7 +73,13 @@ export class TestWork implements Work {
   forecastOf(job: Job) {
     const forks = !this.#requests.at(job.sample.key!)!.mayWriteLate;
     const planner = new Planner(offerOfTests(forks));
-    return forecastOfJob(planner, this.suites, this.#instruments.application, job, this.planned.observed.paths);
+    return forecastOfJob(
+      planner,
+      job.sample.invocation.isGuessed ? ['races'] : this.suites,
+      this.#instruments.application,
+      job,
+      this.planned.observed.paths,
+    );
   }
 
   /** The reason why the requests of a path have had no visit with cases. */
@@ -86,8 +92,10 @@ export class TestWork implements Work {
   readonly isLate = (): boolean => this.schedule.deadline.isOver;
 
   readonly isIndispensable = (observation: Observation): boolean =>
-    this.#requests.isIndispensable(observation, this.#replays) ||
-    (this.hasCases && this.#dueJobs().some(({ sample, hasOwnCases }) => hasOwnCases && sample.key === observation.key));
+    !observation.isGuessed &&
+    (this.#requests.isIndispensable(observation, this.#replays) ||
+      (this.hasCases &&
+        this.#dueJobs().some(({ sample, hasOwnCases }) => hasOwnCases && sample.key === observation.key)));
 
   visits(): readonly Visit[] {
     const { coverage, ledger } = this.schedule;

@@ -29,6 +29,10 @@ export interface Entry {
   readonly redelivery?: 'declared' | 'suspected' | undefined;
   /** It runs a command of `commands`, in a process of its own. */
   readonly isCommand?: true;
+  /** A test calls it as a task, a command or a function, so it only returns or raises. */
+  readonly lacksResponse?: boolean;
+  /** The name that would declare this function, which the tool has only guessed to be an entry. */
+  readonly guessedAs?: string | undefined;
   /** Its work has ended only when `Reply.untilShown` has. */
   readonly isAwaited?: boolean;
   /** The fields of its read that tell the state of its job. */

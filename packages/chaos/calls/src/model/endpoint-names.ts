@@ -1,4 +1,5 @@
 import { looksRandom } from '@qflow/host/secrets';
+import { type DocumentNode, Kind, OperationTypeNode, parse } from 'graphql/language/index.js';
 import { isNamedRecord } from '../effects/names.ts';
 import { type HttpRequest, jsonIn } from '../recording/message.ts';
 import type { Change } from '../state/stores.ts';
@@ -9,6 +10,7 @@ const MOST_SEEDS = 10_000;
 const MOST_VALUES = 200_000;
 const MOST_FORM_BYTES = 2 ** 20;
 const LEAST_TOKEN = 10;
+const MOST_TOKENS = 100_000;
 
 const actionField = /^_?(action|act|do|op|operation|cmd|command|intent|controller)$/i;
 const keyColumn = /(slug|token|handle|user_?name|permalink)$|^(_?id|login)$/i;
@@ -45,12 +47,24 @@ export function covers(general: string, name: string): boolean {
 /** The kind and the name of a GraphQL operation. A mutation has the name of its first field. */
 function graphqlIn({ body }: HttpRequest): { readonly isMutation: boolean; readonly name: string } | undefined {
   const { query, operationName } = jsonIn(body) ?? {};
-  if (typeof query !== 'string') return undefined;
-  const text = query.replace(/#.*|\([^()]*\)/g, ' ');
-  if (!/^\s*((query|mutation|subscription|fragment)\b[^{]*)?\{/.test(text)) return undefined;
-  const mutations = [...text.matchAll(/(?:^|\})\s*mutation\b\s*(\w*)[^{]*\{\s*(?:\w+\s*:\s*)?(\w*)/g)];
-  const [, name, field] = mutations.find(([, one]) => !operationName || one === operationName) ?? [];
-  return { isMutation: name !== undefined, name: field || name || String(operationName ?? 'query') };
+  const operations = documentIn(query)?.definitions.filter((one) => one.kind === Kind.OPERATION_DEFINITION);
+  if (!operations?.length) return undefined;
+  const mutation = operations.find(
+    ({ operation, name }) =>
+      operation === OperationTypeNode.MUTATION && (!operationName || name?.value === operationName),
+  );
+  const [first] = mutation?.selectionSet.selections ?? [];
+  const name = first?.kind === Kind.FIELD ? first.name : mutation?.name;
+  return { isMutation: mutation !== undefined, name: name?.value ?? String(operationName ?? 'query') };
+}
+
+/** Undefined for any other value of a field `query`, such as the words of a search. */
+function documentIn(query: unknown): DocumentNode | undefined {
+  try {
+    return typeof query === 'string' ? parse(query, { noLocation: true, maxTokens: MOST_TOKENS }) : undefined;
+  } catch {
+    return undefined;
+  }
 }
 
 /** Whether the request says that it only reads. */
@@ -58,7 +72,7 @@ export const isQuery = (request: HttpRequest): boolean =>
   ['GET', 'HEAD', 'OPTIONS'].includes(request.method) || graphqlIn(request)?.isMutation === false;
 
 /** GraphQL and RPC have one path for all operations, and a form may name another method than POST. */
-function operationIn(request: HttpRequest): string {
+export function operationIn(request: HttpRequest): string {
   const { jsonrpc, method, operationName } = jsonIn(request.body) ?? {};
   const ofForm = /(?:^|&)_method=(\w+)/.exec(request.body.toString('latin1', 0, 4_096))?.[1]?.toUpperCase();
   const name = graphqlIn(request)?.name ?? operationName ?? (jsonrpc === undefined ? ofForm : method);

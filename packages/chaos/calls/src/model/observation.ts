@@ -1,6 +1,7 @@
 import type { Route } from '@qflow/adapters';
 import type { Statement } from '../trace/statement.ts';
 import type { Exchange } from './exchange.ts';
+import type { Invocation } from './invocation.ts';
 import type { Obstacle } from './untested.ts';
 
 /** The calls of an invocation, without their arguments. Invocations with the same calls share one such object. */
@@ -27,7 +28,7 @@ export interface Outcome {
 }
 
 /** An invocation that a test has made in a run without any pause. It holds no input, and no value of a row. */
-export interface Observation {
+export interface Observation extends Pick<Invocation, 'kind' | 'isGuessed' | 'isNew' | 'code'> {
   /** Finds it again in another run: its test or shared set-up, and its place there. */
   readonly key: string;
   /** Its place in the whole run. */
@@ -39,6 +40,8 @@ export interface Observation {
   /** A set-up has made it that several tests share. */
   readonly isShared: boolean;
   readonly endpoint: string;
+  /** Its name in 0.5.0, where that differs. */
+  readonly formerEndpoint?: string;
   readonly hasRoute: boolean;
   /** By its method. It may write all the same. */
   readonly isRead: boolean;

@@ -9,12 +9,13 @@ import { redeliveryOf, routeOf } from '../entries/webhooks.ts';
 import type { Instruments } from '../harness/instruments.ts';
 import type { Since } from '../harness/since.ts';
 import { isQuery } from '../model/endpoint-names.ts';
-import { fieldsOf, steadyInputOf } from '../model/invocation.ts';
+import { fieldsOf, lacksResponse, steadyInputOf } from '../model/invocation.ts';
 import type { Observation, Outcome } from '../model/observation.ts';
 import { jsonIn } from '../recording/message.ts';
 import type { Message } from '../sandbox/tests/control.ts';
 import { MOST_READS } from '../sandbox/tests/pauses.ts';
 import { canBeSent } from '../sandbox/tests/probe.ts';
+import { formerRouteOf } from '../sandbox/tests/server.ts';
 import type { OwnStores } from '../sandbox/tests/stores.ts';
 import { type Announced, endpointOf, type Follower } from '../sandbox/tests/test-run.ts';
 import type { Statement } from '../trace/statement.ts';
@@ -29,7 +30,7 @@ export interface ObservedTest {
   outcome?: Message<'end'>['outcome'];
   hasRequest: boolean;
   writesFiles: boolean;
-  /** Its calls outside of requests and shared set-ups. */
+  /** Its calls outside of invocations and shared set-ups. */
   readonly calls: Statement[];
 }
 
@@ -39,6 +40,10 @@ export const outcomeOf = ({ status, json }: Message<'response'>): Outcome => ({
   status,
   reportsError: json === undefined ? undefined : reportsError(jsonIn(json) ?? {}),
 });
+
+/** A function that sends a request is a helper of the tests, and that request is the entry. */
+const mayHoldRequests = ({ invocation }: Announced): boolean =>
+  lacksResponse(invocation) || invocation.kind === 'handler';
 
 /** Follows a run of the tests without any pause, and keeps a small record of each request. */
 export class Observer implements Follower {
@@ -51,6 +56,10 @@ export class Observer implements Follower {
   readonly called = new Set<string>();
   /** The connections to addresses outside the run. */
   readonly dials: { count: number; first?: string } = { count: 0 };
+  /** The ids of the functions that have called a store inside a request or a task. */
+  readonly functionsOfEntries = new Set<string>();
+  /** A function has run while its process had only SQLite. */
+  hasMetSqlite = false;
   /** The stores after Django's migrations. */
   copy: DataCopy | undefined;
   peakBytes = 0;
@@ -137,9 +146,11 @@ export class Observer implements Follower {
 
   wants(announced: Announced): boolean {
     this.#instruments.outside.beforeRequest(announced.key);
+    this.hasMetSqlite ||= announced.hasOnlySqlite;
     // The request of another process is part of the open one, unless that process only passes requests on.
     const isNested = this.#open !== undefined && this.#open.announced.pid !== announced.pid;
-    if (isNested && this.#ofApplication.has(this.#open!.announced.pid)) return false;
+    const isInCall = this.#open !== undefined && mayHoldRequests(this.#open.announced);
+    if (isNested && !isInCall && this.#ofApplication.has(this.#open!.announced.pid)) return false;
     this.#closeRequest();
     this.#noteFunctions(this.#test?.hasRequest !== true);
     this.#open = { announced, calls: [] };
@@ -149,6 +160,7 @@ export class Observer implements Follower {
 
   async onResponse(announced: Announced, response: Message<'response'>): Promise<void> {
     if (announced === this.#open?.announced) this.#closeRequest(response);
+    for (const code of response.functions ?? []) this.functionsOfEntries.add(code);
     if (this.#ofApplication.has(announced.pid)) return;
     // A native client, such as Prisma's engine, connects past the adapter.
     const ports = this.#stores.addresses.map(({ proxiedPort }) => proxiedPort);
@@ -185,6 +197,12 @@ export class Observer implements Follower {
     this.#collectOutsideRequests();
     const route = announced.route ?? response?.route;
     const endpoint = endpointOf({ invocation, route });
+    const { kind, isGuessed = false, isNew = false, isOfBody, code } = invocation;
+    const isEntry = response === undefined ? !mayHoldRequests(announced) : response.status !== 0;
+    if (!isEntry || (isGuessed && !isOfBody)) {
+      if (!isShared) this.#test?.calls.push(...calls);
+      return;
+    }
     const isRead = isQuery(invocation);
     const isRefused = (response?.status ?? 0) >= 400;
     const reads = this.#reads.filter((read) => read.test === test);
@@ -194,10 +212,19 @@ export class Observer implements Follower {
       order: this.#seen.length,
       test,
       isShared,
+      kind,
+      isGuessed,
+      isNew,
+      code,
       endpoint,
+      ...(route?.formerTemplate !== undefined && {
+        formerEndpoint: endpointOf({ invocation, route: formerRouteOf(route) }),
+      }),
       hasRoute: route !== undefined,
       isRead,
-      isEvent: redeliveryOf(this.#instruments.application, names, Object.keys(invocation.headers)) !== undefined,
+      isEvent:
+        invocation.isRedelivered === true ||
+        redeliveryOf(this.#instruments.application, names, Object.keys(invocation.headers)) !== undefined,
       mayWriteLate: !forks,
       outcome: response && outcomeOf(response),
       fields: digestOf(Object.keys(fieldsOf(invocation)).sort().join()),
@@ -208,17 +235,29 @@ export class Observer implements Follower {
       calls,
       pid,
     });
+    // A guessed function may prove to be a set-up.
+    if (isGuessed) {
+      this.#noteFunctions(this.#test?.hasRequest !== true, endpoint);
+      return;
+    }
     if (isRead) this.#reads = [...reads, { test, endpoint }].slice(-MOST_READS);
     else this.#lastWrite = endpoint;
-    this.#hasWrite ||= !isRead && !isRefused;
+    this.#hasWrite ||= !isRead && !isRefused && !lacksResponse(invocation);
     if (this.#test !== undefined && !isShared) this.#test.hasRequest = true;
     this.#since?.note({ kind: isRefused ? 'refusal' : 'request', endpoint });
   }
 
-  /** For the functions that have run outside of a request. @param isSetUp they have prepared the tests, or this one's first request */
-  #noteFunctions(isSetUp: boolean): void {
+  /**
+   * For the functions that have run outside of a request.
+   * @param isSetUp they have prepared the tests, or this one's first request
+   * @param guessed the function that has run them
+   */
+  #noteFunctions(isSetUp: boolean, guessed?: string): void {
+    if (this.#since === undefined) return;
     const endpoint = this.#lastWrite;
-    this.#since?.note(isSetUp ? { kind: 'start' } : endpoint ? { kind: 'nearby', endpoint } : { kind: 'other' });
+    const lines = this.#since.log.take();
+    this.#since.note(isSetUp ? { kind: 'start' } : endpoint ? { kind: 'nearby', endpoint } : { kind: 'other' }, lines);
+    if (guessed !== undefined) this.#since.note({ kind: 'nearby', endpoint: guessed }, lines);
   }
 }
 

@@ -1,9 +1,16 @@
 import { caseEvents, type ProgramExit, type TestsResult } from '@qflow/core';
 import type { Since } from '../harness/since.ts';
 import type { Observation } from '../model/observation.ts';
+import { entriesAmong } from '../plan/entries.ts';
 import { type Given, TESTS_LOG } from '../sandbox/tests/command.ts';
 import { TestRun } from '../sandbox/tests/test-run.ts';
-import { MIGRATE_FIRST, WITHOUT_ADAPTER, WITHOUT_DATABASE, WITHOUT_REQUEST } from '../sandbox/tests/wording.ts';
+import {
+  MIGRATE_FIRST,
+  ON_SQLITE,
+  WITHOUT_ADAPTER,
+  WITHOUT_DATABASE,
+  WITHOUT_REQUEST,
+} from '../sandbox/tests/wording.ts';
 import type { Worker } from '../sandbox/tests/worker.ts';
 import { idleStoresOf, refuseReplays } from '../sight/idle-stores.ts';
 import { trafficOf } from '../state/dependencies.ts';
@@ -34,13 +41,15 @@ interface Options {
   readonly logs: string;
   /** How often the command has run, with this time. */
   readonly runs: number;
+  /** Whether functions that nobody has named may be entries. */
+  readonly guesses: boolean;
 }
 
 /** Runs the command once, without any pause. @throws Error where it shows no request, or calls no database of the run */
 export async function observeTests(
   worker: Worker,
   given: Given,
-  { since, observesMs, logs, runs }: Options,
+  { since, observesMs, logs, runs, guesses }: Options,
 ): Promise<ObservedTests> {
   const { application, run, outside, log } = worker.instruments;
   const stores = await worker.freshStores();
@@ -50,14 +59,19 @@ export async function observeTests(
   // The workers get the answers that the providers give now.
   await (application.requests.outside?.some(({ records }) => records) ? outside.record(observe) : observe());
 
-  const all = observer.conclude();
+  const seen = observer.conclude();
+  const all = entriesAmong(seen, observer.functionsOfEntries, guesses);
   const { tests, failures } = observer;
   const { exit } = command;
   // A runner may repeat a test until it passes.
   const failed = [...failures.keys()].filter((test) => exit?.code !== 0 || tests.get(test)?.outcome !== 'passed');
   const passed = [...tests].filter(([name, { outcome }]) => outcome === 'passed' && !failed.includes(name));
-  const withoutRequest = passed.flatMap(([name, { hasRequest, calls }]) =>
-    !hasRequest && calls.some(({ verb }) => verb !== undefined) ? name : [],
+  const testsOf = (some: readonly Observation[]) =>
+    new Set(some.flatMap(({ test, isShared }) => (isShared ? [] : test)));
+  const withEntry = testsOf(all);
+  const withWritingCall = testsOf(seen.filter(({ statements }) => statements.summary !== ''));
+  const withoutRequest = passed.flatMap(([name, { calls }]) =>
+    !withEntry.has(name) && (withWritingCall.has(name) || calls.some(({ verb }) => verb !== undefined)) ? name : [],
   );
   const result = { passed: passed.length, failed, runs, ...(withoutRequest.length > 0 && { withoutRequest }) };
   log.record(caseEvents.tests, result);
@@ -68,10 +82,11 @@ export async function observeTests(
     if (tests.size + failed.length === 0 && given.only.length > 0)
       throw new Error(`no test of --test ran, and the command of the tests ${exit?.summary}`);
     if (failure !== undefined) throw new Error(`before any request, ${failure}. ${advice}`);
+    if (observer.hasMetSqlite) throw new Error(ON_SQLITE);
     throw new Error(
       passed.length === 0
         ? `no known runner ran a test; ${WITHOUT_ADAPTER}`
-        : `no test sent a request to an application in its process; ${WITHOUT_REQUEST}`,
+        : `no test sent a request to an application in its process, or called a task or a function that writes; ${WITHOUT_REQUEST}`,
     );
   }
   refuseReplays(idleStoresOf(application.services, await trafficOf(run.cluster), observer.called), WITHOUT_DATABASE);

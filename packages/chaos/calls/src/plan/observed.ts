@@ -9,6 +9,8 @@ import type { Path, Paths } from './paths.ts';
 /** The parts of a result that no case changes. */
 export interface Planned extends Pick<EndpointResult, 'isNew' | 'formerName' | 'since'> {
   readonly endpoint: Pick<EndpointResult, 'name' | 'requests'>;
+  /** The tool has only guessed that this function is an entry, so a run may pass without its verdict. */
+  readonly isGuessed?: boolean;
   readonly path?: Pick<PathResult, 'id' | 'formerId' | 'effect' | 'request' | 'requests'>;
 }
 

@@ -57,13 +57,16 @@ export class TestRequests {
     this.#observations = observations;
     this.#byKey = new Map(observations.map((one) => [one.key, one]));
     this.#choice = choice;
-    this.#usage = new Usage(
-      groupsOf(observations.filter(hasSucceeded), ({ endpoint, statements }) => `${endpoint} ${statements.digest}`).map(
-        ([first]) => ({ ...first!, statements: first!.statements.all }),
-      ),
-    );
     // A file of an earlier release holds the findings of the first test that took each path, and of its pairs with earlier ones.
     this.#isOfOldFile = this.known?.predates(REVISIONS.plans) === true && !baseline!.isUpdated;
+    // A new entry would change which columns count as noise, and so fail a finding that this file has as a warning.
+    const users = observations.filter((one) => hasSucceeded(one) && !(one.isNew && this.#isOfOldFile));
+    this.#usage = new Usage(
+      groupsOf(users, ({ endpoint, statements }) => `${endpoint} ${statements.digest}`).map(([first]) => ({
+        ...first!,
+        statements: first!.statements.all,
+      })),
+    );
     this.#ranking = this.#isOfOldFile || choice.takesFirst ? byOrder : byName;
 
     const sendable = observations.filter(({ endpoint }) => !this.isSkipped(endpoint));
@@ -200,8 +203,10 @@ export class TestRequests {
         return same.filter(({ key }) => keys.includes(probes.has(key) ? key : first?.key));
       },
     ).length;
-    const since = this.#isNewToFile(path, ofEndpoint) ? REVISIONS.plans : path.since;
+    const { isNew, isGuessed = false } = path.sample.invocation;
+    const since = isNew || this.#isNewToFile(path, ofEndpoint) ? REVISIONS.plans : path.since;
     return {
+      isGuessed,
       endpoint: { name: path.endpoint.name, requests: ofEndpoint.length },
       path: plannedPath(path, count),
       ...(since && { since }),
@@ -229,9 +234,16 @@ export class TestRequests {
       obstacle ?? replays.obstacles.get(key) ?? replays.probes.get(key)?.obstacle;
     // A test of a wrong address or method, or a refusal before the router, shows no endpoint.
     const counted = all.filter(
-      (one) => !one.isRead && one.outcome?.status !== 405 && (one.hasRoute || hasSucceeded(one) || isSkipped),
+      (one) =>
+        !one.isRead &&
+        one.outcome?.status !== 405 &&
+        (one.hasRoute || one.kind !== 'request' || hasSucceeded(one) || isSkipped),
     );
-    const endpoint = { name, requests: all.length };
+    const planned = {
+      endpoint: { name, requests: all.length },
+      isGuessed: all.every(({ isGuessed }) => isGuessed),
+      ...(all.every(({ isNew }) => isNew) && { since: REVISIONS.plans }),
+    };
 
     if (paths.all.some((path) => path.endpoint.name === name)) {
       const isWithout = (group: Group): boolean =>
@@ -245,7 +257,7 @@ export class TestRequests {
           const title = nameOfPath(name, path.id);
           if (paths.all.some((one) => one.title === title)) return [];
           const obstacle = { ...obstacleOf(first)!, since: REVISIONS.plans };
-          return { ...about, title, planned: { endpoint, path }, obstacle };
+          return { ...about, title, planned: { ...planned, path }, obstacle };
         });
     }
 
@@ -260,6 +272,6 @@ export class TestRequests {
         : counted.some(hasSucceeded)
           ? undefined
           : { cause: 'never-succeeded', statuses });
-    return [{ ...about, title: name, planned: { endpoint }, obstacle }];
+    return [{ ...about, title: name, planned, obstacle }];
   }
 }

@@ -2,6 +2,7 @@ import { REVISIONS, sinceOfAll } from '@qflow/core';
 import { groupsOf } from '../effects/facts.ts';
 import { isNamedRecord } from '../effects/names.ts';
 import type { Exchange, Write } from '../model/exchange.ts';
+import { canBorrow } from '../model/invocation.ts';
 import { isAmong } from '../trace/point.ts';
 import type { Filter } from './filter.ts';
 import { bySince, type Meeting, meetingsIn } from './meetings.ts';
@@ -131,10 +132,13 @@ function loansIn(observed: Observed, filter: Filter, haveMet: (one: Write, other
   const all = paths.all
     .filter((path) => !isWeak(path) && !paths.isSkipped(path.sample))
     .sort((one, other) => byNeeds(one, other) || ranks.get(one.sample)! - ranks.get(other.sample)!);
+  const mayBorrow = (owner: Path, other: Path): boolean =>
+    canBorrow(owner.sample.invocation, other.sample.invocation) && !other.sample.invocation.isGuessed;
   return all.flatMap((owner, place) => {
     // The case of `--case` may come from a run in which the other path ranked earlier.
-    const others = filter.only ? all.filter((one) => one !== owner) : all.slice(0, place);
-    return others
+    const isOwner = (other: Path, at: number): boolean => at < place || !mayBorrow(other, owner) || !!filter.only;
+    return all
+      .filter((other, at) => other !== owner && mayBorrow(owner, other) && isOwner(other, at))
       .filter(({ sample }) => commonTablesOf(sample, owner.sample).length > 0 && !haveMet(sample, owner.sample))
       .map((other) => ({ owner, other, since: other.since ?? sinceOfLoan(other.sample, owner.sample) }))
       .sort((one, next) => bySince(one, next) || sharedLength(owner, next.other) - sharedLength(owner, one.other))
@@ -159,6 +163,8 @@ const commonTablesOf = (one: Exchange, other: Exchange): readonly string[] => [
   ...oldTablesOf(other, true).filter((table) => isAmong(table, one.touches)),
 ];
 
-/** 0.5.0 passed over some tables by their names. */
-const sinceOfLoan = (one: Exchange, other: Exchange): number | undefined =>
-  commonTablesOf(one, other).every((subject) => isNamedRecord({ subject })) ? REVISIONS.tables : undefined;
+/** 0.5.0 saw fewer entries, and passed over some tables by their names. */
+function sinceOfLoan(one: Exchange, other: Exchange): number | undefined {
+  if (one.invocation.isNew) return REVISIONS.plans;
+  return commonTablesOf(one, other).every((subject) => isNamedRecord({ subject })) ? REVISIONS.tables : undefined;
+}

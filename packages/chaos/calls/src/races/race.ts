@@ -10,6 +10,7 @@ import type { Verifier } from '../cases/verifier.ts';
 import type { Line } from '../effects/masks.ts';
 import { type Execution, LETTERS } from '../harness/execution.ts';
 import { brief } from '../trace/point.ts';
+import { verbOf } from '../trace/statement.ts';
 import { holdWhileJobRuns } from './before-job.ts';
 import type { Hold } from './holds.ts';
 import { interleave } from './interleave.ts';
@@ -45,10 +46,17 @@ async function raced(context: Context, execution: Execution, orders: Orders, hol
       'races between two servers',
       `a request waited inside the server, for a lock or a thread${context.sandbox ? '' : '; "nodes: 2" tests beyond that'}`,
     );
-  const [expected, { replies }] = [orders.expected(), execution];
+  const expected = orders.expected();
   const calls = steps.flatMap(({ call }: Step) => call ?? []);
+  // A task that finds the lock of another may return without any write. No response tells that it has given way.
+  const hasYielded = (lane: number): boolean =>
+    orders.entries[lane]!.lacksResponse === true &&
+    !steps.some((step: Step) => step.lane === lane && step.call && verbOf(step.call));
   async function look(): Promise<readonly Alarm[]> {
     const lines = sampler.linesOf(await execution.observe());
+    const replies = execution.replies.map((reply, lane) =>
+      reply && hasYielded(lane) ? { ...reply, outcome: 'refused' as const } : reply,
+    );
     return judgeState({ replies, lines, calls, responses: sampler.linesOf(execution.responses()) }, expected, midJob);
   }
   return { steps, expected, look, ofResponses: judgeStatuses(execution, expected) };

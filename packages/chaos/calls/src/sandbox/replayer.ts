@@ -1,3 +1,4 @@
+import { REVISIONS } from '@qflow/core';
 import { groupsOf } from '../effects/facts.ts';
 import { recordedEntry, sendRecorded } from '../entries/recorded.ts';
 import { redeliveryOf, routeOf } from '../entries/webhooks.ts';
@@ -5,7 +6,7 @@ import type { Entry, Origin, Read, State, Written } from '../harness/entry.ts';
 import { isDeletion } from '../model/endpoint-names.ts';
 import type { Exchange, Verdict } from '../model/exchange.ts';
 import { verdictOf } from '../model/exchange.ts';
-import { addressOfRead } from '../model/invocation.ts';
+import { addressOfRead, lacksResponse } from '../model/invocation.ts';
 import { idsIn, withNewIds } from '../model/new-ids.ts';
 import { checkpointOrigin } from '../origins/checkpoint.ts';
 import { writtenBy } from '../plan/effects.ts';
@@ -138,7 +139,7 @@ export class Replayer {
 
   #make(exchange: Exchange, from: Exchange, request: HttpRequest = exchange.invocation): Entry {
     const { instruments, traffic, paths, former } = this.#recording;
-    const { endpoint: name } = exchange;
+    const { endpoint: name, invocation } = exchange;
     const { exchanges = [] } = traffic.endpointOf(exchange) ?? {};
     const { sample, title = name, since } = paths.nearestTo(exchange) ?? {};
     const usual = traffic.isWrite(exchange) ? exchange.response : (sample?.response ?? SUCCESS);
@@ -153,15 +154,19 @@ export class Replayer {
       isRetried: Object.keys(request.headers).some((header) => header.includes('idempoten')),
       hasJobs: sample === undefined || exchanges.some((one) => one.hasJobs),
       silentMs: exchanges.reduce((most, { silentMs = 0 }) => Math.max(most, silentMs), 0),
-      redelivery: redeliveryOf(
-        instruments.application,
-        [routeOf(request.method, request.url), name],
-        Object.keys(request.headers),
-      ),
+      lacksResponse: lacksResponse(invocation),
+      guessedAs: invocation.isGuessed ? invocation.name : undefined,
+      redelivery: invocation.isRedelivered
+        ? 'declared'
+        : redeliveryOf(
+            instruments.application,
+            [routeOf(request.method, request.url), name],
+            Object.keys(request.headers),
+          ),
       reads: reads.map((read) => this.#comparedReadFrom(read)),
       written: this.#writtenAt(exchange),
       isQuery: exchange.isRead,
-      since,
+      since: invocation.isNew ? REVISIONS.plans : since,
     } as const;
     const accepts = (response: HttpResponse) => acknowledges(usual, verdictOf(response));
     const polled = given.hasJobs && [exchange, ...exchanges].find((one) => one.ids && pollAfter(one, traffic));

@@ -9,7 +9,8 @@ import { NO_TIME } from '../harness/case-log.ts';
 import type { Instruments } from '../harness/instruments.ts';
 import { asAdvice } from '../harness/internal-error.ts';
 import { Since } from '../harness/since.ts';
-import { hasSucceeded } from '../model/observation.ts';
+import { namesFunction } from '../model/named-functions.ts';
+import { hasSucceeded, type Observation } from '../model/observation.ts';
 import { type ObservedTests, observeTests, someOf } from '../observe/tests.ts';
 import { counted, describeObserved } from '../observe/wording.ts';
 import { affectedAmong, Filter } from '../plan/filter.ts';
@@ -17,6 +18,7 @@ import type { Preview } from '../plan/forecast.ts';
 import { TestRequests } from '../plan/of-tests.ts';
 import { NO_CASE, previewOf } from '../plan/preview.ts';
 import { isTimed, type Selection, timeLimitOf } from '../plan/selection.ts';
+import { matchesEndpoint } from '../recording/routes.ts';
 import { explainInTests, missedObstacle, WITHOUT_STORE } from '../sandbox/tests/wording.ts';
 import type { Worker } from '../sandbox/tests/worker.ts';
 import { FAILED_TESTS_EVENT } from './checks.ts';
@@ -98,7 +100,13 @@ async function observe(
   const { run, application } = instruments;
   const given = { only: selection.tests ?? [], startedAtMs };
   const since = selection.changes && new Since(instruments, selection.changes);
-  const options = { since, logs, runs, observesMs: timeLimitOf(selection).observesMs };
+  const options = {
+    since,
+    logs,
+    runs,
+    observesMs: timeLimitOf(selection).observesMs,
+    guesses: selection.suites.includes('races'),
+  };
   const beganMs = instruments.recorder.nowMs;
   const observed = await pool.whileBusy(first, () => observeTests(first, given, options));
   const { result, dials, names, observations } = observed;
@@ -120,7 +128,7 @@ async function observe(
     filter,
     names,
     isPartial,
-    skip: application.hosting.tests!.skip,
+    skip: withNewNames(application.hosting.tests!.skip, observations),
     hasRaces: selection.suites.includes('races'),
     baseline: run.baseline,
     takesFirst: dials.count > 0,
@@ -128,6 +136,16 @@ async function observe(
   const work = new TestWork(instruments, requests, filter, selection, dials.count > 0);
   return { observed, work, rounds, plansOnTheWay: dials.count > 0 || isTimed(selection) };
 }
+
+/** A file may skip an endpoint by the name that it had in 0.5.0. */
+const withNewNames = (skip: readonly string[], observations: readonly Observation[]): readonly string[] => [
+  ...new Set([
+    ...skip,
+    ...observations.flatMap(({ endpoint, formerEndpoint }) =>
+      formerEndpoint && matchesEndpoint(skip, formerEndpoint) ? endpoint : [],
+    ),
+  ]),
+];
 
 function affectedIn({ observations, whyFailed, isCutShort }: ObservedTests, since: Since): ReadonlySet<string> {
   const mayWrite = observations.filter(({ isRead, statements }) => !isRead || statements.summary !== '');
@@ -152,8 +170,23 @@ async function execute(pool: Pool, { work, rounds, plansOnTheWay }: Stages): Pro
 
 const leftOutFor = (tests: readonly string[]) => ({
   what: `the writes of ${counted(tests.length, 'test')} without a visible request (${someOf(tests)})`,
-  why: 'only the requests of a test client get cases',
+  why: 'they call no entry; --entry names a function as one',
 });
+
+/** A misspelt name would leave its function untested without a word. */
+function listUnknownEntries({ application, run, log }: Instruments, endpoints: readonly string[]): void {
+  for (const pattern of application.hosting.tests!.entries) {
+    if (endpoints.some((name) => namesFunction(pattern, name))) continue;
+    const what = `the entry "${pattern}"`;
+    const why = 'no code of the tests calls a function of that name itself';
+    log.leaveOut(what, why);
+    run.tell?.(`Warning: ${what} is not tested, since ${why}.`);
+  }
+}
+
+/** A guess comes and goes with the tests, so a baseline file cannot insist on one. */
+const wasGuessed = ({ application }: Instruments, endpoint: string): boolean =>
+  endpoint.startsWith('function ') && !application.hosting.tests!.entries.some((one) => namesFunction(one, endpoint));
 
 /** Records all that the cases have not reached. @throws Error where no request has called a store */
 function conclude(instruments: Instruments, { observed, work }: Stages, selection: Selection): void {
@@ -187,9 +220,11 @@ function conclude(instruments: Instruments, { observed, work }: Stages, selectio
     log.record(FAILED_TESTS_EVENT, { why: whyFailed });
     log.record(caseEvents.partial, { what: 'the requests of failed tests' });
   }
-  if (!isTimed(selection) && !selection.tests?.length && typeof run.selection !== 'object')
+  if (!isTimed(selection) && !selection.tests?.length && typeof run.selection !== 'object') {
     listUnknownWebhooks(instruments, names);
+    listUnknownEntries(instruments, names);
+  }
   for (const gone of (selection.patterns === undefined && planned.observed.known?.gone(whyFailed === undefined)) || [])
-    if (!work.isSkipped(gone.name)) log.record(caseEvents.endpoint, gone);
+    if (!work.isSkipped(gone.name) && !wasGuessed(instruments, gone.name)) log.record(caseEvents.endpoint, gone);
   schedule.ledger.verifySelection(run.selection);
 }

@@ -8,16 +8,20 @@ export interface Statement {
   /** Absent for a read, and for a write that has found no row. */
   readonly verb?: 'adds' | 'changes' | 'removes';
   readonly writes: readonly string[];
+  /** It makes, alters, drops or truncates a table. */
+  readonly isOfSchema?: true;
 }
 
 /** Tests make databases and schemas with random names. */
 const unqualified = (table: string): string => table.replace(/^.*\./, '');
 
+const changesSchema = ({ shape }: TracedCall): boolean => /^(create|alter|drop|truncate)\b/.test(shape);
+
 export function verbOf(call: TracedCall): Statement['verb'] {
   const { kind, shape, protocol, outcome, isEmpty, isDurable, mayWrite } = call;
   if (traitsOf(protocol).effect === 'sends') return isDurable ? 'adds' : undefined;
   if (outcome !== 'ok' || !(mayWrite || (kind === 'write' && !isEmpty))) return undefined;
-  if (/^(create|alter|drop|truncate)\b/.test(shape)) return undefined;
+  if (changesSchema(call)) return undefined;
   if (/^insert\b/.test(shape) && !/ on (conflict|duplicate)\b/.test(shape)) return 'adds';
   return /^del/i.test(shape) ? 'removes' : 'changes';
 }
@@ -29,5 +33,11 @@ export function statementOf(call: TracedCall): Statement {
   const verb = verbOf(call);
   const tables = (names: readonly string[]) => (traitsOf(protocol).hasTransactions ? names.map(unqualified) : names);
   // A stored function names no table.
-  return { shape, touches: tables(touches), writes: writes.length > 0 ? tables(writes) : [to], ...(verb && { verb }) };
+  return {
+    shape,
+    touches: tables(touches),
+    writes: writes.length > 0 ? tables(writes) : [to],
+    ...(verb && { verb }),
+    ...(changesSchema(call) && { isOfSchema: true }),
+  };
 }

@@ -5,7 +5,7 @@ import { targetOfTests } from '../init/tests.ts';
 import { run } from './run.ts';
 import { withNamedConfiguration } from './run-files.ts';
 
-export type TestFlags = RunFlags & { readonly with?: string };
+export type TestFlags = RunFlags & { readonly with?: string; readonly entry?: readonly string[] };
 
 /** `run` for a project's own tests, which need no file. Resolves with the exit code. @throws Misuse */
 export function test(
@@ -19,24 +19,36 @@ export function test(
   refuseNesting(given, io);
   const { names, flags } = withNamedConfiguration(words, given, io);
   const { config } = flags;
+  const { entry: entries = [] } = given;
+  if (entries.some((name) => !/\w/.test(name)))
+    throw new Misuse('--entry', '--entry needs the name of a function, as in --entry shop.orders.place');
+  const ofEntries = entries.map((name) => `--entry ${shellWord(name)}`);
   if (config === undefined) {
     if (!command[0])
       throw new Misuse('--', 'name the command of your tests after "--", as in: qflow-chaos test -- pytest');
-    const target = targetOfTests(io.workingDirectory, command, given.with?.split(','));
+    const found = targetOfTests(io.workingDirectory, command, given.with?.split(','));
+    const target = { ...found, tests: { ...found.tests, entries } };
     const stores = Object.values(target.services).join(',');
     if (given.with === undefined) io.error(`Stores, by the project's files: --with ${stores}\n`);
-    return run(names, { ...flags, ownTests: { command, target, flags: [`--with ${stores}`] } }, io, catalogues);
+    return run(
+      names,
+      { ...flags, ownTests: { command, target, flags: [`--with ${stores}`, ...ofEntries] } },
+      io,
+      catalogues,
+    );
   }
   const { tests, ...keys } = Object(readConfiguration(config, io.workingDirectory, io.environment).target);
   if (tests === undefined)
     throw new Misuse(config, `${config} has no "target.tests"; add it, or use "qflow-chaos run"`);
   if (given.with !== undefined)
     throw new Misuse('--with', `${config} names the stores under "services"; leave out --with`);
-  if (command.length === 0) return run(names, flags, io, catalogues);
-  const target = { ...keys, tests: { ...(tests.run && tests), run: command } };
+  if (command.length + entries.length === 0) return run(names, flags, io, catalogues);
+  const written = tests.run ? tests : { run: tests };
+  const added = { ...(command.length > 0 && { run: command }), entries: [written.entries ?? [], entries].flat() };
+  const target = { ...keys, tests: { ...written, ...added } };
   return run(
     names,
-    { ...flags, ownTests: { command, target, flags: [`--config ${shellWord(config)}`] } },
+    { ...flags, ownTests: { command, target, flags: [`--config ${shellWord(config)}`, ...ofEntries] } },
     io,
     catalogues,
   );

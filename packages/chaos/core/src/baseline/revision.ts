@@ -11,7 +11,10 @@ export const REVISIONS = {
   paths: 2,
   /** Tables with any name, the columns that a GET writes, and further calls. */
   tables: 3,
-  /** The paths and pairs of tests are planned from a whole run, and each replay has to match its test's own response. Noise hides no response. */
+  /**
+   * The paths and pairs of tests are planned from a whole run, and each replay has to match its test's own response. Noise hides no response.
+   * Tasks, commands, functions and handlers are entries.
+   */
   plans: 4,
   latest: 4,
 } as const;

@@ -28,7 +28,10 @@ export const trafficSchema = either(
   z.strictObject({ run, ...options.shape }, 'must be a command, "manual", or a map with "run"'),
 );
 
-const optionsOfTests = options.pick({ env: true, skip: true, idleTimeout: true });
+const optionsOfTests = options.pick({ env: true, skip: true, idleTimeout: true }).extend({
+  /** The functions that tests call, and that get all cases. */
+  entries: list('must be a list of functions, as in [shop.orders.place]'),
+});
 
 /** The command of tests that call the application inside their own process. */
 export const testsSchema = either(

@@ -18,7 +18,7 @@ def install(module: Any) -> None:
     def observe(original: Any, handler: Any, environ: wsgi.Environ) -> Any:
         def call(own: wsgi.Environ) -> Response:
             try:
-                return _response_of(original(copy(as_now), own))
+                return response_of(original(copy(as_now), own))
             finally:
                 connections.close_all()
 
@@ -36,7 +36,7 @@ def install(module: Any) -> None:
             async with ThreadSensitiveContext():
                 try:
                     response = await original(copy(as_now), {**own, "_body_file": payload(body)})
-                    whole: Response = await sync_to_async(_response_of)(response)
+                    whole: Response = await sync_to_async(response_of)(response)
                     return whole
                 finally:
                     await sync_to_async(connections.close_all)()
@@ -66,6 +66,6 @@ def _loaded_copy(handler: Any, is_async: bool) -> Any:
     return copy(handler)
 
 
-def _response_of(response: Any) -> Response:
+def response_of(response: Any) -> Response:
     cookies = [("set-cookie", cookie.OutputString()) for cookie in response.cookies.values()]
     return Response(response.status_code, [*response.items(), *cookies], b"".join(response))

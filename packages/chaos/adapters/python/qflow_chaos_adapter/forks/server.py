@@ -11,6 +11,8 @@ from .threads import start_new_thread
 
 SenderOf = Callable[[str], Sender]
 
+CALL_PATH = "/.qflow-chaos/call/"
+
 
 def serve(listener: socket, sender_of: SenderOf, on_first_use: Callable[[], object]) -> None:
     descriptors.readable(listener.fileno(), waits=True)
@@ -33,12 +35,19 @@ def _handle(link: socket, sender_of: SenderOf) -> None:
     serving.current.set(served)
     if request.headers.pop("x-qflow-trace", None):
         exceptions.follow()
-    status, headers, body = _response_to(request, sender_of(request.headers.pop("x-qflow-context", "")), served)
+    send = sender_of(request.headers.pop("x-qflow-context", ""))
+    status, headers, body = _response_to(request, _send_call if request.url.startswith(CALL_PATH) else send, served)
     exceptions.report_last()
     if served.route is not None:
         headers.append(("x-qflow-route", quote(dumps(served.route))))
     has_body = request.method != "HEAD" and status not in (204, 304)
     http.respond(link, Response(status, headers, body if has_body else b""))
+
+
+def _send_call(request: Request) -> Response:
+    from ..entries import borrowed
+
+    return borrowed.send(request.url.removeprefix(CALL_PATH), request.body)
 
 
 def _response_to(request: Request, send: Sender, served: Served) -> Response:

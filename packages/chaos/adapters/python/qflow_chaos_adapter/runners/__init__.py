@@ -3,6 +3,7 @@
 import json
 from collections.abc import Iterator
 from contextlib import contextmanager
+from os import getpid
 
 from .. import hooks, run, tool
 
@@ -21,6 +22,7 @@ runs_all = _chosen is None and not _only
 
 def begin(test: str, file: str) -> None:
     run.test = test
+    run.test_pid = getpid()
     tool.tell("begin", test=test, file=file)
 
 

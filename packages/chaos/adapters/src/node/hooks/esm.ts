@@ -1,8 +1,11 @@
 // The exports of an ES module cannot be replaced, so its source gets a call of the hook.
 import Module, { type LoadHook } from 'node:module';
 import { fileURLToPath } from 'node:url';
+import { TEST_CODE } from '../../contract.ts';
+import { root } from '../tool/settings.ts';
 import { LOADER_VARIABLE } from '../variables.ts';
 import { type Library, libraryAt, libraryNamed } from './library.ts';
+import { REWRITER, rewriteSources, withGlobal } from './sources.ts';
 import type { Internal } from './wrap.ts';
 
 interface Patch {
@@ -14,33 +17,76 @@ interface Patch {
 
 type Hook = (library: Library, ...args: Internal[]) => unknown;
 
-const KEY = 'qflow-chaos.hooks';
-const patches: Patch[] = [];
+const KEY = '__qflowChaosHook';
+const ofModules: Patch[] = [];
+const ofAllFormats: Patch[] = [];
 const hooks: Hook[] = [];
 
+const withHook = (patch: Patch, hook: Hook): Patch => ({
+  ...patch,
+  put: patch.put.replace('HOOK', `${KEY}(${hooks.push(hook) - 1}, FILE)`),
+});
+
+/** For a library whose CommonJS build has another hook, or that has none. */
 export function onImport(patch: Patch, hook: Hook): void {
-  const call = `globalThis[Symbol.for('${KEY}')](${hooks.push(hook) - 1}, import.meta.url)`;
-  patches.push({ ...patch, put: patch.put.replace('HOOK', call) });
+  ofModules.push(withHook(patch, hook));
 }
 
-/** Its source runs in another thread, so it can use nothing of this module. */
+/** Patches a library in any format, and under any runner. */
+export function onSource(patch: Patch, hook: Hook): void {
+  ofAllFormats.push(withHook(patch, hook));
+}
+
+// The source of the next two functions runs in another thread, so they can use nothing of this module.
+
+function patched(all: readonly Patch[], source: string, url: string): string {
+  const file = JSON.stringify(url).replace(/\$/g, '$$$$');
+  const own = all.filter((patch) => patch.url.test(url));
+  return own.reduce((text, { find, put }) => text.replace(find, put.split('FILE').join(file)), source);
+}
+
 const loaderOf =
-  (all: readonly Patch[]): LoadHook =>
+  (
+    all: readonly Patch[],
+    patch: typeof patched,
+    rewrite: (text: string, url: string) => string,
+    isTest: (url: string) => boolean,
+  ): LoadHook =>
   async (url, context, next) => {
     const module = await next(url, context);
-    const own = all.filter((patch) => patch.url.test(url));
-    if (own.length === 0 || module.format !== 'module') return module;
+    const isWanted = isTest(url) || all.some((one) => one.url.test(url));
+    if (!isWanted || !/^module/.test(module.format ?? '') || !module.source) return module;
     const source = Buffer.from(module.source as string).toString();
-    return { ...module, source: own.reduce((text, { find, put }) => text.replace(find, put), source) };
+    return { ...module, source: isTest(url) ? rewrite(source, url) : patch(all, source, url) };
   };
+
+export function patchSources(): void {
+  withGlobal(KEY, (at: number, url: string) =>
+    hooks[at]!.bind(undefined, libraryAt(url.startsWith('file:') ? fileURLToPath(url) : url)),
+  );
+  rewriteSources((source, file) => patched(ofAllFormats, source, file));
+}
 
 /** Costs a thread. */
 export function patchModules(): void {
   libraryNamed('Node.js', () => process.versions.node).need(Module.register, 'module.register');
-  const value = (at: number, url: string) => hooks[at]!.bind(undefined, libraryAt(fileURLToPath(url)));
-  Object.defineProperty(globalThis, Symbol.for(KEY), { value });
-  const list = patches.map(({ url, find, put }) => `{ url: ${url}, find: ${find}, put: ${JSON.stringify(put)} }`);
+  const list = [...ofModules, ...ofAllFormats].map(
+    ({ url, find, put }) => `{ url: ${url}, find: ${find}, put: ${JSON.stringify(put)} }`,
+  );
+  // ts-node checks the types of a source that this loader has read.
+  const checksTypes = /\bts-node\b/.test([process.env.NODE_OPTIONS, ...process.execArgv].join());
+  const loader = `
+    import { createRequire } from 'node:module';
+    import { relative } from 'node:path';
+    import { fileURLToPath } from 'node:url';
+    const rewriter = ${JSON.stringify(REWRITER)};
+    const isTypeScript = (url) => /\\.[cm]?ts(\\?|$)/.test(url);
+    const rewrite = (source, url) => createRequire(rewriter)(rewriter).rewriteCalls(source, isTypeScript(url));
+    const isTest = (url) =>
+      url.startsWith('file:') && !url.includes('/node_modules/') && !(${checksTypes} && isTypeScript(url)) &&
+      ${TEST_CODE}.test(relative(${JSON.stringify(root)}, fileURLToPath(url)));
+    export const load = (${loaderOf})([${list}], ${patched}, rewrite, isTest);`;
   process.env[LOADER_VARIABLE] = '1';
-  Module.register(`data:text/javascript,${encodeURIComponent(`export const load = (${loaderOf})([${list}])`)}`);
+  Module.register(`data:text/javascript,${encodeURIComponent(loader)}`);
   delete process.env[LOADER_VARIABLE];
 }

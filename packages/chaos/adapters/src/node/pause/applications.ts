@@ -20,7 +20,8 @@ const MOST_CONTEXTS = 1000;
 export const contexts = new Map<number, Context>();
 let count = 0;
 
-export function addContext(application: Application, { socket }: IncomingMessage): number {
+export function addContext(application: Application, request?: IncomingMessage): number {
+  const socket = request?.socket;
   const connection = { remoteAddress: socket?.remoteAddress, encrypted: socket && Reflect.get(socket, 'encrypted') };
   contexts.set(++count, { application, connection });
   contexts.delete(count - MOST_CONTEXTS);

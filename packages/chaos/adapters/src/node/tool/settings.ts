@@ -7,7 +7,7 @@ export const settings: Required<Settings> = JSON.parse(process.env[SETTINGS_VARI
 /** A server has no `tests`, so the modules that it loads ask this first. */
 export const isUnderTests = settings.tests !== undefined;
 
-const root = files.realpathSync(settings.directory);
+export const root = files.realpathSync(settings.directory);
 
 /** Relative to the project where it lies inside. */
 export function shortPath(path: string): string {

@@ -47,7 +47,7 @@ export function excuseOf(sighting: Sighting): string | undefined {
   const { alarm } = sighting;
   if (noiseOf(alarm) !== undefined && alarm.mismatch !== undefined)
     return `Only a warning, since the other data is right. To fail on it, add under "target": compare: ${listOf(noiseAmongRows(alarm))}`;
-  if (onlyWarns(alarm.rule)) return ruleOf(alarm).excuse?.(alarm);
+  if (onlyWarns(alarm.rule)) return ruleOf(alarm).excuse?.(alarm) ?? whyLowered(sighting);
   return whyLowered(sighting) ?? adviceToIgnore(withoutNoise(sighting));
 }
 

@@ -22,11 +22,12 @@ export function phrasesOf(sighting: Sighting) {
   const target = point?.writes[0] ?? point?.touches[0];
   const ofCall =
     point && `a call to ${point.dependency}${target === undefined ? '' : ` for ${withPlaceholders(target)}`} fails`;
-  const race = `a race of ${operations.length === 1 ? 'two requests of ' : ''}${who}`;
+  const noun = requests?.[0]?.lacksResponse ? 'call' : 'request';
+  const race = `a race of ${operations.length === 1 ? `two ${noun}s of ` : ''}${who}`;
   return {
     who,
     subject: sighting.alarm.subject,
-    both: operations.length === 1 ? `two concurrent requests of ${who}` : `in a race, both ${who}`,
+    both: operations.length === 1 ? `two concurrent ${noun}s of ${who}` : `in a race, both ${who}`,
     /** The operation alone where there is no race. */
     race: isRace(sighting) ? race : who,
     what: `${distinct.slice(0, MOST_NAMES).join(', ') || 'the item'}${more}`,

@@ -62,10 +62,10 @@ function diagnose(sighting: OfError, { race }: Phrases, uncaught: string | undef
 function titleOf(sighting: OfError): string {
   const own = requestIn(sighting, laneOf(sighting))?.name;
   const other = requestIn(sighting, 1 - laneOf(sighting))?.name;
-  const response = sighting.alarm.status || 'a broken connection';
-  return own === other
-    ? `one of two concurrent requests of ${own} gets ${response}`
-    : `${own} gets ${response} in a race with ${other}`;
+  const [noun, end] = requestIn(sighting, laneOf(sighting))?.lacksResponse
+    ? ['calls', 'raises an exception']
+    : ['requests', `gets ${sighting.alarm.status || 'a broken connection'}`];
+  return own === other ? `one of two concurrent ${noun} of ${own} ${end}` : `${own} ${end} in a race with ${other}`;
 }
 
 /** Whether one request only deletes from a table that the other uses, and no other conflict explains the error. */

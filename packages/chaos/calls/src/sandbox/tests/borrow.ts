@@ -1,3 +1,4 @@
+import { CALL_PATH } from '@qflow/adapters';
 import { fieldsOf } from '../../model/invocation.ts';
 import type { Probe } from '../../model/observation.ts';
 import { jsonIn } from '../../recording/message.ts';
@@ -29,6 +30,7 @@ const placesIn = (template = '') =>
   }));
 
 function urlWith({ invocation: request, route }: Probe, own: Probe, values: Readonly<Record<string, unknown>>): string {
+  if (request.address !== undefined) return CALL_PATH + encodeURIComponent(request.address);
   if (route === undefined) return request.url;
   const wanted = placesIn(route.template);
   const offered = placesIn(own.route?.template);

@@ -6,6 +6,7 @@ import {
   CoverageLog,
   claimsFolderOf,
   storeVariables,
+  TEST_CODE,
   type TestSettings,
   variablesInFiles,
   variablesOfClients,
@@ -13,6 +14,7 @@ import {
 import type { Cluster, ProgramExit } from '@qflow/core';
 import type { Application } from '@qflow/systems';
 import { stacksFileOf } from '../../code/stacks-file.ts';
+import { lastPartOf } from '../../model/named-functions.ts';
 import { UNBOUNDED_MS } from '../../recording/source.ts';
 import type { OwnStores } from './stores.ts';
 
@@ -61,7 +63,14 @@ export async function runTests(
     stacksFile,
     coverage: watched && { ...watched, service: services[0]!.name, logFile: new CoverageLog(stacksFile).path },
     egress: tests!.egressOf(cluster),
-    tests: { ...given, chosenFile, stores: stores.addresses, servicePorts },
+    tests: {
+      ...given,
+      chosenFile,
+      stores: stores.addresses,
+      servicePorts,
+      namedFunctions: tests!.entries.map(lastPartOf),
+      testCode: TEST_CODE.source,
+    },
   };
   const environment = {
     ...own,

@@ -4,7 +4,7 @@ import { createServer, type IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { json } from 'node:stream/consumers';
 import { stripVTControlCharacters } from 'node:util';
-import { HEADERS, type Messages, STORE_PROTOCOLS } from '@qflow/adapters';
+import { CALL_KINDS, HEADERS, type Messages, STORE_PROTOCOLS } from '@qflow/adapters';
 import * as z from 'zod';
 
 /** A body of 16 MB in Base64, with its headers. */
@@ -32,7 +32,16 @@ const protocol = z.enum(STORE_PROTOCOLS);
 /** Python sends None. */
 const optional = <Value>(schema: z.ZodType<Value>) => schema.nullish().transform((value) => value ?? undefined);
 
-export const routeSchema = z.object({ template: name, params: texts });
+export const routeSchema = z.object({ template: name, params: texts, formerTemplate: optional(name) });
+
+const callSchema = z.object({
+  kind: z.enum(CALL_KINDS),
+  name,
+  isRedelivered: optional(z.boolean()),
+  isOfBody: optional(z.boolean()),
+  address: optional(name),
+  code: optional(name),
+});
 
 const schemas: { readonly [Name in keyof Messages]: z.ZodType<Message<Name>> } = {
   begin: z.object({ test: name, file: name }),
@@ -54,8 +63,16 @@ const schemas: { readonly [Name in keyof Messages]: z.ZodType<Message<Name>> } =
     route: optional(routeSchema),
     hasOnlySqlite: optional(z.boolean()),
     forks: z.boolean(),
+    call: optional(callSchema),
+    isNew: optional(z.boolean()),
   }),
-  response: z.object({ context: z.int(), status: z.int(), json: optional(z.string()), route: optional(routeSchema) }),
+  response: z.object({
+    context: z.int(),
+    status: z.int(),
+    functions: optional(z.array(name)),
+    json: optional(z.string()),
+    route: optional(routeSchema),
+  }),
   pause: z.object({ port, resetPort: port, forks: z.boolean(), tellsIdle: optional(z.boolean()) }),
   decline: z.object({ cause: z.enum(['transaction', 'event-loop', 'no-fork']) }),
   clock: z.object({}),

@@ -61,7 +61,7 @@ export async function probeOf(
   const [gap] = stores.gapsOf(recorder.trace);
   const refusal = server.takeRefusal();
   const unanswered = missed();
-  const route = known ?? (response && routeIn(response));
+  const route = known ?? server.routeFrom(response && routeIn(response));
   const said = server.lastError ?? (response ? excerptOf(response) : 'no response');
   const probe: Probe = {
     test,

@@ -1,7 +1,8 @@
 import { HEADERS, type Route } from '@qflow/adapters';
 import type { ProgramExit } from '@qflow/core';
-import { EndpointNames, isQuery } from '../../model/endpoint-names.ts';
-import { type Invocation, overHttp } from '../../model/invocation.ts';
+import { EndpointNames, isQuery, operationIn } from '../../model/endpoint-names.ts';
+import { type Invocation, lacksResponse, overHttp } from '../../model/invocation.ts';
+import { namesFunction } from '../../model/named-functions.ts';
 import { endToEnd } from '../../recording/upstream.ts';
 import { type Given, runTests } from './command.ts';
 import { type Handlers, type Message, openControl } from './control.ts';
@@ -32,12 +33,17 @@ export interface Announced extends Sendable {
   /** A set-up sends it that several tests share. */
   readonly isShared: boolean;
   readonly forks: boolean;
+  readonly hasOnlySqlite: boolean;
   readonly pid: number;
 }
 
-/** By the route of its framework, and otherwise as in traffic. */
-export const endpointOf = ({ invocation, route }: Pick<Sendable, 'invocation' | 'route'>): string =>
-  new EndpointNames().of(invocation, [], route && `${invocation.method} ${route.template}`).name();
+/** A request is named by the route of its framework, and otherwise as in traffic. */
+export function endpointOf({ invocation, route }: Pick<Sendable, 'invocation' | 'route'>): string {
+  const { kind, name, method } = invocation;
+  if (kind === 'graphql') return `graphql${operationIn(invocation)}`;
+  if (kind !== 'request' && kind !== 'handler') return `${kind} ${name}`;
+  return new EndpointNames().of(invocation, [], route && `${method} ${route.template}`).name();
+}
 
 type Told = 'begin' | 'end' | 'share' | 'login' | 'migrated';
 
@@ -202,7 +208,8 @@ export class TestRun {
       response: async (message, pid) => {
         const announced = this.#open.get(`${pid} ${message.context}`);
         this.#open.delete(`${pid} ${message.context}`);
-        if (announced !== undefined) await follower.onResponse(announced, message);
+        if (announced !== undefined)
+          await follower.onResponse(announced, { ...message, route: server.routeFrom(message.route) });
       },
       pause: async (message, pid) => {
         if (this.#pause !== undefined) throw new Error(IN_PARALLEL);
@@ -231,8 +238,10 @@ export class TestRun {
     };
   }
 
-  #onRequest({ group = '', context, method, url, route, forks, ...message }: Message<'request'>, pid: number): boolean {
-    if (message.hasOnlySqlite) throw new Error(ON_SQLITE);
+  #onRequest({ group = '', context, method, url, call, forks, ...message }: Message<'request'>, pid: number): boolean {
+    const { hasOnlySqlite = false, isNew = call !== undefined } = message;
+    // A test of a function may use SQLite, although the tests of requests use a server.
+    if (hasOnlySqlite && !lacksResponse(call ?? {})) throw new Error(ON_SQLITE);
     const body = Buffer.from(message.body ?? '', 'base64');
     const headers = {
       ...endToEnd(message.headers),
@@ -240,17 +249,20 @@ export class TestRun {
       [HEADERS.token]: this.#token,
       [HEADERS.context]: String(context),
     };
-    const invocation = overHttp({ method, url, headers, body });
+    const { entries } = this.#server.instruments.application.hosting.tests!;
+    const isGuessed = call?.kind === 'function' && !entries.some((one) => namesFunction(one, call.name));
+    const invocation = { ...overHttp({ method, url, headers, body }), ...call, isGuessed, isNew };
     const test = this.#running?.test ?? group;
-    // A test that polls sends another number of reads in each run, so these have a count of their own.
-    const place = `${isQuery(invocation) ? 'read' : 'write'} ${this.#fixtures.at(-1) ?? test}`;
+    // A test that polls sends another number of reads in each run, so these have a count of their own. So has each function.
+    const place = `${isQuery(invocation) ? 'read' : 'write'} ${call?.name ?? ''} ${this.#fixtures.at(-1) ?? test}`;
     const count = (this.#counts.get(place) ?? 0) + 1;
     this.#counts.set(place, count);
     const announced: Announced = {
       test,
       key: `${count} ${place}`,
       invocation,
-      route,
+      route: this.#server.routeFrom(message.route),
+      hasOnlySqlite,
       isWhole: message.body !== undefined,
       isShared: this.#running === undefined || this.#fixtures.length > 0,
       forks,

@@ -14,7 +14,7 @@ export const WITHOUT_STORE = `no request of the tests called a store of the run;
 export const WITHOUT_DATABASE =
   'Let the settings of the tests take DATABASE_URL in place of a mock or an embedded database, and let no .env or settings file override it. If they need no such store, name the others with --with.';
 export const WITHOUT_ADAPTER = `"test" works inside pytest and unittest from Python 3.10 on, and inside Jest, Vitest, Mocha and node:test, with the variables PYTHONPATH and NODE_OPTIONS that it sets; otherwise ${TRAFFIC}`;
-export const WITHOUT_REQUEST = `name tests that use a test client, or ${TRAFFIC}`;
+export const WITHOUT_REQUEST = `name tests that use a test client or call a task, name a function with --entry, or ${TRAFFIC}`;
 
 export function describeStop(stop: Stop): string {
   switch (stop.cause) {

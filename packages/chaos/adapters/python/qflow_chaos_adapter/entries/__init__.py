@@ -1,0 +1,1 @@
+"""Offers the tasks, commands, views and functions that a test calls, as the clients offer its requests."""

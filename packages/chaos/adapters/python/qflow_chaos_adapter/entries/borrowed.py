@@ -1,0 +1,39 @@
+"""Makes the call of another test, from its address and its arguments."""
+
+import inspect
+import json
+from importlib import import_module
+from typing import Any
+from urllib.parse import unquote
+
+from ..serving import Response
+from . import queues, surroundings
+from .offer import response_to_error
+
+
+def send(address: str, body: bytes | None) -> Response:
+    module, _, path = unquote(address).partition(":")
+    try:
+        callee: Any = import_module(module)
+        for name in path.split("."):
+            callee = getattr(callee, name)
+        function = queues.function_of(callee) or callee
+        fields = json.loads(body or b"{}")
+        if inspect.iscoroutinefunction(function):
+            return _send_async(function, fields)
+        with surroundings.entered(None):
+            function(**fields)
+    except (Exception, SystemExit) as error:
+        return response_to_error("task", error)
+    return Response(200, [], b"")
+
+
+def _send_async(function: Any, fields: dict[str, Any]) -> Response:
+    from ..clients import in_loop
+
+    async def respond() -> Response:
+        async with surroundings.entered_async():
+            await function(**fields)
+        return Response(200, [], b"")
+
+    return in_loop.serve(respond)
