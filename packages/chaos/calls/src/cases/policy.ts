@@ -41,7 +41,7 @@ export function whyLowered(sighting: Sighting): string | undefined {
   const { isNew, alarm } = sighting;
   const flags = guessesIn(sighting).map((name) => `--entry ${name}`);
   if (flags.length > 0)
-    return `Only a warning, since the tool has guessed this entry, and its caller may hold a lock. If it holds none, add: ${flags.join(' ')}`;
+    return `The tool has guessed this entry, so it gets no faults and only warns. If its callers hold no lock, add: ${flags.join(' ')}`;
   if (onlyWarns(alarm.rule) || noiseOf(alarm) !== undefined || !isNew) return undefined;
   return 'Only a warning, since earlier versions ran no such case here. --fail-on error fails the run on it.';
 }

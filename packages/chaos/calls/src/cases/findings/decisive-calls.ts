@@ -145,7 +145,10 @@ function ofFault(sighting: Sighting): readonly Candidate[] {
     earlier.findLast(({ call }) => dataWrittenBy(call!, sighting).length > 0);
   const stays = commit && writeOf(commit, sighting);
   const code = steps.find(({ reply }) => reply)?.reply?.code;
-  const response = code === undefined ? '' : `, and the client gets ${code || 'no response'}`;
+  const end = sighting.requests?.[0]?.lacksResponse
+    ? `the call ${code === 200 ? 'returns' : 'fails'}`
+    : `the client gets ${code || 'no response'}`;
+  const response = code === undefined ? '' : `, and ${end}`;
   const ofFaulted: Candidate = [faulted, () => `Here ${fault?.text}${response}.`];
   const ofStays: Candidate = [stays, () => 'This write is committed, and stays.'];
   const isOutside = (step: Step | undefined): boolean => step?.call?.kind === 'write' && !step.call.isInTransaction;

@@ -32,7 +32,7 @@ export function diagnose(whole: Sighting, uncaught?: string): Diagnosis {
   const usual = {
     consequence: rule.consequence,
     title: rule.title(phrases),
-    cure: rule.cure,
+    cure: (sighting.requests?.[0]?.lacksResponse && rule.cureOfCall) || rule.cure,
     ...rule.diagnose?.(sighting, phrases, uncaught),
     ...ofCommand,
   };

@@ -165,6 +165,7 @@ export class Findings {
     const meaning = { ...diagnose(sighting), ...forGate(sighting, this.#formerIdsOf) };
     const group = groupOf(sighting, meaning);
     const senders = [...(sighting.subject?.scenario.entries ?? []), ...(sighting.requests ?? [])];
+    const hasResponses = senders.some(({ lacksResponse }) => !lacksResponse);
     const tests = distinct(senders.flatMap(({ test }) => test || []));
     return {
       type: 'finding',
@@ -184,7 +185,7 @@ export class Findings {
       ),
       comparedWith: shown.comparedWith ?? '',
       differences: differencesIn(told.alarm),
-      ...(statuses && { outcomes: outcomesOf(statuses, shown.comparedWith) }),
+      ...(statuses && hasResponses && { outcomes: outcomesOf(statuses, shown.comparedWith) }),
       check: checkNameOf(sighting),
       time,
       until: this.#context.run.cluster.clock.nowNs() + WAITS.log.ms * 1e6,

@@ -22,6 +22,7 @@ export const errorInRace: Rule<'error-in-race'> = {
   title: ({ race }) => `${race} ends in a server error`,
   sentence: ({ sender, status }) => `${senders[sender]} got ${status || 'a broken connection'}`,
   cure: 'Retry the transaction after a conflict, or respond with 409.',
+  cureOfCall: 'Retry the transaction after a conflict.',
   diagnose,
   // Every request that a deletion overtakes fails on a line of its own, and one handler of errors serves them all.
   cause: (sighting) => (meetsDeletion(sighting) ? 'a deletion' : undefined),
@@ -42,20 +43,22 @@ function diagnose(sighting: OfError, { race }: Phrases, uncaught: string | undef
   const failed = failedCallIn(sighting)?.call;
   const title = `${titleOf(sighting)}${failed === undefined && uncaught ? `, with an uncaught ${uncaught}` : ''}`;
   if (sighting.alarm.isOnPurpose) return { title, consequence: 'minor' };
+  const isCall = requestIn(sighting, laneOf(sighting))?.lacksResponse;
+  const refuse = isCall ? 'give up' : 'respond with 404 or 409';
   if (failed?.error === 'duplicate')
     return {
       title,
-      cure: 'The unique constraint has refused the second row. Insert with an upsert, or catch that error and respond as to any duplicate.',
+      cure: `The unique constraint has refused the second row. Insert with an upsert, or catch that error and ${isCall ? 'go on with the row that exists' : 'respond as to any duplicate'}.`,
     };
   if (meetsDeletion(sighting))
     return {
       title,
-      cure: 'A row may be deleted while a request uses it. Catch that error and respond with 404 or 409, or lock the row when you read it.',
+      cure: `A row may be deleted while a request uses it. Catch that error and ${refuse}, or lock the row when you read it.`,
     };
   if (failed !== undefined) return { title };
   return {
     title,
-    cure: 'The data may change between two calls. Check the result of the later call too, and respond with 404 or 409.',
+    cure: `The data may change between two calls. Check the result of the later call too, and ${refuse}.`,
   };
 }
 

@@ -19,6 +19,7 @@ export const incomplete: Rule<'incomplete'> = {
   title: ({ who, what }) => `${who} reports success without its change of ${what}`,
   sentence: ({ mismatch }) => `the request was acknowledged without its whole effect on ${missingIn(mismatch)}`,
   cure: 'Make all writes in one transaction, and respond only after its commit.',
+  cureOfCall: 'Make all writes in one transaction, and let its error end the call.',
   diagnose: (sighting, { who, what }) =>
     isLaggingCount(sighting)
       ? laggingCount(what, `an ignored error in ${who}`)

@@ -26,6 +26,8 @@ export interface Rule<Name extends RuleName = RuleName> extends Omit<Diagnosis, 
   diagnose?(sighting: Sighting<Name>, phrases: Phrases, uncaught: string | undefined): Partial<Diagnosis>;
   /** For a command, where the usual words speak of responses and retries. */
   ofCommand?(phrases: Phrases): Partial<Diagnosis> & { readonly sentence: string };
+  /** In place of `cure`, for a task or a function. No client reads a status there. */
+  readonly cureOfCall?: string;
   /** The reason why it only warns, with the line of the configuration that changes this. */
   excuse?(alarm: Alarm<Name>): string;
   /** Findings that share it are shown as one, even on different lines. */
