@@ -165,6 +165,7 @@ target.tests:
   env: Variables beside those of your shell. `{db}` is the URL of a service.
   envFile: Files with further variables.
   skip: Endpoints that get no cases. `*` stands for any text.
+  entries: The [functions](../entries.md#functions) that your tests call, and that get all cases.
   idleTimeout: A command that is silent for so long is ended. The default is 3 minutes, and 15 before the first test.
 target.tls:
   ca: The file of the certificate authority.

@@ -49,7 +49,7 @@ test('a test that writes without a request is named, and changes no exit code', 
   const { said, status, tests } = await (await stages('test_requests.py::test_direct test_shared.py::test_like')).run();
 
   expect([status, tests?.withoutRequest], said).toEqual([0, ['test_requests.py::test_direct']]);
-  expect(said).toContain('1 test without a visible request (test_requests.py::test_direct)');
+  expect(said).toContain('1 test without an entry (test_requests.py::test_direct)');
 });
 
 test('a replay with other errors than its test leaves the path untested, and a refusal keeps its own reason', async () => {

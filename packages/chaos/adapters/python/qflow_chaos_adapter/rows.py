@@ -1,4 +1,4 @@
-"""A request or a worker reads its rows itself. A test hands it an object, which all the requests of a case would share."""
+"""A request or a worker reads its rows itself. Both requests of a case would share an object of the test."""
 
 import sys
 from copy import copy

@@ -147,8 +147,8 @@ export class Verifier {
     // A plain request would get a fresh fork, which no case has touched.
     const mayBeBroken = !sandbox?.forks && (mayBreakService || alarms.length > 0);
     if (!needsRestart() && mayBeBroken) alarms.push(...(await this.#plainRequest()));
-    for (const { event, how } of (await processes.newExits()).slice(0, 1))
-      alarms.unshift({ rule: 'crash', subject: event.node, exit: event, how });
+    for (const { event, how, error } of (await processes.newExits()).slice(0, 1))
+      alarms.unshift({ rule: 'crash', subject: event.node, exit: event, how, error });
     if ((breach.length > 0 && this.#invariantBreaches === 1) || alarms.some(({ rule }) => rules[rule].needsNewData))
       await this.startAnew();
     else if (needsRestart()) await this.#restart();

@@ -1,7 +1,8 @@
 import type { CaseRun, ClusterNode, Service } from '@qflow/core';
 import type { Waits } from '../trace/waits.ts';
 
-export type Exit = ReturnType<CaseRun['exits']>[number];
+/** @property error the uncaught error, where an adapter has told it */
+export type Exit = ReturnType<CaseRun['exits']>[number] & { readonly error?: string };
 
 /** Kills, pauses and restarts the processes of the application. Each undo is in the journal before its signal. */
 export class Processes {

@@ -1,5 +1,4 @@
 import { groupsOf } from '../effects/facts.ts';
-import { lacksResponse } from '../model/invocation.ts';
 import { hasSucceeded, type Observation, type Statements } from '../model/observation.ts';
 
 const writes = (one: Observation): boolean => hasSucceeded(one) && one.statements.summary !== '';
@@ -16,9 +15,13 @@ export function entriesAmong(
 ): readonly Observation[] {
   // Many tasks and commands only read, or only send a mail. A user who names a function wants to hear why it stays untested.
   const writing = new Set(all.filter(writes).map(({ endpoint }) => endpoint));
-  const known = all.filter(
-    (one) => !one.isGuessed && (!lacksResponse(one) || one.kind === 'function' || writing.has(one.endpoint)),
-  );
+  // The unit test of a handler often mocks all its stores.
+  const storing = new Set(all.flatMap(({ endpoint, statements }) => (statements.all.length > 0 ? endpoint : [])));
+  function isKnownEntry({ kind, endpoint, isGuessed }: Observation): boolean {
+    if (kind === 'task' || kind === 'command') return writing.has(endpoint);
+    return kind === 'handler' ? storing.has(endpoint) : !isGuessed;
+  }
+  const known = all.filter(isKnownEntry);
   const guessed = guesses ? all.filter((one) => one.isGuessed && writes(one)) : [];
 
   const ofKnown = [...new Set(known.map(({ statements }) => statements))];

@@ -23,6 +23,7 @@ function requestsOf([test, ...lines]: Test) {
     const observation: Omit<Observation, 'order'> = {
       ...{ key, test, carrier: test, endpoint, isRead, hasRoute: true, isRepeatable: true },
       ...{ isShared: false, isEvent: false, mayWriteLate: false, fields: '', input: lines[place]!, reads: [] },
+      kind: 'request',
       outcome: Object(response),
       statements: {
         all: [],

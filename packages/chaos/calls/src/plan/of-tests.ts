@@ -272,6 +272,8 @@ export class TestRequests {
         : counted.some(hasSucceeded)
           ? undefined
           : { cause: 'never-succeeded', statuses });
+    // Other work may have written while the test waited for that function.
+    if (planned.isGuessed && obstacle?.cause === 'no-change') return [];
     return [{ ...about, title: name, planned, obstacle }];
   }
 }

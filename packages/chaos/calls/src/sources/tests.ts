@@ -169,8 +169,8 @@ async function execute(pool: Pool, { work, rounds, plansOnTheWay }: Stages): Pro
 }
 
 const leftOutFor = (tests: readonly string[]) => ({
-  what: `the writes of ${counted(tests.length, 'test')} without a visible request (${someOf(tests)})`,
-  why: 'they call no entry; --entry names a function as one',
+  what: `the writes of ${counted(tests.length, 'test')} without an entry (${someOf(tests)})`,
+  why: 'only requests, tasks and named or guessed functions get cases; --entry names one',
 });
 
 /** A misspelt name would leave its function untested without a word. */

@@ -17,3 +17,9 @@ it('a function that a request runs', async () => {
 it('that request', async () => {
   await hono.request(`/hono/items/${await addItem(3)}/order`, { method: 'POST', body: '{"count":2}' });
 });
+
+// Vitest finds the file of this call in its stack.
+if (globalThis.vi)
+  it('an import', async () => {
+    assert.equal((await globalThis.vi.importActual('../shop.js')).priceOf(1), 5);
+  });

@@ -1,11 +1,11 @@
 """The arguments of a call: as the tool shows them, and as each case gets them."""
 
-import inspect
-import json
 import sys
 from contextlib import suppress
 from copy import copy
+from inspect import signature
 from io import BytesIO, StringIO
+from json import dumps
 from types import MethodType
 from typing import Any
 
@@ -20,7 +20,7 @@ _SCALARS = (str, int, float, bool, type(None))
 def described(function: Any, args: tuple[Any, ...], kwargs: dict[str, Any]) -> tuple[bytes, bool]:
     """Returns the arguments as JSON, and whether a call with that JSON as keywords would be the same."""
     try:
-        bound = inspect.signature(function).bind(*args, **kwargs)
+        bound = signature(function).bind(*args, **kwargs)
     except (TypeError, ValueError):
         return b"{}", False
     fields: dict[str, Any] = {}
@@ -30,7 +30,7 @@ def described(function: Any, args: tuple[Any, ...], kwargs: dict[str, Any]) -> t
         fields.update(value if parameter.kind is parameter.VAR_KEYWORD else {name: value})
         is_portable &= parameter.kind not in (parameter.VAR_POSITIONAL, parameter.POSITIONAL_ONLY)
     shown = _shown(fields, _MOST_DEPTH)
-    body = json.dumps(shown).encode()
+    body = dumps(shown).encode()
     return (body, is_portable and _is_plain(fields, _MOST_DEPTH)) if len(body) <= _MOST_BYTES else (b"{}", False)
 
 

@@ -12,10 +12,11 @@ from .files import file_of, is_of_project
 from .offer import Entry, offered, offered_async
 
 _NAMED = frozenset(run.settings["namedFunctions"])
+_VIEW = Entry("handler", "view")
 
 
 def stand_in_for(callee: Any, caller: str, is_awaited: bool) -> Any:
-    """Returns the callee itself unless it may be an entry. `caller` is the function of the tests that makes the call."""
+    """Returns the callee itself unless it may be an entry. `caller` names the function that makes the call."""
     if run.test is None or run.is_fork:
         return callee
     kind = type(callee)
@@ -25,17 +26,22 @@ def stand_in_for(callee: Any, caller: str, is_awaited: bool) -> Any:
     function = callee.__func__ if kind is MethodType else callee
     if type(function) is not FunctionType:
         return callee
-    entry = _handler_of(callee) or queues.task_run_by(callee) or _entry_of(callee, function, caller)
-    return callee if entry is None else _stand_in(callee, entry, is_awaited or inspect.iscoroutinefunction(function))
+    entry = queues.task_run_by(callee) or _entry_of(callee, function, caller)
+    may_be_view = views.may_be_view(callee)
+    if entry is None and not may_be_view:
+        return callee
+    return _stand_in(callee, entry, is_awaited or inspect.iscoroutinefunction(function), may_be_view)
 
 
-def _stand_in(callee: Any, entry: Entry, is_async: bool) -> Any:
-    offer = offered_async if is_async else offered
-    return lambda *args, **kwargs: offer(entry, callee, args, kwargs)
+def _stand_in(callee: Any, entry: Entry | None, is_async: bool, may_be_view: bool = False) -> Any:
+    def call(*args: Any, **kwargs: Any) -> Any:
+        __tracebackhide__ = True
+        own = _VIEW if may_be_view and views.is_view(callee, args, kwargs) else entry
+        if own is None:
+            return callee(*args, **kwargs)
+        return (offered_async if is_async else offered)(own, callee, args, kwargs)
 
-
-def _handler_of(callee: Any) -> Entry | None:
-    return Entry("handler", "view") if views.is_view(callee) else None
+    return call
 
 
 def _entry_of(callee: Any, function: Any, caller: str) -> Entry | None:

@@ -1,6 +1,7 @@
 """Notes which of the project's functions query inside a request or a task.
 
-Elsewhere the tool tells that by their statements. Those of Django are alike in any function that reads a row and saves it.
+Elsewhere the tool tells that by their statements.
+Those of Django are alike in any function that reads a row and saves it.
 """
 
 import sys

@@ -2,12 +2,12 @@
 
 import dis
 import sys
-import threading
 from collections import Counter
 from collections.abc import Awaitable, Callable, Iterator
 from contextlib import contextmanager
 from contextvars import copy_context
 from os import getpid
+from threading import current_thread, main_thread
 from typing import Any, NamedTuple
 
 from .. import hooks, pause, run, serving, tool
@@ -155,8 +155,8 @@ def _under_way(entry: Entry, call: _Call) -> Iterator[None]:
 def offered(entry: Entry, callee: Any, args: Arguments, kwargs: Keywords) -> Any:
     __tracebackhide__ = True
     # The test would go on beside a pause in a thread that it has started.
-    is_waited_for = entry.is_in_worker or threading.current_thread() is threading.main_thread() or _is_in_loop()
-    if not is_waited_for or not _fits(entry, args, kwargs) or not _is_offered(entry):
+    is_waited_for = entry.is_in_worker or current_thread() is main_thread() or _is_in_loop()
+    if not is_waited_for or not _is_offered(entry):
         return callee(*args, **kwargs)
     call = _Call(entry, callee, args, kwargs)
     is_wanted = call.is_wanted(call.send)
@@ -174,7 +174,7 @@ async def offered_async(entry: Entry, callee: Any, args: Arguments, kwargs: Keyw
     __tracebackhide__ = True
     if _is_in_loop():
         await in_loop.stop_tasks_of_the_test()
-    if not _is_in_loop() or not _fits(entry, args, kwargs) or not _is_offered(entry):
+    if not _is_in_loop() or not _is_offered(entry):
         return await callee(*args, **kwargs)
     call = _Call(entry, callee, args, kwargs)
 
@@ -188,10 +188,6 @@ async def offered_async(entry: Entry, callee: Any, args: Arguments, kwargs: Keyw
         result = await callee(*args, **kwargs)
         call.response = call.response_to(result)
     return result
-
-
-def _fits(entry: Entry, args: Arguments, kwargs: Keywords) -> bool:
-    return entry.kind != "handler" or views.request_among(args, kwargs) is not None
 
 
 def _is_in_loop() -> bool:

@@ -11,20 +11,27 @@ from typing import Any
 from ..clients import url_of
 from ..clients.django import response_of as whole_response_of
 from ..serving import Request, Response, Route
+from .files import file_of, is_of_project
 
 _PARAMETER = re.compile(r"\(\?P<(\w+)>(?:[^()]|\([^()]*\))*\)|<(?:\w+:)?(\w+)>")
 _METHODS = frozenset(("dispatch", "get", "post", "put", "patch", "delete"))
 
 
-def is_view(callee: Any) -> bool:
+def may_be_view(callee: Any) -> bool:
     if "django.test.client" not in sys.modules:
         return False
     if type(callee) is MethodType:
         return callee.__name__ in _METHODS and hasattr(type(callee.__self__), "as_view")
-    return _class_of(callee) is not None or _name_of(callee) in _templates()
+    return _class_of(callee) is not None or is_of_project(file_of(callee.__module__))
 
 
-def request_among(args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
+def is_view(callee: Any, args: tuple[Any, ...], kwargs: dict[str, Any]) -> bool:
+    """The routes come last, since a test may not expect their import."""
+    has_request = _request_among(args, kwargs) is not None
+    return has_request and (_class_of(callee) is not None or _name_of(callee) in _templates())
+
+
+def _request_among(args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
     request = args[0] if args else kwargs.get("request")
     return request if issubclass(type(request), sys.modules["django.http"].HttpRequest) else None
 
@@ -38,7 +45,7 @@ def in_transactions(view: Any) -> Any:
 
 def described(view: Any, args: tuple[Any, ...], kwargs: dict[str, Any]) -> tuple[Request, Route]:
     """A test may give its request any path, so the routes name the view."""
-    request = request_among(args, kwargs)
+    request = _request_among(args, kwargs)
     name = _name_of(view)
     template = _templates().get(name, name)
     values = [*args[1:], *(value for key, value in kwargs.items() if key != "request")]
@@ -86,16 +93,19 @@ def _name_of(view: Any) -> str:
     return ".".join([name, *(others or (["list" if actions & {"list", "create"} else "detail"] if actions else []))])
 
 
-@cache
 def _templates() -> dict[str, str]:
-    """The first route of each view."""
     from django.urls import get_resolver
 
     try:
-        return dict(reversed(list(_routes_in(get_resolver().url_patterns, "/"))))
+        return _first_routes_in(get_resolver())
     # A project may test its views without any routes.
     except Exception:
         return {}
+
+
+@cache
+def _first_routes_in(resolver: Any) -> dict[str, str]:
+    return dict(reversed(list(_routes_in(resolver.url_patterns, "/"))))
 
 
 def _routes_in(patterns: Any, prefix: str) -> Iterator[tuple[str, str]]:

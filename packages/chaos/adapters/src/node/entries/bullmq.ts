@@ -16,12 +16,12 @@ export function hookBullmq(): void {
 
 /**
  * Offers the job that a test adds for a worker of its own process. The test would go on beside a pause in that worker, so it pauses
- * here, and the cases call the processor themselves. Undefined for any other call.
+ * here, and the cases call the processor themselves.
  */
 export function callAdd(called: Called): unknown {
-  const { self: queue, method, args, site } = called;
-  const worker = method === 'add' && queue.Job && workers.find(({ name, closing }) => name === queue.name && !closing);
-  if (!worker) return undefined;
+  const { self: queue, args, site } = called;
+  const worker = queue.Job && workers.find(({ name, closing }) => name === queue.name && !closing);
+  if (!worker) return callPlainly(called);
   const [name, data, options] = args;
   function process(own: unknown) {
     const job = new queue.Job(queue, name, own, options, 'qflow-chaos');

@@ -10,12 +10,19 @@ export interface CallSite {
   readonly isOfBody: boolean;
 }
 
+/** A function of the project. */
+export interface Place {
+  readonly file: string;
+  /** Such as `Orders.place`. */
+  readonly name: string;
+}
+
 /** A call that the code of a test is about to make. */
 export interface Called {
   readonly callee: Internal;
   readonly self: Internal;
-  /** The name under which `self` has it. */
-  readonly method: string | undefined;
+  /** Absent for a function of a library or of the tests. */
+  readonly place: Place | undefined;
   readonly args: readonly Internal[];
   readonly site: CallSite;
 }

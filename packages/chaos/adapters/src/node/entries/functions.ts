@@ -4,27 +4,21 @@ import { isOfProject } from '../hooks/callers.ts';
 import type { Internal } from '../hooks/wrap.ts';
 import { projectPath, settings } from '../tool/settings.ts';
 import { copyOf, isRow, jsonOf, namedArguments, ownCopyOf } from './arguments.ts';
-import { type Called, callPlainly } from './call-site.ts';
+import { type Called, callPlainly, type Place } from './call-site.ts';
 import { reported } from './errors.ts';
 import { type Offer, type Outcome, offer, standingFor } from './offer.ts';
-import { projectFileOf } from './places.ts';
 import { isProcessor } from './processors.ts';
 
 const RETURNS: Outcome = { status: 200 };
 const named = new Set(settings.tests.namedFunctions);
 
 /** Offers a call of the project's own code as a task or a function. */
-export function callFunction(called: Called): unknown {
-  const { callee, self, method, args, site } = called;
-  const shortName = method ?? callee.name;
-  const isWanted = site.isOfBody || named.has(shortName) || named.has('*') || isJob(args[0]);
-  const owner = isWanted && method !== undefined ? classWith(self, method) : undefined;
-  // A decorator of a library may have wrapped a method of the project.
-  const file = isWanted ? (projectFileOf(callee) ?? (owner && projectFileOf(owner))) : undefined;
-  if (file === undefined) return callPlainly(called);
-
-  const name = `${projectPath(file)}:${owner?.name ? `${owner.name}.` : ''}${shortName || 'default'}`;
+export function callFunction(called: Called, { file, name: ownName }: Place): unknown {
+  const { callee, args, site } = called;
+  const name = `${projectPath(file)}:${ownName}`;
   const isTask = isJob(args[0]) && isProcessor(callee, file, args[0]);
+  const isNamed = named.has(ownName.split('.').at(-1)!) || named.has('*');
+  if (!(isTask || isNamed || site.isOfBody)) return callPlainly(called);
   const call: Call = isTask
     ? { kind: 'task', name, isRedelivered: true }
     : { kind: 'function', name, isOfBody: site.isOfBody };
@@ -64,15 +58,6 @@ export function offerWithoutResponse(
 }
 
 const isJob = (value: Internal): boolean => typeof value === 'object' && value !== null && 'data' in value;
-
-/** The class whose prototype has this method, or that has it as a static one. */
-function classWith(self: Internal, method: string): Internal {
-  if (Object(self) !== self || types.isProxy(self)) return undefined;
-  let holder = self;
-  while (holder && !Object.getOwnPropertyDescriptor(holder, method)) holder = Object.getPrototypeOf(holder);
-  const owner = typeof holder === 'function' ? holder : holder?.constructor;
-  return typeof owner === 'function' && owner.name !== 'Object' ? owner : undefined;
-}
 
 /** Whether a `throw` of the project has made it, as for a refusal. The engine throws these three classes for a bug. */
 function isMeant(error: Internal): boolean {

@@ -8,7 +8,6 @@ import { projectPath } from '../tool/settings.ts';
 import { type Called, callPlainly } from './call-site.ts';
 import { reported } from './errors.ts';
 import { NO_ENTRY, type Offer, type Outcome, offer } from './offer.ts';
-import { projectFileOf } from './places.ts';
 
 /** A body that takes longer to end is a stream. */
 const STREAM_MS = 1000;
@@ -21,14 +20,13 @@ export const isRequest = (value: unknown): value is Request => isTagged(value, '
 
 /** Offers a call of any function that gets a `Request`. It is an entry if it gives a `Response`. */
 export function callHandler(called: Called): unknown {
-  const { callee, args, site } = called;
+  const { callee, args, site, place } = called;
   const [request, ...rest] = args as [Request, ...Internal[]];
   if (!site.isAwaited && !types.isAsyncFunction(callee)) return callPlainly(called);
-  const file = projectFileOf(callee);
   const handle = (own: Request) => callPlainly({ ...called, args: [own, ...rest] });
   // Next.js hands the parameters of a route over as a promise.
   return Promise.resolve(rest[0]?.params).then((params) => {
-    const route = routeOfHandler(new URL(request.url).pathname, file, params);
+    const route = routeOfHandler(new URL(request.url).pathname, place?.file, params);
     return offerRequest(request, handle, () => route, { kind: 'handler', name: callee.name });
   });
 }

@@ -1,9 +1,11 @@
 import { Session } from 'node:inspector';
 import { isAbsolute } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { types } from 'node:util';
 import { isOfProject } from '../hooks/callers.ts';
 import { isTestCode } from '../hooks/sources.ts';
 import type { Internal } from '../hooks/wrap.ts';
+import type { Place } from './call-site.ts';
 
 const SLOT = Symbol.for('qflow-chaos.located');
 
@@ -14,8 +16,24 @@ const files = new WeakMap<object, string | undefined>();
 const scripts = new Map<string, string>();
 let session: Session | undefined;
 
-/** The file that defines a function, unless that belongs to a library or to the tests. */
-export function projectFileOf(callee: object): string | undefined {
+/** Undefined for a function of a library or of the tests. @param method the name under which `self` has it */
+export function placeOf(callee: Internal, self: unknown, method: string | undefined): Place | undefined {
+  const owner = method === undefined ? undefined : classWith(self, method);
+  // A decorator of a library may have wrapped a method of the project.
+  const file = projectFileOf(callee) ?? (owner && projectFileOf(owner));
+  return file && { file, name: [owner?.name, method ?? (callee.name || 'default')].filter(Boolean).join('.') };
+}
+
+/** The class whose prototype has this method, or that has it as a static one. */
+function classWith(self: Internal, method: string): Internal {
+  if (Object(self) !== self || types.isProxy(self)) return undefined;
+  let holder = self;
+  while (holder && !Object.getOwnPropertyDescriptor(holder, method)) holder = Object.getPrototypeOf(holder);
+  const owner = typeof holder === 'function' ? holder : holder?.constructor;
+  return typeof owner === 'function' && owner.name !== 'Object' ? owner : undefined;
+}
+
+function projectFileOf(callee: object): string | undefined {
   if (!files.has(callee))
     files.set(callee, sourceOf.call(callee).endsWith('[native code] }') ? undefined : located(callee));
   return files.get(callee);

@@ -1,6 +1,6 @@
 // This file is a bundle of its own, so only a process that runs tests loads the parser.
 import { type ParserPlugin, parse } from '@babel/parser';
-import type { CallExpression, Node } from '@babel/types';
+import type { CallExpression, Node, Program } from '@babel/types';
 import { CALL_HOOK, type CallSite } from './call-site.ts';
 
 /** The place of a node in the code of a test. */
@@ -23,6 +23,7 @@ const SET_UP = /\b(before|after)(Each|All)?\b|\bextend\b|\bsuiteSetup\b|\bsetup\
  */
 export function rewriteCalls(source: string, isTypeScript: boolean): string {
   const insertions: Insertion[] = [];
+  let wrapper: Node | undefined;
   const textOf = (node: Node): string => source.slice(node.start!, node.end!);
 
   function rewrite(call: CallExpression, site: CallSite): void {
@@ -45,10 +46,10 @@ export function rewriteCalls(source: string, isTypeScript: boolean): string {
   function scopeOf(node: Node, parent: Node, scope: Scope): Scope {
     if (isFunction(node)) {
       const isCallback = parent.type === 'CallExpression' && !SET_UP.test(textOf(parent.callee).slice(-40));
-      // Jest and Vitest put a function around the whole file.
-      const isWrapper = node.start! < 100 && source.length - node.end! < 100;
-      return { isWaitedFor: false, isOfBody: scope.isOfBody && (isCallback || isWrapper) };
+      return { isWaitedFor: false, isOfBody: scope.isOfBody && (isCallback || node === wrapper) };
     }
+    // Such a call may define a factory or a fixture.
+    if (parent.type === 'VariableDeclarator' && node.type === 'CallExpression') return { ...scope, isOfBody: false };
     const isResult =
       parent.type === 'ArrowFunctionExpression' && parent.body === node && node.type !== 'BlockStatement';
     return isResult || waitsFor(parent) || parent.type === 'ReturnStatement' ? { ...scope, isWaitedFor: true } : scope;
@@ -65,6 +66,7 @@ export function rewriteCalls(source: string, isTypeScript: boolean): string {
     const plugins: ParserPlugin[] = isTypeScript ? ['typescript', 'decorators-legacy'] : [];
     const options = { sourceType: 'unambiguous', allowReturnOutsideFunction: true, attachComment: false } as const;
     const { program } = parse(source, { ...options, plugins, allowAwaitOutsideFunction: true });
+    wrapper = wrapperOf(program);
     visit(program, program, { isWaitedFor: false, isOfBody: true });
   } catch {
     return source;
@@ -78,6 +80,13 @@ export function rewriteCalls(source: string, isTypeScript: boolean): string {
       return kept + text;
     });
   return parts.join('') + source.slice(position);
+}
+
+/** Jest and Vitest put a function around the whole file. */
+function wrapperOf({ body: [only, other] }: Program): Node | undefined {
+  if (only?.type !== 'ExpressionStatement' || other !== undefined) return undefined;
+  const [property] = only.expression.type === 'ObjectExpression' ? only.expression.properties : [];
+  return property?.type === 'ObjectProperty' ? property.value : only.expression;
 }
 
 /** TypeScript turns `await` into `yield` for older targets. */

@@ -6,7 +6,7 @@ import type { Rule } from './rule.ts';
 
 declare module '../alarm.ts' {
   interface Evidence {
-    crash: { exit: NodeEvent; how: string };
+    crash: { exit: NodeEvent; how: string; error?: string | undefined };
   }
 }
 
@@ -16,6 +16,8 @@ export const crash: Rule<'crash'> = {
   title: ({ failure }) => `a process exits when ${failure}`,
   sentence: ({ exit, how }) => `${exit.node} exited by itself: ${how}`,
   cure: 'Handle the error that the log shows. If the process exits on purpose and a supervisor restarts it, add "lives" to "accept".',
+  // A driver throws the same error in any request where its connection has no listener for errors.
+  cause: (sighting) => faultedCallOf(sighting) && sighting.alarm.error,
   traits: (sighting) => [
     ...operationsOf(sighting),
     withoutNumber(sighting.alarm.subject),

@@ -133,6 +133,7 @@ export class PausedServer implements Sandbox {
     this.#exits.push({
       event: history.soFar().events.findLast(isNodeEvent)!,
       how: 'an uncaught error would end a real server',
+      error: summary,
     });
   };
 
