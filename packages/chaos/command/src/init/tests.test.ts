@@ -20,6 +20,29 @@ test.each([
   expect(/qflow-chaos test -- (.*)/.exec(out)?.[1]).toBe(command);
 });
 
+const toml = (...lines: readonly string[]) => ({
+  'pyproject.toml': ['[project]', 'dependencies = ["flask", "psycopg"]', ...lines].join('\n'),
+});
+
+test.each([
+  [toml('[dependency-groups]', 'sources = [', '  "pymongo[srv]==4",', ']', 'dev = ["redis"]'), 'postgres,redis'],
+  [toml('[project.optional-dependencies]', 'mongo = ["pymongo"]', 'cache = ["redis"]'), 'postgres'],
+  [toml('[tool.poetry.group.more.dependencies]', 'motor = "3"'), 'postgres'],
+  [toml('[tool.poetry.dependencies]', 'motor = { version = "3", optional = true }', 'redis = "5"'), 'postgres,redis'],
+  [toml('[[tool.mypy.overrides]]', 'module = ["pymongo"]'), 'postgres'],
+  [{ 'requirements.txt': 'psycopg', 'requirements_all_ds.txt': 'pymongo' }, 'postgres'],
+  [
+    { 'setup.py': 'setup(extras_require={"pg": ["psycopg"], "mongo": ["motor"], "test": ["redis"]})' },
+    'postgres,redis',
+  ],
+  [{ 'setup.cfg': '[options.extras_require]\nmongo =\n  pymongo' }, 'mongodb'],
+])('an optional driver starts a store only for want of a database: %#', async (files, expected) => {
+  const { project } = await initialized(files);
+
+  expect(Object.values(targetOfTests(project, ['pytest']).services).join()).toBe(expected);
+  expect(targetOfTests(project, ['pytest'], ['mongodb']).services).toEqual({ mongo: 'mongodb' });
+});
+
 test.each([
   [['go', 'test'], undefined, 'record your tests as "traffic"'],
   [['pytest'], ['sqlite'], 'known are postgres, mysql, mongodb, redis'],

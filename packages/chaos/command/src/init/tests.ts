@@ -2,11 +2,13 @@ import { basename } from 'node:path';
 import { Misuse } from '@qflow/core';
 import { composeFileOf } from './compose-file.ts';
 import { frameworkOf } from './frameworks/catalogue.ts';
+import type { Framework } from './frameworks/framework.ts';
 import { pythonLibrariesOf } from './frameworks/python.ts';
 import { applicationIn, serversOf } from './hosting.ts';
+import { optionalLibrariesOf } from './optional-libraries.ts';
 import { Project } from './project.ts';
 import { type Server, servers } from './servers.ts';
-import { variablesOf } from './variables.ts';
+import { type Variable, variablesOf } from './variables.ts';
 
 const stores = servers.filter(({ preset }) => preset !== 'rabbitmq');
 const listed = stores.map(({ preset }) => preset).join(', ');
@@ -24,8 +26,7 @@ export function targetOfTests(root: string, command: readonly string[], asked?: 
   const { project, framework } = applicationIn(root);
   const variables = variablesOf(project, framework.sources);
   const images = composeFileOf(new Project(root))?.services.map(({ image }) => image) ?? [];
-  const found = serversOf(variables, images, [...framework.libraries, ...pythonLibrariesOf(project)]);
-  const used = asked?.map(storeNamed) ?? found.filter((one) => stores.includes(one));
+  const used = asked?.map(storeNamed) ?? storesOf(project, framework, variables, images);
   if (used.length === 0)
     throw new Misuse(
       '--with',
@@ -41,6 +42,22 @@ export function targetOfTests(root: string, command: readonly string[], asked?: 
   const url = framework.urls?.[services.db ?? ''];
   const isOwn = variables.some(({ name, server }) => name === 'DATABASE_URL' && server) && project.first('.env');
   return { services, tests: { run: command, env: url?.includes('+') && !isOwn ? { DATABASE_URL: url } : {} } };
+}
+
+/** An optional driver starts its store only where the tests would otherwise have no database. */
+function storesOf(project: Project, framework: Framework, variables: readonly Variable[], images: readonly string[]) {
+  const storesWith = (libraries: readonly string[]) =>
+    serversOf(variables, images, libraries).filter((one) => stores.includes(one));
+  const isDatabase = ({ preset }: Server): boolean => preset !== 'redis';
+  const libraries = [...framework.libraries, ...pythonLibrariesOf(project)];
+  const optional = optionalLibrariesOf(project).filter(
+    (library) => framework.name !== 'Node.js' || !framework.libraries.includes(library),
+  );
+  const needed = storesWith(libraries.filter((library) => !optional.includes(library)));
+  if (needed.some(isDatabase)) return needed;
+  const possible = storesWith(libraries);
+  const database = possible.find(isDatabase);
+  return database === undefined ? possible : [database, ...needed];
 }
 
 function storeNamed(name: string): Server {

@@ -14,8 +14,13 @@ interface Context {
   installed(command: string): string;
 }
 
-export function pythonLibrariesOf(project: Project): readonly string[] {
-  const listed = project.text(...project.files(manifests)).toLowerCase();
+export const pythonManifestsOf = (project: Project): readonly string[] => project.files(manifests);
+
+export const pythonLibrariesOf = (project: Project): readonly string[] =>
+  librariesIn(project.text(...pythonManifestsOf(project)));
+
+export function librariesIn(manifest: string): readonly string[] {
+  const listed = manifest.toLowerCase();
   return allIn(listed.replace(/#.*/g, '').replaceAll('_', '-'), /(?:^|["'[,])[ \t]*([a-z][\w.-]*)/gm);
 }
 
