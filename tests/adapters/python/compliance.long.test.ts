@@ -29,3 +29,13 @@ adapterCompliance('Python 3.10, TestClient, a shared session of SQLAlchemy 1.4',
 adapterCompliance('ASGITransport, a shared async session of SQLAlchemy 2, asyncpg', () =>
   project('fastapi-cards', 'newest', 'pytest -p asyncio test_async.py', 'postgres', { DRIVER: 'postgresql+asyncpg' }),
 );
+
+adapterCompliance('Litestar with its TestClient and its AsyncTestClient', () =>
+  project('loop-cards', 'set-ups', 'pytest test_litestar.py', 'postgres'),
+);
+
+adapterCompliance('aiohttp with a sub-application, beside a server that stands for a provider', () =>
+  project('loop-cards', 'set-ups', 'pytest test_aiohttp.py', 'postgres'),
+);
+
+adapterCompliance('Tornado with unittest', () => project('loop-cards', 'set-ups', 'unittest test_tornado', 'postgres'));

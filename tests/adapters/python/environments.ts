@@ -9,6 +9,7 @@ import type { Project } from '../project.ts';
 const interpreters = {
   quick: [],
   outside: [],
+  'set-ups': [],
   // The client library of MySQL 9 cannot log in to MariaDB.
   oldest: ['python=3.10', 'pip', 'mysqlclient=2.2.4', 'mysql-libs=8'],
   newest: ['python=3.15', 'pip'],

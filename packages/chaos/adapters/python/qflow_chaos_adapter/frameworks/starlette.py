@@ -17,10 +17,10 @@ def install(routing: Any) -> None:
             # A mounted application of another framework has reported a better route.
             is_mount = scope.get("app_root_path") is not None and not hasattr(scope.get("endpoint"), "__name__")
             if served and is_outermost and "endpoint" in scope and not (is_mount and served.route):
-                served.route = _route_of(path, scope)
+                served.route = route_of(path, scope)
 
 
-def _route_of(path: str, scope: Any) -> Route:
+def route_of(path: str, scope: Any) -> Route:
     """The last route knows only the end of the path. Parameters of mounts and prefixes are found by their values."""
     params = {name: str(value) for name, value in scope.get("path_params", {}).items()}
     pattern = getattr(scope.get("route"), "path_regex", None)

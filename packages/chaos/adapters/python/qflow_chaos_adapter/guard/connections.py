@@ -1,6 +1,8 @@
 """Routes, passes or refuses connections, datagrams and name lookups: in cases, and with `egress` at all times."""
 
 from _socket import AF_INET, AF_INET6, SOCK_DGRAM, herror
+from collections.abc import Iterator
+from contextlib import contextmanager
 from errno import ECONNREFUSED
 from os import fsdecode
 from typing import Any
@@ -34,6 +36,16 @@ def checks(listening: set[object]) -> dict[str, Function]:
         "socket.gethostbyaddr": _check_reverse_lookup,
         "socket.getnameinfo": lambda address: None if run.refuses else _check_reverse_lookup(address[0]),
     }
+
+
+@contextmanager
+def allowing(port: int) -> Iterator[None]:
+    """Surrounds a connection of the adapter to a listener of its own."""
+    _allowed.append(port)
+    try:
+        yield
+    finally:
+        _allowed.remove(port)
 
 
 def is_udp(link: Any) -> bool:
