@@ -5,6 +5,7 @@ from typing import Any
 
 from .. import hooks
 from ..transactions import in_greenlet
+from ..transactions.sqlalchemy import is_async
 
 
 def install(routing: Any) -> None:
@@ -33,5 +34,5 @@ async def _without_blocking(reload: hooks.Function, row: Any) -> Any:
     session = object_session(row)
     if session is None:
         return row
-    is_async = session.get_bind(type(row).__mapper__).dialect.is_async
-    return await (in_greenlet(lambda: reload(row)) if is_async else run_in_threadpool(reload, row))
+    dialect = session.get_bind(type(row).__mapper__).dialect
+    return await (in_greenlet(lambda: reload(row)) if is_async(dialect) else run_in_threadpool(reload, row))

@@ -24,7 +24,15 @@ def transaction_of(connection: Any) -> Any:
 
 
 def _unpooled(connection: Any) -> Any:
+    # Before 1.4.24 the pool's proxy has only the older name.
+    if not hasattr(connection, "dbapi_connection") and hasattr(connection, "_connection_record"):
+        return connection.connection
     return getattr(connection, "dbapi_connection", connection)
+
+
+def is_async(dialect: Any) -> bool:
+    """Version 1.3 has no async drivers."""
+    return bool(getattr(dialect, "is_async", False))
 
 
 def _follow_transactions(sqlalchemy: Any, dialects: Any) -> None:
@@ -39,7 +47,9 @@ def _follow_transactions(sqlalchemy: Any, dialects: Any) -> None:
         original(dialect, pooled)
         if dialect.name != "sqlite":
             with hooks.fitting("sqlalchemy"):
-                transactions.begin(pooled.dbapi_connection, pooled.driver_connection, dialect.is_async)
+                connection = _unpooled(pooled)
+                of_driver = pooled.driver_connection if is_async(dialect) else connection
+                transactions.begin(connection, of_driver, is_async(dialect))
 
     @hooks.wrap(dialects, "do_commit")
     def commit(original: Any, dialect: Any, pooled: Any) -> None:
@@ -82,9 +92,11 @@ def _follow_savepoints(dialects: Any) -> None:
 def _renew_pools(sqlalchemy: Any) -> None:
     engines: WeakSet[Any] = WeakSet()
     pools = sqlalchemy.pool
+    # In version 1.3 not every connection passes the public method.
+    connect = "_wrap_pool_connect" if hasattr(sqlalchemy.engine.Engine, "_contextual_connect") else "raw_connection"
 
     # The constructor has to stay as it is, since SQLAlchemy reads its arguments from its code.
-    @hooks.wrap(sqlalchemy.engine.Engine, "raw_connection")
+    @hooks.wrap(sqlalchemy.engine.Engine, connect)
     def remember(original: Any, engine: Any, *args: Any, **kwargs: Any) -> Any:
         engines.add(engine)
         return original(engine, *args, **kwargs)

@@ -4,7 +4,7 @@ from contextlib import suppress
 from typing import Any
 
 from .. import hooks, serving
-from .sqlalchemy import transaction_of
+from .sqlalchemy import is_async, transaction_of
 
 _of_test: dict[int, object] = {}
 
@@ -21,7 +21,7 @@ def install(orm: Any) -> None:
         for session in sessions:
             _forward(session, orm.Session)
 
-    @hooks.wrap_in_forks(orm.SessionTransaction, "_connection_for_bind")
+    @hooks.wrap_in_forks(orm.session.SessionTransaction, "_connection_for_bind")
     def connect(original: Any, transaction: Any, bind: Any, *args: Any, **kwargs: Any) -> Any:
         return original(transaction, bind.engine if id(bind) in _of_test else bind, *args, **kwargs)
 
@@ -31,6 +31,9 @@ def own_row(row: Any) -> Any:
     state = row._sa_instance_state
     if id(state.session) not in _of_test or state.identity is None:
         return row
+    # Version 1.3 has this method only on queries.
+    if not hasattr(state.session, "get"):
+        return state.session.query(type(row)).get(state.identity) or row
     return state.session.get(type(row), state.identity) or row
 
 
@@ -60,11 +63,9 @@ def _open(served: serving.Served, kind: Any, base: Any, fields: dict[str, Any]) 
 
     def connections() -> list[Any]:
         with hooks.fitting("sqlalchemy"):
-            return (
-                [entry[0] for entry in session.get_transaction()._connections.values()]
-                if session.in_transaction()
-                else []
-            )
+            # Version 1.3 has only the attribute.
+            transaction = session.get_transaction() if hasattr(session, "get_transaction") else session.transaction
+            return [entry[0] for entry in transaction._connections.values()] if transaction else []
 
     def close(has_succeeded: bool) -> None:
         try:
@@ -76,7 +77,7 @@ def _open(served: serving.Served, kind: Any, base: Any, fields: dict[str, Any]) 
                 session.close()
 
     def close_if_async(has_succeeded: bool) -> None:
-        if any(connection.dialect.is_async for connection in connections()):
+        if any(is_async(connection.dialect) for connection in connections()):
             close(has_succeeded)
 
     served.last_steps_in_loop.append(close_if_async)
