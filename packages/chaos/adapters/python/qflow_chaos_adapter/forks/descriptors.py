@@ -18,23 +18,26 @@ _TEMPORARY = os.environ.get("TMPDIR") or "/tmp"
 
 
 class Inherited(NamedTuple):
-    files: list[int]
+    # The status of each file tells it from a later one under the same number.
+    files: dict[int, os.stat_result]
     listening: set[object]
 
 
 def detach(own: set[int]) -> Inherited:
     """Each number stays taken, since objects of the test still refer to it."""
-    inherited = Inherited([], set())
-    modes = {}
+    inherited = Inherited({}, set())
+    statuses = {}
     for descriptor in set(map(int, listdir("/dev/fd"))) - own:
         with suppress(OSError):
-            modes[descriptor] = fstat(descriptor).st_mode
+            statuses[descriptor] = fstat(descriptor)
     nothing = open_descriptor(os.devnull, os.O_RDWR)
     # Pools take this socket for one that the server has closed.
     ended, peer = socketpair()
     peer.close()
-    for descriptor, mode in modes.items():
-        access = fcntl(descriptor, F_GETFL) & os.O_ACCMODE
+    for descriptor, status in statuses.items():
+        if not _is_still(descriptor, status):
+            continue
+        mode, access = status.st_mode, fcntl(descriptor, F_GETFL) & os.O_ACCMODE
         if descriptor <= 2 or access == os.O_WRONLY:
             dup2(nothing, descriptor)
         elif S_ISSOCK(mode):
@@ -43,12 +46,20 @@ def detach(own: set[int]) -> Inherited:
             else:
                 dup2(ended.fileno(), descriptor)
         elif S_ISREG(mode):
-            inherited.files.append(descriptor)
-        elif not S_ISDIR(mode) and fstat(descriptor).st_rdev != _RANDOM_DEVICE:
+            inherited.files[descriptor] = status
+        elif not S_ISDIR(mode) and status.st_rdev != _RANDOM_DEVICE:
             dup2(nothing, descriptor)
     ended.close()
     close(nothing)
     return inherited
+
+
+def _is_still(descriptor: int, status: os.stat_result) -> bool:
+    """A library may close its descriptors after each fork, as ddtrace does."""
+    try:
+        return os.path.samestat(fstat(descriptor), status)
+    except OSError:
+        return False
 
 
 def _listening_at(descriptor: int) -> object:
@@ -64,9 +75,11 @@ def _listening_at(descriptor: int) -> object:
     return None
 
 
-def unshare(files: list[int]) -> None:
+def unshare(files: dict[int, os.stat_result]) -> None:
     """Even a read would move the position that the test sees."""
-    for descriptor in files:
+    for descriptor, status in files.items():
+        if not _is_still(descriptor, status):
+            continue
         size = fstat(descriptor).st_size
         if size > _MOST_COPIED_BYTES and sys.platform == "linux":
             copy = open_descriptor(f"/proc/self/fd/{descriptor}", os.O_RDONLY)
