@@ -5,6 +5,7 @@ from importlib.util import find_spec
 from typing import Any
 
 from .. import hooks, run, stores, tool
+from .django_extensions import swapped_aliases
 
 _SQLITE = "django.db.backends.sqlite3"
 _ENGINES = {"postgres": "django.db.backends.postgresql", "mysql": "django.db.backends.mysql"}
@@ -40,6 +41,7 @@ def _swap(databases: dict[str, Any], store: stores.Store) -> None:
             database.update(ENGINE=_ENGINES[store.protocol], NAME=name, OPTIONS={})
             database.update(HOST=run.HOST, PORT=store.proxied_port, USER=store.user)
             database.setdefault("TEST", {})["NAME"] = None
+            swapped_aliases.add(alias)
     tool.tell("swapped", store=store.name)
 
 
