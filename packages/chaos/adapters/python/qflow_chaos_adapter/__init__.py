@@ -3,11 +3,12 @@
 import json
 import os
 
-from . import lines
+from . import launchers, lines
 
 
 def install() -> None:
     settings = json.loads(os.environ["QFLOW_CHAOS_ADAPTER"])
+    launchers.install()
     lines.install(settings)
     if "tests" in settings or "egress" in settings:
         from .guard import network

@@ -6,6 +6,8 @@ from .guard import shared_files
 
 _HOOKS = {
     "_pytest.config": "runners.pytest:install",
+    "tox.execute.request": "tox:install",
+    "tox.action": "tox:install_in_version_3",
     "pytest_socket": "runners.pytest_socket:install",
     "faulthandler": "runners.faulthandler:install",
     "unittest": "runners.unittest:install",

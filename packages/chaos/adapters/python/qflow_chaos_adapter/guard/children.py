@@ -14,11 +14,11 @@ def install(subprocess: Any) -> None:
     @hooks.wrap(subprocess.Popen, "__init__")
     def start(original: Any, /, *args: Any, **kwargs: Any) -> None:
         if kwargs.get("env") is not None and kwargs.get("user") is None:
-            kwargs["env"] = _with_adapters({os.fsdecode(key): os.fsdecode(one) for key, one in kwargs["env"].items()})
+            kwargs["env"] = with_adapters({os.fsdecode(key): os.fsdecode(one) for key, one in kwargs["env"].items()})
         original(*args, **kwargs)
 
 
-def _with_adapters(variables: dict[str, str]) -> dict[str, str]:
+def with_adapters(variables: dict[str, str]) -> dict[str, str]:
     for name in ("QFLOW_CHAOS_ADAPTER", "NODE_EXTRA_CA_CERTS"):
         if name in run.variables:
             variables.setdefault(name, run.variables[name])
