@@ -8,6 +8,7 @@ import type { Point } from '../trace/point.ts';
 import { withoutIds } from './endpoint-names.ts';
 import type { Invocation } from './invocation.ts';
 import type { Ids } from './new-ids.ts';
+import { hasNullPayload } from './null-payload.ts';
 
 /** Rows that one request keeps for the choice of pairs. */
 const MOST_CHANGES = 200;
@@ -20,6 +21,8 @@ export interface Verdict {
   readonly reportsError: boolean;
   /** A page may be a form that shows its errors. */
   readonly isPage?: boolean;
+  /** As the refusal of a mutation whose query asks for no errors. Undefined where no body was read. */
+  readonly hasNullPayload?: boolean;
 }
 
 /** One invocation, with the rows that it has changed. Traffic records these, and a paused test gives them by a replay. */
@@ -67,6 +70,7 @@ export const verdictOf = ({ status, headers, body }: HttpResponse): Verdict => (
   location: status >= 300 ? withoutIds(headers.location ?? '') : '',
   isPage: headers['content-type']?.includes('html') === true,
   reportsError: reportsError(jsonIn(body) ?? {}),
+  hasNullPayload: hasNullPayload(jsonIn(body)),
 });
 
 export type Write = Exchange & { readonly response: Verdict };

@@ -17,9 +17,10 @@ import type { Replayable } from './replayable.ts';
 const SUCCESS: Verdict = { status: 200, location: '', reportsError: false };
 
 /** After a recorded redirect, a 200 is a form that shows its errors, and another place is a login or a message. */
-const acknowledges = (usual: Verdict, { status, location, reportsError }: Verdict): boolean =>
+const acknowledges = (usual: Verdict, { status, location, reportsError, hasNullPayload }: Verdict): boolean =>
   Math.floor(status / 100) === Math.floor(usual.status / 100) &&
   (usual.reportsError || !reportsError) &&
+  (usual.hasNullPayload !== false || !hasNullPayload) &&
   (location === usual.location || parentOf(location) === parentOf(usual.location));
 
 /** The last part of a path may be a generated name. */
