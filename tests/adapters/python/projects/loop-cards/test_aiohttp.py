@@ -32,7 +32,7 @@ class Cards(AioHTTPTestCase):
 
     async def test_spend(self):
         id = cards.new_card()
-        # A pause lasts longer than this timeout.
+        # The time of a pause must not count for this timeout.
         await self.client.post(f"/cards/{id}/spend", json={"price": 10}, timeout=ClientTimeout(5))
         self.assertEqual(cards.balance_of(id), 0)
 
