@@ -13,7 +13,7 @@ const interpreters = {
   // The client library of MySQL 9 cannot log in to MariaDB.
   oldest: ['python=3.10', 'pip', 'mysqlclient=2.2.4', 'mysql-libs=8'],
   newest: ['python=3.15', 'pip'],
-  entries: ['python=3.13', 'pip'],
+  entries: ['python=3.15', 'pip'],
   probes: ['python=3.10', 'pip'],
   monitoring: ['python=3.13', 'pip'],
 } as const;

@@ -49,7 +49,9 @@ _HOOKS = {
     "django.db.utils": "drivers.django:swap_sqlite forks.django:keep_assigned_connections",
     "django.db.backends.postgresql.schema": "drivers.django_extensions:create_for_models",
     "django.db.backends.postgresql.creation": "drivers.django_extensions:create_for_queries",
-    "django.db.backends.base.base": "transactions.django:install entries.functions_run:install",
+    "django.db.backends.base.base": (
+        "transactions.django:install drivers.django:keep_open entries.functions_run:install"
+    ),
     "sqlalchemy": "transactions.sqlalchemy:install",
     "sqlalchemy.orm": "transactions.sqlalchemy_sessions:install",
     "anyio._backends._asyncio": "forks.anyio:install",

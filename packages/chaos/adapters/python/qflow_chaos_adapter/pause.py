@@ -69,13 +69,14 @@ def commit_and_hold(send: Sender) -> None:
         tool.tell("decline", cause="transaction")
 
 
-def is_wanted(request: Request, send: Sender, route: Route | None) -> bool:
-    context, pauses = announce(request, send, route)
+def is_wanted(request: Request, send: Sender, route: Route | None, is_new: bool = False) -> bool:
+    """`is_new` tells that 0.5.0 did not see the requests of this client."""
+    context, pauses = announce(request, send, route, isNew=is_new)
     _open.append(context)
     return pauses
 
 
-def announce(request: Request, send: Sender, route: Route | None, call: object = None) -> tuple[int, bool]:
+def announce(request: Request, send: Sender, route: Route | None, **facts: object) -> tuple[int, bool]:
     """Returns the context of the request, and whether its test has to pause."""
     context, body = next(_contexts), request.body
     _senders[str(context)] = send
@@ -90,7 +91,7 @@ def announce(request: Request, send: Sender, route: Route | None, call: object =
         route=route,
         hasOnlySqlite=stores.has_only_sqlite(),
         forks=True,
-        call=call,
+        **facts,
     )
     return context, bool(reply["pauses"])
 

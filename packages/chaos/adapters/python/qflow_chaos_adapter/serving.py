@@ -9,7 +9,11 @@ from . import tool
 T = TypeVar("T")
 
 
-class Route(TypedDict):
+class _Renamed(TypedDict, total=False):
+    formerTemplate: str
+
+
+class Route(_Renamed):
     template: str
     params: dict[str, str]
 

@@ -1,5 +1,6 @@
 import { caseEvents, type ProgramExit, type TestsResult } from '@qflow/core';
 import type { Since } from '../harness/since.ts';
+import { lacksResponse } from '../model/invocation.ts';
 import type { Observation } from '../model/observation.ts';
 import { entriesAmong } from '../plan/entries.ts';
 import { type Given, TESTS_LOG } from '../sandbox/tests/command.ts';
@@ -10,6 +11,7 @@ import {
   WITHOUT_ADAPTER,
   WITHOUT_DATABASE,
   WITHOUT_REQUEST,
+  WITHOUT_STORE,
 } from '../sandbox/tests/wording.ts';
 import type { Worker } from '../sandbox/tests/worker.ts';
 import { idleStoresOf, refuseReplays } from '../sight/idle-stores.ts';
@@ -83,6 +85,7 @@ export async function observeTests(
       throw new Error(`no test of --test ran, and the command of the tests ${exit?.summary}`);
     if (failure !== undefined) throw new Error(`before any request, ${failure}. ${advice}`);
     if (observer.hasMetSqlite) throw new Error(ON_SQLITE);
+    if (seen.some((one) => !lacksResponse(one))) throw new Error(WITHOUT_STORE);
     throw new Error(
       passed.length === 0
         ? `no known runner ran a test; ${WITHOUT_ADAPTER}`

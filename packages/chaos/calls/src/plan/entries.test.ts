@@ -20,7 +20,12 @@ function keptOf(lines: readonly string[], { run = [] as string[], guesses = true
     const [test, kind, endpoint, ...words] = line.split(/:? /);
     const statements = table.setOf(words.map((word) => STATEMENTS[word]!));
     const isGuessed = kind === 'guess';
-    const call = { kind: isGuessed ? 'function' : kind, isGuessed, code: hasCode ? endpoint : undefined };
+    const call = {
+      kind: isGuessed ? 'function' : kind,
+      isGuessed,
+      isNew: kind !== 'request',
+      code: hasCode ? endpoint : undefined,
+    };
     return { ...call, order, test, endpoint, statements, outcome: { status: 200 } } as Observation;
   });
   return entriesAmong(all, new Set(run), guesses).map(({ endpoint }) => endpoint);

@@ -15,11 +15,11 @@ export function entriesAmong(
 ): readonly Observation[] {
   // Many tasks and commands only read, or only send a mail. A user who names a function wants to hear why it stays untested.
   const writing = new Set(all.filter(writes).map(({ endpoint }) => endpoint));
-  // The unit test of a handler often mocks all its stores.
+  // The unit test of a handler often mocks all its stores, and a server in the tests may only stand for a provider.
   const storing = new Set(all.flatMap(({ endpoint, statements }) => (statements.all.length > 0 ? endpoint : [])));
-  function isKnownEntry({ kind, endpoint, isGuessed }: Observation): boolean {
+  function isKnownEntry({ kind, endpoint, isGuessed, isNew }: Observation): boolean {
     if (kind === 'task' || kind === 'command') return writing.has(endpoint);
-    return kind === 'handler' ? storing.has(endpoint) : !isGuessed;
+    return kind === 'function' ? !isGuessed : !isNew || storing.has(endpoint);
   }
   const known = all.filter(isKnownEntry);
   const guessed = guesses ? all.filter((one) => one.isGuessed && writes(one)) : [];

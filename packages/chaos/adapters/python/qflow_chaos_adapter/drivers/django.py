@@ -27,6 +27,16 @@ def swap_sqlite(utils: Any) -> None:
         return databases
 
 
+def keep_open(base: Any) -> None:
+    """Django never closes SQLite in memory. On the run's database, that call would end the transaction of the test."""
+
+    @hooks.wrap(base.BaseDatabaseWrapper, "close")
+    def close(original: Any, database: Any) -> None:
+        is_of_test = any(getattr(block, "_from_testcase", False) for block in getattr(database, "atomic_blocks", ()))
+        if run.is_fork or not is_of_test or database.alias not in swapped_aliases:
+            original(database)
+
+
 def _swap(databases: dict[str, Any], store: stores.Store) -> None:
     if store.protocol == "mysql" and not _is_installed("MySQLdb"):
         import pymysql

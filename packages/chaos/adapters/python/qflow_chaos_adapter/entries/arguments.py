@@ -3,6 +3,7 @@
 import sys
 from contextlib import suppress
 from copy import copy
+from importlib import import_module
 from inspect import signature
 from io import BytesIO, StringIO
 from json import dumps
@@ -14,14 +15,19 @@ from .files import file_of, is_of_project
 
 _MOST_DEPTH = 4
 _MOST_BYTES = 16 * 1024
+# Python 3.14 would evaluate the annotations, which may name types that only a checker imports.
+_WITHOUT_TYPES: dict[str, Any] = (
+    {"annotation_format": import_module("annotationlib").Format.STRING} if sys.version_info >= (3, 14) else {}
+)
 _SCALARS = (str, int, float, bool, type(None))
 
 
 def described(function: Any, args: tuple[Any, ...], kwargs: dict[str, Any]) -> tuple[bytes, bool]:
     """Returns the arguments as JSON, and whether a call with that JSON as keywords would be the same."""
     try:
-        bound = signature(function).bind(*args, **kwargs)
-    except (TypeError, ValueError):
+        bound = signature(function, **_WITHOUT_TYPES).bind(*args, **kwargs)
+    # No odd callee may fail its test.
+    except Exception:
         return b"{}", False
     fields: dict[str, Any] = {}
     is_portable = True

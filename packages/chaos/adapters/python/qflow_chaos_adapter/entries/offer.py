@@ -64,7 +64,7 @@ class _Call:
             "address": entry.address if is_portable else None,
             "code": entry.code,
         }
-        self._number, pauses = pause.announce(request, send, route, call)
+        self._number, pauses = pause.announce(request, send, route, call=call)
         return pauses
 
     def _described(self) -> tuple[Request, Route | None, bool]:

@@ -34,8 +34,8 @@ def take(item_id):
         item.save()
 
 
-def give_back(item_id):
-    """Has the same statements as `take`, which requests run."""
+def give_back(item_id: int) -> OnlyForCheckers:  # noqa: F821
+    """Has the same statements as `take`, which requests run. Nothing may evaluate its annotations."""
     with atomic():
         item = items().get(id=item_id)
         item.stock += 1

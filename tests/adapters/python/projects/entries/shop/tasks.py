@@ -1,5 +1,6 @@
 import dramatiq
 from celery import Celery
+from django.db import connection
 from django.tasks import task
 from dramatiq.brokers.stub import StubBroker
 from huey import MemoryHuey
@@ -31,6 +32,7 @@ def take_in_huey(item_id):
 @dramatiq.actor(broker=broker)
 def take_in_dramatiq(item_id):
     stock.take(item_id)
+    connection.close()
 
 
 @task

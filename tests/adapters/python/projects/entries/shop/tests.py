@@ -1,6 +1,7 @@
 import os
 
 from django.core.management import call_command
+from django.db import connection
 from django.test import RequestFactory, TestCase, TransactionTestCase
 from dramatiq import Worker
 from redis import Redis
@@ -86,6 +87,8 @@ class Commands(TestCase):
     def test_by_name(self):
         stock.add_item(0)
         call_command("unlist")
+        # On SQLite in memory this does nothing.
+        connection.close()
         self.assertEqual(Alert.objects.count(), 1)
 
     def test_method(self):
