@@ -52,7 +52,7 @@ export function copyOf({ folder, command, stores, variables, modules }: Project)
 }
 
 /** The last lines of each runner, where a test has failed. */
-const FAILED = /^.*(\b[1-9]\d* (failed|failing|errors?\b)|\bfail [1-9]|^FAILED).*$/gm;
+const FAILED = /^.*(\b[1-9]\d* (failed|failing|errors?\b)|\b(fail|cancelled) [1-9]|^FAILED).*$/gm;
 
 const workerLogsIn = (out: string): readonly string[] =>
   ['races', 'calls', 'races+calls']

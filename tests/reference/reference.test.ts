@@ -11,6 +11,7 @@ import { faultsPage } from './faults.ts';
 import { kindsPage } from './kinds.ts';
 import { libraryPage } from './library.ts';
 import { settingsPage } from './settings.ts';
+import { testedVersionsPage } from './tested-versions.ts';
 import { whatWorksWherePage } from './what-works-where.ts';
 
 const pages = {
@@ -24,6 +25,7 @@ const pages = {
   library: libraryPage,
   settings: settingsPage,
   'exit-codes': exitCodesPage,
+  'tested-versions': testedVersionsPage,
 };
 
 test.each(Object.entries(pages))(

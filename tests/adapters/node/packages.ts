@@ -15,6 +15,12 @@ const SETS = {
     @nestjs/core@10.4.20 @nestjs/common@10.4.20 @nestjs/platform-express@10.4.20 reflect-metadata@0.2.2 rxjs@7.8.2
     express@4.21.2 fastify@4.29.1 pg@8.11.5 mysql@2.18.1 redis@4.7.1`,
   oldest: 'jest@26.6.3 supertest@6.1.3 express@4.17.1 mongoose@5.13.22 pg@8.5.1',
+  vitest1: 'vitest@1.6.1 express@5.3.0 pg@8.23.1 supertest@7.3.2',
+  vitest2: 'vitest@2.1.9 express@5.3.0 pg@8.23.1 supertest@7.3.2',
+  scripts: `turbo@2.11.18 yarn@1.22.22 cross-env@10.1.0 jest@30.5.2 vitest@5.1.2 vite@8.4.6
+    express@5.3.0 pg@8.23.1 supertest@7.3.2`,
+  libraries: `nock@15.0.7 postgres@3.4.12 mongodb-memory-server-core@12.1.0 mongoose@9.14.2 vitest@5.1.2 vite@8.4.6
+    prisma@7.10.1 @prisma/client@7.10.1 @prisma/adapter-pg@7.10.1 express@5.3.0 pg@8.23.1 supertest@7.3.2`,
   limits: `express@5.1.0 express-rate-limit@8.7.6 fastify@5.6.1 @fastify/rate-limit@11.3.0 pg@8.16.3 supertest@7.1.4
     @nestjs/core@10.4.20 @nestjs/common@10.4.20 @nestjs/platform-express@10.4.20 @nestjs/throttler@6.8.0 reflect-metadata@0.2.2 rxjs@7.8.2`,
   outside: `@aws-sdk/client-s3@3.1200.0 axios@1.23.0 got@14.6.6 nodemailer@11.4.1 openai@6.49.0 stripe@23.4.0 undici@7.30.5`,

@@ -84,8 +84,8 @@ test.each([
   ['mysql-tls', 'mysql', /TLS/],
   ['redis-tls', 'redis', /TLS/],
   ['sqlite', 'postgres', /SQLite/],
-  ['pglite', 'postgres', /SQLite/],
-  ['misfit', 'redis', /koa 99\.0\.0/],
+  ['pglite', 'postgres', /use PGlite/],
+  ['misfit', 'redis', /koa 99\.0\.0 .* a tested version \(koa 3\.0/],
 ])('the run stops with its reason, and no byte leaves: %s', async (way, stores, reason) => {
   const { received, variables } = await outside();
   const packages = way === 'pglite' ? 'next' : 'newest';

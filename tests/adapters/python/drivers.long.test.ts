@@ -69,7 +69,9 @@ test("Django's SQLite is not swapped without a driver", async () => {
 test('other tests on SQLite get the fix', async () => {
   const { run } = copyOf(await project('guards', 'newest', 'pytest test_only_sqlite.py', 'postgres'));
 
-  expect((await run('--try')).said).toContain('cannot show races');
+  expect((await run('--try')).said).toMatch(
+    /use SQLite.* cannot show races; WORDS_DB_URL in test_only_sqlite\.py:\d+ /,
+  );
 });
 
 test('a hook that does not fit names the version and the internal', async () => {
@@ -77,5 +79,5 @@ test('a hook that does not fit names the version and the internal', async () => 
     await project('guards', 'quick', 'use_misfit', 'postgres', { PYTHONPATH: 'misfit/site-packages' }),
   );
 
-  expect((await run('--try')).said).toMatch(/does not fit pymysql 99\.0 .*'connect'/);
+  expect((await run('--try')).said).toMatch(/does not fit pymysql 99\.0 .*'connect'.* a tested version \(PyMySQL 1\.2/);
 });

@@ -1,6 +1,8 @@
+import { writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { expect, test } from 'vitest';
 import { adapterCompliance } from '../compliance.ts';
-import type { Project } from '../project.ts';
+import { copyOf, type Project } from '../project.ts';
 import { project, pythonOf } from './environments.ts';
 
 const cards = (command: string, variables: Readonly<Record<string, string>> = {}) =>
@@ -37,3 +39,14 @@ adapterCompliance('Django with replicas that the tests assign, and a query that 
 adapterCompliance('Django swapped from SQLite, with models that need extensions', () =>
   replica({ MODELS_NEED_EXTENSIONS: '1' }),
 );
+
+test('a script that replaces PYTHONPATH stops the run before its tests end', async () => {
+  const { command, ...others } = await cards('pytest test_endless.py');
+  const { cwd, run } = copyOf({ ...others, command: ['env', 'PYTHONPATH=.', ...command] });
+  writeFileSync(join(cwd, 'test_endless.py'), 'import signal\n\n\ndef test_endless():\n    signal.pause()\n');
+
+  const { status, said } = await run('races');
+
+  expect(said).toContain('pytest has started without the adapter, since its script replaces PYTHONPATH');
+  expect([status, said.includes('PYTHONPATH="$PYTHONPATH:."')], said).toEqual([3, true]);
+}, 600_000);

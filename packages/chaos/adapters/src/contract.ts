@@ -286,6 +286,8 @@ export interface Messages {
   /** In a pause: the stack of an uncaught error, as the runtime prints it. `isFatal`: it would have ended a real server. */
   error(message: { readonly stack: string; readonly summary: string; readonly isFatal: boolean }): Nothing;
 
+  /** The process has opened PGlite, for which `hasOnlySqlite` then stands. */
+  pglite(message: Nothing): Nothing;
   /** Django's SQLite has been swapped for this store. */
   swapped(message: { readonly store: string }): Nothing;
   /** Never gets a 200. */

@@ -1,8 +1,10 @@
 import { existsSync } from 'node:fs';
-import { delimiter, dirname, join } from 'node:path';
+import { basename, delimiter, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { SETTINGS_VARIABLE, type Settings } from '../contract.ts';
+import { claimsFolderOf, SETTINGS_VARIABLE, type Settings } from '../contract.ts';
 import { canPreload, type Launch, preloadOption } from './preload.ts';
+import { pathWithStandIn, writeStandIn } from './stand-in.ts';
+import { turboVariables } from './turbo.ts';
 
 const pathOf = (name: string): string => fileURLToPath(new URL(`../../dist/adapters/${name}`, import.meta.url));
 
@@ -14,6 +16,21 @@ export const adapterVariables = (settings: Settings, own: Readonly<Record<string
   // npm's search for updates would count as a refused call of the application.
   ...(settings.egress?.refuses && { npm_config_update_notifier: 'false' }),
 });
+
+/** Whether the value of NODE_OPTIONS or PYTHONPATH loads an adapter. A launcher may quote the path in its own way. */
+export const hasAdapterOption = (value: string): boolean => /\/adapters\/(node\.cjs|python)/.test(value);
+
+/** Programs that run scripts, and in which no adapter runs. A launcher in Node.js, such as npm, extends PATH by itself. */
+const RUNS_SCRIPTS = /^(?:(?:ba|da|z)?sh|env|make|just|task|turbo|pnpm|bun)$|\.sh$/;
+
+/** Keeps the adapter in the scripts that a command of tests starts. It writes into the folder of the claims. */
+export function prepareScripts(settings: Settings, executable: string, path: string | undefined) {
+  writeStandIn(settings, pathOf('node.cjs'));
+  return {
+    ...(path !== undefined && RUNS_SCRIPTS.test(basename(executable)) && { PATH: pathWithStandIn(settings, path) }),
+    ...turboVariables(join(claimsFolderOf(settings), 'turbo')),
+  };
+}
 
 /** A server gets no adapter that might stop its start. Python skips a folder that it cannot read. */
 export function serverVariables(settings: Settings, launch: Launch): Readonly<Record<string, string>> {

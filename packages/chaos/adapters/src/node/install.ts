@@ -1,4 +1,4 @@
-import { syncBuiltinESMExports } from 'node:module';
+import Module, { syncBuiltinESMExports } from 'node:module';
 import { hookFastify } from './clients/fastify.ts';
 import { hookHapi } from './clients/hapi.ts';
 import { hookHttp } from './clients/http.ts';
@@ -25,7 +25,9 @@ import { hookNodeTest, isTestFile } from './runners/node-test.ts';
 import { extendTimeouts } from './runners/timeouts.ts';
 import { hookVitest, isVitest } from './runners/vitest.ts';
 import { hookMongodb } from './stores/mongodb.ts';
+import { hookMongodbMemoryServer } from './stores/mongodb-memory-server.ts';
 import { hookPgPool } from './stores/pg-pool.ts';
+import { hookPostgresJs } from './stores/postgres-js.ts';
 import { LOADER_VARIABLE } from './variables.ts';
 
 /** @public main.ts requires it */
@@ -38,7 +40,9 @@ export function install(): void {
   guardNetwork(false);
   hookSockets();
   hookMongodb();
+  hookMongodbMemoryServer();
   hookPgPool();
+  hookPostgresJs();
 
   guardFiles();
   guardProcesses();
@@ -66,5 +70,6 @@ export function install(): void {
 
   patchSources();
   syncBuiltinESMExports();
-  if (isVitest || isMocha || isTestFile) patchModules();
+  // The first versions of Node.js 20 have no loader.
+  if (isVitest || ((isMocha || isTestFile) && 'register' in Module)) patchModules();
 }

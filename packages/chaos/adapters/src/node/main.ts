@@ -3,7 +3,7 @@ import { quietly } from './lines/hooks.ts';
 import { installLines } from './lines/install.ts';
 import { LOADER_VARIABLE, RELAY_VARIABLE } from './variables.ts';
 
-const LAUNCHER = /\/(npm|npx|yarn|pnpm|tsc)(-cli)?(\.c?js)?$/;
+const LAUNCHER = /\/(npm|npx|yarn|pnpm|turbo|tsc)(-cli)?(\.[cm]?js)?$/;
 
 const settings: Settings | null = JSON.parse(process.env[SETTINGS_VARIABLE] ?? 'null');
 const isLauncher = LAUNCHER.test(process.argv[1] ?? '');
@@ -14,6 +14,8 @@ if (settings !== null) installLines(settings);
 if (process.env[RELAY_VARIABLE]) require('./tool/relay.ts').relay();
 else if (settings?.tests && !isLauncher) require('./install.ts').install();
 else if (settings?.egress) quietly(() => require('./network/install.ts').guardNetwork(isLauncher));
+
+if (settings?.tests && isLauncher) require('./scripts.ts').followScripts(settings);
 
 if (settings?.coverage && !isLauncher && !process.env[LOADER_VARIABLE]) {
   quietly(() => require('./coverage/install.ts').installCoverage());

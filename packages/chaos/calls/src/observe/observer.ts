@@ -58,8 +58,8 @@ export class Observer implements Follower {
   readonly dials: { count: number; first?: string } = { count: 0 };
   /** The ids of the functions that have called a store inside a request or a task. */
   readonly functionsOfEntries = new Set<string>();
-  /** A function has run while its process had only SQLite. */
-  hasMetSqlite = false;
+  /** A process that has run a function while it had only an embedded database. */
+  pidWithSqlite: number | undefined;
   /** The stores after Django's migrations. */
   copy: DataCopy | undefined;
   peakBytes = 0;
@@ -146,7 +146,7 @@ export class Observer implements Follower {
 
   wants(announced: Announced): boolean {
     this.#instruments.outside.beforeRequest(announced.key);
-    this.hasMetSqlite ||= announced.hasOnlySqlite;
+    if (announced.hasOnlySqlite) this.pidWithSqlite = announced.pid;
     // The request of another process is part of the open one, unless that process only passes requests on.
     const isNested = this.#open !== undefined && this.#open.announced.pid !== announced.pid;
     const isInCall = this.#open !== undefined && mayHoldRequests(this.#open.announced);

@@ -7,7 +7,6 @@ import { type Given, TESTS_LOG } from '../sandbox/tests/command.ts';
 import { TestRun } from '../sandbox/tests/test-run.ts';
 import {
   MIGRATE_FIRST,
-  ON_SQLITE,
   WITHOUT_ADAPTER,
   WITHOUT_DATABASE,
   WITHOUT_REQUEST,
@@ -84,7 +83,7 @@ export async function observeTests(
     if (tests.size + failed.length === 0 && given.only.length > 0)
       throw new Error(`no test of --test ran, and the command of the tests ${exit?.summary}`);
     if (failure !== undefined) throw new Error(`before any request, ${failure}. ${advice}`);
-    if (observer.hasMetSqlite) throw new Error(ON_SQLITE);
+    if (observer.pidWithSqlite !== undefined) throw command.refusalOfEmbedded(observer.pidWithSqlite);
     if (seen.some((one) => !lacksResponse(one))) throw new Error(WITHOUT_STORE);
     throw new Error(
       passed.length === 0

@@ -5,7 +5,7 @@ const sql = require('postgres')(`postgres://shop:secret@127.0.0.1:${process.env.
 
 module.exports = {
   open: async () => await sql`create table if not exists cards (id serial primary key, balance int)`,
-  close: () => sql.end({ timeout: 1 }),
+  close: () => sql.end(),
   create: async () => (await sql`insert into cards (balance) values (10) returning id`)[0].id,
   balance: async (id) => (await sql`select balance from cards where id = ${id}`)[0].balance,
   async set(id, balance) {

@@ -6,14 +6,15 @@ import { SETTINGS_VARIABLE } from '../../contract.ts';
 import { canPreload, preloadOption } from '../../launch/preload.ts';
 import { type Internal, wrap } from '../hooks/wrap.ts';
 import { isUnderTests, settings } from '../tool/settings.ts';
-import { RELAY_VARIABLE } from '../variables.ts';
+import { RELAY_VARIABLE, TURN_VARIABLE } from '../variables.ts';
 
 const PYTHON = join(__dirname, 'python');
 
 function withAdapter(variables: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   const { NODE_OPTIONS: own = '', PYTHONPATH: folders = '' } = variables;
   const NODE_OPTIONS = own.includes(__filename) ? own : `${preloadOption(__filename)} ${own}`.trim();
-  const forNode = { [SETTINGS_VARIABLE]: JSON.stringify(settings), ...variables, NODE_OPTIONS };
+  const turn = process.env[TURN_VARIABLE] && { [TURN_VARIABLE]: '1' };
+  const forNode = { [SETTINGS_VARIABLE]: JSON.stringify(settings), ...turn, ...variables, NODE_OPTIONS };
   if (!settings.egress?.refuses) return forNode;
   const { trustFile } = settings.egress;
   const PYTHONPATH = folders.includes(PYTHON) ? folders : [PYTHON, folders].filter(Boolean).join(delimiter);

@@ -5,6 +5,7 @@ import { nextTick } from '../hooks/originals.ts';
 import { type Around, type Internal, wrap } from '../hooks/wrap.ts';
 import { isGuarding } from '../pause/memory.ts';
 import { state } from '../pause/state.ts';
+import { tell } from '../tool/channel.ts';
 import { shortPath } from '../tool/settings.ts';
 import { oldIn } from './journal.ts';
 import { refusal } from './refusal.ts';
@@ -58,7 +59,10 @@ export function guardSqlite(): void {
   });
   // Each instance of PGlite reads its image, whichever of its bundles was loaded.
   wrap(fs.promises, 'readFile', (read, args) => {
-    isOpened ||= /\/pglite\/dist\/\w+\.(data|wasm)$/.test(String(args[0]));
+    if (/\/pglite\/dist\/\w+\.(data|wasm)$/.test(String(args[0]))) {
+      isOpened = true;
+      tell('pglite', {});
+    }
     return read(...args);
   });
 }

@@ -11,6 +11,7 @@ import { isUnderTests, settings } from '../tool/settings.ts';
 import { isPortOfChild } from './child-ports.ts';
 import { logAddress } from './egress-log.ts';
 import { nameOf, routedPort } from './hosts.ts';
+import { isMockSocket } from './mock-sockets.ts';
 import { addressOf, type Destination, isLoopback, isOwn } from './own-ports.ts';
 
 const { egress, tests } = settings;
@@ -66,6 +67,7 @@ export const normalized = (args: Internal[]): Internal[] =>
 
 const guard: Around = (connect, args, socket) => {
   const [to, listener] = normalized(args);
+  if (isMockSocket(socket, to)) return connect(...args);
   const port = routeOf(to);
   if (port !== undefined) {
     connect({ ...to, host: '127.0.0.1', port, localAddress: undefined }, listener ?? undefined);

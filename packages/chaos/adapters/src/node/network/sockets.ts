@@ -1,6 +1,7 @@
 import http2 from 'node:http2';
 import net, { type Socket } from 'node:net';
 import tls from 'node:tls';
+import type { OwnStore } from '../../contract.ts';
 import { repeatsSetUp } from '../guard/set-up.ts';
 import { libraryNamed } from '../hooks/library.ts';
 import type { Around, Internal } from '../hooks/wrap.ts';
@@ -18,6 +19,7 @@ import {
   refusesForeign,
   routeOf,
 } from './connections.ts';
+import { isMockSocket } from './mock-sockets.ts';
 import { addressOf, type Destination, isOwn, isUsedByApplication, noteSender } from './own-ports.ts';
 
 interface Peer {
@@ -29,6 +31,8 @@ interface Peer {
 const { wrap, need } = libraryNamed('Node.js', () => process.versions.node);
 const stores = new WeakMap<Socket, StoreConnection>();
 const peers = new WeakMap<Socket, Peer>();
+/** By address. The real socket behind a mock socket connects later, where no stack shows its driver. */
+const storesOfMocks = new Map<string, OwnStore>();
 
 function peerAt(to: Destination): Peer {
   if (routeOf(to) !== undefined) return { to, kind: 'service' };
@@ -42,14 +46,16 @@ const refusalOf = ({ kind, to }: Peer) =>
 const lead: Around = (connect, args, socket) => {
   need((net as Internal)._normalizeArgs, '_normalizeArgs');
   const [to, listener] = normalized(args);
-  const store = storeFor(to);
+  const isMock = isMockSocket(socket, to);
+  const store = storeFor(to) ?? storesOfMocks.get(addressOf(to));
   if (store !== undefined) {
+    if (isMock) storesOfMocks.set(addressOf(to), store);
     if (socket.encrypted) tell('stop', { cause: 'needs-tls', protocol: store.protocol });
     stores.set(socket, openConnection(store, socket));
     return connect({ host: '127.0.0.1', port: store.proxiedPort }, listener ?? undefined);
   }
   const peer = peerAt(to);
-  if (peer.kind !== 'foreign' || !refusesForeign(to) || mayReconnect(to)) peers.set(socket, peer);
+  if (isMock || peer.kind !== 'foreign' || !refusesForeign(to) || mayReconnect(to)) peers.set(socket, peer);
   return connect(...args);
 };
 

@@ -8,6 +8,7 @@ import { withOwnMemory } from '../pause/memory.ts';
 import { followCircus } from './jest-circus.ts';
 import { followJasmine } from './jest-jasmine.ts';
 import { end, mayHoldChosen, nameOf, position } from './progress.ts';
+import { takeTurn } from './turns.ts';
 
 const SERIAL = {
   runInBand: true,
@@ -70,6 +71,7 @@ export function hookJest(): void {
         ...all,
         globalConfig: { ...need(all.globalConfig, 'globalConfig'), ...SERIAL },
       });
+      takeTurn();
       // Jest reads these flags again, past its configuration.
       Object.assign(args[0], { watch: false, watchAll: false });
       const configs = read(...args);

@@ -2,6 +2,7 @@ import { onLoad } from '../hooks/commonjs.ts';
 import type { Around, Internal } from '../hooks/wrap.ts';
 import { begin, end, isChosen, nameOf, position } from './progress.ts';
 import { lostMs } from './timeouts.ts';
+import { takeTurn } from './turns.ts';
 
 export const isMocha = /\/_?mocha(\.js)?$/.test(process.argv[1] ?? '');
 
@@ -72,8 +73,9 @@ export function hookMocha(): void {
     if (prototype.parallelMode) wrap(prototype, 'parallelMode', (choose) => choose(false));
   });
   onLoad(/^mocha\/lib\/cli\/run-helpers\.c?js$/, (module, { wrap }) =>
-    wrap(module.exports, 'runMocha', (run, [mocha, options, ...rest]) =>
-      run(mocha, { ...options, watch: false, parallel: false, exit: true }, ...rest),
-    ),
+    wrap(module.exports, 'runMocha', (run, [mocha, options, ...rest]) => {
+      takeTurn();
+      return run(mocha, { ...options, watch: false, parallel: false, exit: true }, ...rest);
+    }),
   );
 }

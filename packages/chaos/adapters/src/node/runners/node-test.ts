@@ -5,15 +5,13 @@ import { clearTimeout, exit } from '../hooks/originals.ts';
 import type { Internal } from '../hooks/wrap.ts';
 import { hookNodeMocks } from '../mocks/node-test.ts';
 import { followTool } from '../tool/channel.ts';
-import { claim, isClaimed } from '../tool/claims.ts';
 import { TEST_FILE_VARIABLE } from '../variables.ts';
 import { begin, end, isChosen, mayHoldChosen, nameOf, position } from './progress.ts';
 import { setTestTimeout } from './timeouts.ts';
+import { takeTurn, waitInQueue } from './turns.ts';
 
 /** `node --test` has started this process. */
 export const isTestFile = isMainThread && 'NODE_TEST_CONTEXT' in process.env && !process.env[TEST_FILE_VARIABLE];
-
-const POLL_MS = 20;
 
 const library = libraryNamed('node:test', () => process.versions.node);
 const { wrap } = library;
@@ -84,15 +82,6 @@ function follow(test: Internal): void {
   library.need(followers[test.constructor.name], `class ${test.constructor.name}`)(test);
 }
 
-/** Newer versions load no adapter into the parent process, so the files queue up by themselves. */
-function waitForTurn(): void {
-  followTool();
-  const never = new Int32Array(new SharedArrayBuffer(4));
-  for (let turn = 0; !claim(`turn-${process.ppid}-${turn}`); turn++) {
-    while (isClaimed(`turn-${process.ppid}-${turn}`)) Atomics.wait(never, 0, 0, POLL_MS);
-  }
-}
-
 export function hookNodeTest(): void {
   // The class of tests is private. It extends AsyncResource, and its constructor assigns this property.
   Object.defineProperty(AsyncResource.prototype, 'activeSubtests', {
@@ -106,7 +95,9 @@ export function hookNodeTest(): void {
   if (!mayHoldChosen(script)) exit(0);
   process.env[TEST_FILE_VARIABLE] = '1';
   position.group = nameOf(script);
-  waitForTurn();
+  // Newer versions load no adapter into the parent process, so the files queue up by themselves.
+  waitInQueue(String(process.ppid));
+  takeTurn();
   hookMocks();
   process.on('exit', (code) => code && !hasReportedFailure && fail(position.test ?? nameOf(script)));
 }

@@ -14,7 +14,13 @@ const { only, chosenFile } = settings.tests;
 const chosen: Chosen | undefined = chosenFile && JSON.parse(files.readFileSync(chosenFile, 'utf8'));
 const chosenTests = chosen && new Set(chosen.tests);
 
+export const hasChoice = chosen !== undefined || only.length > 0;
+
 export const position: { test?: string | undefined; group?: string | undefined } = {};
+
+/** The absolute path of the file whose test or set-up runs. */
+export const presentFile = (): string =>
+  join(settings.directory, (position.test ?? position.group ?? '').split(SEPARATOR)[0]!);
 
 export const nameOf = (file: string, titles: readonly string[] = []): string =>
   [projectPath(file), ...titles].join(SEPARATOR);

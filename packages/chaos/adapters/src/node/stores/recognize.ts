@@ -11,7 +11,8 @@ import { redis } from './redis.ts';
 
 export const PROTOCOLS: Readonly<Record<StoreProtocol, Protocol>> = { postgres, mysql, redis, mongodb };
 
-const BELOW_DRIVERS = /^node:(net|_tls_wrap|internal\/tls|async_hooks)|\/node_modules\/(@opentelemetry|dd-trace)\//;
+const BELOW_DRIVERS =
+  /^node:(net|_tls_wrap|internal\/tls|async_hooks)|\/node_modules\/(@opentelemetry|dd-trace|@mswjs\/interceptors)\//;
 
 const { stores } = settings.tests;
 const firstOf = (protocol: StoreProtocol) => stores.find((store) => store.protocol === protocol);

@@ -17,9 +17,10 @@ export function shortPath(path: string): string {
 
 export const projectPath = (path: string): string => relative(root, path);
 
-export function installedFile(specifier: string): string | undefined {
+/** @param folder is searched before the working directory */
+export function installedFile(specifier: string, folder = process.cwd()): string | undefined {
   try {
-    return require.resolve(specifier, { paths: [process.cwd()] });
+    return require.resolve(specifier, { paths: [folder, process.cwd()] });
   } catch {
     return undefined;
   }

@@ -5,6 +5,7 @@ import {
   type Chosen,
   CoverageLog,
   claimsFolderOf,
+  prepareScripts,
   storeVariables,
   TEST_CODE,
   type TestSettings,
@@ -43,7 +44,7 @@ export async function runTests(
     throw new Error('this run has no directory for results, so it starts no commands');
   const { directory, env = {}, tests } = hosting;
   const [shell, fill] = [process.env as Record<string, string>, (text: string) => tests!.filled(text, cluster)];
-  const own = { ...shell, ...variablesOfClients(stores.addresses) };
+  const own: Record<string, string> = { ...shell, ...variablesOfClients(stores.addresses) };
   for (const [name, { store, database, url }] of storeVariables(
     { ...variablesInFiles(directory), ...shell },
     stores.addresses,
@@ -80,8 +81,9 @@ export async function runTests(
   const options = { withStdout: true, signal, logFile: logFileOf(cluster, given.isObserving ? TESTS_LOG : WORKER_LOG) };
   let exit: ProgramExit | undefined;
   for (const [executable = '', ...words] of tests!.run) {
+    const ofScripts = prepareScripts(settings, executable, own.PATH);
     exit = await cluster.commands.query(
-      { executable, arguments: words, environment, directory },
+      { executable, arguments: words, environment: { ...environment, ...ofScripts }, directory },
       UNBOUNDED_MS,
       options,
     );

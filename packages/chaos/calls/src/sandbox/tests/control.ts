@@ -83,6 +83,7 @@ const schemas: { readonly [Name in keyof Messages]: z.ZodType<Message<Name>> } =
   }),
   replaced: z.object({ kind: z.enum(['mock', 'mail', 'job', 'cache', 'limit']), name }),
   error: z.object({ stack: z.string(), summary: firstLine, isFatal: z.boolean() }),
+  pglite: z.object({}),
   swapped: z.object({ store: name }),
   stop: z.discriminatedUnion('cause', [
     z.object({ cause: z.enum(['missing-store', 'foreign-store']), protocol, address: name }),

@@ -1,4 +1,4 @@
-import { HEADERS, type Route } from '@qflow/adapters';
+import { findDatabaseSwitch, HEADERS, type Route } from '@qflow/adapters';
 import type { ProgramExit } from '@qflow/core';
 import { EndpointNames, isQuery, operationIn } from '../../model/endpoint-names.ts';
 import { type Invocation, lacksResponse, overHttp } from '../../model/invocation.ts';
@@ -6,9 +6,10 @@ import { namesFunction } from '../../model/named-functions.ts';
 import { endToEnd } from '../../recording/upstream.ts';
 import { type Given, runTests } from './command.ts';
 import { type Handlers, type Message, openControl } from './control.ts';
+import { findDroppedAdapter } from './dropped-adapter.ts';
 import type { PausedServer } from './server.ts';
 import type { Checkpoints, OwnStores } from './stores.ts';
-import { describeStop, IN_PARALLEL, ON_SQLITE } from './wording.ts';
+import { describeDropped, describeEmbedded, describeStop, IN_PARALLEL } from './wording.ts';
 
 const TICK_MS = 200;
 const UNDO_MS = 1_000;
@@ -80,6 +81,7 @@ export class TestRun {
   readonly #open = new Map<string, Announced>();
   /** The names of the shared set-ups that run at present, the innermost last. */
   readonly #fixtures: string[] = [];
+  readonly #pidsWithPglite = new Set<number>();
   #hasEndedTest = false;
   #running: { readonly test: string; readonly pid: number } | undefined;
   #pause: { readonly announced: Announced; readonly sinceMs: number; resume(): void } | undefined;
@@ -153,6 +155,12 @@ export class TestRun {
     if (this.#stopping.signal.reason instanceof Error) throw this.#stopping.signal.reason;
   }
 
+  /** For a process whose only database runs inside it. */
+  refusalOfEmbedded(pid: number): Error {
+    const found = findDatabaseSwitch(this.#server.instruments.application.hosting.directory);
+    return new Error(describeEmbedded(this.#pidsWithPglite.has(pid) ? 'PGlite' : 'SQLite', found));
+  }
+
   get #idleMs(): number {
     const { idleTimeout } = this.#server.instruments.application.hosting.tests!;
     if (idleTimeout !== undefined) return idleTimeout;
@@ -165,6 +173,9 @@ export class TestRun {
     this.#server.instruments.run.heartbeat?.();
     if (performance.now() - this.#heardAtMs > this.#idleMs) this.#stopping.abort('idle');
     if (this.#follower.isLate()) this.#stopping.abort('late');
+    const isBeforeFirstTest = this.#checkpoints === undefined && !this.#hasEndedTest && this.#running === undefined;
+    const dropped = isBeforeFirstTest && findDroppedAdapter();
+    if (dropped) this.#stopping.abort(new Error(describeDropped(dropped)));
   }
 
   #resume(): void {
@@ -229,6 +240,7 @@ export class TestRun {
       },
       replaced: server.onReplaced,
       error: server.onError,
+      pglite: (_, pid) => void this.#pidsWithPglite.add(pid),
       swapped: ({ store }) => {
         const why = `it ignores FOR UPDATE, so this run gives the tests ${stores.addresses.find(({ name }) => name === store)?.protocol}`;
         log.leaveOut('SQLite', why);
@@ -241,7 +253,7 @@ export class TestRun {
   #onRequest({ group = '', context, method, url, call, forks, ...message }: Message<'request'>, pid: number): boolean {
     const { hasOnlySqlite = false, isNew = call !== undefined } = message;
     // A test of a function may use SQLite, although the tests of requests use a server.
-    if (hasOnlySqlite && !lacksResponse(call ?? {})) throw new Error(ON_SQLITE);
+    if (hasOnlySqlite && !lacksResponse(call ?? {})) throw this.refusalOfEmbedded(pid);
     const body = Buffer.from(message.body ?? '', 'base64');
     const headers = {
       ...endToEnd(message.headers),

@@ -1,13 +1,12 @@
-import { djangoDriverOf, type Stop } from '@qflow/adapters';
+import { type DatabaseSwitch, djangoDriverOf, SETTINGS_VARIABLE, type Stop, testedLibraries } from '@qflow/adapters';
 import { type LeftOut, REVISIONS } from '@qflow/core';
 import { explain, type Obstacle } from '../../model/untested.ts';
 import type { Message } from './control.ts';
+import type { DroppedAdapter } from './dropped-adapter.ts';
 
 const TRAFFIC = 'record tests against a server as "traffic" (docs/testing/traffic.md)';
 const SKIP = 'add it to "tests.skip"';
 
-export const ON_SQLITE =
-  'the tests use SQLite, which ignores FOR UPDATE and so cannot show races; let their settings take DATABASE_URL, or any URL such as postgresql://localhost/test';
 export const IN_PARALLEL =
   'two test processes run at once, and a rewind would undo the writes of one; run them in turn';
 export const WITHOUT_STORE = `no request of the tests called a store of the run; let their settings take DATABASE_URL or REDIS_URL in place of a mock or an embedded database`;
@@ -15,6 +14,46 @@ export const WITHOUT_DATABASE =
   'Let the settings of the tests take DATABASE_URL in place of a mock or an embedded database, and let no .env or settings file override it. If they need no such store, name the others with --with.';
 export const WITHOUT_ADAPTER = `"test" works inside pytest and unittest from Python 3.10 on, and inside Jest, Vitest, Mocha and node:test, with the variables PYTHONPATH and NODE_OPTIONS that it sets; otherwise ${TRAFFIC}`;
 export const WITHOUT_REQUEST = `name tests that use a test client or call a task, name a function with --entry, or ${TRAFFIC}`;
+
+const embedded = {
+  SQLite: [
+    'ignores FOR UPDATE',
+    'let their settings take DATABASE_URL, or any URL such as postgresql://localhost/test',
+  ],
+  PGlite: [
+    'runs one transaction at a time',
+    'let them connect to DATABASE_URL with a client such as pg or postgres.js',
+  ],
+} as const;
+
+const switchValues = {
+  url: "a URL of your production database's kind, such as postgresql://localhost/test",
+  engine: 'its value for your production database',
+} as const;
+
+export function describeEmbedded(database: keyof typeof embedded, found: DatabaseSwitch | undefined): string {
+  const [why, fix] = embedded[database];
+  const start = `the tests use ${database}, which ${why} and so cannot show races`;
+  if (found === undefined) return `${start}; ${fix}`;
+  const { variable, takes, file, line } = found;
+  return `${start}; ${variable} in ${file}:${line} seems to choose the database, so set it to ${switchValues[takes]}. Otherwise ${fix}`;
+}
+
+export function describeDropped({ cause, runner, variable, value }: DroppedAdapter): string {
+  const start = `${runner} has started without the adapter`;
+  const isNode = variable === 'NODE_OPTIONS';
+  const kept = [`$${variable}`, value].filter(Boolean).join(isNode ? ' ' : ':');
+  return cause === 'variable-replaced'
+    ? `${start}, since its script replaces ${variable}; write ${variable}="${kept}" there`
+    : `${start}, since its script drops variables; pass ${variable} and ${SETTINGS_VARIABLE} on, as with ${variable}="$${variable}" ${SETTINGS_VARIABLE}="$${SETTINGS_VARIABLE}" after "env -i"${isNode ? ', or with "globalPassThroughEnv" in turbo.json' : ''}`;
+}
+
+function testedVersionOf(library: string): string {
+  const tested = testedLibraries.find(({ hooked }) => hooked.includes(library));
+  return tested?.versions.length
+    ? `a tested version (${tested.name} ${tested.versions.join(', ')})`
+    : 'another version';
+}
 
 export function describeStop(stop: Stop): string {
   switch (stop.cause) {
@@ -29,7 +68,7 @@ export function describeStop(stop: Stop): string {
     case 'missing-driver':
       return `the tests use SQLite, which cannot show races; to run them on ${stop.protocol}: pip install '${djangoDriverOf(stop.protocol)}'`;
     case 'misfit':
-      return `the adapter does not fit ${stop.library} ${stop.version} (${stop.detail}); please report it, and meanwhile use another version, or ${TRAFFIC}`;
+      return `the adapter does not fit ${stop.library} ${stop.version} (${stop.detail}); please report it, and meanwhile use ${testedVersionOf(stop.library)}, or ${TRAFFIC}`;
   }
 }
 
