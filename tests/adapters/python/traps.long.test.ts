@@ -9,8 +9,10 @@ vi.setConfig({ testTimeout: 900_000 });
 
 async function races(selection: string) {
   const variables = { DECOY_PORT: (await decoy()).port };
-  return copyOf(await project('django-traps', 'newest', `pytest ${selection}`, 'postgres,redis', variables)).run(
+  return copyOf(await project('django-traps', 'newest', `pytest ${selection}`, '', variables)).run(
     'races',
+    '--config',
+    'chaos.yaml',
   );
 }
 
@@ -19,14 +21,16 @@ test('no set-up of a test becomes a finding, and each replacement is named', asy
   const { failedInWorkers, said, endpoints, failures, tests, leftOut } = await races('test_set_ups.py -k not(buggy)');
 
   const sound = ['mocks', 'http', 'system', 'login', 'mail', 'jobs', 'outer', 'class'];
+  const tasks = ['by_celery', 'by_huey', 'by_django', 'refund'];
   expect(endpoints, said).toEqual({
     ...Object.fromEntries(sound.map((name) => [`POST /sound/${name}`, 'passed'])),
+    ...Object.fromEntries(tasks.map((name) => [`task shop.outside.${name}`, 'skip'])),
     'POST /sound/deferred': 'test-setup',
     'POST /sound/broken': 'test-setup',
   });
   expect({ failures, tests }, said).toEqual({ failures: [], tests: { passed: 12, failed: [], runs: 1 } });
   expect(failedInWorkers, said).toEqual([]);
-  const ofShop = ['price', 'fee', 'by_celery', 'by_huey', 'by_django', 'refund'].map((name) => `shop.outside.${name}`);
+  const ofShop = ['price', 'fee', ...tasks].map((name) => `shop.outside.${name}`);
   for (const name of [...ofShop, 'requests.adapters', 'httpcore', 'mail', 'django.core.cache', 'SQLite'])
     expect.soft(leftOut).toContain(name);
 });

@@ -22,3 +22,8 @@ def install() -> None:
         from . import coverage
 
         coverage.install(settings["coverage"])
+    # The probes of coverage would compile a changed test anew, without this hook.
+    if "tests" in settings:
+        from .entries import call_sites
+
+        call_sites.install()

@@ -1,7 +1,6 @@
 """Lists the hooks. Each loads after its library, so start-up is cheap and gevent can still patch first."""
 
 from . import hooks, pause  # noqa: F401 - `pause` keeps the functions of the system before a test can mock them
-from .entries import call_sites
 from .guard import shared_files
 
 _HOOKS = {
@@ -85,7 +84,6 @@ _HOOKS = {
 
 def install() -> None:
     shared_files.install()
-    call_sites.install()
     for library, names in _HOOKS.items():
         for name in names.split():
             hooks.register(library, name)

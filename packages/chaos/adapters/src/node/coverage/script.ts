@@ -1,5 +1,6 @@
 import type { Profiler } from 'node:inspector';
 import type { CoverageLine } from '../../contract.ts';
+import { CALL_HOOK } from '../entries/call-site.ts';
 import { files } from '../hooks/originals.ts';
 import { entryAt, mapOfFile, type Position, through } from '../lines/source-maps.ts';
 import { changed, realPathOf, type Sources } from './sources.ts';
@@ -74,11 +75,13 @@ export class Script {
   }
 }
 
-/** Only lengths are compared, since Node.js puts spaces in the place of types. */
+/** Only lengths are compared, since Node.js puts spaces in the place of types. The adapter's own calls move no line. */
 function keepsPositions(text: string, file: string): boolean {
   const linesIn = (code: string) => code.replace(/^\uFEFF/, '').split(LINE_BREAK);
   const running = linesIn(text);
+  const isRewritten = (line = '') => line.includes(CALL_HOOK) || /^\s*, "[\w$]+"\)/.test(line);
   return linesIn(files.readFileSync(file, 'utf8')).every(
-    (line, at) => line === '' || line.startsWith('#!') || line.length === running[at]?.length,
+    (line, at) =>
+      line === '' || line.startsWith('#!') || line.length === running[at]?.length || isRewritten(running[at]),
   );
 }

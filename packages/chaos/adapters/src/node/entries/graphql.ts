@@ -34,6 +34,7 @@ export function hookGraphql(): void {
     const { operationName, variableValues: variables } = args;
     return offer({
       ...standingFor({ kind: 'graphql', name: '' }, String(outcomeOf({ query, operationName, variables }).body)),
+      mayWait: true,
       proceed: () => executeWith({}),
       outcomeOf,
       outcomeOfError: () => FAILS,

@@ -44,5 +44,9 @@ export function rewriteSources(patched: (source: string, file: string) => string
       Reflect.construct(target, [rewritten(source, nameIn(options)), options], made);
     if (original !== undefined) Reflect.set(vm, name, new Proxy(original, { construct }));
   }
-  wrap(vm, 'createContext', (create, args) => Object.defineProperties(create(...args), globals));
+  wrap(vm, 'createContext', (create, args) => {
+    const context = create(...args);
+    // The application may have frozen a context of its own.
+    return Object.isExtensible(context) ? Object.defineProperties(context, globals) : context;
+  });
 }
