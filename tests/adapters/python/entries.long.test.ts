@@ -59,6 +59,17 @@ test.for(twins)('a task of another test races a request on its rows, with BUG=%s
   expect(status, said).toBe(code);
 });
 
+test.for(twins)(
+  'a method of a row in a scoped session, whose caller commits, with BUG=%s',
+  async ([BUG, outcome, code]) => {
+    const { run } = copyOf(await project('scoped-rows', 'newest', 'pytest', 'postgres', { BUG }));
+
+    const { status, said, endpoints } = await run('--entry', 'Account.charge');
+
+    expect([status, endpoints], said).toEqual([code, { 'function accounts.Account.charge': outcome }]);
+  },
+);
+
 test('guesses only warn, and leave out a factory, a save and a function that a request runs', async () => {
   const { status, said, endpoints, warnings, tests } = await (await shop('Functions', '1')).run('races');
 

@@ -52,7 +52,7 @@ _HOOKS = {
         "transactions.django:install drivers.django:keep_open entries.functions_run:install"
     ),
     "sqlalchemy": "transactions.sqlalchemy:install",
-    "sqlalchemy.orm": "transactions.sqlalchemy_sessions:install",
+    "sqlalchemy.orm": "transactions.sqlalchemy_scopes:install transactions.sqlalchemy_sessions:install",
     "anyio._backends._asyncio": "forks.anyio:install",
     "concurrent.futures.thread": "forks.executors:install",
     "logging": "forks.logging:install",

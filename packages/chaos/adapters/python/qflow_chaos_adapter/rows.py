@@ -5,6 +5,7 @@ from copy import copy
 from typing import Any
 
 from . import hooks, run
+from .transactions.sqlalchemy_scopes import own_session
 
 
 def note_stored_fields(base: Any) -> None:
@@ -31,7 +32,7 @@ def own(row: Any) -> Any:
     if hasattr(row, "_sa_instance_state"):
         from .transactions.sqlalchemy_sessions import own_row
 
-        return own_row(row)
+        return own_row(row, own_session)
     fresh = copy(row)
     if row._state.adding:
         return fresh

@@ -21,7 +21,7 @@ def send(address: str, body: bytes | None) -> Response:
         fields = json.loads(body or b"{}")
         if inspect.iscoroutinefunction(function):
             return _send_async(function, fields)
-        with surroundings.entered(None):
+        with surroundings.entered(None, commits=False):
             function(**fields)
     except (Exception, SystemExit) as error:
         return response_to_error("task", error)

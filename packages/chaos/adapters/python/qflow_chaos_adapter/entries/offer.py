@@ -91,7 +91,7 @@ class _Call:
 
         def work() -> Response:
             serving.current.set(served)
-            with surroundings.entered(self._surroundings):
+            with surroundings.entered(self._surroundings, commits=self._entry.kind == "function"):
                 callee, args, kwargs = arguments.own((self._callee, self._args, self._kwargs))
                 if self._entry.kind == "handler":
                     callee = views.in_transactions(callee)

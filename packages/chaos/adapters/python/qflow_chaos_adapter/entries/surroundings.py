@@ -5,6 +5,8 @@ from collections.abc import AsyncIterator, Iterator
 from contextlib import ExitStack, asynccontextmanager, contextmanager
 from typing import Any
 
+from ..transactions import sqlalchemy_scopes
+
 
 def of_test() -> Any:
     """Returns the application of Flask whose context the test has entered, or None."""
@@ -13,12 +15,13 @@ def of_test() -> Any:
 
 
 @contextmanager
-def entered(application: Any) -> Iterator[None]:
+def entered(application: Any, commits: bool) -> Iterator[None]:
     with ExitStack() as stack:
         if application is not None:
             stack.enter_context(application.app_context())
         if "django.db" in sys.modules:
             stack.callback(sys.modules["django.db"].connections.close_all)
+        stack.enter_context(sqlalchemy_scopes.ending(commits))
         yield
 
 

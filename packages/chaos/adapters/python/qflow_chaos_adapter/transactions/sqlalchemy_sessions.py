@@ -1,5 +1,6 @@
 """Tests hand one session or connection to every request. In a fork each request gets its own, as in production."""
 
+from collections.abc import Callable
 from contextlib import suppress
 from typing import Any
 
@@ -26,15 +27,16 @@ def install(orm: Any) -> None:
         return original(transaction, bind.engine if id(bind) in _of_test else bind, *args, **kwargs)
 
 
-def own_row(row: Any) -> Any:
+def own_row(row: Any, session_for: Callable[[Any], Any] = lambda session: session) -> Any:
     """Reads a row of the test's session again, in the session of this request."""
     state = row._sa_instance_state
     if id(state.session) not in _of_test or state.identity is None:
         return row
+    session = session_for(state.session)
     # Version 1.3 has this method only on queries.
-    if not hasattr(state.session, "get"):
-        return state.session.query(type(row)).get(state.identity) or row
-    return state.session.get(type(row), state.identity) or row
+    if not hasattr(session, "get"):
+        return session.query(type(row)).get(state.identity) or row
+    return session.get(type(row), state.identity) or row
 
 
 def _forward(shared: Any, base: Any) -> None:
