@@ -45,6 +45,7 @@ const isPartOf = (part: Statements, whole: Statements): boolean => part.all.ever
 /** Whether a function only prepares its test, as a factory does. @param isFollowed its test goes on to another entry */
 function isSetUp({ all, changes }: Statements, isFollowed: boolean): boolean {
   const onlyAdds = changes.length === 0;
-  const readsNothing = all.every(({ verb }) => verb !== undefined);
-  return all.some(({ isOfSchema }) => isOfSchema) || (isFollowed ? onlyAdds || readsNothing : onlyAdds && readsNothing);
+  const readsNothing = all.every(({ verb, isOfSchema }) => verb !== undefined || isOfSchema);
+  const prepares = isFollowed || all.some(({ isOfSchema }) => isOfSchema);
+  return prepares ? onlyAdds || readsNothing : onlyAdds && readsNothing;
 }

@@ -33,6 +33,9 @@ def described(function: Any, args: tuple[Any, ...], kwargs: dict[str, Any]) -> t
     is_portable = True
     for name, value in bound.arguments.items():
         parameter = bound.signature.parameters[name]
+        # The tool masks a password by its name, which these texts lack.
+        if parameter.kind is parameter.VAR_POSITIONAL:
+            value = ["…" if type(one) is str else one for one in value]
         fields.update(value if parameter.kind is parameter.VAR_KEYWORD else {name: value})
         is_portable &= parameter.kind not in (parameter.VAR_POSITIONAL, parameter.POSITIONAL_ONLY)
     shown = _shown(fields, _MOST_DEPTH)
