@@ -56,7 +56,8 @@ def described(view: Any, args: tuple[Any, ...], kwargs: dict[str, Any]) -> tuple
     with suppress(Exception):
         body = request.body
     headers = {"host": "localhost", "content-type": request.content_type or "text/plain"}
-    url = url_of(request.path.encode(), request.META.get("QUERY_STRING", "").encode())
+    path = re.sub(r"{(\w+)}", lambda found: params.get(found[1], found[1]), template)
+    url = url_of(path.encode(), request.META.get("QUERY_STRING", "").encode())
     return Request(request.method or "GET", url, headers, body), Route(template=template, params=params)
 
 
