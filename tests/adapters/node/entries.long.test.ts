@@ -1,3 +1,5 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test, vi } from 'vitest';
 import { copyOf } from '../project.ts';
@@ -66,4 +68,21 @@ test.for([
 
   expect(namesIn(ofHandlers), ofHandlers).toEqual(HANDLERS.toSorted());
   expect(namesIn(ofFunctions), ofFunctions).toEqual([HONO, `function ${METHOD}`]);
+});
+
+test('a file names a function, and skips routes by their names in 0.5.0', async () => {
+  const { cwd, run } = await entries(`${VITEST} handlers functions`, '1', '');
+  const tests = {
+    run: 'true',
+    entries: ['Deliveries.book'],
+    skip: ['PUT /hono/items/*/order', 'POST /items/{id}/order'],
+  };
+  writeFileSync(join(cwd, 'chaos.json'), JSON.stringify({ target: { services: { db: 'postgres' }, tests } }));
+
+  const { status, said, endpoints } = await run('races', '--config', 'chaos.json', '--endpoint', 'function *');
+
+  expect([status, endpoints], said).toMatchObject([
+    1,
+    { [`function ${METHOD}`]: 'failed', 'POST /koa/items/{id}/order': 'skip', 'PUT /hono/items/{id}/order': 'skip' },
+  ]);
 });
