@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest';
+import { spendingOf } from '../budget/budget.ts';
 import type { History, OperationEvent } from '../history/history.ts';
+import { operations } from '../history/operations.ts';
 import { isLinearizableByForce, registerOracle } from '../testing/brute-force.ts';
 import { container, first } from '../testing/containers.ts';
 import { lied } from '../testing/lies.ts';
@@ -7,14 +9,36 @@ import { linearizableHistory, registerScript, withLies } from '../testing/object
 import { randomOf } from '../testing/random.ts';
 import { historyOf } from '../testing/shorthand.ts';
 import { linearizable } from './linearizable.ts';
-import type { Model } from './models/model.ts';
+import { callsOf, type Model } from './models/model.ts';
 import { queue } from './models/queue.ts';
+import { register } from './models/register.ts';
+import { problemOf } from './search/problem.ts';
+import { search } from './search/search.ts';
 
 const verdictOf = (history: History) => linearizable().check(history).verdict;
 
 test('passes when a read overlaps the write that it sees', () => {
   const history = historyOf('1 invoke write 1', '2 invoke read', '2 ok read 1', '1 ok write 1');
   expect(verdictOf(history)).toBe('pass');
+});
+
+test('passes when a write without an end hides another write, and leaves the value as it was', () => {
+  const history = historyOf(
+    '1 invoke write 0',
+    '1 ok write 0',
+    '1 invoke write 2',
+    '2 invoke write 0',
+    '2 info write 0',
+    '3 invoke cas [0,3]',
+    '3 ok cas [0,3]',
+    '1 ok write 2',
+    '1 invoke read',
+    '1 ok read 3',
+  );
+  const model = register() as Model;
+  const { kept, calls } = callsOf(model, operations(history));
+
+  expect(search(problemOf(model, kept, calls), model, spendingOf({}))).toEqual({ linearizable: true });
 });
 
 test('fails on a stale read, with the operations that show it and no others', () => {

@@ -337,8 +337,8 @@ export class Walk {
         const isBlind = roleOf[callClass] === OVERWRITES;
         if (isBarren && isBlind) continue;
         const target = this.#transitions.target(frontier.data[place]!, callClass);
-        // One that changes nothing need not have happened.
-        if (target === REFUSED || target === frontier.data[place]) continue;
+        // One that changes nothing need not have happened, unless it hides the open overwriting ones.
+        if (target === REFUSED || (target === frontier.data[place] && !isBlind)) continue;
         this.#step(place, target, -1, crashedOf[callClass]!, isBlind, false, freeWord, usableWord, bit);
       }
     }
