@@ -72,6 +72,7 @@ export function resultIn(out: string) {
     endpoints: Object.fromEntries(result?.endpoints?.map(({ name, outcome, cause }) => [name, cause ?? outcome]) ?? []),
     failures: findings.filter(({ onlyWarns }) => !onlyWarns),
     warnings: details.flatMap(({ warnings = [] }) => warnings.flatMap(findingsOf)),
+    cases: details.flatMap(({ cases = [] }) => cases.map(({ name }) => name)),
     leftOut: details.flatMap(({ leftOut = [] }) => leftOut.map(({ what, why }) => `${what}: ${why}`)).join('\n'),
     tests: details[0]?.tests,
     /** A test that fails in a worker decides nothing for the tool. It shows here whether a pause has disturbed it. */

@@ -123,7 +123,15 @@ export const HEADERS = {
   trace: 'x-qflow-trace',
   /** On a request to a pause with `tellsIdle`: it gets 200 where no thread, task or process of the application has work left. */
   idle: 'x-qflow-idle',
+  /** On a request to a pause with `hasDjango`: it runs as another active user. 0 is the newest. Where there is none, the user stays. */
+  user: 'x-qflow-user',
 } as const;
+
+/** This `context` lets a pause with `hasDjango` serve a request, although its test has sent none. */
+export const WITHOUT_CLIENT = 'none';
+
+/** A POST to this path of a pause with `hasDjango` stores a copy of the user who has logged in last. */
+export const ADD_USER_PATH = '/.qflow-chaos/add-user';
 
 /** A POST to this path of `resetPort` gets its 200 once files, mocks and, with forks, all memory are as at the start of the pause. */
 export const RESET_PATH = '/.qflow-chaos/reset';
@@ -268,6 +276,7 @@ export interface Messages {
     readonly resetPort: number;
     readonly forks: boolean;
     readonly tellsIdle?: boolean | undefined;
+    readonly hasDjango?: boolean | undefined;
   }): Nothing;
   /** `transaction`: that of the test cannot be committed. `event-loop`: that of the application cannot run in a fork. */
   decline(message: { readonly cause: 'transaction' | 'event-loop' | 'no-fork' }): Nothing;

@@ -14,6 +14,8 @@ _HOOKS = {
     "django.test.runner": "runners.django:make_serial",
     "django.test": "runners.django:report_tests clients.django:install transactions.django:follow_test_cases",
     "django.core.handlers.base": "frameworks.django:install",
+    "django.contrib.auth": "frameworks.django_users:swap_in_sessions",
+    "rest_framework.request": "frameworks.django_users:swap_in_rest_framework",
     "flask": "frameworks.flask:install",
     "starlette.routing": "frameworks.starlette:install",
     "fastapi.routing": "frameworks.fastapi:install",

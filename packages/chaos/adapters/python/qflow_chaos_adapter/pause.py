@@ -1,5 +1,6 @@
 """Offers each request of a test to the tool, and holds the test while the cases run."""
 
+import sys
 from binascii import b2a_base64
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -106,7 +107,8 @@ def hold(send: Sender) -> None:
         tool.before_exit.append(snapshot.end)
         try:
             ports = {"port": snapshot.port, "resetPort": snapshot.reset_port}
-            tool.tell("pause", **ports, forks=True, tellsIdle=not idle.has_other_threads())
+            abilities = {"tellsIdle": not idle.has_other_threads(), "hasDjango": "django.test" in sys.modules}
+            tool.tell("pause", **ports, **abilities, forks=True)
         finally:
             tool.before_exit.remove(snapshot.end)
             snapshot.end()

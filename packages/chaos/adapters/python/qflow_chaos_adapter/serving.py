@@ -37,6 +37,8 @@ Sender = Callable[[Request], Response]
 class Served:
     def __init__(self) -> None:
         self.route: Route | None = None
+        # The place of its user among the others, where it is not to run as the one who has logged in.
+        self.other_user: int | None = None
         # Each step learns whether the request has succeeded.
         self.last_steps: list[Callable[[bool], object]] = []
         self.last_steps_in_loop: list[Callable[[bool], object]] = []

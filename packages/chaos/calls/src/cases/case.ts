@@ -22,8 +22,8 @@ export interface Attempt {
 
 /** A request of a case, as its findings need it. */
 export interface CaseRequest
-  extends Pick<Entry, 'formerName' | 'path' | 'stateFields' | 'lacksResponse' | 'guessedAs'>,
-    Pick<Scenario, 'isOfNewPath'> {
+  extends Pick<Entry, 'formerName' | 'path' | 'stateFields' | 'lacksResponse' | 'guessedAs' | 'isOfOtherActor'>,
+    Pick<Scenario, 'isOfNewPath' | 'isOfReader'> {
   /** The first of `REVISIONS` that could see all that its case sees. */
   readonly since?: number | undefined;
   readonly test?: string;
@@ -67,6 +67,8 @@ export interface CaseSpec extends Priority {
   readonly whenBrief?: Partial<Priority>;
   /** It runs where its entry would otherwise have no case. */
   readonly isFallback?: boolean;
+  /** It runs whatever its priority is. */
+  readonly isAlways?: boolean;
   /** The number of its faults in a row. */
   readonly times?: number;
 }

@@ -23,15 +23,18 @@ export function caseRequest(context: Context, scenario: Scenario, calls: readonl
     follows,
     lacksResponse,
     guessedAs,
+    isOfOtherActor,
   } = scenario.entries[lane]!;
   return {
     name,
     formerName,
     stateFields,
     ...(lacksResponse && { lacksResponse, guessedAs }),
+    ...(isOfOtherActor && { isOfOtherActor }),
     ...(test && { test }),
     ...(path && { path }),
     isOfNewPath: scenario.isOfNewPath,
+    ...(scenario.isOfReader && { isOfReader: true }),
     since: sinceOf(scenario),
     calls,
     isNoEndpoint: effect === 'read',

@@ -50,6 +50,8 @@ export interface Pair extends Scenario {
   readonly held: readonly (0 | 1)[];
   /** The second entry varies the input of the first, so it may take the same locks in another order. */
   readonly isVaried?: true;
+  /** Its first entry takes the last of something, so the second is refused after it. */
+  readonly isAtLimit?: boolean | undefined;
   /** Its state may be impossible, and it is then left out. */
   readonly isOptional?: boolean;
   /** A reason to leave it out that takes time to find. */

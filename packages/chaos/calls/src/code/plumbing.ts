@@ -38,3 +38,13 @@ export function isInBranchForTests(lines: readonly string[], line: number): bool
   }
   return false;
 }
+
+/** A function is taken to begin at most so many lines before a call. */
+const LONGEST_FUNCTION = 60;
+
+/** Whether its function calls `sorted`, `sort` or the like before this line. @param line counts from 1 */
+export function followsSort(source: readonly string[], line: number): boolean {
+  const earlier = source.slice(Math.max(0, line - LONGEST_FUNCTION), line);
+  const start = earlier.findLastIndex((text) => /^\s*(export )?(async )?(def|function|func) /.test(text));
+  return earlier.slice(start + 1).some((text) => /(\b[sS]|[a-z]S|_s)ort(ed|By|_by)?\w*[(.]/.test(text));
+}

@@ -7,7 +7,7 @@ import { pathInRepository } from '@qflow/host';
 import { statementAt } from './excerpt.ts';
 import { packageOf } from './manifests.ts';
 import { Packages } from './packages.ts';
-import { isInBranchForTests, isLauncher, isRelay, isTestFile, mentionsTests } from './plumbing.ts';
+import { followsSort, isInBranchForTests, isLauncher, isRelay, isTestFile, mentionsTests } from './plumbing.ts';
 
 const MOST_ENTRIES = 50_000;
 const LONGEST_EXCERPT = 600;
@@ -100,6 +100,12 @@ export class Sources {
   async switchForTestsAmong(frames: readonly Frame[]): Promise<Frame | undefined> {
     for (const frame of frames) if (isInBranchForTests(await this.#linesOf(frame), frame.line ?? 0)) return frame;
     return undefined;
+  }
+
+  /** Whether the function of any of these own frames has sorted something before that line. */
+  async hasSortAmong(frames: readonly Frame[]): Promise<boolean> {
+    for (const frame of frames) if (followsSort(await this.#linesOf(frame), frame.line ?? 0)) return true;
+    return false;
   }
 
   /** As `own`, for the whole stack that an adapter gives. That also shows which installed package is the application. */

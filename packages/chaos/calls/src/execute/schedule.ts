@@ -101,12 +101,12 @@ export class Schedule {
   }
 
   /** Gives the subject of a job to an engine. The job is due again unless the engine comes back for more. */
-  async *run(job: Job, open: () => Subject | Promise<Subject>): AsyncIterable<Subject> {
+  async *run(job: Job, open: (pass: Pass | undefined) => Subject | Promise<Subject>): AsyncIterable<Subject> {
     const { title } = job.path;
     const undo = this.#begin(job);
     let isDone = false;
     try {
-      yield { ...(await open()), pass: this.#pass };
+      yield { ...(await open(this.#pass)), pass: this.#pass };
       isDone = true;
     } finally {
       // The pairs of a path without a verdict run with its next request.

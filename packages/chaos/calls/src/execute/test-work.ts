@@ -125,11 +125,8 @@ export class TestWork implements Work {
 
   async *#visit(probe: Probe, pauses: Pauses, { instruments: { stores, run } }: Worker): AsyncIterable<Subject> {
     const { probes } = this.#replays;
-    if (probe.effect !== undefined) {
-      // Each test may make its own tables.
-      await stores.readForeignKeys();
+    if (probe.effect !== undefined)
       for (const key of stores.foreignKeys) this.#foreignKeys.set(JSON.stringify(key), key);
-    }
     if (!probes.has(probe.key) || probes.get(probe.key)!.effect !== probe.effect) {
       probes.set(probe.key, probe);
       this.#planned = undefined;
@@ -151,9 +148,11 @@ export class TestWork implements Work {
   #run(job: Job, pauses: Pauses): AsyncIterable<Subject> {
     const { schedule } = this;
     const { observed } = this.planned;
-    return schedule.run(job, () =>
+    return schedule.run(job, (pass) =>
       pauses.subjectOf(job, {
         observed,
+        hasRaces: this.suites.includes('races') && pass !== 'faults',
+        logins: () => this.#requests.loginsBeside(this.#requests.at(job.sample.key!)!),
         isSkipped: this.isSkipped,
         isHabit: ({ effect }) => effect !== undefined && observed.isCommonToReads(effect),
         onBorrowed: ({ key }, hasMet) => schedule.borrowings.set(key, hasMet),

@@ -33,6 +33,8 @@ export interface Entry {
   readonly lacksResponse?: boolean;
   /** The name that would declare this function, which the tool has only guessed to be an entry. */
   readonly guessedAs?: string | undefined;
+  /** It is the copy of a test's request with another login, or with fresh values. */
+  readonly isOfOtherActor?: boolean | undefined;
   /** Its work has ended only when `Reply.untilShown` has. */
   readonly isAwaited?: boolean;
   /** The fields of its read that tell the state of its job. */
@@ -135,6 +137,8 @@ export interface Scenario {
   readonly entries: readonly Entry[];
   /** 0.4.0 did not test it. Absent: as for the subject. */
   readonly isOfNewPath?: boolean | undefined;
+  /** Its second entry writes nothing when it runs first. */
+  readonly isOfReader?: boolean | undefined;
   /** The first of `REVISIONS` in which these entries met. */
   readonly since?: number | undefined;
 }

@@ -25,6 +25,7 @@ import { series } from './series.ts';
 import { timerFaults } from './timer-faults.ts';
 import { timerRaces } from './timer-races.ts';
 import { unansweredCall } from './unanswered-call.ts';
+import { unsortedLocks } from './unsorted-locks.ts';
 import { variantRaces } from './variant-races.ts';
 
 /** The kinds for an entry. Cases of one rank run in this order. */
@@ -32,6 +33,7 @@ export const kinds: readonly Kind[] = [
   invariant,
   pairRaces,
   variantRaces,
+  unsortedLocks,
   otherItem,
   heldReads,
   jobRaces,

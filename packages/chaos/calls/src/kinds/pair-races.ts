@@ -1,3 +1,4 @@
+import { REVISIONS } from '@qflow/core';
 import { priorityOf } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
 import type { Context } from '../cases/context.ts';
@@ -19,7 +20,7 @@ export type RaceSpec = AtCall<Hold & { pair: number }>;
 export const specsOfPairs = (pairs: readonly PairOutline[]): readonly RaceSpec[] =>
   pairs.flatMap((one, pair) => {
     const { names, first, held: lanes, isVaried } = one;
-    return holdsIn(one).map(({ rank, briefRank, isOfJobsLast, ...hold }) => {
+    return holdsIn(one).map(({ rank, briefRank, isOfJobsLast, isDecisive, ...hold }) => {
       const { held, point, action, isBeforeJob } = hold;
       const quota = { of: `holds ${pair} ${isOfJobsLast ?? held}`, most: lanes.length === 1 ? 4 : 3 };
       return {
@@ -31,6 +32,8 @@ export const specsOfPairs = (pairs: readonly PairOutline[]): readonly RaceSpec[]
         ...hold,
         ...priorityOf(rank),
         ...(!isVaried && { whenBrief: priorityOf(briefRank, quota) }),
+        // It runs beyond its quota, and keeps its place there, so that no hold moves up which a baseline file lacks.
+        ...(isDecisive && { isAlways: true, since: REVISIONS.plans }),
       };
     });
   });

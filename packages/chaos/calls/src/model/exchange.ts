@@ -6,6 +6,7 @@ import type { Checkpoint } from '../rewind/timeline.ts';
 import type { Change, Gap } from '../state/stores.ts';
 import type { Point } from '../trace/point.ts';
 import { withoutIds } from './endpoint-names.ts';
+import type { Footprint } from './footprint.ts';
 import type { Invocation } from './invocation.ts';
 import type { Ids } from './new-ids.ts';
 import { hasNullPayload } from './null-payload.ts';
@@ -49,6 +50,10 @@ export interface Exchange {
   readonly isAtRest: boolean;
   readonly before: Checkpoint;
   readonly changes: readonly Change[];
+  /** Of a write that a test has made. */
+  readonly footprint?: Footprint;
+  /** Its pause can serve any request, and as any user. */
+  readonly hasDjango?: boolean;
   readonly hasChangedFiles: boolean;
   /** Tables, as its own calls name them. */
   readonly touches: readonly string[];

@@ -10,6 +10,8 @@ export interface Invocation extends HttpRequest, Omit<Partial<Call>, 'kind'> {
   readonly kind: 'request' | Call['kind'];
   /** Nobody has named this function as an entry. Its caller may hold a lock or a transaction. */
   readonly isGuessed?: boolean;
+  /** Of a copy that stands for another actor: the way in which it differs from its original. */
+  readonly actor?: 'by another user' | 'with fresh values';
   /** 0.5.0 did not see it. */
   readonly isNew?: boolean;
 }
@@ -19,13 +21,14 @@ export const lacksResponse = ({ kind }: Pick<Partial<Invocation>, 'kind'>): bool
   kind === 'task' || kind === 'command' || kind === 'function';
 
 /** Whether the pause before one invocation can serve that of another test. */
-export const canBorrow = (owner: Invocation, donor: Invocation): boolean =>
-  donor.kind === 'request' ? owner.kind === 'request' : donor.address !== undefined;
+export const canBorrow = (owner: Invocation, donor: Invocation, hasDjango = false): boolean =>
+  donor.kind === 'request' ? owner.kind === 'request' || hasDjango : donor.address !== undefined;
 
 /** The invocation as a finding shows it. */
 export const excerptOfInvocation = (invocation: HttpRequest & Partial<Invocation>): string => {
-  const { kind = 'request', name = '' } = invocation;
-  return excerptOf(kind === 'request' || kind === 'handler' ? invocation : { ...invocation, method: kind, url: name });
+  const { kind = 'request', name = '', actor } = invocation;
+  const shown = kind === 'request' || kind === 'handler' ? invocation : { ...invocation, method: kind, url: name };
+  return `${excerptOf(shown)}${actor ? ` (${actor})` : ''}`;
 };
 
 export const overHttp = (request: HttpRequest): Invocation => ({ kind: 'request', ...request });

@@ -3,6 +3,7 @@ import type { Statement } from '../trace/statement.ts';
 import type { Exchange } from './exchange.ts';
 import type { Invocation } from './invocation.ts';
 import type { Obstacle } from './untested.ts';
+import type { Login } from './values.ts';
 
 /** The calls of an invocation, without their arguments. Invocations with the same calls share one such object. */
 export interface Statements {
@@ -27,7 +28,7 @@ export interface Outcome {
   readonly reportsError?: boolean | undefined;
 }
 
-/** An invocation that a test has made in a run without any pause. It holds no input, and no value of a row. */
+/** An invocation that a test has made in a run without any pause. It holds no body, and no value of a row. */
 export interface Observation extends Pick<Invocation, 'kind' | 'isGuessed' | 'isNew' | 'code'> {
   /** Finds it again in another run: its test or shared set-up, and its place there. */
   readonly key: string;
@@ -55,6 +56,7 @@ export interface Observation extends Pick<Invocation, 'kind' | 'isGuessed' | 'is
   /** Digests of the names of its fields, and of its masked input. */
   readonly fields: string;
   readonly input: string;
+  readonly login?: Login;
   /** The endpoints of the last reads before it in its test. Its cases would send these. */
   readonly reads: readonly string[];
   /** It can be repeated, but for the obstacle. */

@@ -11,6 +11,7 @@ import type { Since } from '../harness/since.ts';
 import { isQuery } from '../model/endpoint-names.ts';
 import { fieldsOf, lacksResponse, steadyInputOf } from '../model/invocation.ts';
 import type { Observation, Outcome } from '../model/observation.ts';
+import { loginOf } from '../model/values.ts';
 import { jsonIn } from '../recording/message.ts';
 import type { Message } from '../sandbox/tests/control.ts';
 import { MOST_READS } from '../sandbox/tests/pauses.ts';
@@ -229,6 +230,7 @@ export class Observer implements Follower {
       outcome: response && outcomeOf(response),
       fields: digestOf(Object.keys(fieldsOf(invocation)).sort().join()),
       input: digestOf(steadyInputOf(invocation)),
+      login: loginOf(invocation),
       reads: reads.map((read) => read.endpoint),
       isRepeatable: canBeSent(announced),
       obstacle: isWhole ? undefined : { cause: 'too-large' },

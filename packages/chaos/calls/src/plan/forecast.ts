@@ -7,7 +7,7 @@ import type { Exchange } from '../model/exchange.ts';
 import { isSuccess } from '../model/exchange.ts';
 import type { PairOutline } from '../races/holds.ts';
 import type { Job } from './jobs.ts';
-import { MOST_LOANS } from './partners.ts';
+import { MOST_LOANS } from './loans.ts';
 import type { Paths } from './paths.ts';
 import type { Planner } from './planner.ts';
 

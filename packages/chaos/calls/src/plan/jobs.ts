@@ -1,6 +1,8 @@
+import { REVISIONS } from '@qflow/core';
 import { groupsOf } from '../effects/facts.ts';
 import type { Exchange, Write } from '../model/exchange.ts';
-import { type Loan, MOST_LOANS, type Pairing } from './partners.ts';
+import { type Loan, MOST_LOANS } from './loans.ts';
+import type { Pairing } from './partners.ts';
 import type { Path } from './paths.ts';
 import type { Plan } from './plan.ts';
 import { MOST_TRIES } from './probes.ts';
@@ -49,6 +51,15 @@ const NO_PAST: Past = {
 
 const keyOf = ({ owner, other }: Loan): string => `${owner.title}\n${other.title}`;
 
+const turned = ({ owner, other }: Loan): Loan => ({ owner: other, other: owner, since: REVISIONS.plans });
+
+/** The numbers of pairs with entries of other tests: all, those that have met no common row, and those without a try. */
+export function countLoans({ loans }: Plan, borrowings: Past['borrowings']) {
+  const outcomes = loans.map((loan) => borrowings.get(keyOf(turned(loan))) ?? borrowings.get(keyOf(loan)));
+  const count = (wanted: boolean | undefined): number => outcomes.filter((one) => one === wanted).length;
+  return { all: loans.length, apart: count(false), untried: count(undefined) };
+}
+
 /** The first request of a path that no job has tried. Undefined where the path has its verdict, or has had its tries. */
 function nextSampleOf(path: Path, past: Past): Write | undefined {
   const tried = past.samples.get(path.title) ?? [];
@@ -78,20 +89,25 @@ export function jobsOf(plan: Plan, past: Past = NO_PAST): readonly Job[] {
       }),
     );
 
-  const loans = plan.loans.filter(({ owner, other }) => mayRace(owner) && mayRace(other));
+  function jobOf(loan: Loan, room: number): Job | [] {
+    const { owner, other, since } = loan;
+    const key = keyOf(loan);
+    const sample = due.get(owner) ?? past.samples.get(owner.title)?.at(-1) ?? owner.sample;
+    if (room <= 0 || past.borrowings.has(key) || past.isLost(sample)) return [];
+    return { ...nothing, path: owner, sample, at: sample, borrowings: [{ key, donor: other.sample, since, room }] };
+  }
+  const loans = plan.loans.filter(({ owner, other, tries }) => tries && mayRace(owner) && mayRace(other));
   const ofLoans = groupsOf(loans, ({ owner }) => owner.title).flatMap((all) => {
     const room = MOST_LOANS.raced - all.filter((loan) => past.borrowings.get(keyOf(loan))).length;
-    return all.flatMap((loan): Job | [] => {
-      const { owner, other, since } = loan;
-      const key = keyOf(loan);
-      const sample = due.get(owner) ?? past.samples.get(owner.title)?.at(-1) ?? owner.sample;
-      if (room <= 0 || past.borrowings.has(key) || past.isLost(sample)) return [];
-      return { ...nothing, path: owner, sample, at: sample, borrowings: [{ key, donor: other.sample, since, room }] };
-    });
+    return all.flatMap((loan) => jobOf(loan, room));
   });
+  // These take no room from the other's own partners, since the order of the jobs would then decide on those.
+  const ofTurned = loans
+    .filter((loan) => loan.tries === 'both ways' && past.borrowings.get(keyOf(loan)) === false)
+    .flatMap((loan) => jobOf(turned(loan), Number.POSITIVE_INFINITY));
 
   const placeOf = ({ sample, at }: Job): string => `${sample.place} ${at.place}`;
-  return groupsOf([...own, ...ofPairings, ...ofLoans], placeOf).map((parts) => ({
+  return groupsOf([...own, ...ofPairings, ...ofLoans, ...ofTurned], placeOf).map((parts) => ({
     ...parts[0]!,
     pairings: parts.flatMap(({ pairings }) => pairings),
     borrowings: parts.flatMap(({ borrowings }) => borrowings),

@@ -15,11 +15,22 @@ const CANDIDATES = 3;
 /** The cause of a refusal is looked for among so many writes before it. */
 export const CAUSES = 5;
 
+/** The names of the ways in which a request meets a copy of itself. The names of cases hold them. */
+export const COPIES = {
+  duplicate: 'its duplicate',
+  'fresh values': 'its copy with fresh values',
+  'second user': 'the same request of another user',
+} as const;
+
+export type Copy = keyof typeof COPIES;
+
 /** Two recorded requests that are worth a race. Both are sent from the checkpoint before the first. */
 export interface Meeting {
   readonly first: Write;
   readonly second: Exchange;
-  readonly why: 'same row' | 'parent and child' | 'refusal';
+  readonly why: 'same row' | 'parent and child' | 'refusal' | 'common row' | Copy;
+  /** The test has been refused when it sent the first one again. */
+  readonly isAtLimit?: boolean;
   /** The first of `REVISIONS` in which they met. */
   readonly since?: number;
 }

@@ -31,6 +31,8 @@ export interface Observed {
   readonly paths: Paths;
   /** In each of these, every request has met the state that the earlier ones have left: the whole recording, or one test. */
   readonly sequences: readonly Traffic[];
+  /** After each of these writes, its endpoint has refused the next request of its test. The best of a path comes first. */
+  readonly limits?: readonly Exchange[];
   readonly untestable: readonly Untestable[];
   /** The endpoints that only query, although their method is POST. */
   readonly queries: readonly string[];

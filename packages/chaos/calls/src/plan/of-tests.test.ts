@@ -5,7 +5,7 @@ import type { Observation, Probe } from '../model/observation.ts';
 import { tapeOf } from '../testing/tape.ts';
 import { Effects } from './effects.ts';
 import { Filter } from './filter.ts';
-import { jobsOf } from './jobs.ts';
+import { type Borrowing, countLoans, jobsOf } from './jobs.ts';
 import { TestRequests } from './of-tests.ts';
 import { planOf } from './plan.ts';
 import type { Selection } from './selection.ts';
@@ -152,6 +152,40 @@ test.each([
   ]);
 
   expect(plan.loans.map((loan) => loan.since)).toEqual([since]);
+});
+
+test('the last request before a refusal races at its own pause, unless it stands for the path anyway', () => {
+  const [accepted, refused] = ['POST /seats 201 +seats:1', 'POST /seats 409 ?seats'];
+  const placesOfLimits = (...lines: string[]) =>
+    plannedFor([['a', ...lines]]).plan.pairings.flatMap(({ at, alternatives: [one] }) =>
+      one!.isAtLimit ? at.place : [],
+    );
+
+  expect([placesOfLimits(accepted, accepted, accepted, refused), placesOfLimits(accepted, refused)]).toEqual([[2], []]);
+});
+
+test('a path tries a bounded number of partners, and the plan counts the others', () => {
+  const { plan } = plannedFor(
+    Array.from({ length: 12 }, (_, place): Test => [`t${place}`, `PUT /${place} 200 ~cards:1/name/a/b`]),
+  );
+
+  expect(Math.max(...jobsOf(plan).map(({ borrowings }) => borrowings.length))).toBe(8);
+  expect(countLoans(plan, new Map())).toEqual({ all: 66, apart: 0, untried: 66 });
+});
+
+test('a likely partner that meets no row in one test gets a try in its own', () => {
+  const { plan } = plannedFor([
+    ['a', 'POST /bills 200 +bills:1 ?members'],
+    ['b', 'DELETE /members/{member} 200 -members:1'],
+  ]);
+  const [{ key }] = jobsOf(plan).flatMap(({ borrowings }) => borrowings) as [Borrowing];
+  const past = { samples: new Map(), pairings: new Set<string>(), isUntested: () => false, isLost: () => false };
+  const ownersAfter = (hasMet: boolean) =>
+    jobsOf(plan, { ...past, borrowings: new Map([[key, hasMet]]) }).flatMap(({ sample, borrowings }) =>
+      borrowings.map(() => sample.endpoint),
+    );
+
+  expect([ownersAfter(false), ownersAfter(true)]).toEqual([['DELETE /members/{member}'], []]);
 });
 
 test('only the path with the first request of a path of 0.5.0 counts as tested by that release', () => {

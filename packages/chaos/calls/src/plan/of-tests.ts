@@ -4,6 +4,7 @@ import { groupsOf } from '../effects/facts.ts';
 import { type Exchange, isSuccess, type Write } from '../model/exchange.ts';
 import { hasSucceeded, type Observation, type Probe, type Replays } from '../model/observation.ts';
 import type { Obstacle } from '../model/untested.ts';
+import type { LoginOfTest } from '../model/values.ts';
 import { matchesEndpoint } from '../recording/routes.ts';
 import type { ForeignKey } from '../state/stores.ts';
 import { isAmong } from '../trace/point.ts';
@@ -12,12 +13,24 @@ import type { Filter } from './filter.ts';
 import { Usage } from './noise.ts';
 import { type Observed, type Planned, plannedPath, type Untestable } from './observed.ts';
 import { nameOfPath, type Path, Paths, pathWith, type Samples } from './paths.ts';
-import { byName, byOrder, type Group, groupsIn, knownIn, mayBeLent, probesIn, probesOfPairs } from './probes.ts';
+import {
+  byName,
+  byOrder,
+  type Group,
+  groupsIn,
+  knownIn,
+  mayBeLent,
+  probesIn,
+  probesOfLimits,
+  probesOfPairs,
+} from './probes.ts';
 
 /** An effect that so many GET endpoints have is a habit of every request, such as a row that is made on first use. */
 const HABIT = 2;
 /** Up to 0.5.0 only so many requests of one test to one endpoint were tried. */
 const FORMER_MOST_IN_TEST = 6;
+/** A login of the observed run works only where it needs no stored session, so few are tried. */
+const MOST_LOGINS = 3;
 
 export interface TestChoice {
   readonly filter: Filter;
@@ -49,6 +62,7 @@ export class TestRequests {
   readonly #ranking: typeof byName;
   readonly #groups: readonly Group[];
   readonly #probes: ReadonlySet<Observation>;
+  readonly #limits: readonly Observation[];
   readonly #usage: Usage;
 
   constructor(observations: readonly Observation[], choice: TestChoice) {
@@ -76,7 +90,9 @@ export class TestRequests {
     const partners = this.#groups.filter(
       ([first]) => hasRaces && !wants(first!.endpoint) && wanted.some(([other]) => mayBeLent(first!, other!)),
     );
+    this.#limits = hasRaces ? probesOfLimits(sendable, this.#ranking).filter(({ endpoint }) => wants(endpoint)) : [];
     this.#probes = new Set([
+      ...this.#limits,
       ...wanted.flatMap((group) => [...probesIn(group, false), ...knownIn(group, this.known)]),
       ...partners.flatMap((group) => [group[0]!, ...knownIn(group, this.known)]),
       ...(hasRaces ? probesOfPairs(sendable, this.#ranking, wants) : []),
@@ -89,6 +105,24 @@ export class TestRequests {
 
   at(key: string): Observation | undefined {
     return this.#byKey.get(key);
+  }
+
+  /** The logins of other requests: first those of its test, then those of its endpoint, and then those that most tests share. */
+  loginsBeside({ test, endpoint, login: own }: Observation): readonly LoginOfTest[] {
+    const others = this.#observations.filter(
+      ({ login = {} }) => Object.keys(login).length > 0 && JSON.stringify(login) !== JSON.stringify(own),
+    );
+    const nearnessOf = (same: readonly Observation[]): number =>
+      2 * Number(same.some((one) => one.test === test)) + Number(same.some((one) => one.endpoint === endpoint));
+    return groupsOf(others.sort(this.#ranking), ({ login }) => JSON.stringify(login))
+      .map((same) => ({
+        first: same[0]!,
+        nearness: nearnessOf(same),
+        tests: new Set(same.map((one) => one.test)).size,
+      }))
+      .sort((one, other) => other.nearness - one.nearness || other.tests - one.tests)
+      .slice(0, MOST_LOGINS)
+      .map(({ first }) => ({ login: first.login!, test: first.test }));
   }
 
   /** The requests that still lack a replay. @param untested the paths whose cases have given no verdict */
@@ -155,6 +189,7 @@ export class TestRequests {
       traffic,
       paths,
       sequences: inTests.map((all) => new Traffic(all, writes)),
+      limits: this.#limits.flatMap(({ key }) => tape.find((one) => one.key === key) ?? []),
       untestable: [...requests.values()].flatMap((all) => this.#untestableIn(all, replays, traffic, paths)),
       queries: traffic.queries,
       foreignKeys,

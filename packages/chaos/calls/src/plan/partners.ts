@@ -1,16 +1,11 @@
 import { REVISIONS, sinceOfAll } from '@qflow/core';
 import { groupsOf } from '../effects/facts.ts';
-import { isNamedRecord } from '../effects/names.ts';
 import type { Exchange, Write } from '../model/exchange.ts';
-import { canBorrow } from '../model/invocation.ts';
-import { isAmong } from '../trace/point.ts';
 import type { Filter } from './filter.ts';
-import { bySince, type Meeting, meetingsIn } from './meetings.ts';
+import { type Loan, loansIn } from './loans.ts';
+import { type Meeting, meetingsIn } from './meetings.ts';
 import type { Observed } from './observed.ts';
 import { isWeak, type Path } from './paths.ts';
-
-/** Of the requests of other tests, so many are tried for one path, and so many are raced. */
-export const MOST_LOANS = { tried: 8, raced: 3 };
 
 /** Two requests that have followed each other, and the place where they race. */
 export interface Pairing {
@@ -23,14 +18,6 @@ export interface Pairing {
   readonly at: Exchange;
   /** The first one that replays is raced. */
   readonly alternatives: readonly Meeting[];
-}
-
-/** Two paths of different tests. The request of `other` is tried in the test of `owner`, with the ids and the login of that test. */
-export interface Loan {
-  readonly owner: Path;
-  readonly other: Path;
-  /** The first of `REVISIONS` that borrowed one for the other. */
-  readonly since: number | undefined;
 }
 
 export interface Partners {
@@ -75,17 +62,34 @@ export function partnersIn(observed: Observed, due: readonly Path[], filter: Fil
   });
   const pairings = nearestOfEach(observed, filter.only ? all.filter(({ path }) => due.includes(path)) : all);
   const keys = new Set(pairings.map(({ key }) => key));
+  const haveMet = (one: Exchange, other: Exchange): boolean => keys.has(pairKey([kindOf(one), kindOf(other)]));
   const isWanted = (owner: Path, others: readonly Exchange[]): boolean =>
     filter.owns(owner.title, owner.endpoint.name) && others.some((one) => filter.wants(observed.namesOf(one)));
   return {
-    pairings: pairings.filter(({ path, alternatives: [one] }) => isWanted(path, [one!.first, one!.second])),
-    loans: loansIn(observed, filter, (one, other) => keys.has(pairKey([kindOf(one), kindOf(other)]))).filter(
-      ({ owner, other }) =>
-        isWanted(owner, [owner.sample, other.sample]) &&
-        // The owner's other partners do not run, so only the baseline file tells whether a full run gets to this one.
-        (due.includes(owner) || !isUnknownPair(observed, owner.sample, other.sample)),
-    ),
+    pairings: [
+      ...pairings.filter(({ path, alternatives: [one] }) => isWanted(path, [one!.first, one!.second])),
+      ...limitsIn(observed, due, filter),
+    ],
+    loans: loansIn(observed, haveMet, filter.only !== undefined)
+      .filter(
+        ({ owner, other }) =>
+          isWanted(owner, [owner.sample, other.sample]) &&
+          // The owner's other partners do not run, so only the baseline file tells whether a full run gets to this one.
+          (due.includes(owner) || !isUnknownPair(observed, owner.sample, other.sample)),
+      )
+      .map((loan) => ({ ...loan, since: sinceOfPair(observed, loan.owner.sample, loan.other.sample) ?? loan.since })),
   };
+}
+
+/** The last request that a test gets accepted races its copies in its own pause, since a later pause has a later memory. */
+function limitsIn({ limits = [], paths }: Observed, due: readonly Path[], { only }: Filter): readonly Pairing[] {
+  return due.flatMap((path): Pairing | [] => {
+    const last = limits.find((one): one is Write => paths.of(one) === path);
+    // The case of `--case` may come from a run in which another test stood for the path.
+    if (last === undefined || (last === path.sample && only === undefined)) return [];
+    const meeting = { first: last, second: last, why: 'duplicate', isAtLimit: true, since: REVISIONS.plans } as const;
+    return { key: `limit ${path.title}`, path, sample: last, at: last, alternatives: [meeting] };
+  });
 }
 
 /** One test for each pair. A test that stands for the path anyway spares a second set of references. */
@@ -111,60 +115,4 @@ const sinceOfPair = (observed: Observed, one: Exchange, other: Exchange): number
 function dated(observed: Observed, meeting: Meeting): Meeting {
   const since = sinceOfAll([meeting, { since: sinceOfPair(observed, meeting.first, meeting.second) }]);
   return { ...meeting, ...(since && { since }) };
-}
-
-/** The ids that a test of this path can give to a borrowed request. */
-const idsIn = ({ endpoint }: Path): number => endpoint.name.split('{').length - 1;
-
-const onlyAdds = ({ sample }: Path): number => Number(oldTablesOf(sample).length === 0);
-
-/**
- * Each pair belongs to one path, so no pair runs twice. A path that only adds rows borrows the other, since only its own test has all
- * their parents. Otherwise the route with more ids borrows, since a test of a project has no id for a member of it.
- * Earlier releases let the later test borrow, and their baseline files hold those findings.
- * @param haveMet within one test
- */
-function loansIn(observed: Observed, filter: Filter, haveMet: (one: Write, other: Write) => boolean): readonly Loan[] {
-  const { paths, traffic, followsOrder } = observed;
-  const byNeeds = (one: Path, other: Path): number =>
-    followsOrder ? 0 : onlyAdds(one) - onlyAdds(other) || idsIn(one) - idsIn(other);
-  const ranks = new Map(traffic.tape.map((one, rank) => [one, rank]));
-  const all = paths.all
-    .filter((path) => !isWeak(path) && !paths.isSkipped(path.sample))
-    .sort((one, other) => byNeeds(one, other) || ranks.get(one.sample)! - ranks.get(other.sample)!);
-  const mayBorrow = (owner: Path, other: Path): boolean =>
-    canBorrow(owner.sample.invocation, other.sample.invocation) && !other.sample.invocation.isGuessed;
-  return all.flatMap((owner, place) => {
-    // The case of `--case` may come from a run in which the other path ranked earlier.
-    const isOwner = (other: Path, at: number): boolean => at < place || !mayBorrow(other, owner) || !!filter.only;
-    return all
-      .filter((other, at) => other !== owner && mayBorrow(owner, other) && isOwner(other, at))
-      .filter(({ sample }) => commonTablesOf(sample, owner.sample).length > 0 && !haveMet(sample, owner.sample))
-      .map((other) => ({ owner, other, since: other.since ?? sinceOfLoan(other.sample, owner.sample) }))
-      .sort((one, next) => bySince(one, next) || sharedLength(owner, next.other) - sharedLength(owner, one.other))
-      .slice(0, MOST_LOANS.tried)
-      .map((loan) => ({ ...loan, since: sinceOfPair(observed, owner.sample, loan.other.sample) ?? loan.since }));
-  });
-}
-
-/** The number of segments with which both endpoints begin. */
-function sharedLength(one: Path, other: Path): number {
-  const segments = other.endpoint.name.split('/').slice(1);
-  return [...one.endpoint.name.split('/').slice(1), '\n'].findIndex((segment, place) => segment !== segments[place]);
-}
-
-const oldTablesOf = ({ changes }: Exchange, onlyRemoved = false): readonly string[] =>
-  changes.flatMap(({ table, before, after }) => (before && !(onlyRemoved && after) ? table : []));
-
-/** The tables in which both change rows, or in which one removes rows and the other looks. */
-const commonTablesOf = (one: Exchange, other: Exchange): readonly string[] => [
-  ...oldTablesOf(one).filter((table) => oldTablesOf(other).includes(table)),
-  ...oldTablesOf(one, true).filter((table) => isAmong(table, other.touches)),
-  ...oldTablesOf(other, true).filter((table) => isAmong(table, one.touches)),
-];
-
-/** 0.5.0 saw fewer entries, and passed over some tables by their names. */
-function sinceOfLoan(one: Exchange, other: Exchange): number | undefined {
-  if (one.invocation.isNew) return REVISIONS.plans;
-  return commonTablesOf(one, other).every((subject) => isNamedRecord({ subject })) ? REVISIONS.tables : undefined;
 }

@@ -73,7 +73,7 @@ export class Planner {
     const distinct = specs.filter(({ isEquivalent }) => !isEquivalent);
     const chosen = groupsOf(distinct, ({ quota }) => quota?.of ?? '').flatMap((same) => this.#withinQuota(same));
     const fallback = chosen.length === 0 && specs.find(({ isFallback }) => isFallback);
-    return named.filter(({ spec }) => spec === fallback || chosen.includes(spec));
+    return named.filter(({ spec }) => spec === fallback || spec.isAlways || chosen.includes(spec));
   }
 
   #withinQuota(specs: readonly CaseSpec[]): readonly CaseSpec[] {

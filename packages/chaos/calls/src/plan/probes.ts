@@ -2,7 +2,7 @@ import type { KnownTraffic } from '@qflow/core';
 import { digestOf } from '../cases/case-id.ts';
 import { groupsOf } from '../effects/facts.ts';
 import { isDeletion } from '../model/endpoint-names.ts';
-import { hasSucceeded, type Observation } from '../model/observation.ts';
+import { hasSucceeded, type Observation, type Statements } from '../model/observation.ts';
 import { isAmong } from '../trace/point.ts';
 import { CAUSES, FARTHEST } from './meetings.ts';
 
@@ -79,9 +79,14 @@ export function probesIn(group: Group, needsMore: boolean): readonly Observation
 const shares = (some: readonly string[], others: readonly string[]): boolean =>
   some.some((one) => isAmong(one, others));
 
-/** Whether the plan may lend one to the test of the other: both change rows of one table, or one removes rows where the other looks. */
+const writesWhereLooks = (writer: Statements, reader: Statements): boolean =>
+  shares([...writer.adds, ...writer.changes], reader.touches);
+
+/** Whether the two may have a likely conflict: each writes where the other looks, or one removes rows there. */
 export const mayBeLent = ({ statements: one }: Observation, { statements: other }: Observation): boolean =>
-  shares(one.changes, other.changes) || shares(one.removes, other.touches) || shares(other.removes, one.touches);
+  (writesWhereLooks(one, other) && writesWhereLooks(other, one)) ||
+  shares(one.removes, other.touches) ||
+  shares(other.removes, one.touches);
 
 /** Whether both may change one row, or one may take away a row that the other needs. */
 function mayConflict(one: Observation, other: Observation): boolean {
@@ -117,9 +122,7 @@ function stretchesIn(test: readonly Observation[]): readonly Stretch[] {
       const met = near.filter((first) => first.isEvent || mayConflict(first, second));
       return groupsOf(met, kindOf).map((same) => stretchFrom(same.at(-1)!));
     }
-    const causes = near
-      .filter(({ statements }) => shares([...statements.adds, ...statements.changes], second.statements.touches))
-      .slice(-CAUSES);
+    const causes = near.filter(({ statements }) => writesWhereLooks(statements, second.statements)).slice(-CAUSES);
     return isRefusal(second) && causes.length > 0 ? [stretchFrom(causes[0]!, causes.at(-1))] : [];
   });
 }
@@ -143,4 +146,23 @@ export function probesOfPairs(
       .slice(0, TESTS_OF_PAIR)
       .flatMap(([first]) => first!.requests),
   );
+}
+
+/**
+ * For each kind of write, one after which its endpoint has refused the next request of its test. A form refuses with 200, so any
+ * response without a write counts. The more were accepted before it, the likelier is the cause a limit.
+ */
+export function probesOfLimits(observations: readonly Observation[], ranking: Ranking): readonly Observation[] {
+  const all = groupsOf(observations, ({ test, endpoint }) => `${test}\n${endpoint}`).flatMap((same) =>
+    same.flatMap((last, place) => {
+      const next = same[place + 1];
+      if (next?.outcome === undefined || next.outcome.status >= 500 || writes(next)) return [];
+      const { adds, changes, removes } = last.statements;
+      const usesUp = writes(last) && adds.length + changes.length > removes.length;
+      const isLimit = usesUp && last.isRepeatable && !last.isRead && writesWhereLooks(last.statements, next.statements);
+      return isLimit ? { last, accepted: same.slice(0, place).filter(writes).length } : [];
+    }),
+  );
+  all.sort((one, other) => other.accepted - one.accepted || ranking(one.last, other.last));
+  return groupsOf(all, ({ last }) => kindOf(last)).map(([first]) => first!.last);
 }

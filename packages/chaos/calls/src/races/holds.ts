@@ -1,5 +1,6 @@
 import type { Pair } from '../cases/subject.ts';
-import { countOf, findsNoMore, hasData, type Point } from '../trace/point.ts';
+import { callsBetweenLocks } from '../trace/locks.ts';
+import { countOf, findsNoMore, hasData, isOneOf, type Point } from '../trace/point.ts';
 import { meets } from '../trace/timers.ts';
 
 export interface Hold {
@@ -10,13 +11,17 @@ export interface Hold {
   readonly action: 'hold' | 'hold-commit';
   /** The first entry has ended, and its job waits. That job then runs in place of an entry. */
   readonly isBeforeJob?: boolean;
+  /** The first of `REVISIONS` that held there. */
+  readonly since?: number;
 }
 
-export interface PairOutline extends Pick<Pair, 'names' | 'held' | 'isVaried'> {
+export interface PairOutline extends Pick<Pair, 'names' | 'held' | 'isVaried' | 'isAtLimit' | 'isOfReader'> {
   /** The name of its first entry, which need not be the one under test. The names of cases leave it out. */
   readonly first: string;
   /** The calls of each entry when it runs first. */
   readonly calls: readonly (readonly Point[])[];
+  /** The calls of each entry when it runs second. */
+  readonly callsAsSecond?: readonly (readonly Point[])[];
   /** The second entry needs the reply of the first. */
   readonly follows?: boolean | undefined;
   /** The calls of the second entry while the job of the first waits, and the call with which a timer finds that job. */
@@ -79,15 +84,33 @@ function briefRankOf({ point, action }: Hold, rank: number | null, all: readonly
   return precedesCommit ? 2.5 + rank - place / (2 * calls.length) : null;
 }
 
-type Ranked = Hold & { readonly rank: number | null; readonly briefRank: number | null; readonly isOfJobsLast?: true };
+/** An entry without writes is held between two reads of what the other writes. A later read has more checks behind it. */
+function rankOfRead(point: Point, calls: readonly Point[], written: ReadonlySet<string>): number | null {
+  const reads = calls.filter(({ touches }) => touches.some((table) => written.has(table)));
+  return reads.slice(0, -1).includes(point) ? 1 - reads.indexOf(point) / reads.length : null;
+}
+
+type Ranked = Hold & {
+  readonly rank: number | null;
+  readonly briefRank: number | null;
+  readonly isOfJobsLast?: true;
+  /** It lies between two locks that the other entry takes in the opposite order, or after the read that decides on a limit. */
+  readonly isDecisive?: boolean;
+};
 
 export const writtenBy = (calls: readonly Point[]): ReadonlySet<string> =>
   new Set(calls.flatMap(({ writes }) => writes));
 
 /** Every hold of a pair. */
-export function holdsIn({ held: lanes, calls, follows, isVaried, beforeJob }: PairOutline): readonly Ranked[] {
+export function holdsIn(pair: PairOutline): readonly Ranked[] {
+  const { held: lanes, calls, callsAsSecond, follows, isVaried, isAtLimit, isOfReader, beforeJob } = pair;
   const plain = lanes.flatMap((held) => {
     const [own, written] = [calls[held]!, writtenBy(calls[1 - held]!)];
+    // A count in memory may follow that read, and stop the other entry at every later hold.
+    const check =
+      isAtLimit &&
+      callsAsSecond?.[1]?.findLast(({ kind, touches }) => kind === 'read' && touches.some((one) => written.has(one)));
+    const decisive = [...callsBetweenLocks(own, calls[1 - held]!), ...(check ? [check] : [])];
     const isFirstLock = (point: Point) =>
       isVaried && hasData(point) && point.occurrence === 1 && countOf(point, own) > 1;
     return own
@@ -98,7 +121,8 @@ export function holdsIn({ held: lanes, calls, follows, isVaried, beforeJob }: Pa
           point,
           action,
           rank: rank ?? (isFirstLock(point) && action === 'hold' ? 1 : null),
-          briefRank: briefRankOf({ held, point, action }, rank, own),
+          briefRank: isOfReader ? rankOfRead(point, own, written) : briefRankOf({ held, point, action }, rank, own),
+          ...(action === 'hold' && isOneOf(point, decisive) && { isDecisive: true }),
         })),
       );
   });

@@ -27,7 +27,9 @@ export function raceOf(context: Context, orders: Orders, hold: Hold): Case {
   const disturb = (execution: Execution) => raced(context, execution, orders, hold);
   const repeat = { scenario: orders, orders: serial.map(({ order }) => order), disturb };
   return {
-    requests: calls.map((own, lane) => caseRequest(context, orders, own, lane)),
+    requests: calls.map((own, lane) =>
+      caseRequest(context, { ...orders, since: hold.since ?? orders.since }, own, lane),
+    ),
     attempt: async () => (await passed()) ?? withBrokenReads(context, await attempt(), repeat),
     callsAsSecond,
     relearn,

@@ -156,6 +156,7 @@ export class Replayer {
       hasJobs: sample === undefined || exchanges.some((one) => one.hasJobs),
       silentMs: exchanges.reduce((most, { silentMs = 0 }) => Math.max(most, silentMs), 0),
       lacksResponse: lacksResponse(invocation),
+      isOfOtherActor: invocation.actor !== undefined,
       guessedAs: invocation.isGuessed ? invocation.name : undefined,
       redelivery: invocation.isRedelivered
         ? 'declared'

@@ -1,3 +1,4 @@
+import { REVISIONS } from '@qflow/core';
 import type { Pair, Sequel, Subject, TwoItems } from '../cases/subject.ts';
 import { groupsOf } from '../effects/facts.ts';
 import { alone, NotServed, type Read } from '../harness/entry.ts';
@@ -6,7 +7,7 @@ import type { Outline } from '../kinds/kind.ts';
 import { FormerPairs } from '../legacy/former-pairs.ts';
 import type { Exchange, Write } from '../model/exchange.ts';
 import { isSuccess } from '../model/exchange.ts';
-import { bySince, type Meeting, sequelsIn } from '../plan/meetings.ts';
+import { bySince, COPIES, type Copy, type Meeting, sequelsIn } from '../plan/meetings.ts';
 import { nameOfPath } from '../plan/paths.ts';
 import { hasData, queriesOf } from '../trace/point.ts';
 import { controlReplays } from './controls.ts';
@@ -174,7 +175,13 @@ export class Subjects {
       paths.of(one) ? nameOfPath(one.endpoint, paths.of(one)!.id) : one.endpoint;
     const formerPairs = former && new FormerPairs(former, (all) => this.#firstThatReplays(all));
     for (const candidates of meetings) {
-      const meeting = await this.#firstThatReplays(candidates);
+      const readers: Meeting[] = [];
+      const meeting = await this.#firstThatReplays(candidates, readers);
+      // The first request takes away what the second needs, and may do so between two of its reads.
+      for (const one of readers.slice(0, 1)) {
+        const pair = this.#pairOf(one, labelled, true);
+        yield { ...pair, names: [pair.names[0], `${pair.names[1]} without a write`], held: [1], isOfReader: true };
+      }
       if (meeting === undefined) continue;
       const { isFormer = true, hasSameNames = false } = (await formerPairs?.recall(meeting)) ?? {};
       yield this.#pairOf(meeting, hasSameNames ? ({ endpoint }) => endpoint : labelled, isFormer);
@@ -189,23 +196,29 @@ export class Subjects {
     return controlReplays(this.#recording, alone(this.#replayer.entryOf(partner)), partner, () => undefined);
   }
 
-  #pairOf({ first, second, since }: Meeting, nameOf: (exchange: Exchange) => string, isFormer: boolean): Pair {
+  #pairOf(meeting: Meeting, nameOf: (exchange: Exchange) => string, isFormer: boolean): Pair {
+    const { first, second, why, isAtLimit, since } = meeting;
+    const copy: string | undefined = COPIES[why as Copy];
     const one = nameOf(first);
-    const other = nameOf(second);
+    const other = copy === undefined ? nameOf(second) : `${copy}${isAtLimit ? ' at the limit' : ''}`;
     const entries = [this.#replayer.entryOf(first), this.#replayer.entryOf(second, first)];
     return {
       names: [one, one === other ? `another ${other}` : other],
       first: one,
       origin: entries[0]!.origin,
       entries,
-      held: [0, 1],
+      held: copy === undefined ? [0, 1] : [0],
+      isAtLimit,
       isOfNewPath: this.#isRetry || !isFormer,
       since,
     };
   }
 
-  /** The second request has to succeed, and to change something, without the first. */
-  async #firstThatReplays(candidates: readonly Meeting[]): Promise<Meeting | undefined> {
+  /**
+   * The second request has to succeed, and to change something, without the first.
+   * @param readers gets those before it whose second request succeeds, and only reads the tables of the first
+   */
+  async #firstThatReplays(candidates: readonly Meeting[], readers: Meeting[] = []): Promise<Meeting | undefined> {
     const { instruments, paths } = this.#recording;
     const replayer = this.#replayer;
     for (const meeting of candidates) {
@@ -213,9 +226,11 @@ export class Subjects {
       if ([first, second].some(paths.isSkipped)) continue;
       try {
         const { calls } = await instruments.requester.profileOf(replayer.entryOf(second, first));
-        if (!calls.some(({ isDurable }) => isDurable)) continue;
+        const writes = calls.some(({ isDurable }) => isDurable);
+        if (!writes && (second.test === undefined || queriesOf(calls, first.writes).length < 2)) continue;
         await instruments.requester.profileOf(replayer.entryOf(first));
-        return meeting;
+        if (writes) return meeting;
+        readers.push({ ...meeting, since: REVISIONS.plans });
       } catch (thrown) {
         if (!(thrown instanceof NotServed)) throw thrown;
       }

@@ -15,6 +15,8 @@ import { type ObservedTests, observeTests, someOf } from '../observe/tests.ts';
 import { counted, describeObserved } from '../observe/wording.ts';
 import { affectedAmong, Filter } from '../plan/filter.ts';
 import type { Preview } from '../plan/forecast.ts';
+import { countLoans } from '../plan/jobs.ts';
+import { MOST_LOANS } from '../plan/loans.ts';
 import { TestRequests } from '../plan/of-tests.ts';
 import { NO_CASE, previewOf } from '../plan/preview.ts';
 import { isTimed, type Selection, timeLimitOf } from '../plan/selection.ts';
@@ -184,6 +186,17 @@ function listUnknownEntries({ application, run, log }: Instruments, endpoints: r
   }
 }
 
+function listLoans({ log }: Instruments, { planned, schedule }: TestWork): void {
+  const { all, apart, untried } = countLoans(planned.plan, schedule.borrowings);
+  const pairs = `of the ${counted(all, 'pair')} of paths that use the same tables`;
+  if (untried > 0)
+    log.leaveOut(
+      `${untried} ${pairs}`,
+      `each path races at most ${MOST_LOANS.raced} entries of other tests, and not every call can be made in another test`,
+    );
+  if (apart > 0) log.leaveOut(`${apart} ${untried > 0 ? 'more ' : ''}${pairs}`, 'their replays have met no common row');
+}
+
 /** A guess comes and goes with the tests, so a baseline file cannot insist on one. */
 const wasGuessed = ({ application }: Instruments, endpoint: string): boolean =>
   endpoint.startsWith('function ') && !application.hosting.tests!.entries.some((one) => namesFunction(one, endpoint));
@@ -211,6 +224,7 @@ function conclude(instruments: Instruments, { observed, work }: Stages, selectio
   for (const name of planned.observed.queries) log.leaveOut(name, 'it only queries, so it counts as a read');
   for (const effect of planned.observed.habits)
     log.leaveOut(`the writes that several reads make (${effect})`, 'only the first endpoints with them are tested');
+  if (selection.suites.includes('races') && typeof run.selection !== 'object') listLoans(instruments, work);
   if (result.withoutRequest !== undefined) {
     const { what, why } = leftOutFor(result.withoutRequest);
     log.leaveOut(what, why);

@@ -13,7 +13,10 @@ import {
   StoreTooLarge,
 } from '@qflow/protocols/readers';
 import type { Application } from '@qflow/systems';
+import { groupsOf } from '../effects/facts.ts';
+import { plainTable } from '../trace/point.ts';
 import { isStartedByRun, protocolOf, storeUrlOf, trafficOf } from './dependencies.ts';
+import { Rows } from './rows.ts';
 
 export interface Change extends RowChange {
   readonly service: string;
@@ -178,6 +181,19 @@ export class Stores {
   async mark(): Promise<void> {
     await this.#each((store) => store.refresh());
     for (const { mirror } of this.#sources) mirror.forgetChanges();
+  }
+
+  /** The rows of the databases, as of the last reading. */
+  rows(): Rows {
+    const all = this.#sources
+      .filter(({ protocol }) => traitsOf(protocol).hasTransactions)
+      .flatMap(({ mirror }) =>
+        mirror.tables.map((name) => ({ table: plainTable(name), rows: [...mirror.rowsOf(name)] })),
+      );
+    const tables = groupsOf(all, ({ table }) => table).map(
+      (same) => [same[0]!.table, same.flatMap(({ rows }) => rows)] as const,
+    );
+    return new Rows(new Map(tables), this.foreignKeys);
   }
 
   /** After a rewind, a call to another service with an old idempotency key is a new call. */

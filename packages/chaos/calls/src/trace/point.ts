@@ -28,8 +28,9 @@ export const isSame = (one: Point, other: Point): boolean =>
 export const isOneOf = (call: Point, calls: readonly Point[]): boolean => calls.some((one) => isSame(one, call));
 
 /** A statement may name a table without its schema, and in any case. */
-export const isSameTable = (one: string, other: string): boolean =>
-  one.toLowerCase().split('.').at(-1) === other.toLowerCase().split('.').at(-1);
+export const plainTable = (table: string): string => table.toLowerCase().split('.').at(-1)!;
+
+export const isSameTable = (one: string, other: string): boolean => plainTable(one) === plainTable(other);
 
 export const isAmong = (table: string, names: readonly string[]): boolean =>
   names.some((name) => isSameTable(table, name));

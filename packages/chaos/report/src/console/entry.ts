@@ -48,8 +48,8 @@ function headLines([finding]: Group, { width, colors, failsFrom }: EntryOptions,
 export function shortEntry(group: Group, options: EntryOptions): readonly string[] {
   const [finding] = group;
   const { id, level, why } = finding;
-  const more = group.length > 1 ? `${group.length - 1} more like it` : undefined;
   const isMere = level === 'note' && finding.status === 'warning' && !failsRun(finding, options.failsFrom);
+  const more = group.length > 1 ? `${group.length - 1} more like it` : isMere ? placeTexts(finding)[0] : undefined;
   const details = isMere ? [] : [placeTexts(finding)[0], id, why && `why: ${why}`].filter(Boolean);
   return [
     ...headLines(group, options, more),

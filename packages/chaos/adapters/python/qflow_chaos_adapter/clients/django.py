@@ -3,7 +3,7 @@ from typing import Any
 
 from .. import hooks, pause
 from ..frameworks.django import route_at
-from ..serving import Response
+from ..serving import Request, Response
 from . import asgi, in_loop, wsgi
 
 
@@ -50,6 +50,18 @@ def install(module: Any) -> None:
             scope["_body_file"] = payload(body)
             await asgi.offer(scope, body, call, route_at(scope["path"], ""))
             return _reported(await original(handler, scope))
+
+
+def send_without_client(request: Request) -> Response:
+    """Serves the request of another test in the pause of a task or a function."""
+    from django.db import connections
+    from django.test.client import ClientHandler, RequestFactory
+
+    environ = wsgi.environ_of(request, RequestFactory()._base_environ())
+    try:
+        return response_of(ClientHandler(enforce_csrf_checks=False)(environ))
+    finally:
+        connections.close_all()
 
 
 def _reported(response: Any) -> Any:

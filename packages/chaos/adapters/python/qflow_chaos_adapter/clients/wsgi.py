@@ -72,7 +72,7 @@ def offer(environ: Environ, call: Callable[[Environ], Response], route: Route | 
     path = environ.get("SCRIPT_NAME", "").rstrip("/") + environ["PATH_INFO"]
     url = url_of(_bytes_of(path), _bytes_of(environ.get("QUERY_STRING", "")))
     request = Request(environ["REQUEST_METHOD"], url, headers, _body_of(environ))
-    pause.offer(request, lambda one: call(_environ_of(one, base)), route)
+    pause.offer(request, lambda one: call(environ_of(one, base)), route)
 
 
 def _bytes_of(text: str) -> bytes:
@@ -101,7 +101,7 @@ def _body_of(environ: Environ) -> bytes | None:
     return body
 
 
-def _environ_of(request: Request, base: Environ) -> Environ:
+def environ_of(request: Request, base: Environ) -> Environ:
     path, _, query = request.url.partition("?")
     environ: Environ = {
         **base,

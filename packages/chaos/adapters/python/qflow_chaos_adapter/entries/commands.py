@@ -22,7 +22,9 @@ def install(management: Any) -> None:
     @hooks.wrap(management, "call_command")
     def call(original: Any, command: Any, /, *args: Any, **options: Any) -> Any:
         module = management.get_commands().get(command) if isinstance(command, str) else type(command).__module__
-        if is_library(file_of(module)):
+        # Django itself calls `migrate` and `flush` for the tests, and a project may have replaced these.
+        is_of_set_up = sys._getframe(2).f_globals["__name__"].startswith("django.")
+        if is_of_set_up or is_library(file_of(module)):
             return original(command, *args, **options)
         name = command if isinstance(command, str) else str(module).rpartition(".")[2]
         entry = Entry("command", name, address=f"{__name__}:by_name.{name}", described_by=_arguments)

@@ -12,6 +12,8 @@ from .threads import start_new_thread
 SenderOf = Callable[[str], Sender]
 
 CALL_PATH = "/.qflow-chaos/call/"
+ADD_USER_PATH = "/.qflow-chaos/add-user"
+WITHOUT_CLIENT = "none"
 
 
 def serve(listener: socket, sender_of: SenderOf, on_first_use: Callable[[], object]) -> None:
@@ -35,8 +37,9 @@ def _handle(link: socket, sender_of: SenderOf) -> None:
     serving.current.set(served)
     if request.headers.pop("x-qflow-trace", None):
         exceptions.follow()
-    send = sender_of(request.headers.pop("x-qflow-context", ""))
-    status, headers, body = _response_to(request, _send_call if request.url.startswith(CALL_PATH) else send, served)
+    if place := request.headers.pop("x-qflow-user", None):
+        served.other_user = int(place)
+    status, headers, body = _response_to(request, _sender_for(request, sender_of), served)
     exceptions.report_last()
     if served.route is not None:
         headers.append(("x-qflow-route", quote(dumps(served.route))))
@@ -44,10 +47,23 @@ def _handle(link: socket, sender_of: SenderOf) -> None:
     http.respond(link, Response(status, headers, body if has_body else b""))
 
 
-def _send_call(request: Request) -> Response:
+def _sender_for(request: Request, sender_of: SenderOf) -> Sender:
+    context = request.headers.pop("x-qflow-context", "")
+    if request.url.startswith(CALL_PATH):
+        return lambda one: _send_call(one.url.removeprefix(CALL_PATH), one.body)
+    if request.url == ADD_USER_PATH:
+        return lambda _: _send_call("qflow_chaos_adapter.frameworks.django_users:add_user", None)
+    if context == WITHOUT_CLIENT:
+        from ..clients.django import send_without_client
+
+        return send_without_client
+    return sender_of(context)
+
+
+def _send_call(address: str, body: bytes | None) -> Response:
     from ..entries import borrowed
 
-    return borrowed.send(request.url.removeprefix(CALL_PATH), request.body)
+    return borrowed.send(address, body)
 
 
 def _response_to(request: Request, send: Sender, served: Served) -> Response:

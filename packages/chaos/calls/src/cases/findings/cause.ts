@@ -7,7 +7,7 @@ import type { Sighting } from './sighting.ts';
 
 /**
  * Findings that share this digest are shown as one. The report also joins those of one check on the same line.
- * A note stands for all of its kind.
+ * A note stands for all of its kind, unless its line has to change.
  */
 export function groupOf(
   sighting: Sighting,
@@ -18,7 +18,7 @@ export function groupOf(
   }: { consequence: Consequence; damage?: readonly Damage[]; places?: readonly CodePlace[] },
 ): string | undefined {
   const { alarm } = sighting;
-  if (levelOf(consequence) === 'note') return digestOf(noiseOf(alarm) ?? alarm.rule);
+  if (levelOf(consequence) === 'note' && alarm.rule !== 'unsorted-locks') return digestOf(noiseOf(alarm) ?? alarm.rule);
   const [place] = places;
   const line = place?.line === undefined ? undefined : `${place.file}:${place.line}`;
   const cause = ruleOf(alarm).cause?.(sighting) ?? line ?? statementsOf(sighting, damage ?? []);

@@ -49,7 +49,8 @@ export function damageOf(sighting: Sighting): readonly Damage[] {
 
 function triggerOf(sighting: Sighting): Damage['trigger'] {
   const { rule, when, effect } = sighting.alarm;
-  if (isRace(sighting) || ['racing-starts', 'overlapping-jobs', 'foreign-read'].includes(rule)) return 'race';
+  if (isRace(sighting) || ['racing-starts', 'overlapping-jobs', 'foreign-read', 'unsorted-locks'].includes(rule))
+    return 'race';
   if (when === 'retried' || rule === 'stuck-retry' || rule === 'blocked-retry') return 'retry';
   if (sighting.point === undefined && sighting.requests !== undefined) return 'retry';
   return effect?.after === 'success' ? 'acknowledged fault' : 'fault';

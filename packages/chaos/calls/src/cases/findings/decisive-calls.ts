@@ -1,4 +1,4 @@
-import { isAmong, type Point } from '../../trace/point.ts';
+import { isAmong, keyOf, type Point } from '../../trace/point.ts';
 import type { Step } from '../steps.ts';
 import { deadlockIn, faultedLane, isRace, type Sighting } from './sighting.ts';
 import { conditionOf } from './traits.ts';
@@ -18,6 +18,11 @@ type Candidate = readonly [step: Step | undefined, remark: (step: Step) => strin
 
 /** The first is the place to change: the check that has lost a race, or the write outside the transaction. */
 export function decisiveCalls(sighting: Sighting): readonly Decisive[] {
+  const { alarm, steps } = sighting;
+  if (alarm.rule === 'unsorted-locks') {
+    const step = steps.find(({ call }) => call !== undefined && keyOf(call) === keyOf(alarm.lock))!;
+    return [{ step, remark: 'Each pass locks a further row here.', isCheck: false }];
+  }
   const candidates = isRace(sighting) ? ofRace(sighting) : ofFault(sighting);
   return candidates.flatMap(([step, remark, isCheck = false], place) =>
     step === undefined || candidates.findIndex(([other]) => other === step) < place

@@ -64,6 +64,7 @@ export class Findings {
     const alarms: Alarm[] = [];
     for (const alarm of attempt.alarms.filter(isFinding)) {
       const sighting = sightingOf(one, attempt, alarm);
+      if (alarm.rule === 'unsorted-locks' && (await this.#locator.sortsBefore(sighting))) continue;
       const place = fails(sighting) ? await this.#locator.switchForTestsIn(withoutNoise(sighting)) : undefined;
       if (place === undefined) alarms.push(alarm);
       else this.#context.log.leaveOut(`the work that ${place.file}:${place.line} starts`, ONLY_IN_TESTS);

@@ -96,6 +96,13 @@ export class Locator {
     return place;
   }
 
+  /** Whether the code sorts anything on its way to the decisive call. */
+  async sortsBefore(sighting: Sighting): Promise<boolean> {
+    const [first] = decisiveCalls(sighting);
+    const found = first && this.#callOf(sighting, first.step);
+    return found !== undefined && (await this.#files()).hasSortAmong(await this.#probe(found.request, found.call));
+  }
+
   /** Keeps the log of the latest probe apart from later work. */
   async untilLogged(): Promise<void> {
     const leftMs = (this.#loggedAtNs - this.#context.run.cluster.clock.nowNs()) / 1e6;

@@ -34,8 +34,8 @@ const sending =
     spend: async ({ db, value }) => void (await retried(() => db.post(target, bug ? null : value))),
   });
 
-/** Their twins are in `job-end.test.ts`, and those of commands run on real stores. */
-const elsewhere: readonly RuleName[] = ['failed-job', 'repeated-run', 'repaired-by-command'];
+/** Their twins are in `job-end.test.ts`, and those of commands and of locks run on real stores. */
+const elsewhere: readonly RuleName[] = ['failed-job', 'repeated-run', 'repaired-by-command', 'unsorted-locks'];
 
 const twins: Partial<Record<RuleName, Twins>> = {
   'both-accepted': ['races', (bug) => readThenWrite(() => !bug, 60)],

@@ -48,6 +48,7 @@ import { stuckRetry } from './stuck-retry.ts';
 import { stuckTimer } from './stuck-timer.ts';
 import { tornRead } from './torn-read.ts';
 import { unrepeated } from './unrepeated.ts';
+import { unsortedLocks } from './unsorted-locks.ts';
 import { vanishingItem } from './vanishing-item.ts';
 import { wrongRead } from './wrong-read.ts';
 
@@ -101,6 +102,7 @@ export const rules: { readonly [Name in RuleName]: Rule<Name> } = {
   'stuck-timer': stuckTimer,
   'torn-read': tornRead,
   unrepeated,
+  'unsorted-locks': unsortedLocks,
   'vanishing-item': vanishingItem,
   'wrong-read': wrongRead,
 };

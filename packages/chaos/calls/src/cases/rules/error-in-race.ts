@@ -25,11 +25,13 @@ export const errorInRace: Rule<'error-in-race'> = {
   cureOfCall: 'Retry the transaction after a conflict.',
   diagnose,
   // Every request that a deletion overtakes fails on a line of its own, and one handler of errors serves them all.
-  cause: (sighting) => (meetsDeletion(sighting) ? 'a deletion' : undefined),
+  cause: (sighting) => (meetsDeletion(sighting, 1 - laneOf(sighting)) ? 'a deletion' : undefined),
   traits: (sighting) => [
     ...operationsOf(sighting),
     deadlockIn(sighting).length > 0 ? 'deadlock' : (requestIn(sighting, laneOf(sighting))?.name ?? ''),
   ],
+  // Such a request takes other code than the writes of its endpoint.
+  laterTraits: ({ requests }) => (requests?.[0]?.isOfReader ? ['without a write'] : []),
   damage: (sighting) => atEach(sighting, { kind: deadlockIn(sighting).length > 0 ? 'deadlock' : 'server error' }),
 };
 
@@ -50,10 +52,15 @@ function diagnose(sighting: OfError, { race }: Phrases, uncaught: string | undef
       title,
       cure: `The unique constraint has refused the second row. Insert with an upsert, or catch that error and ${isCall ? 'go on with the row that exists' : 'respond as to any duplicate'}.`,
     };
-  if (meetsDeletion(sighting))
+  if (meetsDeletion(sighting, 1 - laneOf(sighting)))
     return {
       title,
       cure: `A row may be deleted while a request uses it. Catch that error and ${refuse}, or lock the row when you read it.`,
+    };
+  if (meetsDeletion(sighting, laneOf(sighting)))
+    return {
+      title,
+      cure: 'A row may get a new child while it is deleted. Lock the row before you delete its children, or try the deletion again.',
     };
   if (failed !== undefined) return { title };
   return {
@@ -71,13 +78,11 @@ function titleOf(sighting: OfError): string {
   return own === other ? `one of two concurrent ${noun} of ${own} ${end}` : `${own} ${end} in a race with ${other}`;
 }
 
-/** Whether one request only deletes from a table that the other uses, and no other conflict explains the error. */
-function meetsDeletion(sighting: OfError): boolean {
+/** Whether the request of this lane only deletes from a table that the other uses, and no other conflict explains the error. */
+function meetsDeletion(sighting: OfError, lane: number): boolean {
   if (failedCallIn(sighting)?.call?.error !== undefined) return false;
-  const [one = [], other = []] = sighting.requests?.map(({ calls }) => calls.flatMap(({ touches }) => touches)) ?? [];
-  return [other, one].some((used, lane) =>
-    deletedBy(requestIn(sighting, lane)?.calls).some((table) => isAmong(table, used)),
-  );
+  const used = sighting.requests?.[1 - lane]?.calls.flatMap(({ touches }) => touches) ?? [];
+  return deletedBy(requestIn(sighting, lane)?.calls).some((table) => isAmong(table, used));
 }
 
 /** A request that deletes rows and adds others in their place removes nothing for good. */

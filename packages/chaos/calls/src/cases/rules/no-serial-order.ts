@@ -51,7 +51,8 @@ function titleByDamage(sighting: Sighting, { race, what }: Phrases): Partial<Dia
   const damage = wrongRowsIn(sighting);
   if (isLostUpdate(damage)) return { title: `${lastWriter(sighting)} loses a concurrent update of ${what}` };
   if (isOrphaned(sighting)) return { title: `${race} leaves an orphan in ${what}` };
-  if (isDoubled(sighting)) return { title: `${lastWriter(sighting)} inserts a duplicate into ${what} in a race` };
+  if (isDoubled(sighting) && !sighting.requests?.some(({ isOfOtherActor }) => isOfOtherActor))
+    return { title: `${lastWriter(sighting)} inserts a duplicate into ${what} in a race` };
   const kinds = [...new Set(damage.map(({ kind }) => kind))].join();
   if (kinds === 'extra') return { title: `${race} writes ${what} once too often` };
   return kinds === 'missing' ? { title: `${race} loses a row of ${what}` } : {};

@@ -1,58 +1,110 @@
-import { CALL_PATH } from '@qflow/adapters';
-import { fieldsOf } from '../../model/invocation.ts';
+import { CALL_PATH, HEADERS, WITHOUT_CLIENT } from '@qflow/adapters';
+import { groupsOf } from '../../effects/facts.ts';
+import type { Naming } from '../../model/footprint.ts';
 import type { Probe } from '../../model/observation.ts';
-import { jsonIn } from '../../recording/message.ts';
+import { loginOf, type Value, valuesIn, withHeaders, withLogin, withValues } from '../../model/values.ts';
+import { distinctRows, isSameRow, type Row, type Rows } from '../../state/rows.ts';
 import type { Sendable } from './test-run.ts';
 
-const parameter = /\{([^{}]*)\}/g;
-/** The fields of a body that name an item or prove a right to it. */
-const reference = /^(id|pk|uuid|slug|code|token|email|username)$|_(id|token)$|[a-z](Id|Token)$/;
+/** The fields that name an item or prove a right to it, where no row shows that. */
+const REFERENCE = /^(id|pk|uuid|slug|code|token|email|username)$|_(id|token)$|[a-z](Id|Token)$/;
+/** So many of the newest rows of a table may stand in for one that the test does not touch. */
+const MOST_SPARE_ROWS = 20;
+/** So many other users of a test are tried as the sender of a borrowed request. */
+const MOST_USERS = 2;
 
-/** The request of another test, for the item and with the login of this one. */
-export function borrowed(donor: Probe, own: Probe): Sendable {
-  const values = { ...fieldsOf(own.invocation), ...own.route?.params };
-  const body = bodyWith(donor, values);
-  const isOfBody = (name: string): boolean => /^(content-|if-)|idempoten/.test(name);
-  const headers = Object.fromEntries([
-    ...Object.entries(donor.invocation.headers),
-    ...Object.entries(own.invocation.headers).filter(([name]) => !isOfBody(name)),
-    ['content-length', String(body.length)],
-  ]);
-  const { test, key, route, invocation } = donor;
-  return { test, key, route, invocation: { ...invocation, url: urlWith(donor, own, values), headers, body } };
+/** A call gets an address, so that it takes its arguments from the body. */
+export function sendableOf({ test, key, route, invocation }: Sendable): Sendable {
+  const { address, url } = invocation;
+  return {
+    test,
+    key,
+    route,
+    invocation: { ...invocation, url: address === undefined ? url : CALL_PATH + encodeURIComponent(address) },
+  };
 }
 
-/** Each parameter by its name, with the word before it, since two routes may call one item `id` and `card_id`. */
-const placesIn = (template = '') =>
-  Array.from(template.matchAll(parameter), ({ 1: name, index }) => ({
-    name: name!,
-    after: template.slice(0, index).split('/').at(-2),
-  }));
-
-function urlWith({ invocation: request, route }: Probe, own: Probe, values: Readonly<Record<string, unknown>>): string {
-  if (request.address !== undefined) return CALL_PATH + encodeURIComponent(request.address);
-  if (route === undefined) return request.url;
-  const wanted = placesIn(route.template);
-  const offered = placesIn(own.route?.template);
-  const path = route.template.replace(parameter, () => {
-    const { name, after } = wanted.shift()!;
-    return encodeURIComponent(
-      String(values[offered.find((one) => one.after === after)?.name ?? name] ?? route.params[name]),
-    );
-  });
-  return path.replace(/[^!-~]+/g, encodeURIComponent) + (/\?.*/.exec(request.url) ?? '');
+/** The entry of another test for the rows of this one, in each way that may work. The likeliest comes first. */
+export function borrowed(donor: Probe, own: Probe, rows: Rows): readonly Sendable[] {
+  const written = own.footprint!.written.filter(({ isNew }) => !isNew).map(({ table }) => table);
+  const [near, cautious] = [
+    followingRows(donor, own, rows, () => false),
+    // The donor may name a second member, who is not to become the first.
+    followingRows(donor, own, rows, (table) => !written.includes(table)),
+  ];
+  const first = inTestOf(own, near);
+  const users = own.hasDjango && donor.invocation.kind === 'request' ? MOST_USERS : 0;
+  const all = [
+    first,
+    inTestOf(own, cautious),
+    borrowedByNames(donor, own),
+    withLogin(first, loginOf(near.invocation)),
+    ...Array.from({ length: users }, (_, place) => withHeaders(first, { [HEADERS.user]: String(place) })),
+  ];
+  return groupsOf(all, bytesOf).map(([one]) => one!);
 }
 
-function bodyWith({ invocation: { body, headers } }: Probe, values: Readonly<Record<string, unknown>>): Buffer {
-  const fields = fieldsOf({ body });
-  const names = Object.keys(fields).filter((name) => reference.test(name) && name in values);
-  if (names.length === 0) return body;
-  if (jsonIn(body)) {
-    const typed = (name: string) => (typeof fields[name] === 'number' ? Number(values[name]) : values[name]);
-    return Buffer.from(JSON.stringify({ ...fields, ...Object.fromEntries(names.map((name) => [name, typed(name)])) }));
+/** Up to 0.5.0, only the names of the values counted. */
+export function borrowedByNames(donor: Probe, own: Probe): Sendable {
+  const offered = valuesIn(own);
+  return inTestOf(
+    own,
+    withValues(sendableOf(donor), (value) => namesakeOf(value, offered)),
+  );
+}
+
+export const bytesOf = ({ invocation: { url, headers, body } }: Sendable): string =>
+  JSON.stringify([url, Object.entries(headers).sort(), body.toString('latin1')]);
+
+/** Gives a request the login and the context of this test. It keeps the headers of its body. */
+function inTestOf({ invocation: own }: Probe, sent: Sendable): Sendable {
+  if (own.kind === 'request') {
+    const headers = Object.entries(own.headers).filter(([name]) => !/^(content-|if-)|idempoten/.test(name));
+    return withHeaders(sent, Object.fromEntries(headers));
   }
-  if (!headers['content-type']?.includes('urlencoded')) return body;
-  const form = new URLSearchParams(String(body));
-  for (const name of names) form.set(name, String(values[name]));
-  return Buffer.from(String(form));
+  return withHeaders(sent, { [HEADERS.token]: own.headers[HEADERS.token], [HEADERS.context]: WITHOUT_CLIENT });
+}
+
+/**
+ * Each value that names a row gets the value of a row of the same table here. Two rows stay two.
+ * @param keeps whether a value of this table stays, where it names a row here too
+ */
+function followingRows(donor: Probe, own: Probe, rows: Rows, keeps: (table: string) => boolean): Sendable {
+  const { namings } = donor.footprint!;
+  const touched = own.footprint!.rows;
+  const chosen = new Map<string, Row | undefined>();
+  function rowFor({ row: { table, key }, column, value }: Naming): Row | undefined {
+    const id = `${table} ${key}`;
+    if (chosen.has(id)) return chosen.get(id);
+    const same = rows.holding(table, value.text).flatMap((one) => (one.column === column ? one.row : []));
+    const spare = distinctRows([...same.slice(0, 1), ...rows.latestIn(table, MOST_SPARE_ROWS)]);
+    const isChild = (row: Row): boolean =>
+      rows.parentsOf(row).some((parent) => touched.some((one) => isSameRow(one, parent.row)));
+    const candidates = [
+      ...(keeps(table) ? same : []),
+      ...touched.filter((row) => row.table === table),
+      ...spare.filter(isChild),
+      ...spare,
+    ].filter(({ cells }) => cells[column]);
+    const isFree = (row: Row): boolean => ![...chosen.values()].some((one) => one && isSameRow(one, row));
+    return chosen.set(id, candidates.find(isFree)).get(id);
+  }
+
+  // The row on which the donor acts gets the first choice.
+  const isWritten = ({ row }: Naming): number => Number(donor.footprint!.written.some((one) => isSameRow(one, row)));
+  const texts = new Map(
+    namings
+      .toSorted((one, other) => isWritten(other) - isWritten(one))
+      .map((naming) => [naming.value.place, rowFor(naming)?.cells[naming.column] ?? naming.value.text]),
+  );
+  const offered = valuesIn(own);
+  return sendableOf(withValues(donor, (value) => texts.get(value.place) ?? namesakeOf(value, offered)));
+}
+
+/** For a value that no row holds, such as an encoded id. Two routes may call one item `id` and `card_id`, so the word before it counts first. */
+function namesakeOf({ part, name, after }: Value, offered: readonly Value[]): string | undefined {
+  if (part === 'header' || name === '' || (part === 'field' && !REFERENCE.test(name))) return undefined;
+  const named = offered.filter((one) => one.name !== '' && one.part !== 'header');
+  const atSamePlace = named.find((one) => part === 'path' && one.part === 'path' && one.after === after);
+  return (atSamePlace ?? named.find((one) => one.name === name))?.text;
 }

@@ -73,7 +73,13 @@ const schemas: { readonly [Name in keyof Messages]: z.ZodType<Message<Name>> } =
     json: optional(z.string()),
     route: optional(routeSchema),
   }),
-  pause: z.object({ port, resetPort: port, forks: z.boolean(), tellsIdle: optional(z.boolean()) }),
+  pause: z.object({
+    port,
+    resetPort: port,
+    forks: z.boolean(),
+    tellsIdle: optional(z.boolean()),
+    hasDjango: optional(z.boolean()),
+  }),
   decline: z.object({ cause: z.enum(['transaction', 'event-loop', 'no-fork']) }),
   clock: z.object({}),
   refused: z.object({

@@ -1,31 +1,41 @@
 import { HEADERS } from '@qflow/adapters';
+import { REVISIONS } from '@qflow/core';
 import type { Subject } from '../../cases/subject.ts';
 import { NotServed } from '../../harness/entry.ts';
 import { isQuery } from '../../model/endpoint-names.ts';
 import { type Exchange, isSuccess, type Write } from '../../model/exchange.ts';
+import { isRepeat } from '../../model/invocation.ts';
 import type { Probe } from '../../model/observation.ts';
 import { Untested } from '../../model/untested.ts';
 import { checkpointOrigin } from '../../origins/checkpoint.ts';
+import { haveCommonRow } from '../../plan/conflicts.ts';
 import { Traffic } from '../../plan/endpoints.ts';
 import type { Borrowing, Job } from '../../plan/jobs.ts';
-import { type Meeting, meetingsIn } from '../../plan/meetings.ts';
+import { FARTHEST, type Meeting, meetingsIn } from '../../plan/meetings.ts';
 import type { Observed } from '../../plan/observed.ts';
 import { nameOfPath, pathWith } from '../../plan/paths.ts';
 import type { Checkpoint } from '../../rewind/timeline.ts';
+import type { Rows } from '../../state/rows.ts';
 import { WAITS } from '../../trace/waits.ts';
 import type { Replayable } from '../replayable.ts';
 import { Subjects } from '../subject.ts';
-import { borrowed } from './borrow.ts';
-import { canBeSent, probeOf } from './probe.ts';
+import { borrowed, borrowedByNames, bytesOf } from './borrow.ts';
+import { isSignIn, type Trials } from './logins.ts';
+import { canBeSent, type Probed, probeOf } from './probe.ts';
+import { rivalsOf } from './second-user.ts';
 import type { PausedServer } from './server.ts';
 import type { Checkpoints } from './stores.ts';
 import { type Announced, endpointOf, type Sendable } from './test-run.ts';
 
 export const MOST_READS = 2;
+/** A registration and a login. */
+const MOST_SIGN_INS = 2;
 
 /** The plan's knowledge about the requests of all tests. */
 export interface Surroundings {
   readonly observed: Observed;
+  readonly hasRaces: boolean;
+  logins(): Trials['logins'];
   isSkipped(endpoint: string): boolean;
   /** Whether other reads make the changes of this read too. */
   isHabit(read: Probe): boolean;
@@ -42,7 +52,12 @@ export class Pauses {
   /** Requests that only this pause has sent. */
   #more: Probe[] = [];
   #reads: Announced[] = [];
+  #earlier: Announced[] = [];
+  /** These outlast a test, since a set-up may log in for several. */
+  #signIns: Announced[] = [];
   #before: Checkpoint = 0;
+  /** At that checkpoint. */
+  #rows: Rows | undefined;
   #hasListened = false;
 
   constructor(server: PausedServer, checkpoints: Checkpoints) {
@@ -56,9 +71,15 @@ export class Pauses {
       this.#test = announced.test;
       this.#tape = [];
       this.#reads = [];
+      this.#earlier = [];
     }
-    if (isQuery(announced.invocation) && canBeSent(announced) && !isSkipped(endpointOf(announced)))
-      this.#reads = [...this.#reads, announced].slice(-MOST_READS);
+    const endpoint = endpointOf(announced);
+    if (!canBeSent(announced) || isSkipped(endpoint)) return;
+    if (isQuery(announced.invocation)) this.#reads = [...this.#reads, announced].slice(-MOST_READS);
+    if (announced.invocation.kind !== 'request') return;
+    this.#earlier = [...this.#earlier, announced].slice(-FARTHEST);
+    if (isSignIn(announced))
+      this.#signIns = [...this.#signIns.filter((one) => endpointOf(one) !== endpoint), announced].slice(-MOST_SIGN_INS);
   }
 
   /**
@@ -72,6 +93,8 @@ export class Pauses {
     if (!(await this.#isAtRest())) return onOpenTransaction();
     this.#before = await take(this.#tape.length === 0);
     this.#more = [];
+    // Each test may make its own tables.
+    await instruments.stores.readForeignKeys();
     const restoreCounts = await saveCounts();
     yield* work();
     // A write that follows its response would reach the test.
@@ -84,18 +107,19 @@ export class Pauses {
   }
 
   /** Replays the request of the present pause. @param tracesErrors `said` is an exception, also where the application catches it */
-  async probe(announced: Sendable, tracesErrors = false): ReturnType<typeof probeOf> {
+  async probe(announced: Sendable, tracesErrors = false): Promise<Pick<Probed, 'probe' | 'said'>> {
     const { invocation } = announced;
     const headers =
       tracesErrors && this.#server.forks ? { ...invocation.headers, [HEADERS.trace]: '1' } : invocation.headers;
     const sent = { ...announced, invocation: { ...invocation, headers } };
-    const { probe, said } = await probeOf(
+    const { probe, said, rows } = await probeOf(
       this.#server,
       this.#checkpoints.timeline,
       sent,
       this.#before,
       this.#tape.length,
     );
+    this.#rows = rows;
     await this.#server.instruments.processes.newExits();
     return { probe: { ...probe, invocation }, said };
   }
@@ -119,8 +143,16 @@ export class Pauses {
         .filter(({ first }) => live(first)?.effect !== undefined)
         .map((one): Meeting => ({ ...one, first: live(one.first), second: live(one.second) })),
     );
-    const meetings = [...planned, ...(await this.#borrow(sample, job.borrowings, surroundings))];
-    for (const read of this.#reads) if (read.key !== sample.key) this.#more.push(await this.#probeMore(read));
+    const isAtLimit = planned.flat().some((one) => one.isAtLimit);
+    const hasCopies = isAtLimit || (job.hasOwnCases && surroundings.hasRaces);
+    const copies = hasCopies ? await this.#copiesOf(sample, surroundings) : [];
+    const meetings = [
+      ...planned,
+      ...(job.hasOwnCases ? copies.map((one) => [one]) : []),
+      ...(isAtLimit ? copies.map((one) => [{ ...one, isAtLimit }]) : []),
+      ...(await this.#borrow(sample, job.borrowings, surroundings)),
+    ];
+    for (const read of this.#reads) if (read.key !== sample.key) this.#more.push((await this.#probeMore(read)).probe);
     instruments.requester.forgetProfiles();
     instruments.recorder.forgetDurableCalls();
     await instruments.processes.newExits();
@@ -159,22 +191,62 @@ export class Pauses {
     };
   }
 
-  /** Gives the races with those requests of other tests that prove to meet this one here. */
-  async #borrow(own: Probe, borrowings: readonly Borrowing[], { observed, onBorrowed }: Surroundings) {
-    const { foreignKeys } = this.#server.instruments.stores;
+  /** Gives the races with those entries of other tests that prove to meet this one here. */
+  async #borrow(own: Probe & Write, borrowings: readonly Borrowing[], { observed, onBorrowed }: Surroundings) {
     const meetings: (readonly Meeting[])[] = [];
     let met = 0;
     for (const borrowing of borrowings) {
-      const { donor, since, room } = borrowing;
-      if (met >= room) break;
-      const probe = { ...(await this.#probeMore(borrowed(donor as Probe, own))), isBorrowed: true };
-      if (probe.effect !== undefined) this.#more.push(probe);
-      const found = probe.effect === undefined ? [] : meetingsIn(this.#trafficOf([own, probe], observed), foreignKeys);
-      meetings.push(...found.map((all) => all.map((one) => ({ ...one, ...(since && { since }) }))));
+      if (met >= borrowing.room) continue;
+      const found = await this.#meetingsWith(borrowing, own, observed);
+      meetings.push(...found);
       met += Number(found.length > 0);
       onBorrowed(borrowing, found.length > 0);
     }
     return meetings;
+  }
+
+  async #meetingsWith({ donor, since }: Borrowing, own: Probe & Write, observed: Observed) {
+    const { foreignKeys } = this.#server.instruments.stores;
+    for (const request of borrowed(donor as Probe, own, this.#rows!)) {
+      const probe = { ...(await this.#probeMore(request)).probe, isBorrowed: true };
+      if (probe.effect === undefined) continue;
+      this.#more.push(probe);
+      const found = meetingsIn(this.#trafficOf([own, probe], observed), foreignKeys);
+      const isFormer = bytesOf(request) === bytesOf(borrowedByNames(donor as Probe, own));
+      const dated = { ...(since && { since }), ...(!isFormer && { since: REVISIONS.plans }) };
+      if (found.length > 0) return found.map((all) => all.map((one): Meeting => ({ ...one, ...dated })));
+      if (!isRepeat(own.invocation, probe.invocation) && this.#meet(own, probe, observed))
+        return [[{ first: own, second: probe, why: 'common row', since: REVISIONS.plans } as const]];
+    }
+    return [];
+  }
+
+  /** The races of an entry with the same one of another actor. */
+  async #copiesOf(own: Probe, { observed, logins }: Surroundings): Promise<readonly Meeting[]> {
+    const trials: Trials = {
+      rows: this.#rows!,
+      earlier: this.#earlier,
+      signIns: this.#signIns,
+      logins: logins(),
+      send: (request, from) => this.#probeMore(request, from),
+      checkpoint: () => this.#checkpoints.take(),
+    };
+    const kept = (probe: Probe): Probe & Write => {
+      const place = this.#tape.length + this.#more.length;
+      if (probe !== own) this.#more.push({ ...probe, place, endpoint: own.endpoint, isBorrowed: true });
+      return (probe === own ? own : this.#more.at(-1)) as Probe & Write;
+    };
+    const rivals = await rivalsOf(own, trials, (one, other) => this.#meet(one, other, observed));
+    return rivals.map(({ first, second, why }) => ({
+      first: kept(first),
+      second: kept(second),
+      why,
+      since: REVISIONS.plans,
+    }));
+  }
+
+  #meet(one: Probe, other: Probe, { traffic }: Observed): boolean {
+    return haveCommonRow(one, other, (writer) => traffic.tablesOf(writer));
   }
 
   #trafficOf(tape: readonly Probe[], { paths }: Observed): Traffic {
@@ -182,10 +254,10 @@ export class Pauses {
     return new Traffic(tape, (one) => (one as Probe).effect !== undefined && (!one.isRead || isWriteEndpoint(one)));
   }
 
-  async #probeMore(request: Sendable): Promise<Probe> {
+  #probeMore(request: Sendable, from: Checkpoint | 'now' = this.#before): Promise<Probed> {
     const place = this.#tape.length + this.#more.length;
-    const { probe } = await probeOf(this.#server, this.#checkpoints.timeline, request, this.#before, place);
-    return probe;
+    const before = from === 'now' ? this.#before : from;
+    return probeOf(this.#server, this.#checkpoints.timeline, request, before, place, from !== 'now');
   }
 
   /** Without forks, the test's own calls pass the proxies too. Its open transaction would hide all that a request writes. */

@@ -4,11 +4,13 @@ import { excerptOf } from '@qflow/host/secrets';
 import { sendRecorded } from '../../entries/recorded.ts';
 import { isQuery } from '../../model/endpoint-names.ts';
 import { clipped, isSuccess, summaryOf, verdictOf } from '../../model/exchange.ts';
+import { footprintOf } from '../../model/footprint.ts';
 import type { Probe } from '../../model/observation.ts';
 import { checkpointOrigin } from '../../origins/checkpoint.ts';
 import { Effects } from '../../plan/effects.ts';
 import { type HttpResponse, jsonIn } from '../../recording/message.ts';
 import type { Checkpoint, Timeline } from '../../rewind/timeline.ts';
+import type { Rows } from '../../state/rows.ts';
 import { WAITS } from '../../trace/waits.ts';
 import { routeSchema } from './control.ts';
 import type { PausedServer } from './server.ts';
@@ -31,9 +33,19 @@ export function canBeSent({ isWhole, invocation: { method, url, headers } }: Ann
 const routeIn = ({ headers }: HttpResponse): Route | undefined =>
   routeSchema.safeParse(jsonIn(decodeURIComponent(String(headers[HEADERS.route])))).data;
 
+export interface Probed {
+  readonly probe: Probe;
+  readonly response: HttpResponse | undefined;
+  /** The error of the application, or else its response. */
+  readonly said: string;
+  /** As they were before the request. */
+  readonly rows: Rows;
+}
+
 /**
- * Sends a request once from a checkpoint. `said` is the error of the application, or else its response.
+ * Sends a request once from a checkpoint.
  * @param place among the replays of its test
+ * @param rewinds otherwise it follows the last request, with the stores and the memory that this has left
  */
 export async function probeOf(
   server: PausedServer,
@@ -41,17 +53,16 @@ export async function probeOf(
   { test, key, invocation, route: known }: Sendable,
   before: Checkpoint,
   place: number,
-): Promise<{ readonly probe: Probe; readonly said: string }> {
+  rewinds = true,
+): Promise<Probed> {
   const { instruments } = server;
   const { recorder, stores, requester } = instruments;
-  await checkpointOrigin(instruments, timeline, before, {
-    restarts: false,
-    hasFiles: false,
-    reset: () => server.reset(),
-  }).restore([]);
+  const options = { restarts: false, hasFiles: false, reset: () => server.reset() };
+  if (rewinds) await checkpointOrigin(instruments, timeline, before, options).restore([]);
   const missed = instruments.outside.begin();
   await recorder.begin();
   await stores.mark();
+  const rows = stores.rows();
   const sentMs = recorder.nowMs;
   server.lastError = undefined;
   const { response, meaning } = await requester.send(() => sendRecorded(instruments, invocation));
@@ -80,6 +91,7 @@ export async function probeOf(
     isAtRest: false,
     before,
     changes: clipped(changes),
+    hasDjango: server.hasDjango,
     hasChangedFiles: false,
     hasJobs: recorder.trace.some(({ isOfJob, isDurable }) => isOfJob && isDurable),
     calls: [...recorder.trace],
@@ -89,8 +101,10 @@ export async function probeOf(
     isOfBackground: (table) => recorder.background.writes(table),
   });
   const writes = isSuccess(probe) && changes.length > 0 && (!probe.isRead || effects.exceedsRead(probe));
-  return {
-    probe: writes ? { ...probe, effect: effects.of(probe), formerEffect: effects.formerlyOf(probe) } : probe,
-    said,
+  const ofWrite = writes && {
+    effect: effects.of(probe),
+    formerEffect: effects.formerlyOf(probe),
+    footprint: footprintOf(probe, probe.calls, probe.changes, rows),
   };
+  return { probe: { ...probe, ...ofWrite }, response, said, rows };
 }

@@ -54,6 +54,10 @@ export class PausedServer implements Sandbox {
     return this.#pause?.forks !== false;
   }
 
+  get hasDjango(): boolean {
+    return this.#pause?.hasDjango === true;
+  }
+
   /** The ids in a baseline file of an earlier release hold the names that this release gave its endpoints. */
   routeFrom(route: Route | undefined): Route | undefined {
     const { baseline } = this.instruments.run;

@@ -1,0 +1,81 @@
+import { REVISIONS } from '@qflow/core';
+import type { CaseSpec } from '../cases/case.ts';
+import { nameOfCall } from '../cases/case-id.ts';
+import { requestOf } from '../cases/request.ts';
+import { callSteps, requestStep, responseStep } from '../cases/steps.ts';
+import { callsOf } from '../harness/sampler.ts';
+import type { ForeignKey } from '../state/stores.ts';
+import { firstLocksIn, tableLockedBy, transactionsIn } from '../trace/locks.ts';
+import { countOf, isAmong, isSameTable, keyOf, type Point } from '../trace/point.ts';
+import type { Kind } from './kind.ts';
+
+/** A statement that locks one row after another, in the order of the rows of `source` that refer to them. */
+export interface Loop {
+  readonly lock: Point;
+  readonly source: string;
+}
+
+/** No test has the second set of rows that the deadlock needs, so the statements are the evidence. */
+export const unsortedLocks: Kind<CaseSpec & { readonly loop: Loop }, { loops: readonly Loop[] }> = {
+  name: 'unsorted-locks',
+  noun: 'the order of locks',
+  description:
+    'Notes a transaction that locks several rows of one table in the order of the rows that refer to them, unless a query or the code sorts them.',
+  suites: ['races'],
+  needs: [],
+  async learn({ plain, stores }) {
+    const changed = plain.samples[0]!.facts.filter(({ kind }) => kind === 'changed');
+    const hasSeveralRows = ({ lock }: Loop): boolean =>
+      changed.filter(({ subject }) => isSameTable(subject, tableLockedBy(lock)!)).length > 1;
+    return { loops: unsortedLoopsIn(callsOf(plain), stores.foreignKeys).filter(hasSeveralRows) };
+  },
+  plan: ({ loops = [] }) =>
+    loops.map((loop) => ({ call: nameOfCall(loop.lock), fault: 'order of locks', rank: 3, loop })),
+  caseOf: ({ loop: { lock, source } }, context) => ({
+    requests: [requestOf(context)],
+    async attempt() {
+      const execution = await context.sampler.begin(context.plain.scenario);
+      const reply = await execution.complete();
+      const { trace } = context.recorder;
+      if (countOf(lock, trace) < 2) return null;
+      const { words } = execution;
+      return {
+        event: `${reply.entry.name} ran alone`,
+        alarms: [{ rule: 'unsorted-locks', subject: tableLockedBy(lock)!, lock, source, since: REVISIONS.plans }],
+        lanes: [reply.entry.name],
+        steps: [
+          requestStep(0, reply, words),
+          ...callSteps(
+            trace,
+            () => 0,
+            (call) => keyOf(call) === keyOf(lock),
+          ),
+          responseStep(0, reply, words),
+        ],
+      };
+    },
+  }),
+};
+
+export function unsortedLoopsIn(calls: readonly Point[], foreignKeys: readonly ForeignKey[]): readonly Loop[] {
+  return transactionsIn(calls).flatMap((transaction) =>
+    firstLocksIn(transaction).flatMap((lock): Loop | [] => {
+      const table = tableLockedBy(lock)!;
+      const reads = calls.slice(0, calls.indexOf(lock)).filter(({ kind, isEmpty }) => kind === 'read' && !isEmpty);
+      const keys = foreignKeys.filter((key) => isSameTable(key.target, table) && !isSameTable(key.table, table));
+      const lists = keys.flatMap((key) =>
+        reads.flatMap((read) => (isAmong(key.table, read.touches) ? { key, read } : [])),
+      );
+      const isSorted = lists.some(({ key, read }) => {
+        const [, owner = '', column] = / order by (?:(\S+)\.)?(\w+)/.exec(read.shape) ?? [];
+        return (
+          column === key.column.toLowerCase() ||
+          (isSameTable(owner, table) && column === key.targetColumn.toLowerCase())
+        );
+      });
+      return countOf(lock, transaction) > 1 && lists.length > 0 && !isSorted
+        ? { lock, source: lists[0]!.key.table }
+        : [];
+    }),
+  );
+}

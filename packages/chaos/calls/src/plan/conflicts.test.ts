@@ -1,0 +1,66 @@
+import { expect, test } from 'vitest';
+import type { Probe } from '../model/observation.ts';
+import type { Change } from '../state/stores.ts';
+import { probeOn, rowsWith } from '../testing/probes.ts';
+import { rowOf } from '../testing/tape.ts';
+import { accessOf, type Conflict, conflictOf, haveCommonRow, ranked } from './conflicts.ts';
+
+const rows = rowsWith({ carts: [{ id: 1 }, { id: 2 }], users: [{ id: 7 }] }, 'lines.cart_id carts');
+const entry = (path: string, changes: readonly Change[], ...sql: string[]) => probeOn(rows, { path, sql, changes });
+const tablesOf = ({ changes }: Pick<Probe, 'changes'>) => changes.map(({ table }) => table);
+const edit = (table: string, column: string, id = 1) => rowOf(table, { id, [column]: 0 }, { id, [column]: 1 }, `${id}`);
+
+const READ_CART = 'select id from carts where id = ?';
+const COUNT = 'select count(*) from lines where cart_id = ?';
+const SAVE = 'update carts set name = ?, total = ? where id = ?';
+const TOTAL = 'update carts set total = total + ? where id = ?';
+const VISIT = 'update users set visits = visits + ? where id = ?';
+
+const rename = entry('/carts/{id=1}', [edit('carts', 'name')], READ_CART, SAVE);
+const lockedRename = entry(
+  '/carts/{id=1}',
+  [edit('carts', 'name')],
+  'begin',
+  `${READ_CART} for update`,
+  SAVE,
+  'commit',
+);
+const raise = entry('/carts/{id=1}', [edit('carts', 'total')], TOTAL);
+const close = entry('/carts/{id=1}', [edit('carts', 'total')], COUNT, TOTAL);
+const lockedClose = entry('/a', close.changes, 'begin', `${READ_CART} for update`, COUNT, TOTAL, 'commit');
+const remove = entry('/carts/{id=1}', [rowOf('carts', { id: 1 }, undefined)], 'delete from carts where id = ?');
+const INSERT = 'insert into lines (cart_id) values (?)';
+const add = (cart: number, ...reads: string[]) =>
+  entry(`/carts/{id=${cart}}`, [rowOf('lines', undefined, { id: 9, cart_id: cart }, '9')], ...reads, INSERT);
+const both = (...sql: string[]) =>
+  entry('/a', [edit('carts', 'total'), edit('users', 'visits', 7)], 'begin', ...sql, 'commit');
+
+test.each([
+  ['stale save', rename, raise],
+  ['same table', lockedRename, raise],
+  ['lock order', both(TOTAL, VISIT), both(VISIT, TOTAL)],
+  ['same table', both(TOTAL, VISIT), both(TOTAL, VISIT)],
+  ['removal', add(1), remove],
+  ['check', add(1, READ_CART), close],
+  ['read', add(1, READ_CART, READ_CART), raise],
+  ['read', add(1, 'begin', `${READ_CART} for update`), lockedClose],
+  [undefined, add(1, READ_CART), raise],
+])('the conflict is %s, whichever entry comes first', (reason, ...pair) => {
+  const [one, other] = pair.map((probe) => accessOf(probe, tablesOf(probe)));
+
+  expect([conflictOf(one!, other!)?.reason, conflictOf(other!, one!)?.reason]).toEqual([reason, reason]);
+});
+
+test('a replay on another parent meets no row', () => {
+  expect([1, 2].map((cart) => haveCommonRow(close, add(cart, READ_CART), tablesOf))).toEqual([true, false]);
+});
+
+test('the likely reasons take turns, and a second path of an endpoint waits', () => {
+  const all = ['a read', 'b stale save', 'b stale save', 'c stale save', 'd removal'].map((text, place) => ({
+    place,
+    endpoint: text[0]!,
+    conflict: { reason: text.slice(2), weight: 1 } as Conflict,
+  }));
+
+  expect(ranked(all, ({ endpoint }) => endpoint).map(({ place }) => place)).toEqual([1, 4, 3, 2, 0]);
+});

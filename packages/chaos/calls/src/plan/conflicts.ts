@@ -1,0 +1,189 @@
+import { groupsOf } from '../effects/facts.ts';
+import type { Exchange } from '../model/exchange.ts';
+import { conditionWordsOf } from '../model/footprint.ts';
+import { isSameRow, type Row } from '../state/rows.ts';
+import { isCrossedAt, lockOrdersIn, tableLockedBy, transactionsIn } from '../trace/locks.ts';
+import { type Point, plainTable } from '../trace/point.ts';
+import { changedCells } from './effects.ts';
+
+/** The ways in which two entries may hurt each other. The first four have a known bug behind them, and are tried first. */
+const REASONS = ['stale save', 'lock order', 'removal', 'check', 'same table', 'read'] as const;
+const LIKELY = 4;
+
+export interface Conflict {
+  readonly reason: (typeof REASONS)[number];
+  /** Of two partners with one reason, that with more can do more harm. */
+  readonly weight: number;
+  /** The first entry saves a row as it has read it, and so may undo the second. */
+  readonly undoes?: boolean;
+}
+
+/** The tables and columns that one entry reads and writes. */
+export interface Access {
+  readonly calls: readonly { readonly touches: readonly string[]; readonly writes: readonly string[] }[];
+  readonly touched: readonly string[];
+  readonly read: readonly string[];
+  /** Read without a lock, before a write. */
+  readonly checked: readonly string[];
+  readonly added: readonly string[];
+  readonly removed: readonly string[];
+  readonly changed: readonly string[];
+  readonly written: readonly string[];
+  /** These tables hold the parents of its rows. */
+  readonly needed: readonly string[];
+  /** As `table.column`. */
+  readonly changedColumns: readonly string[];
+  /** It writes these with the values that it has read without a lock. */
+  readonly rewrittenColumns: readonly string[];
+  readonly locks: ReturnType<typeof lockOrdersIn>;
+}
+
+const distinct = (texts: readonly string[]): readonly string[] => [...new Set(texts)];
+const common = (some: readonly string[], others: readonly string[]) =>
+  some.filter((one) => others.includes(one)).length;
+
+/** @param data the tables that it has changed, without those that every request changes */
+export function accessOf(
+  { calls: all, changes: whole, touches, footprint }: Exchange,
+  data: readonly string[],
+): Access {
+  const calls = all.filter(({ isOfJob, kind }) => !isOfJob && (kind === 'read' || kind === 'write'));
+  const changes = whole.filter(({ table }) => data.includes(table));
+  const tablesOf = (some: typeof changes) => distinct(some.map(({ table }) => plainTable(table)));
+  const changedColumns = changes.flatMap((change) =>
+    changedCells(change).map(({ column }) => `${plainTable(change.table)}.${column.toLowerCase()}`),
+  );
+
+  const underLock = transactionsIn(all).flatMap((one) =>
+    one.filter((_, at) => one.slice(0, at + 1).some(tableLockedBy)),
+  );
+  const isFreeRead = (call: Point): boolean => call.kind === 'read' && !underLock.includes(call);
+  const lastWrite = calls.findLastIndex(({ kind }) => kind === 'write');
+  const rewritten = calls.flatMap((call, place) => {
+    const table = tableLockedBy(call);
+    const read = calls
+      .slice(0, place)
+      .findLast((one) => one.kind === 'read' && plainTable(one.touches[0] ?? '') === table);
+    return read && isFreeRead(read) ? assignedBy(call).map((column) => `${table}.${column}`) : [];
+  });
+  return {
+    calls: calls.map((call) => ({
+      touches: call.touches.map(plainTable),
+      writes: call.writes.map(plainTable).filter((table) => tablesOf(changes).includes(table)),
+    })),
+    touched: touches.map(plainTable),
+    read: distinct(calls.flatMap((call) => (call.kind === 'read' ? call.touches.map(plainTable) : []))),
+    checked: distinct(
+      calls.flatMap((call, at) => (at < lastWrite && isFreeRead(call) ? call.touches.map(plainTable) : [])),
+    ),
+    added: tablesOf(changes.filter(({ before }) => before === undefined)),
+    removed: tablesOf(changes.filter(({ after }) => after === undefined)),
+    changed: tablesOf(changes.filter(({ before }) => before !== undefined)),
+    written: tablesOf(changes),
+    needed: distinct(footprint?.written.flatMap(({ parents }) => parents.map(({ table }) => table)) ?? []),
+    changedColumns: distinct(changedColumns),
+    rewrittenColumns: distinct(rewritten).filter((column) => !changedColumns.includes(column)),
+    locks: lockOrdersIn(all),
+  };
+}
+
+/** The columns to which an UPDATE gives a value of the application. */
+const assignedBy = ({ shape }: Point): readonly string[] =>
+  /^update .*? set (.*?)(?: where |$)/.exec(shape)?.[1]?.match(/\w+(?= = \?)/g) ?? [];
+
+/**
+ * Undefined where every interleaving of the two has to end as some order does. One call that reads what the other entry writes comes
+ * either before that write or after it, so a conflict takes two.
+ */
+export function conflictOf(one: Access, other: Access): Conflict | undefined {
+  const ofBoth = (count: (first: Access, second: Access) => number): number =>
+    Math.max(count(one, other), count(other, one));
+  const [undone, undoneByOther] = [
+    common(one.rewrittenColumns, other.changedColumns),
+    common(other.rewrittenColumns, one.changedColumns),
+  ];
+  // Where both may undo the other, a finding has two causes.
+  if (undone + undoneByOther > 0)
+    return {
+      reason: 'stale save',
+      weight: Math.abs(undone - undoneByOther) / (undone && undoneByOther ? 100 : 1),
+      undoes: undone > 0,
+    };
+  if (one.locks.some((order) => order.some((_, place) => isCrossedAt(order, place, other.locks))))
+    return { reason: 'lock order', weight: 0 };
+
+  const weights = {
+    removal: ofBoth(({ removed, touched }, second) =>
+      common(removed, [...second.touched, ...second.needed]) > 0
+        ? 1 + common(removed, second.needed) + common(second.added, touched)
+        : 0,
+    ),
+    check: ofBoth(({ checked, written }, second) =>
+      Math.min(common(checked, second.written), common(written, second.touched)),
+    ),
+    'same table': common(one.changed, other.changed),
+    read: ofBoth(
+      ({ calls }, { written, read }) =>
+        calls.filter(({ touches, writes }) => common(touches, written) + common(writes, read) > 0).length - 1,
+    ),
+  };
+  const reason = (['removal', 'check', 'same table', 'read'] as const).find((own) => weights[own] > 0);
+  return reason && { reason, weight: weights[reason] };
+}
+
+export const isLikely = ({ reason }: Conflict): boolean => REASONS.indexOf(reason) < LIKELY;
+
+/**
+ * The likely conflicts come first, and their reasons take turns. A further path of an endpoint comes after the first of every other.
+ * @param all where two are equal, the earlier one stays ahead
+ */
+export function ranked<One extends { readonly conflict: Conflict }>(
+  all: readonly One[],
+  endpointOf: (one: One) => string,
+): readonly One[] {
+  const rankOf = ({ conflict }: One): number => REASONS.indexOf(conflict.reason);
+  const inTurns = (some: readonly One[], keyOf: (one: One) => string): readonly One[] => {
+    const turns = new Map(groupsOf(some, keyOf).flatMap((same) => same.map((one, turn) => [one, turn] as const)));
+    return some.toSorted((one, other) => turns.get(one)! - turns.get(other)!);
+  };
+  const sorted = all.toSorted(
+    (one, other) => rankOf(one) - rankOf(other) || other.conflict.weight - one.conflict.weight,
+  );
+  const [likely, others] = [true, false].map((wanted) =>
+    sorted.filter(({ conflict }) => isLikely(conflict) === wanted),
+  );
+  const firsts = groupsOf(likely!, endpointOf).map(([first]) => first!);
+  const rest = likely!.filter((one) => !firsts.includes(one));
+  return [...inTurns(firsts, ({ conflict }) => conflict.reason), ...inTurns([...rest, ...others!], endpointOf)];
+}
+
+/** Whether two replays from one state deal with the same row. @param data gives the tables that one has changed, as for `accessOf` */
+export function haveCommonRow(one: Exchange, other: Exchange, data: (one: Exchange) => readonly string[]): boolean {
+  const rowsOf = ({ footprint }: Exchange): readonly Row[] => footprint?.rows ?? [];
+  const isUsedBy = (user: Exchange, row: Row): boolean => rowsOf(user).some((own) => isSameRow(own, row));
+  function disturbs(writer: Exchange, reader: Exchange): boolean {
+    const tables = data(writer).map(plainTable);
+    return (writer.footprint?.written ?? []).some((row) => {
+      const calls = reader.calls.filter(({ touches }) => touches.some((table) => plainTable(table) === row.table));
+      const isParent = reader.footprint?.written.some(({ parents }) => parents.some((own) => isSameRow(own, row)));
+      if (!tables.includes(row.table)) return false;
+      if (!row.isNew && isUsedBy(reader, row)) return calls.length > 0 || isParent === true;
+      // The reader may count or list the rows among which this one is.
+      const isInScope = row.parents.length === 0 || row.parents.some((parent) => isUsedBy(reader, parent));
+      return isInScope && calls.some((call) => call.kind === 'read' && !asksForOneRow(call, reader));
+    });
+  }
+  const isLockedBy = ({ calls }: Exchange, row: Row): boolean =>
+    calls.some((call) => tableLockedBy(call) === row.table);
+  return (
+    disturbs(one, other) ||
+    disturbs(other, one) ||
+    rowsOf(one).some((row) => isUsedBy(other, row) && isLockedBy(one, row) && isLockedBy(other, row))
+  );
+}
+
+function asksForOneRow(call: Point, { footprint }: Exchange): boolean {
+  const table = plainTable(call.touches[0]!);
+  const keys = footprint?.namings.flatMap(({ row, column }) => (row.table === table ? column.toLowerCase() : [])) ?? [];
+  return call.touches.length === 1 && conditionWordsOf(call).some((word) => ['id', '_id', ...keys].includes(word));
+}

@@ -1,0 +1,54 @@
+import type { TracedCall } from '@qflow/core';
+import { summaryOf } from '../model/exchange.ts';
+import { footprintOf } from '../model/footprint.ts';
+import type { Probe } from '../model/observation.ts';
+import { Rows } from '../state/rows.ts';
+import type { Change, ForeignKey } from '../state/stores.ts';
+import type { Point } from '../trace/point.ts';
+import { calls } from './shorthand.ts';
+
+type Cells = { readonly id: number | string } & Readonly<Record<string, unknown>>;
+
+/** @param references such as `cards.shop_id shops` */
+export function rowsWith(tables: Readonly<Record<string, readonly Cells[]>>, ...references: readonly string[]): Rows {
+  const all = Object.entries(tables).map(
+    ([table, rows]) => [table, rows.map((row) => [`(${row.id})`, JSON.stringify(row)] as const)] as const,
+  );
+  return new Rows(new Map(all), foreignKeys(...references));
+}
+
+export const foreignKeys = (...references: readonly string[]): readonly ForeignKey[] =>
+  references.map((text) => {
+    const [table = '', column = '', target = ''] = text.split(/[. ]/);
+    return { service: 'db', table, column, target, targetColumn: 'id' };
+  });
+
+/** The calls of these shapes of SQL, on one connection. */
+export function statements(...shapes: readonly string[]): readonly Point[] {
+  const kindOf = (shape: string): TracedCall['kind'] =>
+    shape === 'begin' || shape === 'commit' ? shape : shape.startsWith('select') ? 'read' : 'write';
+  const short = shapes.map((shape) =>
+    [kindOf(shape), ...(shape.match(/(?<=(?:from|into|^update) )\w+/) ?? [])].join(' '),
+  );
+  return calls(...short).map((call, place) => ({ ...call, shape: shapes[place]! }));
+}
+
+interface Given {
+  /** With each value in braces, as in `/cards/{id=7}`. */
+  readonly path: string;
+  readonly body?: string;
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly sql?: readonly string[];
+  readonly changes?: readonly Change[];
+}
+
+/** A POST as its replay on these rows would show it. */
+export function probeOn(rows: Rows, { path, body = '', headers = {}, sql = [], changes = [] }: Given): Probe {
+  const params = Object.fromEntries(Array.from(path.matchAll(/\{(\w+)=(.*?)\}/g), ([, name, text]) => [name, text]));
+  const route = { template: path.replace(/\?.*/, '').replace(/=.*?\}/g, '}'), params };
+  const url = path.replace(/\{\w+=(.*?)\}/g, '$1');
+  const invocation = { kind: 'request', method: 'POST', url, headers, body: Buffer.from(body) } as const;
+  const made = statements(...sql);
+  const footprint = footprintOf({ invocation, route }, made, changes, rows);
+  return { invocation, route, changes, calls: made, footprint, ...summaryOf(made) } as Probe;
+}
