@@ -51,6 +51,16 @@ describe.each(['1', '0'])('with BUG=%s', (BUG) => {
     expectRace(ended, 'POST /boats/{code}/sail', 'club_boat');
   });
 
+  test('a refused request that would only read is held between its reads', async () => {
+    const { said, cases, warnings } = await (await library('test_reader', BUG)).run('races');
+
+    expect(cases.join(), said).toContain('without a write');
+    expect(
+      warnings.filter(({ consequence }) => consequence === 'crash'),
+      said,
+    ).toHaveLength(Number(BUG));
+  });
+
   test('two entries that lock in opposite order deadlock', async () => {
     const { said, warnings } = await (await library('deadlock', BUG)).run('races');
 

@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest';
-import type { Probe } from '../model/observation.ts';
 import type { Change } from '../state/stores.ts';
 import { probeOn, rowsWith } from '../testing/probes.ts';
 import { rowOf } from '../testing/tape.ts';
@@ -7,7 +6,6 @@ import { accessOf, type Conflict, conflictOf, haveCommonRow, ranked } from './co
 
 const rows = rowsWith({ carts: [{ id: 1 }, { id: 2 }], users: [{ id: 7 }] }, 'lines.cart_id carts');
 const entry = (path: string, changes: readonly Change[], ...sql: string[]) => probeOn(rows, { path, sql, changes });
-const tablesOf = ({ changes }: Pick<Probe, 'changes'>) => changes.map(({ table }) => table);
 const edit = (table: string, column: string, id = 1) => rowOf(table, { id, [column]: 0 }, { id, [column]: 1 }, `${id}`);
 
 const READ_CART = 'select id from carts where id = ?';
@@ -46,13 +44,13 @@ test.each([
   ['read', add(1, 'begin', `${READ_CART} for update`), lockedClose],
   [undefined, add(1, READ_CART), raise],
 ])('the conflict is %s, whichever entry comes first', (reason, ...pair) => {
-  const [one, other] = pair.map((probe) => accessOf(probe, tablesOf(probe)));
+  const [one, other] = pair.map(accessOf);
 
   expect([conflictOf(one!, other!)?.reason, conflictOf(other!, one!)?.reason]).toEqual([reason, reason]);
 });
 
 test('a replay on another parent meets no row', () => {
-  expect([1, 2].map((cart) => haveCommonRow(close, add(cart, READ_CART), tablesOf))).toEqual([true, false]);
+  expect([1, 2].map((cart) => haveCommonRow(close, add(cart, READ_CART)))).toEqual([true, false]);
 });
 
 test('the likely reasons take turns, and a second path of an endpoint waits', () => {

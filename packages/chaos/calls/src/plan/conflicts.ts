@@ -2,6 +2,7 @@ import { groupsOf } from '../effects/facts.ts';
 import type { Exchange } from '../model/exchange.ts';
 import { conditionWordsOf } from '../model/footprint.ts';
 import { isSameRow, type Row } from '../state/rows.ts';
+import type { Change } from '../state/stores.ts';
 import { isCrossedAt, lockOrdersIn, tableLockedBy, transactionsIn } from '../trace/locks.ts';
 import { type Point, plainTable } from '../trace/point.ts';
 import { changedCells } from './effects.ts';
@@ -42,13 +43,20 @@ const distinct = (texts: readonly string[]): readonly string[] => [...new Set(te
 const common = (some: readonly string[], others: readonly string[]) =>
   some.filter((one) => others.includes(one)).length;
 
-/** @param data the tables that it has changed, without those that every request changes */
-export function accessOf(
-  { calls: all, changes: whole, touches, footprint }: Exchange,
-  data: readonly string[],
-): Access {
+/** The changes of an entry without caches and queues. A row in which only times change counts only where there is no other. */
+function dataOf({ changes }: Exchange): readonly Change[] {
+  const stored = changes.filter(({ expires, isOfQueueLibrary }) => !expires && !isOfQueueLibrary);
+  const isStamp = (change: Change): boolean =>
+    change.before !== undefined &&
+    change.after !== undefined &&
+    changedCells(change).every(({ holdsTime }) => holdsTime);
+  return stored.every(isStamp) ? stored : stored.filter((change) => !isStamp(change));
+}
+
+export function accessOf(exchange: Exchange): Access {
+  const { calls: all, touches, footprint } = exchange;
   const calls = all.filter(({ isOfJob, kind }) => !isOfJob && (kind === 'read' || kind === 'write'));
-  const changes = whole.filter(({ table }) => data.includes(table));
+  const changes = dataOf(exchange);
   const tablesOf = (some: typeof changes) => distinct(some.map(({ table }) => plainTable(table)));
   const changedColumns = changes.flatMap((change) =>
     changedCells(change).map(({ column }) => `${plainTable(change.table)}.${column.toLowerCase()}`),
@@ -157,12 +165,12 @@ export function ranked<One extends { readonly conflict: Conflict }>(
   return [...inTurns(firsts, ({ conflict }) => conflict.reason), ...inTurns([...rest, ...others!], endpointOf)];
 }
 
-/** Whether two replays from one state deal with the same row. @param data gives the tables that one has changed, as for `accessOf` */
-export function haveCommonRow(one: Exchange, other: Exchange, data: (one: Exchange) => readonly string[]): boolean {
+/** Whether two replays from one state deal with the same row. */
+export function haveCommonRow(one: Exchange, other: Exchange): boolean {
   const rowsOf = ({ footprint }: Exchange): readonly Row[] => footprint?.rows ?? [];
   const isUsedBy = (user: Exchange, row: Row): boolean => rowsOf(user).some((own) => isSameRow(own, row));
   function disturbs(writer: Exchange, reader: Exchange): boolean {
-    const tables = data(writer).map(plainTable);
+    const tables = dataOf(writer).map(({ table }) => plainTable(table));
     return (writer.footprint?.written ?? []).some((row) => {
       const calls = reader.calls.filter(({ touches }) => touches.some((table) => plainTable(table) === row.table));
       const isParent = reader.footprint?.written.some(({ parents }) => parents.some((own) => isSameRow(own, row)));

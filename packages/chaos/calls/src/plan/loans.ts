@@ -38,7 +38,7 @@ export function loansIn(observed: Observed, haveMet: (one: Write, other: Write) 
   const all = paths.all
     .filter((path) => !isWeak(path) && !paths.isSkipped(path.sample))
     .sort((one, other) => byNeeds(one, other) || ranks.get(one.sample)! - ranks.get(other.sample)!);
-  const accesses = new Map(all.map((path) => [path, accessOf(path.sample, traffic.tablesOf(path.sample))]));
+  const accesses = new Map(all.map((path) => [path, accessOf(path.sample)]));
   const conflictWith = (owner: Path, other: Path) => conflictOf(accesses.get(owner)!, accesses.get(other)!);
 
   /**

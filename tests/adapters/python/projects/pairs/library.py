@@ -133,6 +133,20 @@ def lend(reader):
     return {}, 201
 
 
+@app.post("/passes/<code>/renew")
+def renew(code):
+    """A pass that was renewed gives its successor, until that is renewed too."""
+    with transaction() as db:
+        [old, is_used] = one(db, "select id, is_used from passes where code = %s for update", code)
+        if is_used:
+            [successor] = one(db, "select id from passes where follows = %s and not is_used", old)
+            row = db.execute("select code from passes where id = %s and not is_used", [successor]).fetchone()
+            return {"code": (row if HAS_BUG else row or abort(404))[0]}
+        db.execute("update passes set is_used = true where id = %s", [old])
+        db.execute("insert into passes (code, follows) values (%s, %s)", [f"{code}x", old])
+    return {"code": f"{code}x"}
+
+
 def touch(db, table, row):
     one(db, f"update {table} set uses = uses + 1 where id = %s returning id", row)
 

@@ -19,6 +19,7 @@ shelves (id serial primary key, room int references rooms, name text unique, kin
 loans (id serial primary key, reader int references readers)
 desks (id serial primary key, uses int default 0)
 lamps (id serial primary key, desk int references desks, uses int default 0)
+passes (id serial primary key, code text, follows int, is_used bool default false)
 listings (list int, place int, book int references books)
 """
 
@@ -88,6 +89,14 @@ def test_shelf():
 def test_limit():
     reader = add("readers")
     assert [client.post(f"/readers/{reader}/loans").status_code for _ in range(3)] == [201, 201, 403]
+
+
+def test_reader():
+    code = secrets.token_hex(6)
+    add("passes", code=code)
+    post(f"/passes/{code}/renew")
+    post(f"/passes/{code}x/renew")
+    assert client.post(f"/passes/{code}/renew").status_code == 404
 
 
 def test_deadlock_attach():

@@ -215,14 +215,14 @@ export class Pauses {
       const isFormer = bytesOf(request) === bytesOf(borrowedByNames(donor as Probe, own));
       const dated = { ...(since && { since }), ...(!isFormer && { since: REVISIONS.plans }) };
       if (found.length > 0) return found.map((all) => all.map((one): Meeting => ({ ...one, ...dated })));
-      if (!isRepeat(own.invocation, probe.invocation) && this.#meet(own, probe, observed))
+      if (!isRepeat(own.invocation, probe.invocation) && haveCommonRow(own, probe))
         return [[{ first: own, second: probe, why: 'common row', since: REVISIONS.plans } as const]];
     }
     return [];
   }
 
   /** The races of an entry with the same one of another actor. */
-  async #copiesOf(own: Probe, { observed, logins }: Surroundings): Promise<readonly Meeting[]> {
+  async #copiesOf(own: Probe, { logins }: Surroundings): Promise<readonly Meeting[]> {
     const trials: Trials = {
       rows: this.#rows!,
       earlier: this.#earlier,
@@ -236,17 +236,13 @@ export class Pauses {
       if (probe !== own) this.#more.push({ ...probe, place, endpoint: own.endpoint, isBorrowed: true });
       return (probe === own ? own : this.#more.at(-1)) as Probe & Write;
     };
-    const rivals = await rivalsOf(own, trials, (one, other) => this.#meet(one, other, observed));
+    const rivals = await rivalsOf(own, trials);
     return rivals.map(({ first, second, why }) => ({
       first: kept(first),
       second: kept(second),
       why,
       since: REVISIONS.plans,
     }));
-  }
-
-  #meet(one: Probe, other: Probe, { traffic }: Observed): boolean {
-    return haveCommonRow(one, other, (writer) => traffic.tablesOf(writer));
   }
 
   #trafficOf(tape: readonly Probe[], { paths }: Observed): Traffic {

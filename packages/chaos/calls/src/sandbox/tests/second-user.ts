@@ -2,6 +2,7 @@ import { groupsOf } from '../../effects/facts.ts';
 import type { Invocation } from '../../model/invocation.ts';
 import type { Probe } from '../../model/observation.ts';
 import { loginOf, type Value, valuesIn, withLogin, withValues } from '../../model/values.ts';
+import { haveCommonRow } from '../../plan/conflicts.ts';
 import { changedCells, isTime } from '../../plan/effects.ts';
 import { cellsOf } from '../../state/rows.ts';
 import { sendableOf } from './borrow.ts';
@@ -21,9 +22,8 @@ export interface Rivals {
 /**
  * A duplicate that the first request keeps from its work stands for no second actor: its address is taken, or its user is a member
  * already. This finds the copies that get past such a check.
- * @param meet whether two replays deal with the same row
  */
-export async function rivalsOf(own: Probe, trials: Trials, meet: (one: Probe, other: Probe) => boolean) {
+export async function rivalsOf(own: Probe, trials: Trials): Promise<readonly Rivals[]> {
   const { kind, address, isGuessed } = own.invocation;
   // Any other call takes its arguments from its test, and not from these bytes.
   if (isGuessed || (kind !== 'request' && address === undefined) || !mayTellActor(own)) return [];
@@ -37,7 +37,8 @@ export async function rivalsOf(own: Probe, trials: Trials, meet: (one: Probe, ot
     ([name, text]) => cookie?.includes(`${name}=`) && !cookie.includes(`${name}=${text}`),
   );
   const fresh = await withFreshValues(replacesSession ? withLogin(request, others) : request, own, trials);
-  const rivals: Rivals[] = fresh && meet(own, fresh) ? [{ first: own, second: fresh, why: 'fresh values' }] : [];
+  const rivals: Rivals[] =
+    fresh && haveCommonRow(own, fresh) ? [{ first: own, second: fresh, why: 'fresh values' }] : [];
   const base = fresh ?? { ...own, ...request };
   // New ids and random tokens differ in each run.
   const unsteady = differencesOf(own, again);
@@ -50,7 +51,7 @@ export async function rivalsOf(own: Probe, trials: Trials, meet: (one: Probe, ot
       // This source gives no other user, or the rows do not tell who has written them.
       if (differencesOf(base, second).every((name) => unsteady.includes(name))) break;
       const first = from === undefined ? own : (await trials.send(own, from)).probe;
-      if (first.effect === own.effect && meet(first, second))
+      if (first.effect === own.effect && haveCommonRow(first, second))
         return [...rivals, { first, second, why: 'second user' } as const];
     }
   }
