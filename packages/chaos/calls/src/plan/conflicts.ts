@@ -10,6 +10,7 @@ import { changedCells } from './effects.ts';
 /** The ways in which two entries may hurt each other. The first four have a known bug behind them, and are tried first. */
 const REASONS = ['stale save', 'lock order', 'removal', 'check', 'same table', 'read'] as const;
 const LIKELY = 4;
+const COUNT_WEIGHT = 100;
 
 export interface Conflict {
   readonly reason: (typeof REASONS)[number];
@@ -34,6 +35,8 @@ export interface Access {
   readonly needed: readonly string[];
   /** As `table.column`. */
   readonly changedColumns: readonly string[];
+  /** It moves these by one. */
+  readonly countedColumns: readonly string[];
   /** It writes these with the values that it has read without a lock. */
   readonly rewrittenColumns: readonly string[];
   readonly locks: ReturnType<typeof lockOrdersIn>;
@@ -58,9 +61,13 @@ export function accessOf(exchange: Exchange): Access {
   const calls = all.filter(({ isOfJob, kind }) => !isOfJob && (kind === 'read' || kind === 'write'));
   const changes = dataOf(exchange);
   const tablesOf = (some: typeof changes) => distinct(some.map(({ table }) => plainTable(table)));
-  const changedColumns = changes.flatMap((change) =>
-    changedCells(change).map(({ column }) => `${plainTable(change.table)}.${column.toLowerCase()}`),
+  const cells = changes.flatMap((change) =>
+    changedCells(change).map(({ column, step }) => ({
+      name: `${plainTable(change.table)}.${column.toLowerCase()}`,
+      step,
+    })),
   );
+  const changedColumns = distinct(cells.map(({ name }) => name));
 
   const underLock = transactionsIn(all).flatMap((one) =>
     one.filter((_, at) => one.slice(0, at + 1).some(tableLockedBy)),
@@ -89,7 +96,8 @@ export function accessOf(exchange: Exchange): Access {
     changed: tablesOf(changes.filter(({ before }) => before !== undefined)),
     written: tablesOf(changes),
     needed: distinct(footprint?.written.flatMap(({ parents }) => parents.map(({ table }) => table)) ?? []),
-    changedColumns: distinct(changedColumns),
+    changedColumns,
+    countedColumns: distinct(cells.flatMap(({ name, step }) => (Math.abs(step) === 1 ? name : []))),
     rewrittenColumns: distinct(rewritten).filter((column) => !changedColumns.includes(column)),
     locks: lockOrdersIn(all),
   };
@@ -99,6 +107,10 @@ export function accessOf(exchange: Exchange): Access {
 const assignedBy = ({ shape }: Point): readonly string[] =>
   /^update .*? set (.*?)(?: where |$)/.exec(shape)?.[1]?.match(/\w+(?= = \?)/g) ?? [];
 
+/** The number of the other's columns that a save would set back. A lost count outweighs them all, since nobody enters it again. */
+const harmOfSave = ({ rewrittenColumns }: Access, other: Access): number =>
+  common(rewrittenColumns, other.changedColumns) + COUNT_WEIGHT * common(rewrittenColumns, other.countedColumns);
+
 /**
  * Undefined where every interleaving of the two has to end as some order does. One call that reads what the other entry writes comes
  * either before that write or after it, so a conflict takes two.
@@ -106,17 +118,10 @@ const assignedBy = ({ shape }: Point): readonly string[] =>
 export function conflictOf(one: Access, other: Access): Conflict | undefined {
   const ofBoth = (count: (first: Access, second: Access) => number): number =>
     Math.max(count(one, other), count(other, one));
-  const [undone, undoneByOther] = [
-    common(one.rewrittenColumns, other.changedColumns),
-    common(other.rewrittenColumns, one.changedColumns),
-  ];
-  // Where both may undo the other, a finding has two causes.
-  if (undone + undoneByOther > 0)
-    return {
-      reason: 'stale save',
-      weight: Math.abs(undone - undoneByOther) / (undone && undoneByOther ? 100 : 1),
-      undoes: undone > 0,
-    };
+  const [harm, harmByOther] = [harmOfSave(one, other), harmOfSave(other, one)];
+  // Where each may undo the other, a finding has two causes.
+  if (harm + harmByOther > 0)
+    return { reason: 'stale save', weight: harm > 0 && harmByOther > 0 ? 0 : harm + harmByOther, undoes: harm > 0 };
   if (one.locks.some((order) => order.some((_, place) => isCrossedAt(order, place, other.locks))))
     return { reason: 'lock order', weight: 0 };
 
