@@ -42,6 +42,7 @@ export class Rows {
   readonly #tables: Tables;
   readonly #foreignKeys: readonly ForeignKey[];
   readonly #parsed = new Map<string, Row>();
+  readonly #found = new Map<string, readonly Found[]>();
   #byLongId: ReadonlyMap<string, Row> | undefined;
 
   constructor(tables: Tables, foreignKeys: readonly ForeignKey[]) {
@@ -67,6 +68,12 @@ export class Rows {
 
   /** Each cell of a table that has this text. Addresses are often stored in lower case. */
   holding(table: string, text: string): readonly Found[] {
+    const id = `${table} ${text}`;
+    if (!this.#found.has(id)) this.#found.set(id, this.#search(table, text));
+    return this.#found.get(id)!;
+  }
+
+  #search(table: string, text: string): readonly Found[] {
     const spellings = [...new Set([text, text.toLowerCase()])];
     const inJson = spellings.map((one) => JSON.stringify(one).slice(1, -1));
     return (this.#tables.get(table) ?? [])

@@ -22,10 +22,10 @@ export interface Trials {
   readonly rows: Rows;
   /** The earlier requests of its test. */
   readonly earlier: readonly Sendable[];
-  /** The latest requests of its process that have a password, such as a registration and a login. */
+  /** The latest requests of its test and its set-ups that have a password, such as a registration and a login. */
   readonly signIns: readonly Sendable[];
   /** Those of the observed run, the likeliest first. */
-  readonly logins: readonly LoginOfTest[];
+  logins(): readonly LoginOfTest[];
   /** @param from `now` goes on from the last request. Default: the state before the pause's request. */
   send(request: Sendable, from?: Checkpoint | 'now'): Promise<Probed>;
   checkpoint(): Promise<Checkpoint>;
@@ -68,7 +68,7 @@ export async function* withOtherUsers(
   const login = loginOf(request.invocation);
   const known = [
     ...trials.earlier.toReversed().map(({ invocation }) => ({ login: loginOf(invocation), test: request.test })),
-    ...trials.logins,
+    ...trials.logins(),
   ].filter((one) => Object.keys(one.login).length > 0);
   const distinct = groupsOf([{ login, test: request.test }, ...known], (one) => JSON.stringify(one.login));
   for (const [one] of distinct.slice(1, 1 + 2 * MOST_USERS))

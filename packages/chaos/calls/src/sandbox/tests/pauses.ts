@@ -1,14 +1,11 @@
 import { HEADERS } from '@qflow/adapters';
-import { REVISIONS } from '@qflow/core';
 import type { Subject } from '../../cases/subject.ts';
 import { NotServed } from '../../harness/entry.ts';
 import { isQuery } from '../../model/endpoint-names.ts';
 import { type Exchange, isSuccess, type Write } from '../../model/exchange.ts';
-import { isRepeat } from '../../model/invocation.ts';
 import type { Probe } from '../../model/observation.ts';
 import { Untested } from '../../model/untested.ts';
 import { checkpointOrigin } from '../../origins/checkpoint.ts';
-import { haveCommonRow } from '../../plan/conflicts.ts';
 import { Traffic } from '../../plan/endpoints.ts';
 import type { Borrowing, Job } from '../../plan/jobs.ts';
 import { FARTHEST, type Meeting, meetingsIn } from '../../plan/meetings.ts';
@@ -19,10 +16,9 @@ import type { Rows } from '../../state/rows.ts';
 import { WAITS } from '../../trace/waits.ts';
 import type { Replayable } from '../replayable.ts';
 import { Subjects } from '../subject.ts';
-import { borrowed, borrowedByNames, bytesOf } from './borrow.ts';
-import { isSignIn, type Trials } from './logins.ts';
+import { isSignIn } from './logins.ts';
+import { meetingsWithBorrowed, meetingsWithCopies, type Pause } from './meetings.ts';
 import { canBeSent, type Probed, probeOf } from './probe.ts';
-import { rivalsOf } from './second-user.ts';
 import type { PausedServer } from './server.ts';
 import type { Checkpoints } from './stores.ts';
 import { type Announced, endpointOf, type Sendable } from './test-run.ts';
@@ -35,7 +31,7 @@ const MOST_SIGN_INS = 2;
 export interface Surroundings {
   readonly observed: Observed;
   readonly hasRaces: boolean;
-  logins(): Trials['logins'];
+  readonly logins: Pause['logins'];
   isSkipped(endpoint: string): boolean;
   /** Whether other reads make the changes of this read too. */
   isHabit(read: Probe): boolean;
@@ -53,7 +49,6 @@ export class Pauses {
   #more: Probe[] = [];
   #reads: Announced[] = [];
   #earlier: Announced[] = [];
-  /** These outlast a test, since a set-up may log in for several. */
   #signIns: Announced[] = [];
   #before: Checkpoint = 0;
   /** At that checkpoint. */
@@ -72,6 +67,8 @@ export class Pauses {
       this.#tape = [];
       this.#reads = [];
       this.#earlier = [];
+      // A set-up may log in for several tests.
+      this.#signIns = this.#signIns.filter(({ isShared }) => isShared);
     }
     const endpoint = endpointOf(announced);
     if (!canBeSent(announced) || isSkipped(endpoint)) return;
@@ -145,12 +142,13 @@ export class Pauses {
     );
     const isAtLimit = planned.flat().some((one) => one.isAtLimit);
     const hasCopies = isAtLimit || (job.hasOwnCases && surroundings.hasRaces);
-    const copies = hasCopies ? await this.#copiesOf(sample, surroundings) : [];
+    const pause = this.#pauseFor(surroundings);
+    const copies = hasCopies ? await meetingsWithCopies(sample, pause) : [];
     const meetings = [
       ...planned,
       ...(job.hasOwnCases ? copies.map((one) => [one]) : []),
       ...(isAtLimit ? copies.map((one) => [{ ...one, isAtLimit }]) : []),
-      ...(await this.#borrow(sample, job.borrowings, surroundings)),
+      ...(await meetingsWithBorrowed(sample, job.borrowings, pause, surroundings.onBorrowed)),
     ];
     for (const read of this.#reads) if (read.key !== sample.key) this.#more.push((await this.#probeMore(read)).probe);
     instruments.requester.forgetProfiles();
@@ -191,58 +189,21 @@ export class Pauses {
     };
   }
 
-  /** Gives the races with those entries of other tests that prove to meet this one here. */
-  async #borrow(own: Probe & Write, borrowings: readonly Borrowing[], { observed, onBorrowed }: Surroundings) {
-    const meetings: (readonly Meeting[])[] = [];
-    let met = 0;
-    for (const borrowing of borrowings) {
-      if (met >= borrowing.room) continue;
-      const found = await this.#meetingsWith(borrowing, own, observed);
-      meetings.push(...found);
-      met += Number(found.length > 0);
-      onBorrowed(borrowing, found.length > 0);
-    }
-    return meetings;
-  }
-
-  async #meetingsWith({ donor, since }: Borrowing, own: Probe & Write, observed: Observed) {
-    const { foreignKeys } = this.#server.instruments.stores;
-    for (const request of borrowed(donor as Probe, own, this.#rows!)) {
-      const probe = { ...(await this.#probeMore(request)).probe, isBorrowed: true };
-      if (probe.effect === undefined) continue;
-      this.#more.push(probe);
-      const found = meetingsIn(this.#trafficOf([own, probe], observed), foreignKeys);
-      const isFormer = bytesOf(request) === bytesOf(borrowedByNames(donor as Probe, own));
-      const dated = { ...(since && { since }), ...(!isFormer && { since: REVISIONS.plans }) };
-      if (found.length > 0) return found.map((all) => all.map((one): Meeting => ({ ...one, ...dated })));
-      if (!isRepeat(own.invocation, probe.invocation) && haveCommonRow(own, probe))
-        return [[{ first: own, second: probe, why: 'common row', since: REVISIONS.plans } as const]];
-    }
-    return [];
-  }
-
-  /** The races of an entry with the same one of another actor. */
-  async #copiesOf(own: Probe, { logins }: Surroundings): Promise<readonly Meeting[]> {
-    const trials: Trials = {
+  #pauseFor({ observed, logins }: Surroundings): Pause {
+    const { stores } = this.#server.instruments;
+    return {
       rows: this.#rows!,
       earlier: this.#earlier,
       signIns: this.#signIns,
-      logins: logins(),
+      logins,
       send: (request, from) => this.#probeMore(request, from),
       checkpoint: () => this.#checkpoints.take(),
+      keep: (probe) => {
+        this.#more.push({ ...probe, place: this.#tape.length + this.#more.length, isBorrowed: true });
+        return this.#more.at(-1) as Probe & Write;
+      },
+      meetingsOf: (own, other) => meetingsIn(this.#trafficOf([own, other], observed), stores.foreignKeys),
     };
-    const kept = (probe: Probe): Probe & Write => {
-      const place = this.#tape.length + this.#more.length;
-      if (probe !== own) this.#more.push({ ...probe, place, endpoint: own.endpoint, isBorrowed: true });
-      return (probe === own ? own : this.#more.at(-1)) as Probe & Write;
-    };
-    const rivals = await rivalsOf(own, trials);
-    return rivals.map(({ first, second, why }) => ({
-      first: kept(first),
-      second: kept(second),
-      why,
-      since: REVISIONS.plans,
-    }));
   }
 
   #trafficOf(tape: readonly Probe[], { paths }: Observed): Traffic {

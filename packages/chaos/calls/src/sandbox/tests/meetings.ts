@@ -1,0 +1,68 @@
+import { REVISIONS } from '@qflow/core';
+import type { Write } from '../../model/exchange.ts';
+import { isRepeat } from '../../model/invocation.ts';
+import type { Probe } from '../../model/observation.ts';
+import { haveCommonRow } from '../../plan/conflicts.ts';
+import type { Borrowing } from '../../plan/jobs.ts';
+import type { Meeting } from '../../plan/meetings.ts';
+import { borrowed, borrowedByNames, bytesOf } from './borrow.ts';
+import type { Trials } from './logins.ts';
+import { rivalsOf } from './second-user.ts';
+
+/** The means by which one pause tries partners for its request. */
+export interface Pause extends Trials {
+  /** Lets the cases of this pause use a replay. */
+  keep(probe: Probe): Probe & Write;
+  /** The meetings that the two would have in one test. */
+  meetingsOf(own: Probe, other: Probe): readonly (readonly Meeting[])[];
+}
+
+/**
+ * Gives the races with those entries of other tests that prove to meet this one here.
+ * @param onBorrowed hears whether an entry has met it
+ */
+export async function meetingsWithBorrowed(
+  own: Probe & Write,
+  borrowings: readonly Borrowing[],
+  pause: Pause,
+  onBorrowed: (borrowing: Borrowing, hasMet: boolean) => void,
+): Promise<readonly (readonly Meeting[])[]> {
+  const meetings: (readonly Meeting[])[] = [];
+  let met = 0;
+  for (const borrowing of borrowings) {
+    if (met >= borrowing.room) continue;
+    const found = await meetingsWith(borrowing, own, pause);
+    meetings.push(...found);
+    met += Number(found.length > 0);
+    onBorrowed(borrowing, found.length > 0);
+  }
+  return meetings;
+}
+
+async function meetingsWith({ donor, since }: Borrowing, own: Probe & Write, pause: Pause) {
+  for (const request of borrowed(donor as Probe, own, pause.rows)) {
+    const { probe } = await pause.send(request);
+    if (probe.effect === undefined) continue;
+    const second = pause.keep(probe);
+    const found = pause.meetingsOf(own, second);
+    const isFormer = bytesOf(request) === bytesOf(borrowedByNames(donor as Probe, own));
+    const dated = { ...(since && { since }), ...(!isFormer && { since: REVISIONS.plans }) };
+    if (found.length > 0) return found.map((all) => all.map((one): Meeting => ({ ...one, ...dated })));
+    if (!isRepeat(own.invocation, second.invocation) && haveCommonRow(own, second))
+      return [[{ first: own, second, why: 'common row', since: REVISIONS.plans } as const]];
+  }
+  return [];
+}
+
+/** Gives the races of an entry with the same one of another actor. */
+export async function meetingsWithCopies(own: Probe & Write, pause: Pause): Promise<readonly Meeting[]> {
+  // Without a route, another id in the address may give a copy another name.
+  const kept = (probe: Probe) => (probe === own ? own : pause.keep({ ...probe, endpoint: own.endpoint }));
+  const rivals = await rivalsOf(own, pause);
+  return rivals.map(({ first, second, why }) => ({
+    first: kept(first),
+    second: kept(second),
+    why,
+    since: REVISIONS.plans,
+  }));
+}
