@@ -311,6 +311,12 @@ django-otp:
     fixedIn: django-otp==1.1.0
     reason: >-
       clean_otp in forms.py verifies a token without a lock on its device, so a one-time token verifies two sessions.
+  serial-order-c428073a:
+    endpoint: POST /login/
+    label: worth fixing
+    fixedIn: django-otp==1.1.0
+    reason: >-
+      clean_otp in forms.py verifies a token without a lock on its device, so the two forms of a login both accept one token.
   all-or-nothing-bf998bc4:
     endpoint: POST /login/
     label: harmless

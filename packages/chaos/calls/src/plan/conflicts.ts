@@ -46,14 +46,14 @@ const distinct = (texts: readonly string[]): readonly string[] => [...new Set(te
 const common = (some: readonly string[], others: readonly string[]) =>
   some.filter((one) => others.includes(one)).length;
 
-/** The changes of an entry without caches and queues. A row in which only times change counts only where there is no other. */
-function dataOf({ changes }: Exchange): readonly Change[] {
+/** The changes of an entry without caches and queues. A row in which only times change counts only where a write has no other. */
+function dataOf({ changes, isRead }: Exchange): readonly Change[] {
   const stored = changes.filter(({ expires, isOfQueueLibrary }) => !expires && !isOfQueueLibrary);
   const isStamp = (change: Change): boolean =>
     change.before !== undefined &&
     change.after !== undefined &&
     changedCells(change).every(({ holdsTime }) => holdsTime);
-  return stored.every(isStamp) ? stored : stored.filter((change) => !isStamp(change));
+  return !isRead && stored.every(isStamp) ? stored : stored.filter((change) => !isStamp(change));
 }
 
 export function accessOf(exchange: Exchange): Access {
@@ -79,7 +79,8 @@ export function accessOf(exchange: Exchange): Access {
     const read = calls
       .slice(0, place)
       .findLast((one) => one.kind === 'read' && plainTable(one.touches[0] ?? '') === table);
-    return read && isFreeRead(read) ? assignedBy(call).map((column) => `${table}.${column}`) : [];
+    const isOfData = table !== undefined && tablesOf(changes).includes(table);
+    return isOfData && read && isFreeRead(read) ? assignedBy(call).map((column) => `${table}.${column}`) : [];
   });
   return {
     calls: calls.map((call) => ({
