@@ -61,9 +61,12 @@ export function loansIn(observed: Observed, haveMet: (one: Write, other: Write) 
       })
       .sort((one, next) => sharedLength(owner, next.other) - sharedLength(owner, one.other));
     const earlier = followsOrder ? pairs.filter(({ since }) => since !== REVISIONS.plans).sort(bySince) : [];
-    const tried = [...new Set([...earlier, ...ranked(pairs, ({ other }) => other.endpoint.name)])]
-      .filter(({ other }) => mayBorrow(owner, other))
-      .slice(0, MOST_LOANS.tried);
+    const possible = [...new Set([...earlier, ...ranked(pairs, ({ other }) => other.endpoint.name)])].filter(
+      ({ other }) => mayBorrow(owner, other),
+    );
+    // Most entries read what some other one writes, and few suffer from it.
+    const furtherReads = possible.filter((one) => one.conflict.reason === 'read' && !earlier.includes(one)).slice(1);
+    const tried = possible.filter((one) => !furtherReads.includes(one)).slice(0, MOST_LOANS.tried);
     return [...new Set([...tried, ...pairs])].map((pair, turn): Loan => {
       const { other, since, conflict } = pair;
       const mayTurn = turn < MOST_LOANS.turned && isLikely(conflict) && mayBorrow(other, owner) && !isBothWays;

@@ -70,8 +70,14 @@ export function lastWriter(
   sighting: Sighting,
   damage: readonly Pick<WrongRows, 'table'>[] = wrongRowsIn(sighting),
 ): string | undefined {
-  const last = sighting.steps.findLast(({ call }) => call?.isDurable && writesAny(call, damage));
-  return requestIn(sighting, last?.lane ?? faultedLane(sighting))?.name;
+  const [last, previous] = sighting.steps.filter(({ call }) => call?.isDurable && writesAny(call, damage)).reverse();
+  // A statement that waits for a lock follows the commit that frees it, although its response may come first.
+  const hasWaited =
+    last?.call!.kind === 'commit' &&
+    previous?.call!.kind === 'write' &&
+    previous.call.startNs < last.call.startNs &&
+    previous.call.endNs! > last.call.startNs;
+  return requestIn(sighting, (hasWaited ? previous : last)?.lane ?? faultedLane(sighting))?.name;
 }
 
 /** The calls of each request that inserts none of the extra rows. Undefined: there is other damage. */

@@ -82,9 +82,11 @@ async function withFreshValues(request: Sendable, own: Probe, trials: Trials): P
   const stored = written
     .flatMap(({ isNew, cells }) => (isNew ? Object.values(cells) : []))
     .map((one) => one.toLowerCase());
-  const ids = namings.map(({ value }) => value.text);
+  // An edit also copies its texts into a history, and other tests have other edits.
+  const edits = own.changes.flatMap(({ before, after }) => (before === undefined ? [] : Object.values(cellsOf(after))));
+  const fixed = [...namings.map(({ value }) => value.text), ...edits];
   const all = valuesIn(own)
-    .flatMap(({ part, text }) => (part === 'header' || ids.includes(text) ? [] : text))
+    .flatMap(({ part, text }) => (part === 'header' || fixed.includes(text) ? [] : text))
     .filter((text) => /[a-z]/i.test(text) && !isTime(text) && stored.includes(text.toLowerCase()));
   // An address or a single word is likelier to be unique than a sentence.
   const rankOf = (text: string): number => Number(!text.includes('@')) + Number(text.includes(' '));
