@@ -73,8 +73,8 @@ export function lastWriter(
   const [last, previous] = sighting.steps.filter(({ call }) => call?.isDurable && writesAny(call, damage)).reverse();
   // A statement that waits for a lock follows the commit that frees it, although its response may come first.
   const hasWaited =
-    last?.call!.kind === 'commit' &&
-    previous?.call!.kind === 'write' &&
+    last?.call?.kind === 'commit' &&
+    previous?.call?.kind === 'write' &&
     previous.call.startNs < last.call.startNs &&
     previous.call.endNs! > last.call.startNs;
   return requestIn(sighting, (hasWaited ? previous : last)?.lane ?? faultedLane(sighting))?.name;
