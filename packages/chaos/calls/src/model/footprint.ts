@@ -1,7 +1,7 @@
 import { groupsOf, isIdColumn } from '../effects/facts.ts';
-import { cellsOf, distinctRows, type Found, isSameRow, type Row, type Rows } from '../state/rows.ts';
 import type { Change } from '../state/stores.ts';
 import { type Point, plainTable } from '../trace/point.ts';
+import { cellsOf, distinctRows, type Found, isSameRow, type Row, type Rows } from './rows.ts';
 import { type Routed, type Value, valuesIn } from './values.ts';
 
 const MOST_ROWS = 40;

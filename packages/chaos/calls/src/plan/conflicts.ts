@@ -1,7 +1,7 @@
 import { groupsOf } from '../effects/facts.ts';
 import type { Exchange } from '../model/exchange.ts';
 import { conditionWordsOf } from '../model/footprint.ts';
-import { isSameRow, type Row } from '../state/rows.ts';
+import { isSameRow, type Row } from '../model/rows.ts';
 import type { Change } from '../state/stores.ts';
 import { isCrossedAt, lockOrdersIn, tableLockedBy, transactionsIn } from '../trace/locks.ts';
 import { type Point, plainTable } from '../trace/point.ts';

@@ -13,10 +13,7 @@ import {
   StoreTooLarge,
 } from '@qflow/protocols/readers';
 import type { Application } from '@qflow/systems';
-import { groupsOf } from '../effects/facts.ts';
-import { plainTable } from '../trace/point.ts';
 import { isStartedByRun, protocolOf, storeUrlOf, trafficOf } from './dependencies.ts';
-import { Rows } from './rows.ts';
 
 export interface Change extends RowChange {
   readonly service: string;
@@ -24,6 +21,11 @@ export interface Change extends RowChange {
 }
 
 export type ForeignKey = Reference & { readonly service: string };
+
+export interface Table {
+  readonly name: string;
+  readonly rows: readonly (readonly [key: string, json: string])[];
+}
 
 /** The reason why the effect of a call is in no comparison. */
 export type Gap = { readonly service: string } & (
@@ -183,17 +185,11 @@ export class Stores {
     for (const { mirror } of this.#sources) mirror.forgetChanges();
   }
 
-  /** The rows of the databases, as of the last reading. */
-  rows(): Rows {
-    const all = this.#sources
+  /** A copy of the databases, as of the last reading. */
+  tables(): readonly Table[] {
+    return this.#sources
       .filter(({ protocol }) => traitsOf(protocol).hasTransactions)
-      .flatMap(({ mirror }) =>
-        mirror.tables.map((name) => ({ table: plainTable(name), rows: [...mirror.rowsOf(name)] })),
-      );
-    const tables = groupsOf(all, ({ table }) => table).map(
-      (same) => [same[0]!.table, same.flatMap(({ rows }) => rows)] as const,
-    );
-    return new Rows(new Map(tables), this.foreignKeys);
+      .flatMap(({ mirror }) => mirror.tables.map((name) => ({ name, rows: [...mirror.rowsOf(name)] })));
   }
 
   /** After a rewind, a call to another service with an old idempotency key is a new call. */

@@ -2,7 +2,7 @@ import type { TracedCall } from '@qflow/core';
 import { summaryOf } from '../model/exchange.ts';
 import { footprintOf } from '../model/footprint.ts';
 import type { Probe } from '../model/observation.ts';
-import { Rows } from '../state/rows.ts';
+import { Rows } from '../model/rows.ts';
 import type { Change, ForeignKey } from '../state/stores.ts';
 import type { Point } from '../trace/point.ts';
 import { calls } from './shorthand.ts';
@@ -11,10 +11,11 @@ type Cells = { readonly id: number | string } & Readonly<Record<string, unknown>
 
 /** @param references such as `cards.shop_id shops` */
 export function rowsWith(tables: Readonly<Record<string, readonly Cells[]>>, ...references: readonly string[]): Rows {
-  const all = Object.entries(tables).map(
-    ([table, rows]) => [table, rows.map((row) => [`(${row.id})`, JSON.stringify(row)] as const)] as const,
-  );
-  return new Rows(new Map(all), foreignKeys(...references));
+  const all = Object.entries(tables).map(([name, rows]) => ({
+    name,
+    rows: rows.map((row) => [`(${row.id})`, JSON.stringify(row)] as const),
+  }));
+  return new Rows(all, foreignKeys(...references));
 }
 
 export const foreignKeys = (...references: readonly string[]): readonly ForeignKey[] =>

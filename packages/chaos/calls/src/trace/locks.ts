@@ -1,5 +1,4 @@
 import { traitsOf } from '@qflow/protocols';
-import { groupsOf } from '../effects/facts.ts';
 import { type Point, plainTable } from './point.ts';
 
 /** The table in which a statement locks rows that were there before. */
@@ -10,9 +9,9 @@ export function tableLockedBy({ shape, touches, protocol, isEmpty }: Point): str
 
 /** The calls of each transaction. */
 export function transactionsIn(calls: readonly Point[]): readonly (readonly Point[])[] {
-  return groupsOf(calls, ({ connection }) => String(connection)).flatMap((own) => {
+  return [...new Set(calls.map(({ connection }) => connection))].flatMap((own) => {
     const all: Point[][] = [[]];
-    for (const call of own) {
+    for (const call of calls.filter(({ connection }) => connection === own)) {
       if (call.isInTransaction) all.at(-1)!.push(call);
       else all.push([]);
     }
@@ -22,7 +21,9 @@ export function transactionsIn(calls: readonly Point[]): readonly (readonly Poin
 
 /** The first call that locks each table, in their order. */
 export const firstLocksIn = (transaction: readonly Point[]): readonly Point[] =>
-  groupsOf(transaction.filter(tableLockedBy), (call) => tableLockedBy(call)!).map(([first]) => first!);
+  [...new Set(transaction.flatMap((call) => tableLockedBy(call) ?? []))].map(
+    (table) => transaction.find((call) => tableLockedBy(call) === table)!,
+  );
 
 /** For each transaction, the tables that it locks, in their order. */
 export const lockOrdersIn = (calls: readonly Point[]): readonly (readonly string[])[] =>

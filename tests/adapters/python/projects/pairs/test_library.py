@@ -35,7 +35,9 @@ def add(table, **cells):
     """Each row gets an id that no other test has."""
     cells = {"id": 10_000 + secrets.randbelow(10**9), **cells}
     with transaction() as db:
-        db.execute(f"insert into {table} ({', '.join(cells)}) values ({', '.join(['%s'] * len(cells))})", [*cells.values()])
+        db.execute(
+            f"insert into {table} ({', '.join(cells)}) values ({', '.join(['%s'] * len(cells))})", [*cells.values()]
+        )
     return cells["id"]
 
 

@@ -2,8 +2,8 @@ import { CALL_PATH, HEADERS, WITHOUT_CLIENT } from '@qflow/adapters';
 import { groupsOf } from '../../effects/facts.ts';
 import type { Naming } from '../../model/footprint.ts';
 import type { Probe } from '../../model/observation.ts';
+import { distinctRows, isSameRow, type Row, type Rows } from '../../model/rows.ts';
 import { loginOf, type Value, valuesIn, withHeaders, withLogin, withValues } from '../../model/values.ts';
-import { distinctRows, isSameRow, type Row, type Rows } from '../../state/rows.ts';
 import type { Sendable } from './test-run.ts';
 
 /** The fields that name an item or prove a right to it, where no row shows that. */

@@ -5,10 +5,10 @@ import { groupsOf } from '../../effects/facts.ts';
 import { isQuery } from '../../model/endpoint-names.ts';
 import { isSuccess } from '../../model/exchange.ts';
 import type { Probe } from '../../model/observation.ts';
+import { type Found, isSameRow, type Rows } from '../../model/rows.ts';
 import { type LoginOfTest, loginOf, valuesIn, withHeaders, withLogin, withValues } from '../../model/values.ts';
 import { type HttpResponse, jsonIn } from '../../recording/message.ts';
 import type { Checkpoint } from '../../rewind/timeline.ts';
-import { type Found, isSameRow, type Rows } from '../../state/rows.ts';
 import type { Probed } from './probe.ts';
 import type { Sendable } from './test-run.ts';
 

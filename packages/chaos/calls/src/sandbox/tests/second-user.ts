@@ -1,10 +1,10 @@
 import { groupsOf } from '../../effects/facts.ts';
 import type { Invocation } from '../../model/invocation.ts';
 import type { Probe } from '../../model/observation.ts';
+import { cellsOf } from '../../model/rows.ts';
 import { loginOf, type Value, valuesIn, withLogin, withValues } from '../../model/values.ts';
 import { haveCommonRow } from '../../plan/conflicts.ts';
 import { changedCells, isTime } from '../../plan/effects.ts';
-import { cellsOf } from '../../state/rows.ts';
 import { sendableOf } from './borrow.ts';
 import { cookiesOf, freshOf, type Trials, withOtherUsers } from './logins.ts';
 import type { Sendable } from './test-run.ts';

@@ -1,6 +1,7 @@
+import { groupsOf } from '../effects/facts.ts';
 import { jsonIn } from '../recording/message.ts';
+import type { ForeignKey, Table } from '../state/stores.ts';
 import { plainTable } from '../trace/point.ts';
-import type { ForeignKey } from './stores.ts';
 
 /** Without a declared foreign key, only an id of this length is taken to refer to a row. */
 const LONG_ID = /[\da-z][\w-]{15,}/gi;
@@ -21,9 +22,6 @@ export interface Found {
   readonly column: string;
 }
 
-/** The key and the JSON of each row, by table. */
-export type Tables = ReadonlyMap<string, readonly (readonly [key: string, json: string])[]>;
-
 export const cellsOf = (json: string | undefined): Cells =>
   Object.fromEntries(
     Object.entries(jsonIn(json ?? '') ?? {}).flatMap(([column, cell]) =>
@@ -39,14 +37,19 @@ export const distinctRows = (rows: readonly Row[]): readonly Row[] =>
 
 /** The rows of all databases at one moment. */
 export class Rows {
-  readonly #tables: Tables;
+  readonly #tables: ReadonlyMap<string, Table['rows']>;
   readonly #foreignKeys: readonly ForeignKey[];
   readonly #parsed = new Map<string, Row>();
   readonly #found = new Map<string, readonly Found[]>();
   #byLongId: ReadonlyMap<string, Row> | undefined;
 
-  constructor(tables: Tables, foreignKeys: readonly ForeignKey[]) {
-    this.#tables = tables;
+  constructor(tables: readonly Table[], foreignKeys: readonly ForeignKey[]) {
+    this.#tables = new Map(
+      groupsOf(tables, ({ name }) => plainTable(name)).map((same) => [
+        plainTable(same[0]!.name),
+        same.flatMap(({ rows }) => rows),
+      ]),
+    );
     this.#foreignKeys = foreignKeys.map((key) => ({
       ...key,
       table: plainTable(key.table),
