@@ -1,3 +1,5 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, expect, test, vi } from 'vitest';
 import { copyOf } from '../project.ts';
 import { project } from './environments.ts';
@@ -89,4 +91,18 @@ test.each(['staff', 'limit'])('`again` repeats the finding of %s', async (tests)
   const { status, said } = again(failures[0]!.id);
 
   expect([status, said]).toEqual([1, expect.stringContaining('Failed: 1 wrong data')]);
+});
+
+test('a new pair only warns under a baseline file of an earlier release', async () => {
+  const { cwd, run } = await library('staff', '1');
+  const baseline = ['races', '--baseline', 'known.yaml'];
+  // One test alone has no second login, so this file knows the path without its bug.
+  await run(...baseline, '--update-baseline', '--test', 'test_library.py::test_staff[ada]');
+  const file = join(cwd, 'known.yaml');
+
+  const current = await run(...baseline);
+  writeFileSync(file, readFileSync(file, 'utf8').replace(/^( *revision:) \d+$/m, '$1 3'));
+  const earlier = await run(...baseline, '--fail-on', 'error');
+
+  expect([current.status, earlier.status], current.said + earlier.said).toEqual([1, 0]);
 });

@@ -51,5 +51,6 @@ test('every kind plans cases that run alike from their JSON', async () => {
 
   expect(await outcomesOfAll()).toEqual(usual);
   // No simulated store is rewound. That kind has the specs of `pair-races`.
-  expect([...idle].map(({ name }) => name)).toEqual(['job-races']);
+  // Nor has any a foreign key, so the notes on locks are tested on a real store.
+  expect([...idle].map(({ name }) => name)).toEqual(['unsorted-locks', 'job-races']);
 });

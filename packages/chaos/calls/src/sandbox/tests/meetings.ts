@@ -42,7 +42,8 @@ export async function meetingsWithBorrowed(
 async function meetingsWith({ donor, since }: Borrowing, own: Probe & Write, pause: Pause) {
   for (const request of borrowed(donor as Probe, own, pause.rows)) {
     const { probe } = await pause.send(request);
-    if (probe.effect === undefined) continue;
+    // A partner that needs a refused connection would leave the path itself untested.
+    if (probe.effect === undefined || probe.obstacle !== undefined) continue;
     const second = pause.keep(probe);
     const found = pause.meetingsOf(own, second);
     const isFormer = bytesOf(request) === bytesOf(borrowedByNames(donor as Probe, own));

@@ -47,7 +47,7 @@ export async function rivalsOf(own: Probe, trials: Trials): Promise<readonly Riv
     for (const { request: other, from } of candidates) {
       if (++tries > MOST_LOGINS) return rivals;
       const { probe: second } = await trials.send(marked(other, 'by another user'), from);
-      if (second.effect === undefined) continue;
+      if (second.effect === undefined || second.obstacle !== undefined) continue;
       // This source gives no other user, or the rows do not tell who has written them.
       if (differencesOf(base, second).every((name) => unsteady.includes(name))) break;
       const first = from === undefined ? own : (await trials.send(own, from)).probe;
@@ -95,7 +95,7 @@ async function withFreshValues(request: Sendable, own: Probe, trials: Trials): P
     const isFresh = ({ part, text }: Value): boolean => part !== 'header' && some.includes(text);
     const fresh = withValues(request, (one) => (isFresh(one) ? freshOf(one.text) : undefined));
     const { probe } = await trials.send(marked(fresh, 'with fresh values'));
-    return probe.effect === own.effect ? probe : undefined;
+    return probe.effect === own.effect && probe.obstacle === undefined ? probe : undefined;
   }
 
   let best = texts.length === 0 ? undefined : await replayWith(texts);
