@@ -51,6 +51,6 @@ test('every kind plans cases that run alike from their JSON', async () => {
 
   expect(await outcomesOfAll()).toEqual(usual);
   // No simulated store is rewound. That kind has the specs of `pair-races`.
-  // Nor has any a foreign key, so the notes on locks are tested on a real store.
+  // `unsorted-locks` needs a foreign key, which no simulated store has. The tests of pairs run that kind on PostgreSQL.
   expect([...idle].map(({ name }) => name)).toEqual(['unsorted-locks', 'job-races']);
 });

@@ -52,7 +52,7 @@ export interface Exchange {
   readonly changes: readonly Change[];
   /** Of a write that a test has made. */
   readonly footprint?: Footprint;
-  /** Its pause can serve any request, and as any user. */
+  /** The test process has Django, so the adapter can serve the request of another test, and swap the user. */
   readonly hasDjango?: boolean;
   readonly hasChangedFiles: boolean;
   /** Tables, as its own calls name them. */

@@ -62,3 +62,18 @@ test('the likely reasons take turns, and a second path of an endpoint waits', ()
 
   expect(ranked(all, ({ endpoint }) => endpoint).map(({ place }) => place)).toEqual([1, 4, 3, 2, 0]);
 });
+
+test('a save that would undo a count outweighs one that would undo a text', () => {
+  const relabel = entry('/a', [rowOf('carts', { id: 1, total: 'a' }, { id: 1, total: 'b' })], TOTAL);
+  const [ofCount, ofText] = [raise, relabel].map((other) => conflictOf(accessOf(rename), accessOf(other))!.weight);
+
+  expect(ofCount).toBeGreaterThan(ofText!);
+});
+
+test('the stamp of a read makes no conflict, and that of a write does', () => {
+  const times = ['2026-01-01T10:00:00Z', '2026-01-01T11:00:00Z'].map((seen) => ({ id: 1, seen }));
+  const stamp = entry('/a', [rowOf('carts', times[0], times[1])], 'update carts set seen = ? where id = ?');
+  const reasons = [true, false].map((isRead) => conflictOf(accessOf({ ...stamp, isRead }), accessOf(raise))?.reason);
+
+  expect(reasons).toEqual([undefined, 'same table']);
+});
