@@ -8,7 +8,7 @@ import { hostingOf } from '../init/hosting.ts';
 import { Project } from '../init/project.ts';
 import { oneLine } from '../init/proposal.ts';
 import { exampleRequests, render } from '../init/render.ts';
-import { testCommandOf } from '../init/tests.ts';
+import { testCommandOf } from '../init/test-command.ts';
 import { trafficOf } from '../init/traffic.ts';
 
 export interface InitFlags {

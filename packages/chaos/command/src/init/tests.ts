@@ -1,7 +1,6 @@
 import { basename } from 'node:path';
 import { Misuse } from '@qflow/core';
 import { composeFileOf } from './compose-file.ts';
-import { frameworkOf } from './frameworks/catalogue.ts';
 import type { Framework } from './frameworks/framework.ts';
 import { pythonLibrariesOf } from './frameworks/python.ts';
 import { applicationIn, serversOf } from './hosting.ts';
@@ -64,22 +63,4 @@ function storeNamed(name: string): Server {
   const store = stores.find(({ product }) => product.test(name.trim().toLowerCase()));
   if (store === undefined) throw new Misuse('--with', `--with has "${name}"; known are ${listed}, with commas between`);
   return store;
-}
-
-/** The command of the project's tests, where they call the application inside their own process. */
-export function testCommandOf(project: Project): string | undefined {
-  const { name, libraries = [], installed } = frameworkOf(project) ?? {};
-  if (name === 'Node.js') {
-    const text = project.text('package.json');
-    if (!libraries.some((one) => /^(supertest|fastify|chai-http|light-my-request|pactum)$/.test(one))) return undefined;
-    if (libraries.includes('@nestjs/testing') && text.includes('"test:e2e"')) return 'npm run test:e2e';
-    return /"test"\s*:\s*"(?!echo )/.test(text) ? 'npm test' : undefined;
-  }
-  if (!['Django', 'FastAPI', 'Flask'].includes(name ?? '')) return undefined;
-  if (
-    libraries.some((one) => one.startsWith('pytest')) ||
-    project.first('pytest.ini', 'conftest.py', 'tests/conftest.py')
-  )
-    return installed?.('python -m pytest');
-  return name === 'Django' ? installed?.('python manage.py test') : undefined;
 }
