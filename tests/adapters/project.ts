@@ -16,10 +16,12 @@ export interface Project {
   readonly variables?: Readonly<Record<string, string>>;
   /** Becomes its `node_modules`. */
   readonly modules?: string;
+  /** A command that starts the tool. */
+  readonly launcher?: readonly string[];
 }
 
 /** A copy of a project, in which one test runs `qflow-chaos test`. */
-export function copyOf({ folder, command, stores, variables, modules }: Project) {
+export function copyOf({ folder, command, stores, variables, modules, launcher = [] }: Project) {
   const place = mkdtempSync(join(tmpdir(), 'tests-'));
   onTestFinished(() => rmSync(place, { recursive: true, force: true }));
   const cwd = join(place, 'project');
@@ -32,7 +34,8 @@ export function copyOf({ folder, command, stores, variables, modules }: Project)
   function start(...flags: readonly string[]) {
     const out = join(place, `run-${++runs}`);
     const words = ['test', ...flags, ...(stores ? ['--with', stores] : []), '--out', out, '--', ...command];
-    const child = spawn(process.execPath, [bundledCommand, ...words], { cwd, env });
+    const [program, ...rest] = [...launcher, process.execPath, bundledCommand, ...words];
+    const child = spawn(program!, rest, { cwd, env });
     let said = '';
     for (const stream of [child.stdout, child.stderr]) stream.setEncoding('utf8').on('data', (part) => (said += part));
     const ended = once(child, 'close').then(([status]) => ({ status, said, out, ...resultIn(out) }));

@@ -258,6 +258,18 @@ export interface Messages {
     readonly user?: string | undefined;
     readonly database?: string | undefined;
   }): Nothing;
+  /**
+   * Testcontainers has started a container for this store, and the tests expect it to be new. The tool empties the database, or all
+   * of Redis or MongoDB. @param dump of PostgreSQL: the statements that make the content with which that container has begun
+   */
+  container(message: {
+    readonly store: string;
+    readonly user?: string | undefined;
+    readonly database?: string | undefined;
+    readonly dump?: string | undefined;
+  }): Nothing;
+  /** Testcontainers would run these in its container of PostgreSQL, for a snapshot. The first error ends them. */
+  statements(message: { readonly store: string; readonly statements: readonly string[] }): { readonly error?: string };
   /** Before a test's transaction is first committed. The mark stands for the committed rows of that store. */
   mark(message: { readonly store: string }): { readonly mark: number };
   /** After that transaction's rollback, and once for each mark. */

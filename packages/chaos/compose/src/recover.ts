@@ -1,16 +1,19 @@
 import type { PlatformFlags, PlatformIo } from '@qflow/core';
-import { openEngine } from './docker/engine.ts';
+import { openEngine } from '@qflow/host/programs';
 import { labelled, sweep } from './docker/sweep/sweep.ts';
 
 /**
- * Finds by label what runs of any machine left on the engine, and removes it. A run lives as long as its keeper.
+ * Finds by label what runs of any machine left on the engine, and removes it. A run lives as long as its keeper,
+ * and the store of `test` ends with its run.
  * Resolves with the exit code: 0 nothing is left, 5 something may be.
  */
 export async function recoverDocker(flags: PlatformFlags, io: PlatformIo): Promise<number> {
   try {
     const engine = await openEngine();
     const found = await labelled(engine);
-    const live = found.filter(({ role, state }) => role === 'keeper' && state === 'running').map(({ owner }) => owner);
+    const live = found
+      .filter(({ role, state }) => (role === 'keeper' || role === 'store') && state === 'running')
+      .map(({ owner }) => owner);
     const leftovers = found.filter(({ owner }) => !live.includes(owner));
     let exitCode = flags.check && leftovers.length > 0 ? 5 : 0;
     if (flags.json) {

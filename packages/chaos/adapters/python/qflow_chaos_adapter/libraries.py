@@ -46,6 +46,7 @@ _HOOKS = {
     "aiomysql": "drivers.aiomysql:install",
     "redis.connection": "drivers.redis:install",
     "redis.asyncio.connection": "drivers.redis:install_async",
+    "testcontainers.core.container": "drivers.testcontainers:install",
     "sqlite3.dbapi2": "drivers.sqlite3:install",
     "django.db.utils": "drivers.django:swap_sqlite forks.django:keep_assigned_connections",
     "django.db.backends.postgresql.schema": "drivers.django_extensions:create_for_models",

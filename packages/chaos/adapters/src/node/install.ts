@@ -28,6 +28,7 @@ import { hookMongodb } from './stores/mongodb.ts';
 import { hookMongodbMemoryServer } from './stores/mongodb-memory-server.ts';
 import { hookPgPool } from './stores/pg-pool.ts';
 import { hookPostgresJs } from './stores/postgres-js.ts';
+import { hookTestcontainers } from './stores/testcontainers.ts';
 import { LOADER_VARIABLE } from './variables.ts';
 
 /** @public main.ts requires it */
@@ -43,6 +44,7 @@ export function install(): void {
   hookMongodbMemoryServer();
   hookPgPool();
   hookPostgresJs();
+  hookTestcontainers();
 
   guardFiles();
   guardProcesses();

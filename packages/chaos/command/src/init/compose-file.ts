@@ -16,6 +16,8 @@ interface ComposeService {
   readonly name: string;
   /** Without registry and tag. */
   readonly image: string;
+  /** The whole name, with its variables. Empty for a service that is built. */
+  readonly reference: string;
   /** Inside the container; 0 where it shows no HTTP port. */
   readonly port: number;
   readonly rank: number;
@@ -60,7 +62,16 @@ function serviceOf(name: string, { build, ports, expose, profiles, ...said }: Fi
   const isBacking = hasNoHttp || (!build && (tools.test(image || name) || withoutPreset.test(image)));
   const isNamedSo = /web|app|api|server|backend/.test(name);
   const rank = isBacking ? -1 : (listOf(ports).length > 0 ? 4 : 0) + (build ? 2 : 0) + (isNamedSo ? 1 : 0);
-  return { name, image, port: hasNoHttp ? 0 : (inside[0] ?? 0), rank, isOptional: profiles !== undefined, isBacking };
+  const reference = build ? '' : stringOf(said.image);
+  return {
+    name,
+    image,
+    reference,
+    port: hasNoHttp ? 0 : (inside[0] ?? 0),
+    rank,
+    isOptional: profiles !== undefined,
+    isBacking,
+  };
 }
 
 /**

@@ -1,5 +1,6 @@
 import { basename } from 'node:path';
 import { Misuse } from '@qflow/core';
+import { imageName } from '@qflow/systems';
 import { composeFileOf } from './compose-file.ts';
 import type { Framework } from './frameworks/framework.ts';
 import { pythonLibrariesOf } from './frameworks/python.ts';
@@ -25,20 +26,23 @@ export function targetOfTests(root: string, command: readonly string[], asked?: 
   const { project, framework } = applicationIn(root);
   const variables = variablesOf(project, framework.sources);
   const images = composeFileOf(new Project(root))?.services.map(({ image }) => image) ?? [];
-  const used = asked?.map(storeNamed) ?? storesOf(project, framework, variables, images);
+  const named = asked?.map(storeNamed);
+  const used = named?.map(({ store }) => store) ?? storesOf(project, framework, variables, images);
   if (used.length === 0)
     throw new Misuse(
       '--with',
       `this project shows no driver for ${listed}, and SQLite cannot show races; install the driver of your production database, and name it, as in --with postgres`,
     );
+  const nameOf = (one: Server) =>
+    one === used.find(({ service }) => service === one.service) ? one.service : one.preset;
   const services = Object.fromEntries(
-    used.map((one) => [
-      one === used.find(({ service }) => service === one.service) ? one.service : one.preset,
-      one.preset,
-    ]),
+    used.map((one, at) => {
+      const image = named?.[at]?.image;
+      return [nameOf(one), image === undefined ? one.preset : { preset: one.preset, image }];
+    }),
   );
   // SQLAlchemy takes its driver from the URL.
-  const url = framework.urls?.[services.db ?? ''];
+  const url = framework.urls?.[used.find(({ service }) => service === 'db')?.preset ?? ''];
   const isOwn = variables.some(({ name, server }) => name === 'DATABASE_URL' && server) && project.first('.env');
   return { services, tests: { run: command, env: url?.includes('+') && !isOwn ? { DATABASE_URL: url } : {} } };
 }
@@ -59,8 +63,12 @@ function storesOf(project: Project, framework: Framework, variables: readonly Va
   return database === undefined ? possible : [database, ...needed];
 }
 
-function storeNamed(name: string): Server {
+/** @param word a store, or a store and its Docker image with "=" between @throws Misuse */
+function storeNamed(word: string): { readonly store: Server; readonly image: string | undefined } {
+  const [name = '', image] = word.trim().split(/=(.*)/);
+  if (image !== undefined && !imageName.test(image))
+    throw new Misuse('--with', `--with has "${word}"; name a Docker image after "=", as in postgres=postgres:17`);
   const store = stores.find(({ product }) => product.test(name.trim().toLowerCase()));
   if (store === undefined) throw new Misuse('--with', `--with has "${name}"; known are ${listed}, with commas between`);
-  return store;
+  return { store, image };
 }

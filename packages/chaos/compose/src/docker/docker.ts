@@ -2,8 +2,8 @@ import { CALL_TAP, cpuExhausted, type Environment, memoryLimited, slowed } from 
 import type { DeploymentOptions } from '@qflow/environments/containers';
 import { createClosing, linkCapabilities, proxyCapabilities, relayCapabilities } from '@qflow/environments/containers';
 import { hostClock } from '@qflow/host';
+import { type Engine, openEngine } from '@qflow/host/programs';
 import { openCluster } from './cluster.ts';
-import { type Engine, openEngine } from './engine.ts';
 import { sidecarImage } from './image.ts';
 import { openSite } from './site.ts';
 

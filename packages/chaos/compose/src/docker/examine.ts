@@ -1,6 +1,6 @@
 import type { LinkRule } from '@qflow/core';
 import { agentCommand, PROXY_GROUP, rulesetOf, sidecarSession } from '@qflow/environments/containers';
-import { openEngine } from './engine.ts';
+import { openEngine } from '@qflow/host/programs';
 import { sidecarImage } from './image.ts';
 import { startKeeper } from './keeper.ts';
 import { helperRun, sidecarOptions } from './labels.ts';

@@ -3,7 +3,7 @@ import { cp, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { hostFilesOf, sidecarDockerfile, sidecarPrograms } from '@qflow/environments/containers';
-import type { Engine } from './engine.ts';
+import type { Engine } from '@qflow/host/programs';
 
 const programs = [...sidecarPrograms, 'cp'];
 const BUILD_MS = 600_000;

@@ -1,6 +1,5 @@
 import { agentCommand, agentSession } from '@qflow/environments/containers/agent';
-import { type Channel, entryFile } from '@qflow/host/programs';
-import { type Engine, SOCKET_VARIABLE } from './engine.ts';
+import { type Channel, type Engine, entryFile, SOCKET_VARIABLE } from '@qflow/host/programs';
 import type { KeeperMethods } from './keeper/main.ts';
 import { helperRun } from './labels.ts';
 

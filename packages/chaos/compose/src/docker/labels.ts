@@ -1,6 +1,6 @@
-/** On every container, network and volume that a deployment creates, with the deployment's id. Nothing else is ever removed. */
-export const OWNER_LABEL = 'qflow-chaos.deployment';
-export const ROLE_LABEL = 'qflow-chaos.role';
+import { OWNER_LABEL, ROLE_LABEL } from '@qflow/host/programs';
+
+export { OWNER_LABEL, ROLE_LABEL };
 /** The service of the user's file, on a container that the run has given a service of its own. */
 export const SERVICE_LABEL = 'qflow-chaos.service';
 /** On a holder: the node whose network it holds. The gateway has it too, since it is no service either. */

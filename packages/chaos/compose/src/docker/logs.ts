@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import type { LogLine } from '@qflow/core';
 import { endOfOutput, hostClock } from '@qflow/host';
-import { type Engine, linesOf } from './engine.ts';
+import { type Engine, linesOf } from '@qflow/host/programs';
 import type { Keeper } from './keeper.ts';
 
 export type Logs = Awaited<ReturnType<typeof openLogs>>;

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
 import type { ComposeProject, DeployRequest } from '@qflow/core';
-import { linesOf } from './engine.ts';
+import { linesOf } from '@qflow/host/programs';
 import { type Inspection, serviceOf } from './inspection.ts';
 import type { Deployment, Keeper } from './keeper.ts';
 import { helperRun, OWNER_LABEL } from './labels.ts';

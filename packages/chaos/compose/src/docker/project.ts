@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ComposeProject, DeployRequest } from '@qflow/core';
 import { startsWithinHint } from '@qflow/host';
-import { removeFailedSteps } from './engine.ts';
+import { removeFailedSteps } from './failed-steps.ts';
 import { GATEWAY, withGateway } from './gateway.ts';
 import { withHolders } from './holders.ts';
 import { type Inspection, inspect, serviceOf } from './inspection.ts';

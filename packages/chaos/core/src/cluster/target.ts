@@ -147,8 +147,8 @@ export interface PreparedTarget {
     history: Pick<HistoryRecorder, 'deed'>,
     endpointOf: (node: ClusterNode) => string | null,
   ): Readonly<Record<string, unknown>>;
-  /** Called when the cluster has stopped. */
-  close?(): void;
+  /** Called when the cluster has stopped. A promise is awaited. */
+  close?(): unknown;
   /** Settings of the simulated world that its nodes need: options of `simulation()`, which the caller's own override. */
   readonly world?: Readonly<Record<string, unknown>>;
   /** The node's engine over simulated ports, already running. */
@@ -256,6 +256,8 @@ export interface CommandSpecification extends ReleasedCommandFields {
   readonly startsWithinMs?: number;
   /** `terminate` sends this to the main process alone, as a container engine does. Absent: SIGTERM to every process. */
   readonly stopSignal?: `SIG${'TERM' | 'INT' | 'QUIT' | 'HUP' | 'USR1' | 'USR2' | 'WINCH'}`;
+  /** Runs after each exit of the process, for a part that outlives it, such as a container. The node has ended only then. */
+  readonly afterExit?: () => Promise<void>;
   /** Where it reads what to do to itself, whenever that changes and before its first event: a `HarmFile`. Absent: nowhere. */
   readonly harmFile?: string;
   /**

@@ -156,6 +156,7 @@ export function nodeProcess(options: NodeProcessOptions): NodeProcess {
     const how = await started.exited;
     exit = how;
     const isUnexpected = lastEndpoint !== null && !started.isEndRequested() && options.uncared() === null;
+    await specification.afterExit?.();
     await options.onExit(isUnexpected ? { ...how, unexpected: describeExit(how) + output() } : how);
     return how;
   }

@@ -4,4 +4,5 @@ export { causeIn } from '../processes/last-words.ts';
 export { socketTable } from '../processes/socket-table.ts';
 export { spawnProcess } from '../processes/spawned-process.ts';
 export { type Channel, channelTo } from './channel.ts';
+export { type Engine, linesOf, OWNER_LABEL, openEngine, ROLE_LABEL, SOCKET_VARIABLE } from './docker-engine.ts';
 export { ProgramFailed, runProgram } from './run-program.ts';

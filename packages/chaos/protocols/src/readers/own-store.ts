@@ -1,11 +1,14 @@
 import type { CallProtocol } from '@qflow/core';
 import { admitToMysql } from '../mysql/admit.ts';
 import { locateMysql } from '../mysql/location.ts';
+import { renewMysql } from '../mysql/renew.ts';
 import { rewindMysql } from '../mysql/rewinder.ts';
 import { admitToPostgres } from '../postgres/admit.ts';
 import { locatePostgres } from '../postgres/location.ts';
+import { executeInPostgres, renewPostgres } from '../postgres/renew.ts';
 import { rewindPostgres } from '../postgres/rewinder.ts';
 import { locateRedis } from '../redis/location.ts';
+import { renewRedis } from '../redis/renew.ts';
 import { rewindRedis } from '../redis/rewinder.ts';
 import type { Location } from '../state/location.ts';
 import type { Mirror } from '../state/mirror.ts';
@@ -17,16 +20,25 @@ interface Kind {
   locate(url: URL): Promise<Location>;
   readonly rewind: OpenRewinder;
   admit?(url: URL, login: Login): Promise<void>;
+  renew(url: URL, login: Login, dump?: string): Promise<void>;
+  execute?(url: URL, statements: readonly string[]): Promise<void>;
 }
 
 const kinds: Partial<Record<CallProtocol, Kind>> = {
-  postgres: { locate: locatePostgres, rewind: rewindPostgres, admit: admitToPostgres },
-  mysql: { locate: locateMysql, rewind: rewindMysql, admit: admitToMysql },
+  postgres: {
+    locate: locatePostgres,
+    rewind: rewindPostgres,
+    admit: admitToPostgres,
+    renew: renewPostgres,
+    execute: executeInPostgres,
+  },
+  mysql: { locate: locateMysql, rewind: rewindMysql, admit: admitToMysql, renew: renewMysql },
   mongodb: {
     locate: async (url) => (await import('../mongodb/location.ts')).locateMongodb(url),
     rewind: async (url, mirror) => (await import('../mongodb/rewinder.ts')).rewindMongodb(url, mirror),
+    renew: async (url) => (await import('../mongodb/renew.ts')).renewMongodb(url),
   },
-  redis: { locate: locateRedis, rewind: rewindRedis },
+  redis: { locate: locateRedis, rewind: rewindRedis, renew: renewRedis },
 };
 
 /** A server that has shown its data to lie in a place of the run. */
@@ -34,12 +46,21 @@ export interface OwnStore {
   openRewinder(mirror: Mirror): Promise<Rewinder>;
   /** Creates the database of a login, and in PostgreSQL its role, where they are missing. */
   admit(login: Login): Promise<void>;
+  /** Empties the database of a login, or all of Redis or MongoDB. @param dump of `pg_dump`, for its new content */
+  renew(login: Login, dump?: string): Promise<void>;
+  /** Only PostgreSQL runs them, in its first database. */
+  execute(statements: readonly string[]): Promise<void>;
 }
 
 /** The only way to a rewinder. @throws Error in one line, where the server gives no proof */
 export async function verifyOwnership(protocol: CallProtocol, url: URL, place: OwnPlace): Promise<OwnStore> {
-  const { locate, rewind, admit } = kinds[protocol]!;
+  const { locate, rewind, admit, renew, execute } = kinds[protocol]!;
   const why = await whyNotIn(place, () => locate(url));
   if (why !== undefined) throw new Error(why);
-  return { openRewinder: (mirror) => rewind(url, mirror), admit: async (login) => admit?.(url, login) };
+  return {
+    openRewinder: (mirror) => rewind(url, mirror),
+    admit: async (login) => admit?.(url, login),
+    renew: (login, dump) => renew(url, login, dump),
+    execute: async (statements) => execute?.(url, statements),
+  };
 }

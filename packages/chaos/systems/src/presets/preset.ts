@@ -6,10 +6,19 @@ import type { Ping } from './ping.ts';
 
 export type Command = Pick<CommandSpecification, 'executable' | 'arguments' | 'environment' | 'directory'>;
 
+/** A Docker image that has the server of a preset in its PATH. */
+export interface ServerImage {
+  readonly name: string;
+  /** The name of that program. */
+  readonly server: string;
+}
+
 /** A server that one word starts. It listens on 127.0.0.1, and keeps every acknowledged write by default. */
 export interface Preset {
   /** The installed server, or its bare name where none is found. */
   program(): NeededProgram;
+  /** Present where it can run in Docker: its usual image, and the names that its program may have in an image. */
+  readonly inDocker?: { readonly image: string; readonly servers: readonly string[] };
   /** Settings that would move its address or data, or leave something behind. */
   readonly fixedSettings: RegExp;
   readonly stopSignal: NonNullable<CommandSpecification['stopSignal']>;
@@ -23,10 +32,16 @@ export interface Preset {
   /** Whether its folder holds all data after a graceful stop, and serves at another port. Default: no. */
   isCopyable?(settings: ServerSettings): boolean;
   /** Defaults that make readings of its data quicker. Other experiments go without, since a log changes how a server fails. */
-  settingsForReader?(): ServerSettings;
+  settingsForReader?(image?: ServerImage): ServerSettings;
   /** For a project's own tests, whose cases never kill a store. */
   readonly settingsWithoutCrashes?: ServerSettings;
   /** Fills an empty data directory. */
-  initialize?(place: NodePlace, run: NonNullable<PrepareRequest['run']>, settings: ServerSettings): Promise<void>;
-  command(place: NodePlace, settings: ServerSettings): Command;
+  initialize?(
+    place: NodePlace,
+    run: NonNullable<PrepareRequest['run']>,
+    settings: ServerSettings,
+    image?: ServerImage,
+  ): Promise<void>;
+  /** With an image, the command is one for its container. */
+  command(place: NodePlace, settings: ServerSettings, image?: ServerImage): Command;
 }

@@ -34,8 +34,11 @@ exit 1`;
 }
 
 /** Takes files back from nobody, whose files the root of a user namespace cannot read. */
-export function reclaim(data: string): void {
+export const reclaim = (data: string): void => handOver(data, 0);
+
+/** Only root gives files to another user. */
+export function handOver(data: string, id: number): void {
   if (process.getuid?.() !== 0) return;
   for (const path of ['', ...readdirSync(data, { recursive: true, encoding: 'utf8' })])
-    lchownSync(join(data, path), 0, 0);
+    lchownSync(join(data, path), id, id);
 }

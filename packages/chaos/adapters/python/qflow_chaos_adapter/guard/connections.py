@@ -3,6 +3,7 @@
 from _socket import AF_INET, AF_INET6, SOCK_DGRAM, herror
 from collections.abc import Iterator
 from contextlib import contextmanager
+from contextvars import ContextVar
 from errno import ECONNREFUSED
 from os import fsdecode
 from typing import Any
@@ -22,6 +23,7 @@ _allowed: list[object] = [
     *(store["proxiedPort"] for store in _stores),
     *([run.settings["port"], *run.settings["servicePorts"]] if run.settings else []),
 ]
+_is_managing_containers = ContextVar("is_managing_containers", default=False)
 
 
 def checks(listening: set[object]) -> dict[str, Function]:
@@ -48,6 +50,16 @@ def allowing(port: int) -> Iterator[None]:
         _allowed.remove(port)
 
 
+@contextmanager
+def managing_containers() -> Iterator[None]:
+    """Surrounds the calls of Testcontainers to the engine, to Ryuk and to its ports. They are no outside calls."""
+    token = _is_managing_containers.set(not run.is_fork)
+    try:
+        yield
+    finally:
+        _is_managing_containers.reset(token)
+
+
 def is_udp(link: Any) -> bool:
     return link.type == SOCK_DGRAM and link.family in INTERNET
 
@@ -67,7 +79,7 @@ def lead(host: object, port: object) -> int | None:
 
 def _count_call(name: str, port: object) -> None:
     """The tool bounds the connections that the tests repeat in its workers."""
-    if not run.settings or run.is_fork:
+    if not run.settings or run.is_fork or _is_managing_containers.get():
         return
     if hosts.is_local(name) and (port in _allowed or port in _direct_ports or own_ports.is_own(port, False)):
         return
@@ -101,6 +113,8 @@ def drops(link: Any, address: Any) -> bool:
 
 
 def _is_foreign(host: object, port: object, is_datagram: bool) -> bool:
+    if _is_managing_containers.get():
+        return False
     is_named = port in _allowed or (port in _direct_ports and not run.is_fork)
     is_local = hosts.is_local(hosts.name_of(host))
     return not (is_local and (is_named or (run.egress and own_ports.is_own(port, is_datagram))))

@@ -5,7 +5,7 @@ import { repeatsSetUp } from '../guard/set-up.ts';
 import { setTimeout } from '../hooks/originals.ts';
 import { type Around, type Internal, wrap } from '../hooks/wrap.ts';
 import { isGuarding } from '../pause/memory.ts';
-import { serving, state } from '../pause/state.ts';
+import { isManagingContainers, mayBeOfCase } from '../pause/state.ts';
 import { tell } from '../tool/channel.ts';
 import { isUnderTests, settings } from '../tool/settings.ts';
 import { isPortOfChild } from './child-ports.ts';
@@ -25,8 +25,6 @@ export const routeOf = ({ host, port, path }: Destination): number | undefined =
   path ? undefined : routedPort(nameOf(host), Number(port));
 
 export const isNamedPort = (to: Destination): boolean => namedPorts.has(Number(to.port)) && isLoopback(to);
-
-const mayBeOfCase = (): boolean => state.isPaused || serving.getStore()?.isOfCase === true;
 
 /** No reset reaches such a child, so cases may not call it. */
 export const isOfChild = (to: Destination): boolean =>
@@ -75,7 +73,7 @@ const guard: Around = (connect, args, socket) => {
     socket._host = nameOf(to.host);
     return socket;
   }
-  const passes = isNamedPort(to) || isOwn(to) || isOfChild(to);
+  const passes = isNamedPort(to) || isOwn(to) || isOfChild(to) || isManagingContainers();
   const error = passes ? undefined : ((mayReconnect(to) ? undefined : checkForeign(to)) ?? countCall(to));
   if (error === undefined) return connect(...args);
   // After a failed lookup the socket is as after any failed connection, and can connect again.

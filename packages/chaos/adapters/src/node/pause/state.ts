@@ -8,6 +8,9 @@ export interface Served {
 
 export const serving = new AsyncLocalStorage<Served>();
 
+/** Set within the calls that Testcontainers makes for the tests, which the guard lets pass. */
+export const managingContainers = new AsyncLocalStorage<true>();
+
 export const state = {
   isPaused: false,
   /** Time of this process around its pauses, which the tool's clock lacks. */
@@ -17,6 +20,10 @@ export const state = {
   /** The same for the files that the present test and its cases change. */
   toldFiles: new Set<string>(),
 };
+
+export const mayBeOfCase = (): boolean => state.isPaused || serving.getStore()?.isOfCase === true;
+
+export const isManagingContainers = (): boolean => managingContainers.getStore() === true && !mayBeOfCase();
 
 /** Callbacks of a test can inherit the context of a request that is over. */
 export function isInApplication(): boolean {

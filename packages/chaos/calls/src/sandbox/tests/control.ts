@@ -51,6 +51,8 @@ const schemas: { readonly [Name in keyof Messages]: z.ZodType<Message<Name>> } =
   dial: z.object({ target: name }),
   write: z.object({ path: name }),
   login: z.object({ store: name, user: optional(name), database: optional(name) }),
+  container: z.object({ store: name, user: optional(name), database: optional(name), dump: optional(z.string()) }),
+  statements: z.object({ store: name, statements: z.array(z.string()) }),
   mark: z.object({ store: name }),
   restore: z.object({ mark: z.int() }),
   request: z.object({

@@ -1,10 +1,11 @@
 import type { OwnStore, StoreProtocol } from '@qflow/adapters';
-import type { Cluster } from '@qflow/core';
+import { type Cluster, messageOf } from '@qflow/core';
 import { type Application, saveInbox } from '@qflow/systems';
 import { storesOf } from '../../rewind/stores.ts';
 import { type Checkpoint, Timeline } from '../../rewind/timeline.ts';
 import { storeUrlOf } from '../../state/dependencies.ts';
 import type { Message } from './control.ts';
+import { describeUnrenewed } from './wording.ts';
 
 export type OwnStores = Awaited<ReturnType<typeof ownStoresOf>>;
 
@@ -20,11 +21,29 @@ export async function ownStoresOf(application: Application, cluster: Cluster) {
   );
   /** Two processes may ask for one database at once. */
   let lastLogin = Promise.resolve();
+  function inTurn(work: () => Promise<void>): Promise<void> {
+    lastLogin = lastLogin.then(work);
+    return lastLogin;
+  }
+  const ownOf = (store: string) => proved.find(({ name }) => name === store)!.own;
   return {
     addresses,
-    login({ store, ...login }: Message<'login'>): Promise<void> {
-      lastLogin = lastLogin.then(() => proved.find(({ name }) => name === store)!.own.admit(login));
-      return lastLogin;
+    login: ({ store, ...login }: Message<'login'>) => inTurn(() => ownOf(store).admit(login)),
+    renew: ({ store, dump, ...login }: Message<'container'>) =>
+      inTurn(async () => {
+        try {
+          await ownOf(store).renew(login, dump);
+        } catch (thrown) {
+          throw new Error(describeUnrenewed(store, thrown));
+        }
+      }),
+    async execute({ store, statements }: Message<'statements'>): Promise<{ readonly error?: string }> {
+      try {
+        await ownOf(store).execute(statements);
+        return {};
+      } catch (thrown) {
+        return { error: messageOf(thrown) };
+      }
     },
   };
 }

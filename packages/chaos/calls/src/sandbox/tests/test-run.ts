@@ -209,6 +209,8 @@ export class TestRun {
         follower.on?.share?.(message, pid);
       },
       login: (message, pid) => stores.login(message).then(() => void follower.on?.login?.(message, pid)),
+      container: stores.renew,
+      statements: stores.execute,
       migrated: async (message, pid) => void (await follower.on?.migrated?.(message, pid)),
       dial: (message, pid) => follower.dial(message, pid),
       write: (message, pid) => follower.write(message, pid),

@@ -1,5 +1,5 @@
 import { type DatabaseSwitch, djangoDriverOf, SETTINGS_VARIABLE, type Stop, testedLibraries } from '@qflow/adapters';
-import { type LeftOut, REVISIONS } from '@qflow/core';
+import { type LeftOut, messageOf, REVISIONS } from '@qflow/core';
 import { explain, type Obstacle } from '../../model/untested.ts';
 import type { Message } from './control.ts';
 import type { DroppedAdapter } from './dropped-adapter.ts';
@@ -47,6 +47,9 @@ export function describeDropped({ cause, runner, variable, value }: DroppedAdapt
     ? `${start}, since its script replaces ${variable}; write ${variable}="${kept}" there`
     : `${start}, since its script drops variables; pass ${variable} and ${SETTINGS_VARIABLE} on, as with ${variable}="$${variable}" ${SETTINGS_VARIABLE}="$${SETTINGS_VARIABLE}" after "env -i"${isNode ? ', or with "globalPassThroughEnv" in turbo.json' : ''}`;
 }
+
+export const describeUnrenewed = (store: string, thrown: unknown): string =>
+  `the store ${store} cannot take the place of the container that Testcontainers has started (${messageOf(thrown)}); name that container's image, as in --with postgres=pgvector/pgvector:pg17, or let the tests run its init scripts`;
 
 function testedVersionOf(library: string): string {
   const tested = testedLibraries.find(({ hooked }) => hooked.includes(library));

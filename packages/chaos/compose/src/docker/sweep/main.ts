@@ -1,4 +1,4 @@
-import { openEngine } from '../engine.ts';
+import { openEngine } from '@qflow/host/programs';
 import { sweep } from './sweep.ts';
 
 // The undo of one deployment, as a command for the run, its watchdog and `recover`.

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Engine, linesOf } from '../engine.ts';
+import { type Engine, linesOf } from '@qflow/host/programs';
 import { rerunKeeper } from '../keeper.ts';
 import { OWNER_LABEL, ROLE_LABEL } from '../labels.ts';
 

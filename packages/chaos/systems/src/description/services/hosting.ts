@@ -16,7 +16,8 @@ import { addressOf } from './external.ts';
 import { withTemplates } from './files.ts';
 import { mistakeInProcesses } from './mistakes.ts';
 import { type Addresses, type Deployment, prepareServices, startTimeoutOf } from './prepare.ts';
-import type { WrittenService } from './schema.ts';
+import type { PresetService, WrittenService } from './schema.ts';
+import { openStoreContainers } from './store-containers.ts';
 import { calleeOf, definitionsOf, SERVER, textsOf, topologyOf } from './topology.ts';
 
 /** A key-value store without services keeps the node names n1, n2 and so on. */
@@ -101,10 +102,12 @@ export function servicesHosting(written: WrittenSystem, directory: string): Host
         // Each deployment has to show which changed code its `before` runs.
         if (description.reuse === true && !coverage.watched && copy?.runId !== runId) copy = { runId };
         const trafficPort = description.traffic && (description.traffic.port ?? (await unclaimedPorts(1)));
+        const containers = await openStoreContainers(byIndex, own, request);
         const { addresses, ...prepared } = await prepareServices(
           { description, services, directory, places: own, copy, trafficPort, secrets, ...coverage },
           request,
-        );
+          containers,
+        ).catch((thrown) => containers.close().then(() => Promise.reject(thrown)));
         deployed.set(own[0]!.data, addresses);
         places = own;
         return prepared;
@@ -144,7 +147,7 @@ function programsOf(description: WrittenSystem, base: string): readonly NeededPr
   const ofServices = [...definitionsOf(description)].flatMap(([name, service]): readonly NeededProgram[] => {
     const saidIn = name === SERVER ? {} : { saidIn: `target.services.${name}` };
     if ('url' in service) return [];
-    if ('preset' in service) return [{ ...presets[service.preset].program(), ...saidIn }];
+    if ('preset' in service) return [{ ...programOf(service), ...saidIn }];
     const [program] = (name === SERVER && description.tests?.run[0]) || service.start;
     if (program === undefined) return [];
     // `before` may build the program.
@@ -161,12 +164,15 @@ function programsOf(description: WrittenSystem, base: string): readonly NeededPr
   return [...ofServices, ...ofCommands, { name: before[0]![0]!, directory: base, saidIn: 'target.before' }];
 }
 
+const programOf = ({ preset, image }: PresetService): NeededProgram =>
+  image === undefined ? presets[preset].program() : { name: 'docker', install: 'an installation of Docker' };
+
 function describe(service: WrittenService): string {
   if ('start' in service)
     return service.start.length > 0 ? line(service.start) : '(the tool answers for the hosts under "outside")';
   if ('preset' in service) {
     const settings = Object.entries(service.settings).map(([name, value]) => `${name}=${value}`);
-    return line([presets[service.preset].program().name, ...settings]);
+    return line([programOf(service).name, ...(service.image ? ['run', service.image] : []), ...settings]);
   }
   const { host, port } = addressOf(service.url);
   return `(runs already at ${host}:${port}; the run writes to it, and only its links fail)`;

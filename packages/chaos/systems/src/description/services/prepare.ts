@@ -27,6 +27,7 @@ import { areCopyable, copyOf, type Migrated } from './migrated.ts';
 import { withServices } from './references.ts';
 import type { CommandService, WrittenService } from './schema.ts';
 import { placeBeside } from './second-instance.ts';
+import type { StoreContainers } from './store-containers.ts';
 import { definitionsOf, SERVER, textsOf } from './topology.ts';
 
 export interface Deployment extends NonNullable<Hosting['coverage']> {
@@ -70,6 +71,7 @@ export const MOST_PRINTED = 65_536;
 export async function prepareServices(
   deployment: Deployment,
   { run, linkAddress, tapsCalls }: PrepareRequest,
+  containers: StoreContainers,
 ): Promise<PreparedTarget & { readonly addresses: Addresses }> {
   if (run === undefined || linkAddress === undefined) throw new Error('Services need --env processes or namespaces');
   const { description, services, directory, copy, trafficPort, secrets } = deployment;
@@ -101,8 +103,11 @@ export async function prepareServices(
 
   const initialize = async (from?: DataCopy): Promise<void> => {
     for (const { service, place } of nodes) {
+      const container = containers.of(place);
       if (from?.has(place.index)) restoreSnapshot(from.get(place.index) as Snapshot, place.data);
-      else if ('preset' in service) await presets[service.preset].initialize?.(place, run, service.settings);
+      else if ('preset' in service)
+        await presets[service.preset].initialize?.(place, container?.run ?? run, service.settings, container?.image);
+      container?.handOverData();
     }
     for (const node of nodes) writeFilesOf(node, overLinks(node));
   };
@@ -134,12 +139,14 @@ export async function prepareServices(
     const startsWithinMs = startTimeoutOf(service, description);
     if ('preset' in service) {
       const { command, stopSignal, settingsForReader, settingsWithoutCrashes } = presets[service.preset];
+      const container = containers.of(place);
       const settings = {
-        ...(tapsCalls && settingsForReader?.()),
+        ...(tapsCalls && settingsForReader?.(container?.image)),
         ...(description.tests && settingsWithoutCrashes),
         ...service.settings,
       };
-      return { ...command(place, settings), stopSignal, startsWithinMs };
+      const server = command(place, settings, container?.image);
+      return { ...(container?.serve(server) ?? server), stopSignal, startsWithinMs };
     }
     const { role, calls = [] } = services?.find(({ name }) => name === place.service) ?? {};
     const isWorker = role === 'worker' && service.ready === undefined;
@@ -228,7 +235,8 @@ export async function prepareServices(
     command: (index) => ({ ...locationOf(nodes[index]!), ...processOf(nodes[index]!) }),
     observe: async (node, endpoint, withinMs) => ({ node, ...(await observe(nodes[node.index]!, endpoint, withinMs)) }),
     setUp: async () => outside?.setRecording(false),
-    close() {
+    async close() {
+      await containers.close();
       egress.close?.();
       removeAllFiles();
     },

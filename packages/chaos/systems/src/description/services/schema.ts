@@ -3,6 +3,7 @@ import { commandSchema, processKeys } from '../../http/command-schema.ts';
 import { asking } from '../../http/requests.ts';
 import { either } from '../../http/schema-parts.ts';
 import { presets } from '../../presets/catalogue.ts';
+import { imageName } from '../../presets/image.ts';
 import { termsSchema } from '../../system/terms.ts';
 import { mistakeInUrl } from './external.ts';
 
@@ -10,6 +11,8 @@ const { startsWithin } = termsSchema.shape;
 const presetNames = Object.keys(presets) as (keyof typeof presets)[];
 const listed = presetNames.join(', ');
 const presetName = z.enum(presetNames, `must be one of ${listed}`);
+
+const IMAGE = 'must be the name of a Docker image, such as postgres:17';
 
 const commandService = z.strictObject(
   {
@@ -24,6 +27,8 @@ const commandService = z.strictObject(
 
 const presetService = z.strictObject({
   preset: presetName,
+  /** Only beside `tests`: the server runs in Docker, from this image. */
+  image: z.string(IMAGE).regex(imageName, IMAGE).optional(),
   /** The port that its callers have built in. */
   port: processKeys.port,
   /** Configuration of the server, by its own names. */

@@ -7,9 +7,17 @@ const OF_SERVER = [
   ...['traffic', 'operations', 'read', 'write', 'login', 'setup'],
 ];
 
-/** The first key that does not go with `tests`. */
+/** The first key that does not go with `tests`, or needs them. */
 export function mistakeBesideTests(description: Processes): { path: string[]; message: string } | undefined {
   const { tests, nodes, before, services = {} } = description;
+  for (const [name, service] of Object.entries(services)) {
+    if (!('preset' in service) || service.image === undefined) continue;
+    const path = ['services', name, 'image'];
+    if (tests === undefined)
+      return { path, message: 'works only beside "tests"; other runs take containers from "compose"' };
+    if (presets[service.preset].inDocker === undefined)
+      return { path, message: `${service.preset} cannot run from an image; leave this key out` };
+  }
   if (tests === undefined) return undefined;
   const key = nodes === 1 ? OF_SERVER.find((one) => Reflect.get(description, one) !== undefined) : 'nodes';
   if (key !== undefined)

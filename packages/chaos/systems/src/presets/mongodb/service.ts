@@ -10,6 +10,7 @@ const server = (): string => firstInstalled(['mongod'], usual) ?? 'mongod';
 /** A replica set of one member. A standalone server has no transactions, and acknowledges writes before they reach its journal. */
 export const mongodb: Preset = {
   program: () => ({ name: server(), install: '"conda install -c conda-forge mongodb"' }),
+  inDocker: { image: 'mongo:8', servers: ['mongod'] },
   fixedSettings:
     /^(net\.(port|bindIp.*|unixDomainSocket.*)|storage\.dbPath|processManagement\..*|replication\.replSet.*)$/i,
   stopSignal: 'SIGTERM',
@@ -43,8 +44,8 @@ export const mongodb: Preset = {
     writeFileSync(join(data, 'mongod.conf'), JSON.stringify(options, null, 2));
   },
 
-  command: ({ data }) => ({
-    executable: server(),
+  command: ({ data }, _, image) => ({
+    executable: image?.server ?? server(),
     arguments: ['--config', join(data, 'mongod.conf')],
     environment: { LC_ALL: 'C' },
   }),

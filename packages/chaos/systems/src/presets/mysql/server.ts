@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import type { ServerSettings } from '../../database/settings.ts';
 import { isProgram, type NeededProgram } from '../../system/program.ts';
 import { firstInstalled, homebrew } from '../installed.ts';
-import type { Command } from '../preset.ts';
+import type { Command, ServerImage } from '../preset.ts';
 import { fillOnce } from '../snapshot.ts';
 
 const usual = [
@@ -13,8 +13,10 @@ const usual = [
   ...homebrew.flatMap((prefix) => [`${prefix}/opt/mysql*/bin`, `${prefix}/opt/mariadb*/bin`]),
 ];
 
-const server = (): string => firstInstalled(['mariadbd', 'mysqld'], usual) ?? 'mysqld';
-const isMariadb = (): boolean => server().endsWith('mariadbd');
+export const servers = ['mariadbd', 'mysqld'];
+
+const server = (image?: ServerImage): string => image?.server ?? firstInstalled(servers, usual) ?? 'mysqld';
+const isMariadb = (image?: ServerImage): boolean => server(image).endsWith('mariadbd');
 
 export const program = (): NeededProgram => ({
   name: server(),
@@ -22,16 +24,16 @@ export const program = (): NeededProgram => ({
 });
 
 /** Small files, since each experiment copies them. */
-const sizes = (): ServerSettings => ({
+const sizes = (image?: ServerImage): ServerSettings => ({
   innodb_buffer_pool_size: '32M',
-  [isMariadb() ? 'innodb_log_file_size' : 'loose_innodb_redo_log_capacity']: '16M',
+  [isMariadb(image) ? 'innodb_log_file_size' : 'loose_innodb_redo_log_capacity']: '16M',
 });
 
 const ofMariadb = { ssl: false, character_set_server: 'utf8mb4' };
 const ofMysql = { tls_version: '', auto_generate_certs: false, loose_mysqlx: 'OFF', performance_schema: false };
 
-export const settingsForReader = (): ServerSettings =>
-  isMariadb()
+export const settingsForReader = (image?: ServerImage): ServerSettings =>
+  isMariadb(image)
     ? {
         log_bin: 'binlog',
         binlog_format: 'row',
@@ -48,7 +50,7 @@ GRANT ALL ON *.* TO root@'%' WITH GRANT OPTION;
 
 function commandOf(executable: string, data: string, settings: ServerSettings, ...flags: string[]): Command {
   // At its start, a server deletes the temporary tables of all others in its tmpdir. That path counts from the datadir.
-  const all = { ...sizes(), tmpdir: '../tmp', ...settings, datadir: join(data, 'db') };
+  const all = { tmpdir: '../tmp', ...settings, datadir: join(data, 'db') };
   const options = Object.entries(all).map(([name, value]) => `--${name.replaceAll('_', '-')}=${value}`);
   return {
     executable,
@@ -58,28 +60,36 @@ function commandOf(executable: string, data: string, settings: ServerSettings, .
   };
 }
 
-function installCommand(data: string): Command {
-  if (!isMariadb()) return commandOf(server(), data, ofMysql, '--initialize-insecure');
+function installCommand(data: string, image?: ServerImage): Command {
+  if (!isMariadb(image))
+    return commandOf(server(image), data, { ...sizes(image), ...ofMysql }, '--initialize-insecure');
   const script = 'mariadb-install-db';
-  const places = ['bin', 'scripts'].map((folder) => join(dirname(realpathSync(server())), '..', folder, script));
+  const places = (image ? [] : ['bin', 'scripts']).map((folder) =>
+    join(dirname(realpathSync(server())), '..', folder, script),
+  );
   return commandOf(
     places.find(isProgram) ?? script,
     data,
-    { auth_root_authentication_method: 'normal' },
+    { ...sizes(image), auth_root_authentication_method: 'normal' },
     '--skip-test-db',
   );
 }
 
-export const initialize = (data: string, run: (command: Command) => Promise<void>): Promise<void> =>
-  fillOnce(server(), data, async () => {
+export const initialize = (
+  data: string,
+  run: (command: Command) => Promise<void>,
+  image?: ServerImage,
+): Promise<void> =>
+  fillOnce(image ? `${image.server} of ${image.name}` : server(), data, async () => {
     mkdirSync(join(data, 'tmp'));
     writeFileSync(join(data, 'init.sql'), initFile);
-    await run(installCommand(data));
+    await run(installCommand(data, image));
   });
 
-export const serverCommand = (data: string, port: number, settings: ServerSettings): Command =>
-  commandOf(server(), data, {
-    ...(isMariadb() ? ofMariadb : ofMysql),
+export const serverCommand = (data: string, port: number, settings: ServerSettings, image?: ServerImage): Command =>
+  commandOf(server(image), data, {
+    ...sizes(image),
+    ...(isMariadb(image) ? ofMariadb : ofMysql),
     ...settings,
     // Lets root start it, also the root of a user namespace. For other users it changes nothing.
     user: 'root',

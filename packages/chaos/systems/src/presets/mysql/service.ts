@@ -1,5 +1,5 @@
 import type { Preset } from '../preset.ts';
-import { initialize, program, serverCommand, settingsForReader } from './server.ts';
+import { initialize, program, serverCommand, servers, settingsForReader } from './server.ts';
 
 const packet = (sequence: number, payload: string): string =>
   `${String.fromCharCode(payload.length, 0, 0, sequence)}${payload}`;
@@ -9,6 +9,7 @@ const loginAndQuit = packet(1, `\x01\x82\0\0\0\0\0\x01\x21${'\0'.repeat(23)}root
 
 export const mysql: Preset = {
   program,
+  inDocker: { image: 'mysql:8.4', servers },
   fixedSettings:
     /^(loose.)?(bind.address|(admin|extra).(address|port)|port|datadir|socket|pid.file|init.file|user|daemonize|mysqlx.*|skip.networking)$/i,
   stopSignal: 'SIGTERM',
@@ -19,6 +20,7 @@ export const mysql: Preset = {
   url: (port) => `mysql://root@127.0.0.1:${port}/app`,
   isCopyable: () => true,
   settingsForReader,
-  initialize: ({ data }, run) => initialize(data, (command) => run({ name: 'initdb', command, withinMs: 120_000 })),
-  command: ({ data, port }, settings) => serverCommand(data, port(), settings),
+  initialize: ({ data }, run, _, image) =>
+    initialize(data, (command) => run({ name: 'initdb', command, withinMs: 120_000 }), image),
+  command: ({ data, port }, settings, image) => serverCommand(data, port(), settings, image),
 };

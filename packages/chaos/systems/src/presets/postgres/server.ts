@@ -4,7 +4,7 @@ import type { ServerSettings } from '../../database/settings.ts';
 import type { NeededProgram } from '../../system/program.ts';
 import { reclaim, withoutRoot } from '../../system/without-root.ts';
 import { folderWith, homebrew } from '../installed.ts';
-import type { Command } from '../preset.ts';
+import type { Command, ServerImage } from '../preset.ts';
 import { fillOnce } from '../snapshot.ts';
 
 const usual = [
@@ -33,6 +33,11 @@ const commandOf = (words: readonly string[], data: string): Command => ({
   directory: '/',
 });
 
+const programOf = (name: string, words: readonly string[], data: string, image?: ServerImage): Command =>
+  image === undefined
+    ? commandOf([pathOf(name), ...words], data)
+    : { executable: name, arguments: words, environment: { PGDATA: data, LC_ALL: 'C' } };
+
 const initdbOptions = ['--username=postgres', '--auth=trust', '--encoding=UTF8', '--no-sync', '--wal-segsize=1'];
 
 const fixed = {
@@ -43,9 +48,13 @@ const fixed = {
 };
 
 /** Every directory is a copy of the first, so any of them can be the standby of another. */
-export async function initialize(data: string, run: (initdb: Command) => Promise<void>): Promise<void> {
-  await fillOnce(pathOf('initdb'), data, async () => {
-    await run(commandOf([pathOf('initdb'), ...initdbOptions], data));
+export async function initialize(
+  data: string,
+  run: (initdb: Command) => Promise<void>,
+  image?: ServerImage,
+): Promise<void> {
+  await fillOnce(image ? `initdb of ${image.name}` : pathOf('initdb'), data, async () => {
+    await run(programOf('initdb', initdbOptions, data, image));
     // With --env namespaces, callers have addresses of their own.
     appendFileSync(join(data, 'pg_hba.conf'), 'host all all all trust\nhost replication all all trust\n');
     reclaim(data);
@@ -61,15 +70,18 @@ until [ -e "$PGDATA/standby.signal" ]; do
 done
 exec "$@"`;
 
+interface Place {
+  readonly data: string;
+  readonly host: string;
+  readonly port: number;
+  readonly image?: ServerImage | undefined;
+}
+
 /** @param primary the connection string of the server to follow */
-export function serverCommand(
-  { data, host, port }: { readonly data: string; readonly host: string; readonly port: number },
-  settings: ServerSettings,
-  primary?: string,
-): Command {
+export function serverCommand({ data, host, port, image }: Place, settings: ServerSettings, primary?: string): Command {
   const all = { shared_buffers: '32MB', ...settings, ...fixed, listen_addresses: host, port };
-  const server = [pathOf('postgres'), ...Object.entries(all).flatMap(([name, value]) => ['-c', `${name}=${value}`])];
-  if (primary === undefined) return commandOf(server, data);
+  const options = Object.entries(all).flatMap(([name, value]) => ['-c', `${name}=${value}`]);
+  if (primary === undefined) return programOf('postgres', options, data, image);
   const standby = ['/bin/sh', '-c', asStandby, 'standby', pathOf('pg_basebackup'), primary];
-  return commandOf([...standby, ...server, '-c', `primary_conninfo=${primary}`], data);
+  return commandOf([...standby, pathOf('postgres'), ...options, '-c', `primary_conninfo=${primary}`], data);
 }

@@ -10,6 +10,7 @@ function startupMessage(): Uint8Array {
 
 export const postgres: Preset = {
   program,
+  inDocker: { image: 'postgres:17', servers: ['postgres'] },
   fixedSettings,
   // After SIGTERM it waits for its clients.
   stopSignal: 'SIGINT',
@@ -22,6 +23,8 @@ export const postgres: Preset = {
   url: (port) => `postgresql://postgres@127.0.0.1:${port}/postgres`,
   settingsWithoutCrashes: { fsync: 'off', full_page_writes: 'off' },
   isCopyable: () => true,
-  initialize: ({ data }, run) => initialize(data, (command) => run({ name: 'initdb', command, withinMs: 120_000 })),
-  command: ({ data, port }, settings) => serverCommand({ data, host: '127.0.0.1', port: port() }, settings),
+  initialize: ({ data }, run, _, image) =>
+    initialize(data, (command) => run({ name: 'initdb', command, withinMs: 120_000 }), image),
+  command: ({ data, port }, settings, image) =>
+    serverCommand({ data, host: '127.0.0.1', port: port(), image }, settings),
 };

@@ -10,8 +10,10 @@ export const install = '"apt-get install redis-server" (Debian) or "brew install
 const usual = ['/usr/bin', ...homebrew.flatMap((prefix) => [`${prefix}/bin`, `${prefix}/opt/redis*/bin`])];
 
 /** Valkey can stand in for a single server. */
+export const servers = [SERVER, 'valkey-server'];
+
 export function installedServer(): string {
-  for (const name of [SERVER, 'valkey-server']) {
+  for (const name of servers) {
     const folder = folderWith([name], usual);
     if (folder !== undefined) return join(folder, name);
   }
@@ -28,10 +30,10 @@ const directivesOf = (settings: ServerSettings): readonly string[] =>
   Object.entries(settings).map(([name, value]) => `${name} ${textOf(value) || '""'}`);
 
 /** One server on loopback, which by default syncs every write. */
-export function standalone(data: string, port: number, settings: ServerSettings): Command {
+export function standalone(data: string, port: number, settings: ServerSettings, server = installedServer()): Command {
   const all = { appendonly: true, appendfsync: 'always', ...common, ...settings };
   return {
-    executable: installedServer(),
+    executable: server,
     arguments: [
       ...Object.entries(all).flatMap(([name, value]) => [`--${name}`, ...textOf(value).split(/ +/)]),
       ...['--bind', '127.0.0.1', '--port', String(port), '--dir', data],

@@ -1,5 +1,10 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
-import { causeIn, ProgramFailed, runProgram } from '@qflow/host/programs';
+import { causeIn } from '../processes/last-words.ts';
+import { ProgramFailed, runProgram } from './run-program.ts';
+
+/** On every container, network and volume that a deployment creates, with the deployment's id. Nothing else is ever removed. */
+export const OWNER_LABEL = 'qflow-chaos.deployment';
+export const ROLE_LABEL = 'qflow-chaos.role';
 
 interface CallOptions {
   readonly input?: string;
@@ -14,6 +19,7 @@ export interface Engine {
   readonly memoryBytes: number;
   /** Ports that it publishes on loopback are ports of this machine. */
   readonly isLocal: boolean;
+  readonly isRootless: boolean;
   /** Its socket, on its own machine. */
   readonly socket: string;
   /** Resolves with the standard output. @throws Error with the last line of the error output */
@@ -74,6 +80,7 @@ export async function openEngine(): Promise<Engine> {
       variables,
       memoryBytes: info.MemTotal,
       isLocal: path !== undefined,
+      isRootless,
       socket: socket || (isRootless && path) || '/var/run/docker.sock',
     };
   } catch (error) {
@@ -84,14 +91,6 @@ export async function openEngine(): Promise<Engine> {
       : 'start it, or choose another with DOCKER_HOST or "docker context use"';
     throw new Error(`the Docker engine cannot be used (${message}); ${remedy}`);
   }
-}
-
-/** The classic builder keeps the container of a failed step. It has no label, and Compose cannot ask for its removal. */
-export async function removeFailedSteps(engine: Engine, { cause }: Error): Promise<void> {
-  if (!(cause instanceof ProgramFailed)) return;
-  const steps = `${cause.output}\n${cause.errors}`.match(/(?<=^ ---> Running in )[0-9a-f]{12}$/gm);
-  // The containers of the other steps are gone already.
-  if (steps !== null) await engine.run(['rm', '--volumes', ...steps]).catch(() => undefined);
 }
 
 export const linesOf = (output: string): readonly string[] => output.split('\n').filter((line) => line !== '');

@@ -1,0 +1,1 @@
+require('./cards.cjs')('/redeem', 2, 'for update');

@@ -1,0 +1,1 @@
+require('./cards.cjs')('/spend', 1, '');
