@@ -23,6 +23,7 @@ import { suggestion } from '../terminal/nearest.ts';
 import type { RunFlags } from '../terminal/run-flags.ts';
 import { shellWord } from '../terminal/shell-word.ts';
 import { targetFlags } from './replay-command.ts';
+import { refuseMissingQflow } from './without-qflow.ts';
 
 /** The system that a run is about, and what it can be asked. */
 export interface ChosenTarget {
@@ -89,6 +90,7 @@ export async function chosenTarget(
 
 /** A target of a plugin. A bare target runs the experiments as they are written. @throws Misuse */
 export function registeredTarget(name: string, catalogues: Catalogues): ChosenTarget {
+  if (name === defaultTarget) refuseMissingQflow();
   const { registry, quickSet } = catalogues;
   const made = registry.target(name);
   const replayFlags = targetFlags(name);

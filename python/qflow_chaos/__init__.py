@@ -1,0 +1,1 @@
+"""Qflow Chaos as a Python package. It holds the command `qflow-chaos`, and nothing to import."""
