@@ -30,7 +30,7 @@ import {
   plainSwitch,
   updateBaselineHelp,
 } from './flags.ts';
-import { description, groupCommands, help } from './help.ts';
+import { description, groupCommands, help, testHelp } from './help.ts';
 import type { ServeFlags } from './serve/flags.ts';
 
 /**
@@ -172,6 +172,22 @@ function programOf(io: Io, actions: Actions): Command {
     .exitOverride()
     .enablePositionalOptions();
 
+  const test = program
+    .command('test')
+    .description('find races and half-done writes from your own tests, in Python and Node.js')
+    .usage('[options] [names...] [-- <command of your tests>]')
+    .argument('[names...]', 'races (concurrent requests) or calls (failed calls to a store); without names, both')
+    .addHelpText('after', testHelp)
+    .action((names: string[], flags: TestFlags) => actions.test(names, flags));
+
+  const among = ['--in <directory>', 'the directory that holds the runs', 'results'] as const;
+  program
+    .command('again')
+    .description('repeat the case of one finding, with only its test')
+    .argument('<finding>', 'its id, or the beginning of that')
+    .option(...among)
+    .action((id: string, flags: AgainFlags) => actions.again(id, flags));
+
   const run = program
     .command('run')
     .description('run experiments and judge them')
@@ -181,22 +197,7 @@ function programOf(io: Io, actions: Actions): Command {
     )
     .action((names: string[], flags: RunFlags) => actions.run(names, flags));
   addRunFlags(run);
-
-  const test = program
-    .command('test')
-    .description('find races and half-done writes from your own tests, in Python and Node.js')
-    .usage('[options] [names...] -- <command of your tests>')
-    .argument('[names...]', 'races or calls; without names, both')
-    .action((names: string[], flags: TestFlags) => actions.test(names, flags));
   addTestFlags(test, run);
-
-  const among = ['--in <directory>', 'the directory that holds the runs', 'results'] as const;
-  program
-    .command('again')
-    .description('repeat the case of one finding, with only its test')
-    .argument('<finding>', 'its id, or the beginning of that')
-    .option(...among)
-    .action((id: string, flags: AgainFlags) => actions.again(id, flags));
 
   program
     .command('init')

@@ -109,11 +109,38 @@ export function addRunFlags(run: Command): void {
   );
 }
 
+/** The flags of `run` that the help of `test` shows, by heading, with their meaning there. */
+const flagsOfTest: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  'What to test:': {
+    '--endpoint': "test only these endpoints, such as 'POST /orders*'; may be repeated",
+    '--test': 'run only this test, file or group; may be repeated',
+    '--since': 'test only the endpoints whose code has changed since the merge base with this branch',
+    '--last-failed': 'test only the endpoints that have failed and not passed since',
+    '--case': 'run only the case with this id',
+    '--config': 'read the command, the stores and further settings from this YAML file',
+  },
+  'How long it takes:': {
+    '--try': 'run the tests, and list the endpoints with the expected time; run no case',
+    '--quick': 'run only the cases that most often find a bug, races first',
+    '--for': 'run as many cases as fit into this time, such as 5m, races first',
+    '--all-cases': 'also run the cases that are equivalent to others',
+    '--jobs': 'how many workers run your tests at once (default: by the cores and the free memory)',
+    '--shard': 'run one of N parts, such as 3/8, for "merge" to join',
+  },
+  'What to do with the result:': {
+    '--baseline': baselineHelp,
+    '--update-baseline': updateBaselineHelp,
+    '--fail-on': 'also fail the run for findings of the level "error", or for every "warning"',
+    '--out': 'write the result, the reports and the logs to this directory (default: results/<run>)',
+    '--report': 'write these beside JSON: html, junit, markdown, csv, sarif, with commas between (html)',
+    '--verbose': 'print all findings in full, and the tables of cases',
+    '--json': 'print the result as JSON; all other output goes to standard error',
+  },
+};
+
 /** `test` takes the flags of `run` that apply to cases. A printed command may have any other, so those are only hidden. */
 export function addTestFlags(test: Command, run: Command): void {
-  const shown =
-    /^--(config|try|quick|for|since|last-failed|shard|jobs|case|endpoint|test|all-cases|out|report|fail-on|(update-)?baseline|verbose|json)$/;
-  test.optionsGroup('What to run:');
+  test.optionsGroup('What to test:');
   test.option(
     '--with <stores>',
     "postgres, mysql, redis or mongodb, with commas between (default: by the project's files)",
@@ -123,8 +150,16 @@ export function addTestFlags(test: Command, run: Command): void {
     'also test this function where your tests call it, as in shop.orders.place; may be repeated',
     (name, earlier: readonly string[] = []) => [...earlier, name],
   );
-  for (const option of run.options.filter(({ long }) => long !== '--target'))
-    test.addOption(Object.assign(Object.create(option), { hidden: !shown.test(option.long!) }));
+  const others = new Map(run.options.map((option) => [option.long, Object.create(option) as Option]));
+  others.delete('--target');
+  for (const [heading, descriptions] of Object.entries(flagsOfTest)) {
+    for (const [flag, description] of Object.entries(descriptions)) {
+      test.addOption(Object.assign(others.get(flag)!, { description }).helpGroup(heading));
+      others.delete(flag);
+    }
+  }
+  for (const option of others.values()) test.addOption(option.hideHelp());
+  test.optionsGroup('Options:');
 }
 
 /** What `explore` takes of them, beside its own. */

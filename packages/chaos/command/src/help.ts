@@ -1,8 +1,11 @@
+import { existsSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
 import { endings } from '@qflow/runner/terminal';
 import { type Command, Help } from 'commander';
 
 const groups = {
-  'Test a system:': ['test', 'again', 'init', 'run', 'list', 'explore', 'coverage'],
+  'Find bugs from your tests:': ['test', 'again'],
+  'Test a running system:': ['init', 'run', 'list', 'explore', 'coverage'],
   'Read results:': ['report', 'history', 'compare', 'trend', 'merge'],
   'Repeat a simulated run:': ['replay', 'shrink'],
   'Stop and clean up:': ['halt', 'resume', 'recover'],
@@ -21,25 +24,45 @@ function helpWithGroups(command: Command, helper: Help): string {
   });
 }
 
-export const description = `Finds races and failure bugs by injecting real faults. Start with your tests:
+export const description = `Finds race conditions and half-done writes in your backend, from the tests that you already have:
 
-  $ qflow-chaos test -- pytest`;
+  $ qflow-chaos test -- pytest
+
+It also has suites of faults for distributed systems, such as databases and Qflow, the bundled engine.`;
+
+/** The folder lies two levels up in a package, and four in a checkout. Messages name its pages as docs/…. */
+const manual = ['../../docs', '../../../../docs']
+  .map((path) => fileURLToPath(new URL(path, import.meta.url)))
+  .find((path) => existsSync(path));
 
 export const help = `
 Examples:
-  $ qflow-chaos test -- npm test                     find races from your own tests, without a file
-  $ qflow-chaos test --since main -- pytest          test only the endpoints that a change touches
+  $ qflow-chaos test                                 find races from the project's usual tests
+  $ qflow-chaos test --since main -- npm test        test only the endpoints that a change touches
+  $ qflow-chaos report                               open the report of the last run
   $ qflow-chaos init                                 in any language: describe your system in chaos.yaml,
-  $ qflow-chaos run chaos.yaml --quick               test it (docs/testing/getting-started.md),
-  $ qflow-chaos report                               and open the report
+  $ qflow-chaos run chaos.yaml --quick               and test it
   $ qflow-chaos run chaos.yaml --dry-run             print the plan; start nothing
   $ qflow-chaos explore --config chaos.yaml          search your system for failures, for ten minutes
-  $ qflow-chaos run --quick                          without a file: test Qflow, the bundled engine
-  $ qflow-chaos run nodes --env simulation           one suite in virtual time, where one seed gives one run
+  $ qflow-chaos run --quick                          without a file: test Qflow (needs the npm package)
   $ qflow-chaos halt "customers complain"            stop and heal your runs; with sudo, those of all users
 
 Exit codes:
 ${endings.map(({ code, means }) => `  ${code.padEnd(13)}  ${means}`).join('\n')}
+
+The manual begins with docs/testing/tutorial.md.${manual === undefined ? '' : ` Its folder is:\n  ${manual}`}
+`;
+
+export const testHelp = `
+Examples:
+  $ qflow-chaos test
+      Runs the project's usual tests, and prints their command.
+  $ qflow-chaos test --with postgres,redis -- pytest tests/api
+      Runs these tests, with these stores.
+  $ qflow-chaos test --since main --baseline chaos-baseline.yaml -- npm test
+      Tests only the endpoints that a change touches, and fails only on new findings.
+
+"qflow-chaos --help" explains the exit codes, and tells where the manual is.
 `;
 
 /** Called last, since a command that is added later would inherit the format of the overview. */

@@ -8,7 +8,7 @@ import { hostingOf } from '../init/hosting.ts';
 import { Project } from '../init/project.ts';
 import { oneLine } from '../init/proposal.ts';
 import { exampleRequests, render } from '../init/render.ts';
-import { testCommandOf } from '../init/test-command.ts';
+import { inProcessTestCommand } from '../init/test-command.ts';
 import { trafficOf } from '../init/traffic.ts';
 
 export interface InitFlags {
@@ -52,7 +52,7 @@ export async function init(
   io.out(`Wrote ${file}. Review it, delete each TODO that you have settled, then:\n`);
   io.out(`  qflow-chaos run --config ${shellWord(file)} --try     send each request once, without a fault\n`);
   io.out(`  qflow-chaos run --config ${shellWord(file)} --quick   get a first verdict\n`);
-  const tests = testCommandOf(new Project(project));
+  const tests = inProcessTestCommand(new Project(project));
   if (tests !== undefined) io.out(`Your own tests find races too, and need no file:\n  qflow-chaos test -- ${tests}\n`);
   return 0;
 }

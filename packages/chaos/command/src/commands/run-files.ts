@@ -17,9 +17,20 @@ export function withNamedConfiguration(names: readonly string[], flags: RunFlags
   return { names: names.filter((name) => name !== config), flags: { ...flags, config } };
 }
 
+export const usualFileIn = ({ workingDirectory }: Io): string | undefined =>
+  ['chaos.yaml', 'chaos.yml'].find((name) => existsSync(join(workingDirectory, name)));
+
+/** The project's chaos.yaml, if it has `target.tests`. @throws Misuse for a file that is not YAML */
+export function fileWithTests(io: Io): string | undefined {
+  const file = usualFileIn(io);
+  if (file === undefined) return undefined;
+  const { target } = Object(openConfiguration(file, io.workingDirectory, 'file').said);
+  return 'tests' in Object(target) ? file : undefined;
+}
+
 /** A run without a file tests Qflow, and its pass could be taken for a pass of the project beside it. */
-export function unusedFileNote({ config, target }: RunFlags, { workingDirectory }: Io): string | undefined {
-  if ((config ?? target) !== undefined) return undefined;
-  const file = ['chaos.yaml', 'chaos.yml'].find((name) => existsSync(join(workingDirectory, name)));
+export function unusedFileNote({ config, target, ownTests }: RunFlags, io: Io): string | undefined {
+  if ((config ?? target ?? ownTests) !== undefined) return undefined;
+  const file = usualFileIn(io);
   return file && `Note: this run tests Qflow, and does not use ${file}. To test your system, add --config ${file}\n`;
 }

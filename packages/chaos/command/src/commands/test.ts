@@ -1,16 +1,17 @@
 import { Misuse } from '@qflow/core';
 import { type Catalogues, readConfiguration, refuseNesting } from '@qflow/runner';
 import { type Io, type RunFlags, shellWord } from '@qflow/runner/terminal';
+import { usualTestCommand } from '../init/test-command.ts';
 import { targetOfTests } from '../init/tests.ts';
 import { run } from './run.ts';
-import { withNamedConfiguration } from './run-files.ts';
+import { fileWithTests, usualFileIn, withNamedConfiguration } from './run-files.ts';
 
 export type TestFlags = RunFlags & { readonly with?: string; readonly entry?: readonly string[] };
 
 /** `run` for a project's own tests, which need no file. Resolves with the exit code. @throws Misuse */
 export function test(
   words: readonly string[],
-  command: readonly string[],
+  typed: readonly string[],
   given: TestFlags,
   io: Io,
   catalogues: Catalogues,
@@ -18,14 +19,13 @@ export function test(
   // The search for stores prints a line, and may give advice that does not help here.
   refuseNesting(given, io);
   const { names, flags } = withNamedConfiguration(words, given, io);
-  const { config } = flags;
   const { entry: entries = [] } = given;
   if (entries.some((name) => !/\w/.test(name)))
     throw new Misuse('--entry', '--entry needs the name of a function, as in --entry shop.orders.place');
   const ofEntries = entries.map((name) => `--entry ${shellWord(name)}`);
+  const { config, command } =
+    flags.config === undefined ? testsWithoutFile(names, typed, io) : { config: flags.config, command: typed };
   if (config === undefined) {
-    if (!command[0])
-      throw new Misuse('--', 'name the command of your tests after "--", as in: qflow-chaos test -- pytest');
     const found = targetOfTests(io.workingDirectory, command, given.with?.split(','));
     const target = { ...found, tests: { ...found.tests, entries } };
     const stores = Object.values(target.services).join(',');
@@ -42,14 +42,38 @@ export function test(
     throw new Misuse(config, `${config} has no "target.tests"; add it, or use "qflow-chaos run"`);
   if (given.with !== undefined)
     throw new Misuse('--with', `${config} names the stores under "services"; leave out --with`);
-  if (command.length + entries.length === 0) return run(names, flags, io, catalogues);
+  if (command.length + entries.length === 0) return run(names, { ...flags, config }, io, catalogues);
   const written = tests.run ? tests : { run: tests };
   const added = { ...(command.length > 0 && { run: command }), entries: [written.entries ?? [], entries].flat() };
   const target = { ...keys, tests: { ...written, ...added } };
   return run(
     names,
-    { ...flags, ownTests: { command, target, flags: [`--config ${shellWord(config)}`, ...ofEntries] } },
+    { ...flags, config, ownTests: { command, target, flags: [`--config ${shellWord(config)}`, ...ofEntries] } },
     io,
     catalogues,
   );
+}
+
+/** The typed command, or else the tests of chaos.yaml, or else the project's usual ones. Prints its choice. @throws Misuse */
+function testsWithoutFile(
+  names: readonly string[],
+  typed: readonly string[],
+  io: Io,
+): { readonly config?: string; readonly command: readonly string[] } {
+  if (typed[0]) {
+    const unused = usualFileIn(io);
+    if (unused !== undefined) io.error(`Note: this run does not use ${unused}, since the command does not name it.\n`);
+    return { command: typed };
+  }
+  // As in "test pytest", which lacks the two dashes.
+  if (typed.length > 0 || names.some((name) => !/^(races|calls)\b/.test(name)))
+    throw new Misuse('--', 'name the command of your tests after "--", as in: qflow-chaos test -- pytest');
+  const config = fileWithTests(io);
+  if (config !== undefined) {
+    io.error(`Tests, by the project's files: --config ${config}\n`);
+    return { config, command: [] };
+  }
+  const command = usualTestCommand(io.workingDirectory);
+  io.error(`Tests, by the project's files: -- ${command}\n`);
+  return { command: command.split(' ') };
 }

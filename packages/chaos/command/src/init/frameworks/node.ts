@@ -8,6 +8,7 @@ import { allIn, type Detector } from './framework.ts';
 const texts = z.record(z.string(), z.string()).catch({});
 const manifestSchema = z.object({
   main: z.string().optional().catch(undefined),
+  packageManager: z.string().catch(''),
   scripts: texts,
   dependencies: texts,
   devDependencies: texts,
@@ -16,6 +17,9 @@ type Manifest = z.output<typeof manifestSchema>;
 
 const migration = /^((db|prisma|knex)[:-])?(migrate([:-](deploy|latest|up|run))?|migrations?[:-](run|up))$/;
 const worker = /^(start[:-])?(workers?|consumer|jobs)(:start)?$/;
+
+export const isOfServer = (library: string): boolean =>
+  /^(express|fastify|koa|hono)$/.test(library) || servers.some(({ clients }) => clients.test(library));
 
 export const node: Detector = (project) => {
   const manifest = manifestIn(project);
@@ -26,9 +30,7 @@ export const node: Detector = (project) => {
   const prisma = allIn(project.text(...project.files(/\.prisma$/)), /provider\s*=\s*"(\w+)"/g);
   const libraries = [...Object.keys({ ...manifest.dependencies, ...manifest.devDependencies }), ...prisma];
   const start = startOf(manifest, project);
-  const isServer = (library: string): boolean =>
-    /^(express|fastify|koa|hono)$/.test(library) || servers.some(({ clients }) => clients.test(library));
-  if (start === undefined && !libraries.some(isServer)) return undefined;
+  if (start === undefined && !libraries.some(isOfServer)) return undefined;
 
   const scripts = Object.keys(manifest.scripts);
   const migrate = scripts.find((name) => migration.test(name));
@@ -66,7 +68,7 @@ function commandOf({ scripts }: Manifest, name: string): string {
   return name === 'start' ? 'npm start' : `npm run ${name}`;
 }
 
-function manifestIn(project: Project): Manifest | undefined {
+export function manifestIn(project: Project): Manifest | undefined {
   try {
     return manifestSchema.parse(parsed(project.text('package.json')));
   } catch {

@@ -24,18 +24,23 @@ export function librariesIn(manifest: string): readonly string[] {
   return allIn(listed.replace(/#.*/g, '').replaceAll('_', '-'), /(?:^|["'[,])[ \t]*([a-z][\w.-]*)/gm);
 }
 
+/** The command with the project's own installation of its program. */
+export function installedIn(project: Project, command: string): string {
+  if (!/^(python3?|[gu]\w+corn|daphne|flask|fastapi|alembic|celery|rq|waitress-serve) /.test(command)) return command;
+  const environment = project.first('.venv/bin', 'venv/bin', 'env/bin', '../.venv/bin');
+  if (environment !== undefined) return `${environment}/${command}`;
+  const manager = project.first('uv.lock', '../uv.lock', 'poetry.lock', 'Pipfile.lock')?.replace('Pipfile', 'pipenv');
+  return manager ? `${basename(manager, '.lock')} run ${command}` : command.replace(/^python /, 'python3 ');
+}
+
+export const isDjango = (project: Project): boolean => /django/i.test(project.text('manage.py'));
+
 /** Django, FastAPI and Flask. */
 export const python: Detector = (project) => {
   const libraries = pythonLibrariesOf(project);
-  const environment = project.first('.venv/bin', 'venv/bin', 'env/bin', '../.venv/bin');
-  const manager = project.first('uv.lock', '../uv.lock', 'poetry.lock', 'Pipfile.lock')?.replace('Pipfile', 'pipenv');
-  function installed(command: string): string {
-    if (!/^(python3?|[gu]\w+corn|daphne|flask|fastapi|alembic|celery|rq|waitress-serve) /.test(command)) return command;
-    if (environment !== undefined) return `${environment}/${command}`;
-    return manager ? `${basename(manager, '.lock')} run ${command}` : command.replace(/^python /, 'python3 ');
-  }
+  const installed = (command: string): string => installedIn(project, command);
   const context = { project, libraries, installed };
-  const commands = /django/i.test(project.text('manage.py')) ? django(context) : fastApiOrFlask(context);
+  const commands = isDjango(project) ? django(context) : fastApiOrFlask(context);
   if (commands === undefined) return undefined;
   const celery = libraries.includes('celery') ? definitionOf(project, /^(\w+) = Celery\(/m) : undefined;
   return {
