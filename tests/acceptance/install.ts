@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestProject } from 'vitest/node';
 import { root } from '../workspaces.ts';
@@ -16,6 +16,15 @@ export function installPackage(project: string): string {
   const packed = readdirSync(project).map((file) => `./${file}`);
   writeFileSync(join(project, 'package.json'), JSON.stringify({ private: true, type: 'module' }));
   return npm('install', '--prefer-offline', '--no-audit', '--no-fund', ...packed);
+}
+
+/** The two files that a user may get. `npm run build` has made the wheel, and `setup` the other. */
+export function packedFiles() {
+  const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+  return {
+    wheel: join(root, `qflow_chaos-${version}-py3-none-any.whl`),
+    'npm package': join(process.env.QFLOW_TEST_PROJECT!, `qflow-chaos-${version}.tgz`),
+  };
 }
 
 /** Vitest calls this once before the acceptance tests. */

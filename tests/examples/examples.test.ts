@@ -33,6 +33,17 @@ test.each(['examples/README.md', 'examples/qflow/README.md', 'docs/testing/getti
   },
 );
 
+test.each(['docs/testing/getting-started.md', 'docs/testing/tutorial.md'])(
+  '%s names only the wheel of this version',
+  (page) => {
+    const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+
+    const named = readFileSync(join(root, page), 'utf8').match(/(?<=qflow_chaos-)[\d.]+/g);
+
+    expect([...new Set(named)]).toEqual([version]);
+  },
+);
+
 test('the example for supertest does not nest under "test -- npm test"', () => {
   const { scripts } = JSON.parse(readFileSync(join(examples, 'supertest/package.json'), 'utf8'));
 

@@ -71,7 +71,8 @@ const pages = [
   'README.md',
   'docs/qflow/testing.md',
   ...readdirSync(join(root, 'docs/testing'), { recursive: true, encoding: 'utf8' })
-    .filter((file) => file.endsWith('.md'))
+    // tests/acceptance/ runs the tutorial as it stands.
+    .filter((file) => file.endsWith('.md') && file !== 'tutorial.md')
     .map((file) => join('docs/testing', file)),
 ];
 
@@ -94,7 +95,8 @@ const examples = readdirSync(join(root, 'examples'), { withFileTypes: true })
   .flatMap(({ name }) => Object.entries(scriptsOf(join('examples', name))))
   .flatMap(([name, script]) => [`npm run ${name}`, script]);
 const isRunElsewhere = (command: string): boolean =>
-  examples.includes(command) || /^npm (ci|test|pack|install .+|run (build|bench -- .+))$/.test(command);
+  examples.includes(command) ||
+  /^(npm (ci|test|pack|run (build|bench -- .+))|(npm|pip|uv tool) install .+)$/.test(command);
 
 /** The words that `qflow-chaos` gets; npm's scripts lead to it. */
 function wordsOf(command: string): string[] {

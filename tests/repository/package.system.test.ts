@@ -88,6 +88,7 @@ test('one file installs at most 5 packages and 30 MB, and npm warns of nothing',
   const bytes = files.reduce((sum, file) => sum + statSync(join(project, 'node_modules', file)).size, 0);
 
   expect(readdirSync(project).filter((file) => file.endsWith('.tgz'))).toHaveLength(1);
+  expect(files.filter((file) => file.endsWith('.whl'))).toEqual([]);
   expect(installation).not.toMatch(/warn/i);
   expect(Number(/added (\d+) packages/.exec(installation)?.[1])).toBeLessThanOrEqual(5);
   expect(bytes).toBeLessThan(30e6);
