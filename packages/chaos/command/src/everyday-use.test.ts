@@ -65,7 +65,7 @@ test('a run prints its result as JSON, and report finds its page', async () => {
 test('the groups of commands stand in one block of the help, as scripts expect it', async () => {
   const [block = ''] = /^Commands:\n(.+\n)+/m.exec((await ran('--help')).out) ?? [];
 
-  expect(block).toMatch(/^ Test a system:\n {2}run /m);
+  expect(block).toMatch(/^Commands:\n Find bugs from your tests:\n {2}test /);
   expect(block).toMatch(/^ {2}help /m);
 });
 
