@@ -3,7 +3,7 @@ Top level:
   target: The system under test, as a [description](#target), the name of a preset, or the path of a module. Default Qflow.
   experiments: Suites, experiments and [your own](#experiments). Names on the command line win.
   environment: The [environment](../concepts.md#environments), as for `--env`.
-  baseline: The [baseline file](../ci.md#the-baseline-file), from this file's directory. Only findings that it lacks fail a run.
+  baseline: The [baseline file](test-findings.md#the-baseline-file), from this file's directory. Only findings that it lacks fail a run.
   accept: Known failures, which decide no verdict.
   faults: Your own [faults made of commands](../faults.md#any-tool-is-a-fault), by name.
   plugins: Files and packages that [extend the tool](../extending.md).
@@ -24,7 +24,7 @@ Top level:
   safety: Limits on victims, and stop conditions.
   probes: Readings from outside the run, by name, for stop conditions.
   alerts: Webhooks and commands that are told of failures, aborts and leftovers.
-  objectives: Recovery objectives for the [audit record](../reports.md#the-audit-record).
+  objectives: Recovery objectives for the [audit record](../reports.md#print-a-record-for-an-audit).
   schedules: The times at which `serve` starts runs.
   retention: Limits on the finished runs that `serve` keeps. Default all.
   $schema: The place of the schema, for editors.
@@ -165,7 +165,7 @@ target.tests:
   env: Variables beside those of your shell. `{db}` is the URL of a service.
   envFile: Files with further variables.
   skip: Endpoints that get no cases. `*` stands for any text.
-  entries: The [functions](../entries.md#functions) that your tests call, and that get all cases.
+  entries: The [functions](../entries.md#test-a-function) that your tests call, and that get all cases.
   idleTimeout: A command that is silent for so long is ended. The default is 3 minutes, and 15 before the first test.
 target.tls:
   ca: The file of the certificate authority.

@@ -2,7 +2,7 @@ import { type At, historyAt, said } from '@qflow/testkit';
 import { expect, test } from 'vitest';
 import { quarantineHolds } from './quarantine-holds.ts';
 
-const quarantined: At = [1_000, said('n1', 'seat-quarantined', { seat: 1, view: 40 })];
+const quarantined: At = [1_000, said('n1', 'seat-quarantined', { seat: 1, view: 40, height: 38 })];
 const enters = (atMs: number, view: number, leader: number, node = 'n1'): At => [
   atMs,
   said(node, 'view-entered', { view, leader }),
@@ -20,6 +20,20 @@ test('fails when a node still follows who it knows to be in quarantine', () => {
     reason: 'n2 leads view 45 for n1, and is in quarantine',
   });
 });
+
+test.each([
+  [0, 'pass'],
+  [38, 'fail'],
+])(
+  'a node that starts again at height %i, and follows a seat in quarantine, gets the verdict %s',
+  (height, verdict) => {
+    const restart: At = [1_005, said('n1', 'started', { height })];
+
+    const history = historyAt(quarantined, enters(1_002, 42, 2), restart, enters(1_010, 45, 1));
+
+    expect(quarantineHolds().check(history)).toMatchObject({ verdict });
+  },
+);
 
 test('says nothing of a node that has not heard of it, and without quarantine', () => {
   expect(quarantineHolds().check(historyAt(enters(1_010, 45, 1)))).toMatchObject({ verdict: 'inconclusive' });
