@@ -91,6 +91,7 @@ target:
   confirmedBy: For `redis`, the number of replicas that `WAIT` demands.
 target.services.NAME:
   preset: A [server that the tool knows how to start](../applications.md#presets).
+  image: Beside `tests`, the Docker image from which [that server runs](../test-databases.md#installed-or-in-docker).
   settings: *settings
   start: The command that starts the service.
   url: The URL of a service that runs already. Only its links get faults.

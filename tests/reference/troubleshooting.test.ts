@@ -11,8 +11,11 @@ const SOURCES = [
   'command/src/commands/again.ts',
   'command/src/commands/run-files.ts',
   'command/src/commands/test.ts',
+  'command/src/commands/test-stores.ts',
+  'command/src/init/test-command.ts',
   'command/src/init/tests.ts',
   'core/src/run/choose.ts',
+  'host/src/programs/docker-engine.ts',
   'protocols/src/readers/own-store.ts',
   'protocols/src/state/ownership.ts',
   'runner/src/baseline',
@@ -24,6 +27,7 @@ const SOURCES = [
   'runner/src/request/request.ts',
   'runner/src/request/shard.ts',
   'runner/src/request/since.ts',
+  'runner/src/request/without-qflow.ts',
   'runner/src/results/fail-on.ts',
   'runner/src/results/run-directory.ts',
   'runner/src/run/admission.ts',
@@ -31,6 +35,7 @@ const SOURCES = [
   'runner/src/run/stage.ts',
   'runner/src/run/try.ts',
   'systems/src/description/services/tests.ts',
+  'systems/src/presets/image.ts',
   'systems/src/system/program.ts',
   'calls/src/changes',
   'calls/src/engine/ledger.ts',
@@ -46,6 +51,8 @@ const SOURCES = [
 
 /** The adapters stop a run by a cause, whose words stand in `calls/src/sandbox/tests`. They also raise errors in the user's code. */
 const ADAPTERS = ['adapters/python', 'adapters/src/node'];
+
+const LAUNCHER = 'python/qflow_chaos/__main__.py';
 
 function filesOf(names: readonly string[]): readonly string[] {
   return names
@@ -84,6 +91,7 @@ const WITHOUT_ROW = {
     'new Misuse(file, … thrown.message',
     'refuse(thrown instanceof Error',
     'request.mask.text(problem)',
+    'info.ServerErrors[0]',
   ],
 };
 
@@ -100,7 +108,12 @@ const quotesIn = (section: string): readonly string[] =>
   (section.match(/^\| .*? \|/gm) ?? []).flatMap((cell) => cell.split('`').filter((_, at) => at % 2 === 1));
 
 describe('the messages that stop "test"', () => {
-  const messages = [...stopMessagesIn(filesOf(SOURCES)), ...signedMessagesIn(filesOf(ADAPTERS))];
+  const launcher = readFileSync(join(root, LAUNCHER), 'utf8').match(/(?<=print\(f").*(?=", file=sys.stderr)/g)!;
+  const messages = [
+    ...stopMessagesIn(filesOf(SOURCES)),
+    ...signedMessagesIn(filesOf(ADAPTERS)),
+    ...launcher.map((text) => ({ text, place: LAUNCHER })),
+  ];
   const quotes = [
     ...quotesIn(sectionOf('## When `test` stops')),
     ...quotesIn(sectionOf('### Writes that the tool cannot see')),

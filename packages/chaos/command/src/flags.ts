@@ -143,7 +143,7 @@ export function addTestFlags(test: Command, run: Command): void {
   test.optionsGroup('What to test:');
   test.option(
     '--with <stores>',
-    "postgres, mysql, redis or mongodb, with commas between (default: by the project's files)",
+    "postgres, mysql, redis or mongodb, with commas between; postgres=IMAGE runs one in Docker (default: by the project's files)",
   );
   test.option(
     '--entry <function>',

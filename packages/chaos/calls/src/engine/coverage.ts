@@ -19,6 +19,8 @@ const WITHOUT_CASE = {
   fix: 'The suite "calls" tests it with faults.',
 } as const;
 
+const WITHOUT_THAT_CASE = { outcome: 'skipped', cause: 'no-case', why: 'it has no case with that id' } as const;
+
 const asGuess = ({ why }: Row['verdict']) =>
   ({
     outcome: 'skipped',
@@ -48,8 +50,10 @@ export class Coverage {
   readonly #failed = new Set<string>();
   readonly #known: Known | undefined;
   readonly #explain: typeof explain;
+  readonly #withoutCase: Row['verdict'];
 
-  constructor(log: Pick<CaseLog, 'record'>, known?: Known, inOwnWords = explain) {
+  constructor(log: Pick<CaseLog, 'record'>, known?: Known, inOwnWords = explain, isOfOneCase = false) {
+    this.#withoutCase = isOfOneCase ? WITHOUT_THAT_CASE : WITHOUT_CASE;
     this.#explain = inOwnWords;
     this.#known = known;
     this.#log = log;
@@ -164,7 +168,7 @@ export class Coverage {
   #shown({ title, planned: { endpoint, path, isGuessed, ...marks }, verdict, cases }: Row) {
     if (isGuessed && verdict.outcome === 'untested') return { cases, ...marks, ...asGuess(verdict) };
     const hasCase = this.#used.has(title);
-    const shown = { cases, ...marks, ...(verdict.outcome === 'passed' && !hasCase ? WITHOUT_CASE : verdict) };
+    const shown = { cases, ...marks, ...(verdict.outcome === 'passed' && !hasCase ? this.#withoutCase : verdict) };
     const isKnown = verdict.outcome === 'untested' && this.#known?.excuses({ ...endpoint, ...path, ...shown });
     return { ...shown, ...(isKnown && { isKnown: true as const }) };
   }

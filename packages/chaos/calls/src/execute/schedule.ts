@@ -46,7 +46,12 @@ export class Schedule {
       excuses: (unit) => options.known()?.excuses(unit) === true,
       isUntestable: (name, id) => options.known()?.isUntestable(name, id) === true,
     } satisfies ConstructorParameters<typeof Coverage>[1];
-    this.coverage = new Coverage(instruments.log, known, options.explain);
+    this.coverage = new Coverage(
+      instruments.log,
+      known,
+      options.explain,
+      typeof instruments.run.selection === 'object',
+    );
     this.deadline = new Deadline(instruments.recorder, this.coverage, timeLimitOf(options.selection));
     this.progress = new Progress(instruments.run);
     this.#instruments = instruments;

@@ -65,7 +65,7 @@ export const endpointsTested = (selection: Selection, source = 'traffic'): Check
       return pass();
     return inconclusive(
       all.length > 0 && wanted.length === 0
-        ? `--endpoint matches none of the traffic's endpoints, such as "${all[0]!.name}"; --try lists them`
+        ? `--endpoint matches none of the endpoints, such as "${all[0]!.name}"; --try lists them`
         : 'no endpoint was tested, since no case ran',
     );
   },

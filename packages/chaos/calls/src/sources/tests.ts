@@ -25,8 +25,6 @@ import { explainInTests, missedObstacle, WITHOUT_STORE } from '../sandbox/tests/
 import type { Worker } from '../sandbox/tests/worker.ts';
 import { FAILED_TESTS_EVENT } from './checks.ts';
 
-const LOGS = 'the results, in deployment/logs';
-
 interface Stages {
   readonly observed: ObservedTests;
   readonly work: TestWork;
@@ -40,12 +38,13 @@ export function testInTests(run: CaseRun, application: Application, selection: S
   return Pool.use(run, application, async (pool, first) => {
     const startedAtMs = Date.now();
     const isOneCase = typeof run.selection === 'object';
+    const logs = `the results, in ${selection.suites.join('+')}/tests/deployment/logs`;
     let only = selection.tests ?? [];
     for (let runs = 1; ; runs++) {
       // One case may need more than its own test: first its file, and then all.
       const mayWiden = isOneCase && only.length > 0;
       const narrowed = { ...selection, tests: only };
-      const stages = await observe(pool, first, narrowed, { startedAtMs, runs, logs: LOGS }).catch((thrown) =>
+      const stages = await observe(pool, first, narrowed, { startedAtMs, runs, logs }).catch((thrown) =>
         mayWiden && !run.signal.aborted ? undefined : Promise.reject(thrown),
       );
       if (stages !== undefined) {
@@ -56,7 +55,7 @@ export function testInTests(run: CaseRun, application: Application, selection: S
       }
       const files = [...new Set([...(stages?.observed.tests.values() ?? [])].map(({ file }) => file))];
       only = runs === 1 ? files : [];
-      run.tell?.('The tests run again, since the case needs more than its own test.');
+      run.tell?.('These tests do not lead to the case, so the tool looks for it with more tests.');
     }
   }).catch(asAdvice);
 }
@@ -188,13 +187,17 @@ function listUnknownEntries({ application, run, log }: Instruments, endpoints: r
 
 function listLoans({ log }: Instruments, { planned, schedule }: TestWork): void {
   const { all, apart, untried } = countLoans(planned.plan, schedule.borrowings);
-  const pairs = `of the ${counted(all, 'pair')} of paths that use the same tables`;
+  const pairs = 'of requests from different tests';
   if (untried > 0)
     log.leaveOut(
-      `${untried} ${pairs}`,
+      `${untried} of ${counted(all, 'pair')} ${pairs}`,
       `each path races at most ${MOST_LOANS.raced} entries of other tests, and not every call can be made in another test`,
     );
-  if (apart > 0) log.leaveOut(`${apart} ${untried > 0 ? 'more ' : ''}${pairs}`, 'their replays have met no common row');
+  if (apart > 0)
+    log.leaveOut(
+      `${counted(apart, 'pair')} ${pairs}`,
+      'the two use the same table but no common row, so they were not raced',
+    );
 }
 
 /** A guess comes and goes with the tests, so a baseline file cannot insist on one. */

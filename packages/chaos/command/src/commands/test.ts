@@ -70,14 +70,17 @@ function testsWithoutFile(
   typed: readonly string[],
   io: Io,
 ): { readonly config?: string; readonly command: readonly string[] } {
-  if (typed[0]) {
+  // As in "test pytest", which lacks the two dashes, or in "test tests/api -- pytest".
+  const stray = names.find((name) => !/^(races|calls)\b|\.ya?ml$/.test(name));
+  if (stray !== undefined || typed[0] === '') {
+    const cause = stray === undefined ? 'the command is empty' : `"${stray}" is neither races nor calls`;
+    throw new Misuse('--', `${cause}; name the command of your tests after "--", as in: qflow-chaos test -- pytest`);
+  }
+  if (typed.length > 0) {
     const unused = usualFileIn(io);
     if (unused !== undefined) io.error(`Note: this run does not use ${unused}, since the command does not name it.\n`);
     return { command: typed };
   }
-  // As in "test pytest", which lacks the two dashes.
-  if (typed.length > 0 || names.some((name) => !/^(races|calls)\b/.test(name)))
-    throw new Misuse('--', 'name the command of your tests after "--", as in: qflow-chaos test -- pytest');
   const config = fileWithTests(io);
   if (config !== undefined) {
     io.error(`Tests, by the project's files: --config ${config}\n`);

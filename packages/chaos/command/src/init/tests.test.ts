@@ -46,6 +46,7 @@ test.each([
 test.each([
   [['go', 'test'], undefined, 'record your tests as "traffic"'],
   [['pytest'], ['sqlite'], 'known are postgres, mysql, mongodb, redis'],
+  [['pytest'], ['postgres=--privileged'], 'name a Docker image'],
   [['pytest'], undefined, 'as in --with postgres'],
 ])('%j with %j gets one line', async (command, stores, message) => {
   const { project } = await initialized({ 'requirements.txt': 'flask' });
@@ -59,6 +60,18 @@ test.each([
   [{ before: 'npm run migrate' }, 'before'],
   [{ services: {} }, 'tests'],
   [{ services: { db: { url: 'postgresql://127.0.0.1/dev' } } }, 'services.db'],
+  [{ services: { db: { preset: 'postgres', image: 'postgres:17' } } }, undefined],
+  [{ services: { db: { preset: 'postgres', image: '-v' } } }, 'services.db.image'],
+  [{ services: { db: 'postgres', mail: { preset: 'smtp', image: 'mail' } } }, 'services.mail.image'],
+  [
+    {
+      tests: undefined,
+      start: 'node server.js {port}',
+      traffic: 'npm test',
+      services: { db: { preset: 'postgres', image: 'postgres' } },
+    },
+    'services.db.image',
+  ],
   [{ tests: { run: 'pytest', env: { URL: '{bd}' } } }, 'tests.env.URL'],
 ])('a file with tests and %j is wrong at %s', (keys, path) => {
   const { error } = writtenSystemSchema.safeParse({ services: { db: 'postgres' }, tests: 'pytest', ...keys });

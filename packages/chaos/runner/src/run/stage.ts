@@ -64,6 +64,8 @@ export interface Work {
   readonly trial?: Pick<TrialOptions, 'watched' | 'inspect' | 'keepsLogs'> & { onEnd(): void };
   /** The work prints its own progress. */
   readonly isQuiet?: true;
+  /** It only lists the endpoints of a project's tests, so its nodes and its seed tell the reader nothing. */
+  readonly isBrief?: boolean;
   /** Resolves with the exit code. */
   perform(stage: Stage): Promise<number>;
 }
@@ -137,8 +139,11 @@ export async function onStage(run: Admitted, work: Work): Promise<number> {
 }
 
 /** The users of tests and traffic think in endpoints, so the console names no experiments and no nodes. */
-export const isOfEndpointsAlone = ({ flags }: Admitted, { experiments }: Pick<Work, 'experiments'>): boolean =>
-  !flags.verbose && experiments.length > 0 && experiments.every(({ cases }) => cases?.rewinds);
+export const isOfEndpointsAlone = (
+  { flags }: Admitted,
+  { experiments, isBrief }: Pick<Work, 'experiments' | 'isBrief'>,
+): boolean =>
+  !flags.verbose && (isBrief || (experiments.length > 0 && experiments.every(({ cases }) => cases?.rewinds)));
 
 const reserve = async (
   { request: { target }, runId, directory }: Admitted,

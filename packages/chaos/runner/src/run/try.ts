@@ -61,6 +61,7 @@ export const tryOnly: Mode = async (invocation) => {
     onStage(run, {
       subject: 'a trial without faults',
       experiments: [],
+      isBrief: hosting?.tests !== undefined,
       trial: {
         watched: hosting?.tests ? (client) => client : watched,
         inspect,
@@ -71,7 +72,12 @@ export const tryOnly: Mode = async (invocation) => {
         if (run.first === undefined)
           problem = `no experiment would run: ${(await fitting(request)).obstacles[0]?.reason}`;
         if (hosting?.tests) note(`Logs: ${logs}`);
-        if (problem === undefined) note('The description works. No fault was injected.');
+        if (problem === undefined)
+          note(
+            hosting?.tests
+              ? 'No case has run. Leave out --try to run them.'
+              : 'The description works. No fault was injected.',
+          );
         else io.error(`qflow-chaos: ${request.mask.text(problem)}\n`);
         return problem === undefined ? 0 : 3;
       },

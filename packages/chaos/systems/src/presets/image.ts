@@ -29,13 +29,17 @@ export function openImage(name: string, preset: Preset, onPull?: () => void): Pr
 
 async function examine(name: string, servers: readonly string[], onPull?: () => void): Promise<ServerImage> {
   const { run } = await openLocalEngine();
-  const failing = (what: string) => (cause: Error) => Promise.reject(new Error(`${what} (${cause.message})`));
   await run(['image', 'inspect', '--format={{.Id}}', name]).catch(() => {
     onPull?.();
-    return run(['pull', '--quiet', name], { timeoutMs: PULL_MS }).catch(failing(`the image ${name} cannot be pulled`));
+    return run(['pull', '--quiet', name], { timeoutMs: PULL_MS }).catch(({ message }: Error) => {
+      throw new Error(`the image ${name} cannot be pulled (${message})`);
+    });
   });
   const search = ['run', '--rm', '--network=none', '--entrypoint=sh', name, '-c', FIRST_PROGRAM, 'sh', ...servers];
-  const server = (await run(search).catch(failing(`the image ${name} runs no shell`))).trim();
+  const found = await run(search).catch(({ message }: Error) => {
+    throw new Error(`the image ${name} runs no shell (${message})`);
+  });
+  const server = found.trim();
   if (server === '') throw new Error(`the image ${name} has no program ${servers.join(' or ')} in its PATH`);
   return { name, server };
 }
