@@ -9,7 +9,9 @@ import { asOrdinaryUser, cardsOn, containers, provideImage, withoutPostgres } fr
 const timeout = 300_000;
 const failing = { status: 1, endpoints: { 'POST /spend': 'failed' } };
 
-test('without PostgreSQL, an ordinary user finds the bug on the usual image, and its fix passes', { timeout }, async () => {
+test('without PostgreSQL, an ordinary user finds the bug on the usual image, and its fix passes', {
+  timeout,
+}, async () => {
   provideImage('postgres', 'postgres:17');
   const launcher = [...withoutPostgres, ...asOrdinaryUser];
 
@@ -24,7 +26,9 @@ test('without PostgreSQL, an ordinary user finds the bug on the usual image, and
 
 test('an extension that the installed server lacks comes from the image of the Compose file', { timeout }, async () => {
   provideImage('postgres', 'pgvector/pgvector:pg15');
-  const { cwd, run } = copyOf(cardsOn('postgres', { EXTENSION: 'vector' }));
+  const { stores: _, ...project } = cardsOn('postgres', { EXTENSION: 'vector' });
+  const { cwd, run, again } = copyOf({ ...project, command: [] });
+  writeFileSync(join(cwd, 'chaos.yaml'), 'target: { services: { db: postgres }, tests: node --test }');
   writeFileSync(join(cwd, 'compose.yaml'), 'services: { db: { image: "pgvector/pgvector:${PG:-pg16}" } }');
   writeFileSync(join(cwd, '.env'), 'PG=pg15');
 
@@ -32,12 +36,17 @@ test('an extension that the installed server lacks comes from the image of the C
 
   expect(ran, ran.said).toMatchObject(failing);
   expect(ran.said).toContain('from pgvector/pgvector:pg15, since the installed server lacks the extension vector');
+  expect(again(ran.failures[0]!.id)).toMatchObject({ status: 1, said: expect.stringContaining('runs in Docker') });
   expect(containers()).toEqual([]);
 });
 
 test('the store listens only on loopback, and the watchdog removes it after a kill', { timeout }, async () => {
   provideImage('postgres', 'postgres:15');
-  const { start, cwd } = copyOf({ ...cardsOn('postgres'), stores: 'postgres=postgres:15', command: ['sh', '-c', 'touch begun; sleep 300'] });
+  const { start, cwd } = copyOf({
+    ...cardsOn('postgres'),
+    stores: 'postgres=postgres:15',
+    command: ['sh', '-c', 'touch begun; sleep 300'],
+  });
   const { child } = start();
   await expect.poll(() => existsSync(join(cwd, 'begun')), { timeout }).toBe(true);
 
@@ -55,7 +64,9 @@ test('with neither a server nor an engine, one line tells how to install the ser
   const { status, said } = await copyOf({ ...project, launcher: withoutPostgres }).run();
 
   expect(status).toBe(2);
-  expect(said).toMatch(/^qflow-chaos: postgres is not installed; .*apt-get install postgresql.* the Docker engine cannot be used .*\n$/);
+  expect(said).toMatch(
+    /^qflow-chaos: postgres is not installed; .*apt-get install postgresql.* the Docker engine cannot be used .*\n$/,
+  );
 });
 
 test('an image without the server is refused in one line', { timeout }, async () => {

@@ -42,7 +42,7 @@ export interface SuiteOptions extends Omit<RunnerOptions, 'onProgress'> {
   readonly strict?: boolean;
   /** Flags beside seed, environment and settings without which the replay command would run something else. */
   readonly replayFlags?: readonly string[];
-  /** The words after `--` of `qflow-chaos test`, quoted. */
+  /** The words after `--` of `qflow-chaos test`, quoted. Empty: its file has the command. */
   readonly testCommand?: string | undefined;
   /** The file or name that describes the target, for the result. */
   readonly source?: string | undefined;
@@ -203,7 +203,7 @@ export class ChaosTestSuite {
     if (verdict === 'fail' && reuse !== undefined && reuse.fresh?.verdict !== 'fail')
       return `qflow-chaos run ${[...reuse.after, name, ...flags].join(' ')}`;
     const words = [...namesBehind(name), ...flags].join(' ');
-    const command = testCommand === undefined ? `run ${words}` : `test ${words} -- ${testCommand}`;
+    const command = testCommand === undefined ? `run ${words}` : `test ${words}${testCommand && ` -- ${testCommand}`}`;
     return replayOf(`qflow-chaos ${command}`, checks.flatMap(findingsOf)[0]);
   }
 

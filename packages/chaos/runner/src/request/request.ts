@@ -271,7 +271,7 @@ export async function resolveRequest(
     mask: maskFor(file, target, io.environment, warnings),
     warnings,
     seed,
-    testCommand: flags.ownTests?.command.map(shellWord).join(' ') || undefined,
+    testCommand: flags.ownTests?.command.map(shellWord).join(' '),
     replayFlags: [
       ...[...inFiles.keys()].map(shellWord),
       ...chosenOne.replayFlags,
