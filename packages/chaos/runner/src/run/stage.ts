@@ -183,7 +183,7 @@ async function tried(run: Admitted, work: Work, signal: AbortSignal, setting: Se
   // The trial would send requests past the guards of production.
   if (first === undefined || request.production !== undefined) return undefined;
   const { pool, note } = setting;
-  const { onStep, end } = trialProgress(setting, run);
+  const { onStep, end } = trialProgress(setting, run, work.isBrief ? 'Running the tests, and planning' : undefined);
   const options = {
     pool,
     planned: work.isQuiet ? [] : work.experiments,

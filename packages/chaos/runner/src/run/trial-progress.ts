@@ -4,9 +4,16 @@ import type { Invocation } from './mode.ts';
 /** A log names a step that takes so long. */
 const SLOW_STEP_MS = 3_000;
 
-/** Shows the step of the trial: as the status on a terminal, and as a line in a log where it is slow. */
-export function trialProgress({ note, show }: Pick<ConsoleReporter, 'note' | 'show'>, { flags, io }: Invocation) {
-  let step = { text: 'Trial: deploying', sinceMs: performance.now(), isNoted: false };
+/**
+ * Shows the step of the trial: as the status on a terminal, and as a line in a log where it is slow.
+ * @param only stands for all steps
+ */
+export function trialProgress(
+  { note, show }: Pick<ConsoleReporter, 'note' | 'show'>,
+  { flags, io }: Invocation,
+  only?: string,
+) {
+  let step = { text: only ?? 'Trial: deploying', sinceMs: performance.now(), isNoted: false };
   function tick(): void {
     const tookMs = performance.now() - step.sinceMs;
     if (!step.isNoted && (flags.verbose || (io.columns() === undefined && tookMs >= SLOW_STEP_MS))) {
@@ -19,7 +26,7 @@ export function trialProgress({ note, show }: Pick<ConsoleReporter, 'note' | 'sh
   tick();
   return {
     onStep(text: string): void {
-      step = { text: `Trial: ${text}`, sinceMs: performance.now(), isNoted: false };
+      if (only === undefined) step = { text: `Trial: ${text}`, sinceMs: performance.now(), isNoted: false };
       tick();
     },
     end(): void {
