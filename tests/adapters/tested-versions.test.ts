@@ -18,7 +18,10 @@ const foundIn = (texts: readonly string[], pattern: RegExp): readonly string[] =
 
 /** Each as `name@version`. */
 const pins: Readonly<Record<Language, readonly string[]>> = {
-  'Node.js': foundIn(['tests/adapters/node/packages.ts', 'tests/compose/own-tests/testcontainers/packages.txt'].map(textOf), /[@\w/.-]+@\d[\d.]*/g),
+  'Node.js': foundIn(
+    ['tests/adapters/node/packages.ts', 'tests/compose/own-tests/testcontainers/packages.txt'].map(textOf),
+    /[@\w/.-]+@\d[\d.]*/g,
+  ),
   Python: foundIn(
     [...textsIn('tests/adapters/python/pins', '.txt'), textOf('tests/adapters/python/environments.ts')],
     /[\w.-]+==?\d[\d.]*/g,

@@ -33,9 +33,14 @@ const recipes = {
   }),
   mysql: (): Recipe => ({
     programs: ['mariadbd', 'my_print_defaults', 'resolveip'].map(installed),
-    data: [installed('mariadb-install-db'), '/usr/share/mysql', '/usr/share/mariadb', '/usr/lib/mysql'].filter(existsSync),
+    data: [installed('mariadb-install-db'), '/usr/share/mysql', '/usr/share/mariadb', '/usr/lib/mysql'].filter(
+      existsSync,
+    ),
   }),
-  redis: (): Recipe => ({ programs: [findProgram('redis-server', process.env.PATH)!], lines: ['CMD ["redis-server", "--protected-mode", "no"]'] }),
+  redis: (): Recipe => ({
+    programs: [findProgram('redis-server', process.env.PATH)!],
+    lines: ['CMD ["redis-server", "--protected-mode", "no"]'],
+  }),
   mongodb: (): Recipe => ({ programs: [installed('mongod')] }),
   /** Answers as the reaper of Testcontainers does, and removes nothing. */
   ryuk: (): Recipe => ({
@@ -69,12 +74,17 @@ function build({ programs, data = [], lines = [] }: Recipe, name: string): void 
 }
 
 export const containers = (): readonly string[] =>
-  docker('ps', '--all', '--format={{.Image}} {{.State}}')
-    .split('\n')
-    .filter(Boolean);
+  docker('ps', '--all', '--format={{.Image}} {{.State}}').split('\n').filter(Boolean);
 
 /** Starts a command on a machine without PostgreSQL. */
-export const withoutPostgres = ['unshare', '--mount', 'sh', '-c', `mount -t tmpfs none ${dirname(POSTGRES)} && exec "$@"`, 'sh'];
+export const withoutPostgres = [
+  'unshare',
+  '--mount',
+  'sh',
+  '-c',
+  `mount -t tmpfs none ${dirname(POSTGRES)} && exec "$@"`,
+  'sh',
+];
 
 /** Starts a command as a user who may use Docker, and who owns the folder around the project. */
 export const asOrdinaryUser = [

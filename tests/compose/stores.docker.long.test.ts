@@ -10,14 +10,18 @@ const timeout = 600_000;
 const python = process.env.QFLOW_TEST_PYTHON!;
 const modules = process.env.QFLOW_TEST_CONTAINER_MODULES!;
 
-test.for(['mysql', 'redis', 'mongodb'] as const)('%s runs from an image, and shows the lost update', { timeout }, async (store) => {
-  provideImage(store, `${store}:own`);
+test.for(['mysql', 'redis', 'mongodb'] as const)(
+  '%s runs from an image, and shows the lost update',
+  { timeout },
+  async (store) => {
+    provideImage(store, `${store}:own`);
 
-  const ran = await copyOf({ ...cardsOn(store), stores: `${store}=${store}:own` }).run('races');
+    const ran = await copyOf({ ...cardsOn(store), stores: `${store}=${store}:own` }).run('races');
 
-  expect(ran, ran.said).toMatchObject({ status: 1, endpoints: { 'POST /spend': 'failed' } });
-  expect(containers()).toEqual([]);
-});
+    expect(ran, ran.said).toMatchObject({ status: 1, endpoints: { 'POST /spend': 'failed' } });
+    expect(containers()).toEqual([]);
+  },
+);
 
 test("the workers get copies of Django's migrated database in Docker", { timeout }, async () => {
   provideImage('postgres', 'postgres:15');
@@ -62,6 +66,8 @@ test.for(Object.entries(runners))(
 
 /** The stand-in for Ryuk never ends. */
 function removeContainers(): void {
-  const ids = execFileSync('docker', ['ps', '--all', '--quiet', '--filter=label=org.testcontainers'], { encoding: 'utf8' });
+  const ids = execFileSync('docker', ['ps', '--all', '--quiet', '--filter=label=org.testcontainers'], {
+    encoding: 'utf8',
+  });
   if (ids !== '') execFileSync('docker', ['rm', '--force', ...ids.trim().split('\n')]);
 }

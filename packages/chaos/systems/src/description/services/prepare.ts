@@ -236,9 +236,9 @@ export async function prepareServices(
     observe: async (node, endpoint, withinMs) => ({ node, ...(await observe(nodes[node.index]!, endpoint, withinMs)) }),
     setUp: async () => outside?.setRecording(false),
     async close() {
-      await containers.close();
       egress.close?.();
       removeAllFiles();
+      await containers.close();
     },
     addresses: { trafficPort, egress, inboxOf, runCommand, fill: overLinks(server) },
     copyData: copy && migrated === undefined && before.length > 0 && areCopyable(nodes) ? copyData : undefined,

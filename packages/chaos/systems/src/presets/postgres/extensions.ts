@@ -5,8 +5,9 @@ import { program } from './server.ts';
 
 /** The extensions among these that the installed server lacks. None, where no `pg_config` beside it tells its folders. */
 export function missingExtensions(names: readonly string[]): readonly string[] {
-  const pgConfig = join(dirname(realpathSync(program().name)), 'pg_config');
+  const { name } = program();
+  const pgConfig = join(dirname(existsSync(name) ? realpathSync(name) : name), 'pg_config');
   const { status, stdout } = spawnSync(pgConfig, ['--sharedir'], { encoding: 'utf8', timeout: 5_000 });
   if (status !== 0) return [];
-  return names.filter((name) => !existsSync(join(stdout.trim(), 'extension', `${name}.control`)));
+  return names.filter((one) => !existsSync(join(stdout.trim(), 'extension', `${one}.control`)));
 }
