@@ -58,7 +58,7 @@ test('a typed command leaves chaos.yaml unused, and says so', async () => {
 test('a command without the two dashes gets one line', async () => {
   expect(await ran('test pytest', project)).toEqual({
     exitCode: 2,
-    said: 'qflow-chaos: name the command of your tests after "--", as in: qflow-chaos test -- pytest\n',
+    said: 'qflow-chaos: "pytest" is neither races nor calls; name the command of your tests after "--", as in: qflow-chaos test -- pytest\n',
   });
 });
 
