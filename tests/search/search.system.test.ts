@@ -3,6 +3,7 @@ import { at, corePlugin, experiment, pause, Registry, register } from '@qflow/co
 import { simulation } from '@qflow/environments';
 import { qflow } from '@qflow/targets';
 import { expect, test } from 'vitest';
+import { root } from '../workspaces.ts';
 import { folderWith } from './folder.ts';
 
 const neverPaused: Checker = {
@@ -98,4 +99,12 @@ test.each([
   ['run chaos.yaml --dry-run', 0, /^Would run .* with chaos\.yaml/m],
 ])('%s', { timeout: 60_000 }, async (line, exitCode, output) => {
   expect(await folderWith(files).run(line)).toEqual({ exitCode, output: expect.stringMatching(output) });
+});
+
+test('a build is no worse than itself, also where the order of two microtasks decides a check', {
+  timeout: 120_000,
+}, async () => {
+  const line = `run distributed/everything --env simulation --seeds 5..5 --against ${root}`;
+
+  expect(await folderWith({}).run(line)).toEqual({ exitCode: 0, output: expect.stringContaining('Nothing got worse') });
 });

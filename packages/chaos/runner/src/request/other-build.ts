@@ -32,30 +32,17 @@ export async function otherBuild(entry: string): Promise<Target> {
   Reflect.deleteProperty(globalThis, '__ $YJS$ __');
   const { qflow, ConnectionLost: Lost }: OtherBuild = await import(pathToFileURL(entry).href);
   if (typeof qflow !== 'function') throw new Misuse('--against', `--against: ${entry} exports no "qflow"`);
+  if (Lost !== undefined) takeOursFor(Lost);
   // Both builds get the same faults and hooks; earlier releases bring none.
-  const target: Target = { ...qflow(), extension: qflowExtension };
-  return Lost === undefined ? target : tellingBy(Lost, target);
+  return { ...qflow(), extension: qflowExtension };
 }
 
-/** Its clients know a lost connection by the class of their own build. */
-function tellingBy(Lost: typeof ConnectionLost, target: Target): Target {
-  return {
-    ...target,
-    async prepare(request) {
-      const prepared = await target.prepare(request);
-      const { inProcessClient } = prepared;
-      if (inProcessClient === undefined) return prepared;
-      return {
-        ...prepared,
-        inProcessClient: (asked) =>
-          inProcessClient({
-            ...asked,
-            ask: (index, question) =>
-              asked.ask(index, question).catch((thrown: unknown) => {
-                throw thrown instanceof ConnectionLost ? new Lost(`n${index + 1}`, thrown.delivered) : thrown;
-              }),
-          }),
-      };
-    },
-  };
+/**
+ * Its clients know a lost connection by the class of their own build. A wrapper around their calls would add a turn of the microtask
+ * queue on one side only, and so reorder the events of two equal engines.
+ */
+function takeOursFor(Lost: typeof ConnectionLost): void {
+  const isLost = (thrown: object): boolean =>
+    [Lost, ConnectionLost].some(({ prototype }) => Object.prototype.isPrototypeOf.call(prototype, thrown));
+  Object.defineProperty(Lost, Symbol.hasInstance, { value: isLost, configurable: true });
 }
