@@ -3,7 +3,7 @@ import { statSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { json } from 'node:stream/consumers';
-import { HEADERS, RESET_PATH } from '@qflow/adapters';
+import { HEADERS, RESET_PATH, TEST_CODE } from '@qflow/adapters';
 import { expect, onTestFinished, test } from 'vitest';
 import { covered, type Setup } from './covered.ts';
 
@@ -90,7 +90,16 @@ export function runnerCompliance(name: string, setupOf: SetupOf, count = 1): voi
       await once(tool.listen(0, '127.0.0.1'), 'listening');
       onTestFinished(() => void tool.close());
       const { port } = tool.address() as AddressInfo;
-      const tests = { port, token: TOKEN, startedAtMs: Date.now(), stores: [], servicePorts: [], only: [] };
+      const tests = {
+        port,
+        token: TOKEN,
+        startedAtMs: Date.now(),
+        stores: [],
+        servicePorts: [],
+        only: [],
+        namedFunctions: [],
+        testCode: TEST_CODE.source,
+      };
 
       const { status, said } = await application.start(tests).ended;
 
