@@ -196,6 +196,11 @@ eachCaught('a log', logChecks, {
   'loses of what was not synced nothing but an end': brokenLog((log) => ({
     append: (record) => log.replace([record]),
   })),
+  'keeps all that it has told at its opening, although a later sync is refused': brokenLog((log) => {
+    const atOpening = [...log.records()];
+    log.replace(atOpening.slice(0, 1));
+    return { records: () => atOpening };
+  }),
   'tells the records that it held when it was opened, not later ones': brokenLog((log) => {
     const now = [...log.records()];
     return {

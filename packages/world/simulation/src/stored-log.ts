@@ -26,6 +26,8 @@ interface Under {
 /** @throws StorageCorrupt when a damaged record has sound ones after it */
 export function openStoredLog(name: string, log: StoredLog, existed: boolean, life: Incarnation, under: Under): Log {
   cutTornTail(name, log);
+  // As the real log does: whoever opens it may tell these records, so no later refusal may take them back.
+  if (life.mayAct() && !under.rule().ignoresSync) log.synced = log.records.length;
   const found = log.records.first(log.records.length);
   let told = () => found;
   let isOpen = true;

@@ -86,6 +86,21 @@ export const logChecks: readonly Check<LogSubject>[] = [
     },
   },
   {
+    name: 'keeps all that it has told at its opening, although a later sync is refused',
+    run(subject) {
+      const first = subject.storage.openLog('votes');
+      store(first, 'a');
+      first.append(bytesOf('b'));
+      first.close();
+      const log = subject.storage.openLog('votes');
+      const told = textsIn(log);
+      subject.refuseWrites('EIO');
+      expect(() => store(log, 'c')).toThrow(StorageFailed);
+      subject.refuseWrites(null);
+      expect(textsIn(subject.crash().openLog('votes'))).toEqual(told);
+    },
+  },
+  {
     name: 'tells the records that it held when it was opened, not later ones',
     run(subject) {
       store(subject.storage.openLog('votes'), 'a');
