@@ -366,6 +366,20 @@ test('kills no node that runs again under another fault, whose healing would sta
   expect(second?.injectedAtMs).toBeGreaterThanOrEqual(first?.healedAtMs ?? Number.POSITIVE_INFINITY);
 });
 
+test('does not hold up later faults for a node that is down to the end', async () => {
+  const { run, injector } = world();
+  await run(
+    at(0, crash({ nodes: { names: ['n1'] } })),
+    at(600, restart({ nodes: { names: ['n1'] } }), { lastsMs: 50 }),
+    at(700, restart({ nodes: { names: ['n2'] } }), { lastsMs: 50 }),
+  );
+
+  expect(injector.records().slice(1)).toMatchObject([
+    { reason: 'n1 is down by another fault, which lasts to the end' },
+    { injectedAtMs: 700, proof: { proved: true } },
+  ]);
+});
+
 test('harms nobody who is armed for another fault before that harm is proved', async () => {
   const { run, injector, deeds } = world();
   await run(

@@ -165,6 +165,11 @@ export class Victims {
     for (const node of victims) {
       const others = this.#harmed.get(node.name) ?? [];
       const state = others.length > 0 ? await processes?.state(node) : undefined;
+      // All later faults would wait in vain behind this one, until the run's deadline.
+      const isGoneForGood = state === 'gone' && others.some(({ opportunity }) => opportunity.lastsMs === null);
+      if (isGoneForGood && !this.#awaited.has(node.name)) {
+        throw new Error(`${node.name} is down by another fault, which lasts to the end`);
+      }
       // A node that stands still gets to no event, and would look as if it had.
       const isAway = state === 'gone' || (state === 'paused' && 'when' in entry.starts);
       // It comes late, and another fault has the node by now. Each would undo the other's harm.
