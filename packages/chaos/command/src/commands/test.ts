@@ -71,7 +71,7 @@ function testsWithoutFile(
   io: Io,
 ): { readonly config?: string; readonly command: readonly string[] } {
   // As in "test pytest", which lacks the two dashes, or in "test tests/api -- pytest".
-  const stray = names.find((name) => !/^(races|calls)\b|\.ya?ml$/.test(name));
+  const stray = names.find((name) => !/^(races|calls)\b|\.(ya?ml|json)$/.test(name));
   if (stray !== undefined || typed[0] === '') {
     const cause = stray === undefined ? 'the command is empty' : `"${stray}" is neither races nor calls`;
     throw new Misuse('--', `${cause}; name the command of your tests after "--", as in: qflow-chaos test -- pytest`);
