@@ -15,8 +15,8 @@ export interface NodeHealth
   readonly broadcast?: string | null;
   /** How many executions of flows have steps to run. */
   readonly executionsUnderWay?: number;
-  /** How many copies of blocks it lacks. */
-  readonly blocks?: Pick<BlockCopies, 'missing'>;
+  /** How many copies of blocks it lacks, and how many of those no node has. */
+  readonly blocks?: Pick<BlockCopies, 'missing'> & Partial<Pick<BlockCopies, 'lost'>>;
   readonly clock?: NonNullable<Observation['clock']>;
 }
 
@@ -28,6 +28,8 @@ export function observationOf(node: ClusterNode, health: NodeHealth): Observatio
     ...(documents === undefined ? {} : { documents: documents ?? `not settled at ${node.name}` }),
     ...(broadcast === undefined ? {} : { events: broadcast ?? `not settled at ${node.name}` }),
   };
+  // A copy that no node has will never come. If a client was promised that block, the checks of blocks fail.
+  const copiesToCome = (blocks?.missing ?? 0) - (blocks?.lost ?? 0);
   return {
     node,
     answered: true,
@@ -37,7 +39,7 @@ export function observationOf(node: ClusterNode, health: NodeHealth): Observatio
     connected: connected.map(nameOf),
     condition,
     ...(clock === undefined ? {} : { clock }),
-    ...(executionsUnderWay === undefined ? {} : { underWay: executionsUnderWay + (blocks?.missing ?? 0) }),
+    ...(executionsUnderWay === undefined ? {} : { underWay: executionsUnderWay + copiesToCome }),
     digests,
     // Programs written for earlier releases read these two.
     ...(digests.documents === undefined ? {} : { documents: digests.documents }),

@@ -7,6 +7,8 @@ import { shedsInTime } from './sheds-in-time.ts';
 describe('silent-while-full', () => {
   const proved: At = [10, deed('full-disk', 'proved', { nodes: ['n1'], evidence: { says: { n1: 'failing' } } })];
   const failed: At = [5, said('n1', 'storage-failed', { code: 'ENOSPC' })];
+  const saysWell = { nodes: ['n1'], injectedAtMs: 4, evidence: { says: { n1: 'voting' } } };
+  const well: At = [10, deed('full-disk', 'proved', saysWell)];
   const freed: At = [20, deed('disks.free', 'invoked', { node: 'n1' })];
   const check = (...events: readonly At[]) => silentWhileFull().check(historyAt(...events));
 
@@ -51,20 +53,19 @@ describe('silent-while-full', () => {
       verdict: 'fail',
       reason: 'n1 did not say in its events that its disk was full',
     });
-    const well: At = [10, deed('full-disk', 'proved', { nodes: ['n1'], evidence: { says: { n1: 'voting' } } })];
-    expect(check(failed, well, freed)).toMatchObject({
+    expect(check([0, said('n2', 'vote')], failed, well, freed)).toMatchObject({
       verdict: 'fail',
       reason: 'n1 said that it was "voting" while its disk was full',
     });
   });
 
+  test('passes one that says it is well before its first write has failed', () => {
+    expect(check([0, said('n2', 'vote')], well, [12, failed[1]], freed).verdict).toBe('pass');
+  });
+
   test('passes one that has nothing to write, and knows nothing of its disk yet', () => {
-    const value = { nodes: ['n1'], injectedAtMs: 4, evidence: { says: { n1: 'voting' } } };
-    const idle = (...events: readonly At[]) => {
-      const proved: At = [10, deed('full-disk', 'proved', value)];
-      return silentWhileFull({ isBusy: false }).check(historyAt([0, said('n2', 'vote')], proved, ...events, freed))
-        .verdict;
-    };
+    const idle = (...events: readonly At[]) =>
+      silentWhileFull({ isBusy: false }).check(historyAt([0, said('n2', 'vote')], well, ...events, freed)).verdict;
     const other: At = [5, said('n1', 'storage-failed', { code: 'ENOSPC', log: 'documents' })];
     expect([idle(), idle([12, failed[1]]), idle(other)]).toEqual(['pass', 'pass', 'pass']);
     expect(idle(failed)).toBe('fail');

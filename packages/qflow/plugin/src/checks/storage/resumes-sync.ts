@@ -11,15 +11,15 @@ import {
 
 /**
  * To give a sync up and to say so is no fault: its peers may have dropped that snapshot. Reads the deed `disks.wipe`
- * and the node events `sync-started`, `chunk` `{index}`, `sync-resumed` `{have}`, `sync-abandoned` and
- * `sync-finished`.
+ * and the node events `started` `{height}`, `sync-started` `{height}`, `chunk` `{index}`, `sync-resumed` `{height, have}`,
+ * `sync-abandoned` and `sync-finished`.
  */
 export function resumesSync(): Checker {
   return {
     name: 'resumes-sync',
     meaning: 'A node that dies while it fetches the state goes on with the pieces that it has, and finishes.',
     category: 'liveness',
-    reads: ['sync-started', 'chunk', 'sync-resumed', 'sync-abandoned', 'sync-finished'],
+    reads: ['started', 'sync-started', 'chunk', 'sync-resumed', 'sync-abandoned', 'sync-finished'],
 
     check({ events }) {
       const open = new Map<string, Open>();
@@ -31,21 +31,25 @@ export function resumesSync(): Checker {
         if (!isNodeEvent(event) || !event.honest) continue;
         const before = open.get(event.node);
         switch (event.event) {
+          case 'started':
+            // The blocks in its log have brought it as far as that snapshot would.
+            if (numberOf(event, 'height') >= (before?.height ?? Infinity)) open.delete(event.node);
+            break;
           case 'sync-started':
             if (before !== undefined && before.chunks > 0) {
               return fail(`${event.node} began its sync anew after ${before.chunks} chunks`, evidence(before, event));
             }
-            open.set(event.node, { chunks: 0, last: event });
+            open.set(event.node, { height: heightOf(event), chunks: 0, last: event });
             break;
           case 'sync-resumed':
             resumed += 1;
             if (before !== undefined && numberOf(event, 'have') < before.chunks) {
               return fail(`${event.node} had ${before.chunks} chunks, and lost some`, evidence(before, event));
             }
-            open.set(event.node, { chunks: numberOf(event, 'have'), last: event });
+            open.set(event.node, { height: heightOf(event), chunks: numberOf(event, 'have'), last: event });
             break;
           case 'chunk':
-            open.set(event.node, { chunks: numberOf(event, 'index'), last: event });
+            open.set(event.node, { height: before?.height, chunks: numberOf(event, 'index'), last: event });
             break;
           case 'sync-abandoned':
             open.delete(event.node);
@@ -66,6 +70,8 @@ export function resumesSync(): Checker {
 }
 
 interface Open {
+  /** Of the snapshot that the node fetches. */
+  readonly height: number | undefined;
   readonly chunks: number;
   readonly last: NodeEvent;
 }
@@ -79,4 +85,5 @@ function fieldOf({ value }: DeedEvent | NodeEvent, name: string): unknown {
 }
 
 const numberOf = (event: NodeEvent, name: string): number => Number(fieldOf(event, name) ?? 0);
+const heightOf = (event: NodeEvent): number | undefined => fieldOf(event, 'height') as number | undefined;
 const nodeOf = (event: DeedEvent): string => String(fieldOf(event, 'node'));

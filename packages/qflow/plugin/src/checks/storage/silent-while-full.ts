@@ -79,9 +79,8 @@ function brokenIn(history: History, window: DeedWindow, isBusy: boolean): Verdic
     if (!isBusy) return null;
     return fail(`${node} did not say in its events that its disk was full`, [{ ...proved }]);
   }
-  // Cut off from all others it has nothing to write, and notices nothing until it has.
+  // Cut off from all others, or behind a slow link, it has nothing to write, and notices nothing until it has.
   if (
-    !isBusy &&
     !said.some(
       (event) => isOfLedger(event) && event.time > injectedNs(history, window.proved) && event.time < window.fromNs,
     )
