@@ -44,6 +44,17 @@ test('a doubled row gets no advice to lock it', async () => {
   expect(found).toMatchObject([{ cure: expect.stringContaining('Add a unique constraint') }]);
 });
 
+test('a row that is used up twice gets the advice to delete it first', async () => {
+  const found = await findingsOf('races', async ({ db, id }) => {
+    if ((await db.select('cards', id)) === undefined) return 404;
+    await db.insert('bonuses', { cents: 100 });
+    await db.delete('cards', id);
+    return 200;
+  });
+
+  expect(found).toMatchObject([{ cure: expect.stringContaining('Delete it first') }]);
+});
+
 const torn: Handler = async (request) =>
   void (await charge(request).then(() => request.db.insert('lines', { card: request.id })));
 

@@ -5,7 +5,7 @@ import type { Phrases } from '../findings/phrases.ts';
 import { atEach } from '../findings/pieces.ts';
 import { operationsOf, type Sighting } from '../findings/sighting.ts';
 import { conditionOf } from '../findings/traits.ts';
-import { wrongRowsIn } from '../findings/wrong-rows.ts';
+import { writesAny, wrongRowsIn } from '../findings/wrong-rows.ts';
 import type { Diagnosis, Rule } from './rule.ts';
 
 export type BothAccepted = Compared &
@@ -53,7 +53,7 @@ function diagnose(sighting: Sighting<'both-accepted'>, phrases: Phrases): Partia
       consequence: 'other',
       cure: 'If a success grants something, such as an admission, put the condition into the write, and respond by the number of rows affected.',
     };
-  const fix = fixOfRace(sighting);
+  const fix = fixOfUsedRow(sighting) ?? fixOfRace(sighting);
   if (lost.length > 0) return { title: `${title(phrases)}, and lose a write of ${lost[0]!.subject}`, ...fix };
   const rows = alarm.besideNoise === undefined ? wrongRowsIn(sighting) : [];
   // Only a time may have changed, or a store that is not read. So the data is not known to be wrong.
@@ -63,6 +63,17 @@ function diagnose(sighting: Sighting<'both-accepted'>, phrases: Phrases): Partia
     ? `write ${phrases.what} once too often`
     : `leave a wrong state of ${phrases.what}`;
   return { title: `${title(phrases)}, and ${end}`, ...fix };
+}
+
+/** Where the loser would have been refused for a row that both requests delete, such as a token for one use. */
+function fixOfUsedRow(sighting: Sighting<'both-accepted'>): Pick<Diagnosis, 'cure'> | undefined {
+  const [table = ''] = conditionOf(sighting, Number(sighting.alarm.loser === 'B'));
+  const deletions = sighting.steps.filter(
+    ({ call }) => call && /\bdelete /.test(call.shape) && writesAny(call, [{ table }]),
+  );
+  return new Set(deletions.map(({ lane }) => lane)).size > 1
+    ? { cure: 'Both requests use up the same row. Delete it first, and go on only if that has affected a row.' }
+    : undefined;
 }
 
 /** The damage is all that the second request writes, so it tells nothing. */
