@@ -21,8 +21,9 @@ adapterCompliance('the plugin of ddtrace, which closes a file after each fork', 
   cards('pytest -p ddtrace', { DD_INSTRUMENTATION_TELEMETRY_ENABLED: '0' }),
 );
 
+// Where CI is set, tox would list the packages with pip, which this environment lacks.
 adapterCompliance('tox, which passes no variable', async () =>
-  cards('tox', {
+  cards('tox --no-list-dependencies', {
     TESTED_PYTHON: await pythonOf('set-ups'),
     VIRTUALENV_NO_SEED: '1',
     VIRTUALENV_NO_PERIODIC_UPDATE: '1',
