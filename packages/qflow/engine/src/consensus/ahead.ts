@@ -1,6 +1,7 @@
 import type { NodeIndex } from '@qflow/ports';
 import type { Effect } from './effects.ts';
 import type { Ahead } from './messages.ts';
+import type { Vote } from './vote.ts';
 
 /** What a step wants done, in the order in which it can be. */
 export interface Parts<State> {
@@ -42,7 +43,7 @@ export interface LeavingAhead<State> {
   readonly left: readonly Effect<State>[];
 }
 
-/** A block says nothing that its proposer could regret: only the vote for it has to be durable. Null: there is none to send. */
+/** A block says nothing that its proposer could regret: only the vote for it has to be durable. Null: none may leave. */
 export function leavingAhead<State>(
   effects: readonly Effect<State>[],
   peers: readonly NodeIndex[],
@@ -54,6 +55,12 @@ export function leavingAhead<State>(
     return null;
   }
   const { block, vote, justify } = proposal.message;
+  // A certificate may hold a share that this node has just signed. After a crash, the node could sign the opposite.
+  const isInCertificate = ({ kind, view }: Vote): boolean =>
+    justify.some((certificate) => certificate.kind === kind && certificate.view === view);
+  if (effects.some((one) => one.type === 'persist' && one.record.type === 'vote' && isInCertificate(one.record.vote))) {
+    return null;
+  }
   const isTold = (effect: Effect<State>): boolean => effect.type === 'trace' && effect.event === 'proposed';
   const others = peers.map((peer): Effect<State> => {
     const message = newer.has(peer) ? ({ type: 'vote', vote } as const) : proposal.message;
