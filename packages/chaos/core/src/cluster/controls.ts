@@ -72,6 +72,8 @@ export interface DiskControl extends ReleasedDiskControls {
   tear(node: ClusterNode, log?: number): Promise<void>;
   /** Flips one bit in the middle of the node's log, with sound records after it. */
   flip(node: ClusterNode, log?: number): Promise<void>;
+  /** Whether the node's log holds the records that this damage needs. The node may be running. */
+  hasRecordsFor?(node: ClusterNode, damage: 'tear' | 'flip', log?: number): Promise<boolean>;
   /** How many bytes the node's disk holds, as the file system says: the proof of what the others did. */
   usedBytes(node: ClusterNode): Promise<number>;
   /** The latest syncs that are over, as written down beside the logs: read without asking the node. */

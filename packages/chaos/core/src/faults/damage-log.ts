@@ -12,6 +12,9 @@ const how = z.enum(['tear', 'flip']);
 const log = z.number().min(0).max(1).optional();
 export const damageLogSchema = faultDataSchema('damage-log', { how, log });
 
+const RECORDS_WITHIN_MS = 5_000;
+const POLL_MS = 50;
+
 export interface DamageLogOptions extends FaultOptions {
   /** `tear`: half a record at the end, as after a crash. `flip`: one bit in the middle, with sound records after it. */
   readonly how: z.infer<typeof how>;
@@ -45,6 +48,7 @@ export function damageLog({ nodes, how, log }: DamageLogOptions): Fault {
     async inject(cluster, victims, healing) {
       const processes = control(cluster, 'processes');
       const disks = control(cluster, 'disks');
+      if (disks.hasRecordsFor !== undefined) await untilLogsHaveRecords(cluster, victims, { how, log });
       // Undone last in, first out: the disks are emptied, then the nodes started.
       await Promise.all([
         ...victims.map(({ name }) => healing.register({ undo: 'processes.start', node: name })),
@@ -69,6 +73,20 @@ export function damageLog({ nodes, how, log }: DamageLogOptions): Fault {
         : { proved: true, evidence: { before: captured, after: [...after], starts: await tryStart(cluster, victims) } };
     },
   };
+}
+
+/** A node whose disk was just wiped has no record to damage yet. If none comes, the damage fails and names that cause. */
+async function untilLogsHaveRecords(
+  { clock, disks }: Cluster,
+  victims: readonly ClusterNode[],
+  { how, log }: Pick<DamageLogOptions, 'how' | 'log'>,
+): Promise<void> {
+  const endNs = clock.nowNs() + RECORDS_WITHIN_MS * 1e6;
+  // A running node may remove a file while it is read.
+  const hasRecords = (node: ClusterNode) => disks?.hasRecordsFor?.(node, how, log).catch(() => false);
+  for (const node of victims) {
+    while (!(await hasRecords(node)) && clock.nowNs() < endNs) await clock.sleep(POLL_MS);
+  }
 }
 
 /** What the file system says of a node's disk. */

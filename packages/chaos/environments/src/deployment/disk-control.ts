@@ -51,13 +51,20 @@ export function diskControl(
     );
   }
 
-  async function readLog(node: ClusterNode, which: number | undefined): Promise<ReadLog> {
-    idle(node);
-    const { path, log, records } = await readOne(node, await pathOf(node, which));
-    if (records.length === 0 || log.length === 0) {
-      throw new DiskUntouched(node, `its log ${path} holds no record`);
+  function whyTooShort(node: ClusterNode, damage: 'tear' | 'flip', { path, log, records }: ReadLog): string | null {
+    if (records.length === 0 || log.length === 0) return `its log ${path} holds no record`;
+    if (damage === 'flip' && records.length < 2 && nodeOf(node).specification.logRecords !== undefined) {
+      return `its log ${path} holds one record, so none is in its middle`;
     }
-    return { path, log, records };
+    return null;
+  }
+
+  async function readLog(node: ClusterNode, damage: 'tear' | 'flip', which: number | undefined): Promise<ReadLog> {
+    idle(node);
+    const read = await readOne(node, await pathOf(node, which));
+    const why = whyTooShort(node, damage, read);
+    if (why !== null) throw new DiskUntouched(node, why);
+    return read;
   }
 
   const deed = (f: string, node: ClusterNode, more: Readonly<Record<string, number | string>> = {}) =>
@@ -70,7 +77,7 @@ export function diskControl(
     },
 
     async tear(node, which) {
-      const { path, log, records } = await readLog(node, which);
+      const { path, log, records } = await readLog(node, 'tear', which);
       const { start, end } = records.at(-1)!;
       // More than was ever acknowledged, cut off: what was synced before stays whole, as it does in a crash.
       const half = log.subarray(start, start + Math.max(1, (end - start) >> 1));
@@ -79,15 +86,16 @@ export function diskControl(
     },
 
     async flip(node, which) {
-      const { path, log, records } = await readLog(node, which);
-      if (records.length < 2 && nodeOf(node).specification.logRecords !== undefined) {
-        throw new DiskUntouched(node, `its log ${path} holds one record, so none is in its middle`);
-      }
+      const { path, log, records } = await readLog(node, 'flip', which);
       const { start, end } = records[(records.length - 1) >> 1]!;
       const atByte = start + ((end - start) >> 1);
       log[atByte]! ^= 1;
       await writeFile(path, log);
       deed('disks.flip', node, { atByte, ...namedIn(path, which) });
+    },
+
+    async hasRecordsFor(node, damage, which) {
+      return whyTooShort(node, damage, await readOne(node, await pathOf(node, which))) === null;
     },
 
     async syncs(node) {

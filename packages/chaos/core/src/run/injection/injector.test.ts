@@ -260,6 +260,30 @@ test('a flipped bit that the disk does not show is not proved', async () => {
   expect(injector.records()).toMatchObject([{ proof: { proved: false, reason } }]);
 });
 
+test('a node runs on until its log has a record to tear', async () => {
+  const { run, injector, cluster, states } = world();
+  const seen: string[] = [];
+  const hasRecordsFor = async () => seen.push(...new Set(states())) === 3;
+  Object.assign(cluster.disks, { hasRecordsFor });
+
+  await run(at(0, damageLog({ nodes: anyNode, how: 'tear' })));
+
+  expect(seen).toEqual(['running', 'running', 'running']);
+  expect(injector.records()).toMatchObject([{ proof: { proved: true } }]);
+});
+
+test('a log that stays empty leaves its fault unproved, with that cause', async () => {
+  const { run, injector, cluster } = world({}, 7, 15_000);
+  const tear = () => Promise.reject(new Error('its log holds no record'));
+  Object.assign(cluster.disks, { hasRecordsFor: async () => false, tear });
+
+  await run(at(0, damageLog({ nodes: anyNode, how: 'tear' })));
+
+  expect(injector.records()).toMatchObject([
+    { proof: { proved: false, reason: 'it failed: its log holds no record' } },
+  ]);
+});
+
 test.each([
   [{}, 'refused: '],
   [{ acceptsDamage: true }, 'started'],
