@@ -106,8 +106,9 @@ describe(lacking === null ? 'real TCP through the packet switch' : `skipped: ${l
   });
 
   test('a cut of one direction stops what goes that way, and TCP goes on after it', async () => {
-    const before = { there: (await pairOf(there)).sent, back: (await pairOf(back)).sent };
     await set(placed('cut', { kind: 'cut' }, [there]));
+    // Connections of earlier tests may send a packet until the cut is in force.
+    const before = { there: (await pairOf(there)).sent, back: (await pairOf(back)).sent };
     const held = exchange(100_000);
     await expect.poll(async () => (await pairOf(there)).rules[0]?.lost).toBeGreaterThan(0);
     // The other way is whole, and so is the way to others: n2 is heard, and not answered.
