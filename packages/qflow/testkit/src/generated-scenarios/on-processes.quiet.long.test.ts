@@ -25,11 +25,17 @@ describe('generated scenarios on processes and faulty disks', { ...unless(whyNoF
     ['remove-member', 'removed-member-refuses'],
     ['fill-store', 'full-store-empties'],
   ])('pass sound nodes with the step %s', async (step, check) => {
-    const { verdict, reason, checks } = await run({ ...scenariosWith(step, 1, processes())[0]!, target: qflow() });
-    const passed = checks.filter((one) => one.verdict === 'pass').map(({ name }) => name);
+    const wanted = [check, 'blocks-true', 'documents-merged'];
+    let passed: readonly string[] = [];
+    // The workload draws its subjects, so a short run may add to no document.
+    for (const scenario of scenariosWith(step, 3, processes())) {
+      const { verdict, reason, checks } = await run({ ...scenario, target: qflow() });
+      expect(verdict, reason).toBe('pass');
+      passed = checks.filter((one) => one.verdict === 'pass').map(({ name }) => name);
+      if (wanted.every((name) => passed.includes(name))) break;
+    }
 
-    expect(verdict, reason).toBe('pass');
-    expect(passed).toEqual(expect.arrayContaining([check, 'blocks-true', 'documents-merged']));
+    expect(passed).toEqual(expect.arrayContaining(wanted));
   });
 
   test.each<HostBug & { bug: string; step: string; check: string }>([
