@@ -78,15 +78,15 @@ export const detections: readonly Detection[] = [
     brokenNode: 'waits-for-time-out',
     by: ['recovery-times', 'suspects-lost-leaders'],
     leastShare: 0.75,
-    // It takes a minute; the same check sees the same bug in the next row.
     where: ['simulation'],
   },
   {
-    experiment: 'nodes/failure-during-consensus',
+    // This experiment keeps a leader down for a whole time-out. A fast machine ends a plain restart before the time-out is over.
+    experiment: 'nodes/recovery-time-analysis',
     brokenNode: 'waits-for-time-out',
+    // A busy machine could fail the check of times without the bug.
     by: ['suspects-lost-leaders'],
     leastShare: 0.75,
-    // In simulation a node is back before anybody's time is over.
     where: ['processes'],
   },
   {
