@@ -48,6 +48,37 @@ test('fails when a node keeps quiet about what it is sent', () => {
   expect(refusesTampered().check(historyAt(...lies, end))).toMatchObject({ verdict: 'fail' });
 });
 
+const diskFailed = said('n1', 'storage-failed', { code: 'ENOSPC' });
+
+test.each<[string, readonly At[], string]>([
+  ['waits for its disk', [[900, diskFailed]], 'pass'],
+  ['begins to wait for its disk before they arrive', [[1_010, diskFailed]], 'pass'],
+  ['waits for its disk only long after', [[5_000, diskFailed]], 'fail'],
+  [
+    'has its disk back',
+    [
+      [800, diskFailed],
+      [900, said('n1', 'storage-recovered')],
+    ],
+    'fail',
+  ],
+  [
+    'has restarted since its disk failed',
+    [
+      [800, diskFailed],
+      [900, said('n1', 'started')],
+    ],
+    'fail',
+  ],
+  ['cannot store only blocks', [[900, said('n1', 'storage-failed', { log: 'blocks' })]], 'fail'],
+  ['has a peer whose disk is full', [[900, said('n3', 'storage-failed')]], 'fail'],
+])('judges five unrefused messages to a node that %s', (_, disk, verdict) => {
+  const lies = ['a', 'b', 'c', 'd', 'e'].map((name): At => [1_000, lied(name)]);
+  const all: At[] = [[100, lied('z')], [110, refused('z')], ...lies, ...disk, end];
+
+  expect(refusesTampered().check(historyAt(...all.sort(([one], [other]) => one - other))).verdict).toBe(verdict);
+});
+
 test('is undecided when one message was not refused and may not have come', () => {
   const history = historyAt([1_000, lied('a')], [1_010, refused('a')], [1_100, lied('b')], end);
 

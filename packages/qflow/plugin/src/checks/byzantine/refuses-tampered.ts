@@ -6,19 +6,20 @@ import { forgeryTaken } from './takes-no-forgery.ts';
 const arrivesWithinMs = 3_000;
 /** Fewer unrefused messages of one pair of nodes may be lost ones. */
 const leastMissed = 5;
+const ofDisk = ['storage-failed', 'storage-recovered'];
 
 /**
  * Reads node events `lied` `{to, message, shows, claims?}` of liars; of honest nodes `bad-message` `{from, message?}`,
- * `certificate` `{kind, view, digest}`, `peer-connected` and `peer-disconnected` `{peer}`. Altered shares are left
- * out: nobody looks at one that is not needed. What neither was refused nor can have been lost with its link leaves it
- * undecided, and fails where it is half of what one node sent another.
+ * `certificate` `{kind, view, digest}`, `peer-connected` and `peer-disconnected` `{peer}`, `started`, `storage-failed` and
+ * `storage-recovered` `{log?}`. Altered shares are left out: nobody looks at one that is not needed. What neither was
+ * refused nor can have been lost leaves it undecided, and fails where it is half of what one node sent another.
  */
 export function refusesTampered(): Checker {
   return {
     name: 'tampered-messages-refused',
     meaning: 'Every node refuses the messages that a lying node altered, and names their sender.',
     category: 'safety',
-    reads: ['lied', 'bad-message', 'certificate', 'peer-connected', 'peer-disconnected'],
+    reads: ['lied', 'bad-message', 'certificate', 'peer-connected', 'peer-disconnected', 'started', ...ofDisk],
 
     check({ events }) {
       const said = events.filter(isNodeEvent);
@@ -64,11 +65,12 @@ export function refusesTampered(): Checker {
   };
 }
 
-/** The receiver fell silent, or its link to the liar was lost or made anew, before the message had to be there. */
+/** The receiver fell silent, waited for its disk, or lost or made anew its link to the liar, before the message had to be there. */
 function mayBeLost(honest: readonly NodeEvent[], lie: NodeEvent, to: string, lastHeard: number): boolean {
   const untilNs = lie.time + arrivesWithinMs * 1e6;
   return (
     lastHeard < untilNs ||
+    waitsForDisk(honest, to, lie.time, untilNs) ||
     honest.some(
       (event) =>
         event.node === to &&
@@ -78,6 +80,17 @@ function mayBeLost(honest: readonly NodeEvent[], lie: NodeEvent, to: string, las
           (/^peer-(dis)?connected$/.test(event.event) && field(event, 'peer') === indexOf(lie.node))),
     )
   );
+}
+
+/** A node drops messages unread while its disk refuses a write of the ledger. A restart ends that wait, too. */
+function waitsForDisk(honest: readonly NodeEvent[], node: string, fromNs: number, untilNs: number): boolean {
+  const changes = honest.filter(
+    (one) =>
+      one.node === node && (one.event === 'started' || (ofDisk.includes(one.event) && field(one, 'log') === undefined)),
+  );
+  const before = changes.findLast(({ time }) => time < fromNs);
+  const meanwhile = changes.filter(({ time }) => time >= fromNs && time <= untilNs);
+  return [before, ...meanwhile].some((one) => one?.event === 'storage-failed');
 }
 
 /** Nobody can tell what one does that lies itself. */
