@@ -1,7 +1,10 @@
 import type { Conditions } from '@qflow/core';
 import { createWorld } from '@qflow/simulation';
 import { expect, test } from 'vitest';
+import { fakeTarget } from '../compliance/fake-target.ts';
+import { liveHistory } from '../compliance/live-history.ts';
 import { imposeConditions, worldOf } from './conditions.ts';
+import { simulation } from './simulation.ts';
 
 const usual: Conditions = { link: null, limits: { linkQueueBytes: null }, machines: [], disks: [], clocks: [] };
 
@@ -39,4 +42,26 @@ test('machines, disks and clocks become as asked, and those of nodes that there 
   expect(world.machineClock(0).calendarMs() - before).toBeCloseTo(200 - 5_000);
   expect(world.machineClock(0).machineMs()).toBeCloseTo(200);
   expect(world.machineClock(1).machineMs()).toBeCloseTo(210);
+});
+
+test('a node reports a jump of its calendar when it starts after that jump', async () => {
+  const history = liveHistory();
+  const clocks = [{ node: 1, rate: 1, jump: { atMs: 10_000, byMs: 60_000 } }];
+  const request = { target: fakeTarget(), size: 2, seed: 1, runId: 'run', history };
+  const cluster = await simulation().deploy({ ...request, conditions: { ...usual, clocks } });
+  async function restartAll(): Promise<void> {
+    for (const node of cluster.nodes) {
+      await cluster.processes!.kill(node);
+      await cluster.processes!.start(node);
+    }
+  }
+
+  await restartAll();
+  await cluster.clock.sleep(15_000 - cluster.clock.nowNs() / 1e6);
+  await restartAll();
+  await cluster.stop();
+
+  expect(history.events.filter((one) => 'event' in one && one.event === 'calendar-jumped')).toMatchObject([
+    { node: 'n2', value: { byMs: 60_000, agoMs: expect.closeTo(5_000, -3) } },
+  ]);
 });

@@ -29,6 +29,13 @@ export function imposeConditions(world: World, { machines, disks, clocks }: Cond
   }
 }
 
+/** The jump that a node's calendar has made so far, or null. */
+export function pastJump(world: World, { clocks }: Conditions, node: number): { byMs: number; agoMs: number } | null {
+  const jump = clocks.find((clock) => clock.node === node)?.jump ?? null;
+  const nowMs = world.clock.monotonicMs();
+  return jump === null || jump.atMs > nowMs ? null : { byMs: jump.byMs, agoMs: nowMs - jump.atMs };
+}
+
 /** Once the nodes have the initial content of their disks. */
 export function imposeDiskErrors(world: World, { limits: { diskErrors } }: Conditions): void {
   for (let node = 0; diskErrors !== undefined && node < world.size; node++) {

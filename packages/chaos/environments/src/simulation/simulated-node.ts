@@ -82,14 +82,14 @@ const askAgainMs = 200;
 /** From the end of a connection until the client notices. */
 const noticedMs = 0.1;
 
-/** @param told of each death, and of what the node threw where it died of that */
+/** @param told of each start and each death, and of what the node threw where it died of that */
 export function simulatedNode(
   node: ClusterNode,
   world: World,
   prepared: PreparedTarget,
   clock: Pick<VirtualClock, 'settled'>,
   clients: ClientLinks,
-  told: { died(cause: CauseOfDeath): void; ended(): void },
+  told: { started(): void; died(cause: CauseOfDeath): void; ended(): void },
 ): SimulatedNode {
   const { index, name } = node;
   let lives = 0;
@@ -237,6 +237,7 @@ export function simulatedNode(
       } finally {
         disk.set({ failure });
       }
+      told.started();
     },
 
     crash: () => end(),

@@ -11,13 +11,14 @@ import {
 } from '@qflow/core';
 import { untilReady } from '@qflow/host';
 import { callRuleKinds } from '@qflow/links';
+import type { Json } from '@qflow/ports';
 import { createWorld, idealVoters, type WorldSettings } from '@qflow/simulation';
 import { extensionSlot } from '../extension-slot.ts';
 import { harmOf } from '../harm.ts';
 import { releasedMembers, withReleasedFolder } from '../released-extension.ts';
 import { slowing } from '../turns.ts';
 import { clientLinks } from './client-links.ts';
-import { imposeConditions, imposeDiskErrors, worldOf } from './conditions.ts';
+import { imposeConditions, imposeDiskErrors, pastJump, worldOf } from './conditions.ts';
 import { diskControl, processControl, selfHarm, simulatedTurns } from './controls.ts';
 import { Watchdog } from './endless/watchdog.ts';
 import { linkControl } from './link-control.ts';
@@ -89,12 +90,19 @@ async function deploy(request: DeployRequest, options: SimulationOptions, watchd
   const toClients = clientLinks(world);
   const nodes = Array.from({ length: size }, (_, index): SimulatedNode => {
     const node = { name: `n${index + 1}`, index };
+    const report = (event: string, value: Json): void =>
+      history.nodeEvent({ node: node.name, honest: true, time: clock.nowNs(), event, value });
     return simulatedNode(node, world, prepared, clock, toClients, {
+      started() {
+        // An event at the time of the jump could make a dead node look alive.
+        const jump = conditions === undefined ? null : pastJump(world, conditions, index);
+        if (jump !== null) report('calendar-jumped', jump);
+      },
       ended() {
         turns.forget(node.name);
         extension.onExit(node.name);
       },
-      died: (value) => history.nodeEvent({ node: node.name, honest: true, time: clock.nowNs(), event: 'died', value }),
+      died: (cause) => report('died', cause),
     });
   });
   const nodeOf = (node: ClusterNode): SimulatedNode => nodes[node.index]!;

@@ -133,6 +133,28 @@ test.each([
   expect(programsKeepTime({ spareMs: 500 }).check(history).verdict).toBe(verdict);
 });
 
+test.each([
+  { second: 'jumped during the wait', verdict: 'pass' },
+  { second: 'is the first one again', node: 'n1', verdict: 'fail' },
+  { second: 'jumped back', byMs: -60_000, verdict: 'fail' },
+  { second: 'jumped before the launch', agoMs: 450, verdict: 'fail' },
+  { second: 'restarted after the end', atMs: 950, verdict: 'fail' },
+])(
+  'a wait ends early after two of four nodes restart with a moved calendar, and the second $second: $verdict',
+  ({ node = 'n2', byMs = 60_000, agoMs = 100, atMs = 500, verdict }) => {
+    const all: At[] = [
+      ...['n1', 'n2', 'n3', 'n4'].map((name): At => [0, said(name, 'started')]),
+      ...asked(100, 'launch', 'p', { takes: { leastMs: 1_000, mostMs: 2_000 } }, 'x1'),
+      [400, said('n1', 'calendar-jumped', { byMs: 60_000, agoMs: 100 })],
+      [atMs, said(node, 'calendar-jumped', { byMs, agoMs })],
+      [900, said('n1', 'execution-ended', { execution: 'x1' })],
+    ];
+    const history = historyAt(...all.sort(([one], [other]) => one - other));
+
+    expect(programsKeepTime({ spareMs: 500 }).check(history).verdict).toBe(verdict);
+  },
+);
+
 test.each<[string, readonly At[], Json, string, string]>([
   ['shows its own entry', [], ['e1'], 'n1', 'pass'],
   ['lacks its own entry', [], [], 'n1', 'fail'],

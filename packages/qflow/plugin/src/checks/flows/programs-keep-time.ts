@@ -17,7 +17,7 @@ import { field } from '../field.ts';
 const DRIFT = 1.06;
 
 /**
- * Reads operations `launch`, node events `execution-ended` and the phase `final-reads`.
+ * Reads operations `launch`, node events `execution-ended` and `calendar-jumped`, and the phase `final-reads`.
  * @param spareMs for all that is not waiting
  */
 export function programsKeepTime({ spareMs }: { readonly spareMs: number }): Checker {
@@ -30,7 +30,8 @@ export function programsKeepTime({ spareMs }: { readonly spareMs: number }): Che
     check(history) {
       const wellNs = history.events.find((one) => isPhase(one) && one.phase === FINAL_READS)?.time ?? Infinity;
       const ends = new Map<unknown, NodeEvent>();
-      for (const said of history.events.filter(isNodeEvent).toReversed()) {
+      const reports = history.events.filter(isNodeEvent);
+      for (const said of reports.toReversed()) {
         if (said.event === 'execution-ended') ends.set(field(said, 'execution'), said);
       }
       let judged = 0;
@@ -40,7 +41,7 @@ export function programsKeepTime({ spareMs }: { readonly spareMs: number }): Che
         judged += 1;
         const [tookMs, wellMs] = [(end.time - launch.invocation.time) / 1e6, (end.time - wellNs) / 1e6];
         const flaw =
-          tookMs < takes.leastMs / DRIFT
+          tookMs < takes.leastMs / DRIFT && !mayEndEarly(reports, launch.invocation.time, end.time)
             ? `has to wait for ${takes.leastMs} ms, and ended after ${Math.round(tookMs)} ms`
             : wellMs > takes.mostMs * DRIFT + spareMs
               ? `waits for ${takes.mostMs} ms at most, and ended ${Math.round(wellMs)} ms after the recovery`
@@ -52,3 +53,17 @@ export function programsKeepTime({ spareMs }: { readonly spareMs: number }): Che
     },
   };
 }
+
+/** A restarted node goes on with a wait by its calendar. So f + 1 nodes end a wait early if their calendars jumped ahead during it. */
+function mayEndEarly(reports: readonly NodeEvent[], fromNs: number, untilNs: number): boolean {
+  const misled = reports.filter(
+    (one) =>
+      one.event === 'calendar-jumped' &&
+      Number(field(one, 'byMs')) > 0 &&
+      one.time - Number(field(one, 'agoMs')) * 1e6 >= fromNs &&
+      one.time <= untilNs,
+  );
+  return countOfNodes(misled) * 3 >= countOfNodes(reports);
+}
+
+const countOfNodes = (reports: readonly NodeEvent[]): number => new Set(reports.map(({ node }) => node)).size;
