@@ -10,7 +10,14 @@ export interface Tally {
 }
 
 /** The framework writes these, whatever a node does. */
-const watchers: ReadonlySet<string> = new Set(['links', 'resources', 'traffic', 'copies', 'besieged']);
+const watchers: ReadonlySet<string> = new Set([
+  'links',
+  'resources',
+  'traffic',
+  'copies',
+  'besieged',
+  'calendar-jumped',
+]);
 
 /**
  * What a run came through, told coarsely enough that two runs can be alike: which event followed which on a node, and roughly
