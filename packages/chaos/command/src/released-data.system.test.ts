@@ -268,6 +268,51 @@ describe('release 7b04b9f5', () => {
   });
 });
 
+describe('release f7c2f10e', () => {
+  test('its result is read whole, its reports name each finding, and its history is parsed', () => {
+    const { files } = unpack('f7c2f10e');
+    const stored = JSON.parse(readFileSync(files(/result\.json$/)[0]!, 'utf8'));
+    const history = gunzipSync(readFileSync(files(/history\.jsonl\.gz$/)[0]!)).toString();
+
+    const result = resultSchema.parse(stored);
+
+    expect(result).toMatchObject(stored);
+    for (const format of formats.filter(({ name }) => ['json', 'html', 'markdown', 'sarif'].includes(name)))
+      for (const { id } of stored.findings) expect(JSON.stringify(format.render(result)), format.name).toContain(id);
+    expect(parseHistory(history).events).toHaveLength(history.trimEnd().split('\n').length);
+  });
+
+  test('its result is read with the keys that related it to earlier releases', () => {
+    const stored = JSON.parse(readFileSync(unpack('f7c2f10e').files(/result\.json$/)[0]!, 'utf8'));
+    const marked = structuredClone(stored);
+    for (const endpoint of marked.endpoints) {
+      Object.assign(endpoint, { isNew: true, since: 4, formerName: 'POST /cards' });
+      for (const path of endpoint.paths ?? []) Object.assign(path, { since: 3, formerId: 'abcdef' });
+    }
+    marked.findings[0].isExcused = true;
+
+    expect(resultSchema.parse(marked)).toEqual(resultSchema.parse(stored));
+  });
+
+  test('an update of its baseline file keeps the reason, the date and the comment', {
+    ...withPostgres,
+    timeout: 240_000,
+  }, async () => {
+    const { command, directory } = unpack('f7c2f10e');
+    symlinkSync(fileURLToPath(new URL('../../../../node_modules', import.meta.url)), join(directory, 'node_modules'));
+    const file = join(directory, 'program/chaos-baseline.yaml');
+    const before = readFileSync(file, 'utf8');
+    const line = 'test races program/chaos.yaml --test spend --baseline program/chaos-baseline.yaml';
+
+    const gated = await command(`${line} --out gated`);
+    const updated = await command(`${line} --update-baseline --out updated`);
+
+    expect([gated.code, updated.code], gated.output + updated.output).toEqual([0, 0]);
+    expect(readFileSync(file, 'utf8')).toContain('revision: 5');
+    expect(readFileSync(file, 'utf8')).toContain(/# Agreed.*until: 2099-12-31/s.exec(before)![0]);
+  });
+});
+
 test.each(['e9d4bd4', 'fa8c74e2'])(
   'the faults of a killed run of %s are found and removed',
   unless(process.platform === 'linux' ? null : 'needs Linux'),
