@@ -1,4 +1,4 @@
-import { kinds, kindsOfStart, newKindsIn } from '../../packages/chaos/calls/src/kinds/catalogue.ts';
+import { kinds, kindsOfStart } from '../../packages/chaos/calls/src/kinds/catalogue.ts';
 import { kindsOfCommands } from '../../packages/chaos/calls/src/kinds/commands.ts';
 import type { Ability, Kind } from '../../packages/chaos/calls/src/kinds/kind.ts';
 import { page, table } from './markdown.ts';
@@ -6,21 +6,13 @@ import { page, table } from './markdown.ts';
 const lackingInTests: readonly Ability[] = ['connections', 'background', 'deployments'];
 
 export function kindsPage(): string {
-  const warnsIn = (kind: Kind): string =>
-    Object.entries(newKindsIn)
-      .flatMap(([name, newKinds]) => (newKinds.includes(kind) ? name : []))
-      .join(', ');
-  const ofRequests = (some: readonly Kind[]): string =>
-    table(
-      [...columns, 'only warns in'],
-      some.map((kind) => [...rowOf(kind), warnsIn(kind)]),
-    );
+  const ofRequests = (some: readonly Kind[]): string => table(columns, some.map(rowOf));
   const needsServer = ({ needs }: Kind): boolean => needs.some((one) => lackingInTests.includes(one));
   const isShared = ({ name }: Kind): boolean => kinds.some((kind) => kind.name === name);
 
   return page(
     '# Kinds of case',
-    'This page is printed from the catalogue of [`races` and `calls`](../races-and-calls.md). Where a kind only warns, its cases come last, and its findings belong to the check `new-cases`. `--fail-on warning` fails the run on them. `--quick` has no burst and no unanswered call, and in traffic no kind that only warns. `leftOut` in `result.json` names each kind that could not run.',
+    'This page is printed from the catalogue of [`races` and `calls`](../races-and-calls.md). A finding of any kind fails the run, unless it is [a note](test-findings.md#levels). `--quick` has no burst and no unanswered call. `leftOut` in `result.json` names each kind that could not run.',
     '## For requests',
     ofRequests(kinds.filter((kind) => !needsServer(kind))),
     '## For a running server',

@@ -152,8 +152,6 @@ export interface Route {
   /** With all prefixes, and with `{name}` for each parameter in any framework: `/api/cards/{id}/spend`. */
   readonly template: string;
   readonly params: Readonly<Record<string, string>>;
-  /** The template of 0.5.0, where that differs. Empty: that release knew no route. */
-  readonly formerTemplate?: string | undefined;
 }
 
 export const CALL_KINDS = ['handler', 'procedure', 'graphql', 'task', 'command', 'function'] as const;
@@ -196,8 +194,8 @@ export interface TestRequest {
   /** A pause would serve its cases from forks. */
   readonly forks: boolean;
   readonly call?: Call | undefined;
-  /** 0.5.0 did not see the requests of this client. */
-  readonly isNew?: boolean | undefined;
+  /** It goes to a server or a handler that the tests may have made themselves, to stand for a provider. */
+  readonly mayBeStandIn?: boolean | undefined;
 }
 
 /** The response that a test has got. An exception counts as 500. */

@@ -15,7 +15,7 @@ import {
   items,
   outsideNamed,
 } from '@qflow/systems';
-import { type CheckName, NEW_CASES } from './cases/check-table.ts';
+import type { CheckName } from './cases/check-table.ts';
 import { callsReached, checkOf } from './cases/checks.ts';
 import { runnableCommands } from './harness/commands.ts';
 import { instrumentsOf } from './harness/instruments.ts';
@@ -44,7 +44,6 @@ const ofRequests: readonly CheckName[] = [
   'serves-again',
   'across-systems',
   'clean-responses',
-  NEW_CASES,
 ];
 const ofSuites = {
   races: {
@@ -56,7 +55,7 @@ const ofSuites = {
   calls: {
     when: 'any one of its calls fails',
     expectation: 'The request has all of its effect or none, nothing happens twice, and nothing stays locked.',
-    checks: ['all-or-nothing', 'at-most-once', 'retry-completes'],
+    checks: ['all-or-nothing', 'at-most-once', 'retry-completes', 'keeps-trying'],
   },
 } as const;
 
@@ -119,7 +118,7 @@ const faults = (application: Application, operation: ItemOperation): Definition 
   name: `calls/${slugOf(application, operation)}`,
   question: `Does ${operation.name} stay right when ${ofSuites.calls.when}?`,
   expectation: ofSuites.calls.expectation,
-  checks: ['lives', ...ofSuites.calls.checks, ...ofRequests, 'keeps-trying'],
+  checks: ['lives', ...ofSuites.calls.checks, ...ofRequests],
   cases: {
     description: `cut each call of ${operation.name}, fail it, lose its response, and kill its caller`,
     needs,

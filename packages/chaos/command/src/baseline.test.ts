@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fail, inconclusive, pass } from '@qflow/checkers';
-import { at, crash, experiment, REVISIONS, register, seconds } from '@qflow/core';
+import { at, crash, experiment, register, seconds } from '@qflow/core';
 import { CALLER, catalogues, overridden } from '@qflow/runner';
 import type { RunFlags } from '@qflow/runner/terminal';
 import { expect, onTestFinished, test, vi } from 'vitest';
@@ -13,16 +13,17 @@ import { ChaosTestSuite } from './library/suite.ts';
 
 vi.setConfig({ testTimeout: 120_000 });
 
-/** Only this release sees the column `views`. */
 function lostUpdate(id: string, ...columns: string[]) {
   const piece = { endpoint: 'pay', trigger: 'race', kind: 'wrong column', table: 'bills' };
-  const damage = columns.map((name) => ({
-    ...piece,
-    columns: [name],
-    ...(name === 'views' && { since: REVISIONS.latest }),
-  }));
+  const damage = columns.map((name) => ({ ...piece, columns: [name] }));
   const rest = { consequence: 'data', cases: [], lanes: [], steps: [], differences: [] };
-  return fail('lost', [{ type: 'finding', id: `c0-0000000${id}`, formerIds: ['c0-00000000'], damage, ...rest }]);
+  return fail('lost', [{ type: 'finding', id: `c0-0000000${id}`, damage, ...rest }]);
+}
+
+function serverError(table: string) {
+  const damage = [{ endpoint: 'pay', trigger: 'race', kind: 'server error', table }];
+  const rest = { consequence: 'crash', cases: [], lanes: [], steps: [], differences: [] };
+  return fail('500', [{ type: 'finding', id: 'clean-responses-0000000e', damage, ...rest }]);
 }
 
 const verdicts = {
@@ -30,7 +31,8 @@ const verdicts = {
   A: lostUpdate('a', 'cents', 'count'),
   b: lostUpdate('b', 'count'),
   v: lostUpdate('a', 'count', 'views'),
-  V: lostUpdate('a', 'cents', 'count', 'views'),
+  e: serverError('members'),
+  E: serverError('bills'),
   x: fail('the row holds 4711', []),
   '?': inconclusive('no evidence'),
   '.': pass(),
@@ -170,31 +172,55 @@ test('an expired entry fails its finding, although another has the same damage',
   expect([await ran({ a: 'a' }), await ran({ b: 'b' })]).toEqual([0, 1]);
 });
 
-test('an entry of 0.4.0 accepts by its id, until an update gives it damage', async () => {
+test('an entry without damage accepts by its id, until an update gives it damage', async () => {
   const { ran, read, write } = project();
-  write('findings:\n  # Ann knows\n  - finding: c0-00000000\n    experiments: [own/a]\n    why: small\n');
+  write('findings:\n  # Ann knows\n  - finding: c0-0000000a\n    experiments: [own/a]\n    why: small\n');
 
   expect([await ran({ a: 'A' }), await ran({ a: 'a' }, update), await ran({ a: 'A' })]).toEqual([0, 0, 1]);
   expect(read()).toMatch(/# Ann knows\n +- finding: c0-0000000a\n.*why: small/s);
 });
 
-test('damage that an earlier release could not see only warns under its file, until a whole update', async () => {
+test('further damage fails under the file of an earlier release, and one line explains that', async () => {
   const { ran, read, write, said } = project();
-  await ran({ a: 'a', b: 'a' }, update);
+  await ran({ a: 'a' }, update);
   expect(await ran({ a: 'v' })).toBe(1);
-  write(read().replace(/^revision.*\n/m, ''));
+  expect(said()).not.toContain('earlier release');
+  write(read().replace('revision: 5', 'revision: 4'));
 
-  expect([
-    await ran({ a: 'v' }),
-    await ran({ a: 'V' }),
-    await ran({ a: 'v' }, { ...update, updateBaseline: false, failOn: 'warning' }),
-    await ran({ a: 'v' }, { ...update, updateBaseline: false, failOn: 'error' }),
-  ]).toEqual([0, 1, 1, 0]);
-  expect(said()).toContain('from a version that could not see this');
-  expect([await ran({ a: 'a' }, update), await ran({ b: 'v' })]).toEqual([0, 0]);
-  expect([await ran({ a: 'a', b: 'a' }, update), await ran({ b: 'v' })]).toEqual([0, 1]);
-  await ran({ a: 'v' }, update);
-  expect(read()).not.toContain('since');
+  expect([await ran({ a: 'a' }), await ran({ a: 'v' })]).toEqual([0, 1]);
+  expect(said().match(/is from an earlier release, which tested less/g)).toHaveLength(1);
+});
+
+const warned = (id: string, experiment: string, more = '') => `
+  - finding: ${id}
+    experiments: [${experiment}]${more}
+    damage: [{ endpoint: pay, trigger: race, kind: server error, warning: true }]`;
+
+test('damage that an earlier release stored as a warning accepts its error, under any id', async () => {
+  const { ran, read, write } = project();
+  write(`revision: 4\nfindings:${warned('new-cases-00000001', 'own/a', '\n    why: rare')}\n`);
+
+  expect([await ran({ a: 'e' }), await ran({ a: 'e' }, update)]).toEqual([0, 0]);
+  expect(read()).toMatch(/^revision: 5\nfindings:\n +- finding: clean-responses-0000000e\n.*why: rare/s);
+  expect(read()).not.toMatch(/new-cases|warning/);
+  expect([await ran({ a: 'e' }), await ran({ a: 'E' })]).toEqual([0, 1]);
+});
+
+test('an entry of an earlier release still accepts its error after an update that has not run it', async () => {
+  const { ran, write } = project();
+  write(`findings:${warned('clean-responses-00000001', 'own/b')}\n`);
+
+  expect([await ran({ a: '.' }, update), await ran({ b: 'e' })]).toEqual([0, 0]);
+});
+
+test('an unmatched entry of an earlier release is not called fixed, and an update keeps it for its reason', async () => {
+  const { ran, read, write, said } = project();
+  const entries = [warned('c0-00000001', 'own/a'), warned('c0-00000002', 'own/a', '\n    why: rare')];
+  write(`findings:${entries.join('')}\n`);
+
+  expect([await ran({ a: '.' }), await ran({ a: '.' }, update)]).toEqual([0, 0]);
+  expect(said()).not.toContain('is fixed');
+  expect(read().match(/c0-\d+/g)).toEqual(['c0-00000002']);
 });
 
 test.each([

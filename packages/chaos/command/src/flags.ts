@@ -1,7 +1,7 @@
 import { type Command, Option } from 'commander';
 
 export const failOnHelp =
-  'what makes the run fail: fail, regression, inconclusive (the default), or also error or warning';
+  'what makes the run fail: fail, regression, inconclusive (the default), only wrong-data, or also each warning';
 export const baselineHelp = 'a YAML file of known findings; only other findings fail the run';
 export const updateBaselineHelp = 'write the findings into the baseline file, and remove its entries that are fixed';
 
@@ -130,7 +130,7 @@ const flagsOfTest: Readonly<Record<string, Readonly<Record<string, string>>>> = 
   'What to do with the result:': {
     '--baseline': baselineHelp,
     '--update-baseline': updateBaselineHelp,
-    '--fail-on': 'also fail the run for findings of the level "error", or for every "warning"',
+    '--fail-on': 'wrong data and errors fail the run; "wrong-data" asks for less, and "warning" adds the notes',
     '--out': 'write the result, the reports and the logs to this directory (default: results/<run>)',
     '--report': 'write these beside JSON: html, junit, markdown, csv, sarif, with commas between (html)',
     '--verbose': 'print all findings in full, and the tables of cases',

@@ -8,8 +8,7 @@ export {
   type Pairing,
   pairingSchema,
 } from './baseline/damage.ts';
-export { entryOfFinding, namesFinding, newDamageOf } from './baseline/known-damage.ts';
-export { REVISIONS, revisionOf, sinceOfAll } from './baseline/revision.ts';
+export { entryOfFinding, newDamageOf } from './baseline/known-damage.ts';
 export { type NameMatcher, nameMatcher } from './baseline/written-names.ts';
 export { messageOf } from './cluster/bounded.ts';
 export type { CallTap, DisconnectOptions, HttpWrite, TapReading, TracedCall, Trap } from './cluster/call-tap.ts';

@@ -1,3 +1,4 @@
+export { noteOnUpgrade } from './baseline/migrate.ts';
 export { baselineOf } from './baseline/read.ts';
 export { updateBaseline } from './baseline/update.ts';
 export { acceptRules } from './configuration/accept.ts';

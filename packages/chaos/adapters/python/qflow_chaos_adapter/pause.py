@@ -70,9 +70,9 @@ def commit_and_hold(send: Sender) -> None:
         tool.tell("decline", cause="transaction")
 
 
-def is_wanted(request: Request, send: Sender, route: Route | None, is_new: bool = False) -> bool:
-    """`is_new` tells that 0.5.0 did not see the requests of this client."""
-    context, pauses = announce(request, send, route, isNew=is_new)
+def is_wanted(request: Request, send: Sender, route: Route | None, may_be_stand_in: bool = False) -> bool:
+    """`may_be_stand_in` tells that the tests may have made its server themselves, to stand for a provider."""
+    context, pauses = announce(request, send, route, mayBeStandIn=may_be_stand_in)
     _open.append(context)
     return pauses
 

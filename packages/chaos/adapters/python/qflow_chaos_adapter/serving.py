@@ -10,7 +10,6 @@ T = TypeVar("T")
 
 
 class _Renamed(TypedDict, total=False):
-    formerTemplate: str
 
 
 class Route(_Renamed):

@@ -64,14 +64,10 @@ export type Alarm<Name extends RuleName = RuleName> = {
       readonly effect?: Effect | undefined;
       /** A recorded read that fails over the effect, beyond those that are compared. */
       readonly brokenRead?: { readonly name: string; readonly status: number };
-      /** The alarms that 0.4.0 raised in its place. Users' files hold their ids. */
-      readonly formerly?: readonly Alarm[];
-      /** The first of `REVISIONS` that raised it. */
-      readonly since?: number;
+      /** Without that read it would have been a note. */
+      readonly isRaisedByRead?: boolean;
     };
 }[Name];
-
-export const isStuckJob = (alarm: Alarm): boolean => alarm.rule === 'lost-job' && alarm.stuckAt !== undefined;
 
 export const causeOf = ({ rule, subject }: Alarm): string => `${rule}: ${subject}`;
 

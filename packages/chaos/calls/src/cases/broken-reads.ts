@@ -56,11 +56,10 @@ export async function withBrokenReads(
   const brokenRead = results.get(key);
   if (brokenRead === undefined) return attempt;
   const warnings = alarms.filter(({ rule }) => onlyWarns(rule));
-  const formerly = failure !== alarm && { formerly: warnings.flatMap((one) => one.formerly ?? one) };
   return {
     ...attempt,
     alarms: [
-      { ...failure, brokenRead, ...formerly },
+      { ...failure, brokenRead, isRaisedByRead: failure !== alarm },
       ...alarms.filter((one) => one !== alarm && !warnings.includes(one)),
     ],
   };

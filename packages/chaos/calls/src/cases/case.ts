@@ -22,10 +22,8 @@ export interface Attempt {
 
 /** A request of a case, as its findings need it. */
 export interface CaseRequest
-  extends Pick<Entry, 'formerName' | 'path' | 'stateFields' | 'lacksResponse' | 'guessedAs' | 'isOfOtherActor'>,
-    Pick<Scenario, 'isOfNewPath' | 'isOfReader'> {
-  /** The first of `REVISIONS` that could see all that its case sees. */
-  readonly since?: number | undefined;
+  extends Pick<Entry, 'path' | 'stateFields' | 'lacksResponse' | 'guessedAs' | 'isOfOtherActor'>,
+    Pick<Scenario, 'isOfReader'> {
   readonly test?: string;
   /** Of its entry, whatever its key and value are. It is part of the ids of findings. */
   readonly name: string;
@@ -88,8 +86,6 @@ export interface Case {
   readonly callsAsSecond?: readonly (readonly Point[])[];
   /** For titles, where no call fails and no two requests race, as in `a burst of orders ends`. */
   readonly occasion?: string;
-  /** Whether this alarm fails although its kind is new, since the earlier pass was a wrong result. */
-  corrects?(alarm: Alarm): boolean;
   /** Null: its call was not made. */
   attempt(): Promise<Attempt | null>;
   /** Takes more fault-free samples, before a failure is believed. */

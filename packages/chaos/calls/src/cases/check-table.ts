@@ -2,10 +2,7 @@ import type { Checker } from '@qflow/checkers';
 
 type Check = Pick<Checker, 'meaning' | 'category' | 'onlyWarns'>;
 
-/** Has all findings of the kinds that are new to their source. */
-export const NEW_CASES = 'new-cases';
-
-/** The checks of `races` and `calls`, by the names that `accept` takes. */
+/** The checks of `races` and `calls`, by the names that `accept` takes. One with `onlyWarns` has only rules for notes. */
 export const checks = {
   lives: { category: 'recovery', meaning: 'No process of the application exits by itself.' },
   'serial-order': {
@@ -38,12 +35,10 @@ export const checks = {
   },
   'across-systems': {
     category: 'safety',
-    onlyWarns: true,
     meaning: 'A failed request leaves nothing in any system, and no message is sent twice.',
   },
   'clean-responses': {
     category: 'safety',
-    onlyWarns: true,
     meaning: 'A race or a failed call leads to no response that misleads its client.',
   },
   'exact-state': {
@@ -53,18 +48,12 @@ export const checks = {
   },
   'keeps-trying': {
     category: 'recovery',
-    onlyWarns: true,
     meaning: 'The application connects again after a dependency has refused its logins for a moment.',
   },
   'runs-twice': {
     category: 'recovery',
     onlyWarns: true,
     meaning: 'A command of "before" that has finished can run again.',
-  },
-  [NEW_CASES]: {
-    category: 'recovery',
-    onlyWarns: true,
-    meaning: 'The application also survives the kinds of case that earlier versions did not run here.',
   },
   'same-outcome': {
     category: 'safety',

@@ -1,14 +1,12 @@
 import { type Mismatch, pairsIn } from '../effects/compare.ts';
 import { type NoiseKind, noiseAmong } from '../effects/noise.ts';
-import { type Alarm, brokenReadIn, type RuleName, shownByReads } from './alarm.ts';
-import { type CheckName, checks, NEW_CASES } from './check-table.ts';
-import type { Sighting } from './findings/sighting.ts';
+import { type Alarm, brokenReadIn, type RuleName, shownByReads, storedDifferences } from './alarm.ts';
 import { ruleOf, rules } from './rules/catalogue.ts';
 
-// Only this file decides whether a finding fails the run. Its level follows from its consequence, and changes no exit code by itself.
+// Only this file decides whether a finding is a note. Every other finding fails the run, whatever its source and its kind are.
 
-/** Whether the check of a rule only warns. The oracles use this to choose the gravest of their alarms. */
-export const onlyWarns = (rule: RuleName): boolean => 'onlyWarns' in checks[rules[rule].check];
+/** Whether a rule describes no damage. The oracles use this to choose the gravest of their alarms. */
+export const onlyWarns = (rule: RuleName): boolean => rules[rule].consequence === 'minor';
 
 /** Undefined where the alarm is about data, or breaks a read. */
 export function noiseOf(alarm: Alarm): NoiseKind | undefined {
@@ -23,25 +21,12 @@ export function noiseOf(alarm: Alarm): NoiseKind | undefined {
 /** A stamp is no data, so a difference in stamps alone is no finding. */
 export const isFinding = (alarm: Alarm): boolean => noiseOf(alarm) !== 'stamp' || alarm.rule === 'both-accepted';
 
-export const isFailure = (alarm: Alarm): boolean => !onlyWarns(alarm.rule) && noiseOf(alarm) === undefined;
+/** Whether stored data that differs makes a read fail. */
+export const breaksRead = (alarm: Alarm): boolean =>
+  brokenReadIn(alarm) !== undefined && storedDifferences(alarm).length > 0;
 
-const guessesIn = ({ requests = [] }: Sighting): readonly string[] => [
-  ...new Set(requests.flatMap(({ guessedAs }) => guessedAs ?? [])),
-];
-
-/** Before `accept` and the baseline file. */
-export const fails = (sighting: Sighting): boolean =>
-  !sighting.isNew && guessesIn(sighting).length === 0 && isFailure(sighting.alarm);
-
-/** Noise stays with the check of its rule, since users' files hold its id. */
-export const checkNameOf = ({ isNew, alarm }: Sighting): CheckName => (isNew ? NEW_CASES : rules[alarm.rule].check);
-
-/** The reason why a finding only warns, although its rule fails. */
-export function whyLowered(sighting: Sighting): string | undefined {
-  const { isNew, alarm } = sighting;
-  const flags = guessesIn(sighting).map((name) => `--entry ${name}`);
-  if (flags.length > 0)
-    return `The tool has guessed this entry, so it gets no faults and only warns. If its callers hold no lock, add: ${flags.join(' ')}`;
-  if (onlyWarns(alarm.rule) || noiseOf(alarm) !== undefined || !isNew) return undefined;
-  return 'Only a warning, since earlier versions ran no such case here. --fail-on error fails the run on it.';
+/** Whether an alarm is wrong data or an error, and so fails the run unless `accept` or the baseline file covers it. */
+export function isFailure(alarm: Alarm): boolean {
+  if (breaksRead(alarm)) return true;
+  return !onlyWarns(alarm.rule) && !ruleOf(alarm).isNote?.(alarm) && noiseOf(alarm) === undefined;
 }

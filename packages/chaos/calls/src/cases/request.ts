@@ -1,21 +1,14 @@
-import { REVISIONS, sinceOfAll } from '@qflow/core';
 import type { Scenario } from '../harness/entry.ts';
-import { readsOf } from '../harness/reads.ts';
 import { callsOf } from '../harness/sampler.ts';
 import { sendIntoTrap } from '../harness/trapped.ts';
 import type { Point } from '../trace/point.ts';
 import { type CaseRequest, NOTHING } from './case.ts';
 import type { Context } from './context.ts';
 
-/** Earlier releases sent every read, and masked all that it changes. */
-const sinceOf = (scenario: Scenario): number | undefined =>
-  sinceOfAll([scenario, ...scenario.entries, readsOf(scenario).hasDropped ? { since: REVISIONS.tables } : undefined]);
-
 /** One entry of a scenario, with its calls. */
 export function caseRequest(context: Context, scenario: Scenario, calls: readonly Point[], lane = 0): CaseRequest {
   const {
     name,
-    formerName = name,
     path,
     test,
     stateFields = [],
@@ -27,15 +20,12 @@ export function caseRequest(context: Context, scenario: Scenario, calls: readonl
   } = scenario.entries[lane]!;
   return {
     name,
-    formerName,
     stateFields,
     ...(lacksResponse && { lacksResponse, guessedAs }),
     ...(isOfOtherActor && { isOfOtherActor }),
     ...(test && { test }),
     ...(path && { path }),
-    isOfNewPath: scenario.isOfNewPath,
     ...(scenario.isOfReader && { isOfReader: true }),
-    since: sinceOf(scenario),
     calls,
     isNoEndpoint: effect === 'read',
     async failAt(call, watched) {

@@ -68,8 +68,6 @@ type Send = () => Promise<Reply>;
 /** A request, and the read of another item. Both go to one server, since they can only meet in its memory. */
 export interface TwoItems {
   readonly name: string;
-  /** In 0.4.0, of both this and `subject`. */
-  readonly formerName?: string;
   /** The name of that read in a finding. */
   readonly subject: string;
   fresh(): Promise<{ readonly words: Words; readonly held: Send; readonly read: Send; readonly readOther: Send }>;

@@ -13,11 +13,11 @@ import { WAITS } from '../trace/waits.ts';
 export type Timed = Attempt & { readonly time: number; readonly durationMs: number };
 
 type Given = Pick<Instruments, 'run' | 'waits'> & { readonly sampler: Pick<Sampler, 'masks'> };
-type Opened = Case & Pick<Sighting, 'point' | 'isNew'>;
+type Opened = Case & Pick<Sighting, 'point'> & { readonly isOptional?: boolean };
 
-/** Null: no try has met its call. A case that decides no verdict gets one further try. */
+/** Null: no try has met its call. An optional case gets one further try. */
 async function reached({ run: { cluster }, waits }: Given, one: Opened): Promise<Timed | null> {
-  for (const pauseMs of [0, ...WAITS.missedCall.pausesMs.slice(0, one.isNew ? 1 : undefined)]) {
+  for (const pauseMs of [0, ...WAITS.missedCall.pausesMs.slice(0, one.isOptional ? 1 : undefined)]) {
     await waits.sleep('missedCall', pauseMs);
     const time = cluster.clock.nowNs();
     const attempt = await one.attempt();

@@ -1,11 +1,11 @@
-import { type CaseResult, type EndpointResult, KnownTraffic, REVISIONS } from '@qflow/core';
+import { type CaseResult, type EndpointResult, KnownTraffic } from '@qflow/core';
 import { expect, test } from 'vitest';
 import { Coverage } from './coverage.ts';
 
 function planned() {
   const shown: Record<string, EndpointResult> = {};
   const record = (_: string, value: object) => void Object.assign(shown, { [(value as EndpointResult).name]: value });
-  const coverage = new Coverage({ record }, new KnownTraffic({ untested: [], isUpdated: true }, [], false));
+  const coverage = new Coverage({ record }, new KnownTraffic({ tested: [], untested: [], isUpdated: true }, [], false));
   for (const name of ['a', 'b']) coverage.plan(name, { endpoint: { name, requests: 1 } }, 'cut-short');
   return { coverage, shown };
 }
@@ -22,26 +22,6 @@ test.each([
   coverage.count('b', { outcome } as CaseResult, ['a', 'b']);
   coverage.end('b', 'passed');
   expect(shown).toMatchObject({ a: { outcome: expected }, b: { outcome: expected } });
-});
-
-test.each([
-  [undefined, [undefined, true, true]],
-  [REVISIONS.tables, [undefined, undefined, undefined]],
-])('a file of revision %s excuses only what its release could not leave untested', (revision, excused) => {
-  const shown: EndpointResult[] = [];
-  const known = new KnownTraffic({ revision, tested: [], untested: [], isUpdated: false }, [], false);
-  const coverage = new Coverage({ record: (_, value) => void shown.push(value as EndpointResult) }, known);
-  const later = { since: REVISIONS.tables };
-  for (const [name, ofPath, ofObstacle] of [
-    ['old', {}, {}],
-    ['new path', later, {}],
-    ['new obstacle', {}, later],
-  ] as const) {
-    coverage.plan(name, { endpoint: { name, requests: 1 }, ...ofPath }, 'cut-short');
-    coverage.end(name, { cause: 'no-call', ...ofObstacle });
-  }
-
-  expect(shown.filter(({ outcome }) => outcome === 'untested').map(({ isKnown }) => isKnown)).toEqual(excused);
 });
 
 test('no baseline file excuses an internal error, and no error advises "skip"', () => {
@@ -63,19 +43,4 @@ test('a partner that is not selected gets no verdict from its pairs, but is unte
   });
 
   expect(causes).toEqual(['skipped: not-selected', 'untested: not-reached', 'untested: not-reached']);
-});
-
-test('a partner that is not selected races unless the baseline file says that it cannot be tested', () => {
-  const untested = [
-    { endpoint: 'late', cause: 'no-time' },
-    { endpoint: 'unsteady', cause: 'status-differs' },
-  ];
-  const names = ['sound', 'late', 'unsteady'];
-  const coverage = new Coverage(
-    { record: () => undefined },
-    new KnownTraffic({ untested, isUpdated: false }, names, true),
-  );
-  for (const name of names) coverage.plan(name, { endpoint: { name, requests: 1 } }, 'not-selected');
-
-  expect(names.filter((name) => coverage.mayRace(name))).toEqual(['sound', 'late']);
 });

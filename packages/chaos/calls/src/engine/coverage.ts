@@ -29,13 +29,13 @@ const asGuess = ({ why }: Row['verdict']) =>
     fix: 'If it is one, name it with --entry.',
   }) as const;
 
-type Known = Pick<KnownTraffic, 'excuses' | 'isUntestable'>;
+type Known = Pick<KnownTraffic, 'excuses'>;
 
 interface Row {
   readonly title: string;
   readonly planned: Planned;
   readonly isSelected: boolean;
-  verdict: Pick<EndpointResult, 'outcome' | 'cause' | 'why' | 'fix' | 'since'>;
+  verdict: Pick<EndpointResult, 'outcome' | 'cause' | 'why' | 'fix'>;
   cases: number;
   suites?: readonly string[] | undefined;
   readonly partners: Map<string, NonNullable<PathResult['partners']>[number]>;
@@ -64,11 +64,8 @@ export class Coverage {
     return this.#rows.get(title)?.verdict.outcome;
   }
 
-  /** A partner that is not selected has no controls, so the baseline file tells whether it replays. */
   mayRace(title: string): boolean {
-    const { verdict, planned } = this.#rows.get(title) ?? {};
-    if (verdict?.cause !== 'not-selected') return verdict?.outcome !== 'untested';
-    return !this.#known?.isUntestable(planned!.endpoint.name, planned!.path?.id);
+    return this.outcomeOf(title) !== 'untested';
   }
 
   get results(): readonly Pick<EndpointResult, 'outcome' | 'cases'>[] {
@@ -120,10 +117,10 @@ export class Coverage {
     title: string,
     result: CaseResult,
     actors: readonly string[],
-    { partner, partnerPath, since }: Partial<Pairing> & Pick<Obstacle, 'since'> = {},
+    { partner, partnerPath }: Partial<Pairing> = {},
   ): void {
     const row = this.#rows.get(title)!;
-    if (result.outcome === 'not-reached') this.end(title, { cause: 'not-reached', call: result.call, since });
+    if (result.outcome === 'not-reached') this.end(title, { cause: 'not-reached', call: result.call });
     else row.cases += 1;
     if (!wasInjected(result)) return;
     if (partner)
@@ -145,9 +142,7 @@ export class Coverage {
     const isSettled = outcome === 'failed' || (outcome === 'untested' && end !== 'failed');
     if (mayEnd && !isSettled)
       row.verdict =
-        typeof end === 'string'
-          ? { outcome: end }
-          : { outcome: 'untested', cause: end.cause, ...this.#explain(end), ...(end.since && { since: end.since }) };
+        typeof end === 'string' ? { outcome: end } : { outcome: 'untested', cause: end.cause, ...this.#explain(end) };
     this.#record(row.planned);
   }
 
@@ -165,10 +160,10 @@ export class Coverage {
     );
   }
 
-  #shown({ title, planned: { endpoint, path, isGuessed, ...marks }, verdict, cases }: Row) {
-    if (isGuessed && verdict.outcome === 'untested') return { cases, ...marks, ...asGuess(verdict) };
+  #shown({ title, planned: { endpoint, path, isGuessed }, verdict, cases }: Row) {
+    if (isGuessed && verdict.outcome === 'untested') return { cases, ...asGuess(verdict) };
     const hasCase = this.#used.has(title);
-    const shown = { cases, ...marks, ...(verdict.outcome === 'passed' && !hasCase ? this.#withoutCase : verdict) };
+    const shown = { cases, ...(verdict.outcome === 'passed' && !hasCase ? this.#withoutCase : verdict) };
     const isKnown = verdict.outcome === 'untested' && this.#known?.excuses({ ...endpoint, ...path, ...shown });
     return { ...shown, ...(isKnown && { isKnown: true as const }) };
   }

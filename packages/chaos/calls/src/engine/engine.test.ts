@@ -66,7 +66,7 @@ async function runTasks(
           yield { names: [name, 'itself'], origin, entries: [entry, entry], held: [0] };
         },
       };
-      isOver = true;
+      isOver = more.entriesLastFor !== 'restart';
     }
   }
   async function work(instruments: Instruments): Promise<void> {
@@ -150,34 +150,31 @@ describe('a source without HTTP, whose entries last for their turn', () => {
   });
 });
 
-describe('a kind that is new to its source', () => {
+describe('a kind that runs after the last recorded entry', () => {
   const asUsual = { abilities: { ...abilities, connections: true } } as const;
-  const asNew = { ...asUsual, newKinds: [series] };
+  const asRecorded = { ...asUsual, entriesLastFor: 'restart' } as const;
 
-  test('only warns where it would fail', async () => {
-    const [usual, fresh] = [await runTasks({ leak }, asUsual), await runTasks({ leak }, asNew)];
+  test('fails as it does for any source', async () => {
+    const [usual, recorded] = [await runTasks({ leak }, asUsual), await runTasks({ leak }, asRecorded)];
 
-    expect([usual.outcomes.leak, fresh.outcomes.leak]).toEqual(['failed', 'passed']);
-    expect(usual.findings.at(-1)).toMatchObject({ check: 'serves-again' });
-    expect(fresh.findings.at(-1)).toMatchObject({ check: 'new-cases', title: usual.findings.at(-1)!.title });
+    expect([usual.outcomes.leak, recorded.outcomes.leak]).toEqual(['failed', 'failed']);
+    expect(recorded.findings.at(-1)).toMatchObject({ check: 'serves-again', id: usual.findings.at(-1)!.id });
   });
 
   test('leaves the verdict alone where it misses its call', async () => {
     const missing = vi.spyOn(series, 'caseOf').mockReturnValue({ attempt: async () => null });
     onTestFinished(() => missing.mockRestore());
-    const [usual, fresh] = [await runTasks({ sound }, asUsual), await runTasks({ sound }, asNew)];
+    const [usual, recorded] = [await runTasks({ sound }, asUsual), await runTasks({ sound }, asRecorded)];
 
-    expect([usual.outcomes.sound, fresh.outcomes.sound]).toEqual(['not-reached', 'passed']);
-    expect(fresh.leftOut.at(-1)).toMatchObject({ what: expect.stringContaining('21 errors'), check: 'new-cases' });
+    expect([usual.outcomes.sound, recorded.outcomes.sound]).toEqual(['not-reached', 'passed']);
+    expect(recorded.leftOut.map(({ what }) => what)).toContainEqual(expect.stringContaining('21 errors'));
   });
 
-  test('leaves the verdict alone after a defect of the tool, and the result names that', async () => {
+  test('gives no pass after a defect of the tool', async () => {
     const broken = vi.spyOn(series, 'caseOf').mockReturnValue({ attempt: () => Promise.reject(new TypeError('slip')) });
     onTestFinished(() => broken.mockRestore());
-    const { outcomes, leftOut } = await runTasks({ sound }, asNew);
 
-    expect(outcomes.sound).toBe('passed');
-    expect(leftOut.at(-1)).toMatchObject({ why: expect.stringMatching(/^internal error.*slip/), check: 'new-cases' });
+    expect((await runTasks({ sound }, asRecorded)).outcomes.sound).toBe('internal-error');
   });
 });
 

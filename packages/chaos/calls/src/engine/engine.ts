@@ -1,5 +1,4 @@
 import { caseEvents, hasVerdict, mayStayUntested } from '@qflow/core';
-import { NEW_CASES } from '../cases/check-table.ts';
 import type { Context } from '../cases/context.ts';
 import { type Subject, titleOf } from '../cases/subject.ts';
 import { NO_TIME } from '../harness/case-log.ts';
@@ -117,22 +116,24 @@ class Engine {
       await this.#runLate('the kills', open, async ({ kills }) => kills);
     }
     for (const kind of this.#kinds.filter((one) => this.#phaseOf(one) === 'last')) {
-      const [{ supervisor }, isNew] = [this.#instruments.run, this.#isNew(kind)];
-      const work = () => this.#runLate(kind.noun, open, ({ context }) => this.#planLast(kind, context), isNew);
-      await (isNew && supervisor ? supervisor.excusingRestarts(work) : work());
+      const { supervisor } = this.#instruments.run;
+      const isOptional = this.#isOptional(kind);
+      const work = () => this.#runLate(kind.noun, open, ({ context }) => this.#planLast(kind, context), isOptional);
+      await (isOptional && supervisor ? supervisor.excusingRestarts(work) : work());
     }
     for (const { context } of plans) context.sampler.listMasks();
   }
 
   #phaseOf(kind: Kind): 'first' | 'kills' | 'last' {
-    if (kind.breaks === 'deployment' || this.#isNew(kind)) return 'last';
+    if (kind.breaks === 'deployment' || kind.runsLast) return 'last';
     if (kind.breaks === undefined || this.#source.entriesLastFor !== 'restart') return 'first';
     if (kind.breaks === 'connections') return 'last';
     return this.#instruments.application.requests.restarts === false ? 'first' : 'kills';
   }
 
-  #isNew(kind: Kind): boolean {
-    return this.#source.newKinds?.includes(kind) === true;
+  /** Whether an obstacle only leaves its cases out. Recorded logins may not outlast the restarts and the cuts of the last phase. */
+  #isOptional(kind: Kind): boolean {
+    return kind.runsLast === true || (this.#phaseOf(kind) === 'last' && this.#source.entriesLastFor === 'restart');
   }
 
   get #isOver(): boolean {
@@ -178,7 +179,7 @@ class Engine {
   async #candidatesOf(kind: Kind, context: Context) {
     const { application, subject, plain } = context;
     const outline = outlineOf(application, entryIn(plain).name, callsOf(plain), subject.name);
-    const marks = { phase: this.#phaseOf(kind), isNew: this.#isNew(kind) };
+    const marks = { phase: this.#phaseOf(kind), isOptional: this.#isOptional(kind) };
     return (await casesOf(kind, context, outline)).map((one) => ({ ...marks, ...one }));
   }
 
@@ -224,37 +225,48 @@ class Engine {
       );
   }
 
-  /** @param open loses each entry that can have no further case @param isNew no obstacle changes a verdict */
-  async #runLate(noun: string, open: Set<Plan>, casesFor: (plan: Plan) => Promise<readonly Selected[]>, isNew = false) {
+  /** @param open loses each entry that can have no further case @param isOptional no obstacle changes a verdict */
+  async #runLate(
+    noun: string,
+    open: Set<Plan>,
+    casesFor: (plan: Plan) => Promise<readonly Selected[]>,
+    isOptional = false,
+  ) {
     const [{ coverage, deadline }, { run, log }, all] = [this.#source, this.#instruments, [...open]];
-    const leaveOut = (whose: string, why: string) =>
-      log.leaveOut(`${noun} of ${whose}, and the kinds of case after them`, why, { check: NEW_CASES });
+    const leaveOut = (whose: string, why: string, plans: readonly Plan[]) =>
+      log.leaveOut(`${noun} of ${whose}, and the kinds of case after them`, why, {
+        entries: plans.map(({ context }) => context.subject.name),
+      });
     for (const [place, plan] of all.entries()) {
       const [{ context }, name] = [plan, titleOf(plan.context.subject)];
       if (this.#isOver) return;
       const whyNone = deadline?.isOver ? NO_TIME : run.supervisor?.excusedRestart()?.message;
       if (whyNone !== undefined) {
         open.clear();
-        return leaveOut(`${all.length - place} endpoints`, whyNone);
+        return leaveOut(`${all.length - place} endpoints`, whyNone, all.slice(place));
       }
+      const { length: exits } = run.exits();
+      // An obstacle must not hide a defect of the tool, or a process that has exited and does not start again.
+      const mayLeaveOut = (): boolean =>
+        isOptional && (run.exits().length === exits || !run.supervisor?.excusedRestart());
       const obstacle = await this.#obstacleTo(async () => {
         const cases = await this.#runner.measured('plan', () => casesFor(plan));
         if (cases.length === 0) return;
         if (coverage) run.onCase(`${noun} of ${name}`, place + 1, all.length);
         if (await this.#obstacleTo(() => verifyReplay(context))) {
           open.delete(plan);
-          return leaveOut(name, NOT_REPLAYED);
+          return leaveOut(name, NOT_REPLAYED, [plan]);
         }
         await this.#runner.run(context, cases);
         if (!context.subject.hasOnlyPairs) coverage?.end(name, 'passed');
       }).catch((thrown) => {
-        // Without a verdict for each entry, an obstacle would end an experiment that earlier versions have passed.
-        if (!isNew || !(thrown instanceof NotServed || thrown instanceof Unanswered)) throw thrown;
-        return void log.leaveOut(`${noun} of ${name}`, thrown.message, { check: NEW_CASES });
+        // Without a verdict for each entry, an obstacle would end the whole experiment.
+        if (!mayLeaveOut() || !(thrown instanceof NotServed || thrown instanceof Unanswered)) throw thrown;
+        return void log.leaveOut(`${noun} of ${name}`, thrown.message, { entries: [context.subject.name] });
       });
       if (obstacle === undefined) continue;
       open.delete(plan);
-      if (isNew) leaveOut(name, explain(obstacle).why);
+      if (mayLeaveOut() && mayStayUntested(obstacle)) leaveOut(name, explain(obstacle).why, [plan]);
       else coverage!.end(name, obstacle);
     }
   }

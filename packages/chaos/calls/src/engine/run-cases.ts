@@ -1,12 +1,10 @@
 import { type CaseResult, caseEvents, wasInjected } from '@qflow/core';
 import type { Attempt, Case } from '../cases/case.ts';
-import { NEW_CASES } from '../cases/check-table.ts';
 import { UNANSWERED_EVENT } from '../cases/checks.ts';
 import type { Context } from '../cases/context.ts';
 import { Findings, sightingOf } from '../cases/findings/findings.ts';
 import { pairingOf } from '../cases/findings/sighting.ts';
-import { sinceOf } from '../cases/findings/since.ts';
-import { fails } from '../cases/policy.ts';
+import { isFailure } from '../cases/policy.ts';
 import { type Subject, titleOf } from '../cases/subject.ts';
 import { groupsOf } from '../effects/facts.ts';
 import { NO_TIME } from '../harness/case-log.ts';
@@ -14,7 +12,6 @@ import type { Instruments } from '../harness/instruments.ts';
 import { Unanswered } from '../harness/outside-calls.ts';
 import type { Sampling } from '../harness/sampler.ts';
 import type { Candidate } from '../kinds/kind.ts';
-import { formerIdsOf } from '../legacy/former-ids.ts';
 import { obstacleOf } from '../model/untested.ts';
 import { WAITS } from '../trace/waits.ts';
 import { confirmed, firstAttempt } from './confirm.ts';
@@ -31,7 +28,8 @@ type Given = Sampling & Partial<Pick<Context, 'verifier'>>;
 
 export type Selected = Candidate & {
   readonly result: CaseResult;
-  readonly isNew?: boolean;
+  /** An obstacle leaves it out, and its entry keeps its verdict. */
+  readonly isOptional?: boolean;
   readonly subject?: Subject;
 };
 
@@ -65,9 +63,9 @@ export class CaseRunner {
     const { run, log, outside } = context;
     await outside.warn();
     // Made only now, so that it knows the stacks which the runs without a fault have logged.
-    this.#findings ??= new Findings(context, this.ledger, formerIdsOf);
+    this.#findings ??= new Findings(context, this.ledger);
     const findings = this.#findings;
-    for (const { result, isNew } of selected) if (!isNew) log.record(caseEvents.case, result);
+    for (const { result, isOptional } of selected) if (!isOptional) log.record(caseEvents.case, result);
     const isQuick = run.selection === 'quick';
     const ranked = selected
       .map((one) => ({ ...one, ...one.open(), point: one.spec.point }))
@@ -110,7 +108,7 @@ export class CaseRunner {
     }
     const sightings = sightingsIn(counted);
     const areNew = sightings.map((sighting) => findings.add(sighting, counted, one.result.id, one.result.endpoint));
-    const outcome = sightings.some(fails) ? 'failed' : sightings.length > 0 ? 'warned' : 'held';
+    const outcome = counted.alarms.some(isFailure) ? 'failed' : sightings.length > 0 ? 'warned' : 'held';
     const durationMs = Math.round(first.durationMs);
     this.#end(one, { ...one.result, outcome: counted.isSkipped ? 'skipped' : outcome, durationMs });
     if (unseen.length > 0) await context.waits.sleep('log', WAITS.log.ms);
@@ -123,28 +121,25 @@ export class CaseRunner {
     await Promise.all([recorder.tap.release('deliver'), recorder.tap.disconnect([])]);
     await deferral.finish();
     await processes.newExits();
-    if (one.isNew) log.leaveOut(`the case "${one.result.name}"`, unanswered.message, { check: NEW_CASES });
-    else if (this.#coverage)
-      this.#coverage.end(titleOf(one.subject!), { ...obstacleOf(unanswered), since: sinceOf(one) });
+    if (one.isOptional)
+      log.leaveOut(`the case "${one.result.name}"`, unanswered.message, { entries: [one.subject!.name] });
+    else if (this.#coverage) this.#coverage.end(titleOf(one.subject!), obstacleOf(unanswered));
     else log.record(UNANSWERED_EVENT, { name: one.result.name, why: unanswered.message });
     this.#end(one, { ...one.result, outcome: 'not-reached' });
     return false;
   }
 
-  #end({ isNew, subject, requests = [] }: Selected & Case, result: CaseResult): void {
+  #end({ isOptional, subject, requests = [] }: Selected & Case, result: CaseResult): void {
     const { log } = this.#instruments;
     this.ledger.hasRunCase = true;
     // As a case without an answer it would leave its endpoint untested.
-    if (isNew && !wasInjected(result)) {
-      log.leaveOut(`the case "${result.name}"`, 'its fault met no call', { check: NEW_CASES });
+    if (isOptional && !wasInjected(result)) {
+      log.leaveOut(`the case "${result.name}"`, 'its fault met no call');
       return;
     }
     log.record(caseEvents.case, result);
     const actors = requests.map(({ name, path }) => path?.title ?? name);
-    this.#coverage?.count(titleOf(subject!), result, actors, {
-      ...pairingOf({ subject, requests }),
-      since: sinceOf({ subject, requests }),
-    });
+    this.#coverage?.count(titleOf(subject!), result, actors, pairingOf({ subject, requests }));
   }
 }
 

@@ -1,6 +1,5 @@
 import type { Application } from '@qflow/systems';
 import type { Subject } from '../cases/subject.ts';
-import type { Kind } from '../kinds/kind.ts';
 import type { Offer } from '../plan/planner.ts';
 import type { Coverage } from './coverage.ts';
 import type { Deadline } from './deadline.ts';
@@ -17,8 +16,6 @@ export interface Source extends Offer {
    * end all entries, as with recorded logins, so such cases wait for the last one. `run`: an entry works whatever has happened.
    */
   readonly entriesLastFor: 'turn' | 'restart' | 'run';
-  /** The kinds that came after its release. They run last, and only warn. */
-  readonly newKinds?: readonly Kind[];
   /** With it each entry has a verdict of its own, and an obstacle ends only that entry. */
   readonly coverage?: Coverage;
   readonly deadline?: Deadline | undefined;

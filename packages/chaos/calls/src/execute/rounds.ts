@@ -3,7 +3,6 @@ import { budgets } from '../cases/budget.ts';
 import type { Subject } from '../cases/subject.ts';
 import { runSource } from '../engine/engine.ts';
 import type { Source } from '../engine/source.ts';
-import { newKindsIn } from '../kinds/catalogue.ts';
 import type { Suite } from '../kinds/kind.ts';
 import type { Observation } from '../model/observation.ts';
 import type { Obstacle } from '../model/untested.ts';
@@ -127,7 +126,6 @@ export class Rounds {
         return offerOfTests(worker.server.forks).abilities;
       },
       entriesLastFor: 'turn',
-      newKinds: newKindsIn.tests,
       coverage,
       deadline,
       ledger,

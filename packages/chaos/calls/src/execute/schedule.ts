@@ -44,7 +44,6 @@ export class Schedule {
   constructor(instruments: Instruments, options: Options) {
     const known = {
       excuses: (unit) => options.known()?.excuses(unit) === true,
-      isUntestable: (name, id) => options.known()?.isUntestable(name, id) === true,
     } satisfies ConstructorParameters<typeof Coverage>[1];
     this.coverage = new Coverage(
       instruments.log,

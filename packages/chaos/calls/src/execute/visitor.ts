@@ -1,4 +1,4 @@
-import { type DataCopy, REVISIONS } from '@qflow/core';
+import type { DataCopy } from '@qflow/core';
 import type { Subject } from '../cases/subject.ts';
 import type { Observation, Outcome, Probe } from '../model/observation.ts';
 import type { Obstacle } from '../model/untested.ts';
@@ -48,7 +48,7 @@ function differenceOf({ outcome }: Observation, { response }: Probe, error: stri
   if (outcome === undefined || (typeof response === 'string' && response !== 'broken')) return undefined;
   if (response !== 'broken' && matches(outcome, response)) return undefined;
   const replayed = response === 'broken' ? 'no response' : describe(response);
-  return { cause: 'replay-differs', own: describe(outcome), replayed, error, since: REVISIONS.plans };
+  return { cause: 'replay-differs', own: describe(outcome), replayed, error };
 }
 
 /** Runs the tests of one worker once, and pauses them at the stops of its visits. */

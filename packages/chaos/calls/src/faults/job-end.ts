@@ -81,5 +81,5 @@ export async function judgeJobEnd(
   const isWrong = (line: Line): boolean =>
     grader.isInsistedOn(line) || [...line.fields.values()].some((text) => text.startsWith(STEP));
   if (!isPromised || left.some(isWrong)) return [alarm];
-  return left.length === 0 ? [] : [{ rule: 'failed-job', left, ...compared(alarm.mismatch), formerly: [alarm] }];
+  return left.length === 0 ? [] : [{ rule: 'failed-job', left, ...compared(alarm.mismatch) }];
 }

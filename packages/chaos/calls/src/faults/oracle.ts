@@ -208,5 +208,5 @@ export function withBestEffort(alarm: Alarm, { whole, grader }: Expected): Alarm
     grader.isMessage(line) && isNamedNotice(line.fact) && !traitsOf(line.fact.store!.protocol).isBroker;
   if (alarm.rule !== 'incomplete' || alarm.mismatch.extra.length > 0 || !alarm.mismatch.missing.every(isNotice))
     return alarm;
-  return storedIn(whole).every(isNotice) ? alarm : { ...alarm, rule: 'lost-message', formerly: [alarm] };
+  return storedIn(whole).every(isNotice) ? alarm : { ...alarm, rule: 'lost-message' };
 }

@@ -6,8 +6,6 @@ import type { Words } from './words.ts';
 export interface Entry {
   /** It is part of the ids of findings. */
   readonly name: string;
-  /** Its name in 0.4.0, where that differs. */
-  readonly formerName?: string;
   /** Of a recorded write. Its duplicate and its variants share this very object, and another request does not. */
   readonly path?: { readonly title: string; readonly id: string | undefined };
   /** The project's test that has sent it. */
@@ -52,8 +50,6 @@ export interface Entry {
   readonly written?: readonly Written[];
   /** Its method says that it only reads. */
   readonly isQuery?: boolean;
-  /** The first of `REVISIONS` that tested it. */
-  readonly since?: number | undefined;
   readonly input?: Input | undefined;
 }
 
@@ -135,12 +131,8 @@ export interface State {
 export interface Scenario {
   readonly origin: Origin;
   readonly entries: readonly Entry[];
-  /** 0.4.0 did not test it. Absent: as for the subject. */
-  readonly isOfNewPath?: boolean | undefined;
   /** Its second entry writes nothing when it runs first. */
   readonly isOfReader?: boolean | undefined;
-  /** The first of `REVISIONS` in which these entries met. */
-  readonly since?: number | undefined;
 }
 
 export const alone = (entry: Entry, origin = entry.origin): Scenario => ({ origin, entries: [entry] });

@@ -32,10 +32,10 @@ type Overtaken = {
 export const blindJobs: Kind<AtCall<{ pair: number }>, { overtaken: readonly Overtaken[] }> = {
   name: 'blind-jobs',
   noun: 'requests that overtake a job',
-  description:
-    'Lets the next request on a row overtake the write of a job. A job that then overwrites it always fails.',
+  description: 'Lets the next request on a row overtake the write of a job. The job must not overwrite that request.',
   suites: ['races'],
   needs: ['background'],
+  runsLast: true,
   async learn({ subject, plain, sampler, requester }) {
     const overtaken: Overtaken[] = [];
     const hasJob = callsOf(plain).some(isJob) && !requester.gateBefore(entryIn(plain));
@@ -69,7 +69,6 @@ export const blindJobs: Kind<AtCall<{ pair: number }>, { overtaken: readonly Ove
       requests: [0, 1].map((lane) => caseRequest(context, one.pair, callsOf(one.serial, lane), lane)),
       attempt: context.verifier.checked(() => overtake(context, one), false),
       relearn: () => context.sampler.extend(one.serial, 2),
-      corrects: ({ rule }) => rule === 'no-serial-order',
     };
   },
 };

@@ -30,9 +30,10 @@ export const burst: Kind<AtCall<PoolUse & { isOfRead: boolean }>, Known> = {
   name: 'burst',
   noun: 'bursts',
   description:
-    'Holds more requests than the pool has connections, and releases them together. A server that stays broken always fails.',
+    'Holds more requests than the pool has connections, and releases them together. The server has to recover afterwards.',
   suites: ['races'],
   needs: ['concurrency', 'connections'],
+  runsLast: true,
   breaks: 'connections',
   async learn({ plain, subject, requester, recorder, learnt, run }) {
     const entry = entryIn(plain);
@@ -58,7 +59,6 @@ export const burst: Kind<AtCall<PoolUse & { isOfRead: boolean }>, Known> = {
     return {
       requests: [spec.isOfRead ? caseRequest(context, alone(entry), read) : requestOf(context)],
       occasion: `a burst of ${entry.name} ends`,
-      corrects: ({ rule }) => rule === 'no-recovery',
       async attempt() {
         // A deadlock may need the waiting requests, which a timeout would remove.
         const short = spec.beforeSecond && (await checkedBurst(context, entry, spec, false));

@@ -56,14 +56,5 @@ export const kinds: readonly Kind[] = [
   firstUseFaults,
 ];
 
-const laterKinds = [heldReads, jobRaces, blindJobs, jobKills, unansweredCall, burst];
-
-/** These only warn in each source, so that an earlier pass stays one. */
-export const newKindsIn: Readonly<Record<'tests' | 'traffic' | 'operations', readonly Kind[]>> = {
-  tests: [unansweredCall],
-  traffic: [readFaults, series, idleConnections, refusedLogins, firstUseRaces, firstUseFaults, ...laterKinds],
-  operations: laterKinds,
-};
-
 /** The kinds for the first start, which has no entry. Each is an experiment of its own. */
 export const kindsOfStart: readonly Kind<CaseSpec, object, Starting>[] = [racingStarts, killedStart];

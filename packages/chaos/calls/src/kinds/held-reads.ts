@@ -26,9 +26,10 @@ export const heldReads: Kind<AtCall<{ held: number }>, { heldReads: readonly Hel
   name: 'held-reads',
   noun: 'races of a read with a write',
   description:
-    'Holds a read between two queries while a write runs, which finds a total from two snapshots. A mere mix of old and new fields always only warns.',
+    'Holds a read between two queries while a write runs, which finds a total from two snapshots. A mere mix of old and new fields is a note.',
   suites: ['races'],
   needs: ['concurrency'],
+  runsLast: true,
   async learn({ subject, plain, sampler, recorder, requester }) {
     const all: HeldRead[] = [];
     for (const read of requester.gateBefore(entryIn(plain)) ? [] : (subject.readsBeside?.() ?? [])) {

@@ -1,4 +1,3 @@
-import { isStuckJob } from '../cases/alarm.ts';
 import { nameOfCall } from '../cases/case-id.ts';
 import { groupsOf } from '../effects/facts.ts';
 import { modelOf } from '../faults/model.ts';
@@ -10,9 +9,10 @@ import { callFaults, type FaultKind } from './call-faults.ts';
 export const jobKills: FaultKind = {
   name: 'job-kills',
   noun: 'the kills of jobs',
-  description: 'Kills the process of a job that has stored nothing yet. A job that stays stuck always fails.',
+  description: 'Kills the process of a job that has stored nothing yet. The job must not stay stuck.',
   suites: ['calls'],
   needs: ['background', 'kills'],
+  runsLast: true,
   breaks: 'processes',
   learn: modelOf,
   plan: ({ calls }) =>
@@ -30,5 +30,5 @@ export const jobKills: FaultKind = {
         rank: 2,
       }));
     }),
-  caseOf: (spec, context, model) => ({ ...callFaults.caseOf(spec, context, model), corrects: isStuckJob }),
+  caseOf: callFaults.caseOf,
 };

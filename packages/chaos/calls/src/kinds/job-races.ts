@@ -1,9 +1,5 @@
-import type { Alarm } from '../cases/alarm.ts';
 import type { Context } from '../cases/context.ts';
 import type { Pair } from '../cases/subject.ts';
-import { linesIn } from '../effects/compare.ts';
-import type { Line } from '../effects/masks.ts';
-import { isWrittenBy } from '../effects/roles.ts';
 import { isJob } from '../harness/profile.ts';
 import { callsOf } from '../harness/sampler.ts';
 import type { Orders } from '../races/orders.ts';
@@ -16,9 +12,10 @@ export const jobRaces: Kind<RaceSpec, { sequels: readonly Orders[] }> = {
   name: 'job-races',
   noun: 'races of a job with the next request',
   description:
-    'Holds the job of a request that adds a row, while the next request on that row runs. A job that undoes that request always fails.',
+    'Holds the job of a request that adds a row, while the next request on that row runs. The job must not undo that request.',
   suites: ['races'],
   needs: ['background'],
+  runsLast: true,
   async learn(context) {
     const { subject, plain } = context;
     const all = plain.scenario.origin.isRewound && callsOf(plain).some(isJob) ? (subject.sequels?.() ?? []) : [];
@@ -28,10 +25,7 @@ export const jobRaces: Kind<RaceSpec, { sequels: readonly Orders[] }> = {
     return { sequels: await learnPairs(context, pairs) };
   },
   plan: ({ sequels = [] }) => specsOfPairs(sequels),
-  caseOf: (spec, context, { sequels }) => ({
-    ...raceOf(context, sequels[spec.pair]!, spec),
-    corrects: (alarm) => isOverwritten(alarm, sequels[spec.pair]!),
-  }),
+  caseOf: (spec, context, { sequels }) => raceOf(context, sequels[spec.pair]!, spec),
 };
 
 /** The second request may work only before the job, or only after it. */
@@ -47,10 +41,4 @@ async function whyNot({ sampler, recorder }: Context, pair: Pair): Promise<strin
       return undefined;
   }
   return 'the second changes nothing after a replay of the first; write both as operations to race them';
-}
-
-function isOverwritten({ rule, mismatch }: Alarm, { calls: [first, second] }: Orders): boolean {
-  const isContested = ({ fact }: Line): boolean =>
-    [first!.filter(isJob), second!].every((calls) => calls.some((call) => isWrittenBy(fact, call)));
-  return (rule === 'no-serial-order' || rule === 'both-accepted') && linesIn(mismatch).some(isContested);
 }

@@ -52,6 +52,8 @@ export interface Kind<Spec extends CaseSpec = CaseSpec, Known extends object = o
   readonly needs: readonly Ability[];
   /** The damage that may outlast its cases. The engine runs these late where other entries would suffer from it. */
   readonly breaks?: 'processes' | 'connections' | 'deployment';
+  /** Its cases follow all others, and need a state that the application may lack. An obstacle only leaves them out. */
+  readonly runsLast?: true;
   /** It also runs for the other states of an entry. */
   readonly dependsOnState?: true;
   /** Takes the runs without a fault that its cases need. A field with the name of one in `Outline` replaces that. */

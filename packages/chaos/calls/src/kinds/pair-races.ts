@@ -1,4 +1,3 @@
-import { REVISIONS } from '@qflow/core';
 import { priorityOf } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
 import type { Context } from '../cases/context.ts';
@@ -32,8 +31,8 @@ export const specsOfPairs = (pairs: readonly PairOutline[]): readonly RaceSpec[]
         ...hold,
         ...priorityOf(rank),
         ...(!isVaried && { whenBrief: priorityOf(briefRank, quota) }),
-        // It runs beyond its quota, and keeps its place there, so that no hold moves up which a baseline file lacks.
-        ...(isDecisive && { isAlways: true, since: REVISIONS.plans }),
+        // It runs even where the quota is used up.
+        ...(isDecisive && { isAlways: true }),
       };
     });
   });

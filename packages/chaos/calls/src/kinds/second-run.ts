@@ -13,7 +13,7 @@ import type { Kind } from './kind.ts';
 export const secondRun: Kind<CaseSpec, { sends: boolean }> = {
   name: 'second-run',
   noun: 'the second run of a command',
-  description: 'Runs a command twice without a fault. A repeated mail or charge is a warning.',
+  description: 'Runs a command twice without a fault. A repeated mail or charge is a note.',
   suites: ['calls'],
   needs: [],
   learn: async ({ plain }) => ({ sends: plain.samples[0]!.facts.some(isSent) }),

@@ -26,6 +26,7 @@ export const unansweredCall: Kind<AtCall, { isUnfit: boolean }> = {
     'Leaves an HTTP or SMTP call unanswered, which finds other work that waits behind it for longer than `promises.within`.',
   suites: ['calls'],
   needs: ['concurrency'],
+  runsLast: true,
   learn: async ({ plain, requester, run }) => ({
     isUnfit: requester.gateBefore(entryIn(plain)) !== undefined || run.selection === 'quick',
   }),

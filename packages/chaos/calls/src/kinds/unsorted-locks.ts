@@ -1,4 +1,3 @@
-import { REVISIONS } from '@qflow/core';
 import type { CaseSpec } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
 import { requestOf } from '../cases/request.ts';
@@ -41,7 +40,7 @@ export const unsortedLocks: Kind<CaseSpec & { readonly loop: Loop }, { loops: re
       const { words } = execution;
       return {
         event: `${reply.entry.name} ran alone`,
-        alarms: [{ rule: 'unsorted-locks', subject: tableLockedBy(lock)!, lock, source, since: REVISIONS.plans }],
+        alarms: [{ rule: 'unsorted-locks', subject: tableLockedBy(lock)!, lock, source }],
         lanes: [reply.entry.name],
         steps: [
           requestStep(0, reply, words),

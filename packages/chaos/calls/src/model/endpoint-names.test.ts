@@ -36,37 +36,37 @@ test.each([
 ])('%s %j is %s', (line, body, name) => {
   const named = names.of(requestOf(line, body), ['teams', 'audit_log']);
 
-  expect([named.name(), named.former]).toEqual([name, name]);
+  expect(named()).toBe(name);
 });
 
 test.each([
-  ['POST /api?action=spend&id=7', '', 'POST /api spend', 'POST /api'],
-  ['POST /api', 'id=7&action=spend', 'POST /api spend', 'POST /api'],
-  ['POST /api', 'action=buy+some+milk', 'POST /api', 'POST /api'],
-  ['POST /account?/login', '', 'POST /account login', 'POST /account'],
-  ['POST /cards/101:spend', '', 'POST /cards/*:spend', 'POST /cards/*'],
-  ['POST /cards:batchCreate', '', 'POST /cards:batchCreate', 'POST /cards:batchCreate'],
-  ['POST /blog/red-river/7/like', '', 'POST /blog/*/*/like', 'POST /blog/red-river/*/like'],
-  ['POST /auth/sign-up', '', 'POST /auth/sign-up', 'POST /auth/sign-up'],
-  ['POST /red-river', '', 'POST /*', 'POST /red-river'],
-  ['POST /posts/admin', '', 'POST /posts/*', 'POST /posts/admin'],
-  ['POST /api/admin/purge', '', 'POST /api/admin/purge', 'POST /api/admin/purge'],
-  ['POST /reset/madeupqWzrT', '', 'POST /reset/*', 'POST /reset/madeupqWzrT'],
-  ['POST /rpc/getUserByID', '', 'POST /rpc/getUserByID', 'POST /rpc/getUserByID'],
-])('%s %j is %s, and was %s', (line, body, name, former) => {
+  ['POST /api?action=spend&id=7', '', 'POST /api spend'],
+  ['POST /api', 'id=7&action=spend', 'POST /api spend'],
+  ['POST /api', 'action=buy+some+milk', 'POST /api'],
+  ['POST /account?/login', '', 'POST /account login'],
+  ['POST /cards/101:spend', '', 'POST /cards/*:spend'],
+  ['POST /cards:batchCreate', '', 'POST /cards:batchCreate'],
+  ['POST /blog/red-river/7/like', '', 'POST /blog/*/*/like'],
+  ['POST /auth/sign-up', '', 'POST /auth/sign-up'],
+  ['POST /red-river', '', 'POST /*'],
+  ['POST /posts/admin', '', 'POST /posts/*'],
+  ['POST /api/admin/purge', '', 'POST /api/admin/purge'],
+  ['POST /reset/madeupqWzrT', '', 'POST /reset/*'],
+  ['POST /rpc/getUserByID', '', 'POST /rpc/getUserByID'],
+])('%s %j is %s among stored slugs', (line, body, name) => {
   const own = new EndpointNames();
   own.learnSeeds([rowOf('templates', undefined, { slug: 'sign-up' })]);
   own.learn(['red-river', 'admin'].map((slug) => rowOf('posts', undefined, { slug })));
   const named = own.of(requestOf(line, body), ['replies']);
 
-  expect([named.name(), named.former]).toEqual([name, former]);
+  expect(named()).toBe(name);
 });
 
 test('a later request that looks a parent up names an earlier one that does not', () => {
   const nested = names.of(requestOf('POST /groups/core/notes'), ['notes']);
   names.of(requestOf('GET /groups/core'), ['teams']);
 
-  expect(nested.name()).toBe('POST /groups/*/notes');
+  expect(nested()).toBe('POST /groups/*/notes');
 });
 
 test.each([

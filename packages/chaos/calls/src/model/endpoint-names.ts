@@ -99,8 +99,8 @@ const isWord = (text: string): boolean =>
 interface Holder {
   /** Its column names a row, as a slug does. */
   isKey: boolean;
-  /** 0.4.0 knew of it. */
-  isFormer: boolean;
+  /** A write of the traffic has stored it, or it is a seeded code. */
+  isData: boolean;
 }
 
 /** Names endpoints. A segment of a path is a parameter if it is an id or a token, or a stored value that names a row. */
@@ -127,17 +127,17 @@ export class EndpointNames {
         if (typeof value !== 'string' || value.length > LONGEST_VALUE || this.#holders.size >= MOST_VALUES) continue;
         const holders = this.#holders.get(value) ?? new Map<string, Holder>();
         const known = holders.get(table);
-        const holder = { isKey: known?.isKey || keyColumn.test(column), isFormer: known?.isFormer || isWanted(value) };
-        if (holder.isKey || holder.isFormer) this.#holders.set(value, holders.set(table, holder));
+        const holder = { isKey: known?.isKey || keyColumn.test(column), isData: known?.isData || isWanted(value) };
+        if (holder.isKey || holder.isData) this.#holders.set(value, holders.set(table, holder));
       }
     }
   }
 
   /**
-   * `name` waits for the end of the recording, so that the order of the requests does not change it. `former` is that of 0.4.0.
+   * Gives a function that names the request. The last call counts, so that the order of the requests does not change the name.
    * @param documented its route in the API's own description
    */
-  of(request: HttpRequest, touches: readonly string[], documented?: string) {
+  of(request: HttpRequest, touches: readonly string[], documented?: string): () => string {
     const { method, url } = request;
     const segments = segmentsOf(url);
     const holdersOf = (segment: string) => (isAmong(segment, touches) ? [] : [...(this.#holders.get(segment) ?? [])]);
@@ -145,14 +145,14 @@ export class EndpointNames {
     const mayBeValue = (segment: string, place: number, isLast: boolean): boolean =>
       place > (/^v\d/.test(segment) ? 2 : 1) && !(isLast && method === 'POST' && /^[a-z_-]+$/.test(segment));
     // A log or a list of events stores the names of resources and actions too.
-    const wasParameter = (segment: string, place: number, isLast: boolean): boolean =>
+    const isStoredValue = (segment: string, place: number, isLast: boolean): boolean =>
       isId(segment) ||
       (mayBeValue(segment, place, isLast) &&
         holdersOf(segment).some(
-          ([table, { isFormer }]) => isFormer && isAmong(table, touches) && !isNamedRecord({ subject: table }),
+          ([table, { isData }]) => isData && isAmong(table, touches) && !isNamedRecord({ subject: table }),
         ));
     const isParameter = (segment: string, place: number, isLast: boolean): boolean =>
-      wasParameter(segment, place, isLast) ||
+      isStoredValue(segment, place, isLast) ||
       (segment.length >= LEAST_TOKEN && looksRandom(segment)) ||
       holdersOf(segment).some(([table, { isKey }]) => {
         const followsItsTable = isSameTable(
@@ -178,16 +178,13 @@ export class EndpointNames {
       if (own[place] === '*' && !isId(segment)) this.#parents.add(parentOf(segment, place));
 
     const operation = operationIn(request);
-    return {
-      former: `${documented ?? `${method} ${pathOf(url, wasParameter)}`}${operation}`,
-      name: (): string => {
-        const inferred = pathOf(
-          path,
-          (segment, place) => own[place]!.startsWith('*') || this.#parents.has(parentOf(segment, place)),
-        );
-        const route = documented ?? `${method} ${inferred}`;
-        return `${route}${route.endsWith(suffix) ? '' : suffix}${operation}${actionIn(request)}`;
-      },
+    return () => {
+      const inferred = pathOf(
+        path,
+        (segment, place) => own[place]!.startsWith('*') || this.#parents.has(parentOf(segment, place)),
+      );
+      const route = documented ?? `${method} ${inferred}`;
+      return `${route}${route.endsWith(suffix) ? '' : suffix}${operation}${actionIn(request)}`;
     };
   }
 }

@@ -31,8 +31,6 @@ export interface Exchange {
   /** Its index among the exchanges that are planned or replayed together. */
   readonly place: number;
   readonly endpoint: string;
-  /** Its name in 0.4.0, where that release had its source. */
-  readonly formerEndpoint?: string;
   readonly invocation: Invocation;
   /** The project's test that has sent it. */
   readonly test?: string;

@@ -12,8 +12,8 @@ export interface Invocation extends HttpRequest, Omit<Partial<Call>, 'kind'> {
   readonly isGuessed?: boolean;
   /** Of a copy that stands for another actor: the way in which it differs from its original. */
   readonly actor?: 'by another user' | 'with fresh values';
-  /** 0.5.0 did not see it. */
-  readonly isNew?: boolean;
+  /** The tests may have made its server or its handler themselves, so it is an entry only if it calls a store. */
+  readonly mayBeStandIn?: boolean;
 }
 
 /** Whether it only returns or raises. Nobody reads the value of a task, and that of a function may be anything. */

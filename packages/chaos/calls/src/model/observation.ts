@@ -29,7 +29,7 @@ export interface Outcome {
 }
 
 /** An invocation that a test has made in a run without any pause. It holds no body, and no value of a row. */
-export interface Observation extends Pick<Invocation, 'kind' | 'isGuessed' | 'isNew' | 'code'> {
+export interface Observation extends Pick<Invocation, 'kind' | 'isGuessed' | 'mayBeStandIn' | 'code'> {
   /** Finds it again in another run: its test or shared set-up, and its place there. */
   readonly key: string;
   /** Its place in the whole run. */
@@ -41,8 +41,6 @@ export interface Observation extends Pick<Invocation, 'kind' | 'isGuessed' | 'is
   /** A set-up has made it that several tests share. */
   readonly isShared: boolean;
   readonly endpoint: string;
-  /** Its name in 0.5.0, where that differs. */
-  readonly formerEndpoint?: string;
   readonly hasRoute: boolean;
   /** By its method. It may write all the same. */
   readonly isRead: boolean;
@@ -71,8 +69,6 @@ export interface Probe extends Exchange {
   readonly route: Route | undefined;
   /** Of a write. It follows from this request alone, so the order of the tests does not change it. */
   readonly effect?: string;
-  /** The same in 0.5.0, unless that took it for a read. */
-  readonly formerEffect?: string | undefined;
   readonly obstacle?: Obstacle;
 }
 

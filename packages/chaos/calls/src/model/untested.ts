@@ -1,11 +1,10 @@
-import type { EndpointResult } from '@qflow/core';
 import { NotServed } from '../harness/entry.ts';
 import { INTERNAL_ADVICE, internalErrorIn } from '../harness/internal-error.ts';
 import { Unanswered } from '../harness/outside-calls.ts';
 import { describeUnseen, type Unseen } from '../sight/unseen.ts';
 
 /** The reason why an endpoint gets no verdict. */
-export type Obstacle = Cause & Pick<EndpointResult, 'since'>;
+export type Obstacle = Cause;
 
 type Cause =
   | { readonly cause: 'never-succeeded'; readonly statuses: readonly number[] }

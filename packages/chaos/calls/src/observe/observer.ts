@@ -16,7 +16,6 @@ import { jsonIn } from '../recording/message.ts';
 import type { Message } from '../sandbox/tests/control.ts';
 import { MOST_READS } from '../sandbox/tests/pauses.ts';
 import { canBeSent } from '../sandbox/tests/probe.ts';
-import { formerRouteOf } from '../sandbox/tests/server.ts';
 import type { OwnStores } from '../sandbox/tests/stores.ts';
 import { type Announced, endpointOf, type Follower } from '../sandbox/tests/test-run.ts';
 import type { Statement } from '../trace/statement.ts';
@@ -198,7 +197,7 @@ export class Observer implements Follower {
     this.#collectOutsideRequests();
     const route = announced.route ?? response?.route;
     const endpoint = endpointOf({ invocation, route });
-    const { kind, isGuessed = false, isNew = false, isOfBody, code } = invocation;
+    const { kind, isGuessed = false, mayBeStandIn = false, isOfBody, code } = invocation;
     const isEntry = response === undefined ? !mayHoldRequests(announced) : response.status !== 0;
     if (!isEntry || (isGuessed && !isOfBody)) {
       if (!isShared) this.#test?.calls.push(...calls);
@@ -215,12 +214,9 @@ export class Observer implements Follower {
       isShared,
       kind,
       isGuessed,
-      isNew,
+      mayBeStandIn,
       code,
       endpoint,
-      ...(route?.formerTemplate !== undefined && {
-        formerEndpoint: endpointOf({ invocation, route: formerRouteOf(route) }),
-      }),
       hasRoute: route !== undefined,
       isRead,
       isEvent:

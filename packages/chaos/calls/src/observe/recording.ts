@@ -2,14 +2,13 @@ import { KnownTraffic } from '@qflow/core';
 import { listUnknownWebhooks, routeOf } from '../entries/webhooks.ts';
 import { type Instruments, openStores } from '../harness/instruments.ts';
 import type { Since } from '../harness/since.ts';
-import { FormerTraffic } from '../legacy/former-traffic.ts';
-import { TrafficSamples } from '../legacy/traffic-samples.ts';
 import { Effects } from '../plan/effects.ts';
 import { type Endpoint, obstacleIn, Traffic } from '../plan/endpoints.ts';
 import { Usage } from '../plan/noise.ts';
 import { type Observed, plannedPath, type Untestable } from '../plan/observed.ts';
-import { type Path, Paths } from '../plan/paths.ts';
+import { Paths } from '../plan/paths.ts';
 import { isTimed, type Selection, timeLimitOf } from '../plan/selection.ts';
+import { samplesOfTraffic } from '../plan/traffic-samples.ts';
 import { TrafficRecorder } from '../recording/record.ts';
 import { Timeline } from '../rewind/timeline.ts';
 import type { Replayable } from '../sandbox/replayable.ts';
@@ -20,7 +19,7 @@ import { isStatement, statementOf } from '../trace/statement.ts';
 import { recordTape } from './tape.ts';
 import { counted, describeObserved } from './wording.ts';
 
-export interface Recording extends Omit<Replayable, 'paths' | 'known'>, Observed {
+export interface Recording extends Omit<Replayable, 'paths'>, Observed {
   /** Its command has succeeded. */
   readonly isWhole: boolean;
 }
@@ -68,24 +67,17 @@ export async function withRecording<Result>(
       tape.flatMap(({ endpoint, invocation }) => [endpoint, routeOf(invocation.method, invocation.url)]),
     );
     const names = [...new Set(tape.map(({ endpoint }) => endpoint))];
-    const knownWith = (all: readonly Path[]) => {
-      const named = all.map(({ endpoint: { name }, id, formerId }) => ({ name, id, formerId }));
-      return run.baseline && new KnownTraffic(run.baseline, names, isTimed(selection), named);
-    };
-    const former = new FormerTraffic(tape, stores.foreignKeys);
+    const known = run.baseline && new KnownTraffic(run.baseline, names, isTimed(selection));
     const only = typeof run.selection === 'object' ? run.selection.only : undefined;
     const { skip } = application.requests.traffic!;
-    const choice = { skip, known: knownWith([]), only };
-    const samples = new TrafficSamples(former, choice);
-    const paths = new Paths(traffic, effects, samples, choice);
+    const choice = { known, only };
+    const paths = new Paths(traffic, effects, samplesOfTraffic(choice), skip);
     const endpointOf = ({ name, exchanges }: Endpoint) => ({ name, requests: exchanges.length });
     function untestable(endpoint: Endpoint): Untestable {
-      const first = endpoint.exchanges.find((one) => !paths.isSkipped(one)) ?? endpoint.exchanges[0]!;
       return {
         title: endpoint.name,
-        planned: { endpoint: endpointOf(endpoint), ...former.marksOf(first, false) },
-        names: samples.namesOf(first),
-        isSkipped: paths.isSkipped(first),
+        planned: { endpoint: endpointOf(endpoint) },
+        isSkipped: paths.isSkipped(endpoint.exchanges[0]!),
         obstacle: obstacleIn(endpoint),
       };
     }
@@ -103,20 +95,16 @@ export async function withRecording<Result>(
       timeline,
       isHabit: (read) => !traffic.endpointOf(read),
       tablesOfJobs,
-      former,
       paths,
-      known: knownWith(paths.all),
+      known,
       sequences: [traffic],
       untestable: traffic.endpoints.filter(({ writes }) => writes.length === 0).map(untestable),
       queries: traffic.queries,
       foreignKeys: stores.foreignKeys,
       usage,
       noise: usage.noiseIn(tape),
-      namesOf: (exchange) => samples.namesOf(exchange),
       plannedOf: (path) => ({
         endpoint: endpointOf(path.endpoint),
-        ...former.marksOf(path.sample, true),
-        ...(path.since && { since: path.since }),
         path: plannedPath(path, path.writes.length),
       }),
       isWhole: source.isWhole,

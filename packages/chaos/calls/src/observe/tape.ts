@@ -98,7 +98,7 @@ export async function recordTape(
     functions.push([...called]);
     const early = mayWrite ? await stores.changes() : [];
     names[isRead ? 'learnKeys' : 'learn'](early);
-    const { name, former } = names.of(request, calls.touches, documentedRouteOf(application, request));
+    const name = names.of(request, calls.touches, documentedRouteOf(application, request));
     const endpoint = name();
     finalNames.push(name);
     if (!isRead || early.length > 0) await rest(endpoint);
@@ -110,7 +110,6 @@ export async function recordTape(
     tape.push({
       place: tape.length,
       endpoint,
-      formerEndpoint: former,
       invocation: overHttp(request),
       gap,
       response: gap ? 'uncompared' : typeof response === 'string' ? response : verdictOf(response),
@@ -137,7 +136,7 @@ export async function recordTape(
       ...(silentMs && { silentMs, hasJobs: true, isAtRest: false }),
     };
   });
-  const joined = withJoinedNames(withJoinedNames(named, 'endpoint'), 'formerEndpoint');
+  const joined = withJoinedNames(named);
   for (const { endpoint, place, response } of joined)
     since?.note({ kind: kindOf(response), endpoint }, functions[place]);
   return joined;
@@ -147,19 +146,19 @@ const kindOf = (response: string | { readonly status: number }) =>
   typeof response === 'string' || response.status < 400 ? 'request' : 'refusal';
 
 /** A value that was never stored, as in a refused request, is a parameter too where another request has one in its place. */
-function withJoinedNames(tape: readonly Exchange[], key: 'endpoint' | 'formerEndpoint'): readonly Exchange[] {
+function withJoinedNames(tape: readonly Exchange[]): readonly Exchange[] {
   const groups = groupsOf(
     tape.filter(({ isRead }) => !isRead),
-    (one) => one[key]!,
+    ({ endpoint }) => endpoint,
   );
   const callsOf = ({ touches, writes }: Exchange): string => `${touches} ${writes}`;
   const names = new Map<string, string>();
   for (const own of groups) {
     const isAlike = (others: readonly Exchange[]): boolean =>
       own.every((one) => one.commits === 0 || others.some((other) => callsOf(other) === callsOf(one)));
-    let name = own[0]![key]!;
-    for (const others of groups) if (covers(others[0]![key]!, name) && isAlike(others)) name = others[0]![key]!;
-    names.set(own[0]![key]!, name);
+    let name = own[0]!.endpoint;
+    for (const others of groups) if (covers(others[0]!.endpoint, name) && isAlike(others)) name = others[0]!.endpoint;
+    names.set(own[0]!.endpoint, name);
   }
-  return tape.map((one) => ({ ...one, [key]: names.get(one[key]!) ?? one[key] }));
+  return tape.map((one) => ({ ...one, endpoint: names.get(one.endpoint) ?? one.endpoint }));
 }

@@ -1,7 +1,7 @@
 import { traitsOf } from '@qflow/protocols';
 import { groupsOf, isIdColumn, withKeylessUpdates } from '../effects/facts.ts';
 import { spelt, Times, withTokens } from '../effects/generated.ts';
-import { columnName, isNamedRecord, tableOf } from '../effects/names.ts';
+import { columnName, tableOf } from '../effects/names.ts';
 import type { Written } from '../harness/entry.ts';
 import type { Exchange } from '../model/exchange.ts';
 import { jsonIn } from '../recording/message.ts';
@@ -27,9 +27,6 @@ export interface Surroundings {
   /** Whether a timer or a late job may have written this table meanwhile. */
   isOfBackground?(table: string, exchange: Exchange): boolean;
 }
-
-/** 0.5.0 passed over such a table by its name. Only the ids and the revisions of baseline files still depend on that. */
-const isInNamedRecord = ({ change }: Part): boolean => isNamedRecord({ subject: change.table });
 
 const textOf = ({ verb, target }: Part): string => `${verb} ${target}`;
 
@@ -76,29 +73,17 @@ export class Effects {
 
   /** Such as `adds lines; raises carts.total`. Times count only where nothing else changes. Empty: it has only kept caches. */
   of(exchange: Exchange): string {
-    return this.#effectOf(this.#parts.get(exchange)!);
-  }
-
-  /** Whether it does more than a read may, which fills caches, stamps times, and queries other services. */
-  exceedsRead(exchange: Exchange): boolean {
-    return this.#parts.get(exchange)!.some(this.#exceedsRead);
-  }
-
-  /** Its effect in 0.5.0. Undefined where that took it for a read. */
-  formerlyOf(exchange: Exchange): string | undefined {
-    const parts = this.#parts.get(exchange)!;
-    const counted = parts.filter((part) => part.verb === 'removes' || !isInNamedRecord(part));
-    if (exchange.isRead && !counted.some(this.#exceedsRead)) return undefined;
-    return this.#effectOf(parts.filter((part) => !(isUpdate(part.change) && isInNamedRecord(part))));
-  }
-
-  #effectOf(given: readonly Part[]): string {
-    const all = given.filter(({ change }) => !isCopy(change, this.#hasDatabase));
+    const all = this.#parts.get(exchange)!.filter(({ change }) => !isCopy(change, this.#hasDatabase));
     const parts = all.filter(({ time }) => time === undefined || all.every((one) => one.time));
     return VERBS.flatMap((verb) => {
       const targets = new Set(parts.flatMap((one) => (one.verb === verb ? one.target : [])));
       return targets.size === 0 ? [] : `${verb} ${[...targets].sort().join(', ')}`;
     }).join('; ');
+  }
+
+  /** Whether it does more than a read may, which fills caches, stamps times, and queries other services. */
+  exceedsRead(exchange: Exchange): boolean {
+    return this.#parts.get(exchange)!.some(this.#exceedsRead);
   }
 
   readonly #exceedsRead = ({ verb, target, time, change }: Part): boolean => {

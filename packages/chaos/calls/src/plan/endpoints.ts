@@ -116,9 +116,7 @@ export class Traffic {
       Math.abs(place - write.place) / (NEAR + 1);
     const next = near.find(({ place }) => place > write.place) ?? [];
     const best = near.filter((one) => scoreOf(one) > 0).sort((one, other) => scoreOf(other) - scoreOf(one))[0] ?? [];
-    return groupsOf([next, best].flat(), ({ endpoint, formerEndpoint = endpoint }) => formerEndpoint).map(
-      ([first]) => first!,
-    );
+    return groupsOf([next, best].flat(), ({ endpoint }) => endpoint).map(([first]) => first!);
   }
 
   #isWrittenByReads(table: string): boolean {

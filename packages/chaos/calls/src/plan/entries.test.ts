@@ -23,7 +23,7 @@ function keptOf(lines: readonly string[], { run = [] as string[], guesses = true
     const call = {
       kind: isGuessed ? 'function' : kind,
       isGuessed,
-      isNew: kind !== 'request',
+      mayBeStandIn: kind !== 'request',
       code: hasCode ? endpoint : undefined,
     };
     return { ...call, order, test, endpoint, statements, outcome: { status: 200 } } as Observation;

@@ -17,9 +17,9 @@ export function entriesAmong(
   const writing = new Set(all.filter(writes).map(({ endpoint }) => endpoint));
   // The unit test of a handler often mocks all its stores, and a server in the tests may only stand for a provider.
   const storing = new Set(all.flatMap(({ endpoint, statements }) => (statements.all.length > 0 ? endpoint : [])));
-  function isKnownEntry({ kind, endpoint, isGuessed, isNew }: Observation): boolean {
+  function isKnownEntry({ kind, endpoint, isGuessed, mayBeStandIn }: Observation): boolean {
     if (kind === 'task' || kind === 'command') return writing.has(endpoint);
-    return kind === 'function' ? !isGuessed : !isNew || storing.has(endpoint);
+    return kind === 'function' ? !isGuessed : !mayBeStandIn || storing.has(endpoint);
   }
   const known = all.filter(isKnownEntry);
   const guessed = guesses ? all.filter((one) => one.isGuessed && writes(one)) : [];

@@ -28,11 +28,11 @@ export class Filter {
     this.#affected = affected;
   }
 
-  /** Whether any shard wants this endpoint. @param names those by which a pattern may know it, its own first */
-  wants(names: readonly string[]): boolean {
+  /** Whether any shard wants this endpoint. @param alias another name by which a pattern may know it */
+  wants(endpoint: string, alias = endpoint): boolean {
     if (this.only !== undefined) return true;
-    if (this.#cases === 'none' || this.#affected?.has(names[0]!) === false) return false;
-    return names.some((name) => isWanted(this.#selection, name));
+    if (this.#cases === 'none' || this.#affected?.has(endpoint) === false) return false;
+    return [endpoint, alias].some((name) => isWanted(this.#selection, name));
   }
 
   /** Whether this shard runs the cases that belong to a path. */
@@ -41,8 +41,8 @@ export class Filter {
   }
 
   /** The state of a path before its cases. `cut-short` is that of one which is due. */
-  causeFor(title: string, names: readonly string[], isSkipped: boolean): 'skip' | 'cut-short' | 'not-selected' {
+  causeFor(title: string, endpoint: string, isSkipped: boolean, alias?: string): 'skip' | 'cut-short' | 'not-selected' {
     if (isSkipped) return 'skip';
-    return this.wants(names) && this.owns(title, names[0]!) ? 'cut-short' : 'not-selected';
+    return this.wants(endpoint, alias) && this.owns(title, endpoint) ? 'cut-short' : 'not-selected';
   }
 }

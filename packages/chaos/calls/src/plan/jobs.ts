@@ -1,4 +1,3 @@
-import { REVISIONS } from '@qflow/core';
 import { groupsOf } from '../effects/facts.ts';
 import type { Exchange, Write } from '../model/exchange.ts';
 import { type Loan, MOST_LOANS } from './loans.ts';
@@ -11,7 +10,6 @@ import { MOST_TRIES } from './probes.ts';
 export interface Borrowing {
   readonly key: string;
   readonly donor: Write;
-  readonly since: number | undefined;
   /** So many requests of other tests may still be raced with its path. */
   readonly room: number;
 }
@@ -51,7 +49,7 @@ const NO_PAST: Past = {
 
 const keyOf = ({ owner, other }: Loan): string => `${owner.title}\n${other.title}`;
 
-const turned = ({ owner, other }: Loan): Loan => ({ owner: other, other: owner, since: REVISIONS.plans });
+const turned = ({ owner, other }: Loan): Loan => ({ owner: other, other: owner });
 
 /** The numbers of pairs with entries of other tests: all, those that have met no common row, and those without a try. */
 export function countLoans({ loans }: Plan, borrowings: Past['borrowings']) {
@@ -90,11 +88,11 @@ export function jobsOf(plan: Plan, past: Past = NO_PAST): readonly Job[] {
     );
 
   function jobOf(loan: Loan, room: number): Job | [] {
-    const { owner, other, since } = loan;
+    const { owner, other } = loan;
     const key = keyOf(loan);
     const sample = due.get(owner) ?? past.samples.get(owner.title)?.at(-1) ?? owner.sample;
     if (room <= 0 || past.borrowings.has(key) || past.isLost(sample)) return [];
-    return { ...nothing, path: owner, sample, at: sample, borrowings: [{ key, donor: other.sample, since, room }] };
+    return { ...nothing, path: owner, sample, at: sample, borrowings: [{ key, donor: other.sample, room }] };
   }
   const loans = plan.loans.filter(({ owner, other, tries }) => tries && mayRace(owner) && mayRace(other));
   const ofLoans = groupsOf(loans, ({ owner }) => owner.title).flatMap((all) => {

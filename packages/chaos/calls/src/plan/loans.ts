@@ -1,11 +1,7 @@
-import { REVISIONS } from '@qflow/core';
-import { isNamedRecord } from '../effects/names.ts';
 import type { Exchange, Write } from '../model/exchange.ts';
 import { canBorrow } from '../model/invocation.ts';
 import { loginOf } from '../model/values.ts';
-import { isAmong } from '../trace/point.ts';
 import { accessOf, conflictOf, isLikely, ranked } from './conflicts.ts';
-import { bySince } from './meetings.ts';
 import type { Observed } from './observed.ts';
 import { isWeak, type Path } from './paths.ts';
 
@@ -19,8 +15,6 @@ export const MOST_LOANS = { tried: 8, raced: 3, turned: 2 };
 export interface Loan {
   readonly owner: Path;
   readonly other: Path;
-  /** The first of `REVISIONS` that borrowed one for the other. */
-  readonly since: number | undefined;
   /** Absent where the plan only counts it: it lies beyond the bound, or neither test can make the other's call. */
   readonly tries?: 'one way' | 'both ways';
 }
@@ -31,23 +25,19 @@ export interface Loan {
  * @param isBothWays the case of `--case` may come from a run in which the other path was the owner
  */
 export function loansIn(observed: Observed, haveMet: (one: Write, other: Write) => boolean, isBothWays: boolean) {
-  const { paths, traffic, followsOrder } = observed;
+  const { paths, traffic } = observed;
   const ranks = new Map(traffic.tape.map((one, rank) => [one, rank]));
-  const byNeeds = (one: Path, other: Path): number =>
-    followsOrder ? 0 : onlyAdds(one) - onlyAdds(other) || idsIn(one) - idsIn(other);
+  const byNeeds = (one: Path, other: Path): number => onlyAdds(one) - onlyAdds(other) || idsIn(one) - idsIn(other);
   const all = paths.all
     .filter((path) => !isWeak(path) && !paths.isSkipped(path.sample))
     .sort((one, other) => byNeeds(one, other) || ranks.get(one.sample)! - ranks.get(other.sample)!);
   const accesses = new Map(all.map((path) => [path, accessOf(path.sample)]));
   const conflictWith = (owner: Path, other: Path) => conflictOf(accesses.get(owner)!, accesses.get(other)!);
 
-  /**
-   * The test that has all rows and a login for both gets the pair, and then that of an entry which may undo the other.
-   * Earlier releases let the later test borrow, and their baseline files hold those findings.
-   */
+  /** The test that has all rows and a login for both gets the pair, and then that of an entry which may undo the other. */
   function claimOf(owner: Path, other: Path): number {
     if (!mayBorrow(owner, other)) return Number.MIN_SAFE_INTEGER;
-    return followsOrder ? 0 : Number(conflictWith(owner, other)?.undoes === true) - 2 * lacksOf(owner, other);
+    return Number(conflictWith(owner, other)?.undoes === true) - 2 * lacksOf(owner, other);
   }
 
   return all.flatMap((owner, place) => {
@@ -57,20 +47,17 @@ export function loansIn(observed: Observed, haveMet: (one: Write, other: Write) 
       .flatMap((other, at) => {
         const conflict = other === owner ? undefined : conflictWith(owner, other);
         if (conflict === undefined || !isOwner(other, at) || haveMet(other.sample, owner.sample)) return [];
-        return { other, conflict, since: sinceOfLoan(other, owner) };
+        return { other, conflict };
       })
       .sort((one, next) => sharedLength(owner, next.other) - sharedLength(owner, one.other));
-    const earlier = followsOrder ? pairs.filter(({ since }) => since !== REVISIONS.plans).sort(bySince) : [];
-    const possible = [...new Set([...earlier, ...ranked(pairs, ({ other }) => other.endpoint.name)])].filter(
-      ({ other }) => mayBorrow(owner, other),
-    );
+    const possible = ranked(pairs, ({ other }) => other.endpoint.name).filter(({ other }) => mayBorrow(owner, other));
     // Most entries read what some other one writes, and few suffer from it.
-    const furtherReads = possible.filter((one) => one.conflict.reason === 'read' && !earlier.includes(one)).slice(1);
+    const furtherReads = possible.filter((one) => one.conflict.reason === 'read').slice(1);
     const tried = possible.filter((one) => !furtherReads.includes(one)).slice(0, MOST_LOANS.tried);
     return [...new Set([...tried, ...pairs])].map((pair, turn): Loan => {
-      const { other, since, conflict } = pair;
+      const { other, conflict } = pair;
       const mayTurn = turn < MOST_LOANS.turned && isLikely(conflict) && mayBorrow(other, owner) && !isBothWays;
-      return { owner, other, since, ...(turn < tried.length && { tries: mayTurn ? 'both ways' : 'one way' }) };
+      return { owner, other, ...(turn < tried.length && { tries: mayTurn ? 'both ways' : 'one way' }) };
     });
   });
 }
@@ -92,24 +79,10 @@ function lacksOf({ sample: owner }: Path, { sample: other }: Path): number {
 const idsIn = ({ endpoint }: Path): number => endpoint.name.split('{').length - 1;
 
 /** Only the test of such a path has all parents of its rows. */
-const onlyAdds = ({ sample }: Path): number => Number(oldTablesOf(sample).length === 0);
+const onlyAdds = ({ sample }: Path): number => Number(sample.changes.every(({ before }) => !before));
 
 /** The number of segments with which both endpoints begin. */
 function sharedLength(one: Path, other: Path): number {
   const segments = other.endpoint.name.split('/').slice(1);
   return [...one.endpoint.name.split('/').slice(1), '\n'].findIndex((segment, place) => segment !== segments[place]);
-}
-
-const oldTablesOf = ({ changes }: Exchange, onlyRemoved = false): readonly string[] =>
-  changes.flatMap(({ table, before, after }) => (before && !(onlyRemoved && after) ? table : []));
-
-/** 0.5.0 lent only requests that change rows of one table, or remove rows where the other looks. It passed over some tables by their names. */
-function sinceOfLoan({ sample: one, since }: Path, { sample: other }: Path): number | undefined {
-  const tables = [
-    ...oldTablesOf(one).filter((table) => oldTablesOf(other).includes(table)),
-    ...oldTablesOf(one, true).filter((table) => isAmong(table, other.touches)),
-    ...oldTablesOf(other, true).filter((table) => isAmong(table, one.touches)),
-  ];
-  if (one.invocation.isNew || tables.length === 0) return REVISIONS.plans;
-  return since ?? (tables.every((subject) => isNamedRecord({ subject })) ? REVISIONS.tables : undefined);
 }

@@ -1,4 +1,3 @@
-import { REVISIONS } from '@qflow/core';
 import { expect, test } from 'vitest';
 import { tapeOf } from '../testing/tape.ts';
 import { Traffic } from './endpoints.ts';
@@ -41,15 +40,15 @@ test.each([
 
 test.each([
   ['classes', undefined],
-  ['class_sessions', REVISIONS.tables],
-])('two writes meet in a row of %s', (table, since) => {
+  ['class_sessions', true],
+])('two writes meet in a row of %s', (table, isInRecords) => {
   const traffic = trafficOf(`POST /a 200 +notes:1 ~${table}:1`, `POST /b 200 +tags:1 ~${table}:1`);
 
   expect(
     meetingsIn(traffic, [])
       .flat()
-      .map((one) => [one.why, one.since]),
-  ).toEqual([['same row', since]]);
+      .map((one) => [one.why, one.isInRecords]),
+  ).toEqual([['same row', isInRecords]]);
 });
 
 test('a POST that only queries is a read, and one without any call stays an endpoint', () => {

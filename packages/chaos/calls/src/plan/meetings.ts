@@ -1,4 +1,3 @@
-import { REVISIONS } from '@qflow/core';
 import { isNamedRecord } from '../effects/names.ts';
 import { isDeletion } from '../model/endpoint-names.ts';
 import type { Exchange, Write } from '../model/exchange.ts';
@@ -31,29 +30,28 @@ export interface Meeting {
   readonly why: 'same row' | 'parent and child' | 'refusal' | 'common row' | Copy;
   /** The test has been refused when it sent the first one again. */
   readonly isAtLimit?: boolean;
-  /** The first of `REVISIONS` in which they met. */
-  readonly since?: number;
+  /** They meet only in tables that have the name of a log or a session, beside other data. */
+  readonly isInRecords?: boolean;
 }
 
 const idOf = ({ service, table, key }: Change): string => `${service} ${table} ${key}`;
 
-/** `isLater`: up to 0.5.0 the name of its table kept requests from meeting there. */
-type Row = Change & { readonly isLater: boolean };
+type Row = Change & { readonly isRecord: boolean };
 
 function dataOf(write: Write, traffic: Traffic): readonly Row[] {
   const tables = traffic.tablesOf(write);
   return write.changes
     .filter(({ table }) => tables.includes(table))
-    .map((change) => ({ isLater: tables.length > 1 && isNamedRecord({ subject: change.table }), ...change }));
+    .map((change) => ({ isRecord: tables.length > 1 && isNamedRecord({ subject: change.table }), ...change }));
 }
 
 /** @param links the pairs of rows by which two requests meet */
-const dated = (links: readonly (readonly Row[])[]): Pick<Meeting, 'since'> =>
-  links.every((rows) => rows.some(({ isLater }) => isLater)) ? { since: REVISIONS.tables } : {};
+const relevanceOf = (links: readonly (readonly Row[])[]): Pick<Meeting, 'isInRecords'> =>
+  links.every((rows) => rows.some(({ isRecord }) => isRecord)) ? { isInRecords: true } : {};
 
-/** A baseline file knows the older ones, so they keep their places where only some are tested. */
-export const bySince = (...both: readonly { readonly since?: number | undefined }[]): number =>
-  (both[0]!.since ?? 0) - (both[1]!.since ?? 0);
+/** Where only some pairs are tested, those that meet in data come first. */
+export const byRelevance = (one: Pick<Meeting, 'isInRecords'>, other: Pick<Meeting, 'isInRecords'>): number =>
+  Number(one.isInRecords === true) - Number(other.isInRecords === true);
 
 /** The later writes that change a row of this one, the nearest first. `isNew`: this one has added that row. */
 export function sequelsIn(traffic: Traffic, first: Write) {
@@ -68,7 +66,7 @@ export function sequelsIn(traffic: Traffic, first: Write) {
         .map((row) => [own.get(idOf(row))!, row] as const);
       return links.length === 0 || isRepeat(first.invocation, second.invocation)
         ? []
-        : { first, second, isNew: links.some(([{ before }]) => !before), ...dated(links) };
+        : { first, second, isNew: links.some(([{ before }]) => !before), ...relevanceOf(links) };
     });
 }
 
@@ -110,8 +108,10 @@ export function meetingsIn(
         ['same row', shared],
       ] as const;
       const [meeting] = reasons
-        .flatMap(([why, links]): Meeting[] => (links.length === 0 ? [] : [{ first, second, why, ...dated(links) }]))
-        .sort(bySince);
+        .flatMap(([why, links]): Meeting[] =>
+          links.length === 0 ? [] : [{ first, second, why, ...relevanceOf(links) }],
+        )
+        .sort(byRelevance);
       if (meeting && !isRepeat(first.invocation, second.invocation))
         add([first, second].map(kindOf).sort().join('\n'), meeting);
     }
@@ -119,7 +119,7 @@ export function meetingsIn(
   const distanceOf = ({ first, second, why }: Meeting): number =>
     second.place - first.place + (why === 'same row' ? traffic.tape.length : 0);
   const nearest = [...groups.values()].map((group) =>
-    group.sort((one, other) => bySince(one, other) || distanceOf(one) - distanceOf(other)).slice(0, CANDIDATES),
+    group.sort((one, other) => byRelevance(one, other) || distanceOf(one) - distanceOf(other)).slice(0, CANDIDATES),
   );
   return [...nearest, ...refusalsIn(traffic, writes, kindOf)];
 }

@@ -7,19 +7,17 @@ import type { Usage } from './noise.ts';
 import type { Path, Paths } from './paths.ts';
 
 /** The parts of a result that no case changes. */
-export interface Planned extends Pick<EndpointResult, 'isNew' | 'formerName' | 'since'> {
+export interface Planned {
   readonly endpoint: Pick<EndpointResult, 'name' | 'requests'>;
   /** The tool has only guessed that this function is an entry, so a run may pass without its verdict. */
   readonly isGuessed?: boolean;
-  readonly path?: Pick<PathResult, 'id' | 'formerId' | 'effect' | 'request' | 'requests'>;
+  readonly path?: Pick<PathResult, 'id' | 'effect' | 'request' | 'requests'>;
 }
 
 /** An endpoint, or a part of one, for which no request can stand. */
 export interface Untestable {
   readonly title: string;
   readonly planned: Planned;
-  /** Those by which a pattern may know its endpoint. */
-  readonly names: readonly string[];
   readonly isSkipped: boolean;
   /** Absent where it may still get a path. */
   readonly obstacle: Obstacle | undefined;
@@ -39,20 +37,13 @@ export interface Observed {
   readonly foreignKeys: readonly ForeignKey[];
   readonly usage: Usage;
   readonly known: KnownTraffic | undefined;
-  /** The baseline file has the pairs that an earlier release found in the order of the tests. */
-  readonly followsOrder?: boolean;
-  /** Its counts of requests, and its relation to earlier releases. */
+  /** With its counts of requests. */
   plannedOf(path: Path): Planned;
-  namesOf(exchange: Exchange): readonly string[];
 }
 
 /** The fields of a path that go into the result. */
-export const plannedPath = (
-  { id, formerId, effect, request }: Path,
-  requests: number,
-): NonNullable<Planned['path']> => ({
+export const plannedPath = ({ id, effect, request }: Path, requests: number): NonNullable<Planned['path']> => ({
   id,
-  ...(formerId && { formerId }),
   effect,
   request,
   requests,

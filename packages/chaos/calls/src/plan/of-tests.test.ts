@@ -1,4 +1,3 @@
-import { REVISIONS } from '@qflow/core';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Observation, Probe } from '../model/observation.ts';
@@ -37,7 +36,7 @@ function requestsOf([test, ...lines]: Test) {
       },
     };
     const effects = new Effects([exchange], {});
-    const paths = changes.length > 0 && { effect: effects.of(exchange), formerEffect: effects.formerlyOf(exchange) };
+    const paths = changes.length > 0 && { effect: effects.of(exchange) };
     return { observation, probe: { ...exchange, key, test, route: undefined, ...paths } as Probe };
   });
 }
@@ -142,16 +141,13 @@ test('a path that only adds rows borrows the removal of their parent, although t
   expect(work).toContain('POST /bills borrows DELETE /members/{member}');
 });
 
-test.each([
-  ['classes', undefined],
-  ['class_sessions', REVISIONS.tables],
-])('two tests that change %s borrow from each other', (table, since) => {
+test.each(['classes', 'class_sessions'])('two tests that change %s borrow from each other', (table) => {
   const { plan } = plannedFor([
     ['a', `PUT /a 200 ~${table}:1/name/a/b +notes:1`],
     ['b', `PUT /b 200 ~${table}:2/name/a/b +notes:2`],
   ]);
 
-  expect(plan.loans.map((loan) => loan.since)).toEqual([since]);
+  expect(plan.loans).toHaveLength(1);
 });
 
 test('the last request before a refusal races at its own pause, unless it stands for the path anyway', () => {
@@ -186,16 +182,6 @@ test('a likely partner that meets no row in one test gets a try in its own', () 
     );
 
   expect([ownersAfter(false), ownersAfter(true)]).toEqual([['DELETE /members/{member}'], []]);
-});
-
-test('only the path with the first request of a path of 0.5.0 counts as tested by that release', () => {
-  const { plan } = plannedFor([
-    ['a', 'POST /a 200 +notes:1 ~sessions:1/hits/1/2'],
-    ['b', 'POST /a 200 +notes:2'],
-  ]);
-  const [wide, plain] = plan.paths;
-
-  expect([wide!.formerId, wide!.since, plain!.since]).toEqual([plain!.id, undefined, REVISIONS.tables]);
 });
 
 test('the third GET endpoint with one effect counts as a read, and the plan names that effect', () => {

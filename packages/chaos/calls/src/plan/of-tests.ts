@@ -1,13 +1,12 @@
-import { type KnownCoverage, KnownTraffic, REVISIONS } from '@qflow/core';
+import { type KnownCoverage, KnownTraffic } from '@qflow/core';
 import { digestOf } from '../cases/case-id.ts';
 import { groupsOf } from '../effects/facts.ts';
-import { type Exchange, isSuccess, type Write } from '../model/exchange.ts';
+import { type Exchange, isSuccess } from '../model/exchange.ts';
 import { hasSucceeded, type Observation, type Probe, type Replays } from '../model/observation.ts';
 import type { Obstacle } from '../model/untested.ts';
 import type { LoginOfTest } from '../model/values.ts';
 import { matchesEndpoint } from '../recording/routes.ts';
 import type { ForeignKey } from '../state/stores.ts';
-import { isAmong } from '../trace/point.ts';
 import { obstacleIn, Traffic } from './endpoints.ts';
 import type { Filter } from './filter.ts';
 import { Usage } from './noise.ts';
@@ -27,8 +26,6 @@ import {
 
 /** An effect that so many GET endpoints have is a habit of every request, such as a row that is made on first use. */
 const HABIT = 2;
-/** Up to 0.5.0 only so many requests of one test to one endpoint were tried. */
-const FORMER_MOST_IN_TEST = 6;
 /** A login of the observed run works only where it needs no stored session, so few are tried. */
 const MOST_LOGINS = 3;
 
@@ -58,7 +55,6 @@ export class TestRequests {
   readonly #observations: readonly Observation[];
   readonly #byKey: ReadonlyMap<string, Observation>;
   readonly #choice: TestChoice;
-  readonly #isOfOldFile: boolean;
   readonly #ranking: typeof byName;
   readonly #groups: readonly Group[];
   readonly #probes: ReadonlySet<Observation>;
@@ -71,20 +67,17 @@ export class TestRequests {
     this.#observations = observations;
     this.#byKey = new Map(observations.map((one) => [one.key, one]));
     this.#choice = choice;
-    // A file of an earlier release holds the findings of the first test that took each path, and of its pairs with earlier ones.
-    this.#isOfOldFile = this.known?.predates(REVISIONS.plans) === true && !baseline!.isUpdated;
-    // A new entry would change which columns count as noise, and so fail a finding that this file has as a warning.
-    const users = observations.filter((one) => hasSucceeded(one) && !(one.isNew && this.#isOfOldFile));
+    const users = observations.filter(hasSucceeded);
     this.#usage = new Usage(
       groupsOf(users, ({ endpoint, statements }) => `${endpoint} ${statements.digest}`).map(([first]) => ({
         ...first!,
         statements: first!.statements.all,
       })),
     );
-    this.#ranking = this.#isOfOldFile || choice.takesFirst ? byOrder : byName;
+    this.#ranking = choice.takesFirst ? byOrder : byName;
 
     const sendable = observations.filter(({ endpoint }) => !this.isSkipped(endpoint));
-    const wants = (endpoint: string): boolean => filter.wants([endpoint]);
+    const wants = (endpoint: string): boolean => filter.wants(endpoint);
     this.#groups = groupsIn(sendable, this.#ranking);
     const wanted = this.#groups.filter(([first]) => wants(first!.endpoint));
     const partners = this.#groups.filter(
@@ -140,7 +133,7 @@ export class TestRequests {
     const isOpen = ({ key }: Observation): boolean => !probes.has(key) && !obstacles.has(key);
     return this.#groups.filter((group) => {
       const { endpoint, statements } = group[0]!;
-      const isDue = this.#choice.filter.causeFor(endpoint, [endpoint], false) === 'cut-short';
+      const isDue = this.#choice.filter.causeFor(endpoint, endpoint, false) === 'cut-short';
       return isDue && statements.summary !== '' && group.every(isOpen);
     }).length;
   }
@@ -160,7 +153,7 @@ export class TestRequests {
 
   /** The requests and their effects, as far as they have been replayed. */
   observedWith(replays: Replays, foreignKeys: readonly ForeignKey[]): ObservedInTests {
-    const { filter, skip, baseline, names, isPartial } = this.#choice;
+    const { skip } = this.#choice;
     const tape = [...replays.probes.values()]
       .map((probe) => ({ ...probe, place: this.at(probe.key)!.order }))
       .sort((one, other) => this.#ranking(this.at(one.key)!, this.at(other.key)!));
@@ -177,13 +170,11 @@ export class TestRequests {
     );
     const effects = {
       of: (one: Exchange) => (one as Probe).effect!,
-      formerlyOf: (one: Exchange) => (one as Probe).formerEffect,
     };
-    const paths = new Paths(traffic, effects, samples, { skip, known: this.known, only: filter.only });
+    const paths = new Paths(traffic, effects, samples, skip);
     const requests = new Map(
       groupsOf(this.#observations, ({ endpoint }) => endpoint).map((all) => [all[0]!.endpoint, all]),
     );
-    const named = paths.all.map(({ endpoint: { name }, id, formerId }) => ({ name, id, formerId }));
     const inTests = groupsOf(tape, ({ test }) => test).map((all) => all.sort((one, other) => one.place - other.place));
     return {
       traffic,
@@ -194,37 +185,31 @@ export class TestRequests {
       queries: traffic.queries,
       foreignKeys,
       usage: this.#usage,
-      followsOrder: this.#isOfOldFile,
-      known: baseline && new KnownTraffic(baseline, names, isPartial, named),
+      known: this.known,
       habits: [...new Set([...habitual].map((one) => (one as Probe).effect!))],
       isCommonToReads: (effect) =>
         new Set(writingReads.flatMap((one) => (one.effect === effect ? one.endpoint : []))).size >= HABIT,
-      namesOf: samples.namesOf,
       plannedOf: (path) => this.#plannedOf(path, requests.get(path.endpoint.name)!, replays),
     };
   }
 
   /** The first endpoints with such an effect are tested, and the others count as reads. */
   #habitualIn(writingReads: readonly Probe[]): ReadonlySet<Exchange> {
-    const isKnown = ({ endpoint, effect }: Probe): number =>
-      Number(!!this.known?.testedPath(endpoint, pathWith(effect!).id));
-    const reads = writingReads.toSorted((one, other) => isKnown(other) - isKnown(one));
-    const ofEffects = groupsOf(reads, ({ effect }) => effect!);
+    const ofEffects = groupsOf(writingReads, ({ effect }) => effect!);
     return new Set(ofEffects.flatMap((same) => groupsOf(same, ({ endpoint }) => endpoint).slice(HABIT)).flat());
   }
 
   #samples(): Samples {
     const { only } = this.#choice.filter;
-    const idOf = (write: Write): string => pathWith((write as Probe).effect!).id;
     return {
-      namesOf: ({ endpoint }) => [endpoint],
-      isNeeded: (write) => only !== undefined || this.known?.testedPath(write.endpoint, idOf(write)) !== undefined,
+      isNeeded: () => only !== undefined,
       choose: (writes, id) => {
         const { endpoint } = writes[0]!;
         // Two requests of one path may differ in what a race shows. So the test of the baseline file wins.
         const wanted = this.known?.testedPath(endpoint, id)?.request;
         const sample = writes.find(({ test }) => digestOf(test!) === wanted) ?? writes[0]!;
-        return { sample, request: digestOf(sample.test!), title: nameOfPath(endpoint, id) };
+        const name = nameOfPath(endpoint, id);
+        return { sample, request: digestOf(sample.test!), name, title: name };
       },
     };
   }
@@ -238,33 +223,18 @@ export class TestRequests {
         return same.filter(({ key }) => keys.includes(probes.has(key) ? key : first?.key));
       },
     ).length;
-    const { isNew, isGuessed = false } = path.sample.invocation;
-    const since = isNew || this.#isNewToFile(path, ofEndpoint) ? REVISIONS.plans : path.since;
+    const { isGuessed = false } = path.sample.invocation;
     return {
       isGuessed,
       endpoint: { name: path.endpoint.name, requests: ofEndpoint.length },
       path: plannedPath(path, count),
-      ...(since && { since }),
     };
-  }
-
-  /** Whether the release that wrote the baseline file may have missed this path on the same code. */
-  #isNewToFile({ endpoint, id, formerId, sample }: Path, ofEndpoint: readonly Observation[]): boolean {
-    const { known } = this;
-    if (!known?.predates(REVISIONS.plans) || [id, formerId].some((one) => known.testedPath(endpoint.name, one)))
-      return false;
-    const { order, test, statements } = this.at(sample.key!)!;
-    const earlier = ofEndpoint.filter((one) => one.test === test && one.order < order);
-    // Without its predecessors, a test may make a row that is made only on first use.
-    const writesMore = sample.changes.some(({ table }) => !isAmong(table, [...statements.adds, ...statements.changes]));
-    return sample.isRead || earlier.length >= FORMER_MOST_IN_TEST || writesMore;
   }
 
   /** @param all the requests to one endpoint */
   #untestableIn(all: readonly Observation[], replays: Replays, traffic: Traffic, paths: Paths): readonly Untestable[] {
     const { endpoint: name } = all[0]!;
     const isSkipped = this.isSkipped(name);
-    const about = { names: [name], isSkipped };
     const obstacleOf = ({ key, obstacle }: Observation): Obstacle | undefined =>
       obstacle ?? replays.obstacles.get(key) ?? replays.probes.get(key)?.obstacle;
     // A test of a wrong address or method, or a refusal before the router, shows no endpoint.
@@ -277,7 +247,6 @@ export class TestRequests {
     const planned = {
       endpoint: { name, requests: all.length },
       isGuessed: all.every(({ isGuessed }) => isGuessed),
-      ...(all.every(({ isNew }) => isNew) && { since: REVISIONS.plans }),
     };
 
     if (paths.all.some((path) => path.endpoint.name === name)) {
@@ -291,8 +260,7 @@ export class TestRequests {
           const path = { ...pathWith(first.statements.summary), request: digestOf(first.test), requests: group.length };
           const title = nameOfPath(name, path.id);
           if (paths.all.some((one) => one.title === title)) return [];
-          const obstacle = { ...obstacleOf(first)!, since: REVISIONS.plans };
-          return { ...about, title, planned: { ...planned, path }, obstacle };
+          return { isSkipped, title, planned: { ...planned, path }, obstacle: obstacleOf(first) };
         });
     }
 
@@ -309,6 +277,6 @@ export class TestRequests {
           : { cause: 'never-succeeded', statuses });
     // Other work may have written while the test waited for that function.
     if (planned.isGuessed && obstacle?.cause === 'no-change') return [];
-    return [{ ...about, title: name, planned, obstacle }];
+    return [{ isSkipped, title: name, planned, obstacle }];
   }
 }

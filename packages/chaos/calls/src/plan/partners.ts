@@ -1,4 +1,3 @@
-import { REVISIONS, sinceOfAll } from '@qflow/core';
 import { groupsOf } from '../effects/facts.ts';
 import type { Exchange, Write } from '../model/exchange.ts';
 import type { Filter } from './filter.ts';
@@ -57,27 +56,22 @@ export function partnersIn(observed: Observed, due: readonly Path[], filter: Fil
     const sample = paths.of(second) ? (second as Write) : first;
     const path = paths.of(sample);
     if (path === undefined || !paths.of(first) || isWeak(paths.of(first)!)) return [];
-    const alternatives = meetings.filter((one) => one.second === second).map((one) => dated(observed, one));
+    const alternatives = meetings.filter((one) => one.second === second);
     return { key: keyOf(meetings[0]!), path, sample, at: second, alternatives };
   });
   const pairings = nearestOfEach(observed, filter.only ? all.filter(({ path }) => due.includes(path)) : all);
   const keys = new Set(pairings.map(({ key }) => key));
   const haveMet = (one: Exchange, other: Exchange): boolean => keys.has(pairKey([kindOf(one), kindOf(other)]));
   const isWanted = (owner: Path, others: readonly Exchange[]): boolean =>
-    filter.owns(owner.title, owner.endpoint.name) && others.some((one) => filter.wants(observed.namesOf(one)));
+    filter.owns(owner.title, owner.endpoint.name) && others.some((one) => filter.wants(one.endpoint));
   return {
     pairings: [
       ...pairings.filter(({ path, alternatives: [one] }) => isWanted(path, [one!.first, one!.second])),
       ...limitsIn(observed, due, filter),
     ],
-    loans: loansIn(observed, haveMet, filter.only !== undefined)
-      .filter(
-        ({ owner, other }) =>
-          isWanted(owner, [owner.sample, other.sample]) &&
-          // The owner's other partners do not run, so only the baseline file tells whether a full run gets to this one.
-          (due.includes(owner) || !isUnknownPair(observed, owner.sample, other.sample)),
-      )
-      .map((loan) => ({ ...loan, since: sinceOfPair(observed, loan.owner.sample, loan.other.sample) ?? loan.since })),
+    loans: loansIn(observed, haveMet, filter.only !== undefined).filter(({ owner, other }) =>
+      isWanted(owner, [owner.sample, other.sample]),
+    ),
   };
 }
 
@@ -87,32 +81,17 @@ function limitsIn({ limits = [], paths }: Observed, due: readonly Path[], { only
     const last = limits.find((one): one is Write => paths.of(one) === path);
     // The case of `--case` may come from a run in which another test stood for the path.
     if (last === undefined || (last === path.sample && only === undefined)) return [];
-    const meeting = { first: last, second: last, why: 'duplicate', isAtLimit: true, since: REVISIONS.plans } as const;
+    const meeting = { first: last, second: last, why: 'duplicate', isAtLimit: true } as const;
     return { key: `limit ${path.title}`, path, sample: last, at: last, alternatives: [meeting] };
   });
 }
 
 /** One test for each pair. A test that stands for the path anyway spares a second set of references. */
-function nearestOfEach({ traffic, followsOrder }: Observed, all: readonly Pairing[]): readonly Pairing[] {
-  const isApart = ({ path, at }: Pairing): number => Number(at !== path.sample && !followsOrder);
+function nearestOfEach({ traffic }: Observed, all: readonly Pairing[]): readonly Pairing[] {
+  const isApart = ({ path, at }: Pairing): number => Number(at !== path.sample);
   const ranks = new Map(traffic.tape.map((one, rank) => [one, rank]));
   const ranked = all.toSorted(
     (one, other) => isApart(one) - isApart(other) || ranks.get(one.at)! - ranks.get(other.at)!,
   );
   return groupsOf(ranked, ({ key }) => key).map(([first]) => first!);
-}
-
-/** Whether the baseline file has both paths, and no race between them. */
-function isUnknownPair({ known, paths }: Observed, one: Exchange, other: Exchange): boolean {
-  const pairing = { endpoint: one.endpoint, path: paths.of(one)?.id ?? '', partner: other.endpoint };
-  const partnerPath = paths.of(other)?.id;
-  return known?.untestedIn({ ...pairing, ...(partnerPath && { partnerPath }) }, 'races') === 'pair';
-}
-
-const sinceOfPair = (observed: Observed, one: Exchange, other: Exchange): number | undefined =>
-  observed.known?.predates(REVISIONS.plans) && isUnknownPair(observed, one, other) ? REVISIONS.plans : undefined;
-
-function dated(observed: Observed, meeting: Meeting): Meeting {
-  const since = sinceOfAll([meeting, { since: sinceOfPair(observed, meeting.first, meeting.second) }]);
-  return { ...meeting, ...(since && { since }) };
 }

@@ -1,20 +1,17 @@
-import { KnownTraffic, REVISIONS } from '@qflow/core';
+import { KnownTraffic } from '@qflow/core';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { identitiesOf } from '../cases/case-id.ts';
-import { FormerTraffic } from '../legacy/former-traffic.ts';
-import { TrafficSamples } from '../legacy/traffic-samples.ts';
 import { tapeOf } from '../testing/tape.ts';
 import { Effects } from './effects.ts';
 import { Traffic } from './endpoints.ts';
-import { nameOfPath, Paths, pathWith } from './paths.ts';
+import { type Choice, Paths } from './paths.ts';
+import { samplesOfTraffic } from './traffic-samples.ts';
 
-function pathsOf(lines: readonly string[], choice: Partial<ConstructorParameters<typeof Paths>[3]> = {}) {
+function pathsOf(lines: readonly string[], choice: Choice = {}) {
   const tape = tapeOf(...lines);
   const effects = new Effects(tape, {});
-  const whole = { skip: [], ...choice };
-  const samples = new TrafficSamples(new FormerTraffic(tape, []), whole);
-  return new Paths(new Traffic(tape, (one) => effects.exceedsRead(one)), effects, samples, whole);
+  return new Paths(new Traffic(tape, (one) => effects.exceedsRead(one)), effects, samplesOfTraffic(choice), []);
 }
 
 const effectsOf = (lines: readonly string[]) =>
@@ -75,29 +72,6 @@ test.each(['classes', 'class_sessions', 'activities', 'trail_stats', 'audit_log'
   },
 );
 
-test('a path tells whether 0.5.0 tested it, and --case takes the title that it had there', () => {
-  const lines = [
-    'POST /a 200 +notes:1 ~stats:1/total/0/1',
-    'POST /a 200 +notes:2',
-    'GET /b 200 +stats:2',
-    'PUT /c 200 +notes:3',
-  ];
-  const { id } = pathWith('adds notes');
-
-  expect(pathsOf(lines).all.map(({ sample, formerId, since }) => [sample.place, formerId, since])).toEqual([
-    [2, undefined, REVISIONS.tables],
-    [0, id, undefined],
-    [3, undefined, undefined],
-    [1, undefined, REVISIONS.tables],
-  ]);
-
-  const further = ['PUT /d 200 +tags:1 +notes:1 +users:1', 'PUT /d 200 +notes:2 ~stats:1/total/0/1'];
-  const title = nameOfPath('PUT /d', id);
-  expect(pathsOf(further, { only: caseOf(title) }).all).toContainEqual(
-    expect.objectContaining({ title, formerId: id }),
-  );
-});
-
 test('no order of the requests changes the paths, or their order', () => {
   const lines = [
     'POST /b 200 +a:1',
@@ -127,12 +101,4 @@ test('the request of the baseline file stands for its path in any order, also un
 
   expect(sample.invocation.url).toBe('/a?cents=60');
   expect(pathsOf(lines.toReversed(), { only: caseOf(title) }).all[0]!.sample).toEqual(sample);
-});
-
-test('a name of 0.4.0 with its table still serves "skip" and --case', () => {
-  const lines = ['POST /rpc 200 +teams:1', 'POST /rpc 200 +notes:1', 'POST /rpc 200 +teams:2 +users:1'];
-  const { all, isSkipped } = pathsOf(lines, { skip: ['POST /rpc [notes]'], only: caseOf('POST /rpc [teams]') });
-
-  expect(all.filter(({ sample }) => isSkipped(sample))).toMatchObject([{ effect: 'adds notes' }]);
-  expect(all.filter(({ title }) => title === 'POST /rpc [teams]')).toMatchObject([{ sample: { place: 2 } }]);
 });

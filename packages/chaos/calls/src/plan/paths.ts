@@ -1,5 +1,5 @@
-import { type KnownTraffic, REVISIONS } from '@qflow/core';
-import { digestOf, isCaseOf } from '../cases/case-id.ts';
+import type { KnownTraffic } from '@qflow/core';
+import { digestOf } from '../cases/case-id.ts';
 import { groupsOf } from '../effects/facts.ts';
 import type { Exchange, Write } from '../model/exchange.ts';
 import { matchesEndpoint } from '../recording/routes.ts';
@@ -13,16 +13,14 @@ const ID_DIGITS = 6;
 export interface Path {
   readonly endpoint: Endpoint;
   readonly id: string;
-  /** The id under which 0.5.0 tested its sample, where that differs. */
-  readonly formerId?: string;
-  /** The first of `REVISIONS` that tested it. */
-  readonly since?: number;
   readonly effect: string;
   readonly writes: readonly Write[];
   /** It stands for the others. */
   readonly sample: Write;
   /** The digest by which a baseline file remembers the sample. */
   readonly request: string;
+  /** Names it as the partner of a race. */
+  readonly name: string;
   /** The names of its cases begin with it. It tells the sample, so that `--case` sends the same request. */
   readonly title: string;
 }
@@ -30,15 +28,12 @@ export interface Path {
 /** The way in which a source picks the request that stands for a path. */
 export interface Samples {
   /** @param isAlone its endpoint has no other path */
-  choose(writes: readonly Write[], id: string, isAlone: boolean): Pick<Path, 'sample' | 'request' | 'title'>;
+  choose(writes: readonly Write[], id: string, isAlone: boolean): Pick<Path, 'sample' | 'request' | 'name' | 'title'>;
   /** Whether it takes a path although it only keeps caches, and its endpoint has others. */
   isNeeded(write: Write): boolean;
-  /** The names by which the user's patterns may know its endpoint. */
-  namesOf(exchange: Exchange): readonly string[];
 }
 
 export interface Choice {
-  readonly skip: readonly string[];
   readonly known?: KnownTraffic | undefined;
   /** The case of `--case`. */
   readonly only?: string | undefined;
@@ -52,26 +47,22 @@ export const pathWith = (effect: string): Pick<Path, 'id' | 'effect'> => ({
   effect: effect || UPKEEP,
 });
 
-/** Relates a path to the baseline files of 0.5.0. @param formerId under which that release tested it, if it did */
-const historyOf = (id: string, formerId: string | undefined): Pick<Path, 'formerId' | 'since'> =>
-  formerId === undefined ? { since: REVISIONS.tables } : formerId === id ? {} : { formerId };
-
 /** A weak path has only kept caches, or has reported an error. So it is no partner for others. */
 export const isWeak = ({ effect, sample }: Path): boolean => effect === UPKEEP || sample.response.reportsError;
 
-type EffectsOf = Pick<Effects, 'of' | 'formerlyOf'>;
+type EffectsOf = Pick<Effects, 'of'>;
 
 /** Divides the requests of each endpoint into paths, and chooses one request of each. */
 export class Paths {
   /** One of each endpoint comes first, and among those the ones with several commits. No time and no order of tests changes that. */
   readonly all: readonly Path[];
   readonly #samples: Samples;
-  readonly #choice: Choice;
+  readonly #skip: readonly string[];
   readonly #ofWrites: ReadonlyMap<Exchange, Path>;
 
-  constructor(traffic: Traffic, effects: EffectsOf, samples: Samples, choice: Choice) {
+  constructor(traffic: Traffic, effects: EffectsOf, samples: Samples, skip: readonly string[]) {
     this.#samples = samples;
-    this.#choice = choice;
+    this.#skip = skip;
     const isAtomic = ({ writes }: Path): number =>
       Number(writes.some((one) => one.commits <= 1 && !one.hasChangedFiles));
     this.all = traffic.endpoints
@@ -88,30 +79,12 @@ export class Paths {
   readonly nearestTo = (exchange: Exchange): Path | undefined =>
     this.of(exchange) ?? this.all.find(({ endpoint }) => endpoint.name === exchange.endpoint);
 
-  readonly isSkipped = (exchange: Exchange): boolean =>
-    this.#samples.namesOf(exchange).some((name) => matchesEndpoint(this.#choice.skip, name));
+  readonly isSkipped = ({ endpoint }: Exchange): boolean => matchesEndpoint(this.#skip, endpoint);
 
-  /** Under a baseline file of 0.5.0, and for one of its cases, a path has the sample and the title that it had there. */
   #pathsOf(endpoint: Endpoint, effects: EffectsOf): readonly Path[] {
-    const { known, only } = this.#choice;
-    const earlier = this.#divide(endpoint, (one) => effects.formerlyOf(one));
-    const paths = this.#divide(endpoint, (one) => effects.of(one));
-    const isWanted = (old: Path, path: Path): boolean =>
-      only === undefined
-        ? old.sample !== path.sample && known?.predates(REVISIONS.tables) === true
-        : isCaseOf(old.title, only) && !paths.some(({ title }) => isCaseOf(title, only));
-    return paths.map((path) => {
-      const old = earlier.find(({ sample }) => path.writes.includes(sample));
-      const own = { ...path, ...historyOf(path.id, old?.id) };
-      return old && isWanted(old, path) ? { ...own, sample: old.sample, request: old.request, title: old.title } : own;
-    });
-  }
-
-  /** @param effectOf undefined for a request that takes no path */
-  #divide(endpoint: Endpoint, effectOf: (write: Write) => string | undefined): readonly Path[] {
-    const all = endpoint.writes.filter((one) => effectOf(one) !== undefined);
-    const groups = groupsOf(all, (one) => effectOf(one)!)
-      .map((writes) => ({ writes, effect: effectOf(writes[0]!)! }))
+    const all = endpoint.writes.filter((one) => effects.of(one) !== undefined);
+    const groups = groupsOf(all, (one) => effects.of(one))
+      .map((writes) => ({ writes, effect: effects.of(writes[0]!) }))
       .filter(
         ({ writes, effect }, _, { length }) =>
           effect !== '' || length === 1 || writes.some((one) => this.#samples.isNeeded(one)),

@@ -23,11 +23,11 @@ export interface Plan extends Partners {
 export function planOf(observed: Observed, filter: Filter): Plan {
   const ofPaths = observed.paths.all.map((path): Row => {
     const { title, sample } = path;
-    const cause = filter.causeFor(title, observed.namesOf(sample), observed.paths.isSkipped(sample));
+    const cause = filter.causeFor(title, sample.endpoint, observed.paths.isSkipped(sample));
     return { title, planned: observed.plannedOf(path), cause, path };
   });
-  const others = observed.untestable.map(({ title, planned, names, isSkipped, obstacle }): Row => {
-    return { title, planned, cause: filter.causeFor(title, names, isSkipped), obstacle };
+  const others = observed.untestable.map(({ title, planned, isSkipped, obstacle }): Row => {
+    return { title, planned, cause: filter.causeFor(title, planned.endpoint.name, isSkipped), obstacle };
   });
   const paths = ofPaths.flatMap(({ cause, path }) => (cause === 'cut-short' ? path! : []));
   return { rows: [...others, ...ofPaths], paths, ...partnersIn(observed, paths, filter) };

@@ -32,7 +32,7 @@ const shapesOf = (specs: readonly CaseSpec[]) => specs.map(({ point }) => point!
 
 const request = ['read users', 'read plans', 'read stock', 'write stock', 'read prices', 'write orders', 'read news'];
 
-test('a pair that runs with its second endpoint keeps the names of 0.4.0', () => {
+test('a pair that runs with its second endpoint has the names that it has with its first', () => {
   const own = calls('write stock');
   const pairs = [
     { names: ['PUT /stock', 'POST /orders'], first: 'PUT /stock', calls: [own, own], held: [0, 1] },

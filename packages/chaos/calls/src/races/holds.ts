@@ -11,8 +11,6 @@ export interface Hold {
   readonly action: 'hold' | 'hold-commit';
   /** The first entry has ended, and its job waits. That job then runs in place of an entry. */
   readonly isBeforeJob?: boolean;
-  /** The first of `REVISIONS` that held there. */
-  readonly since?: number;
 }
 
 export interface PairOutline extends Pick<Pair, 'names' | 'held' | 'isVaried' | 'isAtLimit' | 'isOfReader'> {

@@ -1,4 +1,3 @@
-import { REVISIONS } from '@qflow/core';
 import { type Alarm, compared, minorIn, type SecondSuccess, withEffect } from '../cases/alarm.ts';
 import {
   areEqual,
@@ -106,7 +105,7 @@ export function judgeState(race: Ending, expected: Expected, midJob?: MidJob): r
       ...evidence,
       ...(ofOtherData && { besideNoise: { ...ofOtherData, isSecondDeletion: isSecondDeletion(ofOtherData) } }),
     } as const;
-    return [isSecondDeletion(data) ? { ...alarm, rule: 'deleted-twice', formerly: [alarm] } : alarm];
+    return [isSecondDeletion(data) ? { ...alarm, rule: 'deleted-twice' } : alarm];
   }
 
   const differing = linesIn(mismatch);
@@ -137,11 +136,11 @@ export function judgeState(race: Ending, expected: Expected, midJob?: MidJob): r
     !storedIn(race.lines).every(grader.isCopy);
   if (isStale) return [{ rule: 'stale-read', after: 'race', ...evidence }];
   const alarm: Alarm = { rule: 'no-serial-order', isMerge: isMerge(mismatch, endings), ...evidence };
-  // Noise fails no race, so the responses decide. Up to 0.5.0 they went unjudged here.
+  // Noise fails no race, so the responses decide.
   const ofBodies = isNoise
     ? judgeBodies(withoutNoise(race), { ...expected, endings: endings.map(withoutNoise) }, grader)
     : [];
-  return [...ofBodies.map((one) => ({ ...one, since: REVISIONS.plans, formerly: [alarm] })), alarm];
+  return [...ofBodies, alarm];
 }
 
 const withoutNoise = <End extends Ending>(ending: End): End => ({

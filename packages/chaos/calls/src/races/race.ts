@@ -1,4 +1,3 @@
-import { REVISIONS } from '@qflow/core';
 import { type Alarm, minorAlarm } from '../cases/alarm.ts';
 import { withBrokenReads } from '../cases/broken-reads.ts';
 import { type Attempt, type Case, NOTHING } from '../cases/case.ts';
@@ -27,9 +26,7 @@ export function raceOf(context: Context, orders: Orders, hold: Hold): Case {
   const disturb = (execution: Execution) => raced(context, execution, orders, hold);
   const repeat = { scenario: orders, orders: serial.map(({ order }) => order), disturb };
   return {
-    requests: calls.map((own, lane) =>
-      caseRequest(context, { ...orders, since: hold.since ?? orders.since }, own, lane),
-    ),
+    requests: calls.map((own, lane) => caseRequest(context, orders, own, lane)),
     attempt: async () => (await passed()) ?? withBrokenReads(context, await attempt(), repeat),
     callsAsSecond,
     relearn,
@@ -90,7 +87,7 @@ async function race(context: Context, orders: Orders, hold: Hold): Promise<Attem
   const placeOf = (lane: number) => (requester.servers.length > 1 ? ` at ${requester.servers[lane]!.name}` : '');
   return {
     event: `${point.isOfJob ? 'the job of ' : ''}${names[held]} was held ${action === 'hold' ? 'after' : 'before the commit of'} "${brief(point)}" while ${isBeforeJob ? 'the job of ' : ''}${names[1 - held]} ran`,
-    alarms: ofState.some(isFailure) ? ofState : [...besideNoise(ofResponses, ofState), ...ofState],
+    alarms: ofState.some(isFailure) ? ofState : [...ofResponses, ...ofState],
     statuses: {
       found: execution.replies.map((reply) => reply?.code),
       sound: expected.endings.map(({ name, order, replies }) => ({
@@ -103,12 +100,6 @@ async function race(context: Context, orders: Orders, hold: Hold): Promise<Attem
     steps,
   };
 }
-
-/** Up to 0.5.0, noise failed a race, and so hid its responses. */
-const besideNoise = (ofResponses: readonly Alarm[], ofState: readonly Alarm[]): readonly Alarm[] =>
-  ofState.every(({ rule }) => onlyWarns(rule))
-    ? ofResponses
-    : ofResponses.map((alarm) => ({ ...alarm, since: REVISIONS.plans }));
 
 /** The loser of a race may leave rows that its retry uses, such as an empty cart. */
 async function judgeEnd(

@@ -1,7 +1,5 @@
-import type { KnownTraffic } from '@qflow/core';
 import type { Noise } from '../effects/noise.ts';
 import type { Instruments } from '../harness/instruments.ts';
-import type { FormerTraffic } from '../legacy/former-traffic.ts';
 import type { Exchange } from '../model/exchange.ts';
 import type { Traffic } from '../plan/endpoints.ts';
 import type { Path, Paths } from '../plan/paths.ts';
@@ -15,16 +13,13 @@ export interface Replayable {
   readonly noise: Noise;
   readonly paths: Record<
     'of' | 'nearestTo',
-    (one: Exchange) => Pick<Path, 'id' | 'title' | 'sample' | 'since'> | undefined
+    (one: Exchange) => Pick<Path, 'id' | 'name' | 'title' | 'sample'> | undefined
   > &
     Pick<Paths, 'isSkipped'>;
   /** Whether other reads make the changes of this read too. */
   isHabit(read: Exchange): boolean;
   /** Written in the background while the traffic ran. */
   readonly tablesOfJobs?: readonly string[];
-  /** Absent for a source that 0.4.0 lacked. */
-  readonly former?: FormerTraffic;
-  readonly known?: KnownTraffic | undefined;
   /** Puts the memory of the application back, before each rewind. */
   readonly reset?: () => Promise<void>;
 }

@@ -1,4 +1,3 @@
-import { REVISIONS } from '@qflow/core';
 import { groupsOf } from '../effects/facts.ts';
 import { recordedEntry, sendRecorded } from '../entries/recorded.ts';
 import { redeliveryOf, routeOf } from '../entries/webhooks.ts';
@@ -104,7 +103,6 @@ export class Replayer {
   readOf(read: Exchange, write: Exchange): Entry {
     const given = {
       name: read.endpoint,
-      formerName: read.formerEndpoint ?? read.endpoint,
       origin: this.#originOf(read),
       original: this.entryOf(write),
     };
@@ -139,15 +137,14 @@ export class Replayer {
   }
 
   #make(exchange: Exchange, from: Exchange, request: HttpRequest = exchange.invocation): Entry {
-    const { instruments, traffic, paths, former } = this.#recording;
+    const { instruments, traffic, paths } = this.#recording;
     const { endpoint: name, invocation } = exchange;
     const { exchanges = [] } = traffic.endpointOf(exchange) ?? {};
-    const { sample, title = name, since } = paths.nearestTo(exchange) ?? {};
+    const { sample, title = name } = paths.nearestTo(exchange) ?? {};
     const usual = traffic.isWrite(exchange) ? exchange.response : (sample?.response ?? SUCCESS);
     const reads = traffic.readsOf(exchange);
     const given = {
       name,
-      formerName: former?.nameOf(exchange) ?? name,
       test: exchange.test,
       path: { title, id: paths.of(exchange)?.id },
       effect: isDeletion(name) ? 'delete' : 'write',
@@ -168,7 +165,6 @@ export class Replayer {
       reads: reads.map((read) => this.#comparedReadFrom(read)),
       written: this.#writtenAt(exchange),
       isQuery: exchange.isRead,
-      since: invocation.isNew ? REVISIONS.plans : since,
     } as const;
     const accepts = (response: HttpResponse) => acknowledges(usual, verdictOf(response));
     const polled = given.hasJobs && [exchange, ...exchanges].find((one) => one.ids && pollAfter(one, traffic));

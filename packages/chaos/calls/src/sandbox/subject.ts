@@ -1,14 +1,11 @@
-import { REVISIONS } from '@qflow/core';
 import type { Pair, Sequel, Subject, TwoItems } from '../cases/subject.ts';
 import { groupsOf } from '../effects/facts.ts';
 import { alone, NotServed, type Read } from '../harness/entry.ts';
 import { callsOf } from '../harness/sampler.ts';
 import type { Outline } from '../kinds/kind.ts';
-import { FormerPairs } from '../legacy/former-pairs.ts';
 import type { Exchange, Write } from '../model/exchange.ts';
 import { isSuccess } from '../model/exchange.ts';
-import { bySince, COPIES, type Copy, type Meeting, sequelsIn } from '../plan/meetings.ts';
-import { nameOfPath } from '../plan/paths.ts';
+import { byRelevance, COPIES, type Copy, type Meeting, sequelsIn } from '../plan/meetings.ts';
 import { hasData, queriesOf } from '../trace/point.ts';
 import { controlReplays } from './controls.ts';
 import type { Replayable } from './replayable.ts';
@@ -30,7 +27,6 @@ export class Subjects {
   readonly #recording: Replayable;
   readonly #replayer: Replayer;
   readonly #allReads: readonly Read[];
-  readonly #isRetry: boolean;
   readonly #dropsReads: boolean;
   readonly #owners = new Map<string, Write>();
 
@@ -41,7 +37,6 @@ export class Subjects {
       restarts ?? recording.instruments.application.requests.traffic?.restartOnRewind ?? false,
     );
     this.#allReads = this.#replayer.allReads();
-    this.#isRetry = restarts !== undefined;
     this.#dropsReads = dropsReads;
   }
 
@@ -50,12 +45,8 @@ export class Subjects {
     const name = sample.endpoint;
     const { exchanges = [sample] } = this.#recording.traffic.endpointOf(sample) ?? {};
     const replayer = this.#replayer;
-    const { former } = this.#recording;
-    const scenario = {
-      ...alone(replayer.entryOf(sample)),
-      isOfNewPath: this.#isRetry || former?.isSample(sample) === false,
-    };
-    const others = () => this.pairsOf(sample, meetings);
+    const scenario = alone(replayer.entryOf(sample));
+    const others = () => this.pairsOf(meetings);
     return {
       name,
       scenario,
@@ -90,11 +81,7 @@ export class Subjects {
   }
 
   #owns(write: Write, shared: string): boolean {
-    const owner = this.#owners.get(shared);
-    const { former, known } = this.#recording;
-    // Under a file of 0.4.0 the cases of a further path only warn, so it keeps none from a path that was tested then.
-    if (owner === undefined || (known?.isOld && former?.isSample(write) && !former.isSample(owner)))
-      this.#owners.set(shared, write);
+    if (!this.#owners.has(shared)) this.#owners.set(shared, write);
     return this.#owners.get(shared) === write;
   }
 
@@ -111,11 +98,11 @@ export class Subjects {
       .flatMap((first) => sequelsIn(traffic, first))
       .filter(({ first, second }) => (!isPaused || second === write) && ![first, second].some(paths.isSkipped))
       .sort((one, other) => one.second.place - one.first.place - (other.second.place - other.first.place))
-      .sort(bySince);
+      .sort(byRelevance);
     return groupsOf(all, ({ first, second }) => `${titleOf(first)} ${titleOf(second)}`)
       .slice(0, MOST.sequels)
       .map(([nearest]) => {
-        const { first, second, isNew, since } = nearest!;
+        const { first, second, isNew } = nearest!;
         const entries = [
           replayer.entryOf(first),
           isNew ? replayer.followerOf(second, first) : replayer.entryOf(second),
@@ -127,8 +114,6 @@ export class Subjects {
           origin: entries[0]!.origin,
           afterFirst: entries[1]!.origin,
           held: [0],
-          isOfNewPath: false,
-          since,
         };
       });
   }
@@ -158,7 +143,6 @@ export class Subjects {
     const entries = [own, other].map((read) => replayer.readOf(read, write));
     return {
       name: own.endpoint,
-      formerName: own.formerEndpoint ?? own.endpoint,
       subject: own.endpoint,
       async fresh() {
         const state = await entries[Number(other.place > own.place)]!.origin.restore(entries);
@@ -168,27 +152,17 @@ export class Subjects {
     };
   }
 
-  /** The names of a pair's cases have its paths in them, unless 0.4.0 raced it. */
-  async *pairsOf(sample: Write, meetings: readonly (readonly Meeting[])[]): AsyncIterable<Pair> {
-    const { former, paths, instruments } = this.#recording;
-    const labelled = (one: Exchange): string =>
-      paths.of(one) ? nameOfPath(one.endpoint, paths.of(one)!.id) : one.endpoint;
-    const formerPairs = former && new FormerPairs(former, (all) => this.#firstThatReplays(all));
+  async *pairsOf(meetings: readonly (readonly Meeting[])[]): AsyncIterable<Pair> {
     for (const candidates of meetings) {
       const readers: Meeting[] = [];
       const meeting = await this.#firstThatReplays(candidates, readers);
       // The first request takes away what the second needs, and may do so between two of its reads.
       for (const one of readers.slice(0, 1)) {
-        const pair = this.#pairOf(one, labelled, true);
+        const pair = this.#pairOf(one);
         yield { ...pair, names: [pair.names[0], `${pair.names[1]} without a write`], held: [1], isOfReader: true };
       }
-      if (meeting === undefined) continue;
-      const { isFormer = true, hasSameNames = false } = (await formerPairs?.recall(meeting)) ?? {};
-      yield this.#pairOf(meeting, hasSameNames ? ({ endpoint }) => endpoint : labelled, isFormer);
+      if (meeting !== undefined) yield this.#pairOf(meeting);
     }
-    if (typeof instruments.run.selection !== 'object') return;
-    for await (const meeting of formerPairs?.othersOf(sample) ?? [])
-      yield this.#pairOf(meeting, (one) => former!.nameOf(one), true);
   }
 
   /** @throws Untested unless replays of this partner repeat what it has done */
@@ -196,8 +170,8 @@ export class Subjects {
     return controlReplays(this.#recording, alone(this.#replayer.entryOf(partner)), partner, () => undefined);
   }
 
-  #pairOf(meeting: Meeting, nameOf: (exchange: Exchange) => string, isFormer: boolean): Pair {
-    const { first, second, why, isAtLimit, since } = meeting;
+  #pairOf({ first, second, why, isAtLimit }: Meeting): Pair {
+    const nameOf = (one: Exchange): string => this.#recording.paths.of(one)?.name ?? one.endpoint;
     const copy: string | undefined = COPIES[why as Copy];
     const one = nameOf(first);
     const other = copy === undefined ? nameOf(second) : `${copy}${isAtLimit ? ' at the limit' : ''}`;
@@ -209,8 +183,6 @@ export class Subjects {
       entries,
       held: copy === undefined ? [0, 1] : [0],
       isAtLimit,
-      isOfNewPath: this.#isRetry || !isFormer,
-      since,
     };
   }
 
@@ -230,7 +202,7 @@ export class Subjects {
         if (!writes && (second.test === undefined || queriesOf(calls, first.writes).length < 2)) continue;
         await instruments.requester.profileOf(replayer.entryOf(first));
         if (writes) return meeting;
-        readers.push({ ...meeting, since: REVISIONS.plans });
+        readers.push(meeting);
       } catch (thrown) {
         if (!(thrown instanceof NotServed)) throw thrown;
       }

@@ -49,9 +49,7 @@ export const endpointsTested = (selection: Selection, source = 'traffic'): Check
     const all = endpointsIn(history)
       .filter(({ requests }) => requests > 0)
       .flatMap(unitsOf);
-    const wanted = all.filter(
-      ({ name, formerName = name }) => isWanted(selection, name) || isWanted(selection, formerName),
-    );
+    const wanted = all.filter(({ name }) => isWanted(selection, name));
     const [affected] = valuesOfEvents<Affected>(history, AFFECTED_EVENT);
     if (affected && !all.some(hasVerdict) && (wanted.length > 0 || all.length === 0)) {
       if (!affected.isWhole)

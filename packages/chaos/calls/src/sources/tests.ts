@@ -10,7 +10,7 @@ import type { Instruments } from '../harness/instruments.ts';
 import { asAdvice } from '../harness/internal-error.ts';
 import { Since } from '../harness/since.ts';
 import { namesFunction } from '../model/named-functions.ts';
-import { hasSucceeded, type Observation } from '../model/observation.ts';
+import { hasSucceeded } from '../model/observation.ts';
 import { type ObservedTests, observeTests, someOf } from '../observe/tests.ts';
 import { counted, describeObserved } from '../observe/wording.ts';
 import { affectedAmong, Filter } from '../plan/filter.ts';
@@ -20,7 +20,6 @@ import { MOST_LOANS } from '../plan/loans.ts';
 import { TestRequests } from '../plan/of-tests.ts';
 import { NO_CASE, previewOf } from '../plan/preview.ts';
 import { isTimed, type Selection, timeLimitOf } from '../plan/selection.ts';
-import { matchesEndpoint } from '../recording/routes.ts';
 import { explainInTests, missedObstacle, WITHOUT_STORE } from '../sandbox/tests/wording.ts';
 import type { Worker } from '../sandbox/tests/worker.ts';
 import { FAILED_TESTS_EVENT } from './checks.ts';
@@ -129,7 +128,7 @@ async function observe(
     filter,
     names,
     isPartial,
-    skip: withNewNames(application.hosting.tests!.skip, observations),
+    skip: application.hosting.tests!.skip,
     hasRaces: selection.suites.includes('races'),
     baseline: run.baseline,
     takesFirst: dials.count > 0,
@@ -137,16 +136,6 @@ async function observe(
   const work = new TestWork(instruments, requests, filter, selection, dials.count > 0);
   return { observed, work, rounds, plansOnTheWay: dials.count > 0 || isTimed(selection) };
 }
-
-/** A file may skip an endpoint by the name that it had in 0.5.0. */
-const withNewNames = (skip: readonly string[], observations: readonly Observation[]): readonly string[] => [
-  ...new Set([
-    ...skip,
-    ...observations.flatMap(({ endpoint, formerEndpoint }) =>
-      formerEndpoint && matchesEndpoint(skip, formerEndpoint) ? endpoint : [],
-    ),
-  ]),
-];
 
 function affectedIn({ observations, whyFailed, isCutShort }: ObservedTests, since: Since): ReadonlySet<string> {
   const mayWrite = observations.filter(({ isRead, statements }) => !isRead || statements.summary !== '');

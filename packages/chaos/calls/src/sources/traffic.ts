@@ -11,7 +11,6 @@ import { Schedule } from '../execute/schedule.ts';
 import { titleOfCommand } from '../harness/commands.ts';
 import { type Instruments, observing } from '../harness/instruments.ts';
 import { Since } from '../harness/since.ts';
-import { newKindsIn } from '../kinds/catalogue.ts';
 import { explain, type Obstacle, obstacleOf, Untested } from '../model/untested.ts';
 import { type Recording, withRecording } from '../observe/recording.ts';
 import { affectedAmong, Filter } from '../plan/filter.ts';
@@ -119,7 +118,6 @@ class TrafficSource implements Source {
   readonly budget: Budget;
   readonly coverage: Coverage;
   readonly entriesLastFor = 'restart';
-  readonly newKinds = newKindsIn.traffic;
   readonly deadline: Deadline;
   readonly #recording: Recording;
   readonly #stages: Stages;
@@ -129,6 +127,8 @@ class TrafficSource implements Source {
   readonly #writtenBack: Untested[] = [];
   /** The paths whose controls have failed, each with the cause. */
   readonly #remembered = new Map<Path, Obstacle['cause']>();
+  /** Whether each partner replays that gets no cases of its own in this run. */
+  readonly #replays = new Map<Path, boolean>();
 
   constructor(stages: Stages, selection: Selection) {
     const { recording, moments, filter } = stages;
@@ -158,6 +158,7 @@ class TrafficSource implements Source {
     for (const _ of schedule.passes())
       for (const job of schedule.due(plan)) {
         if (this.deadline.isOver) break;
+        await this.#controlPartners(subjects, job);
         const subject = this.#subjectOf(subjects, job.path, job.pairings);
         yield* schedule.run(job, () => ({ ...subject, verify: () => this.#verify(subject, job.path) }));
       }
@@ -221,6 +222,25 @@ class TrafficSource implements Source {
     return undefined;
   }
 
+  /** A partner that does not replay would fail every race. The selected paths show that in their own turns. */
+  async #controlPartners(subjects: Subjects, { pairings }: Job): Promise<void> {
+    const { paths, instruments } = this.#recording;
+    const requests = pairings.flatMap(({ alternatives }) =>
+      alternatives.flatMap(({ first, second }) => [first, second]),
+    );
+    for (const path of new Set(requests.flatMap((one) => paths.nearestTo(one) ?? []))) {
+      if (this.#stages.plan.paths.includes(path) || this.#replays.has(path)) continue;
+      try {
+        await subjects.control(path.sample);
+        this.#replays.set(path, true);
+      } catch (thrown) {
+        instruments.run.signal.throwIfAborted();
+        if (!mayStayUntested(obstacleOf(thrown))) throw thrown;
+        this.#replays.set(path, false);
+      }
+    }
+  }
+
   /** @param pairings by default, all that the path has, since its partners have had their turn */
   #subjectOf(
     subjects: Subjects,
@@ -230,7 +250,9 @@ class TrafficSource implements Source {
     const mayRace = ({ first, second }: Meeting): boolean =>
       [first, second]
         .map(this.#recording.paths.nearestTo)
-        .every((one) => one === undefined || one === path || this.coverage.mayRace(one.title));
+        .every(
+          (one) => one === undefined || one === path || (this.#replays.get(one) ?? this.coverage.mayRace(one.title)),
+        );
     const meetings = pairings.map(({ alternatives }) => alternatives.filter(mayRace));
     return { ...subjects.of(path.sample, meetings), hasTimer: (timer) => this.#pathOf(timer) === path };
   }

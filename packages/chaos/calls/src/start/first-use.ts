@@ -3,7 +3,6 @@ import { traitsOf } from '@qflow/protocols';
 import type { Alarm } from '../cases/alarm.ts';
 import { quotaOfStarts, WHOLE_START } from '../cases/budget.ts';
 import type { Attempt, Case, CaseSpec } from '../cases/case.ts';
-import { NEW_CASES } from '../cases/check-table.ts';
 import { type Context, once } from '../cases/context.ts';
 import { Verifier } from '../cases/verifier.ts';
 import { type Fact, nameOfFact } from '../effects/facts.ts';
@@ -62,7 +61,7 @@ export async function firstUsesOf(context: Context, suite: 'races' | 'calls'): P
   if (!log.hasTimeToPlan(nounOf(context))) return [];
   if (mayBeSpared && budget.tooSlowStartMs && (await processes.measureRestartMs()) > budget.tooSlowStartMs)
     return leaveOut(`a start takes over ${budget.tooSlowStartMs / 1_000} s, and ${WHOLE_START}`, '', {
-      check: NEW_CASES,
+      entries: [context.subject.name],
     });
   const uses = await observed(context);
   if (uses.length === 0) return leaveOut('a fresh deployment did not show it again');
@@ -134,7 +133,6 @@ export const caseOfFirstUse = (one: Case, revise: (alarm: Alarm, attempt: Attemp
   requests: one.requests!.map((request) => ({
     ...request,
     name: `${request.name} (first use)`,
-    formerName: `${request.formerName} (first use)`,
     isNoEndpoint: true,
   })),
   async attempt() {

@@ -30,7 +30,6 @@ export const tapeOf = (...lines: readonly string[]): readonly Exchange[] =>
       place,
       changes,
       endpoint,
-      formerEndpoint: endpoint,
       invocation: { kind: 'request', method, url, headers: {}, body: Buffer.from(line) },
       response: { status: Number(status), location: '', reportsError: false },
       isRead: method === 'GET',

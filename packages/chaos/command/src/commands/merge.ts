@@ -8,6 +8,7 @@ import {
   formatsOf,
   mergeExperiments,
   nameOf,
+  noteOnUpgrade,
   readShards,
   sparedServicesLine,
   updateBaseline,
@@ -87,6 +88,8 @@ export async function merge(sources: readonly string[], flags: MergeFlags, io: I
   for (const file of [recordFile(recordOf(result)), ...files]) directory.write(file);
   const note = (line: string): void => io.out(`${line}\n`);
   if (baseline?.isUpdated) note(updateBaseline(baseline.file, result, io.workingDirectory));
+  const upgrade = noteOnUpgrade(baseline, result);
+  if (upgrade !== undefined) note(upgrade);
   const spared = sparedServicesLine(result);
   const exitCode = exitCodeUnder(failOn, result, { ...earlier, runs: before }, note);
   // No choice excuses a missing shard.

@@ -23,10 +23,7 @@ export const untestedSchema = z.strictObject({
 
 /** The part of a baseline file that tells what its runs have tested. */
 export const coverageSchema = z.strictObject({
-  /** One of `REVISIONS`. Absent in the files of 0.4.0 and 0.5.0. */
-  revision: z.int().positive().optional(),
-  /** Absent in a file of 0.4.0. */
-  tested: z.array(testedSchema).optional(),
+  tested: z.array(testedSchema),
   untested: z.array(untestedSchema),
   /** The run writes the file. */
   isUpdated: z.boolean(),

@@ -19,8 +19,6 @@ export const damageSchema = z.strictObject({
   incidental: z.literal(true).optional(),
   /** It has been shown to do little harm, as by a retry. So it excuses no failure. */
   warning: z.literal(true).optional(),
-  /** The first of `REVISIONS` that could see it. Only results hold it. */
-  since: z.number().optional(),
 });
 
 export type Damage = z.infer<typeof damageSchema>;
@@ -72,7 +70,7 @@ export function joinedDamage(all: readonly Damage[]): Damage[] {
   );
   const joined = new Map<string, Damage>();
   for (const one of [...deciding, ...beside.map((own): Damage => ({ ...own, incidental: true }))]) {
-    const key = `${Number(one.incidental === true)} ${placeOf(one)} ${one.warning} ${one.since}`;
+    const key = `${Number(one.incidental === true)} ${placeOf(one)} ${one.warning}`;
     const columns = [...new Set([...(joined.get(key)?.columns ?? []), ...(one.columns ?? [])])].sort();
     joined.set(key, damageSchema.parse({ ...one, ...(columns.length > 0 && { columns }) }));
   }

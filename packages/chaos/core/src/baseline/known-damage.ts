@@ -11,13 +11,10 @@ export type Gated = {
   readonly id: string;
   /** Of recorded traffic. */
   readonly seenIn?: readonly (Pairing & { readonly damage: readonly Damage[] })[];
+  /** It is a note. */
   readonly onlyWarns?: boolean;
-  /** Of all its cases. Absent in results up to 0.4.0. */
+  /** Of all its cases. Timed faults have none. */
   readonly damage?: readonly Damage[];
-  /** The ids that 0.4.0 gave to its cases' findings. */
-  readonly formerIds?: readonly string[];
-  /** 0.4.0 would not have failed on it, since only a further path, pair or read shows it. */
-  readonly isOfNewPath?: boolean;
 };
 
 /** The damage of a finding that none of these entries has. */
@@ -32,17 +29,13 @@ export const newDamageOf = (
     isSame,
   );
 
-/** Whether an entry has the id of a finding. One without damage may be of 0.4.0. */
-export const namesFinding = ({ finding, damage }: Entry, { id, formerIds = [] }: Gated): boolean =>
-  finding === id || (damage === undefined && formerIds.some((one) => one === finding));
-
 /** The entry that stands for a finding: that with its id, or else that with most of its damage. Other reads give it another id. */
 export function entryOfFinding<One extends Entry>(
   found: Gated,
   entries: readonly One[],
   isSame?: NameMatcher,
 ): One | undefined {
-  const named = entries.find(({ finding }) => finding === found.id) ?? entries.find((one) => namesFinding(one, found));
+  const named = entries.find(({ finding }) => finding === found.id);
   if (named !== undefined) return named;
   const lackingIn = (damage: readonly Damage[] = []): number =>
     newDamageOf(

@@ -16,6 +16,8 @@ export interface LeftOut {
   readonly lacks?: string | undefined;
   /** The check whose findings may therefore be missing. */
   readonly check?: string | undefined;
+  /** The endpoints or operations at which a finding of any check may therefore be missing. */
+  readonly entries?: string[] | undefined;
 }
 
 /** A question put to a distributed system, and what must hold for the answer to be yes. Data and values, no control flow. */

@@ -78,7 +78,6 @@ export type CaseFinding = Omit<Gated, 'id'> & {
   /** Findings that share it have one cause, and are shown together. It is no lasting id. */
   readonly group?: string;
   readonly whyNew?: string;
-  readonly isExcused?: true;
   /** The further deployment that has shown it, and whose folder has its logs. */
   readonly deployment?: string;
   readonly summary: string;

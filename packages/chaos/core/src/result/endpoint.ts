@@ -1,6 +1,7 @@
 import type { History } from '@qflow/checkers';
 import * as z from 'zod';
 import { caseEvents, valuesOfEvents } from './case.ts';
+import { withoutRemovedKeys } from './migrate.ts';
 
 /** The check that an untested endpoint leaves open. */
 export const ENDPOINTS_TESTED = 'endpoints-tested';
@@ -19,20 +20,12 @@ const outcomeFields = {
   fix: z.string().optional(),
   /** Of an untested one: the baseline file names it, so it decides nothing. */
   isKnown: z.literal(true).optional(),
-  /** 0.4.0 did not test it. */
-  isNew: z.literal(true).optional(),
-  /** The first of `REVISIONS` that could test it, or that left it untested for this cause. */
-  since: z.number().optional(),
-  /** The name that 0.4.0 gave to the endpoint, where that differs. */
-  formerName: z.string().optional(),
 };
 
 /** The requests to one endpoint that have the same effect. */
 const pathSchema = z.strictObject({
   /** Follows from the effect. */
   id: z.string(),
-  /** The id under which 0.5.0 tested the same request, where that differs. */
-  formerId: z.string().optional(),
   /** Such as `adds lines; raises carts.total`. */
   effect: z.string(),
   /** A short digest of the request that stands for the others. */
@@ -45,13 +38,15 @@ const pathSchema = z.strictObject({
 });
 
 /** One write endpoint of recorded traffic. It has the worst outcome of its paths. */
-export const endpointSchema = z.strictObject({
+const currentSchema = z.strictObject({
   /** Such as `POST /orders/{id}/pay` or `POST /graphql createOrder`. */
   name: z.string(),
   ...outcomeFields,
-  /** Absent where no request has had an effect, and in results up to 0.4.0. */
+  /** Absent where no request has had an effect. */
   paths: z.array(pathSchema).optional(),
 });
+
+export const endpointSchema = z.preprocess(withoutRemovedKeys, currentSchema);
 
 export type EndpointResult = z.infer<typeof endpointSchema>;
 export type PathResult = z.infer<typeof pathSchema>;
@@ -89,9 +84,7 @@ export function endpointFrom(
   paths: PathResult[],
 ): EndpointResult {
   const deciding = paths.filter(({ isKnown }) => !isKnown || !paths.some(hasVerdict));
-  const { id, formerId, effect, request, suites, partners, isNew, formerName, ...worst } = deciding.sort(
-    (a, b) => rankOf(a) - rankOf(b),
-  )[0]!;
+  const { id, effect, request, suites, partners, ...worst } = deciding.sort((a, b) => rankOf(a) - rankOf(b))[0]!;
   return { name, ...worst, requests, cases: paths.reduce((sum, { cases }) => sum + cases, 0), paths };
 }
 

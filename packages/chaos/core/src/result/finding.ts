@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { withoutRemovedKeys } from './migrate.ts';
 
 /**
  * The gravest first. `data`: lost, doubled or foreign. `crash`: also a hang or an outage. `other`: its check has no category.
@@ -46,10 +47,10 @@ const codePlaceSchema = frameSchema.extend({
 });
 
 /** One cause, however many cases and experiments have it. Its evidence stands in the failed checks of these experiments. */
-export const findingSchema = z.strictObject({
+const currentSchema = z.strictObject({
   /** The same with other seeds and on other machines. */
   id: z.string(),
-  /** Only a `new` finding fails its experiment. */
+  /** Only a `new` finding fails its experiment. A `warning` is a note, or lies on a path that the baseline file lists as unreached. */
   status: z.enum(['new', 'warning', 'accepted']),
   check: z.string(),
   consequence: z.enum(consequences),
@@ -67,24 +68,22 @@ export const findingSchema = z.strictObject({
   excuse: z.string().optional(),
   /** The damage that the baseline file lacks, and whether its path was tested before. It holds no value. */
   whyNew: z.string().optional(),
-  /** Of a warning: the run that wrote the baseline file could not see it, so `--fail-on error` spares it. */
-  isExcused: z.literal(true).optional(),
   /** The user's reason to accept it. */
   why: z.string().optional(),
   again: z.string(),
 });
 
+export const findingSchema = z.preprocess(withoutRemovedKeys, currentSchema);
+
 export type Frame = z.infer<typeof frameSchema>;
 export type CodePlace = z.infer<typeof codePlaceSchema>;
 export type Finding = z.infer<typeof findingSchema>;
 
-/** Whether a finding fails the run. @param from the lowest level whose warnings fail too, as `--fail-on` sets it */
-export const failsRun = ({ status, consequence, isExcused }: Finding, from: Level | undefined): boolean =>
-  status === 'new' ||
-  (status === 'warning' &&
-    from !== undefined &&
-    // `--fail-on warning` has always meant every warning.
-    (from === 'note' || (!isExcused && levels.indexOf(levelOf(consequence)) <= levels.indexOf(from))));
+/** Whether a finding fails the run. @param from the lowest level that does, as `--fail-on` sets it */
+export function failsRun({ status, consequence }: Finding, from: Level = 'error'): boolean {
+  if (from === 'note') return status !== 'accepted';
+  return status === 'new' && (from === 'error' || levelOf(consequence) === 'wrong-data');
+}
 
 /** The name of the check, and FNV-1a of the traits that tell its causes apart. Users store these ids, so neither may change. */
 export function findingId(check: string, traits: readonly string[]): string {

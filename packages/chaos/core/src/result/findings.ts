@@ -25,7 +25,7 @@ const ofCategories: Readonly<Record<NonNullable<CheckResult['category']>, Descri
   liveness: ['crash', 'the service stops'],
   recovery: ['crash', 'the system does not recover'],
   residue: ['leftover', 'something is left behind'],
-  performance: ['minor', 'the system is too slow or too costly'],
+  performance: ['other', 'the system is too slow or too costly'],
   other: ['other', 'an expectation is not met'],
 };
 
@@ -66,7 +66,8 @@ function findingFrom(id: string, occurrences: FindingWithEvidence['occurrences']
   const [ofCase] = findingsOf(check);
   const [usual, title] = ofChecks.get(check.name) ?? ofCategories[check.category ?? 'other'];
   const cure = ofCase?.cure ?? check.advice;
-  const consequence = ofCase?.consequence ?? (status === 'warning' || check.severity === 'minor' ? 'minor' : usual);
+  // A check that only warns gives notes, and any other check gives none.
+  const consequence = ofCase?.consequence ?? (status === 'warning' ? 'minor' : usual);
   // One case alone cannot repeat a failure that needs a used deployment.
   const needsOthers = status === 'new' && !namesCase(detail.replay);
   return {
@@ -83,7 +84,6 @@ function findingFrom(id: string, occurrences: FindingWithEvidence['occurrences']
     ...(cure !== undefined && { cure }),
     ...(ofCase?.excuse !== undefined && { excuse: ofCase.excuse }),
     ...(ofCase?.whyNew !== undefined && { whyNew: ofCase.whyNew }),
-    ...(ofCase?.isExcused && { isExcused: true }),
     ...(check.why !== undefined && { why: check.why }),
     again: ofCase === undefined || needsOthers ? detail.replay : replayOf(detail.replay, ofCase),
     occurrences,

@@ -1,16 +1,11 @@
 import { expect, test } from 'vitest';
-import { REVISIONS } from '../baseline/revision.ts';
 import { KnownTraffic } from './known-traffic.ts';
 
 const pairing = { endpoint: 'POST /a', path: '1' };
 
 function knownWith(suites: string[], isPartial: boolean): KnownTraffic {
   const tested = [{ endpoint: 'POST /a', paths: [{ id: '1', suites }] }];
-  return new KnownTraffic(
-    { revision: REVISIONS.plans, tested, untested: [], isUpdated: false },
-    ['POST /a'],
-    isPartial,
-  );
+  return new KnownTraffic({ tested, untested: [], isUpdated: false }, ['POST /a'], isPartial);
 }
 
 test('a path that has had only its races counts as untested for faults', () => {

@@ -221,6 +221,7 @@ export const detailSchema = z.strictObject({
         kind: z.string().optional(),
         lacks: z.string().optional(),
         check: z.string().optional(),
+        entries: z.array(z.string()).optional(),
       }),
     )
     .optional(),
@@ -336,6 +337,8 @@ const auditSchema = z.strictObject({
         endpoints: z.array(z.string()).optional(),
         damage: z.array(damageSchema).optional(),
         seenIn: z.array(pairingSchema).optional(),
+        /** An earlier release has written it, so its finding may have another id now. */
+        isOutdated: z.literal(true).optional(),
         title: z.string().optional(),
         /** The baseline file that has it. */
         file: z.string().optional(),

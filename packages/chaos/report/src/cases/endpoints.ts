@@ -21,10 +21,9 @@ const skipWords: Readonly<Record<string, string>> = {
   'no-traffic': 'never reached by the traffic',
 };
 
-export function endpointWord({ outcome, cause = '', isKnown, isNew, since }: EndpointResult | PathResult): string {
+export function endpointWord({ outcome, cause = '', isKnown }: EndpointResult | PathResult): string {
   if (isKnown && outcome === 'failed') return 'with known findings';
-  // The file of an earlier release excuses a new path without naming it.
-  if (isKnown) return isNew || since ? 'untested, excused by the baseline file' : 'untested, as in the baseline file';
+  if (isKnown) return 'untested, as in the baseline file';
   return (outcome === 'skipped' && skipWords[cause]) || outcome;
 }
 
@@ -79,10 +78,8 @@ export function pathLists(endpoints: readonly EndpointResult[], most: number) {
 const restOf = ({ length }: readonly unknown[], most: number): readonly string[] =>
   length > most ? [`and ${length - most} more in the report`] : [];
 
-const isGap = ({ outcome, cause, isKnown, isNew, since }: EndpointResult | PathResult): boolean =>
-  outcome === 'untested'
-    ? !isKnown || isNew === true || since !== undefined
-    : cause !== 'skip' && cause !== 'not-selected' && outcome === 'skipped';
+const isGap = ({ outcome, cause, isKnown }: EndpointResult | PathResult): boolean =>
+  outcome === 'untested' ? !isKnown : cause !== 'skip' && cause !== 'not-selected' && outcome === 'skipped';
 
 function gapsOf(endpoint: EndpointResult): readonly EndpointResult[] {
   const { name, paths = [] } = endpoint;
@@ -117,9 +114,11 @@ export function fullyTested({
   cases = [],
   warnings = [],
   accepted = [],
+  leftOut = [],
   isPartial,
 }: ExperimentResult): readonly string[] {
   const unsure = [
+    ...leftOut.flatMap(({ entries = [] }) => entries),
     ...cases.filter((one) => !wasInjected(one)).map(({ endpoint }) => endpoint),
     ...endpointsOfFindings([...warnings, ...accepted].filter(({ name }) => name === 'same-outcome')),
   ];

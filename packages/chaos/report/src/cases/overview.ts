@@ -17,7 +17,7 @@ export function isOfEndpoints(result: ChaosTestResults): boolean {
   return details.length > 0 && details.every(({ endpoints }) => endpoints !== undefined);
 }
 
-/** The verdict of such a run, its findings, and its endpoints. @param failsFrom the lowest level whose warnings fail it */
+/** The verdict of such a run, its findings, and its endpoints. @param failsFrom the lowest level that fails it */
 export function overviewOf(result: ChaosTestResults, failsFrom?: Level) {
   const findings = findingsOfRun(result);
   const worst = worstFirst(detailsOf(result))[0]!.verdict;
@@ -28,5 +28,6 @@ export function overviewOf(result: ChaosTestResults, failsFrom?: Level) {
   const chosen = endpoints.filter(({ cause }) => cause !== 'skip' && cause !== 'not-selected');
   const noun = chosen.length < endpoints.length ? 'selected endpoint' : 'endpoint';
   const reach = `${chosen.filter(hasVerdict).length} of ${counted(chosen.length, noun)} tested`;
-  return { verdict, word: words[verdict], counts: levelCounts(findings), reach } as const;
+  const word = verdict === 'fail' && !hasFailed && failsFrom === 'wrong-data' ? 'No wrong data' : words[verdict];
+  return { verdict, word, counts: levelCounts(findings), reach } as const;
 }

@@ -24,7 +24,6 @@ const cart: EndpointResult = {
     path('a', { outcome: 'skipped', cause: 'no-time' }),
     path('b', untested),
     path('c', { ...untested, isKnown: true }),
-    path('d', { ...untested, isKnown: true, isNew: true }),
     path('e', { outcome: 'failed' }),
   ],
 };
@@ -32,26 +31,23 @@ const run = runWith({ endpoints: [cart] });
 
 test('--verbose counts and lists paths, and names the gaps under an endpoint that has a verdict', () => {
   expect(summary(run, { width: 100, colors: false, isVerbose: true })).toContain(`
-1 write endpoint: 1 failed; 5 paths in all
-  POST /cart has 5 paths
+1 write endpoint: 1 failed; 4 paths in all
+  POST /cart has 4 paths
     e failed: adds e
     b untested: adds b
     c untested, as in the baseline file: adds c
-    d untested, excused by the baseline file: adds d
     a left out for lack of time: adds a
   1 left out for lack of time
     POST /cart (path a)
   1 untested (stream)
     POST /cart (path b): it streams
     fix: Skip it.
-  1 untested, excused by the baseline file (stream)
-    POST /cart (path d): it streams
 `);
 });
 
 test('a bounded list keeps the failed path', () => {
   expect(pathLists([cart, cart], 1)).toEqual([
-    { title: 'POST /cart has 5 paths', lines: ['e failed: adds e', 'and 4 more in the report'] },
+    { title: 'POST /cart has 4 paths', lines: ['e failed: adds e', 'and 3 more in the report'] },
     { title: 'and 1 more in the report', lines: [] },
   ]);
 });

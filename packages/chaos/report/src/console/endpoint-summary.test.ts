@@ -75,11 +75,11 @@ test('a finding is told once, with its source, within the width', () => {
   `);
 });
 
-test('an error that only warns names the flag that fails on it', () => {
-  const warnings = [failedWith('a', { consequence: 'crash' })];
+test('an error fails, and under --fail-on wrong-data the last line does not call it a pass', () => {
+  const failed = { verdict: 'fail' as const, checks: [failedWith('a', { consequence: 'crash' })] };
 
-  expect(said({ warnings })).toMatch(/\(warning\).*Passed: 1 error.*--fail-on error/s);
-  expect(said({ warnings }, 'error')).toMatch(/doubles a row\n.*Failed: 1 error[^\n]*\n$/s);
+  expect(said(failed)).toMatch(/doubles a row\n.*Failed: 1 error/s);
+  expect(said(failed, 'wrong-data')).toMatch(/\(warning\).*No wrong data: 1 error/s);
 });
 
 test('a run that passes by its baseline file calls no endpoint failed', () => {

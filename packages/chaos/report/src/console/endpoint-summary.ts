@@ -1,11 +1,4 @@
-import {
-  type ChaosTestResults,
-  ENDPOINTS_TESTED,
-  type ExperimentResult,
-  type FindingWithEvidence,
-  failsRun,
-  type LeftOut,
-} from '@qflow/core';
+import { type ChaosTestResults, ENDPOINTS_TESTED, type ExperimentResult, type LeftOut } from '@qflow/core';
 import picocolors from 'picocolors';
 import { endpointGaps } from '../cases/endpoints.ts';
 import { overviewOf } from '../cases/overview.ts';
@@ -40,7 +33,7 @@ export function endpointSummary(result: ChaosTestResults, options: EntryOptions)
   ];
   const { verdict, word, counts, reach } = overviewOf(result, failsFrom);
   const paint = (text: string): string => picocolors.createColors(colors).bold(paintOf(colors)(verdict)(text));
-  const sentences = [...detailsOf(result).flatMap(whyOpen), ...howToFail(all, options), ...staleAcceptances(result)];
+  const sentences = [...detailsOf(result).flatMap(whyOpen), ...staleAcceptances(result)];
   return [
     ...findings,
     ...(findings.length > 0 ? [''] : []),
@@ -69,11 +62,6 @@ function whyOpen({ verdict, reason, checks, residue, tests, withoutFindings }: E
           : readable(why),
     )
     .filter(Boolean);
-}
-
-function howToFail(findings: readonly FindingWithEvidence[], { failsFrom }: EntryOptions): readonly string[] {
-  const mayFail = findings.some((one) => failsRun(one, 'error') && !failsRun(one, failsFrom));
-  return mayFail ? ['a warning fails no run, unless you add --fail-on error'] : [];
 }
 
 const untestedLines = ({ endpoints = [] }: ChaosTestResults, width: number): readonly string[] =>

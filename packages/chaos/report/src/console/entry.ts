@@ -15,7 +15,7 @@ export interface EntryOptions {
   readonly width: number;
   readonly colors: boolean;
   readonly isVerbose?: boolean | undefined;
-  /** The lowest level whose warnings fail the run. */
+  /** The lowest level that fails the run. */
   readonly failsFrom?: Level | undefined;
   /** Gives the short command that repeats a stored finding. */
   readonly repeatOf?: ((id: string) => string) | undefined;

@@ -5,7 +5,6 @@ import {
   hasVerdict,
   isInScope,
   namesBehind,
-  namesFinding,
   type Pairing,
   unitsOf,
 } from '@qflow/core';
@@ -37,30 +36,28 @@ export function untestedOf(entry: AcceptEntry, result: ChaosTestResults): readon
       ![...(detail.warnings ?? []), ...(detail.accepted ?? [])].some(({ name }) => name === 'same-outcome'));
   return experiments.filter((name) => {
     const parts = detailsOf(result).filter(({ id }) => namesBehind(id).includes(name));
-    if (parts.every((part) => part.endpoints === undefined)) return !parts.some(isTested);
+    if (parts.every((part) => part.endpoints === undefined))
+      return !parts.some((part) => isTested(part) && !part.leftOut?.some(({ entries }) => entries));
     const tested = parts.filter(isTested).flatMap((part) => {
       const whole = fullyTested(part);
       return (part.endpoints ?? []).flatMap(unitsOf).filter((one) => whole.includes(one.name) && hasVerdict(one));
     });
-    const isPath = (written: string | undefined, name: string, id: string | undefined): boolean =>
-      written === id || tested.some((one) => one.name === name && one.id === id && (one.formerId ?? id) === written);
     const hasRun = (endpoint: string, path?: string, partner?: string, partnerPath?: string): boolean =>
       tested.some(
         ({ name: own, id, partners = [] }) =>
           isSame(endpoint, own) &&
-          isPath(path, own, id) &&
-          (partner === undefined ||
-            partners.some((one) => isSame(partner, one.endpoint) && isPath(partnerPath, one.endpoint, one.path))),
+          path === id &&
+          (partner === undefined || partners.some((one) => isSame(partner, one.endpoint) && partnerPath === one.path)),
       );
-    if (seenIn !== undefined)
+    // The paths of an outdated entry may have other ids now.
+    if (seenIn !== undefined && !entry.isOutdated)
       return !seenIn.every(
         ({ endpoint, path, partner, partnerPath }) =>
           hasRun(endpoint, path, partner, partnerPath) ||
           (partner !== undefined && hasRun(partner, partnerPath, endpoint, path)),
       );
     const needed = endpoints ?? endpointsOf(parts).flatMap((one) => (one.requests > 0 ? one.name : []));
-    const names = tested.flatMap(({ name: own, formerName = own }) => [own, formerName]);
-    return tested.length === 0 || !needed.every((one) => names.includes(one));
+    return tested.length === 0 || !needed.every((one) => tested.some(({ name: own }) => isSame(one, own)));
   });
 }
 
@@ -71,7 +68,7 @@ export function acceptancesOf(result: ChaosTestResults): readonly Acceptance[] {
     const { finding, check, experiments = [] } = entry;
     const covers = (detail: ExperimentResult): boolean => entry.in === undefined || isInScope(detail.id, entry.in);
     const matches = findings
-      .filter((one) => (finding === undefined ? one.check === check : one.entry === entry || namesFinding(entry, one)))
+      .filter((one) => (finding === undefined ? one.check === check : one.entry === entry || one.id === finding))
       .flatMap(({ id, occurrences }) =>
         occurrences.filter(({ detail }) => covers(detail)).map(({ detail }) => ({ id, name: detail.id })),
       );
@@ -85,7 +82,7 @@ export function acceptancesOf(result: ChaosTestResults): readonly Acceptance[] {
     if (matches.length === 0 && isStillThere(entry))
       return { ...unused, status: entry.isExpired ? 'expired' : 'matched' };
     if (matches.length === 0 && experiments.length > 0 && untestedOf(entry, result).length === 0)
-      return { ...unused, status: 'fixed' };
+      return { ...unused, status: entry.isOutdated ? 'matched nothing' : 'fixed' };
     if (entry.isExpired) return { ...unused, status: 'expired' };
     if (matches.length === 0)
       return { ...unused, status: finding === undefined && judged.length > 0 ? 'matched nothing' : 'not tested' };
@@ -96,10 +93,7 @@ export function acceptancesOf(result: ChaosTestResults): readonly Acceptance[] {
 
 const hasLostPath = ({ endpoint, path }: Pairing, { endpoints = [] }: ChaosTestResults): boolean =>
   endpoints.some(
-    ({ name, paths }) =>
-      name === endpoint &&
-      paths?.some(hasVerdict) &&
-      paths.every(({ id, formerId }) => id !== path && formerId !== path),
+    ({ name, paths }) => name === endpoint && paths?.some(hasVerdict) && paths.every(({ id }) => id !== path),
   );
 
 /** A sentence for each entry that has expired, or whose failure the run has looked for and not found. */

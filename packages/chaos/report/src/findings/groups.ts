@@ -12,7 +12,6 @@ const rankOf = ({ status, level }: FindingWithEvidence): number =>
 function causesOf({ occurrences, status, level, check, places: [place] }: FindingWithEvidence): readonly string[] {
   const [ofCase] = findingsOf(occurrences[0].check);
   const line = level !== 'note' && place?.line !== undefined && `${check} ${place.file}:${place.line}`;
-  // A note that fails the run must not hide among those that do not.
   const kind = level === 'note' || status === 'accepted' ? `${level} ${status}` : '';
   return [ofCase?.group, line].flatMap((cause) => (cause ? `${kind} ${cause}` : []));
 }

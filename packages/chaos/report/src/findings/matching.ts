@@ -23,7 +23,7 @@ export const matcherFor = (entries: readonly AcceptEntry[], { endpoints = [] }: 
     endpoints.map(({ name }) => name),
   );
 
-export interface Matched extends FindingWithEvidence, Required<Pick<CaseFinding, 'damage' | 'seenIn' | 'formerIds'>> {
+export interface Matched extends FindingWithEvidence, Required<Pick<CaseFinding, 'damage' | 'seenIn'>> {
   readonly entry: AcceptEntry | undefined;
   /** The entries have all its damage. */
   readonly isKnown: boolean;
@@ -40,7 +40,6 @@ export function matchEntries(entries: readonly AcceptEntry[], result: ChaosTestR
       ...finding,
       damage: ofCases.flatMap(({ damage = [] }) => damage),
       seenIn: ofCases.flatMap(({ seenIn = [] }) => seenIn),
-      formerIds: ofCases.flatMap(({ formerIds = [] }) => formerIds),
       onlyWarns: ofCases.some(({ onlyWarns }) => onlyWarns),
     };
     const entry = entryOfFinding(found, entries, isSame);

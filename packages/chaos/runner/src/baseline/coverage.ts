@@ -5,43 +5,27 @@ import {
   KnownTraffic,
   mayStayUntested,
   namesBehind,
-  REVISIONS,
-  revisionOf,
   type Unit,
   unitsOf,
 } from '@qflow/core';
 import { detailsOf } from '@qflow/report';
 import { type Item, sortedSet } from './document.ts';
-import type { Baseline } from './read.ts';
 
-type Tested = NonNullable<KnownCoverage['tested']>[number];
-
-/** A file keeps its revision while a part of it has not run again. That part would begin to fail, although no update has seen it. */
-export function revisionAfter({ coverage, entries }: Baseline, result: ChaosTestResults): number {
-  const details = detailsOf(result);
-  const ran = details.flatMap(({ id, verdict }) => (verdict === 'aborted' ? [] : namesBehind(id)));
-  const suites = coverage.tested?.flatMap(({ paths }) => paths.flatMap((path) => path.suites ?? [])) ?? [];
-  const isWhole =
-    suites.every((suite) => ran.some((name) => name.startsWith(`${suite}/`))) &&
-    entries.every(({ experiments = [] }) => experiments.every((name) => ran.includes(name))) &&
-    !details.some(({ tests, isPartial }) => tests && isPartial) &&
-    !result.endpoints?.flatMap(unitsOf).some(({ cause }) => cause === 'not-selected' || cause === 'cut-short');
-  return isWhole ? REVISIONS.latest : revisionOf(coverage);
-}
+type Tested = KnownCoverage['tested'][number];
 
 /** The lists `tested` and `untested` after a run. Undefined where it has recorded no traffic. */
-export function coverageAfter(before: KnownCoverage, result: ChaosTestResults, revision: number) {
+export function coverageAfter(before: KnownCoverage, result: ChaosTestResults) {
   const names = result.endpoints?.flatMap(({ name, requests }) => (requests > 0 ? name : [])) ?? [];
   if (names.length === 0) return undefined;
-  const known = new KnownTraffic(before, names, false, result.endpoints!.flatMap(unitsOf));
+  const known = new KnownTraffic(before, names, false);
   return {
-    ...(revision >= REVISIONS.paths && { tested: testedAfter(before, result, known) }),
+    tested: testedAfter(before, result, known),
     untested: untestedAfter(before, result, known),
   };
 }
 
 /** A path that this run lacks stays, since some come and go on unchanged code. */
-function testedAfter({ tested = [] }: KnownCoverage, result: ChaosTestResults, known: KnownTraffic): readonly Item[] {
+function testedAfter({ tested }: KnownCoverage, result: ChaosTestResults, known: KnownTraffic): readonly Item[] {
   const runs = detailsOf(result).flatMap(({ id, endpoints = [] }) =>
     endpoints.flatMap(({ name, paths = [] }) =>
       paths
@@ -60,9 +44,8 @@ function testedAfter({ tested = [] }: KnownCoverage, result: ChaosTestResults, k
       earlier.flatMap((one) => one.paths.map((path) => [path.id, path])),
     );
     for (const { path, suites } of runs.filter((one) => one.name === name)) {
-      const { id, formerId = id, effect, request } = path;
-      const old = paths.get(id) ?? paths.get(formerId);
-      if (!runs.some((one) => one.name === name && one.path.id === formerId)) paths.delete(formerId);
+      const { id, effect, request } = path;
+      const old = paths.get(id);
       const met = path.partners?.map(({ endpoint }) => endpoint) ?? [];
       const partners = sortedSet([
         ...met,
@@ -88,11 +71,8 @@ function testedAfter({ tested = [] }: KnownCoverage, result: ChaosTestResults, k
 function untestedAfter({ untested }: KnownCoverage, result: ChaosTestResults, known: KnownTraffic): readonly Item[] {
   const isWhole = !detailsOf(result).some(({ endpoints, isPartial }) => endpoints && isPartial);
   const all = result.endpoints!.filter(({ requests }) => requests > 0).flatMap(unitsOf);
-  const isOf = (
-    { endpoint, path }: (typeof untested)[number],
-    { name, formerName = name, id, formerId }: Unit,
-  ): boolean =>
-    [undefined, id, formerId].includes(path) && [name, formerName].some((one) => known.isSame(endpoint, one));
+  const isOf = ({ endpoint, path }: (typeof untested)[number], { name, id }: Unit): boolean =>
+    (path === undefined || path === id) && known.isSame(endpoint, name);
   const open = [
     ...all.filter(({ name, id, cause }) => cause === 'no-time' && !known.testedPath(name, id)),
     // A failure in one part of the run hides that another could not test it.

@@ -13,6 +13,7 @@ import {
   type YAMLMap,
   type YAMLSeq,
 } from 'yaml';
+import { REVISION } from './migrate.ts';
 
 const HEADING =
   ' Known findings of Qflow Chaos. "--update-baseline" rewrites this list, and keeps each "why" and "until".';
@@ -30,7 +31,7 @@ export interface Item {
 export const sortedSet = (texts: Iterable<string>): string[] => [...new Set(texts)].sort();
 
 /** Edits the lists of a baseline file in place, so that people's comments stay. */
-export function rewritten(text: string, lists: Readonly<Record<string, readonly Item[]>>, revision: number): string {
+export function rewritten(text: string, lists: Readonly<Record<string, readonly Item[]>>): string {
   const document: Document = parseDocument(text.replace(/\r\n?/g, '\n'));
   // The file has only texts, and YAML would write `01234` back as another one.
   visit(document, {
@@ -41,7 +42,7 @@ export function rewritten(text: string, lists: Readonly<Record<string, readonly 
     document.commentBefore ??= HEADING;
   }
   expandAliases(document);
-  document.set('revision', revision);
+  document.set('revision', REVISION);
   for (const [name, items] of Object.entries(lists)) {
     if (name === 'untested' && items.length === 0) document.delete(name);
     else document.set(name, listOf(document, document.get(name, true), items));

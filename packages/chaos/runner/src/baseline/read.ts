@@ -14,6 +14,7 @@ import * as z from 'zod';
 import { expiryOf, findingField, untilField } from '../configuration/accept.ts';
 import { openConfiguration } from '../configuration/document.ts';
 import { wrongIn } from '../configuration/read.ts';
+import { migrateEntry, REVISION } from './migrate.ts';
 
 const entrySchema = z.strictObject({
   finding: findingField,
@@ -21,7 +22,7 @@ const entrySchema = z.strictObject({
   /** Those that have shown it. The entry also accepts it in others. */
   experiments: z.array(z.string()).optional(),
   endpoints: z.array(z.string()).optional(),
-  /** Absent in a file of 0.4.0, and for timed faults. */
+  /** Without it, as for a timed fault, the entry accepts by its id. */
   damage: z.array(damageSchema).nullish(),
   seenIn: z.array(pairingSchema).nullish(),
   why: z.string().nullish(),
@@ -34,13 +35,18 @@ const fileSchema = z.strictObject({
   tested: z.array(testedSchema).nullish(),
   untested: z.array(untestedSchema.extend({ why: z.string().nullish() })).nullish(),
 });
-const EMPTY = { entries: [], untested: [] };
+
+/** The reason of an entry that has no `why`. */
+export const WITHOUT_REASON = 'in the baseline file';
+const EMPTY = { entries: [], isOutdated: false, tested: [], untested: [] };
 
 export interface Baseline {
   /** From the working directory. */
   readonly file: string;
   /** The run writes its findings into it. */
   readonly isUpdated: boolean;
+  /** An earlier release has written it. */
+  readonly isOutdated: boolean;
   readonly entries: readonly AcceptEntry[];
   readonly coverage: KnownCoverage;
 }
@@ -60,8 +66,8 @@ export function baselineOf(
   const path = resolve(workingDirectory, file);
   if (isUpdated && !isWritable(dirname(path))) throw refusal('its directory is missing or read-only');
   if (!isUpdated && !existsSync(path)) throw refusal('there is no such file; --update-baseline writes it');
-  const { entries, ...lists } = existsSync(path) ? entriesIn(file, workingDirectory) : EMPTY;
-  return { file, isUpdated, entries, coverage: { ...lists, isUpdated } };
+  const { entries, isOutdated, ...lists } = existsSync(path) ? entriesIn(file, workingDirectory) : EMPTY;
+  return { file, isUpdated, isOutdated, entries, coverage: { ...lists, isUpdated } };
 }
 
 function isWritable(directory: string): boolean {
@@ -76,7 +82,7 @@ function isWritable(directory: string): boolean {
 function entriesIn(
   file: string,
   workingDirectory: string,
-): Pick<Baseline, 'entries'> & Omit<KnownCoverage, 'isUpdated'> {
+): Pick<Baseline, 'entries' | 'isOutdated'> & Omit<KnownCoverage, 'isUpdated'> {
   const { said, isEmpty, placeOf } = openConfiguration(file, workingDirectory, 'baseline file');
   if (isEmpty) return EMPTY;
   // People remove the last entry, or the whole list.
@@ -88,7 +94,7 @@ function entriesIn(
   const wrong = wrongIn(fileSchema, said, []);
   if (wrong !== undefined) throw new Misuse(file, `${placeOf(wrong.path, wrong.isKey)}: ${wrong.message}`);
   const ids = new Set<string>();
-  const { revision, findings, tested, untested } = fileSchema.parse(said);
+  const { revision = 0, findings, tested, untested } = fileSchema.parse(said);
   const entries = (findings ?? []).map(({ finding, why, until, damage, seenIn, ...known }, place) => {
     if (ids.has(finding))
       throw new Misuse(file, `${placeOf(['findings', place])}: ${finding} stands twice; remove one entry`);
@@ -96,7 +102,7 @@ function entriesIn(
     return {
       check: checkOfFinding(finding)!,
       finding,
-      why: why || 'in the baseline file',
+      why: why || WITHOUT_REASON,
       file,
       ...known,
       ...(damage !== undefined && { damage: damage ?? [] }),
@@ -104,10 +110,11 @@ function entriesIn(
       ...expiryOf(until ?? undefined),
     };
   });
+  const isOutdated = revision < REVISION;
   return {
-    entries,
-    ...(revision !== undefined && { revision }),
-    ...(tested !== undefined && { tested: tested ?? [] }),
+    entries: isOutdated ? entries.map(migrateEntry) : entries,
+    isOutdated,
+    tested: tested ?? [],
     untested: untested?.map(({ why, ...entry }) => entry) ?? [],
   };
 }

@@ -5,7 +5,6 @@ import {
   type KnownCoverage,
   KnownTraffic,
   type Unit,
-  unitsOf,
   WHOLE_TRAFFIC,
   whyUntested,
 } from '@qflow/core';
@@ -19,7 +18,6 @@ export function withKnownUntested(detail: ExperimentResult, coverage: KnownCover
     coverage,
     reached.map(({ name }) => name),
     detail.isPartial === true,
-    reached.flatMap(unitsOf),
   );
   const isRecordingWhole = ![...(detail.warnings ?? []), ...(detail.accepted ?? [])].some(
     ({ name }) => name === WHOLE_TRAFFIC,

@@ -1,9 +1,9 @@
 import { existsSync, readFileSync, realpathSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { type ChaosTestResults, lackingDamage, nameMatcher, REVISIONS } from '@qflow/core';
+import { type ChaosTestResults, lackingDamage, nameMatcher } from '@qflow/core';
 import { decode } from '../configuration/document.ts';
 import { Unwritten } from '../results/run-directory.ts';
-import { coverageAfter, revisionAfter } from './coverage.ts';
+import { coverageAfter } from './coverage.ts';
 import { rewritten } from './document.ts';
 import { findingsAfter } from './findings.ts';
 import { baselineOf } from './read.ts';
@@ -11,14 +11,12 @@ import { baselineOf } from './read.ts';
 /** Adds the findings of a run, and removes the entries that it has shown to be fixed. Returns a line that says so. @throws Misuse, Unwritten */
 export function updateBaseline(file: string, result: ChaosTestResults, workingDirectory: string): string {
   // The file may have been edited during the run.
-  const before = baselineOf(file, true, workingDirectory)!;
-  const { entries, coverage } = before;
+  const { entries, coverage } = baselineOf(file, true, workingDirectory)!;
   const given = resolve(workingDirectory, file);
   const path = existsSync(given) ? realpathSync(given) : given;
   const text = existsSync(path) ? decode(readFileSync(path)) : '';
   const findings = findingsAfter(entries, result);
-  const revision = text === '' ? REVISIONS.latest : revisionAfter(before, result);
-  replace(path, rewritten(text, { findings, ...coverageAfter(coverage, result, revision) }, revision));
+  replace(path, rewritten(text, { findings, ...coverageAfter(coverage, result) }));
 
   const after = baselineOf(file, true, workingDirectory)!;
   const { size } = new Set(after.coverage.untested.map(({ endpoint }) => endpoint));
@@ -33,7 +31,6 @@ export function updateBaseline(file: string, result: ChaosTestResults, workingDi
     `Baseline file ${file}: ${after.entries.length - kept} added, ${kept} kept, ${entries.length - kept} removed`,
     ...(grown.length === 0 ? [] : [`entries with more damage: ${grown.length}`]),
     ...(size === 0 ? [] : [`untested endpoints: ${size}`]),
-    ...(revision < REVISIONS.latest ? ['it stays that of an earlier version until an update runs all its parts'] : []),
   ].join('; ');
 }
 

@@ -79,7 +79,7 @@ export function acceptRules(
   const accept = [
     ...entries
       .filter(({ isExpired, damage }) => !isExpired || damage !== undefined)
-      .map(({ until, experiments, endpoints, seenIn, title, file, ...rule }) => rule),
+      .map(({ until, experiments, endpoints, seenIn, title, file, isOutdated, ...rule }) => rule),
     ...(baseline?.isUpdated ? [{ check: EVERY_CHECK, why: 'recorded by --update-baseline' }] : []),
   ];
   return { ...(accept.length > 0 && { accept }), ...(baseline && { baseline }) };

@@ -75,18 +75,24 @@ test('a warning fails the run only where that is asked for', () => {
   expect([0, 1, 3].map((exitCode) => under('warning', { ...passed, exitCode }))).toEqual([0, 1, 3]);
 });
 
-test('--fail-on error fails on the warnings of two levels, unless the baseline file excuses them', () => {
-  function warnedOf(keys: object, exitCode = 0): ChaosTestResults {
-    const ofCase = { type: 'finding', id: 'a-00000001', cause: 'a', cases: [], lanes: [], ...keys };
-    return withDetails({ verdict: 'pass', warnings: [{ ...finding, evidence: [ofCase] }] }, exitCode);
-  }
-  const consequences = ['data', 'crash', 'minor'].map((consequence) => warnedOf({ consequence }));
+test('wrong data and errors fail a run, and --fail-on asks for less or for more', () => {
+  const checkWith = (consequence: string) => ({
+    ...finding,
+    evidence: [{ type: 'finding', id: 'a-00000001', cause: 'a', cases: [], lanes: [], consequence }],
+  });
+  const failedWith = (consequence: string, otherwise = 'pass') =>
+    withDetails(
+      { verdict: 'fail', checks: [checkWith(consequence)], withoutFindings: { verdict: otherwise, reason: '' } },
+      1,
+    );
+  const noted = withDetails({ verdict: 'pass', warnings: [checkWith('minor')] }, 0);
+  const runs = [failedWith('data'), failedWith('crash'), noted];
 
-  expect(consequences.map((one) => under('inconclusive', one))).toEqual([0, 0, 0]);
-  expect(consequences.map((one) => under('error', one))).toEqual([1, 1, 0]);
-  expect(consequences.map((one) => under('warning', one))).toEqual([1, 1, 1]);
-  expect(under('error', warnedOf({ consequence: 'minor' }, 3))).toBe(3);
-  expect(under('error', warnedOf({ consequence: 'data', isExcused: true }))).toBe(0);
+  expect(runs.map((one) => under('inconclusive', one))).toEqual([1, 1, 0]);
+  expect(runs.map((one) => under('error', one))).toEqual([1, 1, 0]);
+  expect(runs.map((one) => under('wrong-data', one))).toEqual([1, 0, 0]);
+  expect(runs.map((one) => under('warning', one))).toEqual([1, 1, 1]);
+  expect(under('wrong-data', failedWith('crash', 'inconclusive'))).toBe(3);
 });
 
 test('an accepted failure is neither a warning nor a regression', () => {

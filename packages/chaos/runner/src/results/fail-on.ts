@@ -1,9 +1,9 @@
 import { type ChaosTestResults, failsRun, type Level, Misuse } from '@qflow/core';
-import { findingsOfRun, isOfEndpoints, recordOf, regressionsIn, trendOf } from '@qflow/report';
+import { detailsOf, findingsOfRun, isOfEndpoints, recordOf, regressionsIn, trendOf } from '@qflow/report';
 import { suggestion } from '../terminal/nearest.ts';
 import type { RunHistory } from './read.ts';
 
-const choices = ['fail', 'inconclusive', 'regression', 'error', 'warning'] as const;
+const choices = ['fail', 'inconclusive', 'regression', 'wrong-data', 'error', 'warning'] as const;
 /** What makes a run end with an exit code that is not 0. */
 export type FailOn = (typeof choices)[number];
 
@@ -15,9 +15,9 @@ export function failOnFrom(text: string = 'inconclusive'): FailOn {
   throw new Misuse('--fail-on', `--fail-on is "${text}"${near}`);
 }
 
-const lowestLevels: Partial<Record<FailOn, Level>> = { error: 'error', warning: 'note' };
+const lowestLevels: Partial<Record<FailOn, Level>> = { 'wrong-data': 'wrong-data', warning: 'note' };
 
-/** The lowest level whose warnings fail the run. */
+/** The lowest level that fails the run, where that is not the default. */
 export const failsFromUnder = (failOn: FailOn): Level | undefined => lowestLevels[failOn];
 
 /** Aborts, residue and signals are never excused: only what failed or stayed open is. */
@@ -28,11 +28,14 @@ export function exitCodeUnder(
   note: (line: string) => void,
 ): number {
   const { exitCode } = result;
-  if (failOn === 'inconclusive' || ![0, 1, 3].includes(exitCode)) return exitCode;
-  if (failOn === 'error' || failOn === 'warning') {
-    const warnings = findingsOfRun(result).filter(
-      (one) => one.status === 'warning' && failsRun(one, failsFromUnder(failOn)),
-    );
+  if (failOn === 'inconclusive' || failOn === 'error' || ![0, 1, 3].includes(exitCode)) return exitCode;
+  if (failOn === 'wrong-data') {
+    if (exitCode !== 1 || findingsOfRun(result).some((one) => failsRun(one, 'wrong-data'))) return exitCode;
+    note('Errors do not fail the run under --fail-on wrong-data.');
+    return detailsOf(result).some((one) => (one.withoutFindings ?? one).verdict === 'inconclusive') ? 3 : 0;
+  }
+  if (failOn === 'warning') {
+    const warnings = findingsOfRun(result).filter(({ status }) => status === 'warning');
     if (warnings.length === 0) return exitCode;
     const warned = [...new Set(warnings.flatMap(({ experiments }) => experiments))];
     // The summary of endpoints has said so.

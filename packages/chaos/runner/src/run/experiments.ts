@@ -11,6 +11,7 @@ import {
 } from '@qflow/core';
 import { duration, type ReportFile, recordOf } from '@qflow/report';
 import { applicationOf } from '@qflow/systems';
+import { noteOnUpgrade } from '../baseline/migrate.ts';
 import { updateBaseline } from '../baseline/update.ts';
 import { thisProgram } from '../request/build.ts';
 import { checkJobs } from '../request/jobs.ts';
@@ -105,6 +106,8 @@ async function runSuite(run: Admitted, { options, earlier, note, trial, pool, sp
   await exportTelemetry(result, io.environment, note);
   if (keep !== null) prune(readHistory(root), keep);
   const code = exitCode === result.exitCode ? exitCodeUnder(failOn, result, earlier, note) : exitCode;
+  const upgrade = noteOnUpgrade(request.baseline, result);
+  if (upgrade !== undefined) note(upgrade);
   const kinds = detailsOf(result).flatMap(({ obstacle }) => obstacle ?? []);
   const notRun = notRunLine(
     [...obstacles.map(({ kind }) => kind), ...kinds],

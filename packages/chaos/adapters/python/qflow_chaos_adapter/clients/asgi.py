@@ -12,7 +12,7 @@ Scope = dict[str, Any]
 Call = Callable[[Scope, bytes], Awaitable[Response]]
 
 
-def observed(application: Any, body: bytes | None, is_new: bool = False) -> Any:
+def observed(application: Any, body: bytes | None) -> Any:
     async def observe(scope: Scope, receive: Any, send: Any) -> None:
         await in_loop.stop_tasks_of_the_test()
         if scope["type"] != "http":
@@ -20,7 +20,7 @@ def observed(application: Any, body: bytes | None, is_new: bool = False) -> Any:
             return
         with pause.under_way() as is_offered:
             if is_offered:
-                await offer(scope, body, lambda *own: _call(application, *own), None, is_new)
+                await offer(scope, body, lambda *own: _call(application, *own), None)
                 await _call_reported(application, scope, receive, send)
             else:
                 await application(scope, receive, send)
@@ -51,7 +51,7 @@ def _response_from(head: dict[str, Any], body: bytes) -> Response:
     return Response(int(head["status"]), headers, body)
 
 
-async def offer(scope: Scope, body: bytes | None, call: Call, route: Route | None, is_new: bool = False) -> None:
+async def offer(scope: Scope, body: bytes | None, call: Call, route: Route | None) -> None:
     base = _copy_of(scope)
     headers = joined((name.decode("latin1"), value.decode("latin1")) for name, value in scope["headers"])
     query, raw_path = scope.get("query_string", b""), scope.get("raw_path")
@@ -61,7 +61,7 @@ async def offer(scope: Scope, body: bytes | None, call: Call, route: Route | Non
     def send(request: Request) -> Response:
         return in_loop.serve(lambda: call(_scope_of(request, base), request.body or b""))
 
-    if pause.is_wanted(Request(scope["method"], url, headers, body), send, route, is_new):
+    if pause.is_wanted(Request(scope["method"], url, headers, body), send, route):
         await in_loop.hold(send)
 
 

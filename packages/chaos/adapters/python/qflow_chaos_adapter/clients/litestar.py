@@ -17,5 +17,5 @@ def install(module: Any) -> None:
         own, body = copy(transport), request.read()
         with hooks.fitting("litestar"):
             client = transport.client
-            own.client = SimpleNamespace(app=asgi.observed(client.app, body, is_new=True), portal=client.portal)
+            own.client = SimpleNamespace(app=asgi.observed(client.app, body), portal=client.portal)
         return original(own, request)

@@ -26,7 +26,7 @@ async def offer(request: Request, accept: Accept, route: Route | None) -> None:
         return in_loop.serve(lambda: _exchange(own, accept))
 
     headers = {name: value for name, value in request.headers.items() if name not in _OF_ONE_CONNECTION}
-    if pause.is_wanted(request._replace(headers=headers), send, route, is_new=True):
+    if pause.is_wanted(request._replace(headers=headers), send, route, may_be_stand_in=True):
         await in_loop.hold(send)
 
 

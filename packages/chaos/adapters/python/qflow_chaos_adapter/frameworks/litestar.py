@@ -15,7 +15,7 @@ def install(module: Any) -> None:
         finally:
             # All paths below a mount would pass for one endpoint.
             if is_outermost and "route_handler" in scope and not getattr(scope["route_handler"], "is_mount", False):
-                serving.report_route({**_route_of(path, scope), "formerTemplate": ""})
+                serving.report_route(_route_of(path, scope))
 
 
 def _route_of(path: str, scope: Any) -> Route:

@@ -16,7 +16,7 @@ export function hookKoa(): void {
       matchedRoutes.set(args[0], () => {
         const route = routeFrom(context._matchedRoute, context.params);
         if (route === undefined || prefix === '') return route;
-        return { ...route, template: (prefix + route.template).replace(/\/$/, ''), formerTemplate: route.template };
+        return { ...route, template: (prefix + route.template).replace(/\/$/, '') };
       });
       return context;
     }),

@@ -14,7 +14,7 @@ export function hookHono(): void {
       const { incoming } = rest[0] ?? {};
       if (incoming && !matchedRoutes.has(incoming)) {
         const route = routeIn(app, request);
-        if (route) matchedRoutes.set(incoming, () => ({ ...route, formerTemplate: '' }));
+        if (route) matchedRoutes.set(incoming, () => route);
       }
       if (incoming || isOfCaseOrRequest()) return fetch(request, ...rest);
       return offerRequest(

@@ -119,7 +119,11 @@ function pauseAt(context: number): Promise<void> {
 }
 
 /** Returns whether the test has to pause. */
-function announce({ method, url, headers, body, route, call }: Announcement, context: number, isNew: boolean): boolean {
+function announce(
+  { method, url, headers, body, route, call }: Announcement,
+  context: number,
+  mayBeStandIn: boolean,
+): boolean {
   checkVitest();
   const bytes = typeof body === 'string' || ArrayBuffer.isView(body) ? Buffer.from(body as string) : undefined;
   return tell('request', {
@@ -133,6 +137,6 @@ function announce({ method, url, headers, body, route, call }: Announcement, con
     hasOnlySqlite: hasOpenedSqlite() && !hasOpenedDatabase(),
     forks: false,
     call,
-    isNew,
+    mayBeStandIn,
   }).pauses;
 }

@@ -5,7 +5,7 @@ import { allPairsIn } from '../../effects/grader.ts';
 import { columnName } from '../../effects/names.ts';
 import { isSent } from '../../effects/roles.ts';
 import { brokenReadIn, shownByReads } from '../alarm.ts';
-import { onlyWarns } from '../policy.ts';
+import { isFailure, onlyWarns } from '../policy.ts';
 import { ruleOf } from '../rules/catalogue.ts';
 import { atEach, type Piece, pieceOf, wordsOf } from './pieces.ts';
 import { isRace, type Sighting } from './sighting.ts';
@@ -57,9 +57,8 @@ function triggerOf(sighting: Sighting): Damage['trigger'] {
 }
 
 /** Most small differences become failures once a read shows them. */
-const isLastingWarning = ({ isNew, alarm }: Sighting): boolean =>
-  isNew ||
-  (alarm.rule === 'minor-difference' ? ['retry', 'gap', 'each-process'].includes(alarm.excuse) : onlyWarns(alarm.rule));
+const isLastingWarning = ({ alarm }: Sighting): boolean =>
+  alarm.rule === 'minor-difference' ? ['retry', 'gap', 'each-process'].includes(alarm.excuse) : !isFailure(alarm);
 
 /** A failed request is compared both with the whole request and with none, excused differences included. */
 function storedPieces(sighting: Sighting): readonly Piece[] {

@@ -1,11 +1,11 @@
 import { mismatchOf, pairsIn, subjectsOf } from '../../effects/compare.ts';
 import { listsLog, noiseIn } from '../../effects/noise.ts';
 import { type Alarm, brokenReadIn, storedDifferences } from '../alarm.ts';
-import { noiseOf, onlyWarns, whyLowered } from '../policy.ts';
+import { breaksRead, isFailure, noiseOf } from '../policy.ts';
 import { ruleOf } from '../rules/catalogue.ts';
 import type { Diagnosis } from '../rules/rule.ts';
 import { sentenceOf } from '../wording.ts';
-import { adviceToIgnore, listOf } from './ignoring.ts';
+import { adviceToIgnore, listOf, quoted } from './ignoring.ts';
 import { phrasesOf } from './phrases.ts';
 import { isRace, type Sighting } from './sighting.ts';
 
@@ -36,19 +36,26 @@ export function diagnose(whole: Sighting, uncaught?: string): Diagnosis {
     ...rule.diagnose?.(sighting, phrases, uncaught),
     ...ofCommand,
   };
-  return { ...usual, ...ofBrokenRead(sighting, usual) };
+  return isFailure(whole.alarm) ? { ...usual, ...ofBrokenRead(sighting, usual) } : { ...usual, consequence: 'minor' };
 }
 
 export const summaryOf = (sighting: Sighting): string =>
   wordsOfCommand(sighting)?.sentence ?? sentenceOf(withoutNoise(sighting).alarm);
 
-/** For a warning, its reason. For a failure that may be none, the line that would excuse it. */
+/** For a note, its reason. For a failure that may be none, the line that would excuse it. */
 export function excuseOf(sighting: Sighting): string | undefined {
   const { alarm } = sighting;
   if (noiseOf(alarm) !== undefined && alarm.mismatch !== undefined)
     return `Only a warning, since the other data is right. To fail on it, add under "target": compare: ${listOf(noiseAmongRows(alarm))}`;
-  if (onlyWarns(alarm.rule)) return ruleOf(alarm).excuse?.(alarm) ?? whyLowered(sighting);
-  return whyLowered(sighting) ?? adviceToIgnore(withoutNoise(sighting));
+  const ofRule = ruleOf(alarm).excuse?.(alarm);
+  if (!isFailure(alarm)) return ofRule;
+  return adviceOnGuesses(sighting) ?? ofRule ?? adviceToIgnore(withoutNoise(sighting));
+}
+
+function adviceOnGuesses({ requests = [] }: Sighting): string | undefined {
+  const names = new Set(requests.flatMap(({ name, guessedAs }) => (guessedAs === undefined ? [] : quoted(name))));
+  if (names.size === 0) return undefined;
+  return `The tool has guessed that this function is an entry. If all its callers hold a lock, add under "tests": skip: [${[...names].join(', ')}]`;
 }
 
 const wordsOfCommand = (sighting: Sighting) =>
@@ -78,13 +85,13 @@ function ofNoise(sighting: Sighting): Diagnosis {
 function ofBrokenRead(sighting: Sighting, { title, consequence }: Diagnosis): Partial<Diagnosis> {
   const { alarm } = sighting;
   const [read, rows] = [brokenReadIn(alarm), storedDifferences(alarm)];
-  if (read === undefined || rows.length === 0 || alarm.rule === 'no-recovery') return {};
+  if (!breaksRead(alarm) || alarm.rule === 'no-recovery') return {};
   // A double payment stays wrong data.
-  if (alarm.rule !== 'half-done' && alarm.formerly === undefined)
-    return { title: `${title}, which breaks ${read.name}`, consequence: consequence === 'data' ? 'data' : 'crash' };
+  if (alarm.rule !== 'half-done' && !alarm.isRaisedByRead)
+    return { title: `${title}, which breaks ${read!.name}`, consequence: consequence === 'data' ? 'data' : 'crash' };
   const how = { race: '', success: 'reports success, and ', failure: 'fails halfway, and ' }[alarm.effect!.after];
   return {
-    title: `${phrasesOf(sighting).race} ${how}leaves data in ${subjectsOf(mismatchOf(rows))} that breaks ${read.name}`,
+    title: `${phrasesOf(sighting).race} ${how}leaves data in ${subjectsOf(mismatchOf(rows))} that breaks ${read!.name}`,
     consequence: 'crash',
   };
 }

@@ -4,7 +4,8 @@ import { WAITS } from '../../trace/waits.ts';
 import { type Alarm, causeOf } from '../alarm.ts';
 import type { Attempt } from '../case.ts';
 import type { RecordedFinding } from '../checks.ts';
-import { checkNameOf, fails, isFinding, onlyWarns } from '../policy.ts';
+import { isFailure, isFinding } from '../policy.ts';
+import { ruleOf } from '../rules/catalogue.ts';
 import { condensed } from '../steps.ts';
 import { differencesIn } from '../wording.ts';
 import { groupOf } from './cause.ts';
@@ -14,7 +15,6 @@ import { diagnose, excuseOf, summaryOf, withoutNoise } from './diagnosis.ts';
 import { idOf } from './identity.ts';
 import { type Located, Locator } from './locator.ts';
 import { isRace, pairingOf, type Sighting } from './sighting.ts';
-import { sinceOf } from './since.ts';
 
 type Context = Pick<Instruments, 'run' | 'application' | 'log' | 'waits'>;
 
@@ -26,7 +26,6 @@ const distinct = (texts: readonly string[]): string[] => [...new Set(texts)];
 
 export const sightingOf = (one: Omit<Sighting, 'alarm' | 'steps'>, { steps }: Attempt, alarm: Alarm): Sighting => ({
   ...one,
-  ...(one.corrects?.(alarm) && { isNew: false }),
   steps,
   alarm,
 });
@@ -39,21 +38,16 @@ interface Shared {
   readonly located: Located;
 }
 
-type FormerIds = (sighting: Sighting) => readonly string[];
-
 /** The findings of one experiment. Each change goes into the history at once, so that an abort loses none. */
 export class Findings {
   readonly #context: Context;
   readonly #locator: Locator;
   readonly #all: FindingsById;
-  readonly #formerIdsOf: FormerIds;
   /** The sightings that this worker can still locate, by their ids. */
   readonly #unlocated = new Map<string, Sighting>();
 
-  /** @param formerIdsOf gives the ids that earlier releases had for a sighting */
-  constructor(context: Context, { findings, located }: Shared, formerIdsOf: FormerIds) {
+  constructor(context: Context, { findings, located }: Shared) {
     this.#all = findings;
-    this.#formerIdsOf = formerIdsOf;
     this.#context = context;
     this.#locator = new Locator(context, located);
   }
@@ -65,7 +59,7 @@ export class Findings {
     for (const alarm of attempt.alarms.filter(isFinding)) {
       const sighting = sightingOf(one, attempt, alarm);
       if (alarm.rule === 'unsorted-locks' && (await this.#locator.sortsBefore(sighting))) continue;
-      const place = fails(sighting) ? await this.#locator.switchForTestsIn(withoutNoise(sighting)) : undefined;
+      const place = isFailure(alarm) ? await this.#locator.switchForTestsIn(withoutNoise(sighting)) : undefined;
       if (place === undefined) alarms.push(alarm);
       else this.#context.log.leaveOut(`the work that ${place.file}:${place.line} starts`, ONLY_IN_TESTS);
     }
@@ -74,31 +68,21 @@ export class Findings {
 
   /** Whether a finding has all its damage already. */
   has(sighting: Sighting): boolean {
-    const known = this.#all.get(this.#idOf(sighting))?.finding;
-    return (
-      known !== undefined &&
-      (known.id !== idOf(sighting) || lackingDamage(damageOf(sighting), known.damage!).length === 0)
-    );
+    const known = this.#all.get(idOf(sighting))?.finding;
+    return known !== undefined && lackingDamage(damageOf(sighting), known.damage!).length === 0;
   }
 
   /** Whether an unexpired entry covers it. An update of the file has to confirm all that it writes. */
   isInBaseline(sighting: Sighting): boolean {
     const { baseline, statusOf } = this.#context.run;
-    return (
-      baseline?.isUpdated === false &&
-      statusOf?.({ ...forGate(sighting, this.#formerIdsOf), id: idOf(sighting) }) === 'accepted'
-    );
+    return baseline?.isUpdated === false && statusOf?.({ ...forGate(sighting), id: idOf(sighting) }) === 'accepted';
   }
 
   /** Tells whether this case alone would fail the run. @param attempt has just ended, and began at `time` */
   add(sighting: Sighting, attempt: Attempt & { readonly time: number }, caseId: string, endpoint?: string): boolean {
     const { run } = this.#context;
-    const first = this.#all.get(this.#idOf(sighting));
+    const first = this.#all.get(idOf(sighting));
     const own = { ...this.#described(sighting, attempt), cases: [caseId] };
-    if (first !== undefined && first.finding.id !== own.id) {
-      this.#record(first.sighting, { ...first.finding, cases: distinct([...first.finding.cases, caseId]) });
-      return false;
-    }
     const statusOf = (one: RecordedFinding) => run.statusOf?.(one) ?? (one.onlyWarns ? 'warning' : 'new');
     const status = statusOf(own);
     // The steps and `again` have to show the damage that is new.
@@ -150,12 +134,6 @@ export class Findings {
     await this.#locator.untilLogged();
   }
 
-  /** A new kind of case may only show a known cause once more. */
-  #idOf(sighting: Sighting): string {
-    const known = idOf({ ...sighting, isNew: false });
-    return this.#all.has(known) ? known : idOf(sighting);
-  }
-
   #described(sighting: Sighting, attempt: Attempt & { readonly time: number }): RecordedFinding {
     const { event, lanes, steps, time, statuses } = attempt;
     const { alarm } = sighting;
@@ -163,7 +141,7 @@ export class Findings {
     const shown = alarm.rule === 'unrepeated' ? alarm.failure : alarm;
     const excuse = excuseOf(sighting);
     const told = withoutNoise(sighting);
-    const meaning = { ...diagnose(sighting), ...forGate(sighting, this.#formerIdsOf) };
+    const meaning = { ...diagnose(sighting), ...forGate(sighting) };
     const group = groupOf(sighting, meaning);
     const senders = [...(sighting.subject?.scenario.entries ?? []), ...(sighting.requests ?? [])];
     const hasResponses = senders.some(({ lacksResponse }) => !lacksResponse);
@@ -187,7 +165,7 @@ export class Findings {
       comparedWith: shown.comparedWith ?? '',
       differences: differencesIn(told.alarm),
       ...(statuses && hasResponses && { outcomes: outcomesOf(statuses, shown.comparedWith) }),
-      check: checkNameOf(sighting),
+      check: ruleOf(alarm).check,
       time,
       until: this.#context.run.cluster.clock.nowNs() + WAITS.log.ms * 1e6,
       ...(shown.rule === 'crash' && { exit: shown.exit }),
@@ -200,18 +178,10 @@ export class Findings {
   }
 }
 
-function forGate(sighting: Sighting, formerIdsOf: FormerIds): Partial<CaseFinding> {
-  const { alarm, requests, subject } = sighting;
-  const [found, pairing, since] = [damageOf(sighting), pairingOf(sighting), sinceOf(sighting)];
-  const damage = since === undefined ? found : found.map((one) => ({ ...one, since }));
-  const isOfNewPath = requests?.[0]?.isOfNewPath ?? subject?.scenario.isOfNewPath ?? false;
-  return {
-    damage,
-    onlyWarns: !fails(sighting),
-    formerIds: isOfNewPath ? [] : formerIdsOf(sighting),
-    isOfNewPath: isOfNewPath || alarm.formerly?.every(({ rule }) => onlyWarns(rule)) === true,
-    ...(pairing && { seenIn: [{ ...pairing, damage }] }),
-  };
+function forGate(sighting: Sighting): Partial<CaseFinding> {
+  const damage = damageOf(sighting);
+  const pairing = pairingOf(sighting);
+  return { damage, onlyWarns: !isFailure(sighting.alarm), ...(pairing && { seenIn: [{ ...pairing, damage }] }) };
 }
 
 /** The sound run that a race is compared with, and then the race. */
@@ -232,8 +202,6 @@ function joined(shown: RecordedFinding, other = shown): RecordedFinding {
     ...shown,
     cases: distinct(both.flatMap(({ cases }) => cases)),
     damage: joinedDamage(both.flatMap(({ damage = [] }) => damage)),
-    formerIds: distinct(both.flatMap(({ formerIds = [] }) => formerIds)),
-    isOfNewPath: both.every(({ isOfNewPath }) => isOfNewPath),
     ...(seenIn.length > 0 && { seenIn }),
   };
 }

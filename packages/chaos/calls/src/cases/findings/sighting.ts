@@ -7,10 +7,8 @@ import type { Subject } from '../subject.ts';
 
 /** An alarm in the attempt of a case. */
 export interface Sighting<Rule extends RuleName = RuleName>
-  extends Pick<Case, 'requests' | 'callsAsSecond' | 'occasion' | 'corrects'> {
+  extends Pick<Case, 'requests' | 'callsAsSecond' | 'occasion'> {
   readonly point?: Point | undefined;
-  /** The kind of its case came after files with its source were released, so it fails none of them. */
-  readonly isNew?: boolean;
   /** Absent for a first start. */
   readonly subject?: Subject | undefined;
   readonly alarm: Alarm<Rule>;

@@ -34,8 +34,7 @@ export const bothAccepted: Rule<'both-accepted'> = {
     `${isOtherAccepted ? 'both were' : `${loser} was`} acknowledged, although one after the other ${loser} ${expected === status ? 'is refused' : `gets ${expected}`}`,
   cure: 'Check and write in one step: lock the row with SELECT … FOR UPDATE, or put the condition into the write.',
   diagnose,
-  traits: traitsOfRefusal,
-  laterTraits: ({ alarm }) => (alarm.isDataRight ? ['right data'] : []),
+  traits: (sighting) => [...traitsOfRefusal(sighting), ...(sighting.alarm.isDataRight ? ['right data'] : [])],
   damage: damageOfRefusal,
   mayBeNoise: ({ besideNoise, mismatch }) => (besideNoise?.isSecondDeletion ? [mismatch] : []),
 };

@@ -29,9 +29,10 @@ export const errorInRace: Rule<'error-in-race'> = {
   traits: (sighting) => [
     ...operationsOf(sighting),
     deadlockIn(sighting).length > 0 ? 'deadlock' : (requestIn(sighting, laneOf(sighting))?.name ?? ''),
+    // Such a request takes other code than the writes of its endpoint.
+    ...(sighting.requests?.[0]?.isOfReader ? ['without a write'] : []),
   ],
-  // Such a request takes other code than the writes of its endpoint.
-  laterTraits: ({ requests }) => (requests?.[0]?.isOfReader ? ['without a write'] : []),
+  isNote: ({ isOnPurpose }) => isOnPurpose,
   damage: (sighting) => atEach(sighting, { kind: deadlockIn(sighting).length > 0 ? 'deadlock' : 'server error' }),
 };
 
@@ -44,7 +45,7 @@ function diagnose(sighting: OfError, { race }: Phrases, uncaught: string | undef
     };
   const failed = failedCallIn(sighting)?.call;
   const title = `${titleOf(sighting)}${failed === undefined && uncaught ? `, with an uncaught ${uncaught}` : ''}`;
-  if (sighting.alarm.isOnPurpose) return { title, consequence: 'minor' };
+  if (sighting.alarm.isOnPurpose) return { title };
   const isCall = requestIn(sighting, laneOf(sighting))?.lacksResponse;
   const refuse = isCall ? 'give up' : 'respond with 404 or 409';
   if (failed?.error === 'duplicate')

@@ -2,7 +2,7 @@ import { missingIn } from '../../effects/compare.ts';
 import type { Compared } from '../alarm.ts';
 import { fixOfCalls, fixOfLateCommit, servicesWrittenIn } from '../findings/fixes.ts';
 import type { Sighting } from '../findings/sighting.ts';
-import { traitsOfStates } from '../findings/traits.ts';
+import { traitsOfRows, traitsOfStates } from '../findings/traits.ts';
 import { isLaggingCount } from '../findings/wrong-rows.ts';
 import { laggingCount } from './no-serial-order.ts';
 import type { Diagnosis, Rule } from './rule.ts';
@@ -24,7 +24,7 @@ export const incomplete: Rule<'incomplete'> = {
     isLaggingCount(sighting)
       ? laggingCount(what, `an ignored error in ${who}`)
       : (fixOfLateCommit(sighting) ?? fixOfCalls(sighting) ?? fixOfIgnoredError(sighting)),
-  laterTraits: traitsOfStates,
+  traits: (sighting) => [...traitsOfRows(sighting), ...traitsOfStates(sighting)],
   isOfData: true,
   mayHeal: true,
 };

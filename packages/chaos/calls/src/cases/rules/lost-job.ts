@@ -4,7 +4,7 @@ import { fixOfLateCommit } from '../findings/fixes.ts';
 import type { Phrases } from '../findings/phrases.ts';
 import { atEach } from '../findings/pieces.ts';
 import type { Sighting } from '../findings/sighting.ts';
-import { statesIn, traitsOfStates } from '../findings/traits.ts';
+import { statesIn, traitsOfRows, traitsOfStates } from '../findings/traits.ts';
 import type { Diagnosis, Rule } from './rule.ts';
 
 declare module '../alarm.ts' {
@@ -21,7 +21,11 @@ export const lostJob: Rule<'lost-job'> = {
   sentence: ({ mismatch }) => `the request was acknowledged, and its job never finishes ${missingIn(mismatch)}`,
   cure: 'Store the job in the transaction of its data (an outbox), and remove it only when it is done. If a retry comes later, state promises.within.',
   diagnose,
-  laterTraits: (sighting) => [...(sighting.point?.isOfJob ? [] : ['by its request']), ...traitsOfStates(sighting)],
+  traits: (sighting) => [
+    ...traitsOfRows(sighting),
+    ...(sighting.point?.isOfJob ? [] : ['by its request']),
+    ...traitsOfStates(sighting),
+  ],
   damage: (sighting) => atEach(sighting, { kind: `job lost by its ${sighting.point?.isOfJob ? 'worker' : 'request'}` }),
   mayHeal: true,
 };

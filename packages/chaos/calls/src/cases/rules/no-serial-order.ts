@@ -39,11 +39,11 @@ export const noSerialOrder: Rule<'no-serial-order'> = {
     if (sighting.alarm.isMerge)
       return {
         title: `${race} merges both changes of ${what}, and loses none`,
-        consequence: 'minor',
         cure: 'If a request has to replace the whole row, lock the row before reading it (SELECT … FOR UPDATE).',
       };
     return { ...titleByDamage(sighting, phrases), ...fixOfRace(sighting) };
   },
+  isNote: ({ isMerge }) => isMerge === true,
   isOfData: true,
 };
 

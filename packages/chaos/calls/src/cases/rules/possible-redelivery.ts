@@ -18,6 +18,6 @@ export const possibleRedelivery: Rule<'possible-redelivery'> = {
   sentence: ({ mismatch }) => `the second delivery changes ${subjectsOf(mismatch)}`,
   cure: INBOX,
   excuse: ({ endpoint }) =>
-    `Only a warning, since this request merely looks like a webhook. If its sender repeats it, add under "target": redelivered: [${quoted(endpoint)}]`,
+    `This request looks like a webhook, which its sender may deliver again. If no sender does, add this finding to "accept", or the endpoint ${quoted(endpoint)} to "skip".`,
   isOfData: true,
 };

@@ -28,18 +28,18 @@ export interface Rule<Name extends RuleName = RuleName> extends Omit<Diagnosis, 
   ofCommand?(phrases: Phrases): Partial<Diagnosis> & { readonly sentence: string };
   /** In place of `cure`, for a task or a function. No client reads a status there. */
   readonly cureOfCall?: string;
-  /** The reason why it only warns, with the line of the configuration that changes this. */
+  /** The reason why it is a note, or may be no bug, with the line of the configuration that changes this. */
   excuse?(alarm: Alarm<Name>): string;
   /** Findings that share it are shown as one, even on different lines. */
   cause?(sighting: Sighting<Name>): string | undefined;
 
   /** They make the id, which users store. Default: `traitsOfRows`. */
   traits?(sighting: Sighting<Name>, idOf: (other: Sighting) => string): readonly string[];
-  /** They tell apart causes that had one id in 0.4.0. */
-  laterTraits?(sighting: Sighting<Name>): readonly string[];
   /** Beside the rows that differ. Baseline files hold it. Default: the name of the rule at each endpoint. */
   damage?(sighting: Sighting<Name>): readonly Piece[];
 
+  /** Whether this alarm has done no damage, although others of the rule do. */
+  isNote?(alarm: Alarm<Name>): boolean;
   /** It only tells how the stored data differs. */
   readonly isOfData?: true;
   /** The alarm is noise if one of these holds nothing else. Default: the mismatch of a rule with `isOfData`. */

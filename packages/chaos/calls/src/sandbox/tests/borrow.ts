@@ -44,8 +44,8 @@ export function borrowed(donor: Probe, own: Probe, rows: Rows): readonly Sendabl
   return groupsOf(all, bytesOf).map(([one]) => one!);
 }
 
-/** Up to 0.5.0, only the names of the values counted. */
-export function borrowedByNames(donor: Probe, own: Probe): Sendable {
+/** For values that name no row, such as encoded ids. */
+function borrowedByNames(donor: Probe, own: Probe): Sendable {
   const offered = valuesIn(own);
   return inTestOf(
     own,
@@ -53,7 +53,7 @@ export function borrowedByNames(donor: Probe, own: Probe): Sendable {
   );
 }
 
-export const bytesOf = ({ invocation: { url, headers, body } }: Sendable): string =>
+const bytesOf = ({ invocation: { url, headers, body } }: Sendable): string =>
   JSON.stringify([url, Object.entries(headers).sort(), body.toString('latin1')]);
 
 /** Gives a request the login and the context of this test. It keeps the headers of its body. */

@@ -32,7 +32,7 @@ const protocol = z.enum(STORE_PROTOCOLS);
 /** Python sends None. */
 const optional = <Value>(schema: z.ZodType<Value>) => schema.nullish().transform((value) => value ?? undefined);
 
-export const routeSchema = z.object({ template: name, params: texts, formerTemplate: optional(name) });
+export const routeSchema = z.object({ template: name, params: texts });
 
 const callSchema = z.object({
   kind: z.enum(CALL_KINDS),
@@ -66,7 +66,7 @@ const schemas: { readonly [Name in keyof Messages]: z.ZodType<Message<Name>> } =
     hasOnlySqlite: optional(z.boolean()),
     forks: z.boolean(),
     call: optional(callSchema),
-    isNew: optional(z.boolean()),
+    mayBeStandIn: optional(z.boolean()),
   }),
   response: z.object({
     context: z.int(),

@@ -1,11 +1,10 @@
-import { REVISIONS } from '@qflow/core';
 import type { Write } from '../../model/exchange.ts';
 import { isRepeat } from '../../model/invocation.ts';
 import type { Probe } from '../../model/observation.ts';
 import { haveCommonRow } from '../../plan/conflicts.ts';
 import type { Borrowing } from '../../plan/jobs.ts';
 import type { Meeting } from '../../plan/meetings.ts';
-import { borrowed, borrowedByNames, bytesOf } from './borrow.ts';
+import { borrowed } from './borrow.ts';
 import type { Trials } from './logins.ts';
 import { rivalsOf } from './second-user.ts';
 
@@ -39,18 +38,16 @@ export async function meetingsWithBorrowed(
   return meetings;
 }
 
-async function meetingsWith({ donor, since }: Borrowing, own: Probe & Write, pause: Pause) {
+async function meetingsWith({ donor }: Borrowing, own: Probe & Write, pause: Pause) {
   for (const request of borrowed(donor as Probe, own, pause.rows)) {
     const { probe } = await pause.send(request);
     // A partner that needs a refused connection would leave the path itself untested.
     if (probe.effect === undefined || probe.obstacle !== undefined) continue;
     const second = pause.keep(probe);
     const found = pause.meetingsOf(own, second);
-    const isFormer = bytesOf(request) === bytesOf(borrowedByNames(donor as Probe, own));
-    const dated = { ...(since && { since }), ...(!isFormer && { since: REVISIONS.plans }) };
-    if (found.length > 0) return found.map((all) => all.map((one): Meeting => ({ ...one, ...dated })));
+    if (found.length > 0) return found;
     if (!isRepeat(own.invocation, second.invocation) && haveCommonRow(own, second))
-      return [[{ first: own, second, why: 'common row', since: REVISIONS.plans } as const]];
+      return [[{ first: own, second, why: 'common row' } as const]];
   }
   return [];
 }
@@ -64,6 +61,5 @@ export async function meetingsWithCopies(own: Probe & Write, pause: Pause): Prom
     first: kept(first),
     second: kept(second),
     why,
-    since: REVISIONS.plans,
   }));
 }

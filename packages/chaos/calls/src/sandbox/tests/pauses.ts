@@ -159,7 +159,7 @@ export class Pauses {
     const sound = this.#server.forks ? meetings : await withSoundPartners(subjects, sample, meetings);
     // These two need a read that has followed the write.
     const { read, twoItems, ...subject } = subjects.of(sample, sound);
-    return job.hasOwnCases ? subject : { ...subject, hasOnlyPairs: true, pairs: () => subjects.pairsOf(sample, sound) };
+    return job.hasOwnCases ? subject : { ...subject, hasOnlyPairs: true, pairs: () => subjects.pairsOf(sound) };
   }
 
   #replayableFor(job: Job, sample: Probe & Write, { observed, isSkipped, isHabit }: Surroundings): Replayable {
@@ -171,8 +171,8 @@ export class Pauses {
       // In the state of this test, a borrowed request may take a path that no test takes.
       const path =
         one === sample ? job.path : observed.paths.all.find((own) => own.endpoint.name === endpoint && own.id === id);
-      const since = path && observed.plannedOf(path).since;
-      return { id, title: path?.title ?? nameOfPath(endpoint, id), sample: one as Write, ...(since && { since }) };
+      const name = nameOfPath(endpoint, id);
+      return { id, name, title: path?.title ?? name, sample: one as Write };
     }
     return {
       instruments,

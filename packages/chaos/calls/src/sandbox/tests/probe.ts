@@ -72,7 +72,7 @@ export async function probeOf(
   const [gap] = stores.gapsOf(recorder.trace);
   const refusal = server.takeRefusal();
   const unanswered = missed();
-  const route = known ?? server.routeFrom(response && routeIn(response));
+  const route = known ?? (response && routeIn(response));
   const said = server.lastError ?? (response ? excerptOf(response) : 'no response');
   const probe: Probe = {
     test,
@@ -103,7 +103,6 @@ export async function probeOf(
   const writes = isSuccess(probe) && changes.length > 0 && (!probe.isRead || effects.exceedsRead(probe));
   const ofWrite = writes && {
     effect: effects.of(probe),
-    formerEffect: effects.formerlyOf(probe),
     footprint: footprintOf(probe, probe.calls, probe.changes, rows),
   };
   return { probe: { ...probe, ...ofWrite }, response, said, rows };

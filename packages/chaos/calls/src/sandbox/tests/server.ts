@@ -1,7 +1,7 @@
 import { appendFileSync } from 'node:fs';
-import { HEADERS, RESET_PATH, type Route } from '@qflow/adapters';
+import { HEADERS, RESET_PATH } from '@qflow/adapters';
 import { isNodeEvent } from '@qflow/checkers';
-import { type CaseRun, type Cluster, KnownTraffic, REVISIONS } from '@qflow/core';
+import type { CaseRun, Cluster } from '@qflow/core';
 import type { Application } from '@qflow/systems';
 import type { CaseLog } from '../../harness/case-log.ts';
 import { type Instruments, instrumentsOf, type Sandbox } from '../../harness/instruments.ts';
@@ -17,11 +17,6 @@ const RESET_WITHIN_MS = 30_000;
 /** A fork that takes longer to respond is busy. */
 const IDLE_WITHIN_MS = 1_000;
 const LONGEST_STACK = 20_000;
-
-export function formerRouteOf(route: Route | undefined): Route | undefined {
-  if (route?.formerTemplate === undefined) return route;
-  return route.formerTemplate === '' ? undefined : { template: route.formerTemplate, params: route.params };
-}
 
 /** A paused test, in the place of the server that the engine knows. */
 export class PausedServer implements Sandbox {
@@ -56,15 +51,6 @@ export class PausedServer implements Sandbox {
 
   get hasDjango(): boolean {
     return this.#pause?.hasDjango === true;
-  }
-
-  /** The ids in a baseline file of an earlier release hold the names that this release gave its endpoints. */
-  routeFrom(route: Route | undefined): Route | undefined {
-    const { baseline } = this.instruments.run;
-    if (route?.formerTemplate === undefined) return route;
-    const keepsNames =
-      baseline !== undefined && !baseline.isUpdated && new KnownTraffic(baseline, [], true).predates(REVISIONS.plans);
-    return keepsNames ? formerRouteOf(route) : route;
   }
 
   enter(pause: Message<'pause'>, token: string): void {

@@ -43,7 +43,7 @@ export function endpointOf({ invocation, route }: Pick<Sendable, 'invocation' | 
   const { kind, name, method } = invocation;
   if (kind === 'graphql') return `graphql${operationIn(invocation)}`;
   if (kind !== 'request' && kind !== 'handler') return `${kind} ${name}`;
-  return new EndpointNames().of(invocation, [], route && `${method} ${route.template}`).name();
+  return new EndpointNames().of(invocation, [], route && `${method} ${route.template}`)();
 }
 
 type Told = 'begin' | 'end' | 'share' | 'login' | 'migrated';
@@ -221,8 +221,7 @@ export class TestRun {
       response: async (message, pid) => {
         const announced = this.#open.get(`${pid} ${message.context}`);
         this.#open.delete(`${pid} ${message.context}`);
-        if (announced !== undefined)
-          await follower.onResponse(announced, { ...message, route: server.routeFrom(message.route) });
+        if (announced !== undefined) await follower.onResponse(announced, message);
       },
       pause: async (message, pid) => {
         if (this.#pause !== undefined) throw new Error(IN_PARALLEL);
@@ -253,7 +252,7 @@ export class TestRun {
   }
 
   #onRequest({ group = '', context, method, url, call, forks, ...message }: Message<'request'>, pid: number): boolean {
-    const { hasOnlySqlite = false, isNew = call !== undefined } = message;
+    const { hasOnlySqlite = false, mayBeStandIn = call !== undefined } = message;
     // A test of a function may use SQLite, although the tests of requests use a server.
     if (hasOnlySqlite && !lacksResponse(call ?? {})) throw this.refusalOfEmbedded(pid);
     const body = Buffer.from(message.body ?? '', 'base64');
@@ -265,7 +264,7 @@ export class TestRun {
     };
     const { entries } = this.#server.instruments.application.hosting.tests!;
     const isGuessed = call?.kind === 'function' && !entries.some((one) => namesFunction(one, call.name));
-    const invocation = { ...overHttp({ method, url, headers, body }), ...call, isGuessed, isNew };
+    const invocation = { ...overHttp({ method, url, headers, body }), ...call, isGuessed, mayBeStandIn };
     const test = this.#running?.test ?? group;
     // A test that polls sends another number of reads in each run, so these have a count of their own. So has each function.
     const place = `${isQuery(invocation) ? 'read' : 'write'} ${call?.name ?? ''} ${this.#fixtures.at(-1) ?? test}`;
@@ -275,7 +274,7 @@ export class TestRun {
       test,
       key: `${count} ${place}`,
       invocation,
-      route: this.#server.routeFrom(message.route),
+      route: message.route,
       hasOnlySqlite,
       isWhole: message.body !== undefined,
       isShared: this.#running === undefined || this.#fixtures.length > 0,

@@ -1,5 +1,5 @@
 import { type DatabaseSwitch, djangoDriverOf, SETTINGS_VARIABLE, type Stop, testedLibraries } from '@qflow/adapters';
-import { type LeftOut, messageOf, REVISIONS } from '@qflow/core';
+import { type LeftOut, messageOf } from '@qflow/core';
 import { explain, type Obstacle } from '../../model/untested.ts';
 import type { Message } from './control.ts';
 import type { DroppedAdapter } from './dropped-adapter.ts';
@@ -119,7 +119,6 @@ export function declinedObstacle({ cause }: Message<'decline'>): Obstacle {
 const NOT_AGAIN: Obstacle = {
   cause: 'test-setup',
   why: 'its test did not send it in the same way when it ran again',
-  since: REVISIONS.plans,
   fix: `Let that test do the same in each run, or ${SKIP}.`,
 };
 
@@ -130,14 +129,12 @@ export const missedObstacle = (refusal?: Message<'refused'>): Obstacle =>
     : {
         cause: 'refused',
         why: `its test failed where the guard refused ${refusedPart(refusal).what}`,
-        since: REVISIONS.plans,
         fix: refusals[refusal.kind][1],
       };
 
 export const repeatedCallObstacle = (target: string): Obstacle => ({
   cause: 'refused',
   why: `its test would have to call ${target} yet again, and the tool repeats the tests' own calls only once`,
-  since: REVISIONS.plans,
   fix: refusals.connection[1],
 });
 

@@ -41,7 +41,7 @@ export class CommandSubjects {
     this.#moments = moments;
     for (const command of instruments.commands.names) {
       const title = titleOfCommand(command);
-      const cause = filter.causeFor(title, [title, command], isSkipped(instruments, command));
+      const cause = filter.causeFor(title, title, isSkipped(instruments, command), command);
       this.#plan(command, cause);
       if (cause === 'cut-short') this.#chosen.push(command);
     }

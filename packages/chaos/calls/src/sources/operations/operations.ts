@@ -8,7 +8,6 @@ import { listUnknownWebhooks } from '../../entries/webhooks.ts';
 import { alone, type Reply } from '../../harness/entry.ts';
 import { type Instruments, observing, openStores } from '../../harness/instruments.ts';
 import { callsOf } from '../../harness/sampler.ts';
-import { newKindsIn } from '../../kinds/catalogue.ts';
 import type { Suite } from '../../kinds/kind.ts';
 import { whyNoDeployments } from '../../origins/deployment.ts';
 import { itemOrigin, newUse, prepare } from '../../origins/item.ts';
@@ -36,11 +35,7 @@ export function testOperation(instruments: Instruments, name: string, suite: Sui
     const signs = await findSigns();
     await openStores(instruments);
     const subjects = () => [{ ...subjectOf(instruments, all, entry, suite), firstUse: () => signs }];
-    await runSource(
-      instruments,
-      { ...offerOfOperations(instruments), entriesLastFor: 'run', newKinds: newKindsIn.operations, subjects },
-      [suite],
-    );
+    await runSource(instruments, { ...offerOfOperations(instruments), entriesLastFor: 'run', subjects }, [suite]);
     // One operation need not call a database, so this only warns.
     const idle = idleStoresOf(application.services, await trafficOf(run.cluster));
     if (idle.hasNoDatabase) log.record(IDLE_STORES_EVENT, idle);

@@ -2,12 +2,12 @@ import type { Gated } from '../../baseline/known-damage.ts';
 import type { Experiment } from '../../experiment/experiment.ts';
 import { findingsOf } from '../../result/case.ts';
 import { byCause, idOfCause, joined } from '../../result/causes.ts';
-import { type EndpointResult, unitsOf } from '../../result/endpoint.ts';
+import type { EndpointResult } from '../../result/endpoint.ts';
 import { isInScope } from '../../result/experiment-id.ts';
 import { KnownTraffic } from '../../result/known-traffic.ts';
 import type { CheckResult, ExperimentResult } from '../../result/result.ts';
 import type { SafetyRules } from '../../safety/rules.ts';
-import { type Decision, decide, type Entry, leavesRunOpen } from './gate.ts';
+import { type Decision, decide, type Entry } from './gate.ts';
 
 type Rules = Pick<SafetyRules, 'accept' | 'baseline'>;
 
@@ -18,8 +18,6 @@ type Decided<Check> = Decision & { readonly cause: Check; readonly isLowered?: b
 export interface Accepted {
   decide(finding: Gated): Decision;
   hasWholeCheck(name: string): boolean;
-  /** Whether a run with this warning is inconclusive. */
-  leavesRunOpen(warning: string): boolean;
   /** Takes the accepted causes out of the checks, and those that only warn. */
   split<Check extends CheckResult>(
     checks: readonly Check[],
@@ -45,13 +43,13 @@ export function acceptedIn(
   );
   const names = endpoints.flatMap(({ name, requests }) => (requests > 0 ? name : []));
   const isPartial = experiment.cases?.isPartial === true;
-  const traffic = rules.baseline && new KnownTraffic(rules.baseline, names, isPartial, endpoints.flatMap(unitsOf));
+  const traffic = rules.baseline && new KnownTraffic(rules.baseline, names, isPartial);
 
   function decided<Check extends CheckResult>(cause: Check): Decided<Check> {
     if (cause.verdict !== 'fail') return { cause };
     const [ofCase] = findingsOf(cause);
     const { entry, ...notes } = decide({ ...ofCase, id: idOfCause(experiment.name, cause) }, entries, traffic);
-    const { whyNew, isExcused, ...found } = ofCase ?? {};
+    const { whyNew, ...found } = ofCase ?? {};
     const evidence = cause.evidence.map((line: unknown) =>
       line === ofCase && traffic ? { ...found, ...notes } : line,
     );
@@ -62,7 +60,6 @@ export function acceptedIn(
   return {
     decide: (finding) => decide(finding, entries, traffic),
     hasWholeCheck: (name) => entries.some(({ check, finding }) => check === name && finding === undefined),
-    leavesRunOpen: (warning) => leavesRunOpen(warning, rules.baseline?.isUpdated ? undefined : traffic),
     split(checks) {
       const all = checks.map((check) => byCause(check).map(decided));
       const where = (fits: (one: Decided<unknown>) => unknown) =>

@@ -301,13 +301,12 @@ describe('a failure that decides nothing', () => {
     expect(judgement.checks.map(({ name }) => name)).toEqual(verdictOf([holds]).checks.map(({ name }) => name));
   });
 
-  const old = { tested: [], untested: [], isUpdated: false };
+  const file = { tested: [], untested: [], isUpdated: false };
   test.each([
     ['no file', {}, 'inconclusive'],
     ['an entry of accept', { accept: [{ check: 'whole-traffic', why: 'one test is broken' }] }, 'pass'],
-    ['a file of 0.5.0', { baseline: old }, 'pass'],
-    ['an update of that file', { baseline: { ...old, isUpdated: true } }, 'inconclusive'],
-    ['a later file', { baseline: { ...old, revision: 3 } }, 'inconclusive'],
+    ['a baseline file', { baseline: file }, 'inconclusive'],
+    ['an update of that file', { baseline: { ...file, isUpdated: true } }, 'inconclusive'],
   ])('of the recording, with %s', (_, rules, verdict) => {
     const recording = { ...broken, name: 'whole-traffic', onlyWarns: true };
     const given = { accepted: acceptedIn({ experiment: { name: 'races/traffic' }, rules }) };

@@ -7,6 +7,7 @@ import { applicationPolicy, clusterPolicy, policyOf } from '../../experiment/run
 import { failoverWaitMs, withHint } from '../../experiment/terms.ts';
 import { casesIn, wasInjected } from '../../result/case.ts';
 import { withoutNumber } from '../../result/causes.ts';
+import { WHOLE_TRAFFIC } from '../../result/endpoint.ts';
 import type { ChaosVerdict, CheckResult, FaultRecord, Liveness } from '../../result/result.ts';
 import { Halted } from '../../safety/lever.ts';
 import { StoppedForSafety } from '../../safety/monitor.ts';
@@ -133,8 +134,9 @@ export function judge(findings: Findings): Judgement {
 
   const { others = judged, lowered = [], accepted = [] } = findings.accepted?.split(judged) ?? {};
   const warnings = [...lowered, ...others.filter(({ verdict, onlyWarns }) => verdict === 'fail' && onlyWarns === true)];
+  // A broken recording may lack any endpoint.
   const gaps = warnings
-    .filter(({ name }) => findings.accepted?.leavesRunOpen(name))
+    .filter(({ name }) => name === WHOLE_TRAFFIC)
     .map((check): Judged => ({ ...check, verdict: 'inconclusive', onlyWarns: false, evidence: [] }));
   const deciding = [...gaps, ...others]
     .filter(({ onlyWarns }) => onlyWarns !== true)
