@@ -14,7 +14,13 @@ export { giveWay, niceOf } from './machine/scheduling/give-way.ts';
 export { type SchedulingProbe, startSchedulingProbe } from './machine/scheduling/probe.ts';
 export { spareOfHost } from './machine/spare.ts';
 export { threadTimesOf, whyThreadsAreUnknown } from './machine/thread-times.ts';
-export { setWallClock, tryClockJump, wallClockOffset, whyNoClockJumps } from './machine/wall-clock/wall-clock.ts';
+export {
+  setWallClock,
+  tryClockJump,
+  wallClockOffset,
+  wallClockOffsets,
+  whyNoClockJumps,
+} from './machine/wall-clock/wall-clock.ts';
 export { diallersOf } from './processes/diallers.ts';
 export { entryFile, hostProgram } from './processes/entry-file.ts';
 export { findProgram } from './processes/find-program.ts';
@@ -51,7 +57,7 @@ export {
   untilState,
 } from './processes/signals.ts';
 export { type OpenSocket, socketTable } from './processes/socket-table.ts';
-export { listenerAmong, serverAmong, socketsOf } from './processes/sockets.ts';
+export { holdsPort, listenerAmong, serverAmong, socketsOf } from './processes/sockets.ts';
 export {
   coverageOptions,
   describeExit,

@@ -30,10 +30,19 @@ export function outcomeOf(detail: ExperimentResult): string {
   const checks = counted(detail.checks.filter(({ verdict }) => verdict === 'pass').length, 'check');
   if (detail.cases !== undefined) return [checks, caseCounts(detail.cases), ...remarkCounts([detail])].join(', ');
   const faults = verifiedFaults(detail).length;
-  const met = detail.underFaults === undefined ? '' : ` met by ${counted(detail.underFaults.requests, 'request')}`;
-  return [checks, faults === 0 ? 'no fault' : `${counted(faults, 'fault')}${met}`, ...remarkCounts([detail])].join(
-    ', ',
-  );
+  const met = faults === 0 ? 'no fault' : `${counted(faults, 'fault')}${metBy(detail)}`;
+  return [checks, met, ...remarkCounts([detail])].join(', ');
+}
+
+/** Only calls meet a fault on a dependency. Where they cannot be counted, the requests tell no more than its time. */
+function metBy(detail: ExperimentResult): string {
+  if (detail.underFaults === undefined) return '';
+  const requests = counted(detail.underFaults.requests, 'request');
+  const calls = verifiedFaults(detail).map((fault) => fault.calls);
+  if (calls.every((count) => count === undefined)) return ` met by ${requests}`;
+  if (!calls.every((count) => typeof count === 'number')) return ` during ${requests}`;
+  const total = calls.reduce((sum, count) => sum + count, 0);
+  return ` met by ${counted(total, 'call')}`;
 }
 
 /** The framework adds `lives` to every experiment on an application. */

@@ -109,6 +109,8 @@ export interface HarmControl {
   undoOf(harm: LastingHarm, node: ClusterNode): Lift;
   /** Names of those that it is on now. */
   on(harm: Harm): Promise<readonly string[]>;
+  /** Whether it has been applied to the node, and yet a process of the node serves without it. */
+  escapes?(harm: Harm, node: ClusterNode): boolean;
   /** What has come of it, as whoever does it says; null where nobody does. */
   account(harm: Harm, node: ClusterNode): Promise<Json>;
 }

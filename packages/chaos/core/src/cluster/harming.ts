@@ -19,6 +19,8 @@ export interface Means {
   lift(on: string, begins: (more?: Readonly<Record<string, Json>>) => void, lifted: Lifted): Promise<void>;
   /** Names of those that it is on now. Absent where nothing is to be seen of it. */
   on?(): Promise<readonly string[]>;
+  /** See `HarmControl.escapes`. Absent where it reaches every process of a node, also a new one. */
+  escapes?(node: ClusterNode): boolean;
   /** What whoever lifts it without the framework has to know. */
   traces?(node: ClusterNode): Pick<Lift, 'process' | 'file' | 'descriptors' | 'dataBytes'>;
   account?(node: ClusterNode): Promise<Json>;
@@ -76,6 +78,7 @@ export function harming({ means, added = [], identityOf, lives, history }: Parts
     }),
 
     on: onNow,
+    escapes: ({ name }, node) => means[name]?.escapes?.(node) ?? false,
     account: async ({ name }, node) => (await meansFor(name).account?.(node)) ?? null,
 
     async lift({ harm: name = 'fault without a name', on, process }, lifted = () => undefined) {

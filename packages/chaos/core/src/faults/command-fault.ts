@@ -86,6 +86,11 @@ export function commandFault(options: CommandFaultOptions): Fault {
       return proofOf(failures, 'failed before the injection, and succeeded after it');
     },
 
+    async isInForce(cluster, captured) {
+      const verified = injectedBy(captured).map(({ undo }) => controlOf(cluster).query(undo.verify, timeoutMs));
+      return (await Promise.all(verified)).every(({ code }) => code !== 1);
+    },
+
     // The undo has verified the removal. A tool that crashed meanwhile did not keep the fault up for the planned time.
     proveHealed: async (_cluster, _victims, captured) =>
       proofOf(injectedBy(captured).map(failureOf), 'failed again after the undo'),

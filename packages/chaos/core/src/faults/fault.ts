@@ -62,6 +62,9 @@ export interface Fault {
   /** Looks for the effect by another channel than the one that did the harm. */
   prove(cluster: Cluster, victims: readonly ClusterNode[], captured: Json): Promise<Proof>;
 
+  /** Whether the effect is still there. The run asks once a second after the proof, and a fault that has ended gives no pass. */
+  isInForce?(cluster: Cluster, captured: Json): Promise<boolean>;
+
   /** Looks, the same way, that nothing of the harm is left. Absent: it is when the kernel sees every victim running. */
   proveHealed?(cluster: Cluster, victims: readonly ClusterNode[], captured: Json): Promise<Proof>;
 }

@@ -44,3 +44,9 @@ test('a request meets a verified fault if it is under way at any time of it, and
 test('a request that succeeded while the signal waited for its moment has met nothing', () => {
   expect(underFaults({ events }, 0, [{ ...fault('kill db', 100, 200), signalAtMs: 165 }]).requests).toBe(2);
 });
+
+test('a request after a fault has ended early has met nothing', () => {
+  const lapsed: FaultRecord = { ...fault('skew n1', 100, 600), lapse: { atMs: 125, cause: 'escape' } };
+
+  expect(underFaults({ events }, 0, [lapsed]).requests).toBe(2);
+});

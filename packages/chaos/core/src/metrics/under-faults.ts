@@ -11,7 +11,7 @@ interface Request extends Span {
 }
 
 /**
- * The requests that were under way at any time between the injection of a verified fault and its removal, with their responses.
+ * The requests that were under way at any time between the injection of a verified fault and its end, with their responses.
  * The rounds of one fault count together, and each request once. An auxiliary fault is not under test.
  */
 export function underFaults(history: History, startNs: number, faults: readonly FaultRecord[]): UnderFaults {
@@ -23,8 +23,8 @@ export function underFaults(history: History, startNs: number, faults: readonly 
   const meeting = (some: readonly FaultRecord[]): readonly Request[] =>
     requests.filter(({ fromMs, toMs, isOk }) =>
       some.some(
-        ({ injectedAtMs, signalAtMs = injectedAtMs, healedAtMs }) =>
-          toMs > (isOk ? signalAtMs : injectedAtMs)! && fromMs < (healedAtMs ?? Infinity),
+        ({ injectedAtMs, signalAtMs = injectedAtMs, healedAtMs, lapse }) =>
+          toMs > (isOk ? signalAtMs : injectedAtMs)! && fromMs < (lapse?.atMs ?? healedAtMs ?? Infinity),
       ),
     );
   return {

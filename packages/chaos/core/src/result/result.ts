@@ -57,6 +57,15 @@ export const faultRecordSchema = z.strictObject({
   removalAtMs: z.number().optional(),
   /** Its removal started processes again. */
   isRestarted: z.literal(true).optional(),
+  /**
+   * It ended before its removal, and was last seen at `atMs`. `exit`: with its process. `escape`: a process that it had not reached was
+   * serving. `verify`: its own verification no longer showed it.
+   */
+  lapse: z.strictObject({ atMs: z.number(), cause: z.enum(['exit', 'escape', 'verify']) }).optional(),
+  /** No call shows while it lasts, since a port is closed or the load is paused. Only on a target with services. */
+  hidesCalls: z.literal(true).optional(),
+  /** The application's calls that met it, for a fault on a dependency. Null: some did, and they cannot be counted. */
+  calls: z.int().nonnegative().nullable().optional(),
   proof: proofSchema,
   healed: proofSchema,
 });
@@ -145,7 +154,7 @@ export const failurePointSchema = z.strictObject({
   evidence: z.array(json),
 });
 
-/** A request meets a fault if it is under way at any time between the injection and the end of the removal. */
+/** A request meets a fault if it is under way at any time between the injection and the end of the removal, or its `lapse`. */
 const underFaultsSchema = z.strictObject({
   /** How many requests met a verified fault. */
   requests: z.int().nonnegative(),

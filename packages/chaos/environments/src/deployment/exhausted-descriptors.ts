@@ -1,7 +1,7 @@
 import type { ClusterNode, ProcessIdentity } from '@qflow/core';
 import { limitOpenFiles, NodeIsDown, openFilesOf, restoreOpenFiles, stateOf } from '@qflow/host';
 import { type Crowd, crowdAt } from './idle-connections.ts';
-import type { NodeProcess } from './node-process.ts';
+import type { LimitedNode } from './listens-without.ts';
 import type { Outsider } from './outsider.ts';
 
 interface Exhausted {
@@ -18,9 +18,7 @@ interface Exhausted {
 const MOST_FREE = 128;
 
 /** Sets the limits of processes of this user, and connects to the nodes' APIs past every rule of their links. */
-export function exhaustedDescriptors(
-  nodeOf: (node: ClusterNode) => Pick<NodeProcess, 'identity' | 'endpoint'>,
-): Outsider {
+export function exhaustedDescriptors(nodeOf: (node: ClusterNode) => LimitedNode): Outsider {
   const exhausted = new Map<string, Exhausted>();
   const leave = (name: string): void => {
     exhausted.get(name)?.crowd.leave();
@@ -60,6 +58,10 @@ export function exhaustedDescriptors(
       }
     },
     on: async () => [...exhausted].filter(([, { process }]) => stateOf(process) !== 'gone').map(([name]) => name),
+    escapes(node) {
+      const before = exhausted.get(node.name)?.descriptors;
+      return before !== undefined && nodeOf(node).listensWithout((pid) => openFilesOf(pid).limit < before);
+    },
     traces(node) {
       const process = nodeOf(node).identity();
       return { process, descriptors: originalOf(node) };

@@ -25,17 +25,24 @@ export function socketsOf(pid: number): readonly string[] | undefined {
 /** `socket:[inode]` of every TCP socket that is bound to this local port, in the network of a process. */
 export type SocketsOnPort = (pid: number, port: number) => ReadonlySet<string>;
 
+/** `listening` leaves out the connections that a listener has accepted. */
+type SocketState = 'any' | 'listening';
+
+const TCP_LISTEN = '0A';
+
 /** For one moment: it reads each network's sockets once, since the kernel goes through those of the whole machine for that. */
-export function socketsNow(): SocketsOnPort {
+export function socketsNow(state: SocketState = 'any'): SocketsOnPort {
   const linesByNetwork = new Map<string, readonly string[]>();
   return (pid, port) => {
     const network = readlinkSync(`/proc/${pid}/ns/net`);
     const lines = linesByNetwork.get(network) ?? ['tcp', 'tcp6'].flatMap((table) => linesOf(pid, table));
     linesByNetwork.set(network, lines);
-    // Field 1 is address:port in hex, 9 the inode (proc(5)).
+    // Field 1 is address:port in hex, 3 the state, 9 the inode (proc(5)).
     const ending = `:${port.toString(16).toUpperCase().padStart(4, '0')}`;
     const sockets = lines.filter((line) => line.includes(ending)).map((line) => line.trim().split(/\s+/));
-    return new Set(sockets.filter((fields) => fields[1]?.endsWith(ending)).map((fields) => `socket:[${fields[9]}]`));
+    const onPort = sockets.filter((fields) => fields[1]?.endsWith(ending));
+    const wanted = onPort.filter((fields) => state === 'any' || fields[3] === TCP_LISTEN);
+    return new Set(wanted.map((fields) => `socket:[${fields[9]}]`));
   };
 }
 
@@ -54,6 +61,12 @@ export function serverAmong(identity: ProcessIdentity, port: number): ProcessIde
 export function listenerAmong(identity: ProcessIdentity, port: number): number | undefined {
   const socketsOnPort = socketsNow();
   return membersOf(identity).find(({ pid }) => hasSocketOn(socketsOnPort, pid, port))?.pid;
+}
+
+/** Whether any of these processes has such a socket on this local port. */
+export function holdsPort(pids: readonly number[], port: number, state: SocketState): boolean {
+  const socketsOnPort = socketsNow(state);
+  return pids.some((pid) => hasSocketOn(socketsOnPort, pid, port));
 }
 
 function hasSocketOn(socketsOnPort: SocketsOnPort, pid: number, port: number): boolean {

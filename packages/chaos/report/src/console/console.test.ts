@@ -127,6 +127,18 @@ test('wrapping loses no character but spaces', () => {
   );
 });
 
+test.each([
+  [4, '2 faults met by 8 calls'],
+  [null, '2 faults during 9 requests'],
+])('a pass under faults on a dependency, with %s calls each, says "%s"', (calls, words) => {
+  const passed = fixture.nodeFailure.details[0]!;
+  const faults = passed.faults.map((fault) => ({ ...fault, calls }));
+  const detail = { ...passed, faults, underFaults: { requests: 9, byFault: [] } };
+  const result = { ...fixture, nodeFailure: { ...fixture.nodeFailure, details: [detail] } };
+
+  expect(summary(result, { width: undefined, colors: false })).toContain(words);
+});
+
 test('a pass says how many requests met its faults, and the summary what they got', () => {
   const responses = [
     { operation: 'read', response: '404', count: 6 },

@@ -12,7 +12,6 @@ import {
   startTimeoutMs,
 } from '@qflow/core';
 import type { Application } from './application.ts';
-import { called } from './checks/called.ts';
 import { appExperiment, WITHIN_MS } from './experiment.ts';
 import { attemptMsOf, POLL_MS, type UsualStart, usualStarts } from './first-calls.ts';
 
@@ -58,7 +57,7 @@ export function startupSuite({ services, hosting, requests }: Application): read
         question: `Does the application come to serve when it starts while ${dependency.name} is down?`,
         expectation: 'A process may exit, and is then started again. Service returns, and every promise holds.',
         timeline: [at(0, fault, { lastsMs: AFTERMATH_MS })],
-        checks: [startsOrExits(dependency), called(dependency)],
+        checks: [startsOrExits(dependency)],
       });
       return { ...experiment, onlyIfNamed: true, allowsExits: true };
     });
@@ -82,6 +81,8 @@ function startWithout(
     restartsItself: true,
     timeoutMs: 10 * Math.max(startsWithinMs, withinMs),
     describe: () => `start ${names} while ${dependency.name} is down`,
+    links: () =>
+      callers.flatMap((caller) => caller.nodes.flatMap((from) => dependency.nodes.map((to) => ({ from, to })))),
 
     async inject(cluster, victims, healing) {
       const { processes, clock, restartsWithinMs = startsWithinMs } = cluster;

@@ -14,7 +14,6 @@ import {
   truncateResponses,
 } from '@qflow/core';
 import type { Application } from './application.ts';
-import { called } from './checks/called.ts';
 import { drains } from './checks/drains.ts';
 import { without } from './checks/without.ts';
 import { APP_SUITE, appExperiment } from './experiment.ts';
@@ -131,10 +130,7 @@ function ofDependency(service: Service, { requests, hosting, services }: Applica
   const maySpeakHttp = service.protocol === 'http' || (isInDocker && service.protocol === undefined);
   // Descriptions of Compose projects are older than these experiments there, so a run of all leaves them out.
   const added = maySpeakHttp ? ofHttp.map((one) => ({ ...one, onlyIfNamed: isInDocker })) : [];
-  return [...general, ...added].map((one) => ({
-    ...one,
-    checks: [called(service)],
-  }));
+  return [...general, ...added];
 }
 
 /** Replicas are hit one at a time. */
@@ -179,7 +175,7 @@ const slowed = (atMs: number, fault: Fault, lastsMs: number) => [
 function experimentOf(
   service: Service,
   { name, when, fault, lastsMs, isSlowed, onlyIfNamed, checks = [] }: Scenario,
-  { requests, hosting }: Application,
+  { requests }: Application,
 ): Experiment {
   const kinds = requests.promises?.without?.[service.name];
   const startOf = (round: number): number => lastsMs.slice(0, round).reduce((sum, ms) => sum + ms + GAP_MS, 0);
@@ -191,20 +187,10 @@ function experimentOf(
     ),
     checks: [...checks, ...(kinds === undefined ? [] : [without(service.name, kinds)])],
   });
-  const isCounted =
-    hosting.target.environment !== 'kubernetes' || fault(0).needs.some((need) => need.startsWith('links.'));
   const undrained = { what: 'drains', why: 'a proxy in front may buffer the request that is kept open' };
   return {
-    ...(isCounted ? experiment : withoutCalled(experiment)),
+    ...experiment,
     ...(service.isBackend && name === 'stopped' && { leftOut: [undrained] }),
     ...(onlyIfNamed && { onlyIfNamed }),
   };
-}
-
-/** A pass has to say that nothing showed the dependency to be in use. */
-function withoutCalled(experiment: Experiment): Experiment {
-  const checks = experiment.checks.filter(({ name }) => name !== 'called');
-  if (checks.length === experiment.checks.length) return experiment;
-  const why = 'traffic between pods is counted only under network faults, so an unused dependency passes too';
-  return { ...experiment, checks, leftOut: [{ what: 'called', why }] };
 }

@@ -26,6 +26,7 @@ export interface Injection {
   injectedAtMs: number | null;
   healedAtMs: number | null;
   removalAtMs?: number;
+  lapse?: FaultRecord['lapse'];
   proof: FaultRecord['proof'];
   healed: FaultRecord['healed'];
 }
@@ -96,10 +97,18 @@ export function recordOf(injection: Injection, cluster: Cluster): FaultRecord {
     ...(removalAtMs !== undefined && entry.fault.needs.includes('processes.restart') && !entry.fault.restartsItself
       ? { isRestarted: true }
       : {}),
+    ...(injection.lapse && { lapse: injection.lapse }),
+    ...(cluster.services !== undefined && hidesCalls(entry) && { hidesCalls: true }),
     proof,
     healed,
   };
 }
+
+/** Under these a new connection comes to nothing, or a sidecar ends with its counters. */
+const outages: readonly string[] = ['processes.restart', 'links.refuse', 'links.cut'];
+
+const hidesCalls = ({ fault, quiet }: Opportunity['entry']): boolean =>
+  quiet === true || fault.needs.some((need) => outages.includes(need));
 
 function linksOf({ opportunity, victims }: Injection, cluster: Cluster): Pick<FaultRecord, 'links'> {
   if (cluster.nodes.every(({ service }) => service === undefined)) return {};

@@ -14,6 +14,7 @@ import type { FaultRecord } from '../../result/result.ts';
 import { holdsConnections, untilAcceptQueueIsEmpty } from './accept-queue.ts';
 import { armStops, triesOf } from './armed-stop.ts';
 import { type Injection, planned, recordOf, sharesLimit } from './injection.ts';
+import { lapseWatcher } from './lapse.ts';
 import { awaitLogLine } from './log-trigger.ts';
 import { type Pace, PacedClock } from './pace.ts';
 import { seenRunning } from './seen-running.ts';
@@ -201,6 +202,7 @@ export class FailureInjector {
     const before = history.deeds();
     let deed: Promise<Json> | undefined;
     try {
+      const watchForLapse = lapseWatcher(cluster, injection, sinceStartMs);
       const withinMs = this.#bounds.injectWithinMs + (fault.timeoutMs ?? 0);
       const captured = await bounded(cluster.clock, withinMs, `injecting "${fault.name}"`, () => {
         deed = fault.inject(this.#clusterFor(fault), injection.victims, injection.scope);
@@ -210,6 +212,7 @@ export class FailureInjector {
       injection.captured = captured;
       await goOn(injection);
       await this.#prove(injection, captured);
+      if (injection.proof.proved) void watchForLapse(() => this.#over).catch(() => undefined);
     } catch (thrown) {
       injection.proof = { proved: false, reason: `it failed: ${messageOf(thrown)}` };
       onStage?.(describeFault(fault), 'unproved');

@@ -5,6 +5,7 @@ import type { Journal } from '../../cluster/journal.ts';
 import { NodeDidNotStart } from '../../cluster/starting.ts';
 import type { Target } from '../../cluster/target.ts';
 import type { Lifted, Undo } from '../../cluster/undo.ts';
+import { CallMeter } from './call-meter.ts';
 import { Downtime } from './downtime.ts';
 
 /** A node that exited by itself. `how` has the exit code and the end of its output. */
@@ -21,6 +22,7 @@ interface SupervisorOptions {
 /** Knows which nodes the run has taken down, and so tells the effects of faults from the failures of nodes. */
 export class Supervisor {
   readonly downtime: Downtime;
+  readonly meter: CallMeter;
   readonly #cluster: Cluster;
   readonly #options: SupervisorOptions;
   /** Times in which a fault means a node to end: from the registration of its restart until that restart. */
@@ -37,6 +39,7 @@ export class Supervisor {
     this.#cluster = cluster;
     this.#options = options;
     this.downtime = new Downtime(cluster);
+    this.meter = new CallMeter(cluster);
   }
 
   /** Members to use in place of the cluster's own. A simulation gets none, since each further `await` changes its replay. */
@@ -46,6 +49,7 @@ export class Supervisor {
     return {
       processes: this.#watched(cluster.processes),
       client: (node) => this.downtime.watched(cluster.client(node)),
+      observe: (withinMs) => this.meter.observe(withinMs),
       undo: (undo, lifted) => this.#undo(undo, lifted),
     };
   }

@@ -23,6 +23,7 @@ export async function baseline(stage: Stage): Promise<void> {
     stage.enter('baseline', experiment.baselineMs);
   }
 
+  stage.supervisor.meter.sample();
   const startMs = cluster.clock.nowNs() / 1e6;
   await cluster.clock.sleep(experiment.baselineMs, cut.signal);
   const endMs = cluster.clock.nowNs() / 1e6;

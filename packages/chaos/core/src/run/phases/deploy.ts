@@ -145,6 +145,7 @@ export async function deploy(request: ExperimentRequest, history: RecordedHistor
       onStage(description, reached) {
         if (stage.phase.name !== 'heal') stage.phase.progressedAtMs = cluster.clock.nowNs() / 1e6;
         onProgress({ kind: 'fault', id: experiment.name, description, stage: reached });
+        if (reached === 'injected' || reached === 'healed') supervisor.meter.sample();
         // Not in simulation: these reads would change the history that a stored seed stands for.
         if (reached === 'healed' && cluster.fingerprint === undefined) stage.load?.readBeforeWriting();
         // What each healing leaves, for whoever looks for a trend.

@@ -26,6 +26,7 @@ import type {
   ResilientBehavior,
 } from '../../result/result.ts';
 import type { ChaosTestConfig } from '../../settings/settings.ts';
+import { unlessLapsed } from '../injection/lapse.ts';
 import type { Overload } from '../overload.ts';
 import type { ExperimentRequest } from '../phases/deploy.ts';
 import { budgetMetrics } from '../phases/ramp.ts';
@@ -37,6 +38,7 @@ import { failurePointsOf } from './failure-points.ts';
 import { frameworkChecks } from './framework-checks.ts';
 import { type Judgement, judge } from './judge.ts';
 import { withLogs } from './log-evidence.ts';
+import { metByCalls, needsCalls } from './met-by-calls.ts';
 import { resilientBehaviorsOf } from './resilient-behaviors.ts';
 
 /** What one experiment came to, with the raw samples that the summary of a run pools. */
@@ -73,13 +75,12 @@ export function closing(
   const history = stage.history.frozen();
   const run = measured(history, stage.history.startNs());
   const { supervisor } = stage;
-  const checked = (fault: FaultRecord): FaultRecord => supervisor.downtime.checked(fault, stage.history.startNs());
   const found = judge({
     experiment,
     history,
     accepted: acceptedIn(stage, experiment.cases?.rewinds && endpointsIn(history)),
     isControlRun: stage.schedule.isControlRun,
-    faults: stage.injector.usedRecords().map(checked),
+    faults: checked(stage.injector.usedRecords(), history, stage).map(unlessLapsed),
     exits: supervisor.unexpectedExits(history),
     failedRestart: supervisor.failedRestart(),
     recovery: stage.recovery,
@@ -107,7 +108,7 @@ export function closing(
   const hasSamples = !isLost && experiment.cases === undefined;
   const isMeasured = settings.metricsCollection && hasSamples;
   const patterns = patternsOf(history, run, stage.history.startNs(), experiment.workload.timeoutMs);
-  const faults = stage.injector.records().map((fault) => withSignal(checked(fault), history, stage));
+  const faults = checked(stage.injector.records(), history, stage).map((fault) => withSignal(fault, history, stage));
 
   const detail: ExperimentOutcome['detail'] = {
     ...identity(request),
@@ -149,6 +150,16 @@ export function closing(
     samples: hasSamples ? samplesOf(run) : noSamples,
     host: stage.host.reading ?? null,
   };
+}
+
+/** Holds the proofs of faults against all that the run has seen of requests and calls. */
+function checked(faults: readonly FaultRecord[], history: History, stage: Stage): readonly FaultRecord[] {
+  const { services, links } = stage.cluster;
+  const { downtime, meter } = stage.supervisor;
+  const startNs = stage.history.startNs();
+  const records = faults.map((fault) => downtime.checked(fault, startNs));
+  if (services === undefined || links?.calls === undefined) return records;
+  return metByCalls(records, { history, startNs, services, meter });
 }
 
 /** The cluster did not come up: nothing was harmed, nothing is shown. */
@@ -209,14 +220,18 @@ export const identity = ({ experiment, seed }: Pick<ExperimentRequest, 'experime
 });
 
 /** What the target gave no evidence of, could not suffer, or did not tell: absent where it was all there. */
-function leftOutOf({ experiment, hasLeaders, cluster }: Stage, history: History): Pick<ExperimentResult, 'leftOut'> {
+function leftOutOf(stage: Stage, history: History): Pick<ExperimentResult, 'leftOut'> {
+  const { experiment, hasLeaders, cluster, injector } = stage;
   const { leftOut = [], timeline } = experiment;
   const isLeaderless =
     !hasLeaders && serversOf(cluster).length > 1 && timeline.some(({ fault }) => asksForLeader(fault.nodes));
+  const isUncounted =
+    cluster.links?.calls === undefined && injector.usedRecords().some((fault) => needsCalls(fault, cluster.services));
   const all = [
     ...leftOut,
     ...valuesOfEvents<LeftOut>(history, caseEvents.leftOut),
     ...(isLeaderless ? [leaderless] : []),
+    ...(isUncounted ? [uncounted] : []),
   ];
   return all.length === 0 ? {} : { leftOut: all };
 }
@@ -243,6 +258,11 @@ function testsIn(history: History) {
 const leaderless: LeftOut = {
   what: 'the choice of the leader',
   why: 'no node says who leads; one after the other was hit in its place',
+};
+
+const uncounted: LeftOut = {
+  what: 'the count of calls',
+  why: 'the environment counts no traffic in this experiment, so an unused dependency passes too',
 };
 
 /** Without automatic recovery the second half of an experiment does not take place, and nothing can pass. */

@@ -9,6 +9,7 @@ import {
 import { holdingsNow, serverAmong, threadTimesOf } from '@qflow/host';
 import { exhaustedDescriptors } from '../exhausted-descriptors.ts';
 import { limitedMemory } from '../limited-memory.ts';
+import { type LimitedNode, listensWithout } from '../listens-without.ts';
 import type { Resources, ServingNode } from '../runtime.ts';
 import { clockJumps } from './clock-jumps.ts';
 import { cpuContention } from './cpu-contention.ts';
@@ -16,10 +17,14 @@ import { cpuContention } from './cpu-contention.ts';
 /** Limits, clock jumps, and usage from /proc. */
 export function processResources(nodes: readonly ServingNode[], mark: string): Resources {
   /** A limit goes on the process that serves, not on the shell or npm that started it. */
-  const serverOf = ({ index }: ClusterNode): Pick<ServingNode, 'identity' | 'endpoint'> => {
+  const serverOf = ({ index }: ClusterNode): LimitedNode => {
     const { identity, endpoint, link } = nodes[index]!;
     const port = link()?.port;
-    return { endpoint, identity: () => (port === undefined ? identity() : serverAmong(identity(), port)) };
+    return {
+      endpoint,
+      identity: () => (port === undefined ? identity() : serverAmong(identity(), port)),
+      listensWithout: (isLimited) => listensWithout(nodes[index]!, isLimited),
+    };
   };
   const descriptors = exhaustedDescriptors(serverOf);
   const cpu = cpuContention(nodes, mark);

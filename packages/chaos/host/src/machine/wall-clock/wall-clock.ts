@@ -37,11 +37,15 @@ export function setWallClock(tree: ProcessIdentity, aheadMs: number): void {
   }
 }
 
-/** The offset in milliseconds, as read back from the first process that has one. */
+/** The offset of each process of a tree, as read back from it. */
+export const wallClockOffsets = (
+  tree: ProcessIdentity,
+): readonly { readonly pid: number; readonly aheadMs: number }[] =>
+  membersOf(tree).flatMap(({ pid }) => unlessGone(() => ({ pid, aheadMs: readOffset(pid) })));
+
+/** The offset in milliseconds of the first process that has one. */
 export const wallClockOffset = (tree: ProcessIdentity): number =>
-  membersOf(tree)
-    .flatMap(({ pid }) => unlessGone(() => readOffset(pid)))
-    .find((aheadMs) => aheadMs !== 0) ?? 0;
+  wallClockOffsets(tree).find(({ aheadMs }) => aheadMs !== 0)?.aheadMs ?? 0;
 
 /** A thread in uninterruptible sleep (D) takes the pending stop before it runs any code. */
 const mayRun = (thread: string): boolean =>

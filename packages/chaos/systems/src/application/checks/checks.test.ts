@@ -2,11 +2,10 @@ import type { Checker } from '@qflow/checkers';
 import { recordHistory } from '@qflow/core';
 import { expect, test } from 'vitest';
 import { DRAINING } from '../signals.ts';
-import { called } from './called.ts';
 import { drains } from './drains.ts';
 import { without } from './without.ts';
 
-/** A word is a step: `send`, then a status, `reset` or `refused`; `term`; `proved` and `healed`; `bytes=N`; `starved`. */
+/** A word is a step: `send`, then a status, `reset` or `refused`; `term`; `proved` and `healed`; `starved`. */
 function verdictOf(check: Checker, steps: string): string {
   const history = recordHistory();
   let [time, process] = [0, 0];
@@ -18,13 +17,7 @@ function verdictOf(check: Checker, steps: string): string {
     if (step === 'send') history.operation({ ...read, type: 'invoke' });
     else if (step === 'proved' || step === 'healed') history.deed({ f: 'crash', phase: step, value: null });
     else if (step === 'starved') history.nodeEvent({ ...event, event: 'settled', value: { starvation: 'busy' } });
-    else if (step.startsWith('bytes=')) {
-      history.nodeEvent({
-        ...event,
-        event: 'link-traffic',
-        value: { to: 'db', sentBytes: Number(step.slice(6)), receivedBytes: 0 },
-      });
-    } else if (step === 'term') {
+    else if (step === 'term') {
       history.nodeEvent({ ...event, event: DRAINING, value: read.key });
       history.deed({ f: 'processes.terminate', phase: 'invoked', value: null });
     } else history.operation({ ...read, ...completionOf(step) });
@@ -60,11 +53,4 @@ test.each([
   ['proved healed', 'inconclusive'],
 ])('without: case %#', (steps, verdict) => {
   expect(verdictOf(without('cache', ['read']), steps)).toBe(verdict);
-});
-
-test('a dependency whose links carried no byte shows nothing', () => {
-  const check = called({ name: 'db', nodes: ['db'], tolerance: 0 });
-
-  expect(verdictOf(check, 'bytes=0 bytes=0')).toBe('inconclusive');
-  expect(verdictOf(check, 'bytes=0 bytes=9')).toBe('pass');
 });
