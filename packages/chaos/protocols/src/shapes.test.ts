@@ -91,3 +91,35 @@ test.each([
   const { kind, mayWrite } = new SqlSession('postgres').describe(parseSql(sql, 'postgres'));
   expect([kind, mayWrite]).toEqual(['read', expected]);
 });
+
+const update = 'update stock set amount = 1 returning item';
+
+test.each([
+  [`with u as (${update}) insert into stock select 1 where not exists (select from u)`, true],
+  [`with u as materialized (${update}) select * from u where item > 1`, true],
+  [`with u as (${update}), other as (select 1 where false) select * from other`, true],
+  [`with d as (delete from carts), u as (${update}) select * from u`, true],
+  ['with recursive n (a) as (insert into notes default values) delete from carts', true],
+  [`with "U" as (${update}) select * from "U"`, false],
+  ['with old as (select item from stock for update) delete from stock using old', false],
+  [
+    'with j as (select id from jobs for update skip locked), q as (update queues set a = 1) update jobs set a = 1',
+    false,
+  ],
+  [update, false],
+])('"%s" with a count of zero rows is a write: %s', (sql, isWrite) => {
+  const end = { hasFailed: false, isInTransaction: false, error: undefined };
+
+  const result = new SqlSession('postgres').settle(parseSql(sql, 'postgres'), [{ rows: 0 }], end);
+
+  expect(result).toMatchObject({ isEmpty: !isWrite, isDurable: isWrite });
+});
+
+test.each([
+  ['postgres', 'do $$ begin perform 1; end $$', true],
+  ['mysql', 'call join_club(1)', true],
+  ['mysql', 'do 0', undefined],
+  ['postgres', 'begin; delete from notes; commit', undefined],
+] as const)('in %s, "%s" has statements between which no hold fits: %s', (dialect, sql, expected) => {
+  expect(new SqlSession(dialect).describe(parseSql(sql, dialect)).hasSeveralStatements).toBe(expected);
+});

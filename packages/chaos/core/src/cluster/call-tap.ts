@@ -43,11 +43,11 @@ export interface TracedCall {
   readonly isDurable: boolean;
   /** A read whose text cannot rule out a write: it calls a function that is no well-known pure one. */
   readonly mayWrite?: true;
-  /** It runs outside a transaction, and a `hold-commit` trap can catch it. */
+  /** It is a whole transaction, and a `hold-commit` trap can catch it. */
   readonly canHoldCommit?: true;
   /** An earlier statement shares its Sync, or a later one has not waited for its response. Up to 0.5.0 no hold fitted between them. */
   readonly isPipelined?: true;
-  /** It has several statements that read or write, and no hold fits between them. */
+  /** It has several statements that read or write, or runs a procedure, and no hold fits between them. */
   readonly hasSeveralStatements?: true;
   /** It gets no response, like an ack, so a hold does not stop its caller. */
   readonly isOneWay?: true;

@@ -9,7 +9,7 @@ import { Failure, type Work } from './failure.ts';
 import { codeIn, message } from './messages.ts';
 import { Pipeline } from './pipeline.ts';
 import { postgresPurpose, type StatementEnd } from './purpose.ts';
-import { split } from './split.ts';
+import { canSplit, hasOwnTransaction, split } from './split.ts';
 
 const SYNC = 0x53;
 const MAX_BATCH = 100_000;
@@ -214,8 +214,7 @@ export class Batches {
     const isPreparing = statements.length === 0 && (endedBy === 'S' || endedBy === 'next');
     // Behind another call of a pipeline, the state of the transaction is not known yet.
     const commitsAlone = !this.#isInTransaction && this.#pending.length === 1 && (endedBy === 'Q' || endedBy === 'S');
-    const canSplit =
-      commitsAlone && !follows && statements.length > 0 && statements.every(({ isPlainWrite }) => isPlainWrite);
+    const canHoldCommit = commitsAlone && !follows && canSplit(statements, endedBy === 'Q');
     function fail(request: Buffer): Buffer {
       batch.failure = new Failure(work!, endedBy === 'Q' || endedBy === 'F');
       // A Sync that commits has no Execute ahead of it, and leaves no transaction open.
@@ -230,7 +229,7 @@ export class Batches {
       }),
       {
         fail: work && fail,
-        split: canSplit ? (request) => split(request, endedBy === 'Q') : undefined,
+        split: canHoldCommit ? (request) => split(request, statements, endedBy === 'Q') : undefined,
       },
     );
   }
@@ -249,6 +248,7 @@ export class Batches {
   #hidesTransaction(batch: Batch, type: string, body: string): boolean {
     const { responses } = this.#session.tap!;
     const { stage, results, statements, completion } = batch;
+    if (hasOwnTransaction(statements)) return this.#hidesSplit(batch, type, body);
     if (type === 'C' && stage === 'query') {
       if (results.length === statements.length - 1) batch.completion = responses.drop(body.length + 5);
       return false;
@@ -257,6 +257,15 @@ export class Batches {
     responses.drop(body.length + 5);
     if (type === 'Z') batch.stage = stage === 'begin' ? 'query' : 'commit';
     else if (completion) responses.add(completion);
+    return true;
+  }
+
+  /** A text with its own COMMIT gets one ReadyForQuery too many. After an error that COMMIT rolls back, which the caller must not hear. */
+  #hidesSplit(batch: Batch, type: string, body: string): boolean {
+    const isHidden = batch.stage === 'commit' ? type === 'C' && batch.hasFailed === true : type === 'Z';
+    if (!isHidden) return false;
+    this.#session.tap!.responses.drop(body.length + 5);
+    batch.stage = 'commit';
     return true;
   }
 
@@ -273,7 +282,8 @@ export class Batches {
     if (ends.length < MAX_BATCH) ends.push({ tag: type === 'E' ? null : body || 'SELECT', statement });
     if (type === 'E' || (body === 'ROLLBACK\0' && statement?.kind === 'commit')) batch.hasFailed = true;
     else if (!batch.hasFailed && results.length < MAX_BATCH) results.push({ rows: body.endsWith(' 0\0') ? 0 : null });
-    if (call.trace?.isSplit && (type === 'E' || results.length === statements.length))
+    const beforeCommit = statements.length - Number(hasOwnTransaction(statements));
+    if (call.trace?.isSplit && (type === 'E' || results.length === beforeCommit))
       this.#session.tap?.hasRun(call.trace, type === 'E');
     // No ReadyForQuery follows the end of a session.
     if (batch.failure && code === codes.terminated) this.#finish(batch, 'I');

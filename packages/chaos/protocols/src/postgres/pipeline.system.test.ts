@@ -5,7 +5,19 @@ import { connect } from 'node:net';
 import PgClient from 'pg/lib/client.js';
 import { beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { needs } from '../../../../../tests/support/needs.ts';
-import { calls, line, lines, link, read, server, trap, trapped, until, withServer } from '../compliance/link.ts';
+import {
+  calls,
+  line,
+  lines,
+  link,
+  read,
+  server,
+  trap,
+  trapped,
+  until,
+  waiting,
+  withServer,
+} from '../compliance/link.ts';
 import { host, postgresProgram, startPostgres } from '../testing/servers.ts';
 import { codeIn, message } from './messages.ts';
 
@@ -178,4 +190,39 @@ describe('a pipeline', needs(existsSync(postgresProgram('initdb')), 'PostgreSQL:
 
     expect(await calls()).toMatchObject([{ shape: `${take}; ${note}`, hasSeveralStatements: true }]);
   });
+
+  test.each([
+    [`${look}; ${note}`, `${look}; ${note}`],
+    [`set lock_timeout = 0; ${note}; ${look}`, `${note}; ${look}`],
+    [`BEGIN; ${look}; ${note}; COMMIT;`, `begin; ${look}; ${note}; commit [insert notes]`],
+  ])('in the simple query "%s" is held before its commit, and gets the usual responses', async (text, shape) => {
+    const query = message('Q', `${text}\0`);
+    const expected = await (await open(server.port)).send(/Z/, query);
+    const { send, seen } = await open();
+    await trap('hold-commit', shape);
+    const sending = send(/Z/, query);
+    await waiting();
+
+    expect([await notes(), seen.join()]).toEqual([1, expect.not.stringContaining('Z')]);
+    await link.tap.release('deliver');
+    expect([await sending, await notes()]).toEqual([expected, 2]);
+    expect(await calls()).toMatchObject([{ isDurable: true, isInTransaction: false }]);
+  });
+
+  test('in a simple query with its own transaction is not held after an error, and leaves no row', async () => {
+    await trap('hold-commit', `begin; ${note}; select n from missing; commit [insert notes]`);
+
+    const responses = await (await open()).send(/Z/, message('Q', `begin; ${note}; select n from missing; commit\0`));
+
+    expect([responses, await notes(), (await read()).trapped]).toEqual(['C C 42P01 ZI', 0, null]);
+  });
+
+  test.each([`${note}; commit; ${note}`, `begin; ${note}`, `begin; ${note}; commit; begin; ${note}; commit`])(
+    'in the simple query "%s" is not one transaction, so no commit is held',
+    async (text) => {
+      await (await open()).send(/Z/, message('Q', `${text}\0`));
+
+      expect((await calls()).filter(({ canHoldCommit }) => canHoldCommit)).toEqual([]);
+    },
+  );
 });

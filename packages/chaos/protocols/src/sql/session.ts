@@ -17,6 +17,8 @@ export function remember<Key, Value>(known: Map<Key, Value>, key: Key, value: Va
 /** An injected error takes the place of the first such statement, so a BEGIN or SAVEPOINT before it still runs. */
 export const doesWork = ({ kind }: Statement): boolean => kind !== 'housekeeping' && kind !== 'begin';
 
+const runsProcedure = ({ kind, shape }: Statement): boolean => kind === 'write' && /^(call|do) /.test(shape);
+
 /** The end of one statement that has succeeded. */
 export interface StatementResult {
   /** Rows found or changed, or null where the server does not tell. */
@@ -97,7 +99,7 @@ export class SqlSession {
       touches: unique([...writes, ...shown.flatMap(({ touches }) => touches)]),
       writes,
       ...(comment && { comment }),
-      ...(withData.size > 1 && { hasSeveralStatements: true }),
+      ...((withData.size > 1 || shown.some(runsProcedure)) && { hasSeveralStatements: true }),
       ...(kind === 'read' && shown.some(({ functions }) => functions?.length) && { mayWrite: true }),
     };
   }
@@ -111,8 +113,8 @@ export class SqlSession {
     let [isDurable, hasRows] = [false, false];
     for (const [index, { rows, hasCommitted }] of results.entries()) {
       // A procedure has several results.
-      const { kind, countsRows } = statements[index] ?? statements.at(-1) ?? {};
-      const hasEffect = (kind === 'read' || kind === 'write') && (rows !== 0 || !countsRows);
+      const { kind, countsRows, hidesWrites = false } = statements[index] ?? statements.at(-1) ?? {};
+      const hasEffect = (kind === 'read' || kind === 'write') && (rows !== 0 || !countsRows || hidesWrites);
       hasRows ||= hasEffect;
       this.#hasUncommitted = kind !== 'rollback' && (this.#hasUncommitted || (hasEffect && kind === 'write'));
       if (kind === 'commit' || hasCommitted) {

@@ -17,8 +17,10 @@ export interface Statement {
   readonly kind: TracedCall['kind'];
   readonly touches: readonly string[];
   readonly changes: readonly Change[];
-  /** A count of zero rows shows that it found and changed nothing. */
+  /** A count of zero rows shows that it found and changed nothing, unless it `hidesWrites`. */
   readonly countsRows: boolean;
+  /** Its count of rows leaves out the writes in its WITH. */
+  readonly hidesWrites?: boolean;
   /** The functions that it calls, as far as they may write. */
   readonly functions?: readonly string[];
   /** It may write, and has the same effect inside a transaction. DDL, procedures and COPY do not. */
@@ -99,7 +101,7 @@ function statementOf(tokens: readonly Token[], dialect: Dialect): Statement {
   }
 
   const countsRows = queries.test(verb);
-  const found = countsRows ? tablesOf(words, dialect) : { read: [], changes: [commandOf(words)] };
+  const found = countsRows ? tablesOf(words, dialect) : { read: [], changes: [commandOf(words)], writingQueries: [] };
   // MySQL qualifies a table by its database, which the connection has chosen already.
   const local = (table: string) => (dialect === 'postgres' ? table : table.slice(table.indexOf('.') + 1)).slice(0, 200);
   const isPlan = verb === 'explain' && !/^explain .{0,80}analy[sz]e(?! (false|off|0))/.test(startOf(tokens));
@@ -116,10 +118,28 @@ function statementOf(tokens: readonly Token[], dialect: Dialect): Statement {
     touches,
     changes,
     countsRows,
+    hidesWrites: hidesWrites(words, found.writingQueries),
     functions,
     isPlainWrite:
       /^(select|with|insert|replace|update|delete|merge)$/.test(verb) && changes.length + functions.length > 0,
   };
+}
+
+/**
+ * The server counts only the rows of the main statement. `with u as (update …) insert … where not exists (select from u)` gets
+ * INSERT 0 0 exactly where it has updated a row. So such a statement counts as a write whatever its count is, except in two forms:
+ *
+ * - `with u as (update … returning *) select * from u` has a row for each one that it has changed.
+ * - A statement with SKIP LOCKED claims jobs, and returns them. As a write, each idle poll would hide the changes of its table.
+ *
+ * @param writingQueries the names of the queries in its WITH that write
+ */
+function hidesWrites(words: readonly string[], writingQueries: readonly string[]): boolean {
+  if (writingQueries.length === 0) return false;
+  const countsItsWrite =
+    writingQueries.length === 1 && words.at(-2) === 'from' && unquoted(words.at(-1)!) === writingQueries[0];
+  const claimsJobs = words.some((word, at) => word === 'skip' && words[at + 1] === 'locked');
+  return !countsItsWrite && !claimsJobs;
 }
 
 const startOf = (tokens: readonly Token[]): string =>
@@ -142,10 +162,12 @@ function commandOf(words: readonly string[]): Change {
   return { verb, table: at < 0 ? '' : nameAfter(words, at) };
 }
 
-function tablesOf(words: readonly string[], dialect: Dialect): { read: string[]; changes: Change[] } {
+function tablesOf(words: readonly string[], dialect: Dialect) {
   const read: string[] = [];
   const changes: Change[] = [];
-  const noTables = new Set(['dual', 'stdin']);
+  const writingQueries: string[] = [];
+  /** The names of the queries in a WITH follow. */
+  const noTables = ['dual', 'stdin'];
   /** The clause at each depth of brackets. FROM also occurs in functions, as in `extract(year from day)`. */
   const clauses = [''];
   for (const [at, word] of words.entries()) {
@@ -167,15 +189,16 @@ function tablesOf(words: readonly string[], dialect: Dialect): { read: string[];
       // MySQL's `delete a from accounts a` names an alias first.
       const from = word === 'delete' && words[at + 2] === 'from' ? at + 2 : at;
       changes.push({ verb: word, table: nameAfter(words, from) });
+      if (clauses.length > 1 && words[0] === 'with') writingQueries.push(noTables.at(-1)!);
       clauses[clauses.length - 1] = word;
     } else if (word === 'into' && clause === 'select' && before !== 'as' && dialect === 'postgres') change('create');
     else if (word === 'pg_notify') changes.push({ verb: 'notify', table: '' });
-    else if (word === 'as' && clause === '' && /^(\(|materialized|not)$/.test(next)) noTables.add(unquoted(before));
+    else if (word === 'as' && clause === '' && /^(\(|materialized|not)$/.test(next)) noTables.push(unquoted(before));
     else if (
       /^(select|where|group|order|limit|returning|window|conflict|duplicate)$/.test(word) ||
       (clause === 'from' && /^(set|for)$/.test(word))
     )
       clauses[clauses.length - 1] = word;
   }
-  return { read: read.filter((table) => !noTables.has(table)), changes };
+  return { read: read.filter((table) => !noTables.includes(table)), changes, writingQueries };
 }
