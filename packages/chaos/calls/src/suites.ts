@@ -175,6 +175,7 @@ export function trafficExperiment(application: Application, selection: Selection
       victims: application.services.filter(isOfApplication).flatMap(({ nodes }) => nodes).length,
       rewinds: true,
       isPartial: isTimed(selection) || selection.tests !== undefined,
+      isBounded: isTimed(selection),
       run: async (run) => test(run, selection),
     },
   };

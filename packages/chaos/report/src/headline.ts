@@ -1,5 +1,5 @@
 import type { ChaosTestResults, ChaosVerdict } from '@qflow/core';
-import { isOfEndpoints, overviewOf } from './cases/overview.ts';
+import { isOfEndpoints, overviewOf, partialLineOf } from './cases/overview.ts';
 import { detailsOf } from './details.ts';
 
 const alone: Readonly<Record<ChaosVerdict, string>> = {
@@ -12,6 +12,8 @@ const alone: Readonly<Record<ChaosVerdict, string>> = {
 
 /** How it ended, in a few words: how many of how many, by the worst of them. */
 export function headline(result: ChaosTestResults): string {
+  const partial = partialLineOf(result);
+  if (partial !== undefined) return partial;
   if (isOfEndpoints(result)) {
     const { word, counts } = overviewOf(result);
     return `${word}: ${counts}`;

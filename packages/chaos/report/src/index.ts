@@ -4,6 +4,7 @@ export { consoleReporter } from './console/console.ts';
 export { idle, logLine, next, type Status } from './console/status.ts';
 export { detailsOf } from './details.ts';
 export { acceptancesOf, untestedOf } from './findings/acceptances.ts';
+export { groupsOf } from './findings/groups.ts';
 export { type AcceptEntry, matchEntries } from './findings/matching.ts';
 export { findingsOfRun } from './findings/wording.ts';
 export { formats } from './formats/catalogue.ts';

@@ -20,6 +20,8 @@ export interface Cases {
   readonly rewinds?: true;
   /** Whether it may leave cases out without planning them. Absent: the planned cases tell. */
   readonly isPartial?: boolean;
+  /** It tests only as many endpoints as its time allows. */
+  readonly isBounded?: boolean;
   /** Absent: one case for each set of equivalent ones. */
   readonly selection?: CaseSelection | undefined;
   /** Records the events that `casesIn` and the experiment's checks read. An error makes the experiment inconclusive. */

@@ -221,6 +221,8 @@ export const detailSchema = z.strictObject({
   endpoints: z.array(endpointSchema).optional(),
   /** Only some of its cases gave an answer, so a finding that is absent may still exist. */
   isPartial: z.literal(true).optional(),
+  /** Of tests and traffic: `--for` or `--quick` has limited its time. Reports call its pass partial. */
+  isBounded: z.literal(true).optional(),
   /** What of the experiment could not be had of this target, though its question was answered without, and why. Absent: nothing. */
   leftOut: z
     .array(
@@ -305,6 +307,8 @@ export const recommendationSchema = z.strictObject({
 
 /** What follows from the rest of the document. Reports add it as they write it. */
 export const analysisSchema = z.strictObject({
+  /** Of a run with endpoints: its last line, such as `Partial: no findings · 2 of 13 endpoints tested, 9 of 13 raced`. */
+  overview: z.string().optional(),
   resilienceScore: metricSchema,
   recommendations: z.array(recommendationSchema),
 });

@@ -189,6 +189,7 @@ export class ChaosTestSuite {
     const result: ExperimentResult = {
       ...outcome.detail,
       ...(isLowered ? { settings: { ...outcome.detail.settings, loadShare: loadShare! } } : {}),
+      ...(experiment.cases?.isBounded && { isBounded: true }),
       startedAt,
       artefacts: { ...artefacts },
       replay: this.#replay(outcome.detail),

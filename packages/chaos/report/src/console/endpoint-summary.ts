@@ -31,13 +31,14 @@ export function endpointSummary(result: ChaosTestResults, options: EntryOptions)
       ...hanging('Warning: ', `${capital(readable(summary))}. ${cure ?? ''}`, width),
     ]),
   ];
-  const { verdict, word, counts, reach } = overviewOf(result, failsFrom);
-  const paint = (text: string): string => picocolors.createColors(colors).bold(paintOf(colors)(verdict)(text));
+  const { verdict, isPartial, line } = overviewOf(result, failsFrom);
+  const paint = (text: string): string =>
+    picocolors.createColors(colors).bold(paintOf(colors)(isPartial ? 'inconclusive' : verdict)(text));
   const sentences = [...detailsOf(result).flatMap(whyOpen), ...staleAcceptances(result)];
   return [
     ...findings,
     ...(findings.length > 0 ? [''] : []),
-    ...wrap(`${word}: ${counts} · ${reach} in ${duration(result.run.durationMs)}`, width).map(paint),
+    ...wrap(`${line} in ${duration(result.run.durationMs)}`, width).map(paint),
     ...[...new Set(sentences)].flatMap((sentence) => wrap(`${capital(sentence).replace(/\.$/, '')}.`, width)),
     ...untestedLines(result, width),
     ...leftOutLines(result, width),

@@ -4,7 +4,7 @@ import { keyMetrics, readingText } from '../analysis/key-metrics.ts';
 import { objectivesOf } from '../analysis/objectives.ts';
 import { caseCounts } from '../cases/coverage.ts';
 import { caseTablesOf, endpointCounts, endpointGaps, endpointsOfRun, pathLists } from '../cases/endpoints.ts';
-import { isOfEndpoints } from '../cases/overview.ts';
+import { isOfEndpoints, partialLineOf } from '../cases/overview.ts';
 import { coverageLines } from '../cases/text.ts';
 import {
   behaviorsSeen,
@@ -123,7 +123,8 @@ export function summary(result: ChaosTestResults, options: SummaryOptions): stri
   // Cases have no load to measure.
   if (detailsOf(result).length === 0 || detailsOf(result).some(({ cases }) => cases === undefined))
     lines.push('', ...metricLines(result).flatMap((line) => (widthOf(line) <= width ? line : wrap(line, width))));
-  lines.push('', ...wrap(totals(result), width), '');
+  const partial = partialLineOf(result, options.failsFrom);
+  lines.push('', ...wrap(partial ? `${partial} ${circumstances(result)}` : totals(result), width), '');
   return lines.join('\n');
 }
 
@@ -228,7 +229,6 @@ function metricLines(result: ChaosTestResults): readonly string[] {
 }
 
 function totals(result: ChaosTestResults): string {
-  const { run } = result;
   const { totalTests, passed, failed, aborted, inconclusive, notRunnable } = result.summary;
   const others = [
     [failed, 'failed'],
@@ -237,7 +237,12 @@ function totals(result: ChaosTestResults): string {
     [notRunnable, 'not runnable'],
   ] as const;
   const counted = others.filter(([count]) => count > 0).map(([count, word]) => `, ${count} ${word}`);
+  return `${passed} of ${totalTests} passed${counted.join('')} ${circumstances(result)}`;
+}
+
+function circumstances(result: ChaosTestResults): string {
+  const { run } = result;
   const remarks = remarkCounts(detailsOf(result));
   const remarked = remarks.length === 0 ? '' : `, with ${listed(remarks)}`;
-  return `${passed} of ${totalTests} passed${counted.join('')} in ${duration(run.durationMs)}${remarked}: ${targetTitle(run.target, sourceOfRun(result))} on ${run.environment}, seed ${run.seed}`;
+  return `in ${duration(run.durationMs)}${remarked}: ${targetTitle(run.target, sourceOfRun(result))} on ${run.environment}, seed ${run.seed}`;
 }

@@ -1,3 +1,4 @@
+import { partialLineOf } from '../cases/overview.ts';
 import { detailsOf, failurePointsOf, headlineOf, headlines, resilientBehaviorsOf } from '../details.ts';
 import { withoutControls } from '../markup.ts';
 import { remarksOf } from '../remarks.ts';
@@ -23,7 +24,7 @@ export const csv: ReportFormat = {
         detailsOf(result).map((detail) => [
           detail.id,
           detail.verdict,
-          detail.reason,
+          (detail.isBounded && partialLineOf(result)) || detail.reason,
           detail.seed,
           detail.durationMs,
           ...headlines.flatMap(({ metric }) => {

@@ -1,5 +1,6 @@
 import type { ChaosTestResults, ExperimentResult } from '@qflow/core';
 import { categoriesOf } from '@qflow/core';
+import { partialLineOf } from '../cases/overview.ts';
 import { escapeMarkup, withoutControls } from '../markup.ts';
 import { remarksOf } from '../remarks.ts';
 import { trailOf } from '../story/trail.ts';
@@ -17,13 +18,15 @@ export const junit: ReportFormat = {
 function document(result: ChaosTestResults): string {
   const suites = categoriesOf(result).filter((category) => category.totalTests > 0);
   const { totalTests, failed, aborted } = result.summary;
+  const partial = partialLineOf(result);
+  const partialOf = (detail: ExperimentResult) => (detail.isBounded && detail.verdict === 'pass' ? partial : undefined);
 
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
     `<testsuites name="qflow-chaos" tests="${totalTests}" failures="${failed}" errors="${aborted}" time="${seconds(result.run.durationMs)}">`,
     ...suites.flatMap((category) => [
-      `  <testsuite name="${escapeMarkup(category.category)}" tests="${category.totalTests}" failures="${category.failed}" errors="${category.aborted}" skipped="${category.inconclusive + category.notRunnable}" time="${seconds(category.executionTime)}" timestamp="${escapeMarkup(result.run.startedAt)}">`,
-      ...category.details.map(testCase),
+      `  <testsuite name="${escapeMarkup(category.category)}" tests="${category.totalTests}" failures="${category.failed}" errors="${category.aborted}" skipped="${category.inconclusive + category.notRunnable + category.details.filter(partialOf).length}" time="${seconds(category.executionTime)}" timestamp="${escapeMarkup(result.run.startedAt)}">`,
+      ...category.details.map((detail) => testCase(detail, partialOf(detail))),
       '  </testsuite>',
     ]),
     '</testsuites>',
@@ -31,10 +34,12 @@ function document(result: ChaosTestResults): string {
   ].join('\n');
 }
 
-function testCase(detail: ExperimentResult): string {
+function testCase(detail: ExperimentResult, partial: string | undefined): string {
   const [suite = detail.id, name = detail.id] = detail.id.split('/');
   const opening = `    <testcase classname="${escapeMarkup(suite)}" name="${escapeMarkup(name)}" time="${seconds(detail.durationMs)}"`;
-  const parts = [outcomeOf(detail), outputOf(detail)].flatMap((part) => (part === null ? [] : `      ${part}\n`));
+  const parts = [outcomeOf(detail, partial), outputOf(detail)].flatMap((part) =>
+    part === null ? [] : `      ${part}\n`,
+  );
   return parts.length === 0 ? `${opening}/>` : `${opening}>\n${parts.join('')}    </testcase>`;
 }
 
@@ -44,12 +49,12 @@ function outputOf(detail: ExperimentResult): string | null {
   return lines.length === 0 ? null : `<system-out>${escapeMarkup(withoutControls(lines.join('\n')))}</system-out>`;
 }
 
-/** JUnit knows no "inconclusive": it stands as skipped, with its reason, so that it is never counted as passed. */
-function outcomeOf(detail: ExperimentResult): string | null {
+/** JUnit knows no "inconclusive" and no "partial": they stand as skipped, with their reason, so that they are never counted as passed. */
+function outcomeOf(detail: ExperimentResult, partial: string | undefined): string | null {
   const reason = escapeMarkup(detail.reason);
   switch (detail.verdict) {
     case 'pass':
-      return null;
+      return partial === undefined ? null : `<skipped message="${escapeMarkup(partial)}"/>`;
     case 'fail':
       return `<failure message="${reason}">${escapeMarkup(evidenceOf(detail))}</failure>`;
     case 'aborted':

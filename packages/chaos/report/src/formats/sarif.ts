@@ -1,4 +1,5 @@
 import { type ChaosTestResults, type FindingWithEvidence, findingsOf } from '@qflow/core';
+import { partialLineOf } from '../cases/overview.ts';
 import { fit } from '../console/width.ts';
 import { detailsOf } from '../details.ts';
 import { findingsOfRun, frameText, levelWords } from '../findings/wording.ts';
@@ -23,13 +24,17 @@ function logOf(result: ChaosTestResults) {
   const meanings = new Map(findings.map(({ check, occurrences }) => [check, occurrences[0].check.meaning || check]));
   const rules = [...meanings].map(([id, text]) => ruleOf(id, text));
   const isComplete = detailsOf(result).every(({ verdict }) => verdict !== 'aborted' && verdict !== 'inconclusive');
+  const partial = partialLineOf(result);
+  const notifications = partial && {
+    toolExecutionNotifications: [{ level: 'warning', message: messageOf([partial]) }],
+  };
   return {
     $schema: 'https://docs.oasis-open.org/sarif/sarif/v2.1.0/errata01/os/schemas/sarif-schema-2.1.0.json',
     version: '2.1.0',
     runs: [
       {
         tool: { driver: { name: 'Qflow Chaos', version: result.version, rules } },
-        invocations: [{ executionSuccessful: isComplete }],
+        invocations: [{ executionSuccessful: isComplete, ...notifications }],
         results: findings.map((finding) => resultOf(finding, result.run.audit?.config)),
       },
     ],

@@ -1,7 +1,7 @@
 import type { ChaosTestResults, ChaosVerdict } from '@qflow/core';
 import { wasInjected } from '@qflow/core';
 import { topologyOf } from '../../analysis/topology.ts';
-import { isOfEndpoints, overviewOf } from '../../cases/overview.ts';
+import { isOfEndpoints, overviewOf, partialLineOf } from '../../cases/overview.ts';
 import { detailsOf, verifiedFaults, worstFirst } from '../../details.ts';
 import { headline } from '../../headline.ts';
 import { type RunRecord, recordOf, sourceOfRun } from '../../history/record.ts';
@@ -27,9 +27,10 @@ export function dashboard(result: ChaosTestResults, earlier: readonly RunRecord[
   const hrefOf = (detail: { readonly id: string }): string => `${reportUrl}#${anchorOf(detail)}`;
   const cells = details.map((detail) => ({ ...detail, href: hrefOf(detail) }));
   const isBrief = isOfEndpoints(result);
+  const worst = worstFirst(details)[0]?.verdict ?? 'not-runnable';
   const pictures = markup`<div class="pictures">${grid('Tested', cells)}${serviceMap(topologyOf(result), hrefOf)}</div>`;
   return markup`<div class="dashboard">
-<div class="overview"><div><h1>${signOf(worstFirst(details)[0]?.verdict ?? 'not-runnable')} ${headline(result)}</h1>
+<div class="overview"><div><h1>${signOf(partialLineOf(result) ? 'inconclusive' : worst)} ${headline(result)}</h1>
 <p class="quiet">${factsOf(result).join(' · ')}</p></div>
 ${isBrief ? '' : counts(details)}</div>
 ${findings(result, hrefOf)}${endpointsCard(result)}
