@@ -183,7 +183,7 @@ function programOf(io: Io, actions: Actions): Command {
   const among = ['--in <directory>', 'the directory that holds the runs', 'results'] as const;
   program
     .command('again')
-    .description('repeat the case of one finding, with only its test')
+    .description('test the fix of one finding: its case, and then all cases of its paths')
     .argument('<finding>', 'its id, or the beginning of that')
     .option(...among)
     .action((id: string, flags: AgainFlags) => actions.again(id, flags));

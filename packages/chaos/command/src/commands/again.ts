@@ -1,28 +1,37 @@
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { type Finding, Misuse, replayOf, resultSchema, wordsOfReplay } from '@qflow/core';
+import { type ChaosTestResults, type Finding, Misuse, resultSchema, wordsOfReplay } from '@qflow/core';
 import { readHistory, runsCompared } from '@qflow/runner/results';
 import { exitCodes, type Io } from '@qflow/runner/terminal';
+import { commandsOfGroup } from './again-group.ts';
 
 export interface AgainFlags {
   readonly in: string;
 }
 
-/** None for a run whose result is gone, or is that of a later version. */
-function findingsIn(directory: string): readonly Finding[] {
+/** Undefined for a run whose result is gone, or is that of a later version. */
+function resultIn(directory: string): ChaosTestResults | undefined {
   try {
-    return resultSchema.parse(JSON.parse(readFileSync(join(directory, 'result.json'), 'utf8'))).findings ?? [];
+    return resultSchema.parse(JSON.parse(readFileSync(join(directory, 'result.json'), 'utf8')));
   } catch {
-    return [];
+    return undefined;
   }
 }
 
-/** The finding in the last result that has it. So a run that has passed since hides none. */
-function storedFinding(id: string, flags: AgainFlags, io: Io): Finding {
+function* resultsIn(directories: readonly string[]): Iterable<ChaosTestResults> {
+  for (const directory of directories) {
+    const result = resultIn(directory);
+    if (result !== undefined) yield result;
+  }
+}
+
+/** The finding in the last result that has it, with that run and the earlier ones. So a run that has passed since hides none. */
+function storedFinding(id: string, flags: AgainFlags, io: Io) {
   const { runs } = readHistory(resolve(io.workingDirectory, flags.in), runsCompared);
   if (runs.length === 0) throw new Misuse('--in', `no run was kept in ${flags.in}; name another directory with --in`);
-  for (const directory of new Set(runs.map((run) => run.directory).reverse())) {
-    const found = findingsIn(directory).filter((finding) => finding.id.startsWith(id));
+  const directories = [...new Set(runs.map((run) => run.directory).reverse())];
+  for (const [place, directory] of directories.entries()) {
+    const found = resultIn(directory)?.findings?.filter((finding) => finding.id.startsWith(id)) ?? [];
     if (found.length > 1)
       throw new Misuse(id, `several findings begin with "${id}"; name one of ${found.map((one) => one.id).join(', ')}`);
     if (found.length === 0) continue;
@@ -31,13 +40,16 @@ function storedFinding(id: string, flags: AgainFlags, io: Io): Finding {
       throw new Misuse(id, `${join(directory, 'result.json')} has no command that repeats ${id}`);
     if (finding.again.includes('***'))
       throw new Misuse(id, `a secret is masked in the command; put it back, and run: ${finding.again}`);
-    return finding;
+    return { finding, results: resultsIn(directories.slice(place)) };
   }
   throw new Misuse(id, `no result in ${flags.in} has the finding "${id}"; the summary of a run prints each id`);
 }
 
 /**
- * Repeats the case of a finding, and gives the exit code.
+ * Tests the fix of a finding, and gives the exit code.
+ *
+ * Its stored case runs first, since that fails soonest. A pass of that case shows little: a second check without a lock only moves
+ * the race behind another call. So all cases of the paths of its group run then, and they decide.
  * @param id or its beginning
  * @throws Misuse
  */
@@ -47,17 +59,27 @@ export async function again(
   io: Io,
   main: (words: readonly string[]) => Promise<number>,
 ): Promise<number> {
-  const { again: replay, status, level, tests } = storedFinding(id, flags, io);
-  // Whoever repeats an error tests its fix, so it fails although it only warns.
-  const strictness = status === 'warning' && level !== 'note' ? ['--fail-on', 'error'] : [];
+  const { finding, results } = storedFinding(id, flags, io);
+  const commands = commandsOfGroup(finding.id, results).filter((line) => line !== finding.again);
   const repeat = (line: string): Promise<number> => {
     io.error(`${line}\n`);
-    const [, verb, ...words] = wordsOfReplay(line);
-    return main([verb!, ...strictness, ...words]);
+    return main(wordsOfReplay(line).slice(1));
   };
 
-  const exitCode = await repeat(replay);
-  if (exitCode !== exitCodes.open || !tests?.length) return exitCode;
-  io.error('\nThat case gave no verdict, as after a fix that changes its calls. All cases of its test run instead.\n');
-  return repeat(replayOf(replay, { cases: [], tests }));
+  const ofCase = await repeat(finding.again);
+  if (commands.length === 0 || (ofCase !== exitCodes.done && ofCase !== exitCodes.open)) return ofCase;
+  io.error('\nThat case does not fail now, but a fix may only move a bug. All cases of its paths run next.\n');
+  let exitCode: number = exitCodes.done;
+  for (const line of commands) {
+    const own = await repeat(line);
+    if (own === exitCodes.failed)
+      io.error(`\nThe paths of ${finding.id} still fail. The findings above tell whether by this bug or by another.\n`);
+    if (own === exitCodes.open) exitCode = own;
+    else if (own !== exitCodes.done) return own;
+  }
+  if (exitCode === exitCodes.open)
+    io.error(
+      `\nThese cases gave no verdict, so ${finding.id} may remain. Remove the cause above, or start a full run.\n`,
+    );
+  return exitCode;
 }

@@ -1,5 +1,5 @@
 /** Exit codes that are not a run's own verdict. */
-export const exitCodes = { done: 0, misuse: 2, open: 3, brokenTool: 70 } as const;
+export const exitCodes = { done: 0, failed: 1, misuse: 2, open: 3, brokenTool: 70 } as const;
 
 interface Ending {
   /** As people read it: a number, or several that are alike. */

@@ -1,0 +1,70 @@
+import {
+  type ChaosTestResults,
+  type ExperimentResult,
+  findingsOf,
+  namesBehind,
+  type Occurrence,
+  replayOfEndpoints,
+  unitsOf,
+} from '@qflow/core';
+import { detailsOf, findingsOfRun, groupsOf } from '@qflow/report';
+
+const distinct = <Value>(all: readonly Value[]): readonly Value[] => [...new Set(all)];
+
+/** A run of one case or of a few endpoints, as `again` makes them, has seen only a part of a group. */
+const isWhole = (result: ChaosTestResults): boolean =>
+  !detailsOf(result).some(({ isPartial }) => isPartial) &&
+  !result.endpoints?.some(({ cause }) => cause === 'not-selected');
+
+/** Of the finding and of all that are shown with it, back to the last whole run that has it. */
+function occurrencesOfGroup(id: string, results: Iterable<ChaosTestResults>): readonly Occurrence[] {
+  const all: Occurrence[] = [];
+  for (const result of results) {
+    const group = groupsOf(findingsOfRun(result)).find((members) => members.some((one) => one.id === id));
+    all.push(...(group ?? []).flatMap(({ occurrences }) => occurrences));
+    if (group !== undefined && isWhole(result)) break;
+  }
+  return all;
+}
+
+/** The tests in which the cases of its paths have run. Undefined where the result does not tell, as up to 0.6.0. */
+function testsOf({ check, detail }: Occurrence): readonly string[] | undefined {
+  const findings = findingsOf(check);
+  const pairings = findings.flatMap(({ seenIn = [] }) => seenIn);
+  const ofPaths = (detail.endpoints ?? [])
+    .flatMap(unitsOf)
+    .filter(({ name, id }) =>
+      pairings.some(
+        ({ endpoint, path, partner, partnerPath }) =>
+          (endpoint === name && path === id) || (partner === name && partnerPath === id),
+      ),
+    )
+    .flatMap(({ tests = [] }) => tests);
+  return ofPaths.length === 0 ? undefined : [...findings.flatMap(({ tests = [] }) => tests), ...ofPaths];
+}
+
+/** @param occurrences in one experiment, the latest first */
+function commandOf(occurrences: readonly Occurrence[]): string {
+  const endpoints = occurrences
+    .flatMap(({ check }) => findingsOf(check))
+    .flatMap(({ endpoints: own = [] }) => own)
+    // In a pattern, `*` would also match longer paths. A masked token, `***`, has to match any text.
+    .map((name) => name.replace(/(?<!\*)\*(?!\*)/g, '{id}'));
+  const tests = occurrences.map(testsOf);
+  const areKnown = tests.every((names) => names?.every((name) => !name.includes('***')));
+  const { replay } = occurrences[0]!.detail;
+  return replayOfEndpoints(replay, distinct(endpoints), areKnown ? distinct(tests.flatMap((names) => names!)) : []);
+}
+
+/**
+ * The commands that run all cases of the paths on which a finding, or another one of its group, has shown. Each experiment gets one.
+ * @param results the latest first
+ */
+export function commandsOfGroup(id: string, results: Iterable<ChaosTestResults>): readonly string[] {
+  const all = occurrencesOfGroup(id, results).filter(({ check }) => findingsOf(check).length > 0);
+  // The shards of an experiment have ids of their own.
+  const experimentOf = (detail: ExperimentResult): string => namesBehind(detail.id).join(' ');
+  return distinct(all.map(({ detail }) => experimentOf(detail))).map((name) =>
+    commandOf(all.filter(({ detail }) => experimentOf(detail) === name)),
+  );
+}
