@@ -43,7 +43,7 @@ export interface Effect {
 }
 
 /** @property lost the writes of an acknowledged request that the state of a serial order hides */
-export type SecondSuccess = { isDataRight: boolean; lost: readonly Fact[] };
+export type SecondSuccess = { isDataRight: boolean; isHarmless: boolean; lost: readonly Fact[] };
 export type JobState = readonly [field: string, state: string];
 
 /** The evidence of each rule, by its name. A status is only quoted, and 0 is a broken connection. */
@@ -83,7 +83,7 @@ export const minorAlarm = (excuse: Excuse, mismatch: Mismatch, comparedWith?: st
   ...compared(mismatch, comparedWith),
 });
 
-/** One warning for each excuse. */
+/** One note for each excuse. */
 export const minorIn = ({ minor }: Graded, comparedWith?: string): readonly Alarm[] =>
   groupsOf(minor, ({ excuse }) => excuse).map((group) =>
     minorAlarm(group[0]!.excuse, mismatchOf(group.map(({ pair }) => pair)), comparedWith),

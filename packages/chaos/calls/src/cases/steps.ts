@@ -3,7 +3,7 @@ import { traitsOf } from '@qflow/protocols';
 import { withPlaceholders } from '../effects/names.ts';
 import type { Reply } from '../harness/entry.ts';
 import type { Words } from '../harness/words.ts';
-import { brief, type Point } from '../trace/point.ts';
+import { brief, hasData, type Point } from '../trace/point.ts';
 
 type Lane = CaseStep['lane'];
 
@@ -72,3 +72,10 @@ function remarkOn({ outcome, isEmpty, kind, protocol, error }: Point): string {
     ? ' (finds nothing)'
     : '';
 }
+
+export const isRefusedByStore = (call: Point): boolean =>
+  call.outcome === 'error' && (hasData(call) || call.kind === 'commit');
+
+/** The call whose error has ended the request of a lane. */
+export const refusedCallOf = (steps: readonly Step[], lane: number): Point | undefined =>
+  steps.findLast((step) => step.lane === lane && step.call && isRefusedByStore(step.call))?.call;

@@ -14,10 +14,10 @@ import {
 } from './compare.ts';
 import { type Fact, STEP } from './facts.ts';
 import type { Line } from './masks.ts';
-import { isListed, isNamedCounter, isNamedMessage, isNamedNote, isNamedRecord } from './names.ts';
+import { isListed, isNamedCounter, isNamedMessage, isNamedNote, isNamedQueue, isNamedRecord } from './names.ts';
 import { isSent } from './roles.ts';
 
-/** The reason why a difference is a warning, and no failure. `cases/findings/ignoring.ts` explains each. */
+/** The reason why a difference is a note, and no failure. `cases/findings/ignoring.ts` explains each. */
 export type Excuse =
   | 'refusal'
   | 'retry'
@@ -30,7 +30,7 @@ export type Excuse =
   | 'replaced'
   | 'name';
 
-/** The differences that fail, and beside them those that only warn. */
+/** The differences that fail, and beside them those that are notes. */
 export interface Graded extends Mismatch {
   readonly minor: readonly { readonly pair: LinePair; readonly excuse: Excuse }[];
 }
@@ -46,7 +46,7 @@ export interface Grounds {
   readonly outcomes: readonly (readonly Line[])[];
   /** The lines of other runs without a fault. Their tables belong to no error path. */
   readonly others?: readonly Line[];
-  /** The changes that a refused request makes. */
+  /** The changes with which a refused request counts or logs its attempt. */
   readonly ofRefusal?: readonly LinePair[];
   /** The description's `compare`. */
   readonly compared?: readonly string[];
@@ -106,7 +106,7 @@ export class Grader {
     return ['', ...paths].some((path) => isListed(this.#grounds.compared ?? [], fact, path));
   }
 
-  /** A mail, a webhook or a query by POST, whose repeat is a warning. */
+  /** A mail, a webhook or a query by POST, whose repeat is a note. */
   readonly isMessage = (line: Line): boolean =>
     isSent(line.fact) && isNamedMessage(line.fact) && !this.isInsistedOn(line);
 
@@ -152,7 +152,9 @@ export class Grader {
     if (isQueried(fact, lines)) return 'unseen-by-reads';
     if (isNamedRecord(fact)) return 'name';
     const isCount = paths.some((path) => pair.some((line) => isStep(line?.fields.get(path))));
-    return this.#grounds.after === 'fault' && !isCount ? 'other-store' : undefined;
+    // An old value would stay for good, and a job would never run.
+    const isNewCopy = fact.kind === 'added' && !isCount && !isNamedQueue(fact);
+    return this.#grounds.after === 'fault' && isNewCopy ? 'other-store' : undefined;
   }
 
   /** A number that no outcome has, in a row that was there, or in one that both requests share. */

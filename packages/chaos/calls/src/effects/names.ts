@@ -2,7 +2,7 @@ import { EXPIRING } from '@qflow/protocols/readers';
 import type { Fact } from './facts.ts';
 
 // No behaviour tells a best-effort log line from a lost ledger entry, or a repeated mail from a repeated payment. So whole words
-// of a name may lower a failure to a warning. They never hide a difference.
+// of a name may decide between a failure and a note. They never hide a difference.
 
 const anyOf = (words: string): RegExp => new RegExp(`(^| )(${words})( |$)`);
 const endsIn = (words: string): RegExp => new RegExp(`(^| )(${words})$`);
@@ -14,6 +14,12 @@ const counter = anyOf('seq|sequences?|next ?id|attempts|rate ?limit\\w*|throttl\
 const message = anyOf('(e|send)?mail(s|er)?|sms|notif\\w+|push|(web)?hooks?|messages?|events?|search|query');
 const notice = anyOf('(e|send)?mail(s|er)?|sms|notif\\w+|push');
 const amount = anyOf('amount|cents|total|price|quantity|sum');
+const attempts = anyOf(
+  'attempts?|tries|hits?|requests?|calls?|runs?|fail\\w+|rate\\w*|limit\\w*|throttl\\w+|quotas?|usage|buckets?|visits?|views?|counters?|history|events?',
+);
+const queue = anyOf('queues?|jobs?|tasks?|outbox|streams?|pending|todo');
+const payment = anyOf('charges?|pay(ments?|outs?)?|captures?|debits?|transfers?|withdrawals?|refunds?|purchases?');
+const offer = anyOf('intents?|sessions?|quotes?|tax\\w*|rates?|estimates?|preview|prices?|products?|plans?|links?|methods?|validate|check|scores?');
 const note = endsIn(
   'attempts?( ?(made|count))?|retries|retry ?count|tries|deliveries|(last)?errors?|version|rev|revision|lease( \\w+)?|' +
     '(locked|claimed|leased) ?(by|at|until)|worker ?(id)?|next ?(attempt|try|retry)( \\w+)?',
@@ -49,7 +55,21 @@ export const isNamedMessage = ({ store, subject }: Fact): boolean =>
 export const isNamedNotice = ({ store, subject }: Fact): boolean =>
   notice.test(wordsOf(`${store?.service} ${subject}`));
 
-/** It only chooses the advice. */
+/** A table or a column in which an application may count or log each request, whatever its outcome. */
+export const isNamedAttempts = (name: string): boolean => attempts.test(wordsOf(name));
+
+export const isNamedQueue = ({ subject }: Fact): boolean => queue.test(wordsOf(subject));
+
+/** A call that moves money. A quote or a payment intent that nobody has confirmed has an amount too, and moves none. */
+export function isNamedPayment({ subject, fields, store }: Fact): boolean {
+  const path = wordsOf(subject.replace(/^\S+ [^/]*/, ''));
+  const form = new URLSearchParams(fields.get('body')?.join());
+  const valueOf = (name: string) => fields.get(`body.${name}`)?.join() ?? form.get(name);
+  if (/(confirm|capture)$/.test(path) ? /pay|intent/.test(path) : valueOf('confirm')?.toLowerCase() === 'true') return true;
+  if (offer.test(path) || message.test(wordsOf(`${store?.service} ${subject}`))) return false;
+  return payment.test(path) || [...fields.keys(), ...form.keys()].some((name) => /\b(amount|cents)\b/.test(wordsOf(name)));
+}
+
 export const isNamedAmount = (path: string): boolean => amount.test(wordsOf(path));
 
 /** The column of a field, as a baseline file may hold it. The keys within a document or a hash may be data. */

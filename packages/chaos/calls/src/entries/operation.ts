@@ -2,6 +2,7 @@ import { allHolesOf, canSend, type ItemOperation, sendSingle, showsPromised, typ
 import type { Entry, Reply } from '../harness/entry.ts';
 import type { Instruments } from '../harness/instruments.ts';
 import { httpStatus } from './http.ts';
+import { tokensIn } from './tokens.ts';
 
 /** A written operation, or its read. Its placeholders take the fields of an item. */
 export interface OperationEntry extends Entry {
@@ -47,6 +48,7 @@ export async function sendUse(
     entry,
     body,
     use,
+    hasToken: kind === 'accepted' && tokensIn(body).length > 0,
     isWhole: outcome.type === 'ok',
     count: Number(outcome.exchange?.count ?? 0),
     request: String(outcome.exchange?.request),

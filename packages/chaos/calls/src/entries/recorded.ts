@@ -8,6 +8,7 @@ import { partsOf } from '../races/varied-text.ts';
 import { type HttpRequest, type HttpResponse, jsonIn } from '../recording/message.ts';
 import { replay } from '../recording/replay.ts';
 import { httpStatus } from './http.ts';
+import { hasNewToken } from './tokens.ts';
 
 /** A larger body is an upload. */
 const MOST_VARIED_BYTES = 16_384;
@@ -22,9 +23,12 @@ export async function sendRecorded({ run, application, requester }: Instruments,
   return { body: (jsonIn(response.body) ?? null) as Json, response, ...httpStatus(response.status) };
 }
 
+const raisedIn = ({ status, body }: HttpResponse): string | undefined =>
+  status < 400 ? undefined : (/^[\w$.]{1,80}$/.exec(String(body))?.[0] ?? 'an exception');
+
 function endOfCall(response: HttpResponse | undefined): string {
   if (response === undefined) return 'does not return';
-  return response.status < 400 ? 'returns' : `raises ${/^[\w$.]{1,80}$/.exec(String(response.body)) ?? 'an exception'}`;
+  return response.status < 400 ? 'returns' : `raises ${raisedIn(response)}`;
 }
 
 /** Sends the same bytes each time. No description names its refusals, so any other response leaves its outcome unknown. */
@@ -58,6 +62,8 @@ export function recordedEntry(
         outcome,
         request: excerpt,
         response: given.lacksResponse ? endOfCall(response) : response ? excerptOf(response) : 'no response',
+        raised: response && given.lacksResponse ? raisedIn(response) : undefined,
+        hasToken: response && outcome === 'accepted' && hasNewToken(response, request),
         hasFailedAfterwards: response?.headers[HEADERS.lateError] !== undefined,
         ...end,
       };

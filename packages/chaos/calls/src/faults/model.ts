@@ -1,5 +1,6 @@
 import type { Attempt, Case } from '../cases/case.ts';
 import { type Context, once } from '../cases/context.ts';
+import { recordsAttempt } from '../effects/attempts.ts';
 import { compare, pairsIn } from '../effects/compare.ts';
 import { callsOf, entryIn } from '../harness/sampler.ts';
 import { commonTo, isOneOf, type Point } from '../trace/point.ts';
@@ -35,7 +36,8 @@ export const modelOf = once(async (context): Promise<Model> => {
     repeatCode: repeat.code,
     expected() {
       const [whole, ofNone, ofTwice] = [effectOf(plain), effectOf(none), effectOf(twice)];
-      const ofRefusal = repeat.outcome === 'accepted' ? [] : pairsIn(compare(whole, ofTwice));
+      const leftovers = repeat.outcome === 'accepted' ? [] : pairsIn(compare(whole, ofTwice));
+      const ofRefusal = leftovers.filter((pair) => recordsAttempt(pair, whole, calls));
       const grader = sampler.graderFor({ after: 'fault', outcomes: [whole, ofNone], ofRefusal });
       return { calls, whole, none: ofNone, twice: ofTwice, grader, isIdempotent: grader.matches(whole, ofTwice) };
     },

@@ -1,11 +1,12 @@
 import { traitsOf } from '@qflow/protocols';
 import { type Alarm, compared, minorAlarm, minorIn, withEffect } from '../cases/alarm.ts';
+import type { HalfDone } from '../cases/rules/half-done.ts';
 import { isRead, isStored, linesIn, type Mismatch, pairsIn, pathsThatDiffer, storedIn } from '../effects/compare.ts';
 import { ONCE, STEP } from '../effects/facts.ts';
 import { allPairsIn, type Graded, type Grader, isQueried } from '../effects/grader.ts';
 import type { Line } from '../effects/masks.ts';
-import { isNamedNotice } from '../effects/names.ts';
-import { isWrittenBy } from '../effects/roles.ts';
+import { isNamedNotice, isNamedPayment } from '../effects/names.ts';
+import { isSent, isWrittenBy } from '../effects/roles.ts';
 import { isError } from '../effects/status.ts';
 import { isSame, type Point } from '../trace/point.ts';
 import { isTurn } from '../trace/unscheduled.ts';
@@ -81,6 +82,9 @@ function judgePart(
   if (alarms.length > 0) return alarms;
 
   const progress = progressOf(calls, trace);
+  const payment = unmatchedPayment(found, stays, missing, progress);
+  if (payment !== undefined)
+    return [{ rule: 'half-done', left: left.extra, isLeftToJob: false, payment, ...compared(mismatch) }];
   if (
     stays.length === 0 &&
     !calls.some(isTurn) &&
@@ -119,6 +123,22 @@ function progressOf(calls: readonly Point[], trace: readonly Point[]): Progress 
     undone: usual.filter((call) => !trace.some((one) => one.isDurable && isSame(one, call))),
     unusual: trace.filter((one) => isOwn(one) && !calls.some((call) => isSame(one, call))),
   };
+}
+
+/** A charge that stays while no row tells of it, or one that an error path has refunded although all its rows stay. */
+function unmatchedPayment(
+  found: readonly Line[],
+  stays: readonly Line[],
+  missing: readonly Line[],
+  { unusual }: Progress,
+): HalfDone['payment'] {
+  const isPayment = ({ fact }: Line): boolean => isSent(fact) && isNamedPayment(fact);
+  const hasRows = (lines: readonly Line[]): boolean => lines.some(({ fact }) => !isSent(fact));
+  const charge = stays.find(isPayment);
+  if (charge && !hasRows(stays) && hasRows(missing) && unusual.length === 0) return { call: charge.fact.subject };
+  const { subject, undoneBy } = found.find((line) => isPayment(line) && line.fact.undoneBy)?.fact ?? {};
+  const isRecorded = hasRows(stays) && !hasRows(missing) && unusual.every(sends);
+  return undoneBy !== undefined && isRecorded ? { call: subject!, undoneBy } : undefined;
 }
 
 /**

@@ -4,6 +4,7 @@ import { type Alarm, compared, minorAlarm, minorIn } from '../cases/alarm.ts';
 import type { Attempt } from '../cases/case.ts';
 import type { Context } from '../cases/context.ts';
 import { onlyWarns } from '../cases/policy.ts';
+import { movesNumber } from '../effects/attempts.ts';
 import { linesIn, storedIn } from '../effects/compare.ts';
 import type { Fact } from '../effects/facts.ts';
 import { isLease, isQueued, isSent, isWrittenBy } from '../effects/roles.ts';
@@ -24,7 +25,7 @@ import { deliverAgain } from './redelivery.ts';
 
 /**
  * One fault at one call of a write. The client retries where that is safe.
- * @param isBrief a leftover that the retry uses is only a warning, so the whole wait for its repair is spared
+ * @param isBrief a leftover that the retry uses is only a note, so the whole wait for its repair is spared
  */
 export async function faultWrite(
   context: FaultContext,
@@ -164,7 +165,7 @@ async function afterFailure(
 
 const isMinor = ({ rule }: Alarm): boolean => rule === 'minor-difference';
 
-/** Such a leftover is a preparation, like an empty cart. One that breaks a read is not. */
+/** Such a leftover is a preparation, like an empty cart. One that breaks a read or has moved a number is not, since the client may never retry. */
 async function isHealedByRetry(
   context: FaultContext,
   execution: Execution,
@@ -172,6 +173,7 @@ async function isHealedByRetry(
 ): Promise<boolean> {
   const { whole, grader } = context.model.expected();
   if (storedIn(left).length === 0 || left.some(({ fact }) => isError(fact.status))) return false;
+  if (storedIn(left).some((line) => line.fact.kind === 'changed' && movesNumber([undefined, line]))) return false;
   if ([...left, ...mismatch.missing].some((line) => grader.isInsistedOn(line))) return false;
   await sendAndRest(context, execution);
   return execution.replies[0]!.outcome === 'accepted' && grader.matches(whole, (await look(context, execution)).found);

@@ -29,6 +29,8 @@ export interface Entry {
   readonly isCommand?: true;
   /** A test calls it as a task, a command or a function, so it only returns or raises. */
   readonly lacksResponse?: boolean;
+  /** It is a task with arguments, whose work no later run finds in a store. */
+  readonly bringsWork?: boolean;
   /** The name that would declare this function, which the tool has only guessed to be an entry. */
   readonly guessedAs?: string | undefined;
   /** It is the copy of a test's request with another login, or with fresh values. */
@@ -67,6 +69,10 @@ export interface Reply extends Status {
   /** Masked excerpts. */
   readonly request: string;
   readonly response: string;
+  /** The class of the exception of a task, a command or a function. */
+  readonly raised?: string | undefined;
+  /** The response hands out a token or a cookie. */
+  readonly hasToken?: boolean | undefined;
   /** The application has raised an error after it had sent this response. Only the adapter of a test can tell. */
   readonly hasFailedAfterwards?: boolean;
   /** Reads until the write shows as promised. Resolves with whether the first look was too early. */

@@ -4,8 +4,9 @@ import { Grader } from '../effects/grader.ts';
 import { Masks } from '../effects/masks.ts';
 import { httpStatus } from '../entries/http.ts';
 import { added, calls, read, row } from '../testing/shorthand.ts';
+import { judgeStatuses } from './errors.ts';
 import { rankOfHold } from './holds.ts';
-import { type Expected, judgeState, judgeStatuses } from './oracle.ts';
+import { type Expected, judgeState } from './oracle.ts';
 
 const stock = (left: number, shown = left): Fact[] => [row('items', { left: 2 }, { left }), read({ left: shown })];
 const ending = (facts: readonly Fact[], ...statuses: (number | undefined)[]) => ({

@@ -11,23 +11,26 @@ import {
   pathsThatDiffer,
   storedIn,
 } from '../effects/compare.ts';
-import { type Fact, groupsOf, STATUS, STEP } from '../effects/facts.ts';
+import { groupsOf, STATUS } from '../effects/facts.ts';
 import { type Graded, type Grader, type Grounds, isQueried } from '../effects/grader.ts';
 import type { Line } from '../effects/masks.ts';
-import { isNamedAmount, isNamedNote } from '../effects/names.ts';
+import { isNamedAmount } from '../effects/names.ts';
 import { noiseAmong, noiseIn } from '../effects/noise.ts';
 import { isSent, isWrittenBy } from '../effects/roles.ts';
 import { sameTimesIn } from '../effects/same-times.ts';
-import { findsNothing, isError } from '../effects/status.ts';
+import { findsNothing } from '../effects/status.ts';
 import type { Entry, Reply } from '../harness/entry.ts';
 import { LETTERS } from '../harness/execution.ts';
 import type { Point } from '../trace/point.ts';
 import { isSoundMix, type MidJob } from './mid-job.ts';
+import { handsOutToken, judgeSecondSuccess } from './second-success.ts';
+
+export type End = Pick<Reply, 'outcome' | 'meaning' | 'code' | 'raised' | 'hasToken'> & Partial<Pick<Reply, 'body'>>;
 
 /** The end of a race, or of a run without one. A request that was not sent has no reply. */
 export interface Ending {
   readonly lines: readonly Line[];
-  readonly replies: readonly (Pick<Reply, 'outcome' | 'meaning' | 'code'> | undefined)[];
+  readonly replies: readonly (End | undefined)[];
   /** The bodies of the acknowledged writes. */
   readonly responses: readonly Line[];
   readonly calls?: readonly Point[];
@@ -46,6 +49,8 @@ export interface Expected {
   isOfUnpausedJob(line: Line): boolean;
   graderFor(grounds: Grounds): Grader;
 }
+
+const WRONG_DATA: SecondSuccess = { isDataRight: false, isHarmless: false, lost: [] };
 
 const isAccepted = ({ replies }: Ending, index: number): boolean => replies[index]?.outcome === 'accepted';
 const isSerial = ({ order }: Order): boolean => order.length === 2;
@@ -89,13 +94,9 @@ export function judgeState(race: Ending, expected: Expected, midJob?: MidJob): r
   if (possible.length === 0) {
     const loser = isAccepted(ending, 0) ? 1 : 0;
     const statuses = { expected: ending.replies[loser]!.code, status: race.replies[loser]!.code };
-    const data =
-      linesIn(mismatch).length === 0 ? judgeSecondSuccess(race, expected, grader) : { isDataRight: false, lost: [] };
-    // Any other duplicate may stand for a second person, as with a ticket. So may a deletion whose 404 the description counts on.
-    const isSecondDeletion = ({ isDataRight }: SecondSuccess): boolean =>
-      isDataRight && expected.requests.every((one) => one === 'delete') && !findsNothing(ending.replies[loser]);
+    const data = linesIn(mismatch).length === 0 ? judgeSecondSuccess(race, expected, grader) : WRONG_DATA;
     const ofOtherData =
-      isNoise && judgeSecondSuccess(withoutNoise(race), { endings: endings.map(withoutNoise) }, grader);
+      isNoise && judgeSecondSuccess(withoutNoise(race), { ...expected, endings: endings.map(withoutNoise) }, grader);
     const alarm = {
       rule: 'both-accepted',
       loser: LETTERS[loser],
@@ -103,9 +104,9 @@ export function judgeState(race: Ending, expected: Expected, midJob?: MidJob): r
       ...data,
       ...statuses,
       ...evidence,
-      ...(ofOtherData && { besideNoise: { ...ofOtherData, isSecondDeletion: isSecondDeletion(ofOtherData) } }),
+      ...(ofOtherData && { besideNoise: ofOtherData }),
     } as const;
-    return [isSecondDeletion(data) ? { ...alarm, rule: 'deleted-twice' } : alarm];
+    return [data.isHarmless ? { ...alarm, rule: 'deleted-twice' } : alarm];
   }
 
   const differing = linesIn(mismatch);
@@ -187,33 +188,11 @@ function hasDroppedResult({ lines, calls = [] }: Ending, possible: readonly Orde
   );
 }
 
-/**
- * For a race that ends as if one request had been refused. Its data is right only if each request alone leaves it, and no number has
- * been written twice: two debits from one old balance leave the state of one, too.
- */
-function judgeSecondSuccess(race: Ending, { endings }: Pick<Expected, 'endings'>, grader: Grader): SecondSuccess {
-  const alone = endings.filter(({ order }) => order.length === 1);
-  const stored = storedIn(race.lines);
-  const writesOf = (fact: Fact, { calls = [] }: Ending): number =>
-    calls.filter((call) => call.kind === 'write' && isWrittenBy(fact, call)).length;
-  const lost = [
-    ...alone.flatMap(({ lines }) => grader.grade(storedIn(lines), stored).missing),
-    ...grader
-      .grade(stored, [])
-      .missing.filter(({ fields }) => [...fields].some(([path, text]) => text.startsWith(STEP) && !isNamedNote(path)))
-      .filter(({ fact }) => alone.every((one) => writesOf(fact, race) > writesOf(fact, one))),
-  ];
-  // A store that is not read may hold anything.
-  return {
-    lost: lost.map(({ fact }) => fact),
-    isDataRight: stored.length > 0 && alone.length > 1 && lost.length === 0,
-  };
-}
-
 function permits(ending: Ending, race: Ending, index: number, { requests }: Expected): boolean {
   const reply = ending.replies[index];
   // The item is gone either way, unless the description counts on the refusal.
-  const isSecondDelete = requests[index] === 'delete' && findsNothing(reply) && reply?.outcome !== 'refused';
+  const isSecondDelete =
+    requests[index] === 'delete' && findsNothing(reply) && reply?.outcome !== 'refused' && !handsOutToken(race);
   return requests[index] === 'read' || isSecondDelete || isAccepted(ending, index) || !isAccepted(race, index);
 }
 
@@ -225,14 +204,11 @@ const distanceOf = (mismatch: Mismatch & Partial<Graded>): number =>
   );
 
 /**
- * With sound state, a body mostly differs because it was read after the commit and shows the other request. That is a warning.
+ * With sound state, a body mostly differs because it was read after the commit and shows the other request. That is a note.
  * But a second request that changes nothing and gets another body has been refused, and two requests cannot both be the first.
  */
-function judgeBodies(
-  race: Ending,
-  { requests, endings, contested: subject }: Expected,
-  grader: Grader,
-): readonly Alarm[] {
+function judgeBodies(race: Ending, expected: Expected, grader: Grader): readonly Alarm[] {
+  const { requests, endings, contested: subject } = expected;
   const serial = endings.filter((one) => isSerial(one) && isAccepted(one, 0) && isAccepted(one, 1));
   if (serial.length === 0 || !requests.every((kind, index) => kind === 'write' && isAccepted(race, index))) return [];
   if (serial.some(({ responses }) => areEqual(responses, race.responses))) return [];
@@ -249,24 +225,5 @@ function judgeBodies(
     .map(({ name, responses }) => compared(compare(responses, race.responses), name))
     .sort((one, other) => distanceOf(one.mismatch) - distanceOf(other.mismatch));
   if (!serial.every(hasRefused)) return [{ rule: 'response-in-race', ...nearest!, subject }];
-  return [{ rule: 'both-won', ...nearest!, subject, ...judgeSecondSuccess(race, { endings }, grader) }];
-}
-
-export function judgeStatuses(
-  { replies }: Pick<Ending, 'replies'>,
-  { requests, endings, contested: subject }: Expected,
-): readonly Alarm[] {
-  return replies.flatMap((reply, index): Alarm[] => {
-    const usual = endings.flatMap((ending) => ending.replies[index] ?? []);
-    const sender = LETTERS[index]!;
-    if (reply?.meaning === 'timeout') return [{ rule: 'hang', subject, sender }];
-    if (reply === undefined || usual.some(({ code }) => code === reply.code)) return [];
-    if (isError(reply))
-      return [
-        { rule: 'error-in-race', subject, sender, status: reply.code, isOnPurpose: reply.meaning === 'unavailable' },
-      ];
-    const hasVanished =
-      requests[index] === 'read' && reply.meaning === 'absent' && usual.every(({ meaning }) => meaning === 'ok');
-    return hasVanished ? [{ rule: 'vanishing-item', subject }] : [];
-  });
+  return [{ rule: 'both-won', ...nearest!, subject, ...judgeSecondSuccess(race, expected, grader) }];
 }

@@ -9,13 +9,14 @@ import type { Verifier } from '../cases/verifier.ts';
 import type { Line } from '../effects/masks.ts';
 import { type Execution, LETTERS } from '../harness/execution.ts';
 import { brief } from '../trace/point.ts';
-import { verbOf } from '../trace/statement.ts';
 import { holdWhileJobRuns } from './before-job.ts';
+import { judgeStatuses } from './errors.ts';
 import type { Hold } from './holds.ts';
 import { interleave } from './interleave.ts';
-import { type Expected, judgeState, judgeStatuses } from './oracle.ts';
+import { type Expected, judgeState } from './oracle.ts';
 import type { Orders } from './orders.ts';
 import { RewoundRaces } from './rewound.ts';
+import { hasYielded } from './yielding.ts';
 
 const rewoundRacesOf = once((context) => new RewoundRaces(context));
 
@@ -47,18 +48,14 @@ async function raced(context: Context, execution: Execution, orders: Orders, hol
     );
   const expected = orders.expected();
   const calls = steps.flatMap(({ call }: Step) => call ?? []);
-  // A task that finds the lock of another may return without any write. No response tells that it has given way.
-  const hasYielded = (lane: number): boolean =>
-    orders.entries[lane]!.lacksResponse === true &&
-    !steps.some((step: Step) => step.lane === lane && step.call && verbOf(step.call));
   async function look(): Promise<readonly Alarm[]> {
     const lines = sampler.linesOf(await execution.observe());
     const replies = execution.replies.map((reply, lane) =>
-      reply && hasYielded(lane) ? { ...reply, outcome: 'refused' as const } : reply,
+      reply && hasYielded(orders.entries, lane, steps, expected) ? { ...reply, outcome: 'refused' as const } : reply,
     );
     return judgeState({ replies, lines, calls, responses: sampler.linesOf(execution.responses()) }, expected, midJob);
   }
-  return { steps, expected, look, ofResponses: judgeStatuses(execution, expected) };
+  return { steps, expected, look, ofResponses: judgeStatuses(execution, expected, steps) };
 }
 
 /** With one look, and no wait for repairs. */

@@ -5,7 +5,7 @@ import type { Entry, Origin, Read, State, Written } from '../harness/entry.ts';
 import { isDeletion } from '../model/endpoint-names.ts';
 import type { Exchange, Verdict } from '../model/exchange.ts';
 import { verdictOf } from '../model/exchange.ts';
-import { addressOfRead, lacksResponse } from '../model/invocation.ts';
+import { addressOfRead, fieldsOf, lacksResponse } from '../model/invocation.ts';
 import { idsIn, withNewIds } from '../model/new-ids.ts';
 import { checkpointOrigin } from '../origins/checkpoint.ts';
 import { writtenBy } from '../plan/effects.ts';
@@ -153,6 +153,7 @@ export class Replayer {
       hasJobs: sample === undefined || exchanges.some((one) => one.hasJobs),
       silentMs: exchanges.reduce((most, { silentMs = 0 }) => Math.max(most, silentMs), 0),
       lacksResponse: lacksResponse(invocation),
+      bringsWork: invocation.kind === 'task' && Object.keys(fieldsOf(invocation)).length > 0,
       isOfOtherActor: invocation.actor !== undefined,
       guessedAs: invocation.isGuessed ? invocation.name : undefined,
       redelivery: invocation.isRedelivered

@@ -114,7 +114,7 @@ class _Call:
 def response_to_error(kind: str, error: BaseException) -> Response:
     if isinstance(error, SystemExit) and not error.code:
         return Response(200, [], b"")
-    status = views.status_of(error) if kind == "handler" else 409 if kind == "function" and _is_meant(error) else 500
+    status = views.status_of(error) if kind == "handler" else 409 if _is_meant(error) else 500
     if run.is_fork and status == 500:
         serving.report_error(error)
     return Response(status, [], type(error).__name__.encode())

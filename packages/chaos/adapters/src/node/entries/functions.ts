@@ -34,7 +34,7 @@ export function offerWithoutResponse(
   repeated: Pick<Called, 'callee' | 'self' | 'args'>,
 ): Omit<Offer, 'proceed'> {
   const outcomeOfError = (error: Internal): Outcome => ({
-    status: call.kind === 'function' && isMeant(error) ? 409 : 500,
+    status: isMeant(error) ? 409 : 500,
     body: String(error?.constructor?.name),
   });
   return {

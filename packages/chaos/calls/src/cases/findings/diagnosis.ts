@@ -46,7 +46,7 @@ export const summaryOf = (sighting: Sighting): string =>
 export function excuseOf(sighting: Sighting): string | undefined {
   const { alarm } = sighting;
   if (noiseOf(alarm) !== undefined && alarm.mismatch !== undefined)
-    return `Only a warning, since the other data is right. To fail on it, add under "target": compare: ${listOf(noiseAmongRows(alarm))}`;
+    return `Only a note, since the other data is right. To fail on it, add under "target": compare: ${listOf(noiseAmongRows(alarm))}`;
   const ofRule = ruleOf(alarm).excuse?.(alarm);
   if (!isFailure(alarm)) return ofRule;
   return adviceOnGuesses(sighting) ?? ofRule ?? adviceToIgnore(withoutNoise(sighting));

@@ -18,10 +18,10 @@ import { isAmong } from '../../trace/point.ts';
 import { brokenReadIn } from '../alarm.ts';
 import { isRace, type Sighting } from './sighting.ts';
 
-// The lines of the configuration that move a difference between failure and warning.
+// The lines of the configuration that move a difference between failure and note.
 
 const excuses: Readonly<Record<Excuse, string>> = {
-  refusal: 'a refused request makes this change too',
+  refusal: 'it counts or logs attempts, also those that are refused',
   retry: 'a retry gives exactly the sound state',
   'unseen-by-reads': 'the reads query this data, and show no difference',
   'each-process': 'each new process makes this call again',
@@ -51,7 +51,7 @@ export function listOf(mismatch: Mismatch): string {
 }
 
 export const adviceToCompare = (excuse: Excuse, mismatch: Mismatch): string =>
-  `Only a warning, since ${excuses[excuse]}. To fail on it, add under "target": compare: ${listOf(mismatch)}`;
+  `Only a note, since ${excuses[excuse]}. To fail on it, add under "target": compare: ${listOf(mismatch)}`;
 
 /** For a failure that no read shows, and that the calls cannot tell from a log, a lease or a refund. */
 export function adviceToIgnore(sighting: Sighting): string | undefined {

@@ -15,7 +15,7 @@ export type BothAccepted = Compared &
     expected: number;
     status: number;
     /** Where only noise differs: the judgement of the other data. Ids and damage do not depend on it. */
-    besideNoise?: SecondSuccess & { isSecondDeletion: boolean };
+    besideNoise?: SecondSuccess;
   };
 
 type OfRefusal = Sighting<'both-accepted' | 'deleted-twice'>;
@@ -36,7 +36,7 @@ export const bothAccepted: Rule<'both-accepted'> = {
   diagnose,
   traits: (sighting) => [...traitsOfRefusal(sighting), ...(sighting.alarm.isDataRight ? ['right data'] : [])],
   damage: damageOfRefusal,
-  mayBeNoise: ({ besideNoise, mismatch }) => (besideNoise?.isSecondDeletion ? [mismatch] : []),
+  mayBeNoise: ({ besideNoise, mismatch }) => (besideNoise?.isHarmless ? [mismatch] : []),
 };
 
 function title({ both }: Phrases): string {

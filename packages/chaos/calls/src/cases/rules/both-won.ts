@@ -21,6 +21,7 @@ export const bothWon: Rule<'both-won'> = {
   cure: 'Put the condition into the write, and respond by the number of rows affected.',
   diagnose: ({ alarm }, phrases) =>
     alarm.isDataRight ? { title: `${title(phrases)}, and the data is right`, consequence: 'other' } : {},
-  traits: operationsOf,
+  isNote: ({ isHarmless }) => isHarmless,
+  traits: (sighting) => [...operationsOf(sighting), ...(sighting.alarm.isDataRight ? ['right data'] : [])],
   damage: (sighting) => atEach(sighting, { kind: 'extra success' }),
 };

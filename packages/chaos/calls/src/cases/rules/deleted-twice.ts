@@ -7,12 +7,13 @@ declare module '../alarm.ts' {
   }
 }
 
+/** A harmless second success, also that of an insert. The name of a rule is part of its ids. */
 export const deletedTwice: Rule<'deleted-twice'> = {
   check: 'clean-responses',
   consequence: 'minor',
   title: ({ both }) => `${both} succeed, and the data is right`,
   sentence: (alarm, sentenceOf) => sentenceOf({ ...alarm, rule: 'both-accepted' }),
-  cure: 'If a client relies on being the one that has deleted it, respond by the number of rows affected.',
+  cure: 'If a client relies on being the first, respond by the number of rows affected.',
   traits: traitsOfRefusal,
   damage: damageOfRefusal,
 };

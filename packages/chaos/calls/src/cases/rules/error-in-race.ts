@@ -1,18 +1,23 @@
-import { brief, isAmong, type Point } from '../../trace/point.ts';
+import { brief, hasData, isAmong, keyOf, type Point } from '../../trace/point.ts';
 import { type Statement, verbOf } from '../../trace/statement.ts';
 import { type Sender, senders } from '../alarm.ts';
 import type { Phrases } from '../findings/phrases.ts';
 import { atEach } from '../findings/pieces.ts';
 import { deadlockIn, failedCallIn, operationsOf, requestIn, type Sighting } from '../findings/sighting.ts';
+import { refusedCallOf } from '../steps.ts';
 import type { Diagnosis, Rule } from './rule.ts';
 
 type OfError = Sighting<'error-in-race'>;
 
 const laneOf = ({ alarm }: OfError): number => Number(alarm.sender === 'B');
 
+const errorOf = ({ status, isInBody }: OfError['alarm']): string =>
+  isInBody ? `a server error inside a ${status}` : String(status || 'a broken connection');
+
 declare module '../alarm.ts' {
   interface Evidence {
-    'error-in-race': { sender: Sender; status: number; isOnPurpose: boolean };
+    /** `isInBody`: the status is that of a success, as with GraphQL. */
+    'error-in-race': { sender: Sender; status: number; isOnPurpose: boolean; isInBody?: boolean };
   }
 }
 
@@ -20,7 +25,7 @@ export const errorInRace: Rule<'error-in-race'> = {
   check: 'clean-responses',
   consequence: 'crash',
   title: ({ race }) => `${race} ends in a server error`,
-  sentence: ({ sender, status }) => `${senders[sender]} got ${status || 'a broken connection'}`,
+  sentence: (alarm) => `${senders[alarm.sender]} got ${errorOf(alarm)}`,
   cure: 'Retry the transaction after a conflict, or respond with 409.',
   cureOfCall: 'Retry the transaction after a conflict.',
   diagnose,
@@ -29,12 +34,28 @@ export const errorInRace: Rule<'error-in-race'> = {
   traits: (sighting) => [
     ...operationsOf(sighting),
     deadlockIn(sighting).length > 0 ? 'deadlock' : (requestIn(sighting, laneOf(sighting))?.name ?? ''),
+    ...tablesOfError(sighting),
     // Such a request takes other code than the writes of its endpoint.
     ...(sighting.requests?.[0]?.isOfReader ? ['without a write'] : []),
   ],
   isNote: ({ isOnPurpose }) => isOnPurpose,
-  damage: (sighting) => atEach(sighting, { kind: deadlockIn(sighting).length > 0 ? 'deadlock' : 'server error' }),
+  damage(sighting) {
+    const kind = deadlockIn(sighting).length > 0 ? 'deadlock' : 'server error';
+    return tablesOfError(sighting).flatMap((table) => atEach(sighting, { kind, ...(table && { table }) }));
+  },
 };
+
+/** They tell two errors of one request apart: those of a deadlock, that of the refused call, or that of the last call before the error. */
+function tablesOfError(sighting: OfError): readonly string[] {
+  const lane = laneOf(sighting);
+  const usual = requestIn(sighting, lane)?.calls.map(keyOf) ?? [];
+  const last = sighting.steps.findLast(
+    ({ lane: own, call }) => own === lane && call && hasData(call) && !call.isOfJob && usual.includes(keyOf(call)),
+  );
+  const deadlock = deadlockIn(sighting).map(({ call }) => call);
+  const calls = deadlock.length > 0 ? deadlock : [refusedCallOf(sighting.steps, lane) ?? last?.call];
+  return [...new Set(calls.map((call) => call?.writes[0] ?? call?.touches[0] ?? ''))].sort();
+}
 
 function diagnose(sighting: OfError, { race }: Phrases, uncaught: string | undefined): Partial<Diagnosis> {
   const statements = deadlockIn(sighting).map(({ call }) => `"${brief(call!)}"`);
@@ -75,7 +96,7 @@ function titleOf(sighting: OfError): string {
   const other = requestIn(sighting, 1 - laneOf(sighting))?.name;
   const [noun, end] = requestIn(sighting, laneOf(sighting))?.lacksResponse
     ? ['calls', 'raises an exception']
-    : ['requests', `gets ${sighting.alarm.status || 'a broken connection'}`];
+    : ['requests', `gets ${errorOf(sighting.alarm)}`];
   return own === other ? `one of two concurrent ${noun} of ${own} ${end}` : `${own} ${end} in a race with ${other}`;
 }
 

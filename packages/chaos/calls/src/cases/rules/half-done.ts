@@ -15,6 +15,8 @@ export type HalfDone = Compared & {
   left: readonly Line[];
   isLeftToJob: boolean;
   retry?: 'stuck-retry' | 'blocked-retry';
+  /** A charge that nothing records, or with `undoneBy` a recorded one that was refunded. */
+  payment?: { call: string; undoneBy?: string } | undefined;
 };
 
 declare module '../alarm.ts' {
@@ -54,7 +56,8 @@ export function waysOfHalf({ mismatch, left, retry, effect }: Alarm<'half-done' 
 
 function diagnose(sighting: Sighting<'half-done'>, { who, what }: Phrases): Partial<Diagnosis> {
   if (isLaggingCount(sighting)) return laggingCount(what, `a failed ${who}`);
-  const { left, mismatch } = sighting.alarm;
+  const { left, mismatch, payment } = sighting.alarm;
+  if (payment !== undefined) return ofPayment(who, payment);
   const lacking = storedIn(mismatch.missing).map(({ fact }) => fact.subject);
   const kept = storedIn(left).filter((line) => !lacking.includes(line.fact.subject) && !noiseIn([undefined, line]));
   return {
@@ -63,6 +66,18 @@ function diagnose(sighting: Sighting<'half-done'>, { who, what }: Phrases): Part
         title: `${who} fails halfway, and keeps its change of ${withPlaceholders(namesOf(kept))} without that of ${what}`,
       }),
     ...(fixOfLastingKey(sighting) ?? fixOfCalls(sighting) ?? fixOfSeveralServices(sighting)),
+  };
+}
+
+function ofPayment(who: string, { call, undoneBy }: NonNullable<HalfDone['payment']>): Partial<Diagnosis> {
+  if (undoneBy !== undefined)
+    return {
+      title: `${who} refunds its charge with ${withPlaceholders(undoneBy)}, although its data stays`,
+      cure: 'A commit without a response may have happened. Look the row up before you refund.',
+    };
+  return {
+    title: `${who} fails after its charge ${withPlaceholders(call)}, and nothing records that charge`,
+    cure: 'Commit a pending row before this call, and send its id as the idempotency key. Let a job finish or refund the rows that stay pending.',
   };
 }
 

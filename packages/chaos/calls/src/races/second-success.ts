@@ -1,0 +1,55 @@
+/**
+ * Judges a race in which both requests succeed, and which leaves the data of one alone.
+ *
+ * A double click on "remove" deletes the row once, and both clicks get their redirect. That harms nobody. But two scans of one ticket
+ * also leave the data of one, and admit two people. So a second success is harmless only if it deletes a row or finds the row that it
+ * would add, and hands out no token or cookie.
+ */
+import type { SecondSuccess } from '../cases/alarm.ts';
+import { storedIn } from '../effects/compare.ts';
+import { type Fact, STEP } from '../effects/facts.ts';
+import type { Grader } from '../effects/grader.ts';
+import type { Line } from '../effects/masks.ts';
+import { isNamedNote, isNamedRecord } from '../effects/names.ts';
+import { noiseIn } from '../effects/noise.ts';
+import { isWrittenBy } from '../effects/roles.ts';
+import { findsNothing } from '../effects/status.ts';
+import type { Ending, Expected } from './oracle.ts';
+
+const writesOf = (fact: Fact, { calls = [] }: Ending): number =>
+  calls.filter((call) => call.kind === 'write' && isWrittenBy(fact, call)).length;
+
+export const handsOutToken = ({ replies }: Ending): boolean => replies.some((reply) => reply?.hasToken);
+
+/** The data is right only if each request alone leaves it, and no number has been written twice, as by two debits from one old balance. */
+export function judgeSecondSuccess(race: Ending, { endings, requests }: Expected, grader: Grader): SecondSuccess {
+  const alone = endings.filter(({ order }) => order.length === 1);
+  const stored = storedIn(race.lines);
+  const isWrittenTwice = ({ fact }: Line): boolean => alone.every((one) => writesOf(fact, race) > writesOf(fact, one));
+  const data = grader.grade(stored, []).missing;
+  const lost = [
+    ...alone.flatMap(({ lines }) => grader.grade(storedIn(lines), stored).missing),
+    ...data
+      .filter(({ fields }) => [...fields].some(([path, text]) => text.startsWith(STEP) && !isNamedNote(path)))
+      .filter(isWrittenTwice),
+  ];
+  // A store that is not read may hold anything.
+  const isDataRight = stored.length > 0 && alone.length > 1 && lost.length === 0;
+
+  const isRow = ({ fact }: Line): boolean => fact.kind === 'added' || fact.kind === 'removed';
+  const own = stored.filter((line) => noiseIn([undefined, line]) === undefined);
+  const hasOtherData = own.some(({ fact }) => !isNamedRecord(fact));
+  const edits = own.filter(({ fact }) => fact.kind === 'changed' && !(hasOtherData && isNamedRecord(fact)));
+  // A deletion may only mark its row.
+  const onlyDeletesOrFinds =
+    requests.every((one) => one === 'delete') || (own.some(isRow) && !edits.some(isWrittenTwice));
+  // A description that names the 404 as a refusal counts on it.
+  const isRefusalPromised = endings.some(({ replies }) =>
+    replies.some((reply) => findsNothing(reply) && reply?.outcome === 'refused'),
+  );
+  return {
+    lost: lost.map(({ fact }) => fact),
+    isDataRight,
+    isHarmless: isDataRight && onlyDeletesOrFinds && !handsOutToken(race) && !isRefusalPromised,
+  };
+}
