@@ -63,8 +63,8 @@ export interface CaseSpec extends Priority {
   readonly point?: Point;
   /** Its priority under a brief budget, where that differs. */
   readonly whenBrief?: Partial<Priority>;
-  /** It runs where its entry would otherwise have no case. */
-  readonly isFallback?: boolean;
+  /** It holds its entry while the duplicate runs. An entry without such a case has not been raced. */
+  readonly isOwnRace?: boolean;
   /** It runs whatever its priority is. */
   readonly isAlways?: boolean;
   /** The number of its faults in a row. */

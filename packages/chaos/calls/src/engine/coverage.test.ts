@@ -2,11 +2,12 @@ import { type CaseResult, type EndpointResult, KnownTraffic } from '@qflow/core'
 import { expect, test } from 'vitest';
 import { Coverage } from './coverage.ts';
 
-function planned() {
+function planned(isBounded = false, isGuessed = false) {
   const shown: Record<string, EndpointResult> = {};
   const record = (_: string, value: object) => void Object.assign(shown, { [(value as EndpointResult).name]: value });
-  const coverage = new Coverage({ record }, new KnownTraffic({ tested: [], untested: [], isUpdated: true }, [], false));
-  for (const name of ['a', 'b']) coverage.plan(name, { endpoint: { name, requests: 1 } }, 'cut-short');
+  const known = new KnownTraffic({ tested: [], untested: [], isUpdated: true }, [], false);
+  const coverage = new Coverage({ record }, { known, isBounded });
+  for (const name of ['a', 'b']) coverage.plan(name, { endpoint: { name, requests: 1 }, isGuessed }, 'cut-short');
   return { coverage, shown };
 }
 
@@ -22,6 +23,41 @@ test.each([
   coverage.count('b', { outcome } as CaseResult, ['a', 'b']);
   coverage.end('b', 'passed');
   expect(shown).toMatchObject({ a: { outcome: expected }, b: { outcome: expected } });
+});
+
+test.each([
+  [false, 'untested'],
+  [true, 'skipped'],
+])('no other case passes an endpoint without a race of its own (bounded: %s)', (isBounded, outcome) => {
+  const { coverage, shown } = planned(isBounded);
+  coverage.markUnraced('a');
+  coverage.end('a', 'passed');
+  coverage.count('b', { outcome: 'held' } as CaseResult, ['a', 'b']);
+  expect(shown.a).toMatchObject({ outcome, cause: 'no-race' });
+
+  coverage.count('a', { outcome: 'failed' } as CaseResult, ['a']);
+  expect(shown.a).toMatchObject({ outcome: 'failed' });
+});
+
+test('an obstacle leaves a guessed function without a race, and an internal error stays one', () => {
+  const { coverage, shown } = planned(true, true);
+  coverage.end('a', { cause: 'refused', why: '', fix: '' });
+  coverage.end('b', { cause: 'internal-error', message: '' });
+
+  expect(shown).toMatchObject({
+    a: { outcome: 'skipped', cause: 'no-race' },
+    b: { outcome: 'untested', cause: 'internal-error' },
+  });
+});
+
+test('a path lists the tests of its cases, also of those in which it is the partner', () => {
+  const { coverage, shown } = planned();
+  const path = { id: 'p', effect: '', request: '', requests: 1 };
+  coverage.plan('a', { endpoint: { name: 'a', requests: 1 }, path }, 'not-selected');
+  coverage.count('b', { outcome: 'held' } as CaseResult, ['a', 'b'], { tests: ['test_b', 'test_a'] });
+
+  expect(shown.a!.paths).toMatchObject([{ tests: ['test_a', 'test_b'] }]);
+  expect(shown.a).not.toHaveProperty('tests');
 });
 
 test('no baseline file excuses an internal error, and no error advises "skip"', () => {

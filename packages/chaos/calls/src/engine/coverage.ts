@@ -4,6 +4,7 @@ import {
   type EndpointResult,
   endpointFrom,
   type KnownTraffic,
+  mayStayUntested,
   type Pairing,
   type PathResult,
   wasInjected,
@@ -15,21 +16,25 @@ import type { Planned } from '../plan/observed.ts';
 const WITHOUT_CASE = {
   outcome: 'skipped',
   cause: 'no-case',
-  why: 'no other request can come between its calls',
-  fix: 'The suite "calls" tests it with faults.',
+  why: 'it has no call that a case could hold or fail',
 } as const;
 
 const WITHOUT_THAT_CASE = { outcome: 'skipped', cause: 'no-case', why: 'it has no case with that id' } as const;
 
-const asGuess = ({ why }: Row['verdict']) =>
-  ({
-    outcome: 'skipped',
-    cause: 'no-case',
-    why: `it is only guessed to be an entry, and ${why}`,
-    fix: 'If it is one, name it with --entry.',
-  }) as const;
+/** A guessed function gets only races, so each obstacle leaves it without one. */
+const asGuess = ({ why, fix }: Row['verdict']) => ({
+  why: `it is only guessed to be an entry, and ${why}`,
+  fix: `${fix} Skip it too if no two callers can run it at once.`,
+});
 
-type Known = Pick<KnownTraffic, 'excuses'>;
+interface Options {
+  readonly known?: Pick<KnownTraffic, 'excuses'> | undefined;
+  /** The words of its source. */
+  readonly explain?: typeof explain | undefined;
+  readonly isOfOneCase?: boolean;
+  /** Such a run promises no path a race, so one without it is only skipped. */
+  readonly isBounded?: boolean;
+}
 
 interface Row {
   readonly title: string;
@@ -48,14 +53,15 @@ export class Coverage {
   /** A path passes only if a case has used it. Another worker may race it before its own cases. */
   readonly #used = new Set<string>();
   readonly #failed = new Set<string>();
-  readonly #known: Known | undefined;
+  readonly #unraced = new Set<string>();
+  /** The tests of the requests in the cases of each path. */
+  readonly #tests = new Map<string, ReadonlySet<string>>();
+  readonly #options: Options;
   readonly #explain: typeof explain;
-  readonly #withoutCase: Row['verdict'];
 
-  constructor(log: Pick<CaseLog, 'record'>, known?: Known, inOwnWords = explain, isOfOneCase = false) {
-    this.#withoutCase = isOfOneCase ? WITHOUT_THAT_CASE : WITHOUT_CASE;
-    this.#explain = inOwnWords;
-    this.#known = known;
+  constructor(log: Pick<CaseLog, 'record'>, options: Options = {}) {
+    this.#explain = options.explain ?? explain;
+    this.#options = options;
     this.#log = log;
   }
 
@@ -84,6 +90,7 @@ export class Coverage {
     const { cases = 0, partners = new Map() } = this.#rows.get(title) ?? {};
     const isSelected = cause !== 'not-selected';
     this.#rows.set(title, { title, planned, isSelected, verdict: { outcome: 'skipped', cause }, cases, partners });
+    this.#unraced.delete(title);
     this.#record(planned);
   }
 
@@ -104,6 +111,11 @@ export class Coverage {
     this.#record(row.planned);
   }
 
+  /** No hold fits into this path, so it cannot pass. It keeps its other cases, and may still be a partner. */
+  markUnraced(title: string): void {
+    this.#unraced.add(title);
+  }
+
   /** Takes back the verdict of a path whose cases have not all run, unless it has failed. */
   skip(title: string, cause: 'no-time'): void {
     const row = this.#rows.get(title)!;
@@ -117,7 +129,7 @@ export class Coverage {
     title: string,
     result: CaseResult,
     actors: readonly string[],
-    { partner, partnerPath }: Partial<Pairing> = {},
+    { partner, partnerPath, tests = [] }: Partial<Pairing> & { readonly tests?: readonly string[] } = {},
   ): void {
     const row = this.#rows.get(title)!;
     if (result.outcome === 'not-reached') this.end(title, { cause: 'not-reached', call: result.call });
@@ -125,6 +137,7 @@ export class Coverage {
     if (!wasInjected(result)) return;
     if (partner)
       row.partners.set(`${partner} ${partnerPath}`, { endpoint: partner, ...(partnerPath && { path: partnerPath }) });
+    for (const one of [title, ...actors]) this.#addTests(one, tests);
     const hasFailed = result.outcome === 'failed';
     // A partner shows the outcome only once it has had its own controls.
     const changed = actors.filter((one) => this.outcomeOf(one) === 'passed' && (hasFailed || !this.#used.has(one)));
@@ -146,12 +159,21 @@ export class Coverage {
     this.#record(row.planned);
   }
 
+  #addTests(title: string, tests: readonly string[]): void {
+    const row = this.#rows.get(title);
+    const known = this.#tests.get(title) ?? new Set();
+    if (row === undefined || tests.every((test) => known.has(test))) return;
+    this.#tests.set(title, new Set([...known, ...tests]));
+    this.#record(row.planned);
+  }
+
   #record({ endpoint, path }: Planned): void {
     const rows = [...this.#rows.values()].filter(({ planned }) => planned.endpoint.name === endpoint.name);
     const pathOf = (row: Row): PathResult => ({
       ...row.planned.path!,
       ...this.#shown(row),
       ...(row.suites && { suites: [...row.suites] }),
+      ...(this.#tests.has(row.title) && { tests: [...this.#tests.get(row.title)!].sort() }),
       ...(row.partners.size > 0 && { partners: [...row.partners.values()] }),
     });
     this.#log.record(
@@ -160,11 +182,21 @@ export class Coverage {
     );
   }
 
-  #shown({ title, planned: { endpoint, path, isGuessed }, verdict, cases }: Row) {
-    if (isGuessed && verdict.outcome === 'untested') return { cases, ...asGuess(verdict) };
-    const hasCase = this.#used.has(title);
-    const shown = { cases, ...(verdict.outcome === 'passed' && !hasCase ? this.#withoutCase : verdict) };
-    const isKnown = verdict.outcome === 'untested' && this.#known?.excuses({ ...endpoint, ...path, ...shown });
+  #shown(row: Row) {
+    const { endpoint, path } = row.planned;
+    const shown = { cases: row.cases, ...this.#shownVerdict(row) };
+    const isKnown = shown.outcome === 'untested' && this.#options.known?.excuses({ ...endpoint, ...path, ...shown });
     return { ...shown, ...(isKnown && { isKnown: true as const }) };
+  }
+
+  #shownVerdict({ title, planned, verdict }: Row): Row['verdict'] {
+    const { isBounded, isOfOneCase } = this.#options;
+    const withoutRace = { outcome: isBounded ? 'skipped' : 'untested', cause: 'no-race' } as const;
+    if (verdict.outcome === 'untested' && planned.isGuessed && mayStayUntested(verdict))
+      return { ...withoutRace, ...asGuess(verdict) };
+    if (verdict.outcome !== 'passed') return verdict;
+    if (this.#unraced.has(title)) return { ...withoutRace, ...this.#explain({ cause: 'no-race' }) };
+    if (this.#used.has(title)) return verdict;
+    return isOfOneCase ? WITHOUT_THAT_CASE : WITHOUT_CASE;
   }
 }

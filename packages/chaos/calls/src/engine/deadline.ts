@@ -7,6 +7,8 @@ const RESERVE = { ms: 10_000, mostShare: 0.2 };
 
 /** The end of the time for the paths of one source. */
 export class Deadline {
+  /** The time was over before the first case. */
+  readonly wasOverAtStart: boolean;
   readonly #clock: { readonly nowMs: number };
   readonly #coverage: Pick<Coverage, 'results'>;
   readonly #endMs: number;
@@ -23,6 +25,7 @@ export class Deadline {
     this.#coverage = coverage;
     this.#isStrict = isStrict;
     this.#endMs = clock.nowMs + ms - (isStrict ? Math.min(RESERVE.ms, RESERVE.mostShare * ms) : 0);
+    this.wasOverAtStart = ms <= 0;
   }
 
   /** No further path begins. Never before the first case, since a run without one says nothing. */

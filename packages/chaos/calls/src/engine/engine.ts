@@ -90,15 +90,19 @@ class Engine {
     // Until they have run, none of their findings counts as fixed.
     for (const { result } of kills) log.record(caseEvents.case, result);
     await verifyReplay(context);
-    if (!subject.hasOnlyPairs) this.#conclude(subject, isInTime);
+    if (!subject.hasOnlyPairs) this.#conclude(subject, cases, isInTime);
     return { context, cases, kills, fromMs, plain: context.plain, toMs: recorder.nowMs };
   }
 
-  #conclude(subject: Subject, isInTime: boolean): void {
+  #conclude(subject: Subject, cases: readonly Selected[], isInTime: boolean): void {
     const { coverage } = this.#source;
     const title = titleOf(subject);
     if (coverage === undefined) return;
-    if (subject.pass !== undefined)
+    const { selection } = this.#instruments.run;
+    const wantsRace = selection !== 'none' && typeof selection !== 'object' && this.#suites.includes('races');
+    const hasRace = cases.some(({ spec }) => spec.isOwnRace);
+    if (wantsRace && subject.pass !== 'faults' && !hasRace) coverage.markUnraced(title);
+    if (subject.pass !== undefined || (!isInTime && this.#suites.length > 1))
       coverage.limit(title, subject.pass === 'faults' && isInTime ? undefined : ['races']);
     if (isInTime || subject.pass === 'faults' || !coverage.results.some(hasVerdict)) coverage.end(title, 'passed');
     else coverage.skip(title, 'no-time');

@@ -139,7 +139,8 @@ export class CaseRunner {
     }
     log.record(caseEvents.case, result);
     const actors = requests.map(({ name, path }) => path?.title ?? name);
-    this.#coverage?.count(titleOf(subject!), result, actors, pairingOf({ subject, requests }));
+    const tests = requests.flatMap(({ test }) => test ?? []);
+    this.#coverage?.count(titleOf(subject!), result, actors, { ...pairingOf({ subject, requests }), tests });
   }
 }
 

@@ -13,6 +13,8 @@ import type { Plan, Row } from '../plan/plan.ts';
 import { isTimed, type Selection, timeLimitOf } from '../plan/selection.ts';
 import { Progress } from './progress.ts';
 
+const OUTLASTED = 'has used up the time of --for';
+
 interface Options {
   readonly selection: Selection;
   /** As the latest plan has it. */
@@ -42,15 +44,12 @@ export class Schedule {
   #pass: Pass | undefined;
 
   constructor(instruments: Instruments, options: Options) {
-    const known = {
-      excuses: (unit) => options.known()?.excuses(unit) === true,
-    } satisfies ConstructorParameters<typeof Coverage>[1];
-    this.coverage = new Coverage(
-      instruments.log,
-      known,
-      options.explain,
-      typeof instruments.run.selection === 'object',
-    );
+    this.coverage = new Coverage(instruments.log, {
+      known: { excuses: (unit) => options.known()?.excuses(unit) === true },
+      explain: options.explain,
+      isOfOneCase: typeof instruments.run.selection === 'object',
+      isBounded: isTimed(options.selection),
+    });
     this.deadline = new Deadline(instruments.recorder, this.coverage, timeLimitOf(options.selection));
     this.progress = new Progress(instruments.run);
     this.#instruments = instruments;
@@ -60,6 +59,11 @@ export class Schedule {
   /** The caller runs all due jobs in each pass. */
   *passes(): Iterable<void> {
     const { selection, hasOnePass } = this.#options;
+    if (this.deadline.wasOverAtStart) {
+      const { run, log } = this.#instruments;
+      run.tell?.(`The observation ${OUTLASTED}, so only the first few cases run.`);
+      log.leaveOut('all but the first few cases', `the observation ${OUTLASTED}`);
+    }
     const isDivided = isTimed(selection) && selection.suites.length > 1 && !hasOnePass;
     for (const pass of isDivided ? (['races', 'faults'] as const) : [undefined]) {
       if (pass === 'faults' && this.deadline.isOver) return;

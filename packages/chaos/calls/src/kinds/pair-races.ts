@@ -7,28 +7,35 @@ import { callsOf } from '../harness/sampler.ts';
 import { type Hold, holdsIn, type PairOutline } from '../races/holds.ts';
 import { learnOrders, type Orders } from '../races/orders.ts';
 import { raceOf } from '../races/race.ts';
-import { brief } from '../trace/point.ts';
+import { brief, type Point } from '../trace/point.ts';
 import type { AtCall, Kind } from './kind.ts';
 
 const NO_HOLD_FITS =
   'they reach the server as one call, so no hold fits between them; send them one by one for the test';
 
+/** That of other holds before a commit. */
+const ONLY_RACE_RANK = 3;
+
 /** @property pair its place among the pairs of the subject */
 export type RaceSpec = AtCall<Hold & { pair: number }>;
 
+function specOf({ names, first }: PairOutline, pair: number, hold: Hold) {
+  const { held, point, action, isBeforeJob } = hold;
+  return {
+    call: `${names[held] === first ? '' : `(${names[held]}) `}${nameOfCall(point)}${action === 'hold' ? '' : ', before its commit'}`,
+    fault: `with ${isBeforeJob ? 'the job of ' : ''}${names[1 - held]}`,
+    pair,
+    ...hold,
+  };
+}
+
 export const specsOfPairs = (pairs: readonly PairOutline[]): readonly RaceSpec[] =>
   pairs.flatMap((one, pair) => {
-    const { names, first, held: lanes, isVaried } = one;
+    const { held: lanes, isVaried } = one;
     return holdsIn(one).map(({ rank, briefRank, isOfJobsLast, isDecisive, ...hold }) => {
-      const { held, point, action, isBeforeJob } = hold;
-      const quota = { of: `holds ${pair} ${isOfJobsLast ?? held}`, most: lanes.length === 1 ? 4 : 3 };
+      const quota = { of: `holds ${pair} ${isOfJobsLast ?? hold.held}`, most: lanes.length === 1 ? 4 : 3 };
       return {
-        call: `${names[held] === first ? '' : `(${names[held]}) `}${nameOfCall(point)}${action === 'hold' ? '' : ', before its commit'}`,
-        fault: `with ${isBeforeJob ? 'the job of ' : ''}${names[1 - held]}`,
-        pair,
-        // A plain update is otherwise not held before its commit. Where it is the whole request, that is the one race to run.
-        isFallback: action === 'hold-commit',
-        ...hold,
+        ...specOf(one, pair, hold),
         ...priorityOf(rank),
         ...(!isVaried && { whenBrief: priorityOf(briefRank, quota) }),
         // It runs even where the quota is used up.
@@ -36,6 +43,42 @@ export const specsOfPairs = (pairs: readonly PairOutline[]): readonly RaceSpec[]
       };
     });
   });
+
+/** A procedure, or a text with several transactions. It has checked, written and committed before any hold. */
+const hidesRaces = ({ hasSeveralStatements, isDurable }: Point): boolean => hasSeveralStatements === true && isDurable;
+
+const isOwnRace = ({ pair, action, point }: RaceSpec): boolean =>
+  pair === 0 && (action === 'hold-commit' || !hidesRaces(point));
+
+/**
+ * The one race of an entry that is a single atomic call, for which a brief budget has no hold. SQL waits before its commit, so that
+ * the duplicate meets the old rows. Any other call waits for its response. Undefined where that would show nothing.
+ */
+function onlyRaceOf(pair: PairOutline, specs: readonly RaceSpec[]): RaceSpec | undefined {
+  const calls = pair.calls[0]!;
+  const point = calls.find((one) => one.canHoldCommit && !one.isPoll && (one.isDurable || one.mayWrite));
+  if (point === undefined) return calls.some(hidesRaces) ? undefined : specs.find(({ isEquivalent }) => !isEquivalent);
+  return (
+    specs.find((one) => one.point === point && one.action === 'hold-commit') ?? {
+      ...specOf(pair, 0, { held: 0, point, action: 'hold-commit' }),
+      ...priorityOf(null),
+    }
+  );
+}
+
+/** The first pair of a subject is that with its duplicate. It gets a race under every budget, if any hold fits. */
+function specsWithOwnRace(pairs: readonly PairOutline[]): readonly RaceSpec[] {
+  const specs = specsOfPairs(pairs).map((spec): RaceSpec => ({ ...spec, isOwnRace: isOwnRace(spec) }));
+  const own = specs.filter((spec) => spec.isOwnRace);
+  const [first] = pairs;
+  if (first === undefined || first.isOfReader || own.some(({ whenBrief }) => !whenBrief?.isEquivalent)) return specs;
+  const only = onlyRaceOf(first, own);
+  if (only === undefined) return specs;
+  return [
+    ...specs.filter((spec) => spec !== only),
+    { ...only, isOwnRace: true, whenBrief: priorityOf(ONLY_RACE_RANK) },
+  ];
+}
 
 /** Leaves out a pair that has no time or no state. @param least so many are learnt whatever the time is */
 export async function learnPairs(context: Context, pairs: AsyncIterable<Pair> | Iterable<Pair>, least = 0) {
@@ -69,6 +112,6 @@ export const pairRaces: Kind<RaceSpec, { pairs: readonly Orders[] }> = {
       context.log.leaveOut(`races between the statements of "${brief(call)}"`, NO_HOLD_FITS);
     return { pairs: await learnPairs(context, context.subject.pairs(context.plain, context.sampler), 1) };
   },
-  plan: ({ pairs }) => specsOfPairs(pairs),
+  plan: ({ pairs }) => specsWithOwnRace(pairs),
   caseOf: (spec, context, { pairs }) => raceOf(context, pairs[spec.pair]!, spec),
 };

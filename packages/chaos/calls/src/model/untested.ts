@@ -8,7 +8,7 @@ export type Obstacle = Cause;
 
 type Cause =
   | { readonly cause: 'never-succeeded'; readonly statuses: readonly number[] }
-  | { readonly cause: 'stream' | 'too-large' | 'no-change' | 'only-files' | 'no-call' | 'command-unseen' }
+  | { readonly cause: 'stream' | 'too-large' | 'no-change' | 'only-files' | 'no-call' | 'no-race' | 'command-unseen' }
   | { readonly cause: 'status-differs' | 'stopped-replaying'; readonly response: string }
   | { readonly cause: 'replay-differs'; readonly own: string; readonly replayed: string; readonly error: string }
   | {
@@ -46,6 +46,7 @@ export function obstacleOf(thrown: unknown): Obstacle {
 
 const SKIP = 'Add it to "traffic.skip", or write an operation for it.';
 const RESTART = 'If the server keeps this in memory, turn its cache off or set "traffic.restartOnRewind".';
+export const IN_TRANSACTION = 'Send its statements one by one, or call its procedure inside a transaction';
 const LIMITS = 'Turn rate limits off, and let tokens outlast the run.';
 
 export function explain(obstacle: Obstacle): { readonly why: string; readonly fix: string } {
@@ -71,6 +72,11 @@ export function explain(obstacle: Obstacle): { readonly why: string; readonly fi
       };
     case 'no-call':
       return { why: 'it makes no call that every replay has', fix: SKIP };
+    case 'no-race':
+      return {
+        why: 'no race could hold it inside its transaction, which reaches the server as one call',
+        fix: `${IN_TRANSACTION}, or add it to "traffic.skip".`,
+      };
     case 'status-differs':
       return { why: `a replay got another response: ${obstacle.response}`, fix: `${RESTART} ${LIMITS}` };
     case 'replay-differs':

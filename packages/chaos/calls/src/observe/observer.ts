@@ -66,7 +66,6 @@ export class Observer implements Follower {
   readonly #instruments: Instruments;
   readonly #stores: OwnStores;
   readonly #since: Since | undefined;
-  readonly #endsAtMs: number;
   readonly #seen: Seen[] = [];
   /** The processes that run tests, or that call a store. Any other is a proxy or a mock that the tests have started. */
   readonly #ofApplication = new Set<number>();
@@ -76,16 +75,13 @@ export class Observer implements Follower {
   #reads: { readonly test: string; readonly endpoint: string }[] = [];
   /** The endpoint of the last write of the present test, whose work may go on. */
   #lastWrite: string | undefined;
-  #hasWrite = false;
   #ended = 0;
 
-  /** @param observesMs the run ends after this time, once it has shown a write */
-  constructor(instruments: Instruments, stores: OwnStores, since: Since | undefined, observesMs: number) {
+  constructor(instruments: Instruments, stores: OwnStores, since: Since | undefined) {
     this.calls = new CallLog(instruments.recorder.tap, instruments.run.cluster.clock);
     this.#instruments = instruments;
     this.#stores = stores;
     this.#since = since;
-    this.#endsAtMs = performance.now() + observesMs;
   }
 
   readonly on: NonNullable<Follower['on']> = {
@@ -138,10 +134,6 @@ export class Observer implements Follower {
     // A folder there mostly has a random name, so another worker gets another one.
     const isTemporary = dirname(path).startsWith(tmpdir() + sep);
     if (this.#test !== undefined && !isTemporary && this.#openFixtures === 0) this.#test.writesFiles = true;
-  }
-
-  isLate(): boolean {
-    return this.#hasWrite && performance.now() > this.#endsAtMs;
   }
 
   wants(announced: Announced): boolean {
@@ -240,7 +232,6 @@ export class Observer implements Follower {
     }
     if (isRead) this.#reads = [...reads, { test, endpoint }].slice(-MOST_READS);
     else this.#lastWrite = endpoint;
-    this.#hasWrite ||= !isRead && !isRefused && !lacksResponse(invocation);
     if (this.#test !== undefined && !isShared) this.#test.hasRequest = true;
     this.#since?.note({ kind: isRefused ? 'refusal' : 'request', endpoint });
   }

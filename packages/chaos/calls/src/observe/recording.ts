@@ -7,7 +7,7 @@ import { type Endpoint, obstacleIn, Traffic } from '../plan/endpoints.ts';
 import { Usage } from '../plan/noise.ts';
 import { type Observed, plannedPath, type Untestable } from '../plan/observed.ts';
 import { Paths } from '../plan/paths.ts';
-import { isTimed, type Selection, timeLimitOf } from '../plan/selection.ts';
+import { isTimed, type Selection } from '../plan/selection.ts';
 import { samplesOfTraffic } from '../plan/traffic-samples.ts';
 import { TrafficRecorder } from '../recording/record.ts';
 import { Timeline } from '../rewind/timeline.ts';
@@ -33,7 +33,7 @@ export async function withRecording<Result>(
 ): Promise<Result> {
   const { application, run, log, recorder, stores } = instruments;
   const timeline = await Timeline.open(application, run.cluster);
-  const source = new TrafficRecorder(run, application, { ms: timeLimitOf(selection).observesMs });
+  const source = new TrafficRecorder(run, application);
   const tellLeftOut = (): void => {
     for (const { what, why } of timeline.leftOut) log.leaveOut(what, why);
   };

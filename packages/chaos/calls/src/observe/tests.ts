@@ -28,8 +28,6 @@ export interface ObservedTests extends Pick<Observer, 'tests' | 'dials' | 'copy'
   readonly result: TestsResult;
   /** The reason why endpoints may be missing. */
   readonly whyFailed: string | undefined;
-  /** The time was over before the last test. */
-  readonly isCutShort: boolean;
 }
 
 export const someOf = (names: readonly string[]): string =>
@@ -37,7 +35,6 @@ export const someOf = (names: readonly string[]): string =>
 
 interface Options {
   readonly since: Since | undefined;
-  readonly observesMs: number;
   /** The folder of the logs, as a user finds it. */
   readonly logs: string;
   /** How often the command has run, with this time. */
@@ -50,11 +47,11 @@ interface Options {
 export async function observeTests(
   worker: Worker,
   given: Given,
-  { since, observesMs, logs, runs, guesses }: Options,
+  { since, logs, runs, guesses }: Options,
 ): Promise<ObservedTests> {
   const { application, run, outside, log } = worker.instruments;
   const stores = await worker.freshStores();
-  const observer = new Observer(worker.instruments, stores, since, observesMs);
+  const observer = new Observer(worker.instruments, stores, since);
   const command = new TestRun(worker.server, stores, observer);
   const observe = () => observer.calls.during(command.pauses({ ...given, isObserving: true }).next());
   // The workers get the answers that the providers give now.
@@ -104,7 +101,6 @@ export async function observeTests(
     names: [...new Set(all.map(({ endpoint }) => endpoint))],
     result,
     whyFailed: failure && `${failure}, so endpoints may be missing. ${advice}`,
-    isCutShort: exit === undefined,
   };
 }
 

@@ -9,7 +9,7 @@ import type { Path, Paths } from './paths.ts';
 /** The parts of a result that no case changes. */
 export interface Planned {
   readonly endpoint: Pick<EndpointResult, 'name' | 'requests'>;
-  /** The tool has only guessed that this function is an entry, so a run may pass without its verdict. */
+  /** The tool has only guessed that this function is an entry. */
   readonly isGuessed?: boolean;
   readonly path?: Pick<PathResult, 'id' | 'effect' | 'request' | 'requests'>;
 }

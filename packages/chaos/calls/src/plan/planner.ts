@@ -72,8 +72,7 @@ export class Planner {
       return named.filter(({ result }) => [result.id, result.name].includes(selection.only));
     const distinct = specs.filter(({ isEquivalent }) => !isEquivalent);
     const chosen = groupsOf(distinct, ({ quota }) => quota?.of ?? '').flatMap((same) => this.#withinQuota(same));
-    const fallback = chosen.length === 0 && specs.find(({ isFallback }) => isFallback);
-    return named.filter(({ spec }) => spec === fallback || spec.isAlways || chosen.includes(spec));
+    return named.filter(({ spec }) => spec.isAlways || chosen.includes(spec));
   }
 
   #withinQuota(specs: readonly CaseSpec[]): readonly CaseSpec[] {

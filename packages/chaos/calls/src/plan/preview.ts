@@ -19,7 +19,7 @@ interface Options {
 }
 
 export const NO_CASE = 'no case would run; the list of endpoints has the cause for each';
-const NO_RACE = 'no race, since it makes one atomic call; "calls" tests it with faults';
+const WITHOUT_CASE = 'no case, since none could hold or fail one of its calls';
 
 /** A plan as the lines of `--try`, with the number of its cases. */
 export function previewOf(observed: Observed, plan: Plan, options: Options) {
@@ -31,7 +31,7 @@ export function previewOf(observed: Observed, plan: Plan, options: Options) {
     if (path === undefined) return obstacle ? `untested: ${options.whyUntested(obstacle)}` : 'not replayed in time';
     const own = jobs.filter((job) => job.path === path);
     const forecast = sumOf(own.map((job) => job.forecast));
-    if (forecast.cases === 0) return NO_RACE;
+    if (forecast.cases === 0) return WITHOUT_CASE;
     if (path.sample.test === undefined) return `${describeForecast(forecast)}; ${path.effect}`;
     const partners = own.flatMap(({ sample, pairings, borrowings }) => [
       ...pairings.map(({ alternatives: [one] }) => (one!.first === sample ? one!.second : one!.first)),

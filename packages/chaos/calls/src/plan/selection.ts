@@ -3,9 +3,7 @@ import type { Changes } from '../changes/changes.ts';
 import type { Suite } from '../kinds/kind.ts';
 import { matchesEndpoint } from '../recording/routes.ts';
 
-const QUICK_MS = { observation: 60_000, cases: 30_000 };
-/** A slow start may have used up the time of `--for`. */
-const LEAST_OBSERVATION_MS = 5_000;
+const QUICK_MS = 30_000;
 
 /** The part of the paths that one experiment tests, as the command line chooses it. */
 export interface Selection {
@@ -34,9 +32,8 @@ export const isOfPart = ({ part }: Selection, endpoint: string): boolean =>
 /** Whether it tests only as much as its time allows. */
 export const isTimed = ({ isQuick, endsAtMs }: Selection): boolean => isQuick === true || endsAtMs !== undefined;
 
+/** It bounds only the cases. The observation always runs to its end, since the totals count the whole suite. */
 export interface TimeLimit {
-  /** After this time the observation ends. */
-  readonly observesMs: number;
   /** Called when the observation has ended. */
   budgetMs(): number;
   /** The user has named the time of the whole run. Otherwise a path that has begun runs to its end. */
@@ -44,11 +41,9 @@ export interface TimeLimit {
 }
 
 export function timeLimitOf({ isQuick, endsAtMs }: Selection): TimeLimit {
-  if (isQuick && endsAtMs === undefined) return { observesMs: QUICK_MS.observation, budgetMs: () => QUICK_MS.cases };
-  const leftMs = (): number => (endsAtMs ?? Number.POSITIVE_INFINITY) - performance.now();
+  if (isQuick && endsAtMs === undefined) return { budgetMs: () => QUICK_MS };
   return {
-    observesMs: Math.max(LEAST_OBSERVATION_MS, leftMs() / 2),
-    budgetMs: leftMs,
+    budgetMs: () => (endsAtMs ?? Number.POSITIVE_INFINITY) - performance.now(),
     isStrict: endsAtMs !== undefined,
   };
 }

@@ -11,10 +11,10 @@ import { Tally } from './tally.ts';
 export const WARNING_EVENT = 'recording-warning';
 const IDLE_MS = 120_000;
 const TICK_MS = 100;
-const BOUNDS = { requests: 100_000, bytes: 256 * 2 ** 20, ms: Number.POSITIVE_INFINITY };
+const BOUNDS = { requests: 100_000, bytes: 256 * 2 ** 20 };
 
 /** The reason why a recording ended before its command. */
-type Stop = 'idle' | 'full' | 'late' | 'done' | { readonly thrown: unknown };
+type Stop = 'idle' | 'full' | 'done' | { readonly thrown: unknown };
 
 /** Runs the traffic through a proxy. The proxy serves on until `close`, since the application may call its own public address. */
 export class TrafficRecorder {
@@ -93,11 +93,10 @@ export class TrafficRecorder {
   #watch(): NodeJS.Timeout {
     const startMs = performance.now();
     return setInterval(() => {
-      const [nowMs, { lastMs, requests }] = [performance.now(), this.#tally];
+      const [nowMs, { lastMs }] = [performance.now(), this.#tally];
       this.#run.heartbeat?.();
       if (this.#traffic.run === 'manual') return;
       if (nowMs - Math.max(startMs, lastMs) > this.#traffic.idleTimeout) this.#stop('idle');
-      if (nowMs - startMs > this.#bounds.ms && requests > 0) this.#stop('late');
     }, TICK_MS);
   }
 
@@ -111,9 +110,7 @@ export class TrafficRecorder {
     if (warning !== undefined) this.#note(WARNING_EVENT, warning);
     if (this.#proxy.webSockets > 0)
       this.#note(caseEvents.leftOut, { what: 'the messages of WebSockets', why: 'they pass, and are not recorded' });
-    if (reason === 'late')
-      this.#note(caseEvents.leftOut, { what: `the traffic after request ${requests}`, why: 'the time was over' });
-    if (reason === 'late' || reason === 'full') return;
+    if (reason === 'full') return;
     for (const name of documentedWrites(this.#application))
       if (!routes.has(name) && !matchesEndpoint(this.#traffic.skip, name))
         this.#note(caseEvents.endpoint, { name, requests: 0, cases: 0, outcome: 'skipped', cause: 'no-traffic' });

@@ -17,6 +17,7 @@ test.each([
   ['one that time has left out', 'pass', [passed, skipped('no-time')], {}],
   ['no tested endpoint', 'inconclusive', [known, skipped('skip')], {}],
   ['no case', 'inconclusive', [skipped('no-case')], {}],
+  ['only faults in a bounded run', 'pass', [{ ...skipped('no-race'), cases: 2 }], {}],
   ['an empty shard', 'pass', [skipped('not-selected')], { part: otherPart }],
   [
     'a shard whose pattern matches nothing',

@@ -59,6 +59,9 @@ export const endpointsTested = (selection: Selection, source = 'traffic'): Check
         affected.names.includes(name) && !isKnown && cause !== 'skip' && cause !== 'no-case';
       if (!wanted.some(isDue)) return pass();
     }
+    // In a bounded run, a path without a race is skipped although its faults have run.
+    if (all.some(({ outcome, cause, cases }) => outcome === 'skipped' && cause === 'no-race' && cases > 0))
+      return pass();
     if (all.some(hasVerdict) || wanted.some(({ name, cause }) => cause !== 'skip' && !isOfPart(selection, name)))
       return pass();
     return inconclusive(

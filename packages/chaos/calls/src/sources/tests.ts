@@ -5,7 +5,6 @@ import { listUnknownWebhooks } from '../entries/webhooks.ts';
 import { Pool, workersOfMachine } from '../execute/pool.ts';
 import { Rounds } from '../execute/rounds.ts';
 import { TestWork } from '../execute/test-work.ts';
-import { NO_TIME } from '../harness/case-log.ts';
 import type { Instruments } from '../harness/instruments.ts';
 import { asAdvice } from '../harness/internal-error.ts';
 import { Since } from '../harness/since.ts';
@@ -19,7 +18,7 @@ import { countLoans } from '../plan/jobs.ts';
 import { MOST_LOANS } from '../plan/loans.ts';
 import { TestRequests } from '../plan/of-tests.ts';
 import { NO_CASE, previewOf } from '../plan/preview.ts';
-import { isTimed, type Selection, timeLimitOf } from '../plan/selection.ts';
+import { isTimed, type Selection } from '../plan/selection.ts';
 import { explainInTests, missedObstacle, WITHOUT_STORE } from '../sandbox/tests/wording.ts';
 import type { Worker } from '../sandbox/tests/worker.ts';
 import { FAILED_TESTS_EVENT } from './checks.ts';
@@ -100,13 +99,7 @@ async function observe(
   const { run, application } = instruments;
   const given = { only: selection.tests ?? [], startedAtMs };
   const since = selection.changes && new Since(instruments, selection.changes);
-  const options = {
-    since,
-    logs,
-    runs,
-    observesMs: timeLimitOf(selection).observesMs,
-    guesses: selection.suites.includes('races'),
-  };
+  const options = { since, logs, runs, guesses: selection.suites.includes('races') };
   const beganMs = instruments.recorder.nowMs;
   const observed = await pool.whileBusy(first, () => observeTests(first, given, options));
   const { result, dials, names, observations } = observed;
@@ -137,7 +130,7 @@ async function observe(
   return { observed, work, rounds, plansOnTheWay: dials.count > 0 || isTimed(selection) };
 }
 
-function affectedIn({ observations, whyFailed, isCutShort }: ObservedTests, since: Since): ReadonlySet<string> {
+function affectedIn({ observations, whyFailed }: ObservedTests, since: Since): ReadonlySet<string> {
   const mayWrite = observations.filter(({ isRead, statements }) => !isRead || statements.summary !== '');
   const writes = mayWrite.filter((one) => hasSucceeded(one) && one.statements.summary !== '');
   since.conclude([...new Set(writes.map(({ endpoint }) => endpoint))]);
@@ -145,7 +138,7 @@ function affectedIn({ observations, whyFailed, isCutShort }: ObservedTests, sinc
     mayWrite.map(({ endpoint, reads }) => ({ endpoint, uses: reads })),
     since.selects,
   );
-  since.report([...affected], whyFailed === undefined && !isCutShort);
+  since.report([...affected], whyFailed === undefined);
   return affected;
 }
 
@@ -198,7 +191,7 @@ function conclude(instruments: Instruments, { observed, work }: Stages, selectio
   const { log, run } = instruments;
   const { schedule, planned } = work;
   const { coverage } = schedule;
-  const { result, whyFailed, isCutShort, observations, names } = observed;
+  const { result, whyFailed, observations, names } = observed;
   const { rows } = planned.plan;
   const hasCalls = observations.some(({ statements }) => statements.touches.length > 0 || statements.summary !== '');
   const changesNothing = rows.some(
@@ -221,12 +214,11 @@ function conclude(instruments: Instruments, { observed, work }: Stages, selectio
     const { what, why } = leftOutFor(result.withoutRequest);
     log.leaveOut(what, why);
   }
-  if (isCutShort) log.leaveOut('the later tests', NO_TIME);
   if (whyFailed !== undefined) {
     log.record(FAILED_TESTS_EVENT, { why: whyFailed });
     log.record(caseEvents.partial, { what: 'the requests of failed tests' });
   }
-  if (!isTimed(selection) && !selection.tests?.length && typeof run.selection !== 'object') {
+  if (!selection.tests?.length && typeof run.selection !== 'object') {
     listUnknownWebhooks(instruments, names);
     listUnknownEntries(instruments, names);
   }

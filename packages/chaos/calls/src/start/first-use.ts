@@ -124,7 +124,6 @@ export const specOfFirstUse = <Spec extends CaseSpec>(use: FirstUse, spec: Spec)
   call: `(first use) ${spec.call}`,
   quota: quotaOfStarts(nounOf(use.context), startMsOf(use), use.context.budget),
   whenBrief: {},
-  isFallback: false,
 });
 
 /** Names its findings apart from those of later requests. */

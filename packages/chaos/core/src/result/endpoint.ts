@@ -14,7 +14,7 @@ const outcomeFields = {
   requests: z.number(),
   cases: z.number(),
   outcome: z.enum(['passed', 'failed', 'untested', 'skipped']),
-  /** A kind, such as `status-differs`. Of a skipped one: `skip`, `not-selected`, `no-time`, `cut-short`, `no-case` or `no-traffic`. */
+  /** A kind, such as `status-differs`. Of a skipped one: `skip`, `not-selected`, `no-time`, `cut-short`, `no-case`, `no-race` or `no-traffic`. */
   cause: z.string().optional(),
   why: z.string().optional(),
   fix: z.string().optional(),
@@ -33,6 +33,8 @@ const pathSchema = z.strictObject({
   ...outcomeFields,
   /** Present where the time has sufficed only for some suites of the run. */
   suites: z.array(z.string()).optional(),
+  /** The project's own tests whose requests its cases have sent. */
+  tests: z.array(z.string()).optional(),
   /** The other requests of its cases. */
   partners: z.array(z.strictObject({ endpoint: z.string(), path: z.string().optional() })).optional(),
 });
@@ -70,6 +72,7 @@ const precedence = [
   'passed',
   'no-time',
   'cut-short',
+  'no-race',
   'no-case',
   'skip',
   'not-selected',
@@ -84,7 +87,7 @@ export function endpointFrom(
   paths: PathResult[],
 ): EndpointResult {
   const deciding = paths.filter(({ isKnown }) => !isKnown || !paths.some(hasVerdict));
-  const { id, effect, request, suites, partners, ...worst } = deciding.sort((a, b) => rankOf(a) - rankOf(b))[0]!;
+  const { id, effect, request, suites, tests, partners, ...worst } = deciding.sort((a, b) => rankOf(a) - rankOf(b))[0]!;
   return { name, ...worst, requests, cases: paths.reduce((sum, { cases }) => sum + cases, 0), paths };
 }
 

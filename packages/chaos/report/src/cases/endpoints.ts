@@ -17,6 +17,7 @@ const skipWords: Readonly<Record<string, string>> = {
   'not-selected': 'not selected',
   'no-time': 'left out for lack of time',
   'cut-short': 'left out, since the run ended early',
+  'no-race': 'without a race',
   'no-case': 'without a case',
   'no-traffic': 'never reached by the traffic',
 };

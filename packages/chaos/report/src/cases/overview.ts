@@ -53,7 +53,7 @@ const isBounded = (result: ChaosTestResults): boolean => detailsOf(result).some(
 const suitesOf = (id: string): readonly string[] => namesBehind(id).map((name) => name.split('/')[0]!);
 
 const lacksSuite = ({ cause, suites }: Unit, suite: string): boolean =>
-  cause === 'no-time' || cause === 'cut-short' || suites?.includes(suite) === false;
+  cause === 'no-time' || cause === 'cut-short' || cause === 'no-race' || suites?.includes(suite) === false;
 
 /** Whether this suite has run on each path of an endpoint, in every experiment that has it. */
 function hasRun(result: ChaosTestResults, suite: string, endpoint: EndpointResult): boolean {

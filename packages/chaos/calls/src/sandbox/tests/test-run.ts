@@ -60,7 +60,7 @@ export interface Follower extends Pick<Handlers, 'dial' | 'write'> {
   /** The name that the test which begins now had in the observed run. A name may have a random part. */
   nameOf?(test: string): string;
   /** Ends the command, which then has no `exit`. */
-  isLate(): boolean;
+  isLate?(): boolean;
 }
 
 /** One run of the command of the tests. */
@@ -172,7 +172,7 @@ export class TestRun {
     if (this.#pause !== undefined) return;
     this.#server.instruments.run.heartbeat?.();
     if (performance.now() - this.#heardAtMs > this.#idleMs) this.#stopping.abort('idle');
-    if (this.#follower.isLate()) this.#stopping.abort('late');
+    if (this.#follower.isLate?.()) this.#stopping.abort('late');
     const isBeforeFirstTest = this.#checkpoints === undefined && !this.#hasEndedTest && this.#running === undefined;
     const dropped = isBeforeFirstTest && findDroppedAdapter();
     if (dropped) this.#stopping.abort(new Error(describeDropped(dropped)));

@@ -1,6 +1,6 @@
 import { type DatabaseSwitch, djangoDriverOf, SETTINGS_VARIABLE, type Stop, testedLibraries } from '@qflow/adapters';
 import { type LeftOut, messageOf } from '@qflow/core';
-import { explain, type Obstacle } from '../../model/untested.ts';
+import { explain, IN_TRANSACTION, type Obstacle } from '../../model/untested.ts';
 import type { Message } from './control.ts';
 import type { DroppedAdapter } from './dropped-adapter.ts';
 
@@ -159,6 +159,8 @@ export function explainInTests(obstacle: Obstacle): ReturnType<typeof explain> {
       return { why, fix: `Add a test in which it changes something. If it stores nothing, ${SKIP}.` };
     case 'too-large':
       return { why: 'its body is a stream, or too large to be repeated', fix };
+    case 'no-race':
+      return { why, fix: `${IN_TRANSACTION}, or ${SKIP}.` };
     case 'stream':
     case 'no-call':
     case 'unseen':

@@ -29,10 +29,9 @@ async function withMoments<Result>(instruments: Instruments, use: (moments: read
 /** Tests each command in the states that written operations leave. */
 export function testCommands(instruments: Instruments, selection: Selection): Promise<void> {
   const { run, log, application, commands, recorder } = instruments;
-  const coverage = new Coverage(
-    log,
-    run.baseline && new KnownTraffic(run.baseline, commands.names.map(titleOfCommand), isTimed(selection)),
-  );
+  const isBounded = isTimed(selection);
+  const known = run.baseline && new KnownTraffic(run.baseline, commands.names.map(titleOfCommand), isBounded);
+  const coverage = new Coverage(log, { known, isBounded });
   function test(moments: readonly Moment[]): Promise<void> {
     const deadline = new Deadline(recorder, coverage, timeLimitOf(selection));
     const filter = new Filter(selection, run.selection);
