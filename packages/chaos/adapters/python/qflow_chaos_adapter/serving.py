@@ -9,10 +9,7 @@ from . import tool
 T = TypeVar("T")
 
 
-class _Renamed(TypedDict, total=False):
-
-
-class Route(_Renamed):
+class Route(TypedDict):
     template: str
     params: dict[str, str]
 

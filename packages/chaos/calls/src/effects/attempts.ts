@@ -19,7 +19,9 @@ export function recordsAttempt(pair: LinePair, whole: readonly Line[], calls: re
   if (!isNewRow)
     return (
       fact.kind !== 'removed' &&
-      paths.every((path) => isTime(path) || isNamedNote(path) || isNamedAttempts(path) || (isNamed && !isNamedAmount(path)))
+      paths.every(
+        (path) => isTime(path) || isNamedNote(path) || isNamedAttempts(path) || (isNamed && !isNamedAmount(path)),
+      )
     );
 
   const isReferredTo = whole.some(

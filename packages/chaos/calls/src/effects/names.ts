@@ -19,7 +19,9 @@ const attempts = anyOf(
 );
 const queue = anyOf('queues?|jobs?|tasks?|outbox|streams?|pending|todo');
 const payment = anyOf('charges?|pay(ments?|outs?)?|captures?|debits?|transfers?|withdrawals?|refunds?|purchases?');
-const offer = anyOf('intents?|sessions?|quotes?|tax\\w*|rates?|estimates?|preview|prices?|products?|plans?|links?|methods?|validate|check|scores?');
+const offer = anyOf(
+  'intents?|sessions?|quotes?|tax\\w*|rates?|estimates?|preview|prices?|products?|plans?|links?|methods?|validate|check|scores?',
+);
 const note = endsIn(
   'attempts?( ?(made|count))?|retries|retry ?count|tries|deliveries|(last)?errors?|version|rev|revision|lease( \\w+)?|' +
     '(locked|claimed|leased) ?(by|at|until)|worker ?(id)?|next ?(attempt|try|retry)( \\w+)?',
@@ -64,10 +66,13 @@ export const isNamedQueue = ({ subject }: Fact): boolean => queue.test(wordsOf(s
 export function isNamedPayment({ subject, fields, store }: Fact): boolean {
   const path = wordsOf(subject.replace(/^\S+ [^/]*/, ''));
   const form = new URLSearchParams(fields.get('body')?.join());
-  const valueOf = (name: string) => fields.get(`body.${name}`)?.join() ?? form.get(name);
-  if (/(confirm|capture)$/.test(path) ? /pay|intent/.test(path) : valueOf('confirm')?.toLowerCase() === 'true') return true;
+  const sent = (name: string) => fields.get(`body.${name}`)?.join() ?? form.get(name);
+  if (/(confirm|capture)$/.test(path) ? /pay|intent/.test(path) : sent('confirm')?.toLowerCase() === 'true')
+    return true;
   if (offer.test(path) || message.test(wordsOf(`${store?.service} ${subject}`))) return false;
-  return payment.test(path) || [...fields.keys(), ...form.keys()].some((name) => /\b(amount|cents)\b/.test(wordsOf(name)));
+  return (
+    payment.test(path) || [...fields.keys(), ...form.keys()].some((name) => /\b(amount|cents)\b/.test(wordsOf(name)))
+  );
 }
 
 export const isNamedAmount = (path: string): boolean => amount.test(wordsOf(path));

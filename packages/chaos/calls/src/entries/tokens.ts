@@ -25,7 +25,8 @@ export function tokensIn(value: unknown, name = '', depth = 0): readonly string[
 /** The value of a cookie, unless the header only deletes it. */
 function valueOfCookie(header: string): readonly string[] {
   const [, name = '', value = ''] = /^([^=;]*)="?([^;"]*)/.exec(header) ?? [];
-  const hasExpired = /;\s*max-age=(0|-)/i.test(header) || Date.parse(/expires=([^;]*)/i.exec(header)?.[1] ?? '') < Date.now();
+  const hasExpired =
+    /;\s*max-age=(0|-)/i.test(header) || Date.parse(/expires=([^;]*)/i.exec(header)?.[1] ?? '') < Date.now();
   return value === '' || hasExpired || harmlessName.test(name) ? [] : [value];
 }
 

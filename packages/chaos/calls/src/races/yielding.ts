@@ -14,7 +14,12 @@ import { isAmong } from '../trace/point.ts';
 import { verbOf } from '../trace/statement.ts';
 import type { Expected } from './oracle.ts';
 
-export function hasYielded(entries: readonly Entry[], lane: number, steps: readonly Step[], expected: Expected): boolean {
+export function hasYielded(
+  entries: readonly Entry[],
+  lane: number,
+  steps: readonly Step[],
+  expected: Expected,
+): boolean {
   const calls = steps.flatMap((step) => (step.lane === lane && step.call) || []);
   const { lacksResponse, bringsWork, name } = entries[lane]!;
   if (!lacksResponse || calls.some(verbOf)) return false;

@@ -58,6 +58,7 @@ export function adviceToIgnore(sighting: Sighting): string | undefined {
   const { alarm, subject } = sighting;
   const { mismatch } = alarm;
   if (mismatch === undefined || alarm.rule === 'both-accepted' || brokenReadIn(alarm)) return undefined;
+  if (alarm.rule === 'half-done' && alarm.payment) return undefined;
   const unsent = subject?.allReads?.flatMap(({ touches = [] }) => touches) ?? [];
   const mayShow = (line: Line): boolean => isRead(line) || isAmong(line.fact.subject, unsent);
   const ways = alarm.rule === 'half-done' ? [mismatch, { missing: [], extra: alarm.left }] : [mismatch];
