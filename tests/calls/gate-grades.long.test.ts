@@ -5,17 +5,13 @@ import { withPostgres } from './run.ts';
 vi.setConfig({ testTimeout: 600_000 });
 
 describe('the grade of a finding', withPostgres, () => {
-  test('two successes that leave right data say so, and only warn for a DELETE', async () => {
-    const { endpoints, failuresAt, gradesAt, said } = await application(
-      'races',
-      'leaveTwice',
-      'deleteTwice',
-      'ticket',
-    ).run(twin);
+  test('two deletions that leave right data are a note, under any method', async () => {
+    const { status, endpoints, gradesAt, said } = await application('races', 'leaveTwice', 'deleteTwice', 'ticket').run(
+      twin,
+    );
 
-    expect(failuresAt('POST /leave')).toMatchObject([{ title: expect.stringContaining('the data is right') }]);
-    expect(failuresAt('POST /leave')[0]?.consequence).not.toBe('data');
-    expect(said).not.toContain('Wrong data');
+    expect([status, said]).toEqual([0, expect.stringContaining('the data is right')]);
+    expect(gradesAt('POST /leave')).toEqual(['warning']);
     expect(gradesAt('DELETE /booking')).toEqual(['warning']);
     expect(endpoints['POST /admit']).toBe('passed');
   });

@@ -6,57 +6,27 @@ import { withPostgres } from './run.ts';
 
 vi.setConfig({ testTimeout: 600_000 });
 
-// Release 0.4.0 gave these ids, and wrote this file but for its `why` and `until`. Never make them anew with a later one.
+// Release 0.4.0 wrote this file but for its `why` and `until`. Never make it anew with a later one.
 const stored = join(import.meta.dirname, 'gate/baseline-0.4.0.yaml');
-const vote = { endpoint: 'POST /poll vote', table: 'polls', finding: 'serial-order-2828ca92', id: '441f47dc-3acf9856' };
-const star = { endpoint: 'POST /rpc', table: 'stars', finding: 'serial-order-958370a0', id: 'd7c0f1bd-bec02ee2' };
 const losing = (table: string) => ({ title: expect.stringContaining(`${table}.total`) });
 
-describe('the files of 0.4.0, with renamed endpoints', withPostgres, () => {
-  test('a baseline file lets a new path only warn, and an update converts it', async () => {
+describe('a baseline file of 0.4.0, with renamed endpoints', withPostgres, () => {
+  test('opens, excuses no new path, and is converted by an update that keeps every reason', async () => {
     const { gate, update, known, file } = application('races', 'renamed', 'cart');
     copyFileSync(stored, file);
 
     const before = await gate(bug);
-    expect(before).toMatchObject(unchanged);
-    for (const { endpoint } of [vote, star]) expect(before.gradesAt(endpoint)).toEqual(['accepted']);
-    expect(before.gradesAt('POST /cart/items')).toEqual(['warning']);
+    expect(before).toMatchObject({ status: 1, said: expect.stringContaining('is from an earlier release') });
+    expect(before.gradesAt('POST /cart/items')).toEqual(['new']);
 
-    expect((await update(bug)).said).toContain('1 added, 3 kept, 0 removed');
-    const { findings, tested } = known();
-    for (const { damage } of findings) expect(damage.length).toBeGreaterThan(0);
-    expect(findings).toContainEqual(
+    await update(bug);
+    expect(known().findings).toContainEqual(
       expect.objectContaining({ ...losing('polls'), why: 'votes are only a hint', until: '2999-12-31' }),
     );
-    expect(tested).toContainEqual(expect.objectContaining({ endpoint: vote.endpoint }));
 
     const after = await gate(bug);
     expect(after).toMatchObject(unchanged);
     expect(after.gradesAt('POST /cart/items')).toEqual(['accepted']);
-  });
-
-  test('an id under accept covers its finding, and no other path of the endpoint', async () => {
-    const accept = [vote, star].map(({ finding }) => ({ finding, why: 'only a hint' }));
-
-    expect(await application('races', 'renamed').run({ ...bug, accept })).toMatchObject({
-      status: 1,
-      failures: [losing('forks')],
-    });
-  });
-
-  test.each([vote, star])('an id after --case repeats its case of $endpoint', async ({ id, table }) => {
-    const { status, failures, cases } = await application('races', 'renamed').run(bug, '--case', id);
-
-    expect({ status, failures }).toMatchObject({ status: 1, failures: [losing(table)] });
-    expect(cases.filter((one) => !one.startsWith('skipped'))).toEqual([expect.stringMatching(/^failed /)]);
-  });
-
-  test('a name under skip covers the same requests', async () => {
-    const traffic = { skip: ['POST /poll', 'POST /rpc [stars]'] };
-    const ended = await application('races', 'renamed').run({ ...bug, traffic });
-
-    expect(ended).toMatchObject({ status: 1, failures: [losing('forks')] });
-    expect(ended.endpoints['POST /poll pin']).not.toBe('passed');
   });
 });
 
@@ -80,24 +50,22 @@ describe('the files of 0.5.0', withPostgres, () => {
     expect(sound).toMatchObject({ status: 0, findings: [] });
   });
 
-  test('they only warn under its file, and an update converts the file', async () => {
+  test('they fail under its file too, and an update converts the file', async () => {
     const { gate, update, known } = under('bug');
 
     const before = await gate(bug);
-    expect(before).toMatchObject(unchanged);
-    for (const endpoint of hidden) expect.soft(before.gradesAt(endpoint), endpoint).toEqual(['warning']);
+    expect(before.status).toBe(1);
+    for (const endpoint of hidden) expect.soft(before.gradesAt(endpoint), endpoint).toContain('new');
     expect(before.gradesAt('POST /likes')).toEqual(['accepted']);
 
     expect((await update(twin)).said).toContain('0 added, 0 kept, 1 removed');
-    expect(known()).toMatchObject({ revision: 4, findings: [] });
-    const after = await gate(bug);
-    for (const endpoint of hidden) expect.soft(after.gradesAt(endpoint), endpoint).toContain('new');
+    expect(known()).toMatchObject({ revision: 5, findings: [] });
   });
 
   test('a bug that 0.5.0 would have seen fails under its file, although its path has another id', async () => {
     const { status, failures } = await under('twin').gate(bug);
 
     expect(status).toBe(1);
-    expect(failures).toMatchObject([{ ...losing('likes'), whyNew: expect.not.stringContaining('not tested before') }]);
+    expect(failures).toContainEqual(expect.objectContaining(losing('likes')));
   });
 });

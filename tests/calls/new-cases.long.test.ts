@@ -19,35 +19,34 @@ const notes = (env: object, keys: object = {}, suite = 'calls') =>
     experiments: [suite],
   });
 
-const warningsIn = ([detail]: readonly ExperimentResult[]) => (detail!.warnings ?? []).flatMap(findingsOf);
+const failuresIn = ([detail]: readonly ExperimentResult[]) => detail!.checks.flatMap(findingsOf);
 
-describe('the kinds of case that traffic of 0.4.0 lacked', withPostgres, () => {
+describe('the kinds of case beyond one fault or race, under traffic', withPostgres, () => {
   test.each([
     ['series', 'no-recovery', 'requests in a row'],
     ['idle', 'crash', 'all idle connections'],
     ['logins', 'gave-up', 'refused the logins'],
     ['first-use', 'no-recovery', 'on a fresh deployment'],
-  ])('warn of the bug "%s", and fail no run', async (BUG, rule, event) => {
+  ])('fail the run for the bug "%s"', async (BUG, rule, event) => {
     const { status, details, endpoints, said } = await notes({ BUG }).run();
 
-    expect([status, endpoints], said).toEqual([0, { 'POST /notes': 'passed' }]);
-    expect(warningsIn(details), said).toContainEqual(
+    expect([status, endpoints], said).toEqual([1, { 'POST /notes': 'failed' }]);
+    expect(failuresIn(details), said).toContainEqual(
       expect.objectContaining({
-        id: expect.stringMatching(/^new-cases-/),
         cause: expect.stringContaining(rule),
         summary: expect.stringContaining(event),
       }),
     );
   });
 
-  test('warn of a read that turns an error into a 404, and its case alone fails with --fail-on warning', async () => {
+  test('fail a read that turns an error into a 404, and so does its case alone', async () => {
     const { run } = notes({ BUG: 'read' });
     const { status, details, said } = await run();
-    const [finding] = warningsIn(details);
-    expect([status, finding?.cause], said).toEqual([0, 'wrong-read: the read']);
+    const [finding] = failuresIn(details);
+    expect([status, finding?.cause], said).toEqual([1, 'wrong-read: the read']);
 
-    const again = await run('--case', finding!.cases[0]!, '--fail-on', 'warning');
-    expect([again.status, warningsIn(again.details)[0]?.id], again.said).toEqual([1, finding!.id]);
+    const again = await run('--case', finding!.cases[0]!);
+    expect([again.status, failuresIn(again.details)[0]?.id], again.said).toEqual([1, finding!.id]);
   });
 
   test('find nothing in the twin', async () => {
@@ -58,11 +57,13 @@ describe('the kinds of case that traffic of 0.4.0 lacked', withPostgres, () => {
     expect(details[0]!.waitsMs).toHaveProperty('rewind');
   });
 
-  test.each(['idle', 'none'])('leave the verdict of a server that cannot start twice (bug: %s)', async (BUG) => {
-    const { status, details, said } = await notes({ BUG, STARTS_ONCE: '1' }).run();
+  test.each([
+    ['idle', 1],
+    ['none', 0],
+  ])('judge a server that cannot start twice (bug: %s)', async (BUG, code) => {
+    const { status, said } = await notes({ BUG, STARTS_ONCE: '1' }).run();
 
-    expect(status, said).toBe(0);
-    expect(details[0]!.leftOut).toContainEqual(expect.objectContaining({ check: 'new-cases' }));
+    expect(status, said).toBe(code);
   });
 
   test.each([
@@ -71,7 +72,7 @@ describe('the kinds of case that traffic of 0.4.0 lacked', withPostgres, () => {
   ])('race two first uses (bug: %s)', async (BUG, rules) => {
     const { status, details, said } = await notes({ BUG }, {}, 'races').run('--all-cases');
 
-    expect([status, warningsIn(details).map(({ cause }) => cause?.split(':')[0])], said).toEqual([0, rules]);
+    expect([status, failuresIn(details).map(({ cause }) => cause?.split(':')[0])], said).toEqual([rules.length, rules]);
     expect(details[0]!.cases!.map(({ name }) => name).join(), said).toContain('(first use)');
   });
 
@@ -79,9 +80,7 @@ describe('the kinds of case that traffic of 0.4.0 lacked', withPostgres, () => {
     const { status, details, said } = await notes({ START_MS: '4100' }).run();
 
     expect(status, said).toBe(0);
-    expect(details[0]!.leftOut, said).toMatchObject([
-      { why: expect.stringContaining('a start takes'), check: 'new-cases' },
-    ]);
+    expect(details[0]!.leftOut, said).toMatchObject([{ why: expect.stringContaining('a start takes') }]);
   });
 
   test('are as many as --try expects, and those that the file rules out are listed', async () => {

@@ -70,12 +70,12 @@ test.for([
   expect(namesIn(ofFunctions), ofFunctions).toEqual([HONO, `function ${METHOD}`]);
 });
 
-test('a file names a function, and skips routes by their names in 0.5.0', async () => {
+test('a file names a function, and skips routes', async () => {
   const { cwd, run } = await entries(`${VITEST} handlers functions`, '1', '');
   const tests = {
     run: 'true',
     entries: ['Deliveries.book'],
-    skip: ['PUT /hono/items/*/order', 'POST /items/{id}/order'],
+    skip: ['PUT /hono/items/*/order', 'POST /koa/items/{id}/order'],
   };
   writeFileSync(join(cwd, 'chaos.json'), JSON.stringify({ target: { services: { db: 'postgres' }, tests } }));
 

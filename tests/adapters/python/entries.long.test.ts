@@ -70,25 +70,24 @@ test.for(twins)(
   },
 );
 
-test('guesses only warn, and leave out a factory, a save and a function that a request runs', async () => {
-  const { status, said, endpoints, warnings, tests } = await (await shop('Functions', '1')).run('races');
+test('guesses fail the run, and leave out a factory, a save and a function that a request runs', async () => {
+  const { status, said, endpoints, failures, tests } = await (await shop('Functions', '1')).run('races');
 
-  const guessed = ['give_back', 'take_or_refuse', 'take_async'].map((name) => `function shop.stock.${name}`);
-  expect(endpoints, said).toEqual(all('passed', 'POST /items/{item_id}/reserve', ...guessed));
-  expect([status, tests?.withoutRequest], said).toEqual([0, ['shop.tests.Functions.test_inner']]);
-  expect(warnings.map(({ excuse }) => excuse?.split('add: ')[1]).sort()).toEqual([
-    '--entry shop.stock.give_back',
-    '--entry shop.stock.take_async',
+  expect(endpoints, said).toEqual({
+    ...all('passed', 'POST /items/{item_id}/reserve', 'function shop.stock.take_or_refuse'),
+    ...all('failed', 'function shop.stock.give_back', 'function shop.stock.take_async'),
+  });
+  expect([status, tests?.withoutRequest], said).toEqual([1, ['shop.tests.Functions.test_inner']]);
+  expect(failures.map(({ excuse }) => excuse?.split('skip: ')[1]).sort()).toEqual([
+    '[function shop.stock.give_back]',
+    '[function shop.stock.take_async]',
   ]);
 });
 
-test('a guess fails with --fail-on error, and its twin passes', async () => {
-  const strictly = async (BUG: string) => (await shop('Functions.test_guessed', BUG)).run('--fail-on', 'error');
+test('the twin of a guess passes', async () => {
+  const { status, said } = await (await shop('Functions.test_guessed', '0')).run();
 
-  const broken = await strictly('1');
-  const sound = await strictly('0');
-
-  expect([broken.status, sound.status], broken.said + sound.said).toEqual([1, 0]);
+  expect(status, said).toBe(0);
 });
 
 test('a named function fails the run, `again` repeats it, and a misspelt name is told', async () => {
@@ -104,7 +103,7 @@ test('a named function fails the run, `again` repeats it, and a misspelt name is
   });
 });
 
-test('a new entry only warns under a baseline file of an earlier release', async () => {
+test('a new entry fails under a baseline file, also under that of an earlier release', async () => {
   const { cwd, run } = await shop('Functions.test_request Views.test_factory', '1');
   const baseline = ['races', '--baseline', 'known.yaml'];
   await run(...baseline, '--update-baseline', '--test', 'shop.tests.Functions');
@@ -113,7 +112,7 @@ test('a new entry only warns under a baseline file of an earlier release', async
 
   const current = await run(...baseline);
   writeFileSync(file, written.replace(/^( *revision:) \d+$/m, '$1 3'));
-  const earlier = await run(...baseline, '--fail-on', 'error');
+  const earlier = await run(...baseline);
 
-  expect([current.status, earlier.status], current.said + earlier.said).toEqual([1, 0]);
+  expect([current.status, earlier.status], current.said + earlier.said).toEqual([1, 1]);
 });

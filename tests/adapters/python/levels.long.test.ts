@@ -24,25 +24,27 @@ test('the same table with an amount is a ledger, and its three endpoints are one
   expect(said).toContain('Failed: 1 wrong data ·');
 });
 
-test('a 500 in a race is an error at its check, which fails only with --fail-on error and without a baseline file', async () => {
+test('a 500 in a race is an error at its check, which fails unless --fail-on wrong-data or a baseline file excuses it', async () => {
   const { run } = await library('lend');
   const baseline = ['--baseline', 'known.yaml'];
 
-  const warned = await run('races', ...baseline, '--update-baseline');
-  const failed = await run('races', '--fail-on', 'error');
-  const known = await run('races', '--fail-on', 'error', ...baseline);
+  const failed = await run('races');
+  const lenient = await run('races', '--fail-on', 'wrong-data');
+  await run('races', ...baseline, '--update-baseline');
+  const known = await run('races', ...baseline);
 
-  expect([warned.status, failed.status, known.status], failed.said + known.said).toEqual([0, 1, 0]);
+  expect([failed.status, lenient.status, known.status], failed.said + known.said).toEqual([1, 0, 0]);
+  expect(lenient.said).toContain('No wrong data: 1 error ·');
   expect(failed.result?.findings).toMatchObject([
-    { level: 'error', status: 'warning', places: { 0: { source: expect.stringContaining('# the check') } } },
+    { level: 'error', status: 'new', places: { 0: { source: expect.stringContaining('# the check') } } },
   ]);
   expect(failed.said).toContain('Insert with an upsert');
   expect(known.said).toContain('Passed: 1 known ·');
 });
 
-test('`again` fails for an error that only warns, and passes after a fix that changes the calls', async () => {
+test('`again` fails for an error, and passes after a fix that changes the calls', async () => {
   const { cwd, run, again } = await library('lend');
-  const { id } = (await run('races')).warnings[0]!;
+  const { id } = (await run('races')).failures[0]!;
 
   const before = again(id);
   const source = join(cwd, 'library.py');
@@ -54,7 +56,7 @@ test('`again` fails for an error that only warns, and passes after a fix that ch
   const after = again(id);
 
   expect([before.status, after.status], before.said + after.said).toEqual([1, 0]);
-  expect(after.said).toContain('All cases of its test run instead');
+  expect(after.said).toContain('All cases of its paths run next');
 });
 
 test('a lost update is shown at the read of its value, and not at a later test for existence', async () => {

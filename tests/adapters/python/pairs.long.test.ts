@@ -93,7 +93,7 @@ test.each(['staff', 'limit'])('`again` repeats the finding of %s', async (tests)
   expect([status, said]).toEqual([1, expect.stringContaining('Failed: 1 wrong data')]);
 });
 
-test('a new pair only warns under a baseline file of an earlier release', async () => {
+test('a new pair fails under a baseline file, also under that of an earlier release', async () => {
   const { cwd, run } = await library('staff', '1');
   const baseline = ['races', '--baseline', 'known.yaml'];
   // One test alone has no second login, so this file knows the path without its bug.
@@ -102,7 +102,7 @@ test('a new pair only warns under a baseline file of an earlier release', async 
 
   const current = await run(...baseline);
   writeFileSync(file, readFileSync(file, 'utf8').replace(/^( *revision:) \d+$/m, '$1 3'));
-  const earlier = await run(...baseline, '--fail-on', 'error');
+  const earlier = await run(...baseline);
 
-  expect([current.status, earlier.status], current.said + earlier.said).toEqual([1, 0]);
+  expect([current.status, earlier.status], current.said + earlier.said).toEqual([1, 1]);
 });

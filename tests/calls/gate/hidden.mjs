@@ -1,4 +1,4 @@
-// 0.5.0 could not see the bugs of these scenarios. Each is sound without BUG.
+// The baseline files of 0.5.0 lack the bugs of these scenarios. Each is sound without BUG.
 import { BUG, counterTable, raise, send, sql } from './shared.mjs';
 
 const ping = (_, id) => sql('update monitors set pings = pings + 1 where id = $1', id).then(() => [200]);

@@ -25,7 +25,7 @@ jobs:
       # Only a pull request has GITHUB_BASE_REF. Unlike npx, this path never downloads a package.
       - run: >-
           node_modules/.bin/qflow-chaos test ${GITHUB_BASE_REF:+--since "origin/$GITHUB_BASE_REF"}
-          --baseline chaos-baseline.yaml --fail-on error --report html,markdown,sarif --out results/chaos
+          --baseline chaos-baseline.yaml --report html,markdown,sarif --out results/chaos
           -- node --test
       - if: always() && hashFiles('results/chaos/report.md') != ''
         run: cat results/chaos/report.md >> "$GITHUB_STEP_SUMMARY"

@@ -145,7 +145,7 @@ describe.each<[string, string, RegExp, Program]>([
   [
     'a count of every attempt',
     'quotas',
-    /a refused request/,
+    /counts or logs attempts/,
     around(({ db, id }) => db.update('quotas', id, raising('used'))),
   ],
   ['an empty cart', 'carts', /a retry gives/, around(({ db, id }) => db.insert('carts', { id }))],

@@ -22,6 +22,6 @@ export const bothWon: Rule<'both-won'> = {
   diagnose: ({ alarm }, phrases) =>
     alarm.isDataRight ? { title: `${title(phrases)}, and the data is right`, consequence: 'other' } : {},
   isNote: ({ isHarmless }) => isHarmless,
-  traits: (sighting) => [...operationsOf(sighting), ...(sighting.alarm.isDataRight ? ['right data'] : [])],
+  traits: operationsOf,
   damage: (sighting) => atEach(sighting, { kind: 'extra success' }),
 };
