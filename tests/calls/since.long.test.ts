@@ -152,15 +152,18 @@ describe('--since beside requests', withPostgres, () => {
   });
 });
 
-test('--for ends tests that hang between two requests', withPostgres, async () => {
+test('--for observes the tests that follow the end of its time', withPostgres, async () => {
   const { edit, run } = repository('tests');
-  edit('orders.spec.mjs', "test('cancel'", "test('hangs', () => new Promise(() => {}));\ntest('cancel'");
+  edit(
+    'orders.spec.mjs',
+    "test('cancel'",
+    "test('waits', () => new Promise((end) => setTimeout(end, 6000)));\ntest('cancel'",
+  );
 
-  const ended = await run('races', '--for', '30s');
+  const ended = await run('races', '--for', '5s');
 
-  // The speed of the machine decides how many of the paths before the hang get their cases.
   expect(ended.status, ended.said).toBe(0);
-  expect(Object.keys(ended.endpoints).toSorted()).toEqual([CREATE, TIP]);
+  expect(Object.keys(ended.endpoints)).toEqual(expect.arrayContaining([CREATE, TIP, CANCEL]));
   expect(Object.values(ended.endpoints)).toContain('passed');
-  expect(ended.said).toContain('the later tests');
+  expect(ended.said).toContain('The observation has used up the time of --for');
 });

@@ -86,11 +86,18 @@ test('faults alone do not test a procedure, and one atomic statement gets its ra
 test.each([
   ['1', 'failed'],
   ['', 'passed'],
-])('a check and an insert in one query text are raced before their commit (BUG=%s)', async (bug, outcome) => {
-  const { said, endpoints } = await (await theatre(['text', 'transaction'], bug)).run();
+])(
+  'a check and an insert in one query text or function are raced before their commit (BUG=%s)',
+  async (bug, outcome) => {
+    const { said, endpoints } = await (await theatre(['text', 'transaction', 'function'], bug)).run();
 
-  expect(endpoints, said).toEqual({ 'POST /invitations/text': outcome, 'POST /invitations/transaction': outcome });
-});
+    expect(endpoints, said).toEqual({
+      'POST /invitations/text': outcome,
+      'POST /invitations/transaction': outcome,
+      'POST /invitations/function': outcome,
+    });
+  },
+);
 
 test.each([
   ['1', 'failed'],

@@ -74,10 +74,8 @@ function specsWithOwnRace(pairs: readonly PairOutline[]): readonly RaceSpec[] {
   if (first === undefined || first.isOfReader || own.some(({ whenBrief }) => !whenBrief?.isEquivalent)) return specs;
   const only = onlyRaceOf(first, own);
   if (only === undefined) return specs;
-  return [
-    ...specs.filter((spec) => spec !== only),
-    { ...only, isOwnRace: true, whenBrief: priorityOf(ONLY_RACE_RANK) },
-  ];
+  const raised = { ...only, isOwnRace: true, whenBrief: priorityOf(ONLY_RACE_RANK) };
+  return specs.includes(only) ? specs.with(specs.indexOf(only), raised) : [...specs, raised];
 }
 
 /** Leaves out a pair that has no time or no state. @param least so many are learnt whatever the time is */

@@ -49,6 +49,23 @@ describe('under a brief budget', () => {
     expect(shapesOf(chosen(pairRaces, request))).toEqual(['read stock', 'read prices', 'write stock', 'read users']);
   });
 
+  test.each([
+    ['an atomic statement', { canHoldCommit: true }, ['hold-commit']],
+    ['a stored function', { canHoldCommit: true, kind: 'read', isDurable: false, mayWrite: true }, ['hold-commit']],
+    ['an atomic call without a commit', { protocol: 'redis' }, ['hold']],
+    ['a procedure', { hasSeveralStatements: true }, []],
+  ] as const)('the own races of %s', (_, traits, actions) => {
+    const own = [{ ...calls('write stock')[0]!, shape: 'update stock set amount = ?', ...traits }];
+    const pairs = [{ ...outlineWith([]).pairs[0]!, calls: [own, own] }];
+    const all = pairRaces.plan({ ...outlineWith([]), pairs }).map((spec) => ({ spec }));
+
+    const specs = plannerFor()
+      .select(all)
+      .map(({ spec }) => spec);
+
+    expect(specs).toMatchObject(actions.map((action) => ({ action, isOwnRace: true })));
+  });
+
   test('errors go to the writes, and to the reads of written tables', () => {
     const errors = chosen(callFaults, request).filter(({ fault }) => fault === 'error');
 

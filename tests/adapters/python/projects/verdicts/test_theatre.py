@@ -12,6 +12,7 @@ create table guests (id serial primary key, name text);
 create procedure invite() language plpgsql as $$ begin
     if not exists (select from guests) then insert into guests (name) values ('critic'); end if;
 end $$;
+create function invite_once() returns void language plpgsql as $$ begin call invite(); end $$;
 insert into shows values (1, 1);
 """
 
@@ -43,7 +44,7 @@ def test_give():
     assert post("/gifts") == 201
 
 
-@pytest.mark.parametrize("way", ["text", "transaction", "procedure"])
+@pytest.mark.parametrize("way", ["text", "transaction", "function", "procedure"])
 def test_invite(way):
     assert post(f"/invitations/{way}") == 204
 

@@ -72,6 +72,11 @@ def invite_in_own_transaction():
     return invite_with(f"begin; {INVITE} commit;")
 
 
+@app.post("/invitations/function")
+def invite_by_function():
+    return invite_with(f"{WAIT_FOR_OTHERS} select invite_once()")
+
+
 @app.post("/invitations/procedure")
 def invite_by_procedure():
     return invite_with("call invite()")
