@@ -58,9 +58,9 @@ describe('the kinds of case beyond one fault or race, under traffic', withPostgr
   });
 
   test.each([
-    ['idle', 1],
+    ['idle', 3],
     ['none', 0],
-  ])('judge a server that cannot start twice (bug: %s)', async (BUG, code) => {
+  ])('leave a server open that crashes and cannot start twice, and pass its twin (bug: %s)', async (BUG, code) => {
     const { status, said } = await notes({ BUG, STARTS_ONCE: '1' }).run();
 
     expect(status, said).toBe(code);

@@ -29,7 +29,7 @@ export interface TracedCall {
   readonly database?: string;
   /** Of a publish: the queue that keeps its message for a time, and then passes it on. */
   readonly delayedIn?: string;
-  /** It purges or deletes a queue or an exchange, so no consumer awaits it. Up to 0.5.0 it was no call. */
+  /** It purges or deletes a queue or an exchange, so no consumer awaits it. */
   readonly isRemoval?: true;
   /** The dependency may keep it waiting until there is work, as with BRPOP. */
   readonly isBlocking: boolean;
@@ -45,8 +45,6 @@ export interface TracedCall {
   readonly mayWrite?: true;
   /** It is a whole transaction, and a `hold-commit` trap can catch it. */
   readonly canHoldCommit?: true;
-  /** An earlier statement shares its Sync, or a later one has not waited for its response. Up to 0.5.0 no hold fitted between them. */
-  readonly isPipelined?: true;
   /** It has several statements that read or write, or runs a procedure, and no hold fits between them. */
   readonly hasSeveralStatements?: true;
   /** It gets no response, like an ack, so a hold does not stop its caller. */

@@ -37,8 +37,6 @@ interface Batch {
   endedBy?: string;
   /** A Flush has followed its last statement, so the caller may wait for the result. */
   isFlushed?: boolean;
-  /** The next request has not waited for its response. */
-  isOvertaken?: boolean;
   /** Its portal has more rows. */
   isSuspended?: boolean;
   work?: Work;
@@ -84,7 +82,6 @@ export class Batches {
     if (tap === undefined || last === undefined) return;
     if (last.endedBy) {
       if (!'PBQ'.includes(type)) return;
-      last.isOvertaken = true;
       tap.pauseBehind(last.call.trace);
       return;
     }
@@ -223,10 +220,7 @@ export class Batches {
     }
     this.#session.describe(
       call,
-      () => ({
-        ...(isPreparing ? housekeeping('postgres', 'prepare') : this.#sql.describe(statements)),
-        ...((follows || endedBy === 'next') && { isPipelined: true }),
-      }),
+      () => (isPreparing ? housekeeping('postgres', 'prepare') : this.#sql.describe(statements)),
       {
         fail: work && fail,
         split: canHoldCommit ? (request) => split(request, statements, endedBy === 'Q') : undefined,
@@ -307,10 +301,7 @@ export class Batches {
     this.#pending.shift();
     const isInTransaction = status !== 'I';
     this.#isInTransaction = isInTransaction;
-    const result = {
-      ...this.#sql.settle(statements, results, { hasFailed, error, isInTransaction }),
-      ...(batch.isOvertaken && batch.work && { isPipelined: true as const }),
-    };
+    const result = this.#sql.settle(statements, results, { hasFailed, error, isInTransaction });
     if (!isInTransaction && this.#pending.length === 0) this.#sql.idle();
     this.#session.settle(
       call,

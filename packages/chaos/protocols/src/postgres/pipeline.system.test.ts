@@ -79,7 +79,6 @@ describe('a pipeline', needs(existsSync(postgresProgram('initdb')), 'PostgreSQL:
       `${note}: ok open`,
       `${commit}: ok durable`,
     ]);
-    expect((await calls()).every(({ isPipelined }) => isPipelined)).toBe(true);
   });
 
   test('has the same calls where its caller waits for each result', async () => {
@@ -103,7 +102,7 @@ describe('a pipeline', needs(existsSync(postgresProgram('initdb')), 'PostgreSQL:
     await send(/Z/, statement('begin'), statement(note), sync);
 
     expect(await lines()).toEqual([`${take}: ok durable`, `${look}: ok`, `begin; ${note}: ok open`]);
-    expect((await calls()).filter((call) => call.isPipelined || call.hasSeveralStatements)).toEqual([]);
+    expect((await calls()).filter((call) => call.hasSeveralStatements)).toEqual([]);
   });
 
   test('keeps a flushed result from its caller during a hold', async () => {
@@ -131,7 +130,6 @@ describe('a pipeline', needs(existsSync(postgresProgram('initdb')), 'PostgreSQL:
     expect(await read()).toMatchObject({ open: [], isQueuedBehind: false });
     await link.tap.release('deliver');
     expect([await sending, await direct('select n from notes order by n')]).toEqual([expected, [{ n: 7 }, { n: 100 }]]);
-    expect((await calls()).find(({ shape }) => shape === look)).toMatchObject({ isPipelined: true });
   });
 
   test.each([

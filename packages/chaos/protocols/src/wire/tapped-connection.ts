@@ -17,7 +17,6 @@ export type Description = Pick<TracedCall, 'protocol' | 'shape' | 'kind' | 'touc
       | 'delayedIn'
       | 'isOneWay'
       | 'isRemoval'
-      | 'isPipelined'
       | 'hasSeveralStatements'
       | 'cannotFail'
       | 'connection'
