@@ -66,7 +66,7 @@ test('a guessed function without a race leaves a full run inconclusive, until th
   const baseline = ['--baseline', 'known.yaml'];
 
   const full = await run('races');
-  const bounded = await run('races', '--quick');
+  const bounded = await run('--quick');
   await run('races', ...baseline, '--update-baseline');
   const known = await run('races', ...baseline);
 

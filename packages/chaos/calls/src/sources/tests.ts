@@ -1,5 +1,5 @@
 import { availableParallelism } from 'node:os';
-import { type CaseRun, caseEvents } from '@qflow/core';
+import { type CaseRun, caseEvents, hasVerdict } from '@qflow/core';
 import type { Application } from '@qflow/systems';
 import { listUnknownWebhooks } from '../entries/webhooks.ts';
 import { Pool, workersOfMachine } from '../execute/pool.ts';
@@ -49,13 +49,19 @@ export function testInTests(run: CaseRun, application: Application, selection: S
         const { whyFailed } = stages.observed;
         if (whyFailed !== undefined) run.tell?.(`Warning: ${whyFailed}. The cases use the tests that passed.`);
         await execute(pool, stages);
-        if (!mayWiden || stages.work.schedule.ledger.hasRunCase) return conclude(first.instruments, stages, narrowed);
+        if (!mayWiden || hasReachedCase(stages)) return conclude(first.instruments, stages, narrowed);
       }
       const files = [...new Set([...(stages?.observed.tests.values() ?? [])].map(({ file }) => file))];
       only = runs === 1 ? files : [];
       run.tell?.('These tests do not lead to the case, so the tool looks for it with more tests.');
     }
   }).catch(asAdvice);
+}
+
+/** Where its path replays and lacks the case, a fix has changed the calls. More tests would not bring it back. */
+function hasReachedCase({ observed, work }: Stages): boolean {
+  const { ledger, coverage } = work.schedule;
+  return ledger.hasRunCase || (observed.whyFailed === undefined && coverage.results.some(hasVerdict));
 }
 
 /** Observes the tests and makes the plan, as lines for `--try`. No case runs. @param logs the folder that will keep them */
