@@ -62,6 +62,15 @@ describe('the files of 0.5.0', withPostgres, () => {
     expect(known()).toMatchObject({ revision: 5, findings: [] });
   });
 
+  test('a run has the same cases under its file as without one', async () => {
+    const { run, gate } = under('bug');
+
+    const [plain, gated] = [await run(twin), await gate(twin)];
+
+    expect(plain.cases).not.toEqual([]);
+    expect(gated.cases).toEqual(plain.cases);
+  });
+
   test('a bug that 0.5.0 would have seen fails under its file, although its path has another id', async () => {
     const { status, failures } = await under('twin').gate(bug);
 

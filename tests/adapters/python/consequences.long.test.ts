@@ -17,6 +17,7 @@ test.each([
   ['a charge without a record', 'fee', ['calls', 'provider.yaml'], /\/charges, and nothing records that charge/],
   ['a task that gives up after a conflict', 'copies', ['races'], /add_copies loses a concurrent update/],
   ['a second deletion that hands out a cookie', 'use', ['races'], /succeed, and the data is right/],
+  ['a second deletion that verifies a session', 'verify', ['races'], /succeed, and the data is right/],
   ['a second admission', 'scan', ['races'], /succeed, and the data is right/],
 ])('%s fails the run, and its twin passes', async (_, tests, flags, title) => {
   const [bug, twin] = [await run(tests, '1', ...flags), await run(tests, '', ...flags)];

@@ -88,11 +88,19 @@ function rankOfRead(point: Point, calls: readonly Point[], written: ReadonlySet<
   return reads.slice(0, -1).includes(point) ? 1 - reads.indexOf(point) / reads.length : null;
 }
 
+/** The updates that find no row, and so decide on an insert. They lock nothing, and are checks as a read is. */
+const misses = (calls: readonly Point[], written: ReadonlySet<string>): readonly Point[] =>
+  calls.filter(({ kind, isEmpty, shape, touches: [table = ''] }, place) => {
+    const next = calls.slice(place + 1).find(({ touches }) => touches.includes(table));
+    const isMiss = kind === 'write' && isEmpty && shape.startsWith('update ') && written.has(table);
+    return isMiss && next?.shape.startsWith('insert ') === true;
+  });
+
 type Ranked = Hold & {
   readonly rank: number | null;
   readonly briefRank: number | null;
   readonly isOfJobsLast?: true;
-  /** It lies between two locks that the other entry takes in the opposite order, or after the read that decides on a limit. */
+  /** It lies between two locks that the other entry takes in the opposite order, or after the call that decides on a limit or an insert. */
   readonly isDecisive?: boolean;
 };
 
@@ -108,7 +116,7 @@ export function holdsIn(pair: PairOutline): readonly Ranked[] {
     const check =
       isAtLimit &&
       callsAsSecond?.[1]?.findLast(({ kind, touches }) => kind === 'read' && touches.some((one) => written.has(one)));
-    const decisive = [...callsBetweenLocks(own, calls[1 - held]!), ...(check ? [check] : [])];
+    const decisive = [...callsBetweenLocks(own, calls[1 - held]!), ...(check ? [check] : []), ...misses(own, written)];
     const isFirstLock = (point: Point) =>
       isVaried && hasData(point) && point.occurrence === 1 && countOf(point, own) > 1;
     return own

@@ -5,7 +5,7 @@ import { Masks } from '../effects/masks.ts';
 import { httpStatus } from '../entries/http.ts';
 import { added, calls, read, row } from '../testing/shorthand.ts';
 import { judgeStatuses } from './errors.ts';
-import { rankOfHold } from './holds.ts';
+import { holdsIn, rankOfHold } from './holds.ts';
 import { type Expected, judgeState } from './oracle.ts';
 
 const stock = (left: number, shown = left): Fact[] => [row('items', { left: 2 }, { left }), read({ left: shown })];
@@ -70,4 +70,16 @@ test('a transaction is held after the last read and the first write of a contest
   );
 
   expect(all.map((point) => rankOfHold(point, all, new Set(['cards'])))).toEqual([null, 2, null, 0, 1, null, null, 1]);
+});
+
+test('an update that finds no row is always held before the insert that follows it', () => {
+  const [update, insert] = calls('write views', 'write views');
+  const own = [
+    { ...update!, shape: 'update views set n = n + ?', isEmpty: true, isDurable: false },
+    { ...insert!, shape: 'insert into views values (?)' },
+  ];
+
+  const holds = holdsIn({ names: ['view', 'view'], first: 'view', held: [0], calls: [own, own] });
+
+  expect(holds.filter(({ isDecisive }) => isDecisive).map(({ point }) => point)).toEqual([own[0]]);
 });

@@ -10,7 +10,7 @@ import { storedIn } from '../effects/compare.ts';
 import { type Fact, STEP } from '../effects/facts.ts';
 import type { Grader } from '../effects/grader.ts';
 import type { Line } from '../effects/masks.ts';
-import { isNamedNote, isNamedRecord } from '../effects/names.ts';
+import { isNamedCounter, isNamedNote } from '../effects/names.ts';
 import { noiseIn } from '../effects/noise.ts';
 import { isWrittenBy } from '../effects/roles.ts';
 import { findsNothing } from '../effects/status.ts';
@@ -38,8 +38,8 @@ export function judgeSecondSuccess(race: Ending, { endings, requests }: Expected
 
   const isRow = ({ fact }: Line): boolean => fact.kind === 'added' || fact.kind === 'removed';
   const own = stored.filter((line) => noiseIn([undefined, line]) === undefined);
-  const hasOtherData = own.some(({ fact }) => !isNamedRecord(fact));
-  const edits = own.filter(({ fact }) => fact.kind === 'changed' && !(hasOtherData && isNamedRecord(fact)));
+  // A change of a session grants something, as a login does.
+  const edits = own.filter(({ fact }) => fact.kind === 'changed' && !isNamedCounter(fact));
   // A deletion may only mark its row.
   const onlyDeletesOrFinds =
     requests.every((one) => one === 'delete') || (own.some(isRow) && !edits.some(isWrittenTwice));

@@ -92,6 +92,10 @@ export function consoleReporter(options: ConsoleOptions): ConsoleReporter {
       const tell = (word: Parameters<typeof paint>[0], line: string): void =>
         note(`${paint(word)(word)} ${columns === undefined ? oneLine(line) : fit(line, columns - 2 - word.length)}`);
       tell(result.verdict, `${result.id}: ${outcomeOf(result)}`);
+      // The reason of an experiment names only its first failed check.
+      const failed = result.cases === undefined ? [] : result.checks.filter(({ verdict }) => verdict === 'fail');
+      for (const line of failed.map(({ name, reason }) => `${name}: ${reason}`))
+        if (line !== result.reason) tell('fail', `${result.id}: ${line}`);
       const accepted = result.accepted?.filter(({ finding }) => finding === undefined && result.cases === undefined);
       for (const { kind, text } of remarksOf({ ...result, accepted })) tell(kind, `${result.id} ${text}`);
     },

@@ -17,6 +17,8 @@ create table reminders (id int primary key, shelf text, sent bool);
 create table wishes (book int primary key);
 create table passes (id int primary key, used bool);
 create table cards (id int primary key, code text unique);
+create table sessions (id int primary key, verified bool);
+insert into sessions values (1, false);
 insert into books values (1, 'Emma', 5, 0);
 insert into reminders values (1, 'novels', false), (2, 'novels', false), (3, 'novels', false);
 insert into passes values (1, false);
@@ -72,6 +74,10 @@ def test_wish():
 
 def test_use():
     post("/passes/use")
+
+
+def test_verify():
+    post("/passes/verify")
 
 
 def test_scan():
