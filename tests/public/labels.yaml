@@ -136,12 +136,12 @@ better-auth:
     reason: >-
       leaveOrganization in plugins/organization/routes/crud-members.mjs counts the owners without a lock, so the last
       two both leave.
-  serial-order-a6bcd462:
-    endpoint: POST /api/auth/organization/leave
-    label: harmless
+  clean-responses-ac74edd6:
+    endpoint: POST /api/auth/organization/create
+    label: worth fixing
     reason: >-
-      leaveOrganization in plugins/organization/routes/crud-members.mjs deletes by id, so the duplicate gets 200 and
-      deletes nothing more.
+      createOrganization in plugins/organization/routes/crud-org.mjs looks for the slug and inserts later, so a double
+      click gets 500 in place of 400.
   all-or-nothing-83c96115:
     endpoint: GET /api/auth/magic-link/verify
     label: harmless
@@ -189,11 +189,6 @@ parse-server:
     reason: >-
       handleLogIn in Routers/UsersRouter.js creates a session from the old password after
       RestWrite.handleFollowup has revoked all sessions.
-  serial-order-ffcea99f:
-    endpoint: POST /parse/logout
-    label: harmless
-    reason: >-
-      handleLogOut in Routers/UsersRouter.js also reports success for a session that is gone, which both clients wanted.
 
 # Paths start at placement/.
 placement:
@@ -221,12 +216,35 @@ placement:
     reason: >-
       _destroy in objects/resource_class.py counts inventories without a lock or a foreign key, so an inventory outlives
       its class.
-  serial-order-e1eefdf5:
-    endpoint: PUT /resource_providers/*/traits
-    label: harmless
+  clean-responses-f2217060:
+    endpoint: PUT /resource_providers/*/aggregates
+    label: worth fixing
     reason: >-
-      _set_traits in objects/resource_provider.py skips the check of the generation only where the stored traits are the
-      wanted ones.
+      _set_aggregates in objects/resource_provider.py inserts before it checks the generation, so the loser of a race
+      gets 500 in place of 409.
+  clean-responses-4d6a2887:
+    endpoint: PUT /resource_providers/*/traits
+    label: worth fixing
+    reason: >-
+      _set_traits in objects/resource_provider.py inserts before it checks the generation, so the loser of a race gets
+      500 in place of 409.
+  clean-responses-f738088d:
+    endpoint: PUT /resource_providers/*/traits
+    label: worth fixing
+    reason: >-
+      _add_traits_to_provider in objects/resource_provider.py does not catch the foreign key of a trait that was just
+      deleted, and gets 500.
+  clean-responses-38a35e6e:
+    endpoint: DELETE /traits/*
+    label: worth fixing
+    reason: >-
+      _destroy_in_db in objects/trait.py counts the uses of a trait without a lock, so it gets 500 in place of 409.
+  clean-responses-05aa5321:
+    endpoint: POST /allocations
+    label: worth fixing
+    reason: >-
+      _set_allocations in objects/allocation.py raises the generations of providers in the order of the request, so two
+      requests deadlock, and one gets 500.
 
 # Paths start at @vendure/core/dist/service/.
 vendure:
@@ -325,7 +343,7 @@ django-otp:
 
 # Paths start at wagtail/.
 wagtail:
-  clean-responses-ae145da7:
+  clean-responses-8b4b3380:
     endpoint: POST /admin/pages/{page_id}/edit/
     label: worth fixing
     fixedIn: wagtail==5.2
