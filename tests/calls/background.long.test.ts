@@ -12,18 +12,18 @@ describe('a webhook', withPostgres, () => {
   const keys = { redelivered: ['POST /hooks/*'] };
   const hooks = () => application('calls', 'topUp', 'parcel');
 
-  test('only warns until the file names it, and gives that line', async () => {
+  test('fails although the file does not name it, and tells how to accept that', async () => {
     const ended = await hooks().run(bug);
 
     expect([ended.status, gradesIn(ended)], ended.said).toEqual([
-      0,
+      1,
       [
+        'new possible-redelivery: parcels',
+        'new possible-redelivery: wallets, webhook_calls',
         'warning event-order: parcels',
-        'warning possible-redelivery: parcels',
-        'warning possible-redelivery: wallets, webhook_calls',
       ],
     ]);
-    expect(ended.said).toContain('redelivered: [POST /hooks/bank]');
+    expect(ended.said).toContain('add this finding to "accept"');
   });
 
   test('fails where it counts again after its success, or after a later event', async () => {

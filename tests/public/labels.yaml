@@ -103,6 +103,55 @@ ihatemoney:
     reason: >-
       BillHandler.put in api/common.py writes only the fields that differ from its read, so two edits merge, and each
       value is one that a user sent.
+  clean-responses-63832cd4:
+    endpoint: POST /api/projects
+    label: worth fixing
+    reason: >-
+      validate_id in forms.py looks for the id and ProjectsHandler.post inserts later, so a double click gets 500.
+  clean-responses-243f2656:
+    endpoint: POST /create
+    label: worth fixing
+    reason: >-
+      validate_id in forms.py looks for the id and create_project in web.py inserts later, so a double click gets 500.
+  clean-responses-c4b69534:
+    endpoint: DELETE /api/projects/{project_id}/bills/{bill_id}
+    label: worth fixing
+    reason: >-
+      BillHandler.delete in api/common.py reads the bill without a lock, so the second of two deletions gets 500.
+  clean-responses-b96e8ac0:
+    endpoint: POST /api/projects/{project_id}/bills
+    label: worth fixing
+    reason: >-
+      BillsHandler.post in api/common.py inserts a bill for a member who was just removed, and gets 500 in place of 400.
+  clean-responses-867b6bf7:
+    endpoint: DELETE /api/projects/{project_id}/members/{member_id}
+    label: worth fixing
+    reason: >-
+      remove_member in models.py looks for bills without a lock, so it gets 500 where it should deactivate the member.
+  clean-responses-19d153c5:
+    endpoint: PUT /api/projects/{project_id}/members/{member_id}
+    label: harmless
+    reason: >-
+      need_auth in api/common.py passes on a project that is then deleted, so a request that has to fail gets 500 in
+      place of 401.
+  clean-responses-e75dc235:
+    endpoint: POST /api/projects/{project_id}/members
+    label: harmless
+    reason: >-
+      MembersHandler.post in api/common.py inserts into a project that was just deleted, so a request that has to fail
+      gets 500.
+  clean-responses-b76d1aee:
+    endpoint: DELETE /api/projects/{project_id}
+    label: harmless
+    reason: >-
+      ProjectHandler.delete in api/common.py misses a member who was just added, so it gets 500 and changes nothing, and
+      a retry works.
+  clean-responses-2b353558:
+    endpoint: DELETE /api/projects/{project_id}
+    label: harmless
+    reason: >-
+      ProjectHandler.delete in api/common.py deletes a member who was just removed, so it gets 500 and changes nothing,
+      and a retry works.
 
 # Paths start at better-auth/dist/.
 better-auth:

@@ -7,17 +7,28 @@
  */
 import type { SecondSuccess } from '../cases/alarm.ts';
 import { storedIn } from '../effects/compare.ts';
-import { type Fact, STEP } from '../effects/facts.ts';
+import { type Fact, isIdColumn, STEP } from '../effects/facts.ts';
 import type { Grader } from '../effects/grader.ts';
 import type { Line } from '../effects/masks.ts';
 import { isNamedCounter, isNamedNote } from '../effects/names.ts';
 import { noiseIn } from '../effects/noise.ts';
-import { isWrittenBy } from '../effects/roles.ts';
+import { isSent, isWrittenBy } from '../effects/roles.ts';
 import { findsNothing } from '../effects/status.ts';
+import type { Point } from '../trace/point.ts';
 import type { Ending, Expected } from './oracle.ts';
 
-const writesOf = (fact: Fact, { calls = [] }: Ending): number =>
-  calls.filter((call) => call.kind === 'write' && isWrittenBy(fact, call)).length;
+const writesOf = (fact: Fact, { calls = [] }: Ending, counts = (_: Point) => true): number =>
+  calls.filter((call) => call.kind === 'write' && isWrittenBy(fact, call) && counts(call)).length;
+
+/** An insert that has met its row changes nothing, or is refused. */
+const hasEffect = ({ isEmpty, outcome }: Point): boolean => outcome === 'ok' && !isEmpty;
+
+/** A second write of this may grant or lose something: a changed session, a call to another service, or a number in an upsert. */
+function isEdit({ fact }: Line): boolean {
+  if (isNamedCounter(fact)) return false;
+  const hasNumber = [...fact.fields].some(([path, values]) => !isIdColumn(path) && /^-?[\d.]+$/.test(values.join()));
+  return fact.kind === 'changed' || (fact.kind === 'added' && (isSent(fact) || hasNumber));
+}
 
 export const handsOutToken = ({ replies }: Ending): boolean => replies.some((reply) => reply?.hasToken);
 
@@ -25,24 +36,25 @@ export const handsOutToken = ({ replies }: Ending): boolean => replies.some((rep
 export function judgeSecondSuccess(race: Ending, { endings, requests }: Expected, grader: Grader): SecondSuccess {
   const alone = endings.filter(({ order }) => order.length === 1);
   const stored = storedIn(race.lines);
-  const isWrittenTwice = ({ fact }: Line): boolean => alone.every((one) => writesOf(fact, race) > writesOf(fact, one));
+  const isWrittenTwice = ({ fact }: Line, counts?: typeof hasEffect): boolean =>
+    alone.every((one) => writesOf(fact, race, counts) > writesOf(fact, one, counts));
   const data = grader.grade(stored, []).missing;
   const lost = [
     ...alone.flatMap(({ lines }) => grader.grade(storedIn(lines), stored).missing),
     ...data
       .filter(({ fields }) => [...fields].some(([path, text]) => text.startsWith(STEP) && !isNamedNote(path)))
-      .filter(isWrittenTwice),
+      .filter((line) => isWrittenTwice(line)),
   ];
   // A store that is not read may hold anything.
   const isDataRight = stored.length > 0 && alone.length > 1 && lost.length === 0;
 
   const isRow = ({ fact }: Line): boolean => fact.kind === 'added' || fact.kind === 'removed';
   const own = stored.filter((line) => noiseIn([undefined, line]) === undefined);
-  // A change of a session grants something, as a login does.
-  const edits = own.filter(({ fact }) => fact.kind === 'changed' && !isNamedCounter(fact));
+  const edits = own
+    .filter(isEdit)
+    .filter((line) => isWrittenTwice(line, line.fact.kind === 'added' ? hasEffect : undefined));
   // A deletion may only mark its row.
-  const onlyDeletesOrFinds =
-    requests.every((one) => one === 'delete') || (own.some(isRow) && !edits.some(isWrittenTwice));
+  const onlyDeletesOrFinds = requests.every((one) => one === 'delete') || (own.some(isRow) && edits.length === 0);
   // A description that names the 404 as a refusal counts on it.
   const isRefusalPromised = endings.some(({ replies }) =>
     replies.some((reply) => findsNothing(reply) && reply?.outcome === 'refused'),
