@@ -2,7 +2,7 @@ import { requestOf } from '../cases/request.ts';
 import { faultCommand } from '../faults/command.ts';
 import { habitsOf } from '../faults/command-habits.ts';
 import { faultCase, modelOf } from '../faults/model.ts';
-import type { Order } from '../races/oracle.ts';
+import type { Order } from '../races/endings.ts';
 import type { Orders } from '../races/orders.ts';
 import { callFaults, type FaultKind } from './call-faults.ts';
 import { invariant } from './invariant.ts';

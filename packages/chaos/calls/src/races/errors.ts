@@ -9,7 +9,7 @@ import { isRefusedByStore, refusedCallOf, type Step } from '../cases/steps.ts';
 import { isError } from '../effects/status.ts';
 import { LETTERS } from '../harness/execution.ts';
 import type { Point } from '../trace/point.ts';
-import type { End, Ending, Expected } from './oracle.ts';
+import type { End, Ending, Expected } from './endings.ts';
 
 // GraphQL and JSON-RPC answer a crash with 200, as they do a refusal. The crash either quotes the database, or hides its cause.
 const ofDatabase =

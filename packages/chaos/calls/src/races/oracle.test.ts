@@ -4,9 +4,10 @@ import { Grader } from '../effects/grader.ts';
 import { Masks } from '../effects/masks.ts';
 import { httpStatus } from '../entries/http.ts';
 import { added, calls, read, row } from '../testing/shorthand.ts';
+import type { Expected } from './endings.ts';
 import { judgeStatuses } from './errors.ts';
 import { holdsIn, rankOfHold } from './holds.ts';
-import { type Expected, judgeState } from './oracle.ts';
+import { judgeState } from './oracle.ts';
 
 const stock = (left: number, shown = left): Fact[] => [row('items', { left: 2 }, { left }), read({ left: shown })];
 const ending = (facts: readonly Fact[], ...statuses: (number | undefined)[]) => ({

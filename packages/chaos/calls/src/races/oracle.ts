@@ -12,43 +12,17 @@ import {
   storedIn,
 } from '../effects/compare.ts';
 import { groupsOf, STATUS } from '../effects/facts.ts';
-import { type Graded, type Grader, type Grounds, isQueried } from '../effects/grader.ts';
+import { type Graded, type Grader, isQueried } from '../effects/grader.ts';
 import type { Line } from '../effects/masks.ts';
 import { isNamedAmount } from '../effects/names.ts';
 import { noiseAmong, noiseIn } from '../effects/noise.ts';
 import { isSent, isWrittenBy } from '../effects/roles.ts';
 import { sameTimesIn } from '../effects/same-times.ts';
 import { findsNothing } from '../effects/status.ts';
-import type { Entry, Reply } from '../harness/entry.ts';
 import { LETTERS } from '../harness/execution.ts';
-import type { Point } from '../trace/point.ts';
+import type { Ending, Expected, Order } from './endings.ts';
 import { isSoundMix, type MidJob } from './mid-job.ts';
 import { handsOutToken, judgeSecondSuccess } from './second-success.ts';
-
-export type End = Pick<Reply, 'outcome' | 'meaning' | 'code' | 'raised' | 'hasToken'> & Partial<Pick<Reply, 'body'>>;
-
-/** The end of a race, or of a run without one. A request that was not sent has no reply. */
-export interface Ending {
-  readonly lines: readonly Line[];
-  readonly replies: readonly (End | undefined)[];
-  /** The bodies of the acknowledged writes. */
-  readonly responses: readonly Line[];
-  readonly calls?: readonly Point[];
-}
-
-/** A run without a race, with a name such as `A, then B`. */
-export type Order = Ending & { readonly name: string; readonly order: readonly number[] };
-
-export interface Expected {
-  readonly requests: readonly Entry['effect'][];
-  /** Both orders, each request alone, and neither. */
-  readonly endings: readonly Order[];
-  /** The tables that both requests write, which name the cause. */
-  readonly contested: string;
-  /** Whether a job writes it that no reference could put off, although that order is sound. */
-  isOfUnpausedJob(line: Line): boolean;
-  graderFor(grounds: Grounds): Grader;
-}
 
 const WRONG_DATA: SecondSuccess = { isDataRight: false, isHarmless: false, lost: [] };
 

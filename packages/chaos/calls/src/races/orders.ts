@@ -4,9 +4,9 @@ import type { Gate } from '../harness/deferral.ts';
 import { LETTERS } from '../harness/execution.ts';
 import { callsOf, type Reference, type Sampling } from '../harness/sampler.ts';
 import type { Point } from '../trace/point.ts';
+import type { Expected } from './endings.ts';
 import { type PairOutline, writtenBy } from './holds.ts';
 import { type JobsLast, learnJobsLast } from './jobs-last.ts';
-import type { Expected } from './oracle.ts';
 
 /** The ways in which a pair may end, from runs without a race. */
 export interface Orders extends Omit<Pair, 'first'>, PairOutline {

@@ -6,7 +6,7 @@ import { httpStatus } from '../entries/http.ts';
 import { hasNewToken } from '../entries/tokens.ts';
 import { added, calls, row } from '../testing/shorthand.ts';
 import type { Point } from '../trace/point.ts';
-import type { Expected } from './oracle.ts';
+import type { Expected } from './endings.ts';
 import { judgeSecondSuccess } from './second-success.ts';
 
 const success = { ...httpStatus(200), outcome: 'accepted' } as const;

@@ -15,7 +15,7 @@ import { noiseIn } from '../effects/noise.ts';
 import { isSent, isWrittenBy } from '../effects/roles.ts';
 import { findsNothing } from '../effects/status.ts';
 import type { Point } from '../trace/point.ts';
-import type { Ending, Expected } from './oracle.ts';
+import type { Ending, Expected } from './endings.ts';
 
 const writesOf = (fact: Fact, { calls = [] }: Ending, counts = (_: Point) => true): number =>
   calls.filter((call) => call.kind === 'write' && isWrittenBy(fact, call) && counts(call)).length;

@@ -12,7 +12,7 @@ import { noiseIn } from '../effects/noise.ts';
 import type { Entry } from '../harness/entry.ts';
 import { isAmong } from '../trace/point.ts';
 import { verbOf } from '../trace/statement.ts';
-import type { Expected } from './oracle.ts';
+import type { Expected } from './endings.ts';
 
 export function hasYielded(
   entries: readonly Entry[],

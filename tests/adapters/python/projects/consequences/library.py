@@ -27,7 +27,9 @@ def register(name):
             if db.execute("select 1 from readers where name = %s", [name]).fetchone():
                 return False
             db.execute("insert into readers (name) values (%s)", [name])
-    except () if HAS_BUG else psycopg.errors.UniqueViolation:
+    except psycopg.errors.UniqueViolation:
+        if HAS_BUG:
+            raise
         return False
     return True
 
@@ -95,7 +97,8 @@ def retitle(book, title):
     """It gives up after a conflict, which loses nothing, since the other run has set the same title."""
     with connect() as db:
         (version,) = db.execute("select version from books where id = %s", [book]).fetchone()
-        db.execute("update books set title = %s, version = version + 1 where id = %s and version = %s", [title, book, version])
+        update = "update books set title = %s, version = version + 1 where id = %s and version = %s"
+        db.execute(update, [title, book, version])
 
 
 @queue.task
