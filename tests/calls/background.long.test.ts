@@ -97,7 +97,7 @@ describe('races', withPostgres, () => {
     expect(gradesIn(ended), ended.said).toEqual([
       'new foreign-read: GET /cards/*',
       'new no-serial-order: licences',
-      'warning torn-read: GET /sum',
+      'new torn-read: GET /sum',
     ]);
   });
 

@@ -53,14 +53,14 @@ describe('credits', needs(existsSync('/usr/lib/rabbitmq'), 'RabbitMQ: apt-get in
     expect([status, causesOf(details)], said).toEqual([1, [expect.stringContaining(rule)]]);
   });
 
-  test('a worker that gives up at a refused login gets a warning', async () => {
+  test('a worker that gives up at a refused login fails the run', async () => {
     const { status, said } = await credits({ BUG: 'gives-up' }).run(
       'calls/credit',
       '--case',
       'refused: worker → mq: a new connection',
     );
 
-    expect([status, said]).toEqual([0, expect.stringContaining('warning calls/credit keeps-trying')]);
+    expect([status, said]).toEqual([1, expect.stringContaining('fail calls/credit: keeps-trying')]);
   });
 
   test('a message without a consumer gives no verdict', async () => {

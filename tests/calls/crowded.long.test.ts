@@ -34,7 +34,7 @@ async function run(env: object, keys: object, ...words: string[]) {
 describe('a burst', withPostgres, () => {
   test.each([
     ['nested', 0, 'traffic', 1, ['no-recovery', 'pool-deadlock']],
-    ['nested without a transaction', 1_000, 'written', 0, ['pool-deadlock']],
+    ['nested without a transaction', 1_000, 'written', 1, ['pool-deadlock']],
     ['late connection', 0, 'traffic', 1, ['no-recovery']],
     ['lost permit', 0, 'written', 1, ['no-recovery']],
     ['plain', 500, 'traffic', 0, []],

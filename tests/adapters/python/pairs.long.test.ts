@@ -54,20 +54,20 @@ describe.each(['1', '0'])('with BUG=%s', (BUG) => {
   });
 
   test('a refused request that would only read is held between its reads', async () => {
-    const { said, cases, warnings } = await (await library('test_reader', BUG)).run('races');
+    const { said, cases, failures } = await (await library('test_reader', BUG)).run('races');
 
     expect(cases.join(), said).toContain('without a write');
     expect(
-      warnings.filter(({ consequence }) => consequence === 'crash'),
+      failures.filter(({ consequence }) => consequence === 'crash'),
       said,
     ).toHaveLength(Number(BUG));
   });
 
   test('two entries that lock in opposite order deadlock', async () => {
-    const { said, warnings } = await (await library('deadlock', BUG)).run('races');
+    const { said, failures } = await (await library('deadlock', BUG)).run('races');
 
     expect(
-      warnings.map(({ damage }) => damage?.[0]?.kind),
+      failures.map(({ damage }) => damage?.[0]?.kind),
       said,
     ).toEqual(BUG === '1' ? ['deadlock'] : []);
   });
