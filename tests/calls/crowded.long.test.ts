@@ -27,7 +27,10 @@ async function run(env: object, keys: object, ...words: string[]) {
     },
   }).run(...words);
   const { checks = [], warnings = [], cases = [], leftOut = [] } = details[0] ?? {};
-  const rules = [...checks, ...warnings].flatMap(findingsOf).map(({ cause }) => cause.split(':')[0]);
+  const rules = [...checks, ...warnings]
+    .flatMap(findingsOf)
+    .map(({ cause }) => cause.split(':')[0])
+    .sort();
   return { status, said, rules, leftOut, bursts: cases.filter(({ fault }) => fault === 'burst') };
 }
 

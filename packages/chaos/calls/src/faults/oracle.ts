@@ -82,9 +82,6 @@ function judgePart(
   if (alarms.length > 0) return alarms;
 
   const progress = progressOf(calls, trace);
-  const payment = unmatchedPayment(found, stays, missing, progress);
-  if (payment !== undefined)
-    return [{ rule: 'half-done', left: left.extra, isLeftToJob: false, payment, ...compared(mismatch) }];
   if (
     stays.length === 0 &&
     !calls.some(isTurn) &&
@@ -104,6 +101,7 @@ function judgePart(
       rule: isTorn || outage.length > 0 ? 'half-done' : 'half-done-across-systems',
       left: left.extra,
       isLeftToJob: isLeftToJob(missing, expected) && !isTorn,
+      payment: unmatchedPayment(found, stays, missing, progress),
       ...compared(mismatch),
     },
   ];

@@ -134,7 +134,7 @@ async function afterFailure(
     return [{ rule: 'refused-but-done', status: reply.code, ...compared(grader.grade(none, found), WITHOUT_REQUEST) }];
   }
   // The job has run by the time of a retry, which may then be too late.
-  if (context.requester.gateBefore(reply.entry)) return verifier.untilRight(judge);
+  if (context.requester.gateBefore(reply.entry)) return (await verifier.untilRight(judge)).map(withPaymentFailing);
   // A client that retries has no need of a clean state in between.
   const alarms = model.isRetried && reply.outcome !== 'refused' ? [] : await verifier.untilRight(judge, isBrief);
   const [first] = alarms;
@@ -154,6 +154,8 @@ async function afterFailure(
   const ofRetry = isSafe ? await retry(context, execution, isUntouched, steps) : [];
   if (ofRetry.some(({ rule }) => !onlyWarns(rule)))
     return ofRetry.map((alarm) => (alarm.rule === 'stuck-retry' && first ? { ...alarm, leftover: first } : alarm));
+  const isFinished = isSafe && ofRetry.every(isMinor);
+  if (!isFinished && first !== undefined && withPaymentFailing(first) !== first) return [withPaymentFailing(first)];
   const warnings = [...alarms, ...ofRetry];
   if (blamesCaller(reply))
     warnings.push({ rule: 'misleading-response', subject: String(reply.code), sender: 'request', status: reply.code });
@@ -162,6 +164,10 @@ async function afterFailure(
     ...(alarms.length > 0 ? alarms : ofRetry).filter(isMinor),
   ];
 }
+
+/** A gap between two systems is a note. But money without its record is wrong data, unless a retry joins the two. */
+const withPaymentFailing = (alarm: Alarm): Alarm =>
+  alarm.rule === 'half-done-across-systems' && alarm.payment ? { ...alarm, rule: 'half-done' } : alarm;
 
 const isMinor = ({ rule }: Alarm): boolean => rule === 'minor-difference';
 

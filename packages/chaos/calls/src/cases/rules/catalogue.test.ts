@@ -240,7 +240,7 @@ const twins: Partial<Record<RuleName, Twins>> = {
     'calls',
     (bug) => ({
       operation: { retried: !bug },
-      spend: (request) => request.db.post('/parcels', request.value).then(() => idempotent(request)),
+      spend: (request) => request.db.post('/charges', request.value).then(() => idempotent(request)),
     }),
   ],
   'refused-but-done': ['calls', (bug) => onError(async () => (bug ? 409 : 503))],
