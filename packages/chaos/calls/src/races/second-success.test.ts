@@ -34,6 +34,7 @@ const nothing = { isEmpty: true };
 
 test('a second success is harmless if it deletes a row, or finds the row that it would add', () => {
   expect(isHarmless([deleted], nothing)).toBe(true);
+  expect(isHarmless([deleted, row('sessions', { pass: 1 }, { pass: null })], {})).toBe(true);
   expect(isHarmless([added('votes', { stars: 5 })], nothing)).toBe(true);
   expect(isHarmless([added('votes', { stars: 5 })], { outcome: 'error' })).toBe(true);
   expect(isHarmless([added('labels', { name: 'urgent' })], {})).toBe(true);

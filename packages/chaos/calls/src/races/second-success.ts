@@ -25,7 +25,9 @@ const hasEffect = ({ isEmpty, outcome }: Point): boolean => outcome === 'ok' && 
 
 /** A second write of this may grant or lose something: a changed session, a call to another service, or a number in an upsert. */
 function isEdit({ fact }: Line): boolean {
-  if (isNamedCounter(fact)) return false;
+  // A deletion also clears the references to its row.
+  const isCleared = [...fact.fields.values()].every((values) => values.join() === 'null');
+  if (isNamedCounter(fact) || (fact.kind === 'changed' && isCleared)) return false;
   const hasNumber = [...fact.fields].some(([path, values]) => !isIdColumn(path) && /^-?[\d.]+$/.test(values.join()));
   return fact.kind === 'changed' || (fact.kind === 'added' && (isSent(fact) || hasNumber));
 }
