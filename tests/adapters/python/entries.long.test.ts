@@ -74,7 +74,9 @@ test('guesses fail the run, and leave out a factory, a save and a function that 
   const { status, said, endpoints, failures, tests } = await (await shop('Functions', '1')).run('races');
 
   expect(endpoints, said).toEqual({
-    ...all('passed', 'POST /items/{item_id}/reserve', 'function shop.stock.take_or_refuse'),
+    'function shop.stock.take_or_refuse': 'passed',
+    // The request is a partner in a race that fails.
+    'POST /items/{item_id}/reserve': 'failed',
     ...all('failed', 'function shop.stock.give_back', 'function shop.stock.take_async'),
   });
   expect([status, tests?.withoutRequest], said).toEqual([1, ['shop.tests.Functions.test_inner']]);
