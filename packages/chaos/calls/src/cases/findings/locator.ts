@@ -154,12 +154,16 @@ export class Locator {
       if (!(await send())) return;
       const mayHaveEarlierLines = fromNs < this.#loggedAtNs;
       this.#loggedAtNs = cluster.clock.nowNs() + WAITS.log.ms * 1e6;
+      let isOfTest = false;
       const hasStack = async (): Promise<boolean> => {
         const failed = injectedAmong(await stacks.read(), call.protocol);
         if (failed !== undefined) keep(await sources.ofCall(failed));
+        isOfTest = failed?.isInTests === true;
         return this.#found.has(key);
       };
       if ((await hasStack()) || (await this.untilLogged().then(hasStack))) return;
+      // The adapter has seen no line of the project. A test runner prints late, so its log may have the stack of an earlier case.
+      if (isOfTest) return;
       if (mayHaveEarlierLines) return void this.#tried.delete(key);
       const [logged] = await this.#own(await this.#logged(fromNs, Infinity));
       // Other deployments may write into the same files, so a second stack there leaves both in doubt.
